@@ -2,7 +2,7 @@
 
 import type { RunRecord } from './run';
 import { isAnswer } from './operation-span';
-import { idOf } from './request-id';
+import { idOf, type RequestName } from './request-id';
 import { type Address, nodeName, type NodeName } from '../node/address';
 import type { CompletedEvent, Outcome } from '../node/store/store-events';
 import type { OperationName } from '../node/store/store-messages';
@@ -94,10 +94,10 @@ class ToldOfOperations implements EventSink {
   /** Those of clients, in their order. */
   readonly asked: Told[] = [];
   /** By request: who took it on, and how that ended. Where several did, the one with an answer, or the last. */
-  readonly coordinators = new Map<string, Address>();
-  readonly completed = new Map<string, Told>();
+  readonly coordinators = new Map<RequestName, Address>();
+  readonly completed = new Map<RequestName, Told>();
   /** How those of clients ended for them. */
-  readonly answered = new Map<string, Told>();
+  readonly answered = new Map<RequestName, Told>();
 
   on({ kind, node, time, data }: EventView): void {
     const told = { ...(data as CompletedEvent), time };
@@ -110,7 +110,7 @@ class ToldOfOperations implements EventSink {
     }
   }
 
-  private hasAnswer(name: string): boolean {
+  private hasAnswer(name: RequestName): boolean {
     const end = this.completed.get(name);
     return end !== undefined && isAnswer(end);
   }

@@ -26,6 +26,8 @@ export type Delay =
 
 /** One more than the largest draw. */
 const DRAWS = 0x1_0000_0000;
+/** Up to this mean it is quicker to try one power after the other. */
+const SMALL_MEAN = 32;
 
 /**
  * The delay that belongs to a draw.
@@ -81,6 +83,16 @@ function uniform(min: number, max: number, share: number): number {
  */
 function geometric(mean: number, share: number): number {
   const q = mean / (1 + mean);
+  return mean <= SMALL_MEAN ? exponentBySteps(q, share) : exponentBySquares(q, share);
+}
+
+function exponentBySteps(q: number, share: number): number {
+  let count = 0;
+  for (let power = q; power >= share; power *= q) count++;
+  return count;
+}
+
+function exponentBySquares(q: number, share: number): number {
   let squarings = 0;
   for (let last = q; last * last >= share; last *= last) squarings++;
   let count = 0;

@@ -142,7 +142,7 @@ class SimulatedFile {
 
   sync(): void {
     for (const change of this.takeChanges()) this.carryOut(this.onDisk(change));
-    this.failed.clear();
+    if (this.failed.size > 0) this.failed.clear();
   }
 
   failToSync(): void {
@@ -219,7 +219,7 @@ class SimulatedFile {
     const size = this.size + bytes.length;
     if (size > this.disk.length) {
       const roomy = new Uint8Array(Math.max(size, 2 * this.disk.length));
-      roomy.set(this.disk.subarray(0, this.size));
+      roomy.set(this.disk);
       this.disk = roomy;
     }
     this.disk.set(bytes, this.size);

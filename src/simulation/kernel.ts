@@ -249,7 +249,7 @@ export class Kernel {
     }
     const { messages } = this.options.program;
     this.digest.reset();
-    messages.digest(command, this.digest);
+    if (this.log.isCompared) messages.digest(command, this.digest);
     const { low, high } = this.digest;
     const type = messages.numberOf(command.kind);
     const id = this.log.emit(KERNEL_EVENTS.command, node, type, 0, 0, command, low, high);

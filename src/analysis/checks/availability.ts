@@ -10,7 +10,7 @@ import type { Address } from '../../node/address';
 import type { CompletedEvent } from '../../node/store/store-events';
 import type { Reason } from '../../node/store/store-messages';
 import type { EventSink, EventView } from '../../node/events';
-import { idOf } from '../../history/request-id';
+import { idOf, type RequestName } from '../../history/request-id';
 import { against, type Judged, nothingToJudge, pass } from '../../history/verdict';
 import type { CheckOptions } from '../../scenario/shapes';
 
@@ -22,7 +22,7 @@ const CLIENT = 0;
 export class Availability implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered', 'crashed', 'stopped'];
   /** Operations under way, each with the node that it ends with. */
-  private readonly open = new Map<string, Address>();
+  private readonly open = new Map<RequestName, Address>();
   private ended = 0;
   private answered = 0;
 

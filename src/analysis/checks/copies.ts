@@ -241,9 +241,10 @@ export class Copies implements EventSink {
   /** How long what an operation wrote is to stay. */
   private takeTtl(node: Address, { client, request }: CompletedEvent): number {
     const ttls = this.ttls.get(node);
+    if (ttls === undefined) return Infinity;
     const id = `${client} ${request}`;
-    const ttlTicks = ttls?.get(id);
-    ttls?.delete(id);
+    const ttlTicks = ttls.get(id);
+    ttls.delete(id);
     return ttlTicks ?? Infinity;
   }
 

@@ -6,7 +6,7 @@
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
 import type { CompletedEvent, InvokedEvent, StoreEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
-import { idOf } from '../../history/request-id';
+import { idOf, type RequestName } from '../../history/request-id';
 
 type Purged = Extract<StoreEvent, { kind: 'purged' }>;
 
@@ -31,7 +31,7 @@ export class Forgotten implements EventSink {
   private readonly gone = new Map<string, Version>();
   private readonly endings = new Map<string, Endings>();
   /** How long values are to stay that are being written, by request. */
-  private readonly ttls = new Map<string, number>();
+  private readonly ttls = new Map<RequestName, number>();
 
   /** @param graceTicks for so long tombstones are kept; Infinity for good */
   constructor(private readonly graceTicks: number) {}

@@ -11,7 +11,7 @@ import type { Address } from '../../node/address';
 import type { Outcome } from '../../node/store/store-events';
 import type { OperationName, OperationOptions } from '../../node/store/store-messages';
 import type { EventSink, EventView } from '../../node/events';
-import { idOf } from '../../history/request-id';
+import { idOf, type RequestName } from '../../history/request-id';
 
 /** A read that gave what it must not. */
 export interface StaleRead {
@@ -52,7 +52,7 @@ interface Key {
   /** `expiresFrom` of what those whose end is unknown may have written. */
   unknownExpiresFrom: number;
   /** Operations under way, the first of them first. */
-  readonly open: Map<string, Open>;
+  readonly open: Map<RequestName, Open>;
   newest: Newest;
   /** True once values were dropped that nobody may read any more. */
   hasForgotten: boolean;

@@ -4,16 +4,17 @@
  * the same for whoever carries it out.
  */
 
+import type { RequestName } from '../../history/request-id';
 import type { CompletedEvent, InvokedEvent } from '../../node/store/store-events';
 
 export class LoneWrites {
   /** Per key the writes that are under way. */
-  private readonly open = new Map<string, Set<string>>();
+  private readonly open = new Map<string, Set<RequestName>>();
   /** Keys of which something may be with some replicas and not with others. */
   private readonly uncertain = new Set<string>();
-  private readonly lone = new Set<string>();
+  private readonly lone = new Set<RequestName>();
 
-  has(name: string): boolean {
+  has(name: RequestName): boolean {
     return this.lone.has(name);
   }
 
@@ -24,7 +25,7 @@ export class LoneWrites {
     for (const other of this.open.get(key) ?? []) this.lone.delete(other);
   }
 
-  onAsked(name: string, { key }: Pick<CompletedEvent, 'key'>): void {
+  onAsked(name: RequestName, { key }: Pick<CompletedEvent, 'key'>): void {
     const others = this.open.get(key) ?? new Set();
     this.open.set(key, others);
     if (others.size === 0 && !this.uncertain.has(key)) this.lone.add(name);
@@ -32,7 +33,7 @@ export class LoneWrites {
     others.add(name);
   }
 
-  onAnswered(name: string, { key, outcome }: Pick<CompletedEvent, 'key' | 'outcome'>): void {
+  onAnswered(name: RequestName, { key, outcome }: Pick<CompletedEvent, 'key' | 'outcome'>): void {
     if (outcome !== 'ok') this.uncertain.add(key);
     const others = this.open.get(key);
     others?.delete(name);
@@ -40,7 +41,7 @@ export class LoneWrites {
   }
 
   /** No more is asked about a write. */
-  forget(name: string): void {
+  forget(name: RequestName): void {
     this.lone.delete(name);
   }
 }

@@ -10,7 +10,7 @@ import type { CompletedEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
 import { Findings } from './findings';
 import { LoneWrites } from './lone-writes';
-import { idOf } from '../../history/request-id';
+import { idOf, type RequestName } from '../../history/request-id';
 import type { Judged } from '../../history/verdict';
 
 const CHECK = 'oneVersionPerRequest';
@@ -26,9 +26,9 @@ interface Answer {
 export class OneVersionPerRequest implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
   /** The writes to which there may be answers yet, with the first that there was. */
-  private readonly writes = new Map<string, Answer | undefined>();
+  private readonly writes = new Map<RequestName, Answer | undefined>();
   /** Those whose clients have one: whom else they asked may still answer. */
-  private readonly answered = new Set<string>();
+  private readonly answered = new Set<RequestName>();
   private readonly lone = new LoneWrites();
   private readonly findings = new Findings();
 
@@ -51,7 +51,7 @@ export class OneVersionPerRequest implements EventSink {
     );
   }
 
-  private onOk(name: string, answer: Answer): void {
+  private onOk(name: RequestName, answer: Answer): void {
     this.findings.hasJudged = true;
     const first = this.writes.get(name);
     if (first === undefined) this.writes.set(name, answer);
@@ -64,12 +64,12 @@ export class OneVersionPerRequest implements EventSink {
     }
   }
 
-  private onAsked(name: string, told: CompletedEvent): void {
+  private onAsked(name: RequestName, told: CompletedEvent): void {
     this.writes.set(name, undefined);
     this.lone.onAsked(name, told);
   }
 
-  private onAnswered(name: string, told: CompletedEvent): void {
+  private onAnswered(name: RequestName, told: CompletedEvent): void {
     this.lone.onAnswered(name, told);
     this.answered.add(name);
     if (this.answered.size <= ANSWERED_MAX) return;

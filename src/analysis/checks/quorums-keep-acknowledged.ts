@@ -78,7 +78,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
   }
 
   private judge(): void {
-    if (this.isMoving) return;
+    if (this.isMoving || this.changed.size === 0) return;
     const keys = this.changed.has(undefined) ? this.copies.keys.keys() : this.changed;
     for (const key of keys) this.judgeKey(key!);
     this.changed.clear();
@@ -96,8 +96,9 @@ export class QuorumsKeepAcknowledged implements EventSink {
   }
 
   private problemOf(key: string, { held, acknowledged }: KeyCopies): string | undefined {
-    const name = JSON.stringify(key);
     const without = this.copies.without(key).filter((node) => !this.lost.has(node));
+    if (without.length === 0) return undefined;
+    const name = JSON.stringify(key);
     const value = this.values.get(key);
     // What is older still may be a tombstone, which does no harm.
     const isOutdated = value !== undefined && compareVersions(value, this.forgotten.of(key)) < 0;

@@ -10,7 +10,7 @@ import type { EventSink, EventView } from '../../node/events';
 import { Findings } from './findings';
 import type { Forgotten } from './forgotten';
 import { beginOf, endOf, isAnswer } from '../../history/operation-span';
-import { idOf } from '../../history/request-id';
+import { idOf, type RequestName } from '../../history/request-id';
 import type { Judged } from '../../history/verdict';
 
 const CHECK = 'quorumsMeet';
@@ -28,7 +28,7 @@ export class QuorumsMeet implements EventSink {
   /** Per key the newest write that was acknowledged. */
   private readonly acknowledged = new Map<string, Write>();
   /** That, as it was when a read that is under way began. */
-  private readonly floors = new Map<string, Write>();
+  private readonly floors = new Map<RequestName, Write>();
   private readonly findings = new Findings();
 
   constructor(private readonly forgotten: Forgotten) {}

@@ -10,7 +10,7 @@ import type { EventSink, EventView } from '../../node/events';
 import { Findings } from './findings';
 import type { Forgotten } from './forgotten';
 import { beginOf, endOf, isAnswer } from '../../history/operation-span';
-import { idOf } from '../../history/request-id';
+import { idOf, type RequestName } from '../../history/request-id';
 import type { Judged } from '../../history/verdict';
 
 const CHECK = 'readsAreMonotone';
@@ -36,7 +36,7 @@ export class ReadsAreMonotone implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
   /** Per key the newest that a read which has ended gave. */
   private readonly newest = new Map<string, Seen>();
-  private readonly reads = new Map<string, Read>();
+  private readonly reads = new Map<RequestName, Read>();
   private readonly findings = new Findings();
 
   constructor(private readonly forgotten: Forgotten) {}
@@ -79,7 +79,7 @@ export class ReadsAreMonotone implements EventSink {
     );
   }
 
-  private end(name: string, key: string, { gave }: Read): void {
+  private end(name: RequestName, key: string, { gave }: Read): void {
     this.reads.delete(name);
     const newest = this.newest.get(key) ?? NOTHING;
     if (gave === undefined || compareVersions(gave.version, newest.version) <= 0) return;

@@ -9,7 +9,7 @@ import type { CompletedEvent, InvokedEvent, ServedEvent } from '../../node/store
 import type { EventSink, EventView } from '../../node/events';
 import { Findings } from './findings';
 import { beginOf, endOf } from '../../history/operation-span';
-import { idOf } from '../../history/request-id';
+import { idOf, type RequestName } from '../../history/request-id';
 import type { Judged } from '../../history/verdict';
 
 const CHECK = 'writesReachQuorum';
@@ -24,7 +24,7 @@ interface Write {
 
 export class WritesReachQuorum implements EventSink {
   readonly kinds = ['asked', 'invoked', 'served', 'completed', 'answered'];
-  private readonly writes = new Map<string, Write>();
+  private readonly writes = new Map<RequestName, Write>();
   private readonly findings = new Findings();
   private acknowledged = 0;
 

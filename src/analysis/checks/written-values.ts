@@ -9,16 +9,26 @@ import { murmur3 } from '../../node/ring/murmur3';
 /** Eight megabytes of bits. */
 const BITS = 0x400_0000;
 const BITS_PER_VALUE = 4;
+/** So many bits are kept by their numbers: a short run takes less time than to clear room for all. */
+const FEW_BITS = 16_384;
 
 export class WrittenValues {
-  private readonly words = new Uint32Array(BITS / 32);
+  private readonly first = new Set<number>();
+  private words: Uint32Array | undefined;
 
   add(key: string, value: string): void {
-    for (const bit of bitsOf(key, value)) this.words[bit >>> 5]! |= 1 << (bit & 31);
+    for (const bit of bitsOf(key, value)) {
+      if (this.first.size < FEW_BITS) this.first.add(bit);
+      else (this.words ??= new Uint32Array(BITS / 32))[bit >>> 5]! |= 1 << (bit & 31);
+    }
   }
 
   has(key: string, value: string): boolean {
-    return bitsOf(key, value).every((bit) => (this.words[bit >>> 5]! & (1 << (bit & 31))) !== 0);
+    return bitsOf(key, value).every((bit) => this.isSet(bit));
+  }
+
+  private isSet(bit: number): boolean {
+    return this.first.has(bit) || ((this.words?.[bit >>> 5] ?? 0) & (1 << (bit & 31))) !== 0;
   }
 }
 
@@ -26,5 +36,7 @@ function bitsOf(key: string, value: string): number[] {
   const name = JSON.stringify([key, value]);
   const first = murmur3(name);
   const step = murmur3(name, 1);
-  return Array.from({ length: BITS_PER_VALUE }, (_, i) => (first + i * step) % BITS);
+  const bits: number[] = [];
+  for (let i = 0; i < BITS_PER_VALUE; i++) bits.push((first + i * step) & (BITS - 1));
+  return bits;
 }

@@ -15,7 +15,8 @@ export function mergeArcs(arcs: readonly Arc[]): Arc[] {
   for (const arc of [...arcs].sort((a, b) => a.first - b.first)) {
     const before = merged.at(-1);
     if (before === undefined || arc.first > before.last + 1) merged.push(arc);
-    else if (arc.last > before.last) merged[merged.length - 1] = { ...before, last: arc.last };
+    else if (arc.last > before.last)
+      merged[merged.length - 1] = { first: before.first, last: arc.last };
   }
   return merged;
 }
@@ -47,12 +48,12 @@ export function positionsIn(arcs: readonly Arc[]): number {
 
 /** The positions of arcs that are not in one more, in the order of the arcs. */
 export function arcsWithout(arcs: readonly Arc[], { first, last }: Arc): Arc[] {
-  return arcs
-    .flatMap((arc) => [
-      { first: arc.first, last: Math.min(arc.last, first - 1) },
-      { first: Math.max(arc.first, last + 1), last: arc.last },
-    ])
-    .filter((rest) => rest.first <= rest.last);
+  const rest: Arc[] = [];
+  for (const arc of arcs) {
+    if (arc.first < first) rest.push({ first: arc.first, last: Math.min(arc.last, first - 1) });
+    if (arc.last > last) rest.push({ first: Math.max(arc.first, last + 1), last: arc.last });
+  }
+  return rest;
 }
 
 /** The positions that are in arcs of both lists, each in rising order and apart; so is the result. */

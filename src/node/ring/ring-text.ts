@@ -76,7 +76,9 @@ export function namedState(name: string): RingState | undefined {
 }
 
 function textOf(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
+  let text = '';
+  for (const byte of bytes) text += String.fromCharCode(byte);
+  return text;
 }
 
 function bytesOf(text: string): Uint8Array {

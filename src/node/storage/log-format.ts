@@ -77,10 +77,11 @@ function writeContent({ number, key, record }: LogEntry, writer: ByteWriter): vo
 
 /** @param sizes of the entries' contents */
 function addChecksums(bytes: Uint8Array, sizes: readonly number[]): void {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let start = FRAME_BYTES;
   for (const size of sizes) {
-    view.setUint32(start - 4, crc32(bytes, start, start + size), true);
+    const sum = crc32(bytes, start, start + size);
+    // Byte by byte: for a DataView the engine moves a small array off its heap, which takes longer than the sum.
+    for (let i = 0; i < 4; i++) bytes[start - 4 + i] = sum >>> (8 * i);
     start += size + FRAME_BYTES;
   }
 }

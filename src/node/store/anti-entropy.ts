@@ -198,7 +198,11 @@ export class AntiEntropy {
   private sendDigests(to: Address, arcs: readonly Arc[], parts: number): void {
     const { digests, exchange } = this.state;
     const ranges = arcs.map((arc) => {
-      return { ...arc, parts: partsOf(arc, parts).map((part) => digests!.of(part)) };
+      return {
+        first: arc.first,
+        last: arc.last,
+        parts: partsOf(arc, parts).map((part) => digests!.of(part)),
+      };
     });
     const bytes = ARC_HEADER_BYTES + parts * DIGEST_BYTES;
     const atATime = Math.ceil(DIGESTS_AT_A_TIME / parts);

@@ -181,10 +181,10 @@ export class Stabilizer {
   /** The positions whose keys may have to be offered, for all that is known. */
   private changedArcs(before: RingVersion): readonly Arc[] {
     const { ring, options } = this;
+    // Where the same nodes own the same, one of them has restarted.
+    if (this.rules.comparesReturned && ring.checksum === before.checksum) return [];
     const arcs = ring.changedArcs(before, options.replicas);
     if (!this.rules.comparesReturned) return arcs;
-    // Where the same nodes own the same, one of them has restarted.
-    if (ring.checksum === before.checksum) return [];
     // After a restart digests tell what is news of the keys that are owned here.
     return before === NO_RING ? this.ownedArcs().reduce(arcsWithout, arcs) : arcs;
   }
