@@ -1,13 +1,20 @@
 /** Which kinds of fault exist in a run, how often they come, and for how long they stay. */
 
 import type { FaultStep } from '../scenario/fault-plan';
-import type { RandomRoot } from '../simulation/random';
-import { FAULT_KINDS, type Struck } from './fault-kinds';
+import type { RandomRoot, Stream } from '../simulation/random';
+import { FAULT_KINDS, FOCUSES, type Span, type Struck } from './fault-kinds';
 import { anyScale, oneOf } from './scales';
 import type { Harm } from './survived';
 
 /** Of each kind of fault there are no more in a run. */
 const FAULTS_MAX = 200;
+/** A fault may have a beginning, a middle and an end. */
+const TICKS_MIN = 3;
+/**
+ * How likely a run has a kind of fault: without a focus, with that of the kind, and with another. A run without some
+ * kinds gets to states that those would prevent.
+ */
+const CHANCES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 
 interface Times {
   /** All that is drawn is undone by then. */
@@ -28,26 +35,46 @@ export function drawnFaults(
   harms: ReadonlySet<Harm>,
   times: Times,
 ): FaultStep[] {
-  const { lastTick, usualTicks } = times;
-  const drawn = Object.entries(FAULT_KINDS).flatMap(([name, { harm, isFor, steps }]) => {
+  const focus = oneOf(random.stream('search: focus'), [undefined, ...FOCUSES]);
+  const drawn = Object.entries(FAULT_KINDS).flatMap(([name, kind]) => {
+    const { harm, isFor, steps } = kind;
     const draw = random.stream(`search: ${name}`);
-    // A run without some kinds gets to states that those would prevent.
-    const isDrawn = draw.below(3) === 0;
+    const role = focus === undefined ? 'equal' : kind.focus === focus ? 'main' : 'minor';
+    const isDrawn = draw.between(0, 1) < CHANCES[role];
     if (!isDrawn || (harm !== undefined && !harms.has(harm)) || isFor?.(struck) === false)
       return [];
-    const betweenTicks = anyScale(draw, Math.ceil(usualTicks / 4), 2 * usualTicks);
+    const spans = role === 'main' ? spansInARow : scatteredSpans;
     const plan: FaultStep[] = [];
-    let at = draw.whole(1, 2 * betweenTicks);
-    for (let n = 1; at < lastTick && n <= FAULTS_MAX; n++) {
+    let n = 0;
+    for (const { at, ticks } of spans(draw, times.usualTicks)) {
+      if (at >= times.lastTick || ++n > FAULTS_MAX) break;
+      if (at + ticks > times.lastTick) continue;
       const own = random.stream(`search: ${name} ${n}`);
-      const ticks = anyScale(own, 3, 3 + 2 * usualTicks);
-      const id = `${prefix}${name} ${n}`;
-      if (at + ticks <= lastTick) plan.push(...steps(own, { id, at, ticks }, struck));
-      at += draw.whole(1, 2 * betweenTicks);
+      plan.push(...steps(own, { id: `${prefix}${name} ${n}`, at, ticks }, struck));
     }
     return plan;
   });
   return [...drawn, ...blackout(random, prefix, struck, harms, times)];
+}
+
+/** Now and then, for a moment or for long, and some at the same time. */
+function* scatteredSpans(draw: Stream, usualTicks: number): Generator<Omit<Span, 'id'>> {
+  const betweenTicks = anyScale(draw, Math.ceil(usualTicks / 4), 2 * usualTicks);
+  for (let at = 0; ;) {
+    at += draw.whole(1, 2 * betweenTicks);
+    yield { at, ticks: anyScale(draw, TICKS_MIN, TICKS_MIN + 2 * usualTicks) };
+  }
+}
+
+/** Each soon after the one before is over, and long enough for something to happen meanwhile. */
+function* spansInARow(draw: Stream, usualTicks: number): Generator<Omit<Span, 'id'>> {
+  const shortest = TICKS_MIN + Math.floor(usualTicks / 8);
+  for (let at = 0; ;) {
+    at += draw.whole(1, 2 * shortest);
+    const ticks = anyScale(draw, shortest, 8 * shortest - 1);
+    yield { at, ticks };
+    at += ticks;
+  }
 }
 
 /**

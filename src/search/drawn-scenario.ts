@@ -9,6 +9,7 @@ import { type Scenario, startingNodes } from '../scenario/scenario';
 import type { Script } from '../scenario/script';
 import { typicalTicks } from '../simulation/delay';
 import { RandomRoot } from '../simulation/random';
+import { withDrawnClients } from './drawn-clients';
 import { drawnFaults } from './drawn-faults';
 import type { Struck } from './fault-kinds';
 import { promisedChecks } from './promised-checks';
@@ -43,7 +44,7 @@ export function drawnScenario(
 ): Scenario {
   const random = new RandomRoot(seed);
   const limited = withoutMending(
-    withSmallLimits(scenario, random, roundTripTicksOf(scenario)),
+    withSmallLimits(withDrawnClients(scenario, random), random, roundTripTicksOf(scenario)),
     random,
   );
   const { harms, lostDisks } = beyond ? ANYTHING : survivedBy(scenario);

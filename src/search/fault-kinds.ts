@@ -1,6 +1,7 @@
 /** The kinds of fault that a search draws, and what one of them is made of. */
 
 import type { Address } from '../node/address';
+import { storeMessages } from '../node/store/store-messages';
 import type { Action, EventPattern, FaultStep, Target } from '../scenario/fault-plan';
 import type { Faults } from '../scenario/shapes';
 import { DISK_ERRORS } from '../simulation/disk';
@@ -30,7 +31,12 @@ export interface Span {
   readonly ticks: number;
 }
 
+/** What a run may put to the test above all: disks that refuse, ranges that move, messages out of their order. */
+export const FOCUSES = ['disks', 'ranges', 'order'] as const;
+
 interface FaultKind {
+  /** In runs with this focus it is there more likely, and nearly all the time. */
+  readonly focus?: (typeof FOCUSES)[number];
   /** What it does to a store: it is drawn where the settings promise to survive that. */
   readonly harm?: Harm;
   /** Where there is something for it to strike; everywhere unless given. */
@@ -39,6 +45,9 @@ interface FaultKind {
   readonly steps: (draw: Stream, span: Span, struck: Struck) => readonly FaultStep[];
 }
 
+/** A fault that comes and goes does so no more often within its span. */
+const TURNS_MAX = 16;
+const STORE_MESSAGES = storeMessages.kinds().map(({ name }) => name);
 const SHARES = [0.05, 0.3, 0.9] as const;
 /** What is in the middle of something, and is struck there. */
 const MOMENTS = [
@@ -101,16 +110,19 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     ],
   },
   duplicates: {
+    focus: 'order',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { duplicate: oneOf(draw, SHARES) }, ...links(draw, nodes), for: ticks },
     ],
   },
   reordering: {
+    focus: 'order',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { reorder: oneOf(draw, SHARES) }, ...links(draw, nodes), for: ticks },
     ],
   },
   delay: {
+    focus: 'order',
     harm: 'late',
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const maxTicks = anyScale(draw, 1, Math.min(ticks, shortTicks));
@@ -119,12 +131,31 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   hold: {
+    focus: 'order',
     harm: 'late',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { hold: true }, ...links(draw, nodes), for: ticks },
     ],
   },
+  // All else goes on meanwhile, so that they come to a store that is far ahead of them.
+  'some messages held': {
+    focus: 'order',
+    harm: 'late',
+    isFor: ({ keys }) => keys.length > 0,
+    steps: (draw, { id, at, ticks }, { nodes }) => {
+      const messages = someOf(draw, STORE_MESSAGES, draw.whole(1, 4));
+      return [{ id, at, link: { hold: true }, ...links(draw, nodes), messages, for: ticks }];
+    },
+  },
+  // Nobody takes that replica for down, and so nobody brings it up to date when it is back.
+  'missed writes': {
+    focus: 'ranges',
+    harm: 'apart',
+    isFor: ({ keys }) => keys.length > 0,
+    steps: (draw, span, { nodes }) => [missedWrites(span, one(draw, nodes))],
+  },
   pause: {
+    focus: 'order',
     harm: 'late',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, pause: some(draw, nodes), for: ticks },
@@ -153,6 +184,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   'slow disk': {
+    focus: 'disks',
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const disk = some(draw, nodes);
       return [
@@ -162,8 +194,9 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   'full disk': {
+    focus: 'disks',
     steps: (draw, { id, at, ticks }, { nodes }) => {
-      const disk = one(draw, nodes);
+      const disk = some(draw, nodes);
       return [
         { id, at, disk, full: true },
         { id: `${id} ends`, at: at + ticks, disk, full: false },
@@ -172,16 +205,58 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   // Slow as well, so that more is waiting for it when it turns out not to fit.
   'full disk in the middle': {
+    focus: 'disks',
     isFor: ({ hasLog }) => hasLog,
     steps: (draw, { id, ticks }, { nodes, shortTicks }) => {
       const node = oneOf(draw, nodes);
       const disk = { nodes: [node] };
-      const when: EventPattern = { kind: oneOf(draw, ['snapshotBegun', 'hinted']), node };
+      const when: EventPattern = {
+        kind: oneOf(draw, ['snapshotBegun', 'hinted', 'removing']),
+        node,
+      };
       const times = draw.whole(1, 3);
       const slowTicks = anyScale(draw, 1, shortTicks);
       return [
         { id, when, after: 1, times, disk, full: true, slowTicks },
         { id: `${id} ends`, when, after: ticks, times, disk, full: false, slowTicks: 0 },
+      ];
+    },
+  },
+  // Of what is written together, or one after the other, some fits and some does not.
+  'nearly full disk': {
+    focus: 'disks',
+    steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
+      const disk = some(draw, nodes);
+      const every = anyScale(draw, Math.ceil(ticks / TURNS_MAX) + 1, ticks);
+      const fullTicks = draw.whole(1, every - 1);
+      const slowTicks = anyScale(draw, 1, Math.min(every, shortTicks));
+      const last = at + ticks - every;
+      return [
+        { id, every, first: at, last, disk, full: true, slowTicks },
+        {
+          id: `${id} has room`,
+          every,
+          first: at + fullTicks,
+          last: last + fullTicks,
+          disk,
+          full: false,
+        },
+        { id: `${id} ends`, at: at + ticks, disk, slowTicks: 0 },
+      ];
+    },
+  },
+  // What a boot makes of the files that the last one left shows only to the next, before a snapshot replaces them.
+  'crash loop': {
+    harm: 'apart',
+    isFor: ({ hasLog }) => hasLog,
+    steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
+      const crash = one(draw, nodes);
+      const every = anyScale(draw, Math.ceil(ticks / TURNS_MAX) + 1, ticks);
+      const slowTicks = anyScale(draw, 1, Math.min(Math.ceil(every / 16), shortTicks));
+      return [
+        { id: `${id} is slow`, at, disk: crash, slowTicks },
+        { id, every, first: at, last: at + ticks - 1, crash, restartAfter: 1 },
+        { id: `${id} ends`, at: at + ticks, disk: crash, slowTicks: 0 },
       ];
     },
   },
@@ -207,6 +282,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   // What did not fit is taken back, and that has to be safe, too.
   'power failure on a full disk': {
+    focus: 'disks',
     harm: 'disks',
     isFor: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes }) => {
@@ -245,6 +321,23 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       return [
         { id, at, removeOwner: owner, by: first },
         { id: `${id} ends`, at: at + ticks, addOwner: owner, by: second },
+      ];
+    },
+  },
+  // What it had comes from several others, of which one is behind.
+  'dead owner removed': {
+    focus: 'ranges',
+    harm: 'moves',
+    isFor: ({ hasSpareOwners }) => hasSpareOwners,
+    steps: (draw, { id, at, ticks }, { nodes }) => {
+      const [owner, by] = someOf(draw, nodes, 2) as [Address, Address];
+      const before = Math.ceil(ticks / 2);
+      const then = at + before;
+      return [
+        missedWrites({ id: `${id} misses`, at, ticks: before }, { nodes: [by] }),
+        { id: `${id} dies`, at: then, crash: { nodes: [owner] }, restartAfter: ticks - before },
+        { id, at: then, removeOwner: owner, by },
+        { id: `${id} ends`, at: at + ticks, addOwner: owner, by },
       ];
     },
   },
@@ -291,6 +384,10 @@ function crashes(
     { id, at, ...crash, ...atFirst, restartAfter },
     { id: `${id} again`, at: again, ...crash, restartAfter },
   ];
+}
+
+function missedWrites({ id, at, ticks }: Span, to: Target): FaultStep {
+  return { id, at, link: { loss: 1 }, to, messages: ['replicaRequest', 'copy'], for: ticks };
 }
 
 /** All links, or those of one node in one direction. */
