@@ -22,9 +22,9 @@ export function coordinatorOn(
   setting: CoordinatorSetting = {},
 ): Coordinator {
   const { pending = 'none', countHints = false, epochCheck = false, clock = 'wall' } = setting;
-  const { isUp = () => true, isOver = () => false, hint } = setting;
+  const { isUp = () => true, hint } = setting;
   const { refusedBy = () => undefined, answer = () => undefined } = setting;
   const rules = { pending, countHints, epochCheck };
-  const view = { ring, isUp, isOver, hint, refusedBy, answer };
+  const view = { ring, isUp, hint, refusedBy, answer };
   return new Coordinator(host, options, rules, new VersionClock(host, { clock }), view);
 }

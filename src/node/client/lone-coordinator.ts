@@ -11,7 +11,6 @@ import type { Message } from '../message';
 import { type OperatorOptions, OperatorRing } from '../ring/operator-ring';
 import { RING_CHANGE, type RingOptions } from '../ring/ring-policy';
 import { Coordinator } from '../store/coordinator';
-import { isGraceOver } from '../store/lifetimes';
 import type { StoreOptions } from '../store/store';
 import type { Answer, Operation, StoreMessage } from '../store/store-messages';
 import { VersionClock } from '../store/version-clock';
@@ -50,7 +49,6 @@ export class LoneCoordinator implements Program {
       isUp,
       // It has no disk to keep them on.
       hint: undefined,
-      isOver: (record) => isGraceOver(record, store, host.wallNow()),
       refusedBy: (node) => {
         this.ring.compareWith(node);
       },

@@ -54,8 +54,6 @@ export interface CoordinatorView {
   ring(): RingVersion;
   /** Whether this node believes that another is there. */
   isUp(node: Address): boolean;
-  /** True for a tombstone whose grace is over: replicas may be about to forget it. */
-  isOver(record: StoredRecord): boolean;
   /** Keeps a write for a replica that did not take it; undefined where nobody does. */
   readonly hint: ((home: Address, key: string, record: StoredRecord) => void) | undefined;
   /** Is told of a replica that goes by another ring than the request was made by. */
@@ -290,7 +288,7 @@ export class Coordinator {
   private endIfHeld(progress: OperationInProgress): void {
     const { answers, done, quorum, repair } = progress;
     const { record, lacking } = repair!;
-    const stale = staleAmong(answers, record, this.view.isOver(record));
+    const stale = staleAmong(answers, record);
     if (lacking.size > 0 && !quorum.isMetBy(done.filter((node) => !stale.includes(node)))) return;
     for (const node of lacking) noteHeld(progress, node, record);
     lacking.clear();
@@ -325,7 +323,7 @@ export class Coordinator {
   ): Address[] {
     if (record === undefined) return [];
     const replicas = quorum.targets.filter(({ home }) => home === undefined);
-    const stale = staleAmong(answers, record, this.view.isOver(record));
+    const stale = staleAmong(answers, record);
     return stale.filter((node) => replicas.some(({ address }) => address === node));
   }
 

@@ -63,7 +63,8 @@ export class Lifetimes {
 
   /** True for what is deleted, or has expired, and whose grace is over. */
   isOver(record: StoredRecord): boolean {
-    return isGraceOver(record, this.options, this.host.wallNow());
+    const isGone = record.deleted || isExpired(record, this.host.wallNow());
+    return isGone && this.isLate(record.version);
   }
 
   /** True for a version of so long ago that a tombstone which outdates it may be forgotten. */
@@ -92,12 +93,6 @@ export class Lifetimes {
     if (!record.deleted) return record.expiresAt;
     return graceTicks === undefined ? undefined : record.version.timestamp + graceTicks;
   }
-}
-
-/** True for what is deleted, or has expired, and whose grace is over. */
-export function isGraceOver(record: StoredRecord, options: LifetimeOptions, now: number): boolean {
-  const isGone = record.deleted || isExpired(record, now);
-  return isGone && isPastGrace(record.version, options, now);
 }
 
 /** True for a version whose tombstone, if it has one, may be forgotten. */

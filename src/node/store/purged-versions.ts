@@ -15,15 +15,22 @@ export class PurgedVersions {
 
   /** The tombstone of this version is forgotten. */
   add(key: string, version: Version): void {
+    // An older tombstone may come again after a newer one is forgotten.
+    if (this.outdate(key, version)) return;
     this.latest.set(key, version);
     if (this.latest.size < KEYS_MIN) return;
     this.earlier = this.latest;
     this.latest = new Map();
   }
 
+  /** The newest tombstone of a key that is forgotten. */
+  of(key: string): Version | undefined {
+    return this.latest.get(key) ?? this.earlier.get(key);
+  }
+
   /** Whether a version of a key was outdated by a tombstone that is forgotten. */
   outdate(key: string, version: Version): boolean {
-    const purged = this.latest.get(key) ?? this.earlier.get(key);
+    const purged = this.of(key);
     return purged !== undefined && compareVersions(version, purged) <= 0;
   }
 }

@@ -1,7 +1,7 @@
 /** What replicas answered to a read: the newest of it, and who has less. */
 
 import type { Address } from '../address';
-import { compareRecords, newest, type StoredRecord } from './record';
+import { compareRecords, compareVersions, newest, type StoredRecord } from './record';
 import type { ReplicaReply } from './store-messages';
 
 /** The first reply of a node that was asked. */
@@ -17,18 +17,13 @@ export function newestFound(answers: readonly Answered[]): StoredRecord | undefi
   return found;
 }
 
-/**
- * Those that answered with something older than this record, or with nothing.
- * @param isOver for a tombstone that replicas may be about to forget: who has nothing may have done so
- */
-export function staleAmong(
-  answers: readonly Answered[],
-  record: StoredRecord,
-  isOver: boolean,
-): Address[] {
-  const stale = answers.filter(({ reply: { reason, found } }) => {
+/** Those that answered with something older than this record, or with nothing though they have not forgotten it. */
+export function staleAmong(answers: readonly Answered[], record: StoredRecord): Address[] {
+  const stale = answers.filter(({ reply: { reason, found, replaced } }) => {
     if (reason === 'wrong epoch') return false;
-    return found[0] === undefined ? !isOver : compareRecords(found[0], record) < 0;
+    if (found[0] !== undefined) return compareRecords(found[0], record) < 0;
+    const forgotten = replaced?.[0];
+    return forgotten === undefined || compareVersions(forgotten.version, record.version) < 0;
   });
   return stale.map(({ from }) => from);
 }

@@ -68,7 +68,7 @@ interface Carried extends RequestId {
   readonly reason: Reason;
   /** What was found, or made. */
   readonly record: StoredRecord | undefined;
-  /** Of a put that was carried out: what was there before, if anything; undefined where that is not told. */
+  /** What was there before, if anything; undefined where that is not told. */
   readonly replaced: readonly StoredRecord[] | undefined;
 }
 
@@ -92,6 +92,8 @@ export interface ReplicaListener {
   written(key: string, replicas: readonly Asked[]): void;
   /** A copy from another replica is stored, or was not needed. */
   copyStored(key: string, from: Address): void;
+  /** A write is over, stored or refused: its key can be given up unless another is in progress. */
+  writeEnded(): void;
   /** Everything that storage held before this boot is here. */
   recovered(): void;
   /** The grace of the tombstone, or of the expired value, under a key is over. */
@@ -150,11 +152,6 @@ export class Replica {
   /** What storage holds under a key that is not given up, a tombstone included. */
   get(key: string): StoredRecord | undefined {
     return this.leaving.has(key) ? undefined : this.records.get(key);
-  }
-
-  /** True for a tombstone whose grace is over: replicas may be about to forget it. */
-  isOver(record: StoredRecord): boolean {
-    return this.lifetimes.isOver(record);
   }
 
   onRequest(from: Address, request: ReplicaRequest): void {
@@ -254,7 +251,9 @@ export class Replica {
     if (operation === 'read') {
       const isPurged = this.leaving.get(key)?.purged !== undefined;
       const stored = isPurged ? this.records.get(key) : this.get(key);
-      this.reply(askers, request, isAlive(stored, now) ? '' : 'no such key', stored);
+      const forgotten = stored === undefined ? this.purged.of(key) : undefined;
+      const reason = isAlive(stored, now) ? '' : 'no such key';
+      this.reply(askers, request, reason, stored, forgotten && tombstone(forgotten));
       return;
     }
     const latest = this.latest(key);
@@ -365,6 +364,7 @@ export class Replica {
     if (stored) this.store(key, this.winner(this.records.get(key), record));
     this.endWrite(key, purpose, stored);
     for (const goOn of then) goOn(stored);
+    this.listener.writeEnded();
   }
 
   private endWrite(key: string, purpose: Purpose, stored: boolean): void {
@@ -426,7 +426,10 @@ export class Replica {
       reason,
       version: this.get(key)?.version ?? NO_VERSION,
     });
-    const tells = ok && operation === 'put' && this.options.tellsReplaced !== false;
+    const tells =
+      operation === 'read'
+        ? before !== undefined
+        : ok && operation === 'put' && this.options.tellsReplaced !== false;
     const replaced = !tells ? undefined : before === undefined ? [] : [before];
     const carried = { client, request: number, operation, reason, record, replaced };
     // A read that comes again may be of a quorum of another ring: what it is to hear is what is here now.

@@ -98,6 +98,11 @@ export class Stabilizer {
     this.state.offers.offer([key]);
   }
 
+  /** A key that could not be given up while it was being written can be now, also where nothing came of that. */
+  onWriteEnded(): void {
+    this.dropAcknowledged();
+  }
+
   onOffer(from: Address, entries: readonly KeyVersion[]): void {
     const { replica, exchange } = this.state;
     if (replica.recovering) return;

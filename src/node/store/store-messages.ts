@@ -136,7 +136,10 @@ export interface ReplicaReply extends RequestId {
    * record that it made, without its value; what is stored is that or newer. Empty or one record.
    */
   readonly found: readonly StoredRecord[];
-  /** Of a put that was carried out: what was there before, a tombstone included. Empty or one record. */
+  /**
+   * Of a put that was carried out: what was there before, a tombstone included. Of a read that found nothing: the
+   * tombstone that was forgotten there, if that is known. Empty or one record.
+   */
   readonly replaced?: readonly StoredRecord[] | undefined;
 }
 

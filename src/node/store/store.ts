@@ -186,11 +186,9 @@ export class Store {
     });
     const rules = { pending, epochCheck, countHints: options.hints?.countTowardW ?? false };
     const hint = this.hints?.onMissed.bind(this.hints);
-    const isOver = this.replica.isOver.bind(this.replica);
     this.coordinator = new Coordinator(host, options, rules, this.clock, {
       ring: () => ground.ring(),
       isUp,
-      isOver,
       hint,
       refusedBy: (node) => ground.refusedBy?.(node),
       answer: (to, answer) => {
@@ -524,6 +522,9 @@ export class Store {
       copyStored: (key, from) => {
         this.stabilizer.onCopyStored(key, from);
         this.streams.onCopyStored(key);
+      },
+      writeEnded: () => {
+        this.stabilizer.onWriteEnded();
       },
       recovered: () => {
         this.stabilizer.onRecovered();

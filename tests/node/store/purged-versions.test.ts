@@ -11,6 +11,12 @@ test('a forgotten tombstone outdates what was not written after it, of its key a
   expect([...outdated, purged.outdate('l', at(4))]).toEqual([true, true, false, false]);
 });
 
+test('an older one that is forgotten later does not take its place', () => {
+  const purged = new PurgedVersions();
+  for (const timestamp of [3, 7, 5]) purged.add('k', at(timestamp));
+  expect(purged.of('k')).toEqual(at(7));
+});
+
 test('the latest are known, however many there are, and the others dropped', () => {
   const purged = new PurgedVersions();
   for (let i = 0; i < 2 * MANY; i++) purged.add(`k${i}`, at(5));

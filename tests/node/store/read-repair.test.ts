@@ -221,21 +221,29 @@ describe('blocking', () => {
   });
 });
 
-test('a tombstone whose grace is over is not given to those who may have forgotten it', () => {
+function replyOfForgotten(timestamp: number): ReplicaReply {
+  return { ...replyOf(), replaced: [recordOf(timestamp, true)] };
+}
+
+test('a tombstone is not given to those who have forgotten it, or a newer one', () => {
   for (const readRepair of ['async', 'blocking'] as const) {
-    const { coordinator, ends, repaired } = reading(readRepair, { isOver: () => true });
+    const { coordinator, ends, repaired } = reading(readRepair);
     coordinator.onReply(11, replyOf(recordOf(5, true)));
-    coordinator.onReply(12, replyOf());
-    coordinator.onReply(13, replyOf());
+    coordinator.onReply(12, replyOfForgotten(5));
+    coordinator.onReply(13, replyOfForgotten(6));
     expect(repaired()).toEqual([]);
     expect(ends()).toEqual(["fail ''"]);
   }
 });
 
-test('a tombstone whose grace is over goes to those who have something older', () => {
-  const { coordinator, ends, repaired, held } = reading('blocking', { isOver: () => true });
+test.each([
+  ['have something older', replyOf(recordOf(3))],
+  ['have forgotten an older one', replyOfForgotten(3)],
+  ['never had anything', replyOf()],
+])('a tombstone goes to those who %s', (_, reply) => {
+  const { coordinator, ends, repaired, held } = reading('blocking');
   coordinator.onReply(11, replyOf(recordOf(5, true)));
-  coordinator.onReply(12, replyOf(recordOf(3)));
+  coordinator.onReply(12, reply);
   expect(repaired()).toEqual([12]);
   expect(ends()).toEqual([]);
   held(12, 5);

@@ -72,6 +72,7 @@ function setUp(
   const index = new Map<string, StoredRecord>();
   const replica: Replica = new Replica(host, options, storage, {
     written: (key) => told.push(`written ${key}`),
+    writeEnded: () => undefined,
     copyStored: (key, from) => told.push(`copy of ${key} from n${from}`),
     recovered: () => told.push('recovered'),
     over: (key) => replica.purge(key),
@@ -715,7 +716,7 @@ describe('a tombstone whose grace is over', () => {
     replica.onRequest(COORDINATOR, requestOf('read', 0));
     expect(host.take()).toMatchObject([{ message: { ok: false, found: [recordOf(5, true)] } }]);
     settle();
-    expect(ask(requestOf('read', 0)).found).toEqual([]);
+    expect(ask(requestOf('read', 0))).toMatchObject({ found: [], replaced: [recordOf(5, true)] });
   });
 
   test('stays while something newer is being stored', () => {
@@ -733,7 +734,7 @@ describe('a tombstone whose grace is over', () => {
     host.now = 70;
     start();
     settle();
-    expect(replica.isOver(replica.get('k')!)).toBe(true);
+    expect(replica.get('k')).toEqual(recordOf(5, true));
     passUntil(70);
     expect([replica.get('k'), host.stored.size]).toEqual([undefined, 0]);
   });
