@@ -37,9 +37,9 @@ export function drawnFaults(
 ): FaultStep[] {
   const focus = oneOf(random.stream('search: focus'), [undefined, ...FOCUSES]);
   const drawn = Object.entries(FAULT_KINDS).flatMap(([name, kind]) => {
-    const { harm, isFor, steps } = kind;
+    const { focuses = [], harm, isFor, steps } = kind;
     const draw = random.stream(`search: ${name}`);
-    const role = focus === undefined ? 'equal' : kind.focus === focus ? 'main' : 'minor';
+    const role = focus === undefined ? 'equal' : focuses.includes(focus) ? 'main' : 'minor';
     const isDrawn = draw.between(0, 1) < CHANCES[role];
     if (!isDrawn || (harm !== undefined && !harms.has(harm)) || isFor?.(struck) === false)
       return [];

@@ -35,8 +35,8 @@ export interface Span {
 export const FOCUSES = ['disks', 'ranges', 'order'] as const;
 
 interface FaultKind {
-  /** In runs with this focus it is there more likely, and nearly all the time. */
-  readonly focus?: (typeof FOCUSES)[number];
+  /** In runs with one of these it is there more likely, and nearly all the time. */
+  readonly focuses?: readonly (typeof FOCUSES)[number][];
   /** What it does to a store: it is drawn where the settings promise to survive that. */
   readonly harm?: Harm;
   /** Where there is something for it to strike; everywhere unless given. */
@@ -110,19 +110,19 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     ],
   },
   duplicates: {
-    focus: 'order',
+    focuses: ['order'],
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { duplicate: oneOf(draw, SHARES) }, ...links(draw, nodes), for: ticks },
     ],
   },
   reordering: {
-    focus: 'order',
+    focuses: ['order'],
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { reorder: oneOf(draw, SHARES) }, ...links(draw, nodes), for: ticks },
     ],
   },
   delay: {
-    focus: 'order',
+    focuses: ['order'],
     harm: 'late',
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const maxTicks = anyScale(draw, 1, Math.min(ticks, shortTicks));
@@ -131,7 +131,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   hold: {
-    focus: 'order',
+    focuses: ['order'],
     harm: 'late',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { hold: true }, ...links(draw, nodes), for: ticks },
@@ -139,7 +139,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   // All else goes on meanwhile, so that they come to a store that is far ahead of them.
   'some messages held': {
-    focus: 'order',
+    focuses: ['order'],
     harm: 'late',
     isFor: ({ keys }) => keys.length > 0,
     steps: (draw, { id, at, ticks }, { nodes }) => {
@@ -149,13 +149,13 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   // Nobody takes that replica for down, and so nobody brings it up to date when it is back.
   'missed writes': {
-    focus: 'ranges',
+    focuses: ['ranges'],
     harm: 'apart',
     isFor: ({ keys }) => keys.length > 0,
     steps: (draw, span, { nodes }) => [missedWrites(span, one(draw, nodes))],
   },
   pause: {
-    focus: 'order',
+    focuses: ['order'],
     harm: 'late',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, pause: some(draw, nodes), for: ticks },
@@ -184,7 +184,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   'slow disk': {
-    focus: 'disks',
+    focuses: FOCUSES,
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const disk = some(draw, nodes);
       return [
@@ -194,7 +194,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   'full disk': {
-    focus: 'disks',
+    focuses: ['disks'],
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const disk = some(draw, nodes);
       return [
@@ -205,7 +205,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   // Slow as well, so that more is waiting for it when it turns out not to fit.
   'full disk in the middle': {
-    focus: 'disks',
+    focuses: ['disks'],
     isFor: ({ hasLog }) => hasLog,
     steps: (draw, { id, ticks }, { nodes, shortTicks }) => {
       const node = oneOf(draw, nodes);
@@ -224,7 +224,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   // Of what is written together, or one after the other, some fits and some does not.
   'nearly full disk': {
-    focus: 'disks',
+    focuses: ['disks'],
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const disk = some(draw, nodes);
       const every = anyScale(draw, Math.ceil(ticks / TURNS_MAX) + 1, ticks);
@@ -282,7 +282,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   // What did not fit is taken back, and that has to be safe, too.
   'power failure on a full disk': {
-    focus: 'disks',
+    focuses: ['disks'],
     harm: 'disks',
     isFor: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes }) => {
@@ -326,7 +326,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   // What it had comes from several others, of which one is behind.
   'dead owner removed': {
-    focus: 'ranges',
+    focuses: ['ranges'],
     harm: 'moves',
     isFor: ({ hasSpareOwners }) => hasSpareOwners,
     steps: (draw, { id, at, ticks }, { nodes }) => {

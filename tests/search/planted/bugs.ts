@@ -1,6 +1,6 @@
 /**
- * Mistakes of kinds that real systems had, each a change of one place in the node's code that no test notices but a
- * search: whoever writes one that does takes the mistake off the list.
+ * Mistakes of kinds that real systems had, each a change of one place in the node's code that `make test` does not
+ * notice: whoever writes a test that does takes the mistake off the list.
  */
 
 export interface PlantedBug {
@@ -15,28 +15,6 @@ export interface PlantedBug {
 }
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
-  {
-    name: 'old log overwritten',
-    effect:
-      'After a snapshot that did not fit the next one writes over the log that is still needed.',
-    file: 'storage/log-storage.ts',
-    right: 'this.disk.run(this.hasOldLog ? [SYNC_LOG] : [SYNC_LOG, rename], () => {',
-    wrong: 'this.disk.run([SYNC_LOG, rename], () => {',
-  },
-  {
-    name: 'old log unnoticed',
-    effect: 'The same after a restart amid a snapshot.',
-    file: 'storage/log-storage.ts',
-    right: '    this.hasOldLog = files.oldLog !== undefined;\n',
-    wrong: '',
-  },
-  {
-    name: 'log begun anew',
-    effect: 'After a snapshot that did not fit the log gets a second header in its middle.',
-    file: 'storage/log-storage.ts',
-    right: '      if (!this.hasOldLog) {\n        this.logBytes = 0;',
-    wrong: '      this.logBytes = 0;\n      if (!this.hasOldLog) {',
-  },
   {
     name: 'tombstone not stored yet',
     effect: 'A replica says that it has a tombstone, which it loses if the power fails.',
@@ -142,5 +120,54 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: 'store/replica.ts',
     right: '      this.waiting.set(request, askers);\n      coming.then.push((stored)',
     wrong: '      this.waiting.set(request, askers);\n      coming.then.splice(0, 1, (stored)',
+  },
+  {
+    name: 'streamed and dropped',
+    effect: 'A newcomer that hears of a restart takes what it was streamed for leftovers.',
+    file: 'store/stabilizer.ts',
+    right: 'this.rules.isStreamed && before !== NO_RING && before.name !== ring.name',
+    wrong: 'this.rules.isStreamed && before !== NO_RING',
+  },
+  {
+    name: 'numbers used twice',
+    effect: 'Removals that are tried again are not counted, and the log has their numbers twice.',
+    file: 'storage/log-storage.ts',
+    right: 'this.number += entries.length;',
+    wrong: 'this.number += entries.length - this.stuck.length;',
+  },
+  {
+    name: 'rebuilt too soon',
+    effect: 'A node that has lost its disk says that it is rebuilt when it has its vote back.',
+    file: 'store/store.ts',
+    right: '!this.isLost || !this.isWhole || ',
+    wrong: '!this.isLost || ',
+  },
+  {
+    name: 'answer to nothing',
+    effect: 'An answer about a tombstone that comes when none is waited for ends the node.',
+    file: 'store/tombstones.ts',
+    right: 'step?.kind !== kind ||',
+    wrong: 'step!.kind !== kind ||',
+  },
+  {
+    name: 'answer to the step before',
+    effect: 'That a replica has forgotten one tombstone is taken for its having the next.',
+    file: 'store/tombstones.ts',
+    right: 'step?.kind !== kind ||',
+    wrong: 'step === undefined ||',
+  },
+  {
+    name: 'step left behind',
+    effect: 'Answers about a tombstone are still waited for when its key is gone.',
+    file: 'store/tombstones.ts',
+    right: '    this.steps.delete(key);\n    this.toldAt.delete(key);\n',
+    wrong: '    this.toldAt.delete(key);\n',
+  },
+  {
+    name: 'forgotten twice',
+    effect: 'An order to forget that comes again while the disk is at it ends the node.',
+    file: 'store/tombstones.ts',
+    right: 'this.replica.get(key);\n      const isIt',
+    wrong: "this.replica['records'].get(key);\n      const isIt",
   },
 ];

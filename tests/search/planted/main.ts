@@ -8,12 +8,10 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { PLANTED_BUGS, type PlantedBug } from './bugs';
-import type { Search } from './find';
+import type { Searched } from './find';
 
 const HERE = 'tests/search/planted';
 const PROGRAM = 'dist/planted.js';
-const SEARCHES = 10;
-const SEEDS_MAX = 1_000;
 
 function planted({ name, file, right, wrong }: PlantedBug): Plugin {
   const path = resolve('src/node', file);
@@ -29,7 +27,7 @@ function planted({ name, file, right, wrong }: PlantedBug): Plugin {
   };
 }
 
-async function searchesFor(bug: PlantedBug): Promise<Search[]> {
+async function searchesFor(bug: PlantedBug): Promise<Searched> {
   await build({
     entryPoints: [join(HERE, 'find.ts')],
     bundle: true,
@@ -40,16 +38,15 @@ async function searchesFor(bug: PlantedBug): Promise<Search[]> {
     plugins: [planted(bug)],
     outfile: PROGRAM,
   });
-  return Array.from({ length: SEARCHES }, (_, i) => {
-    const args = [PROGRAM, join(HERE, 'store.yaml'), String(1 + i * SEEDS_MAX), String(SEEDS_MAX)];
-    const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-    if (stdout === '') throw new Error(`${bug.name}: ${stderr}`);
-    return JSON.parse(stdout) as Search;
-  });
+  const args = [PROGRAM, join(HERE, 'store.yaml')];
+  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  if (stdout === '') throw new Error(`${bug.name}: ${stderr}`);
+  return JSON.parse(stdout) as Searched;
 }
 
-function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)]!;
+function printRow(name: string, seeds: string, cpu: string, checks: readonly string[]): void {
+  const figures = `${name.padEnd(28)}${seeds.padStart(6)}${cpu.padStart(8)}  `;
+  console.log(figures + checks.join(`\n${' '.repeat(figures.length)}`));
 }
 
 async function main(): Promise<void> {
@@ -62,18 +59,13 @@ async function main(): Promise<void> {
     return;
   }
   const which = bugs.length === 1 ? '1 planted bug' : `${bugs.length} planted bugs, each`;
-  console.log(`${which} searched for ${SEARCHES} times: medians`);
-  console.log(`\n${'bug'.padEnd(28)}${'seeds'.padStart(6)}${'CPU s'.padStart(8)}  found by`);
+  console.log(`${which} searched for ten times: medians\n`);
+  printRow('bug', 'seeds', 'CPU s', ['found by']);
   let missed = 0;
   for (const bug of bugs) {
-    const searches = await searchesFor(bug);
-    const found = searches.filter(({ failure }) => failure !== undefined);
-    const isFound = 2 * found.length > SEARCHES;
+    const { isFound, seeds, cpuSeconds, checks } = await searchesFor(bug);
     if (!isFound) missed++;
-    const seeds = isFound ? String(median(searches.map((each) => each.seeds))) : '-';
-    const cpu = median(searches.map(({ cpuSeconds }) => cpuSeconds)).toFixed(1);
-    const checks = [...new Set(found.map(({ failure }) => failure!.check))].join(', ');
-    console.log(`${bug.name.padEnd(28)}${seeds.padStart(6)}${cpu.padStart(8)}  ${checks}`);
+    printRow(bug.name, `${isFound ? '' : '>'}${seeds}`, cpuSeconds.toFixed(1), checks);
   }
   console.log(missed === 0 ? '\nAll were found.' : `\n${missed} were not found.`);
   if (missed > 0) process.exitCode = 1;
