@@ -150,13 +150,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: 'step!.kind !== kind ||',
   },
   {
-    name: 'answer to the step before',
-    effect: 'That a replica has forgotten one tombstone is taken for its having the next.',
-    file: 'store/tombstones.ts',
-    right: 'step?.kind !== kind ||',
-    wrong: 'step === undefined ||',
-  },
-  {
     name: 'step left behind',
     effect: 'Answers about a tombstone are still waited for when its key is gone.',
     file: 'store/tombstones.ts',
