@@ -2,7 +2,7 @@
 
 import type { FaultStep } from '../scenario/fault-plan';
 import type { RandomRoot, Stream } from '../simulation/random';
-import { FAULT_KINDS, FOCUSES, type Span, type Struck } from './fault-kinds';
+import { FAULT_KINDS, type Focus, FOCUSES, type Span, type Struck } from './fault-kinds';
 import { anyScale, oneOf } from './scales';
 import type { Harm } from './survived';
 
@@ -35,7 +35,7 @@ export function drawnFaults(
   harms: ReadonlySet<Harm>,
   times: Times,
 ): FaultStep[] {
-  const focus = oneOf(random.stream('search: focus'), [undefined, ...FOCUSES]);
+  const focus = drawnFocus(random.stream('search: focus'), struck, harms);
   const drawn = Object.entries(FAULT_KINDS).flatMap(([name, kind]) => {
     const { focuses = [], harm, isFor, steps } = kind;
     const draw = random.stream(`search: ${name}`);
@@ -55,6 +55,17 @@ export function drawnFaults(
     return plan;
   });
   return [...drawn, ...blackout(random, prefix, struck, harms, times)];
+}
+
+/** None in a quarter of all runs, nor where the cluster has too little of what it is about. */
+function drawnFocus(draw: Stream, struck: Struck, harms: ReadonlySet<Harm>): Focus | undefined {
+  const focus = oneOf(draw, [undefined, ...FOCUSES]);
+  const applies = {
+    disks: struck.hasLog,
+    ranges: struck.hasSpareOwners && harms.has('moves'),
+    order: struck.keys.length > 0 && harms.has('late'),
+  };
+  return focus !== undefined && applies[focus] ? focus : undefined;
 }
 
 /** Now and then, for a moment or for long, and some at the same time. */

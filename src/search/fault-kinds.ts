@@ -33,10 +33,11 @@ export interface Span {
 
 /** What a run may put to the test above all: disks that refuse, ranges that move, messages out of their order. */
 export const FOCUSES = ['disks', 'ranges', 'order'] as const;
+export type Focus = (typeof FOCUSES)[number];
 
 interface FaultKind {
   /** In runs with one of these it is there more likely, and nearly all the time. */
-  readonly focuses?: readonly (typeof FOCUSES)[number][];
+  readonly focuses?: readonly Focus[];
   /** What it does to a store: it is drawn where the settings promise to survive that. */
   readonly harm?: Harm;
   /** Where there is something for it to strike; everywhere unless given. */
