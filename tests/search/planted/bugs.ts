@@ -60,14 +60,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: 'if (version === undefined) continue;',
   },
   {
-    name: 'read before its repair',
-    effect: 'A read that mends replicas ends with the next answer, before they have what it found.',
-    file: 'store/coordinator.ts',
-    right:
-      '    if (lacking.size > 0 && !quorum.isMetBy(done.filter((node) => !stale.includes(node)))) return;\n',
-    wrong: '',
-  },
-  {
     name: 'newer tombstone forgotten',
     effect: 'A late order to forget a tombstone removes a newer one.',
     file: 'store/tombstones.ts',
@@ -129,13 +121,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: 'this.rules.isStreamed && before !== NO_RING',
   },
   {
-    name: 'numbers used twice',
-    effect: 'Removals that are tried again are not counted, and the log has their numbers twice.',
-    file: 'storage/log-storage.ts',
-    right: 'this.number += entries.length;',
-    wrong: 'this.number += entries.length - this.stuck.length;',
-  },
-  {
     name: 'rebuilt too soon',
     effect: 'A node that has lost its disk says that it is rebuilt when it has its vote back.',
     file: 'store/store.ts',
@@ -162,5 +147,19 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: 'store/tombstones.ts',
     right: 'this.replica.get(key);\n      const isIt',
     wrong: "this.replica['records'].get(key);\n      const isIt",
+  },
+  {
+    name: 'copy of a key that left',
+    effect: 'A copy that waited for a write ends the node if the key was given up meanwhile.',
+    file: 'store/replica.ts',
+    right: 'const { version } = this.records.get(key)!;',
+    wrong: 'const { version } = this.get(key)!;',
+  },
+  {
+    name: 'asked about what is gone',
+    effect: 'A key is written again, and a replica is still asked about its tombstone.',
+    file: 'store/tombstones.ts',
+    right: '?? []) this.keysOf(node).delete(key);',
+    wrong: '?? []) if (this.view.isUp(node)) this.keysOf(node).delete(key);',
   },
 ];
