@@ -103,6 +103,16 @@ test('no more nodes lose their disks than leave one of those that acknowledged a
   expect(Math.max(...beyond)).toBeGreaterThan(1);
 });
 
+test('in runs that are about disks most kinds of their faults meet', () => {
+  const kindsWith = (seed: string) => {
+    const kinds = drawnScenario(SAFE, seed).faults.map(({ id }) => id.replace(/ \d+.*/, ''));
+    return new Set(kinds.filter((kind) => /(full|slow) disk/.test(kind))).size;
+  };
+  // Four of the five meet in 16 % of the runs, and would in 5 % if each run had a third of all kinds.
+  const seeds = Array.from({ length: 400 }, (_, i) => String(i));
+  expect(seeds.filter((seed) => kindsWith(seed) >= 4).length).toBeGreaterThan(40);
+});
+
 function failureIn(scenario: Scenario, seed: string) {
   const judge = new Judge(scenario);
   return failureOf(judge.finish(runScenario(scenario, seed, judge.sinks)));
