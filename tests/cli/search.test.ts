@@ -110,8 +110,9 @@ test.each([
 });
 
 test('a run in which nothing that was drawn can be judged by an added check is good', async () => {
-  // No node of its first run restarts: there is no log to judge.
-  const { code, lastLine } = await ask(a.here, 'search', STORE, '--faults', '--seeds', '13..14');
+  // Without clients there is no read to judge, whatever a seed draws.
+  a.here.write('idle.yaml', readFileSync(STORE, 'utf8').replace(/^workload:.*/ms, ''));
+  const { code, lastLine } = await search('idle.yaml', '--faults', '--seeds', '1..2');
   expect(lastLine).toMatch(/^All 2 runs came out as expected\./);
   expect(code).toBe(0);
 });
