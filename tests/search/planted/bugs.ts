@@ -114,13 +114,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: '      this.waiting.set(request, askers);\n      coming.then.splice(0, 1, (stored)',
   },
   {
-    name: 'streamed and dropped',
-    effect: 'A newcomer that hears of a restart takes what it was streamed for leftovers.',
-    file: 'store/stabilizer.ts',
-    right: 'this.rules.isStreamed && before !== NO_RING && before.name !== ring.name',
-    wrong: 'this.rules.isStreamed && before !== NO_RING',
-  },
-  {
     name: 'step left behind',
     effect: 'Answers about a tombstone are still waited for when its key is gone.',
     file: 'store/tombstones.ts',
@@ -140,13 +133,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: 'store/coordinator.ts',
     right: 'compareVersions(options.version, NO_VERSION) > 0',
     wrong: 'options.version.timestamp > 0',
-  },
-  {
-    name: 'forgotten before stored',
-    effect: 'An order to forget a tombstone that is still being stored ends the node.',
-    file: 'store/tombstones.ts',
-    right: 'this.replica.get(key);\n      const isIt',
-    wrong: "this.replica['latest'](key);\n      const isIt",
   },
   {
     name: 'asked again while storing',
@@ -169,5 +155,13 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: 'store/coordinator.ts',
     right: 'if (lacking.size > 0 && !quorum',
     wrong: 'if (record.deleted && lacking.size > 0 && !quorum',
+  },
+  {
+    name: 'numbers used twice',
+    effect:
+      'Removals that are tried again alone are not counted, and the log has their numbers twice.',
+    file: 'storage/log-storage.ts',
+    right: 'this.number += entries.length;',
+    wrong: 'if (changes.length > this.stuck.length) this.number += entries.length;',
   },
 ];
