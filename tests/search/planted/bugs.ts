@@ -36,7 +36,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: 'store/tombstones.ts',
     right:
       'const isIt = stored?.deleted === true && compareVersions(stored.version, version) === 0;',
-    wrong: 'const isIt = stored !== undefined;',
+    wrong: 'const isIt = stored !== undefined && compareVersions(stored.version, version) >= 0;',
   },
   {
     name: 'hint taken back twice',
@@ -50,7 +50,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     effect: 'A newcomer takes a key for had of which it has something older.',
     file: 'store/streams.ts',
     right: 'return stored !== undefined && compareVersions(stored.version, version) >= 0;',
-    wrong: 'return stored !== undefined;',
+    wrong: 'return stored !== undefined && compareVersions(version, version) >= 0;',
   },
   {
     name: 'any copy will do',
@@ -65,7 +65,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: 'store/tombstones.ts',
     right:
       'const isIt = stored?.deleted === true && compareVersions(stored.version, version) === 0;',
-    wrong: 'const isIt = stored?.deleted === true;',
+    wrong:
+      'const isIt = stored?.deleted === true && compareVersions(stored.version, version) >= 0;',
   },
   {
     name: 'late removal',
@@ -114,13 +115,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: '      this.waiting.set(request, askers);\n      coming.then.splice(0, 1, (stored)',
   },
   {
-    name: 'step left behind',
-    effect: 'Answers about a tombstone are still waited for when its key is gone.',
-    file: 'store/tombstones.ts',
-    right: '    this.steps.delete(key);\n    this.toldAt.delete(key);\n',
-    wrong: '    this.toldAt.delete(key);\n',
-  },
-  {
     name: 'forgotten twice',
     effect: 'An order to forget that comes again while the disk is at it ends the node.',
     file: 'store/tombstones.ts',
@@ -150,18 +144,26 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: 'if (changes.length > this.stuck.length) this.logBytes += bytes;',
   },
   {
-    name: 'read before its repair',
-    effect: 'A read that found a value ends with the next answer, before a quorum has that.',
-    file: 'store/coordinator.ts',
-    right: 'if (lacking.size > 0 && !quorum',
-    wrong: 'if (record.deleted && lacking.size > 0 && !quorum',
-  },
-  {
     name: 'numbers used twice',
     effect:
       'Removals that are tried again alone are not counted, and the log has their numbers twice.',
     file: 'storage/log-storage.ts',
     right: 'this.number += entries.length;',
     wrong: 'if (changes.length > this.stuck.length) this.number += entries.length;',
+  },
+  {
+    name: 'newer write forgotten',
+    effect:
+      'A write that is refused takes with it the note of a newer one, so that an older one may follow that in the log.',
+    file: 'store/replica.ts',
+    right: 'if (this.accepted.get(key) === write)',
+    wrong: 'if (!stored || this.accepted.get(key) === write)',
+  },
+  {
+    name: 'no hints left',
+    effect: 'A hint that did not fit ends the node if nothing is kept for its replica any more.',
+    file: 'store/hints.ts',
+    right: 'const records = this.hints.get(home)?.records;',
+    wrong: 'const { records } = this.hints.get(home)!;',
   },
 ];
