@@ -72,7 +72,7 @@ export class Stabilizer {
     // What storage holds is looked at once all of it is here.
     if (this.options.rebalance === false || this.state.replica.recovering) return;
     if (this.rules.isStreamed && before !== NO_RING && before.name !== ring.name) {
-      this.dropLeftovers();
+      this.dropLeftovers(ring);
     }
     this.review(before);
   }
@@ -163,16 +163,17 @@ export class Stabilizer {
 
   /**
    * What is here of what a movement that begins is to bring was left behind when this node had it last. It may have
-   * been down since: nothing of it may be taken for what is brought.
+   * been down since: nothing of it may be taken for what is brought. Returns false where there is nothing.
    */
-  private dropLeftovers(): void {
-    const { current, next = current } = this.ring;
+  dropLeftovers({ current, next = current }: RingVersion): boolean {
     const { self } = this.host;
     const { replicas } = this.options;
     const gained = current.arcsOf(self, replicas).reduce(arcsWithout, next.arcsOf(self, replicas));
     const { index, replica } = this.state;
     const points = gained.map((arc) => index.pointsOf(arc));
-    for (const key of index.keysIn(points)) replica.drop(key);
+    const keys = index.keysIn(points);
+    for (const key of keys) replica.drop(key);
+    return keys.length > 0;
   }
 
   /** Looks at the keys that have other owners than by a ring before, and offers all that is under way. */

@@ -8,7 +8,8 @@ import type { DiskResult, DiskToken, Host, TimerKind } from '../host';
 import type { Message } from '../message';
 import { type Arc, arcsHold, commonArcs, mergeArcs } from '../ring/arcs';
 import type { RingSettings } from '../ring/ring-settings';
-import type { KeptRing } from '../ring/ring-text';
+import type { RingState } from '../ring/ring-state';
+import { type KeptRing, nameOf } from '../ring/ring-text';
 import type { RingVersion } from '../ring/ring-version';
 import { makeStorage } from '../storage/make-storage';
 import type { Storage } from '../storage/storage';
@@ -84,7 +85,7 @@ export interface KeysFrom {
 export interface StoreGround {
   /** The version of the ring that this node goes by now. */
   ring(): RingVersion;
-  /** The version of that name, which this node went by in an earlier boot, as far as that can be told. */
+  /** The version of that name, which this node went by or is about to, as far as that can be told. */
   ringNamed?(name: string): RingVersion | undefined;
   /** Whether this node believes that another is there. */
   isUp?(node: Address): boolean;
@@ -133,6 +134,8 @@ export class Store {
   private isLost = false;
   /** Whether the other replicas have brought all of it. */
   private isWhole = false;
+  /** Nothing is answered by a ring of an earlier epoch: keys of that are given up. */
+  private oldestEpoch = 0;
 
   constructor(
     private readonly host: Host,
@@ -214,6 +217,7 @@ export class Store {
 
   /** Stores what must outlive a restart of the ring; `then` is told whether it is there. */
   keepRing(ring: KeptRing, then: (isKept: boolean) => void): void {
+    this.dropLeftoversFor(ring.state);
     this.ringRecord.keep(ring, then);
   }
 
@@ -361,10 +365,21 @@ export class Store {
   private onRequest(from: Address, request: ReplicaRequest): void {
     this.clock.observe(request.version);
     const { home = 0, ring = 0 } = request.options ?? {};
-    if (ring !== 0 && ring !== this.ground.ring().agreed) this.refuseEpoch(from, request);
+    const own = this.ground.ring();
+    if (ring !== 0 && (ring !== own.agreed || own.epoch < this.oldestEpoch))
+      this.refuseEpoch(from, request);
     else if (home === 0) {
       if (!this.lacks(request.key)) this.replica.onRequest(from, request);
     } else if (!this.replica.recovering) this.hints?.onRequest(from, request);
+  }
+
+  /** Leftovers go before a movement is stored: a boot that finds both cannot tell them from what that has brought. */
+  private dropLeftoversFor(state: RingState): void {
+    const isNewMovement = state.moving.length > 0 && state.since > this.ground.ring().epoch;
+    if (!isNewMovement || !this.isStreamed || this.options.rebalance === false) return;
+    const coming = this.ground.ringNamed?.(nameOf(state));
+    if (coming !== undefined && this.stabilizer.dropLeftovers(coming))
+      this.oldestEpoch = state.since;
   }
 
   /** Whether a replica leaves a key only when those that come have all that it had. */
