@@ -179,7 +179,9 @@ export class Replica {
     // A tombstone may come again: whoever tells of it waits until it is here.
     if (isOutdated && !record.deleted) return;
     if (stored === undefined || this.wins(record, stored)) {
-      this.write(key, record, { kind: 'copy', from });
+      // It comes as the one that was forgotten: an older one would let in what was written between the two.
+      const taken = isOutdated ? tombstone(this.purged.of(key)!) : record;
+      this.write(key, taken, { kind: 'copy', from });
     } else this.listener.copyStored(key, from);
   }
 
