@@ -5,6 +5,9 @@
  * at work on this one; that is what chains of single entries forbid.
  */
 
+/** Bound once: in a jest sandbox every look-up of a global is slow. */
+const { clz32, min } = Math;
+
 const NONE = -1;
 /** The first word of a chunk is the chunk that follows; its second is unused. */
 const CHUNK_WORDS = 32;
@@ -17,6 +20,8 @@ export class PairLists {
   /** The second number of the pair that `shift` took out. */
   second = 0;
   private readonly lists: Int32Array;
+  /** A bit for each list that is not empty. */
+  private readonly filled: Int32Array;
   private chunks = new Int32Array(CHUNK_WORDS * 64);
   /** Where the first chunk begins that was never used; those before it are in lists or free. */
   private untouched = 0;
@@ -25,10 +30,21 @@ export class PairLists {
 
   constructor(count: number) {
     this.lists = new Int32Array(LIST_WORDS * count).fill(NONE);
+    this.filled = new Int32Array(Math.ceil(count / 32));
   }
 
-  isEmpty(list: number): boolean {
-    return this.lists[list * LIST_WORDS + HEAD] === NONE;
+  /** The first list from one on and before `end` that is not empty; `end` for none. */
+  firstFilled(from: number, end: number): number {
+    for (let list = from; list < end; list = (list | 31) + 1) {
+      const bits = this.filled[list >>> 5]! >> (list & 31);
+      if (bits !== 0) return min(end, list + 31 - clz32(bits & ~(bits - 1)));
+    }
+    return end;
+  }
+
+  /** The second number of the pair that `shift` would take out of a list that is not empty. */
+  nextSecond(list: number): number {
+    return this.chunks[this.lists[list * LIST_WORDS + BEGIN]! + 1]!;
   }
 
   append(list: number, first: number, second: number): void {
@@ -37,6 +53,7 @@ export class PairLists {
     let end = lists[at + END]!;
     if (lists[at + HEAD] === NONE) {
       const chunk = this.newChunk();
+      this.filled[list >>> 5]! |= 1 << (list & 31);
       lists[at + HEAD] = chunk;
       lists[at + TAIL] = chunk;
       lists[at + BEGIN] = chunk + FIRST_PAIR;
@@ -62,6 +79,7 @@ export class PairLists {
     this.second = chunks[begin + 1]!;
     const next = begin + 2;
     if (next === lists[at + END]) {
+      this.filled[list >>> 5]! &= ~(1 << (list & 31));
       lists[at + HEAD] = NONE;
       this.release(head);
     } else if (next === head + CHUNK_WORDS) {

@@ -7,6 +7,10 @@
  * that level depends on time and clock alone, all entries of one tick are always in one list, in
  * the order they came. Entries beyond the wheel's window of 2^31 ticks wait in a heap.
  *
+ * Entries of the ticks that are near have left the wheel: they stand in a list for each tick and bucket (lane and
+ * rank), in the order in which they come out. With few buckets these lists take the place of the lowest level, so that
+ * most entries never move; with many, only the tick that has come is near.
+ *
  * With a million entries nearly each look at one is a cache miss. So what an entry carries is one
  * record, and the lists hold its time beside its number: a record is written when it is queued and
  * not looked at again before its tick has come.
@@ -18,7 +22,7 @@ import { PairLists } from './pair-lists';
 const WINDOW = 0x8000_0000;
 const LEVELS = 4;
 const SLOTS = 256;
-const WORDS = SLOTS / 32;
+const FEW_BUCKETS = 8;
 /** Handles are generation * CAPACITY_MAX + entry. */
 const CAPACITY_MAX = 0x400_0000;
 const GENERATION_MAX = 0x3ff_ffff;
@@ -61,18 +65,21 @@ export class Scheduler {
   private cancelled = 0;
 
   private windowStart = 0;
-  /** A list for each bucket of the tick that has come, and behind them one for each slot. */
+  /** A list for each bucket of each near tick, and behind them one for each slot. */
   private readonly lists: PairLists;
-  private readonly occupied = new Int32Array(LEVELS * WORDS);
   private readonly overflow = new OverflowHeap();
   private readonly buckets: number;
-  /** No bucket before this one holds an entry that is due. */
-  private firstBucket: number;
+  /** So many ticks are near. They are aligned, as windows are. */
+  private readonly nearTicks: number;
+  private readonly nearLists: number;
+  /** No list before this one holds an entry. */
+  private firstList = 0;
 
   constructor(private readonly order: Order) {
     this.buckets = order.lanes * order.ranks;
-    this.firstBucket = this.buckets;
-    this.lists = new PairLists(this.buckets + LEVELS * SLOTS);
+    this.nearTicks = this.buckets <= FEW_BUCKETS ? SLOTS : 1;
+    this.nearLists = this.nearTicks * this.buckets;
+    this.lists = new PairLists(this.nearLists + LEVELS * SLOTS);
     this.grow(64);
   }
 
@@ -156,16 +163,16 @@ export class Scheduler {
   }
 
   has(handle: Handle): boolean {
-    const entry = handle % CAPACITY_MAX;
-    if (!(entry >= 0 && entry < this.untouched)) return false;
+    const entry = entryOf(handle);
+    if (entry >= this.untouched) return false;
     const generation = this.generation(entry);
-    return isQueued(generation) && generation === Math.floor(handle / CAPACITY_MAX);
+    return isQueued(generation) && handle === generation * CAPACITY_MAX + entry;
   }
 
   /** Takes an entry out; false if it came out already. */
   cancel(handle: Handle): boolean {
     if (!this.has(handle)) return false;
-    const entry = handle % CAPACITY_MAX;
+    const entry = entryOf(handle);
     this.endGeneration(entry);
     this.refs[entry] = undefined;
     // Its place is free when its list comes to it.
@@ -179,27 +186,31 @@ export class Scheduler {
    * read until the next call of `schedule`. Returns -1, the clock at `limit`, when there is none.
    */
   take(limit: number): number {
+    const { lists, nearLists } = this;
     for (;;) {
-      for (; this.firstBucket < this.buckets; this.firstBucket++) {
-        const { lists, firstBucket } = this;
-        for (
-          let entry = lists.shift(firstBucket);
-          entry !== NONE;
-          entry = lists.shift(firstBucket)
-        ) {
-          if (this.freeIfCancelled(entry)) continue;
-          this.endGeneration(entry);
-          this.free[this.freed++] = entry;
-          return entry;
-        }
+      const list = lists.firstFilled(this.firstList, nearLists);
+      this.firstList = list;
+      if (list === nearLists) {
+        if (this.moveClock(limit)) continue;
+        return NONE;
       }
-      if (!this.moveClock(limit)) return NONE;
+      const time = this.windowStart + lists.nextSecond(list);
+      if (time > limit && time > this.now) {
+        if (limit > this.now) this.stopAt(limit);
+        return NONE;
+      }
+      this.now = time;
+      const entry = lists.shift(list);
+      if (this.freeIfCancelled(entry)) continue;
+      this.endGeneration(entry);
+      this.free[this.freed++] = entry;
+      return entry;
     }
   }
 
   /** Lists what comes next in this tick and lane, as far as there is room; returns how many. */
   comingUp(entries: Int32Array): number {
-    return this.firstBucket === this.buckets ? 0 : this.lists.peek(this.firstBucket, entries);
+    return this.firstList === this.nearLists ? 0 : this.lists.peek(this.firstList, entries);
   }
 
   /** Every entry that is queued, in no order; for looking at what they carry. */
@@ -209,18 +220,19 @@ export class Scheduler {
     }
   }
 
-  /** Moves the clock towards the next entry; false if that lies beyond the limit. */
+  /** Moves the clock towards the next entry, where none is near; false if that lies beyond the limit. */
   private moveClock(limit: number): boolean {
     if (limit <= this.now) return false;
     const low = this.now - this.windowStart;
-    let span = 1; // ticks in a slot of this level
-    for (let level = 0; level < LEVELS; level++, span *= SLOTS) {
-      const slot = this.nextOccupied(level, ((low >>> (8 * level)) & 255) + 1);
-      if (slot === NONE) continue;
-      const start = this.windowStart + (low - (low % (span * SLOTS))) + slot * span;
+    for (let level = 0; level < LEVELS; level++) {
+      const passed = low >>> (8 * level); // slots of this level, in the whole window
+      const first = this.nearLists + level * SLOTS;
+      const slot = this.lists.firstFilled(first + (passed & 255) + 1, first + SLOTS) - first;
+      if (slot === SLOTS) continue;
+      const start = this.windowStart + (((passed & ~255) + slot) << (8 * level));
       if (start > limit) return this.stopAt(limit);
       this.now = start;
-      this.empty(this.buckets + level * SLOTS + slot);
+      this.empty(first + slot);
       return true;
     }
     const time = this.overflow.firstTime();
@@ -235,7 +247,7 @@ export class Scheduler {
       this.enterWindow(limit - (limit % WINDOW));
       return true;
     }
-    this.now = limit;
+    this.now = asSmall(limit);
     return false;
   }
 
@@ -248,23 +260,6 @@ export class Scheduler {
       if (time >= start + WINDOW) return;
       this.placeInWindow(time - start, this.overflow.take());
     }
-  }
-
-  /** The first occupied slot of a level from `from` on, or -1. Bits of emptied lists are cleared. */
-  private nextOccupied(level: number, from: number): number {
-    for (let slot = from; slot < SLOTS;) {
-      const word = level * WORDS + (slot >>> 5);
-      const bits = this.occupied[word]! & (-1 << (slot & 31));
-      if (bits === 0) {
-        slot = (slot | 31) + 1;
-        continue;
-      }
-      slot = (slot & ~31) + (31 - Math.clz32(bits & -bits));
-      if (!this.lists.isEmpty(this.buckets + level * SLOTS + slot)) return slot;
-      this.occupied[word]! &= ~(1 << (slot & 31));
-      slot++;
-    }
-    return NONE;
   }
 
   /** Places every entry of a list anew, in order; each moves at least one level down. */
@@ -282,17 +277,20 @@ export class Scheduler {
 
   /** @param low the entry's time, from the window's start */
   private placeInWindow(low: number, entry: number): void {
+    const list = this.listFor(low, entry);
+    if (list < this.firstList) this.firstList = list;
+    this.lists.append(list, entry, low);
+  }
+
+  private listFor(low: number, entry: number): number {
     const differing = low ^ (this.now - this.windowStart);
-    if (differing === 0) {
-      const bucket = this.words[entry * RECORD_WORDS + BUCKET]!;
-      if (bucket < this.firstBucket) this.firstBucket = bucket;
-      this.lists.append(bucket, entry, low);
-      return;
+    if (differing < this.nearTicks) {
+      return (
+        (low & (this.nearTicks - 1)) * this.buckets + this.words[entry * RECORD_WORDS + BUCKET]!
+      );
     }
     const level = (31 - Math.clz32(differing)) >>> 3;
-    const slot = (low >>> (8 * level)) & 255;
-    this.occupied[level * WORDS + (slot >>> 5)]! |= 1 << (slot & 31);
-    this.lists.append(this.buckets + level * SLOTS + slot, entry, low);
+    return this.nearLists + level * SLOTS + ((low >>> (8 * level)) & 255);
   }
 
   private generation(entry: number): number {
@@ -323,7 +321,12 @@ export class Scheduler {
   /** Frees whatever was cancelled, so that it never takes more room than what is queued. */
   private sweep(): void {
     const { lists } = this;
-    for (let list = 0; list < this.buckets + LEVELS * SLOTS; list++) {
+    const end = this.nearLists + LEVELS * SLOTS;
+    for (
+      let list = lists.firstFilled(0, end);
+      list < end;
+      list = lists.firstFilled(list + 1, end)
+    ) {
       const kept: number[] = [];
       for (let entry = lists.shift(list); entry !== NONE; entry = lists.shift(list)) {
         if (!this.freeIfCancelled(entry)) kept.push(entry, lists.second);
@@ -355,9 +358,13 @@ function asSmall(value: number): number {
   return small === value ? small : value;
 }
 
+function entryOf(handle: Handle): number {
+  return handle & (CAPACITY_MAX - 1);
+}
+
 /** An entry's generation rises when it is queued and when it comes out: odd while it is queued. */
 function isQueued(generation: number): boolean {
-  return generation % 2 === 1;
+  return (generation & 1) === 1;
 }
 
 /** A binary heap by (time, order of arrival), for the few entries beyond the wheel's window. */

@@ -40,14 +40,27 @@ test('any mix of appending, looking and taking out, beside plain arrays', () => 
           found.push(first, pair === undefined ? undefined : lists.second);
           right.push(pair?.[0] ?? -1, pair?.[1]);
         }
-        found.push(lists.isEmpty(list));
-        right.push(expected.length === 0);
+        const isFilled = lists.firstFilled(list, LISTS) === list;
+        found.push(isFilled ? lists.nextSecond(list) : undefined);
+        right.push(expected[0]?.[1]);
       }
       expect(found).toEqual(right);
     }
   };
   const runs = { seed: 20_251_121, numRuns: tries(500) };
   fc.assert(fc.property(fc.array(step, { maxLength: 60, size: 'max' }), follow), runs);
+});
+
+test('the first list that is not empty is found in any range', () => {
+  const filled = [0, 31, 32, 63, 130];
+  const lists = new PairLists(140);
+  for (const list of filled) lists.append(list, 1, 2);
+  for (let end = 0; end <= 140; end++) {
+    const starts = Array.from({ length: end + 1 }, (_, from) => from);
+    expect(starts.map((from) => lists.firstFilled(from, end))).toEqual(
+      starts.map((from) => filled.find((list) => list >= from && list < end) ?? end),
+    );
+  }
 });
 
 test('room that lists gave up is used again', () => {

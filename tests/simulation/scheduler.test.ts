@@ -49,9 +49,13 @@ function comesBefore(one: Expected, other: Expected): boolean {
 
 /** The wheel and the plain queue side by side; every answer is compared. */
 class Pair {
-  readonly wheel = new Scheduler({ lanes: LANES, ranks: RANKS });
+  readonly wheel: Scheduler;
   readonly plain = new PlainQueue();
   private readonly handles: Handle[] = [];
+
+  constructor(ranks: number) {
+    this.wheel = new Scheduler({ lanes: LANES, ranks });
+  }
 
   schedule(time: number, lane: number, rank: number): void {
     const id = this.handles.length;
@@ -150,8 +154,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('drain' as const), at: when }) },
 );
 
-function follow(steps: readonly Step[]): void {
-  const pair = new Pair();
+function followWith(ranks: number, steps: readonly Step[]): void {
+  const pair = new Pair(ranks);
   for (const each of steps) {
     const { now } = pair.plain;
     if (each.do === 'schedule') pair.schedule(timeOf(each.at, now), each.lane, each.rank);
@@ -180,7 +184,12 @@ function drained(scheduler: Scheduler, limit: number): string[] {
   return names;
 }
 
-describe('the wheel against a plain queue', () => {
+// With many ranks fewer ticks are near.
+describe.each([RANKS, 20])('the wheel of %i ranks against a plain queue', (ranks) => {
+  const follow = (steps: readonly Step[]) => {
+    followWith(ranks, steps);
+  };
+
   test('any mix of schedule, cancel and take', () => {
     fc.assert(fc.property(fc.array(step, { maxLength: 120, size: 'max' }), follow), {
       seed: 20_250_701,
@@ -204,7 +213,7 @@ describe('the wheel against a plain queue', () => {
     edges.push(2 ** 24 + 1, WINDOW - 1, WINDOW, WINDOW + 1, 2 ** 32 - 1, 2 ** 32, 3 * WINDOW);
     edges.push(5 * WINDOW - 1, 2 ** 40, 2 ** 52, Number.MAX_SAFE_INTEGER);
     for (const clock of edges) {
-      const pair = new Pair();
+      const pair = new Pair(ranks);
       pair.take(clock);
       for (const time of edges.toReversed()) if (time >= clock) pair.schedule(time, 1, 1);
       for (const time of edges) if (time >= clock) pair.schedule(time, time % 2, 0);
