@@ -1,10 +1,14 @@
 /** Work in numbered pieces on several threads, and what each piece comes to, in the order of the numbers. */
 
 import { availableParallelism } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { IS_BUNDLE } from './program-name';
 import { breathe } from './terminal';
 import { WasStopped } from './time-limit';
+
+/** For so many it pays to start a thread though only one is to work: see `startThread`. */
+const MANY_PIECES = 100;
 
 /** Does one piece: the same for its number on whichever thread. */
 export type Doing<Answer> = (piece: number) => Promise<Answer>;
@@ -31,7 +35,7 @@ export function threadsFor(pieces: number, threads = availableParallelism()): nu
 
 /**
  * What the pieces from 0 on come to, one by one. Whoever has enough breaks off.
- * @param threads 1 for this one alone
+ * @param threads so many are done at once
  * @param signal ends it early
  */
 export async function* answers<Data, Answer>(
@@ -41,7 +45,7 @@ export async function* answers<Data, Answer>(
   threads: number,
   signal?: AbortSignal,
 ): AsyncGenerator<Answer> {
-  if (threads > 1) {
+  if (threads > 1 || (IS_BUNDLE && pieces >= MANY_PIECES)) {
     yield* new Pool<Answer>({ name: work.name, data }, pieces, threads, signal).answers();
     return;
   }
@@ -50,6 +54,15 @@ export async function* answers<Data, Answer>(
     yield await does(piece);
     await breathe();
   }
+}
+
+/**
+ * All that a run makes is garbage at its end. With room for that among the young objects, and none taken for old from
+ * its start, the collector copies next to nothing.
+ */
+function startThread(workerData: Started): Worker {
+  setFlagsFromString('--no-allocation-site-pretenuring');
+  return new Worker(__filename, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 192 } });
 }
 
 /** Threads, each of which gets the next piece as soon as it is done with one. */
@@ -67,7 +80,7 @@ class Pool<Answer> {
     threads: number,
     private readonly signal: AbortSignal | undefined,
   ) {
-    this.workers = Array.from({ length: threads }, () => new Worker(__filename, { workerData }));
+    this.workers = Array.from({ length: threads }, () => startThread(workerData));
     signal?.addEventListener('abort', () => {
       this.wake?.();
     });

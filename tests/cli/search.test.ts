@@ -191,6 +191,11 @@ describe('on threads', () => {
     expect(a.here.run('search', 'flaky.yaml', '--seeds', '30', '--jobs', '3')).toEqual(alone);
   });
 
+  test('and for the single one that many seeds get', async () => {
+    const args = ['flaky.yaml', '--seeds', '100', '--jobs', '1'];
+    expect(a.here.run('search', ...args)).toEqual(await search(...args));
+  });
+
   test('Ctrl-C ends with what there is, and --resume goes on to the same end', () => {
     const { here } = a;
     const once = `const { existsSync, writeFileSync } = require('node:fs');
