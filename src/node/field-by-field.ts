@@ -29,11 +29,12 @@ export function fieldByField<T, D, W, R>(
   const names = Object.keys(fields).map((name) => JSON.stringify(name));
   const each = (of: (name: string, i: number) => string) => names.map(of);
   const kindOf = kind === undefined ? [] : [`kind: ${JSON.stringify(kind)}`];
-  const body = `return {
-    size: (value) => ${['0', ...each((name, i) => `fields[${i}].size(value[${name}])`)].join(' + ')},
-    digest: (value, digest) => { ${each((name, i) => `fields[${i}].digest(value[${name}], digest);`).join(' ')} },
-    write: (value, writer) => { ${each((name, i) => `fields[${i}].write(value[${name}], writer);`).join(' ')} },
-    read: (reader) => ({ ${[...kindOf, ...each((name, i) => `${name}: fields[${i}].read(reader)`)].join(', ')} }),
+  const body = `const [${each((_, i) => `field${i}`).join(', ')}] = fields;
+  return {
+    size: (value) => ${['0', ...each((name, i) => `field${i}.size(value[${name}])`)].join(' + ')},
+    digest: (value, digest) => { ${each((name, i) => `field${i}.digest(value[${name}], digest);`).join(' ')} },
+    write: (value, writer) => { ${each((name, i) => `field${i}.write(value[${name}], writer);`).join(' ')} },
+    read: (reader) => ({ ${[...kindOf, ...each((name, i) => `${name}: field${i}.read(reader)`)].join(', ')} }),
   };`;
   // eslint-disable-next-line @typescript-eslint/no-implied-eval -- nothing but declared names
   const make = new Function('fields', body) as (types: unknown) => FieldByField<T, D, W, R>;

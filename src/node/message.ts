@@ -55,8 +55,8 @@ const KIND_BYTES = 1;
 export class Catalogue {
   private readonly byName = new Map<string, DeclaredKind>();
   private readonly byNumber = new Map<number, DeclaredKind>();
-  /** The kind that was asked for last: mostly it is again. */
-  private latest: DeclaredKind | undefined;
+  /** By the length of its name, the kind that was asked for last: mostly it is again. */
+  private readonly latest: (DeclaredKind | undefined)[] = [];
 
   private constructor(kinds: readonly DeclaredKind[]) {
     for (const kind of kinds) {
@@ -152,10 +152,12 @@ export class Catalogue {
   }
 
   private declared(name: string): DeclaredKind {
-    if (name === this.latest?.name) return this.latest;
+    // A protocol in plain JavaScript may give none.
+    const latest = typeof name === 'string' ? this.latest[name.length] : undefined;
+    if (latest !== undefined && name === latest.name) return latest;
     const kind = this.byName.get(name);
     if (kind === undefined) throw new Error(`kind ${name} is not in the catalogue`);
-    this.latest = kind;
+    this.latest[name.length] = kind;
     return kind;
   }
 }

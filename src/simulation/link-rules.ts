@@ -95,7 +95,8 @@ export class LinkRules {
     for (let i = 0, j = 0; i < own.length || j < ofMany.length;) {
       const isOwn = j === ofMany.length || (i < own.length && own[i]!.order < ofMany[j]!.order);
       const rule = isOwn ? own[i++]! : ofMany[j++]!;
-      const isMet = has(rule.from, from) && has(rule.to, to) && passes(message, rule.filter);
+      const isMet =
+        (isOwn || has(rule.from, from)) && has(rule.to, to) && passes(message, rule.filter);
       if (isMet) applied = changedBy(rule, applied);
     }
     return applied;

@@ -99,10 +99,11 @@ export class KeyedDraw {
   /** The number that belongs to this key, uniform in 0..2^32-1. */
   of(a: number, b: number, time: number, order: number): number {
     let x = round(a ^ this.key0);
-    x = round((x + b) | 0);
+    // What is added is cut to 32 bits first, or the sum is one of doubles.
+    x = round((x + (b | 0)) | 0);
     x = round((x ^ time) | 0);
     x = round((x + ((time / 0x1_0000_0000) | 0)) | 0);
-    return round(((x ^ order) + this.key1) | 0) >>> 0;
+    return round(((x ^ order) + (this.key1 | 0)) | 0) >>> 0;
   }
 
   /** True for a share `probability` (0..1) of all keys. */

@@ -131,6 +131,7 @@ describe('a catalogue', () => {
     expect(() => catalogue.size(stranger)).toThrow(message);
     expect(() => catalogue.encode(stranger)).toThrow(message);
     expect(() => digestOf(stranger)).toThrow(message);
+    expect(() => catalogue.size({} as Kinded)).toThrow('kind undefined is not in the catalogue');
   });
 
   test('speaks every kind of a union', () => {

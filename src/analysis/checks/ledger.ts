@@ -139,8 +139,11 @@ export class Ledger implements EventSink {
     key.open.set(idOf(told), { told, node, begunAt: time, newest: key.newest });
     if (told.operation === 'read') return;
     const written = told.operation === 'delete' ? undefined : told.value;
-    const fresh = { open: 0, endedAt: -Infinity, expiresFrom: Infinity };
-    const writes = key.writes.get(written) ?? fresh;
+    const writes = key.writes.get(written) ?? {
+      open: 0,
+      endedAt: -Infinity,
+      expiresFrom: Infinity,
+    };
     writes.open++;
     const ttlTicks = told.options?.ttlTicks ?? 0;
     if (ttlTicks > 0) writes.expiresFrom = Math.min(writes.expiresFrom, time + ttlTicks);
@@ -181,7 +184,7 @@ export class Ledger implements EventSink {
     const value = outcome === 'ok' ? told.value : undefined;
     const { newest } = open;
     if (newest !== NOTHING) this.hasJudged[newest.isDelete ? 'byDelete' : 'byWrite'] = true;
-    if (key.unknown.has(value) || mayStand(key.writes.get(value), newest.begunAt)) return;
+    if (mayStand(key.writes.get(value), newest.begunAt) || key.unknown.has(value)) return;
     const expiresFrom = value === undefined ? firstExpiry(key, newest.begunAt) : Infinity;
     if (expiresFrom <= event.time) return;
     if (expiresFrom < Infinity && this.areClocksOff) {

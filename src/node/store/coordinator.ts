@@ -9,6 +9,7 @@ import type { Host, TimerId, TimerKind } from '../host';
 import type { RingVersion } from '../ring/ring-version';
 import { ByRequest } from './by-request';
 import {
+  isReplica,
   type Quorum,
   quorumOf,
   type QuorumOptions,
@@ -322,7 +323,7 @@ export class Coordinator {
     record: StoredRecord | undefined,
   ): Address[] {
     if (record === undefined) return [];
-    const replicas = quorum.targets.filter(({ home }) => home === undefined);
+    const replicas = quorum.targets.filter(isReplica);
     const stale = staleAmong(answers, record);
     return stale.filter((node) => replicas.some(({ address }) => address === node));
   }
@@ -361,7 +362,7 @@ export class Coordinator {
     this.host.cancel(deadline);
     if (askingOthers !== undefined) this.host.cancel(askingOthers);
     this.byNumber.delete(number);
-    this.repairs.delete(progress);
+    if (progress.repair !== undefined) this.repairs.delete(progress);
     if (!this.isMended(progress)) return;
     const record = newestFound(answers);
     if (!isRead(operation)) this.hintOthers(progress);
@@ -433,7 +434,9 @@ export class Coordinator {
     const stores = operation === 'create' || operation === 'update' || operation === 'put';
     const carried = stores ? value : '';
     const version = this.versionFor(of);
-    const replicas = targets.map((target) => target.home ?? target);
+    const replicas = targets.every(isReplica)
+      ? targets
+      : targets.map((target) => target.home ?? target);
     const ttlTicks = stores ? (options?.ttlTicks ?? 0) : 0;
     const expiresAt = ttlTicks === 0 ? 0 : version.timestamp + ttlTicks;
     const ring = this.rules.epochCheck ? this.view.ring().agreed : 0;

@@ -68,7 +68,7 @@ export function quorumOf(
 ): Quorum {
   const replacements = ring.replacedBy(key, replicas);
   if (replacements.length > 0) return quorumOfBoth(replacements, asked, required, rules);
-  return anyOf(asked, countedOf(asked, rules), required);
+  return new AnyOf(asked, countedOf(asked, rules), required);
 }
 
 /** One of the present ring and of the one that comes. */
@@ -86,7 +86,7 @@ function quorumOfBoth(
   const targets = [...present, ...pending];
   const counted = countedOf(present, rules);
   if (rules.pending === 'inflate') {
-    return anyOf(targets, [...counted, ...pending], required + pending.length);
+    return new AnyOf(targets, [...counted, ...pending], required + pending.length);
   }
   const partner = new Map(replacements.map((each) => [each.replaced?.address, each.pending]));
   const isMetBy = (acked: readonly Address[]) => {
@@ -100,13 +100,25 @@ function quorumOfBoth(
 }
 
 function countedOf(targets: readonly Target[], { countHints }: QuorumRules): readonly Target[] {
-  return countHints ? targets : targets.filter(({ home }) => home === undefined);
+  return countHints || targets.every(isReplica) ? targets : targets.filter(isReplica);
+}
+
+/** Whether it is asked for itself, and stands in for nobody. */
+export function isReplica({ home }: Target): boolean {
+  return home === undefined;
 }
 
 /** Any so many of those who count. */
-function anyOf(targets: readonly Target[], counted: readonly Target[], required: number): Quorum {
-  const isMetBy = (answered: readonly Address[]) => countOf(counted, answered) >= required;
-  return { targets, required, isMetBy };
+class AnyOf implements Quorum {
+  constructor(
+    readonly targets: readonly Target[],
+    private readonly counted: readonly Target[],
+    readonly required: number,
+  ) {}
+
+  isMetBy(answered: readonly Address[]): boolean {
+    return answered.length >= this.required && countOf(this.counted, answered) >= this.required;
+  }
 }
 
 /** The replicas of a key or, with a sloppy quorum, who stands in for those that are down. */

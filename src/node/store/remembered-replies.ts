@@ -14,7 +14,7 @@ const CHARACTERS_MAX = 32 * 1024 * 1024;
 
 export class RememberedReplies<Reply extends RequestId> {
   private latest = new ByRequest<Reply>();
-  private earlier = new ByRequest<Reply>();
+  private earlier: ByRequest<Reply> | undefined;
   private count = 0;
   private characters = 0;
 
@@ -22,7 +22,7 @@ export class RememberedReplies<Reply extends RequestId> {
   constructor(private readonly charactersOf: (reply: Reply) => number) {}
 
   get(request: RequestId): Reply | undefined {
-    return this.latest.get(request) ?? this.earlier.get(request);
+    return this.latest.get(request) ?? this.earlier?.get(request);
   }
 
   /** Returns those that are forgotten now; undefined for none. */
@@ -35,6 +35,6 @@ export class RememberedReplies<Reply extends RequestId> {
     this.latest = new ByRequest();
     this.count = 0;
     this.characters = 0;
-    return forgotten.values();
+    return forgotten?.values();
   }
 }

@@ -90,6 +90,8 @@ export class Stabilizer {
   onWritten(key: string, asked: readonly Asked[]): void {
     const owners = this.owners(key);
     const isOwned = this.isOwnedHere(key, owners);
+    // Nodes that go by one ring share its lists.
+    if (isOwned && asked === owners) return;
     const isAsked = (owner: Owner) => asked.some((one) => sameOwner(one, owner));
     const known = isOwned ? owners.filter(isAsked) : [];
     if (known.length === owners.length) return;
@@ -255,6 +257,7 @@ export class Stabilizer {
 
   /** Forgets keys that all owners have acknowledged, and gives up those not owned here. */
   private dropAcknowledged(): void {
+    if (this.acknowledged.size === 0) return;
     for (const key of this.acknowledged) {
       if (this.isOwnedHere(key) || this.state.replica.drop(key)) this.forget(key);
     }
