@@ -193,7 +193,8 @@ describe('on threads', () => {
 
   test('and for the single one that many seeds get', async () => {
     const args = ['flaky.yaml', '--seeds', '100', '--jobs', '1'];
-    expect(a.here.run('search', ...args)).toEqual(await search(...args));
+    const alone = await search(...args);
+    expect(a.here.run('search', ...args)).toEqual(alone);
   });
 
   test('Ctrl-C ends with what there is, and --resume goes on to the same end', () => {
