@@ -1,4 +1,7 @@
-import { Store } from '../../../src/node/store/store';
+import { NO_VOTE } from '../../../src/node/ring/paxos';
+import { firstState } from '../../../src/node/ring/ring-state';
+import { RingVersion } from '../../../src/node/ring/ring-version';
+import { Store, type StoreGround } from '../../../src/node/store/store';
 import type { Operation } from '../../../src/node/store/store-messages';
 import { placedVersion } from '../../support/placed-ring';
 import { completeDisk, FakeHost } from '../../support/protocol-host';
@@ -13,10 +16,10 @@ const OPTIONS = {
 };
 
 /** A store that is its own only replica, and whose mail to itself arrives at once. */
-function alone() {
+function alone(ground: Partial<StoreGround> = {}) {
   const host = new FakeHost(1);
   const ring = placedVersion(1, [{ address: 1, incarnation: 0, position: 0 }]);
-  const store = new Store(host, OPTIONS, { ring: () => ring });
+  const store = new Store(host, OPTIONS, { ...ground, ring: () => ring });
   const settle = () => {
     do {
       completeDisk(host, store);
@@ -112,6 +115,25 @@ describe('on a ring that keeps its owners a node', () => {
 
 describe('requests by another ring', () => {
   const epochCheck = { nodes: 5, rules: { epochCheck: true } };
+
+  test('are refused by a node that still goes by that ring, but has given up its keys for a later one', () => {
+    const other = StoreClients.ringOf(2).current;
+    const comingBack = new RingVersion(4, other, StoreClients.ringOf(1).current);
+    const { host, store, settle, operate } = alone({
+      rules: { policy: 'operator', pending: 'inflate', epochCheck: true, streamFrom: 'replaced' },
+      ringNamed: () => comingBack,
+    });
+    operate('create', 1, 'a');
+    settle();
+    const state = { ...firstState(other), epoch: 4, since: 4, moving: [1] };
+    store.keepRing({ state, vote: NO_VOTE, isVoter: true }, jest.fn());
+    operate('read', 2);
+    settle();
+    expect(host.recorded('completed')).toMatchObject([
+      { outcome: 'ok' },
+      { outcome: 'unknown', reason: 'wrong epoch' },
+    ]);
+  });
 
   test('are refused where rings are compared, and carried out where not', () => {
     for (const [setting, reason] of [
