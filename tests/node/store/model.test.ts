@@ -228,8 +228,17 @@ const drawn: fc.Arbitrary<Drawn> = fc.integer({ min: 1, max: 5 }).chain((nodes) 
 test('a store is what a map is, whatever its settings, as long as nothing goes wrong', () => {
   fc.assert(
     fc.property(drawn, commands, (setting, all) => {
+      // The exception, which the next test is about.
+      fc.pre(setting.store?.clock !== 'hybrid' || setting.store.graceTicks !== 1);
       fc.modelRun(() => ({ model: { values: new Map() }, real: new Real(setting) }), all);
     }),
     { seed: 6, numRuns: tries(500) },
   );
+});
+
+test('with hybrid clocks it takes new keys only if tombstones are kept longer than a request is under way', () => {
+  const createWith = (graceTicks: number) =>
+    new StoreClients({ nodes: 3, store: { clock: 'hybrid', graceTicks } }).does('create', 'k', 'v');
+  expect(createWith(1)).toMatchObject({ outcome: 'fail', reason: 'stale' });
+  expect(createWith(2)).toMatchObject({ outcome: 'ok' });
 });
