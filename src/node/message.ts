@@ -152,9 +152,11 @@ export class Catalogue {
   }
 
   private declared(name: string): DeclaredKind {
-    // A protocol in plain JavaScript may give none.
-    const latest = typeof name === 'string' ? this.latest[name.length] : undefined;
-    if (latest !== undefined && name === latest.name) return latest;
+    // A protocol in plain JavaScript may give no name.
+    if (typeof name === 'string') {
+      const latest = this.latest[name.length];
+      if (latest?.name === name) return latest;
+    }
     const kind = this.byName.get(name);
     if (kind === undefined) throw new Error(`kind ${name} is not in the catalogue`);
     this.latest[name.length] = kind;
