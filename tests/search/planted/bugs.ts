@@ -39,11 +39,11 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: 'const isIt = stored !== undefined && compareVersions(stored.version, version) >= 0;',
   },
   {
-    name: 'hint taken back twice',
-    effect: 'A hint that did not fit, and was delivered before that was known, ends the node.',
-    file: 'store/hints.ts',
-    right: 'records?.get(key) !== hint || hint === before',
-    wrong: 'hint === before',
+    name: 'offer answered too soon',
+    effect: 'A replica says that it has the newer version of a key while it is still storing it.',
+    file: 'store/stabilizer.ts',
+    right: 'replica.get(key);\n      if (stored === undefined || ',
+    wrong: "replica.get(key) && replica['latest'](key);\n      if (stored === undefined || ",
   },
   {
     name: 'older copy streamed',
