@@ -115,11 +115,11 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: '      this.waiting.set(request, askers);\n      coming.then.splice(0, 1, (stored)',
   },
   {
-    name: 'forgotten twice',
-    effect: 'An order to forget that comes again while the disk is at it ends the node.',
-    file: 'store/tombstones.ts',
-    right: 'this.replica.get(key);\n      const isIt',
-    wrong: "this.replica['records'].get(key);\n      const isIt",
+    name: 'lost wake-up',
+    effect: 'Of many that wait for a write only the first few go on.',
+    file: 'store/replica.ts',
+    right: 'const goOn of then)',
+    wrong: 'const goOn of then.slice(0, 3))',
   },
   {
     name: 'time zero',
