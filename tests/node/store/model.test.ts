@@ -35,6 +35,12 @@ class Real {
     this.clients = new StoreClients(drawn);
   }
 
+  /** A request takes a tick: by then a tombstone that outdates it may be forgotten. */
+  get refusesNewKeys(): boolean {
+    const { store } = this.drawn;
+    return store?.clock === 'hybrid' && store.graceTicks === 1;
+  }
+
   get now(): number {
     return this.clients.world.now;
   }
@@ -82,6 +88,11 @@ class Ask implements fc.Command<Model, Real> {
     const before = values.get(key);
     const isRight = operation === 'create' ? before === undefined : before !== undefined;
     const isDone = operation === 'put' || isRight;
+    if (isDone && real.refusesNewKeys) {
+      const refusal = { outcome: 'fail', reason: 'stale' };
+      expect(this.askOf(real, request, value, begun)).toMatchObject(refusal);
+      return;
+    }
     if (isDone && operation === 'delete') values.delete(key);
     else if (isDone && operation !== 'read') {
       values.set(key, { value, expiresAt: ttlTicks === 0 ? Infinity : begun + ttlTicks });
@@ -228,8 +239,6 @@ const drawn: fc.Arbitrary<Drawn> = fc.integer({ min: 1, max: 5 }).chain((nodes) 
 test('a store is what a map is, whatever its settings, as long as nothing goes wrong', () => {
   fc.assert(
     fc.property(drawn, commands, (setting, all) => {
-      // The exception, which the next test is about.
-      fc.pre(setting.store?.clock !== 'hybrid' || setting.store.graceTicks !== 1);
       fc.modelRun(() => ({ model: { values: new Map() }, real: new Real(setting) }), all);
     }),
     { seed: 6, numRuns: tries(500) },
