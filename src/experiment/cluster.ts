@@ -37,7 +37,7 @@ type InTicks = Exclude<keyof ClusterOptions, Common>;
  * ```
  *
  * Options count in ticks, and what is not given is as in the course's runs. With `duration`, `tick`,
- * `replication` or `order` they are the words of a scenario file (what stands there under `cluster`
+ * `replication`, `order` or `preset` they are the words of a scenario file (what stands there under `cluster`
  * beside the others), the file's defaults hold, and the scenario equals that of the file. `at`, `every`
  * and `when` add steps in those words; on `cluster({ nodes: 5 })`, of which no more than `name`, `nodes`
  * and `ring` was said, they make it such a scenario, of 60s. Steps of a scenario in ticks are `faults`.

@@ -96,7 +96,10 @@ const LAST_START_TICK = 40;
  * @param protocols those that it may name
  * @throws InputError for a value that is not allowed: which, and what is
  */
-export function cluster(options: ClusterOptions, protocols: Protocols = PROTOCOLS): Scenario {
+export function cluster(
+  options: ClusterOptions & Pick<Scenario['cluster'], 'preset'>,
+  protocols: Protocols = PROTOCOLS,
+): Scenario {
   const { name = 'cluster', nodes, durationTicks = DURATION_TICKS } = options;
   whole('nodes', nodes, 1, NODES_MAX);
   whole('durationTicks', durationTicks, 1, TICKS_MAX);
@@ -105,6 +108,7 @@ export function cluster(options: ClusterOptions, protocols: Protocols = PROTOCOL
     tickMicros: options.tickMicros,
     durationTicks,
     cluster: {
+      ...(options.preset === undefined ? {} : { preset: options.preset }),
       nodes,
       start: options.start ?? 'joining',
       starts:

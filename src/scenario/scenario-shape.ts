@@ -134,6 +134,7 @@ export const scenarioShapeWith = (protocols: Protocols): Shape =>
     tickMicros: optional(number),
     durationTicks: natural,
     cluster: object<Scenario['cluster']>({
+      preset: optional(oneOf('production')),
       nodes: natural,
       start: oneOf('joining', 'converged'),
       starts: object({ nodes: natural, ticks: natural }),

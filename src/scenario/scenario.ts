@@ -27,6 +27,8 @@ export interface Scenario {
   /** Ticks 0 .. durationTicks - 1 are run. */
   readonly durationTicks: number;
   readonly cluster: {
+    /** With `production`, nodes also run the bootstrap, peer admission and request routing of `serve`. */
+    readonly preset?: 'production';
     /** Nodes 1 .. nodes. */
     readonly nodes: number;
     /** Whether nodes join, or those that start by themselves are all in each other's views at tick 0. */

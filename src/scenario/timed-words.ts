@@ -68,11 +68,11 @@ export interface ScenarioWords extends ClusterWords {
 }
 
 /** Words that options in ticks do not have: by one of them options are known to be in words. */
-export type TimedMark = 'duration' | 'tick' | 'replication' | 'order';
-export const MARKS: readonly TimedMark[] = ['duration', 'tick', 'replication', 'order'];
+export type TimedMark = 'duration' | 'tick' | 'replication' | 'order' | 'preset';
+export const MARKS: readonly TimedMark[] = ['duration', 'tick', 'replication', 'order', 'preset'];
 
 /**
- * What `cluster` takes in the words of scenario files: `duration`, `tick`, `replication` or `order`, by
+ * What `cluster` takes in the words of scenario files: `duration`, `tick`, `replication`, `order` or `preset`, by
  * one of which it knows them, and any of the others.
  */
 export type TimedOptions = ScenarioWords &

@@ -314,6 +314,11 @@ export interface ClusterWords {
   readonly nodes: Count;
   /** How nodes learn of each other. Default: heartbeat. */
   readonly membership?: keyof MembershipWordsOf | MembershipWords;
+  /**
+   * `production` runs the nodes as `serve` does: with its default settings, which other keys
+   * override, and with bootstrap, peer admission and request routing. Default: none.
+   */
+  readonly preset?: 'production';
   /** The key-value store; without it nodes keep membership only. */
   readonly replication?: ReplicationWords;
   /** How nodes store their records. Default: { kind: memory }. */

@@ -8,36 +8,15 @@ import { ringSpace } from '../node/ring/ring-space';
 import { InputErrors } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
 import { textOf } from '../scenario/text-encoding';
-import { type Problem, type Tree, YamlDocument } from '../scenario/yaml/document';
+import { type Problem, YamlDocument } from '../scenario/yaml/document';
+import { merged } from '../scenario/yaml/preset';
 import { YAML_BYTES_MAX } from '../scenario/yaml/read';
 import { readTree, refusal } from '../scenario/yaml/read-tree';
 import { pathText } from '../scenario/yaml/values';
-import { isMap, simulatedOnly } from './simulated-only';
+import { simulatedOnly } from './simulated-only';
 
 /** A tick is a millisecond. How many nodes there are is not known; it only has to be enough for every `n`. */
-const DEFAULTS = `
-duration: 1s
-cluster:
-  nodes: 1000
-  membership: { protocol: lifeguard }
-  storage: { kind: log, fsync: always }
-  ring: { hash: murmur3, pending: slot, streamFrom: replaced, epochCheck: on }
-  replication:
-    n: 3
-    r: 2
-    w: 2
-    timeout: 5s
-    offerRetry: 2s
-    quorum: strict
-    startsSmall: true
-    clock: hybrid
-    maxClockOffset: 10s
-    readRepair: blocking
-    readFrom: quorum
-    hints: { window: 180min }
-    antiEntropy: { every: 10s }
-    tombstoneGrace: 240min
-`;
+const DEFAULTS = '{ duration: 1s, cluster: { nodes: 1000, preset: production } }';
 
 export type ClusterSettings = Scenario['cluster'];
 
@@ -63,7 +42,7 @@ export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
   const source = { place: file, name: '', protocols: PROTOCOLS, linesOf };
   const problems = [...yaml.problems, ...simulatedOnly(yaml.tree)];
   if (problems.length > 0) throw refusal(source, problems);
-  const tree = laidOver(new YamlDocument(DEFAULTS).tree, yaml.tree);
+  const tree = merged(new YamlDocument(DEFAULTS).tree, yaml.tree);
   const { scenarioFor, drawnFor } = readTree({ ...source, tree, problems });
   const ranges = drawnFor('1').map(({ path }) => ({
     path,
@@ -71,15 +50,6 @@ export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
   }));
   if (ranges.length > 0) throw refusal(source, ranges);
   return scenarioFor('1').cluster;
-}
-
-function laidOver(under: Tree, over: Tree): Tree {
-  if (over === undefined) return under;
-  if (!isMap(under) || !isMap(over)) return over;
-  const both = { ...under, ...over };
-  return Object.fromEntries(
-    Object.keys(both).map((key) => [key, laidOver(under[key], over[key])] as const),
-  );
 }
 
 /**

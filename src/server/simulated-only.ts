@@ -1,6 +1,7 @@
 /** What scenario files may say of a cluster, and nobody can of a real one. */
 
 import { isLeaf, type Path, type Problem, type Tree } from '../scenario/yaml/document';
+import { isMap } from '../scenario/yaml/preset';
 
 const COMES_AND_GOES = 'nodes of a real cluster come and go: `serve` starts each';
 const LOSES_DATA = 'loses what was acknowledged: it is there to show that in simulations';
@@ -52,8 +53,4 @@ export function simulatedOnly(tree: Tree): readonly Problem[] {
 
 function at(tree: Tree, path: Path): Tree {
   return path.reduce<Tree>((found, key) => (isMap(found) ? found[key] : undefined), tree);
-}
-
-export function isMap(tree: Tree): tree is Readonly<Record<string, Tree>> {
-  return typeof tree === 'object' && !Array.isArray(tree);
 }

@@ -12,6 +12,11 @@ import { storage } from './storage';
 const nodes = count('Nodes n1, n2, ...', { min: 1, max: NODES_MAX });
 
 const others = {
+  preset: word(
+    '`production` runs the nodes as `serve` does: with its default settings, which other keys override, and with bootstrap, peer admission and request routing.',
+    ['production'],
+    { without: 'none' },
+  ),
   replication,
   storage,
   start: word(

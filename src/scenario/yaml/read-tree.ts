@@ -10,6 +10,7 @@ import type { Scenario } from '../scenario';
 import { buildScenario } from './build';
 import type { Problem, Tree } from './document';
 import { mended, restsOn } from './mend';
+import { withPreset } from './preset';
 import { problemInFile } from './problem-in-file';
 import { problemsOf } from './problems';
 import { type ScenarioDocument, type scenarioSchema, scenarioSchemaWith } from './schema';
@@ -49,7 +50,8 @@ export interface ReadTree {
 }
 
 /** @throws InputErrors for all that is wrong, in the source's words for places */
-export function readTree(source: Source): ReadTree {
+export function readTree(written: Source): ReadTree {
+  const source = { ...written, tree: withPreset(written.tree) };
   const schema = scenarioSchemaWith(source.protocols);
   const read = schema.safeParse(source.tree);
   const issues = read.error?.issues ?? [];
