@@ -17,6 +17,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Disk, DiskOperation, DiskResult, DiskToken, FileOperation } from '../node/host';
 
 /** Appends to a file that is there. */
@@ -46,6 +47,8 @@ export class FileDisk implements Disk {
   private readonly descriptors = new Map<string, number>();
   /** Written since others had their turn. */
   private bytes = 0;
+  /** Called when the queue is next empty. */
+  private readonly onIdle: (() => void)[] = [];
 
   /** @param onResult is told what became of each operation, and never before `submit` returns */
   constructor(
@@ -66,10 +69,22 @@ export class FileDisk implements Disk {
     return token;
   }
 
+  /** Resolves once all submitted operations have ended and every descriptor is closed. */
+  async close(): Promise<void> {
+    if (this.isBusy) await new Promise<void>((resolve) => this.onIdle.push(resolve));
+    const descriptors = [...this.descriptors.values()];
+    this.descriptors.clear();
+    // Errors are ignored: durability depends on fsync, never on close.
+    await Promise.allSettled(descriptors.map((fd) => promisify(close)(fd)));
+  }
+
   private next(): void {
     const submitted = this.waiting.shift();
     this.isBusy = submitted !== undefined;
-    if (submitted === undefined) return;
+    if (submitted === undefined) {
+      while (this.onIdle.length > 0) this.onIdle.pop()!();
+      return;
+    }
     const { token, operation } = submitted;
     this.perform(operation, (error, bytes) => {
       this.onResult(token, resultOf(error, bytes));

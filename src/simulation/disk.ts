@@ -55,6 +55,12 @@ export interface DiskOptions {
   readonly maxRecords: number;
 }
 
+/** An immutable copy of a disk's content. */
+export interface DiskImage {
+  readonly records: ReadonlyMap<string, unknown>;
+  readonly files: ReadonlyMap<string, Uint8Array>;
+}
+
 const DONE: StorageResult = { ok: true, entries: [] };
 const FULL: StorageResult = { ok: false, reason: 'full' };
 const FAILED: StorageResult = { ok: false, reason: 'failed' };
@@ -68,7 +74,7 @@ export class SimulatedDisk {
   isFull = false;
   /** What it fails to do now. */
   errors: readonly DiskError[] = [];
-  private readonly records = new Map<string, unknown>();
+  private records = new Map<string, unknown>();
   private files = new Files();
   private wipes = 0;
 
@@ -127,6 +133,22 @@ export class SimulatedDisk {
   /** Turns a drawn bit of a file, as `Files.rot` does. */
   rot(file: string, range: readonly [number, number], draws: Draws): number | undefined {
     return this.files.rot(file, range, draws);
+  }
+
+  /** Copies the content as a process would read it now, including unsynced writes. */
+  copy(): DiskImage {
+    return { records: new Map(this.records), files: this.files.copy() };
+  }
+
+  /** Durably replaces the content. The node must be down. Does not change `storageId`. */
+  restore({ records, files }: DiskImage): void {
+    this.records = new Map(records);
+    this.files = new Files();
+    for (const [name, bytes] of files) {
+      this.files.append(name, bytes);
+      this.files.sync(name);
+    }
+    this.files.syncNames();
   }
 
   wipe(): void {

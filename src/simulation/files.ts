@@ -39,6 +39,11 @@ export class Files {
     return this.file(name)?.read();
   }
 
+  /** The content of every file, as a process would read it now. */
+  copy(): ReadonlyMap<string, Uint8Array> {
+    return new Map(Array.from(this.names, ([name, file]) => [name, file.read()]));
+  }
+
   sync(name: string): void {
     this.file(name)?.sync();
   }

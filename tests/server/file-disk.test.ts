@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import fs, { mkdirSync, readFileSync } from 'node:fs';
 import type { DiskResult, FileOperation } from '../../src/node/host';
 import { FileDisk } from '../../src/server/file-disk';
 import { SimulatedDisk } from '../../src/simulation/disk';
@@ -71,4 +71,14 @@ test('what is much is written in turn with what else a node has to do', async ()
     disk.submit({ kind: 'append', file: 'log', bytes });
   });
   expect(await isEnded).toEqual(['part', 'other', 'part', 'part', 'part']);
+});
+
+test('close waits for submitted operations and closes every descriptor', async () => {
+  const close = jest.spyOn(fs, 'close');
+  const disk = new FileDisk(a.here.path, () => undefined);
+  for (const file of FILES) disk.submit({ kind: 'append', file, bytes: Buffer.from(file) });
+  await disk.close();
+  expect(FILES.map((file) => readFileSync(a.here.at(file), 'utf8'))).toEqual(FILES);
+  expect(close).toHaveBeenCalledTimes(FILES.length);
+  close.mockRestore();
 });

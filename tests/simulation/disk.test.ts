@@ -95,3 +95,22 @@ test('a wipe makes room, and mends neither slowness nor fullness', () => {
   storage.isFull = false;
   expect(storage.perform(write('b', 1)).ok).toBe(true);
 });
+
+test('an image includes unsynced writes, never changes, and is restored durably', () => {
+  const storage = disk();
+  const draws = { below: () => 0 };
+  storage.perform(write('a', 1));
+  storage.perform({ kind: 'append', file: 'log', bytes: Uint8Array.of(1, 2) });
+  const image = storage.copy();
+  for (let round = 0; round < 2; round++) {
+    storage.perform(write('b', 2));
+    storage.perform({ kind: 'append', file: 'later', bytes: Uint8Array.of(3) });
+    storage.rot('log', [0, 1], draws);
+    storage.restore(image);
+    storage.losePower('lost', draws);
+    expect(storage.copy()).toEqual({
+      records: new Map([['a', 1]]),
+      files: new Map([['log', Uint8Array.of(1, 2)]]),
+    });
+  }
+});

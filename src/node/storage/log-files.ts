@@ -10,3 +10,9 @@ export const OLD_LOG = 'log.old';
 export const NEW_SNAPSHOT = 'snapshot.new';
 /** Where the log is written anew, whole. */
 export const NEW_LOG = 'log.new';
+
+/**
+ * Every file that recovery reads records from, oldest data first. Move or delete them in this order: after a
+ * crash midway, recovery then rejects the remaining WAL instead of serving a stale snapshot.
+ */
+export const RECORD_FILES = ['snapshot', OLD_LOG, 'log'] as const;
