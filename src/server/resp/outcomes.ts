@@ -3,10 +3,30 @@
 import type { Answer } from '../key-values';
 import { error } from './reply';
 
+const OUT_OF_MEMORY = 'out of memory';
+/** Cause and fix, for the reasons that need an operator. */
+const ADVICE: Readonly<Record<string, string>> = {
+  [OUT_OF_MEMORY]: 'a node is at its memory limit; delete keys or give the nodes more memory',
+  'clock skew': "a node's clock disagrees with its peers; try another node and check /healthz",
+  'not serving': 'this node rejects requests; try another node and check /healthz for the cause',
+};
+/** Bounds the size of the error reply to a multi-key write. */
+const NAMED_KEYS_MAX = 1_000;
+
+function explained(reason: string): string {
+  const advice = ADVICE[reason];
+  return advice === undefined ? reason : `${reason} (${advice})`;
+}
+
+/** Both codes promise that nothing was changed. */
+function failureCode(reason: string): string {
+  return reason === OUT_OF_MEMORY ? 'OOM' : 'UNAVAILABLE';
+}
+
 /** The reply to a read that gave no answer; undefined where it gave one. */
 export function readProblem(answer: Answer): string | undefined {
   if (answer.outcome === 'ok' || answer.outcome === 'missing') return undefined;
-  return error(`UNAVAILABLE the value could not be read: ${answer.reason}`);
+  return error(`UNAVAILABLE the value could not be read: ${explained(answer.reason)}`);
 }
 
 /** The reply to a write that failed or may have; undefined where it took effect. */
@@ -16,14 +36,18 @@ export function writeProblem(answer: Answer): string | undefined {
     case 'missing':
       return undefined;
     case 'failed':
-      return error(`UNAVAILABLE the write failed, it had no effect: ${answer.reason}`);
+      return error(
+        `${failureCode(answer.reason)} the write failed, it had no effect: ${explained(answer.reason)}`,
+      );
     case 'unknown':
-      return error(`UNKNOWN the write may or may not have taken effect: ${answer.reason}`);
+      return error(
+        `UNKNOWN the write may or may not have taken effect: ${explained(answer.reason)}`,
+      );
   }
 }
 
 /**
- * The same for several writes, which may end in several ways. Keys that are not named took effect.
+ * The same for several writes, which may end in several ways.
  * @param answers one for each key, in the same order
  */
 export function writesProblem(
@@ -40,19 +64,13 @@ export function writesProblem(
     ...(failed.length === 0 ? [] : [`had no effect for ${named(failed)}`]),
     ...(unknown.length + failed.length === keys.length ? [] : ['took effect for all others']),
   ];
-  return error(`${codeOf(unknown, failed, keys)} the write ${parts.join(', ')}: ${problem.reason}`);
-}
-
-/** UNAVAILABLE promises that nothing was changed. */
-function codeOf(
-  unknown: readonly string[],
-  failed: readonly string[],
-  keys: readonly string[],
-): string {
-  if (unknown.length > 0) return 'UNKNOWN';
-  return failed.length === keys.length ? 'UNAVAILABLE' : 'PARTIAL';
+  const certainCode = failed.length === keys.length ? failureCode(problem.reason) : 'PARTIAL';
+  const code = unknown.length > 0 ? 'UNKNOWN' : certainCode;
+  return error(`${code} the write ${parts.join(', ')}: ${explained(problem.reason)}`);
 }
 
 function named(keys: readonly string[]): string {
-  return keys.map((key) => JSON.stringify(key)).join(' ');
+  const names = keys.slice(0, NAMED_KEYS_MAX).map((key) => JSON.stringify(key));
+  if (keys.length > names.length) names.push(`and ${keys.length - names.length} more`);
+  return names.join(' ');
 }

@@ -1,0 +1,28 @@
+import type { Answer } from '../../../src/server/key-values';
+import { readProblem, writeProblem, writesProblem } from '../../../src/server/resp/outcomes';
+
+const FULL = { outcome: 'failed', reason: 'out of memory' } as const;
+const UNCERTAIN: Answer = { ...FULL, outcome: 'unknown' };
+
+test.each<[string, Answer[]]>([
+  ['OOM', [FULL]],
+  ['OOM', [FULL, FULL]],
+  ['PARTIAL', [FULL, { outcome: 'ok', value: '' }]],
+  ['UNKNOWN', [UNCERTAIN]],
+  ['UNKNOWN', [FULL, UNCERTAIN]],
+])('OOM is only for writes that had no effect: %s for %j', (code, answers) => {
+  const keys = answers.map((_, i) => `key${i}`);
+  expect(writesProblem(keys, answers)).toMatch(new RegExp(`^-${code} .*delete keys`));
+});
+
+test.each(['clock skew', 'not serving'])('%s points to /healthz', (reason) => {
+  for (const reply of [readProblem, writeProblem]) {
+    expect(reply({ outcome: 'failed', reason })).toMatch(/^-UNAVAILABLE .*\/healthz/);
+  }
+});
+
+test('an error names at most 1,000 keys', () => {
+  const keys = Array.from({ length: 1005 }, (_, i) => `key${i}`);
+  const answers = keys.map(() => FULL);
+  expect(writesProblem(keys, answers)).toContain('"key999" and 5 more:');
+});
