@@ -1,6 +1,6 @@
 /** TLS, for clients and among nodes. */
 
-import { connect, type Socket } from 'node:net';
+import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, createServer, type Server, TLSSocket } from 'node:tls';
 
 /** Texts in PEM. */
@@ -22,11 +22,19 @@ const HANDSHAKE_MS = 10_000;
 export function tlsServer(
   { cert, key, ca }: Certificates,
   onSocket: (socket: TLSSocket) => void,
+  handshakeTimeout = HANDSHAKE_MS,
 ): Server {
   const pems = { cert: Buffer.from(cert), key: Buffer.from(key), ca: ca && Buffer.from(ca) };
   // Clients need no certificate: they give a password.
   const asked = { requestCert: ca !== undefined, rejectUnauthorized: false };
-  return createServer({ ...pems, ...asked, handshakeTimeout: HANDSHAKE_MS }, onSocket);
+  const server = createServer({ ...pems, ...asked, handshakeTimeout }, onSocket);
+  // Node.js reports a handshake timeout but leaves the connection open.
+  return server.on('tlsClientError', (_, socket) => socket.destroy());
+}
+
+/** The name to send as SNI, which TLS proxies route by. SNI cannot carry an IP address. */
+export function serverNameOf(host: string): string | undefined {
+  return isIP(host) === 0 ? host : undefined;
 }
 
 /** Connects to another node. */
@@ -36,6 +44,7 @@ export function connectTo({ host, port }: Contact, certificates?: Certificates):
   return connectTls({
     host,
     port,
+    servername: serverNameOf(host),
     cert: Buffer.from(cert),
     key: Buffer.from(key),
     ca: ca && Buffer.from(ca),

@@ -76,15 +76,21 @@ export class Door {
     await closed;
   }
 
-  /** Waits for the first bytes. */
-  private hear(socket: Socket): void {
+  /** Reads until the first bytes either are the magic bytes or differ from them; TCP may split them anywhere. */
+  private hear(socket: Socket, received: Buffer = Buffer.alloc(0)): void {
+    const close = () => socket.destroy();
+    socket.once('end', close);
     socket.once('readable', () => {
-      const begin = socket.read() as Buffer | null;
-      if (begin === null) {
-        socket.destroy();
+      socket.off('end', close);
+      const chunk = socket.read() as Buffer | null;
+      const begin = chunk === null ? received : Buffer.concat([received, chunk]);
+      const isNode = begin
+        .subarray(0, NODE_MARK.length)
+        .equals(NODE_MARK.subarray(0, begin.length));
+      if (isNode && begin.length < NODE_MARK.length) {
+        this.hear(socket, begin);
         return;
       }
-      const isNode = begin.subarray(0, NODE_MARK.length).equals(NODE_MARK);
       socket.unshift(isNode ? begin.subarray(NODE_MARK.length) : begin);
       const { toNodes, toClients } = this.options;
       (isNode ? toNodes : toClients)(socket, () => {

@@ -7,7 +7,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { InputError } from '../../scenario/input-error';
-import type { Contact } from '../running-node';
+import { type Contact, serverNameOf } from '../certificates';
 import { array, bulk, utf8Characters } from './reply';
 import { type Reply, ReplyReader } from './reply-reader';
 
@@ -49,7 +49,7 @@ export class RespClient {
     const socket: Socket =
       ca === undefined
         ? connect({ ...server, noDelay: true })
-        : connectTls({ ...server, ca }).setNoDelay(true);
+        : connectTls({ ...server, ca, servername: serverNameOf(server.host) }).setNoDelay(true);
     this.socket = socket;
     socket.setTimeout(ANSWER_MS);
     socket.on('timeout', () => {
