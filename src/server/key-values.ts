@@ -13,6 +13,9 @@ export type Answer =
   /** It may have taken effect, or may yet. */
   | { readonly outcome: 'unknown'; readonly reason: string };
 
+/** A scan cursor is a ring token. */
+export const CURSOR_MAX = 0xffff_ffff;
+
 export interface KeyPage {
   readonly keys: readonly string[];
   /** Where the next page begins; 0 after the last. */
@@ -36,6 +39,7 @@ export interface KeyValues {
   /**
    * So many keys or somewhat more, from a place on; a key that is there all the while is in some page. Undefined where
    * they cannot be told now.
+   * @param from 0 to CURSOR_MAX
    */
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void;
   /** How many keys there are, about; undefined where that cannot be told now. */

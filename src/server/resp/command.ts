@@ -2,6 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import type { KeyValues } from '../key-values';
+import { refusalOfCommand } from './refused-commands';
 import type { Protocol } from './reply';
 import type { ServerFacts } from './server-facts';
 import type { Session } from './session';
@@ -41,7 +42,7 @@ export class CommandError extends Error {}
 export const SYNTAX_ERROR = 'ERR syntax error';
 
 const KEY_BYTES_MAX = 1024;
-const WHOLE = /^(?:0|-?[1-9][0-9]*)$/;
+const WHOLE = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
 export function keyOf(word: Buffer): string {
   if (word.length === 0) throw new CommandError('ERR invalid key: it is empty');
@@ -53,13 +54,13 @@ export function keyOf(word: Buffer): string {
   return word.toString('utf8');
 }
 
+/** Accepts 64-bit integers, as Redis does. The result is rounded beyond 2^53, so callers must check their own range. */
 export function integerOf(word: Buffer): number {
   const text = word.toString('latin1');
-  const number = Number(text);
-  if (!WHOLE.test(text) || !Number.isSafeInteger(number)) {
+  if (!WHOLE.test(text) || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) {
     throw new CommandError('ERR value is not an integer or out of range');
   }
-  return number;
+  return Number(text);
 }
 
 /** An option or a subcommand, in small letters. */
@@ -71,7 +72,10 @@ export function wrongNumber(name: string): string {
   return `ERR wrong number of arguments for '${name}' command`;
 }
 
-/** @param name as the client gave it */
+/** The error for a subcommand that is not served, with the reason if Redis has it. */
 export function unknownSubcommand(command: string, name: string): string {
-  return `ERR unknown subcommand '${name.slice(0, 128)}' of ${command.toUpperCase()}`;
+  return (
+    refusalOfCommand(`${command}|${name}`) ??
+    `ERR unknown subcommand '${name.slice(0, 128)}' of ${command.toUpperCase()}`
+  );
 }

@@ -98,8 +98,10 @@ function helloReply({ id, protocol }: Session): string {
   );
 }
 
-function select({ words, answer }: Call): void {
+function select({ words, session, answer }: Call): void {
+  session.hasFailedSelect = true;
   if (integerOf(words[1]!) !== 0) throw new CommandError('ERR DB index is out of range');
+  session.hasFailedSelect = false;
   answer(OK);
 }
 
@@ -177,11 +179,6 @@ function switched({ words }: Call): string {
 
 function client(call: Call): void {
   const name = wordOf(call.words[1]);
-  if (name === 'reply') {
-    throw new CommandError(
-      'ERR CLIENT REPLY is refused: without replies nobody could tell which writes took effect',
-    );
-  }
   const found = Object.hasOwn(CLIENT, name) ? CLIENT[name] : undefined;
   if (found === undefined) throw new CommandError(unknownSubcommand('client', name));
   const [words, reply] = found;

@@ -1,6 +1,6 @@
 /** Commands on keys, whatever their values. */
 
-import type { Answer } from '../key-values';
+import { type Answer, CURSOR_MAX } from '../key-values';
 import {
   type Call,
   type Command,
@@ -98,7 +98,8 @@ function scanOptions(words: readonly Buffer[]): ScanOptions {
 
 function scan({ words, store, answer }: Call): void {
   const cursor = words[1]!.toString('latin1');
-  if (!CURSOR.test(cursor)) throw new CommandError('ERR invalid cursor');
+  if (!CURSOR.test(cursor) || Number(cursor) > CURSOR_MAX)
+    throw new CommandError('ERR invalid cursor');
   const { pattern, type, count } = scanOptions(words.slice(2));
   store.scan(Number(cursor), count, (page) => {
     if (page === undefined) {

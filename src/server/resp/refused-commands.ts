@@ -10,14 +10,14 @@ const CHANNELS = 'there are no channels here, only keys';
 const SCRIPTS = `scripts read and write in one step, and ${ONE_STEP}`;
 const ADMINISTRATION = 'the server is not administered by its clients';
 
-/** Names in small letters, by the reason. */
+/** Lower-case names by reason. A subcommand is written `command|subcommand`. */
 const REFUSED: readonly (readonly [string, string])[] = [
   [
     READS_AND_WRITES,
-    'append bitfield copy decr decrby expire expireat getdel getex getset incr incrby incrbyfloat move msetnx persist ' +
+    'append bitfield bitop copy decr decrby delex expire expireat getdel getex getset incr incrby incrbyfloat move msetnx persist ' +
       'pexpire pexpireat pfadd pfmerge rename renamenx restore setbit setnx setrange',
   ],
-  [ONE_STEP, 'watch unwatch flushall flushdb swapdb'],
+  [ONE_STEP, 'watch unwatch flushall flushdb msetex swapdb'],
   [SCRIPTS, 'eval eval_ro evalsha evalsha_ro fcall fcall_ro function script'],
   [
     ONLY_STRINGS,
@@ -30,16 +30,40 @@ const REFUSED: readonly (readonly [string, string])[] = [
       'xpending xrange xread xreadgroup xrevrange xsetid xtrim zadd zcard zcount zdiff zdiffstore zincrby zinter ' +
       'zintercard zinterstore zlexcount zmpop zmscore zpopmax zpopmin zrandmember zrange zrangebylex zrangebyscore ' +
       'zrangestore zrank zrem zremrangebylex zremrangebyrank zremrangebyscore zrevrange zrevrangebylex ' +
-      'zrevrangebyscore zrevrank zscan zscore zunion zunionstore',
+      'zrevrangebyscore zrevrank zscan zscore zunion zunionstore hexpireat hexpiretime hgetdel ' +
+      'hgetex hpersist hpexpireat hpexpiretime hsetex pfdebug pfselftest xackdel xdelex',
   ],
-  [CHANNELS, 'psubscribe publish pubsub punsubscribe spublish ssubscribe subscribe sunsubscribe'],
+  [
+    CHANNELS,
+    'psubscribe publish pubsub punsubscribe spublish ssubscribe subscribe sunsubscribe unsubscribe',
+  ],
   [
     ADMINISTRATION,
     'acl bgrewriteaof bgsave cluster debug failover lastsave latency memory migrate module monitor psync replicaof ' +
-      'role save shutdown slaveof slowlog sync wait waitaof',
+      'role save shutdown slaveof slowlog sync wait waitaof replconf client|kill client|pause client|unblock ' +
+      'client|unpause config|resetstat config|rewrite config|set',
   ],
   ['it would read every key at once; SCAN reads them in pages', 'keys'],
-  ['GET gives the whole value', 'bitcount bitpos bitfield_ro getbit getrange lcs substr'],
+  [
+    'GET gives the whole value',
+    'bitcount bitpos bitfield_ro digest dump getbit getrange lcs substr',
+  ],
+  ['access times and encodings are not tracked; use EXISTS or STRLEN', 'object touch'],
+  ['keys cannot be sampled; use SCAN', 'randomkey'],
+  [
+    'every node serves every key; connect in standalone mode, not cluster mode',
+    'asking readonly readwrite restore-asking',
+  ],
+  [
+    'client-side caching is not supported',
+    'client|caching client|getredir client|tracking client|trackinginfo',
+  ],
+  ['without replies nobody could tell which writes took effect', 'client|reply'],
+  [
+    'use COMMAND INFO or COMMAND DOCS',
+    'client|help command|getkeys command|getkeysandflags command|help command|list config|help',
+  ],
+  ['INFO shows the version', 'lolwut'],
 ];
 
 const REASONS = new Map(
@@ -49,7 +73,9 @@ const REASONS = new Map(
 /** Why a command is refused; undefined where Redis has none of that name, either. */
 export function refusalOfCommand(name: string): string | undefined {
   const reason = REASONS.get(name);
-  return reason === undefined ? undefined : `ERR ${name.toUpperCase()} is refused: ${reason}`;
+  return reason === undefined
+    ? undefined
+    : `ERR ${name.replace('|', ' ').toUpperCase()} is refused: ${reason}`;
 }
 
 const REFUSED_OPTIONS = ['nx', 'xx', 'get', 'keepttl', 'ifeq', 'ifne', 'ifdeq', 'ifdne'];

@@ -7,6 +7,8 @@ import { error } from './reply';
 import { transactionReply } from './transactions';
 
 const SERVED_TO_ALL = ['auth', 'hello', 'quit'];
+const NO_DATABASE =
+  'ERR the last SELECT failed: only database 0 exists; remove the database number from the client URL or send SELECT 0';
 /** So much of a request is in the error that says that nobody knows its command. */
 const SHOWN_MAX = 128;
 
@@ -35,12 +37,15 @@ export function serveRequest(call: Call, refusal: string | undefined): void {
 }
 
 function run(call: Call): void {
-  const { name, words } = call;
+  const { name, words, session } = call;
   const command = COMMANDS.get(name);
   if (command === undefined) throw new CommandError(refusalOfCommand(name) ?? unknown(words));
-  const { arity } = command;
+  const { arity, group } = command;
   if (arity < 0 ? words.length < -arity : words.length !== arity) {
     throw new CommandError(wrongNumber(name));
+  }
+  if (session.hasFailedSelect && group !== 'connection' && group !== 'server') {
+    throw new CommandError(NO_DATABASE);
   }
   command.run(call);
 }

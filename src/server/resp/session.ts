@@ -9,6 +9,8 @@ export class Session {
   libraryVersion = '';
   /** From a refused MULTI on, until the client ends its transaction. */
   isWithinTransaction = false;
+  /** Blocks key commands: some clients ignore the error and would use database 0 by mistake. */
+  hasFailedSelect = false;
   /** No more requests are served. */
   hasQuit = false;
   isAuthenticated: boolean;
@@ -32,6 +34,7 @@ export class Session {
     this.protocol = 2;
     this.name = '';
     this.isWithinTransaction = false;
+    this.hasFailedSelect = false;
     this.isAuthenticated = this.password === undefined;
   }
 }

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { MapKeyValues } from '../../support/map-key-values';
 import { exchange, request, withServer } from '../../support/resp-servers';
 import { FailingKeyValues } from '../../support/scripted-key-values';
@@ -33,6 +35,10 @@ describe('each command answers as Redis does', () => {
     [['SET a 1', 'SET a 2 EXAT 1', 'GET a'], '+OK +OK $-1'],
     [['SET a 1 EX 0'], "-ERR invalid expire time in 'set' command"],
     [['SET a 1 PX 9007199254740991'], "-ERR invalid expire time in 'set' command"],
+    [['SET a 1 EX 9223372036854775807'], "-ERR invalid expire time in 'set' command"],
+    [['PSETEX a -9223372036854775808 x'], "-ERR invalid expire time in 'psetex' command"],
+    [['SET a 1 EX 9223372036854775808'], '-ERR value is not an integer or out of range'],
+    [['SCAN 4294967295', 'SCAN 4294967296'], '*2 $1 0 *0 -ERR invalid cursor'],
     [['SETEX a -1 x'], "-ERR invalid expire time in 'setex' command"],
     [['SET a 1 EX x'], '-ERR value is not an integer or out of range'],
     [['SET a 1 EX', 'SET a 1 EX 1 PX 1', 'SET a 1 FOO 1'], '-ERR syntax error '.repeat(3).trim()],
@@ -82,7 +88,7 @@ describe('each command answers as Redis does', () => {
       '-ERR Client names cannot contain spaces, newlines or special characters.',
     ],
     [['CONFIG GET max*', 'CONFIG GET x'], '*2 $10 maxclients $5 10000 *0'],
-    [['CONFIG SET a b'], "-ERR unknown subcommand 'set' of CONFIG"],
+    [['CONFIG FOO a b'], "-ERR unknown subcommand 'foo' of CONFIG"],
     [['HELLO 4', 'HELLO x'], '-NOPROTO unsupported protocol version '.repeat(2).trim()],
     [
       ['HELLO 3 SETNAME me', 'CLIENT GETNAME', 'GET b'],
@@ -244,4 +250,25 @@ describe('answers say what became of a write', () => {
   ])('%s', async (line, expected) => {
     expect(await answers([line], new FailingKeyValues())).toBe(`-${expected}\r\n`);
   });
+});
+
+test('no Redis command is reported as unknown', async () => {
+  // The output of COMMAND LIST in Redis 7.0.
+  const names = readFileSync(join(__dirname, 'redis-commands.txt'), 'utf8').trim().split(/\s/);
+  const lines = names
+    .filter((name) => name !== 'quit')
+    .flatMap((name) => [name.replace('|', ' '), 'RESET']);
+  const text = await answers(lines);
+  expect(text.match(/ERR unknown.*/g)).toBeNull();
+  expect(text).toContain('-ERR ZUNIONSTORE is refused');
+});
+
+test.each([
+  ['SELECT 1', 'SELECT 0'],
+  ['SELECT x', 'RESET'],
+])('after %s, key commands fail until %s', async (select, recover) => {
+  const lines = [select, 'SET a 1', 'GET a', 'SCAN 0', 'DBSIZE', 'PING', recover, 'GET a'];
+  expect(await answers(lines)).toMatch(
+    /^-ERR .*\r\n(-ERR the last SELECT failed.*\r\n){4}\+PONG\r\n\+\w+\r\n\$-1\r\n$/,
+  );
 });
