@@ -1,8 +1,9 @@
 /** How fast a log is read back after a start, beside the same entries as lines of JSON. */
 
+import { type DiskTask, RESUME } from '../src/node/storage/disk-task';
 import { headerBytes } from '../src/node/storage/file-header';
 import { entriesBytes, joined, type LogEntry } from '../src/node/storage/log-format';
-import { Recovery } from '../src/node/storage/recovery';
+import { openFiles, Recovery } from '../src/node/storage/recovery';
 
 const ENTRIES = 100_000;
 const ROUNDS = 7;
@@ -31,14 +32,30 @@ function seconds(action: () => number): number {
   return Math.min(...times);
 }
 
+/** Runs a read-only task on a directory that holds only this WAL. */
+function readFrom<T>(log: Uint8Array, task: DiskTask<T>): T {
+  for (let result = RESUME; ;) {
+    const { done, value } = task.next(result);
+    if (done === true) return value;
+    result = RESUME;
+    if (value === 'pause' || value.kind !== 'readFile' || value.file !== 'log') continue;
+    const { offset, length } = value.range!;
+    result = {
+      ok: true,
+      entries: [],
+      bytes: log.subarray(offset, offset + length),
+      size: log.length,
+    };
+  }
+}
+
 export function recoveryLines(): RecoveryLine[] {
   const entries = Array.from({ length: ENTRIES }, (_, i) => entryOf(i));
   const log = joined([headerBytes(), entriesBytes(entries, true)]);
   const text = entries.map((entry) => JSON.stringify(entry)).join('\n');
   const ours = seconds(() => {
-    const files = { log, oldLog: undefined, snapshot: undefined };
-    const found = new Recovery(files, true).readOn(Infinity);
-    return found !== undefined && 'records' in found ? found.records.size : 0;
+    const found = readFrom(log, new Recovery(readFrom(log, openFiles()), true).run());
+    return 'records' in found ? found.records.size : 0;
   });
   const json = seconds(() => {
     const records = text.split('\n').map((line): [string, unknown] => {

@@ -215,7 +215,11 @@ function carryOut(files: Map<string, Uint8Array[]>, operation: FileOperation): D
       return done;
     case 'readFile': {
       const parts = files.get(operation.file);
-      return { ...done, bytes: parts && joined(parts) };
+      if (parts === undefined) return done;
+      const whole = parts.length === 1 ? parts[0]! : joined(parts);
+      files.set(operation.file, [whole]);
+      const { offset = 0, length = whole.length } = operation.range ?? {};
+      return { ...done, bytes: whole.subarray(offset, offset + length), size: whole.length };
     }
     case 'truncate':
       files.set(operation.file, [joined(files.get(operation.file)!).subarray(0, operation.size)]);

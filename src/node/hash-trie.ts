@@ -51,7 +51,7 @@ export class HashTrie<V> {
 
   /**
    * All that is there, in the order in which it was added unless there is much. Of what comes meanwhile some is
-   * shown, and some may be shown twice.
+   * shown, and only a key that is deleted and added again may be shown twice.
    */
   [Symbol.iterator](): Generator<readonly [string, V], void> {
     return entriesOf(this.whole);
@@ -97,12 +97,18 @@ function partAt<V>(parts: readonly Part<V>[], hash: number, shift: number): Part
 }
 
 function* entriesOf<V>(part: Part<V>): Generator<readonly [string, V], void> {
-  let left = part.entries.size;
+  const { size } = part.entries;
+  const shown: string[] = [];
   for (const entry of part.entries) {
     // It ends, however much comes.
-    if (left-- === 0) break;
+    if (shown.length === size) break;
+    shown.push(entry[0]);
     yield entry;
   }
-  // It may have burst meanwhile.
-  for (const each of part.parts ?? []) yield* entriesOf(each);
+  if (part.parts === undefined) return;
+  // If the part burst meanwhile, repeating its keys could double the size of a snapshot.
+  const skipped = new Set(shown);
+  for (const each of part.parts) {
+    for (const entry of entriesOf(each)) if (!skipped.has(entry[0])) yield entry;
+  }
 }

@@ -42,10 +42,21 @@ export type RecordOperation =
 export type FileOperation =
   /** Adds to the end of a file, or makes one; or gives it this content, in the place of any other. */
   | { readonly kind: 'append' | 'writeFile'; readonly file: string; readonly bytes: Uint8Array }
-  /** Writes what a file begins with once more, in its place: a sync that follows has the disk take it, too. */
-  | { readonly kind: 'writeAgain'; readonly file: string; readonly bytes: Uint8Array }
-  /** Reads all of a file; sees to it that its content survives; or has none of that name. */
-  | { readonly kind: 'readFile' | 'fsync' | 'unlink'; readonly file: string }
+  /** Rewrites bytes that the file already has at `offset` (0 by default), so that the next fsync includes them. */
+  | {
+      readonly kind: 'writeAgain';
+      readonly file: string;
+      readonly bytes: Uint8Array;
+      readonly offset?: number;
+    }
+  /** Reads a byte range, or the whole file by default. Returns fewer bytes only at the end of the file. */
+  | {
+      readonly kind: 'readFile';
+      readonly file: string;
+      readonly range?: { readonly offset: number; readonly length: number };
+    }
+  /** Makes a file's content durable, or deletes the file. */
+  | { readonly kind: 'fsync' | 'unlink'; readonly file: string }
   /** Cuts a file down to so many bytes. */
   | { readonly kind: 'truncate'; readonly file: string; readonly size: number }
   /** Calls a file by another name, whatever had that, in one step. */
@@ -62,12 +73,19 @@ export type DiskResult =
       readonly ok: true;
       readonly entries: readonly (readonly [string, StoredRecord])[];
       readonly bytes?: Uint8Array | undefined;
+      /** The size of the whole file, if a range was read. */
+      readonly size?: number | undefined;
     }
   /**
    * Nothing more fits: of what was being written a beginning may be there. Or something else went wrong, and
    * what the operation was to bring about is there, or not, or in part.
    */
-  | { readonly ok: false; readonly reason: 'full' | 'failed' };
+  | {
+      readonly ok: false;
+      readonly reason: 'full' | 'failed';
+      /** The operating system's error code, such as EIO. Simulated disks have none. */
+      readonly code?: string | undefined;
+    };
 
 /** Names a submitted disk operation until its result arrives. */
 export type DiskToken = number;

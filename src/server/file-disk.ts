@@ -10,14 +10,14 @@ import {
   fsync,
   ftruncate,
   open,
-  readFile,
   rename,
   unlink,
   writeFile,
   writeSync,
 } from 'node:fs';
+import { open as openHandle } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { callbackify, promisify } from 'node:util';
 import type { Disk, DiskOperation, DiskResult, DiskToken, FileOperation } from '../node/host';
 
 /** Appends to a file that is there. */
@@ -29,7 +29,12 @@ const NO_ROOM: readonly (string | undefined)[] = ['ENOSPC', 'EDQUOT', 'EFBIG'];
 /** So that a node is at nothing else for a millisecond only. */
 const BYTES_AT_A_TIME = 65_536;
 
-type Done = (error?: NodeJS.ErrnoException | null, bytes?: Uint8Array) => void;
+interface Content {
+  readonly bytes: Uint8Array;
+  readonly size?: number;
+}
+
+type Done = (error?: NodeJS.ErrnoException | null, content?: Content) => void;
 
 /** What is done to a file without a descriptor of it. */
 type ByName = Exclude<FileOperation, { kind: 'append' | 'fsync' | 'truncate' | 'fsyncNames' }>;
@@ -86,8 +91,8 @@ export class FileDisk implements Disk {
       return;
     }
     const { token, operation } = submitted;
-    this.perform(operation, (error, bytes) => {
-      this.onResult(token, resultOf(error, bytes));
+    this.perform(operation, (error, content) => {
+      this.onResult(token, resultOf(error, content));
       this.next();
     });
   }
@@ -151,14 +156,10 @@ export class FileDisk implements Disk {
         writeFile(path, operation.bytes, done);
         return;
       case 'writeAgain':
-        // From the beginning on, and what comes after stays.
-        writeFile(path, operation.bytes, { flag: 'r+' }, done);
+        callbackify(overwrite)(path, operation.bytes, operation.offset ?? 0, done);
         return;
       case 'readFile':
-        readFile(path, (error, bytes) => {
-          if (error?.code === 'ENOENT') done();
-          else done(error, bytes);
-        });
+        callbackify(read)(path, operation.range, ignoringMissing(done));
         return;
       case 'unlink':
         unlink(path, ignoringMissing(done));
@@ -210,6 +211,43 @@ function writeAll(fd: number, bytes: Uint8Array): void {
   for (let written = 0; written < bytes.length;) written += writeSync(fd, bytes, written);
 }
 
+async function read(
+  path: string,
+  range: { offset: number; length: number } | undefined,
+): Promise<Content> {
+  const file = await openHandle(path, 'r');
+  try {
+    if (range === undefined) return { bytes: await file.readFile() };
+    const { size } = await file.stat();
+    const bytes = Buffer.allocUnsafe(range.length);
+    let filled = 0;
+    while (filled < bytes.length) {
+      const { bytesRead } = await file.read(
+        bytes,
+        filled,
+        bytes.length - filled,
+        range.offset + filled,
+      );
+      if (bytesRead === 0) break;
+      filled += bytesRead;
+    }
+    return { bytes: bytes.subarray(0, filled), size };
+  } finally {
+    await file.close();
+  }
+}
+
+async function overwrite(path: string, bytes: Uint8Array, offset: number): Promise<void> {
+  const file = await openHandle(path, 'r+');
+  try {
+    for (let done = 0; done < bytes.length;) {
+      done += (await file.write(bytes, done, bytes.length - done, offset + done)).bytesWritten;
+    }
+  } finally {
+    await file.close();
+  }
+}
+
 /** The names that have another file afterwards, or none. */
 function namesTaken(operation: ByName): readonly string[] {
   if (operation.kind === 'rename') return [operation.file, operation.to];
@@ -225,14 +263,15 @@ function errorOf(action: () => void): NodeJS.ErrnoException | undefined {
   }
 }
 
-/** What is not there need not be taken away. */
+/** Treats a missing file as success. */
 function ignoringMissing(done: Done): Done {
-  return (error) => {
-    done(error?.code === 'ENOENT' ? undefined : error);
+  return (error, content) => {
+    done(error?.code === 'ENOENT' ? undefined : error, content);
   };
 }
 
-function resultOf(error: NodeJS.ErrnoException | null | undefined, bytes?: Uint8Array): DiskResult {
-  if (!error) return { ok: true, entries: [], bytes };
-  return { ok: false, reason: NO_ROOM.includes(error.code) ? 'full' : 'failed' };
+function resultOf(error: NodeJS.ErrnoException | null | undefined, content?: Content): DiskResult {
+  if (!error) return { ok: true, entries: [], ...content };
+  const { code } = error;
+  return { ok: false, reason: NO_ROOM.includes(code) ? 'full' : 'failed', code };
 }

@@ -4,7 +4,7 @@
  * to a file once that is synced. What is stored outlives the node's boots until wiped.
  */
 
-import { type Draws, Files, type Unsynced } from './files';
+import { type ByteRange, type Draws, Files, type Unsynced } from './files';
 
 /** What is asked of records, ... */
 export type RecordOperation =
@@ -16,7 +16,8 @@ export type RecordOperation =
 export type FileOperation =
   | Writing
   | { readonly kind: 'writeAgain'; readonly file: string; readonly bytes: Uint8Array }
-  | { readonly kind: 'readFile' | 'fsync' | 'unlink'; readonly file: string }
+  | { readonly kind: 'readFile'; readonly file: string; readonly range?: ByteRange }
+  | { readonly kind: 'fsync' | 'unlink'; readonly file: string }
   | { readonly kind: 'truncate'; readonly file: string; readonly size: number }
   | { readonly kind: 'rename'; readonly file: string; readonly to: string }
   | { readonly kind: 'fsyncNames' };
@@ -34,6 +35,7 @@ export type StorageResult =
       readonly ok: true;
       readonly entries: readonly (readonly [string, unknown])[];
       readonly bytes?: Uint8Array | undefined;
+      readonly size?: number | undefined;
     }
   | { readonly ok: false; readonly reason: 'full' | 'failed' };
 
@@ -169,7 +171,12 @@ export class SimulatedDisk {
         return DONE;
       case 'readFile':
         if (errors.includes('read')) return FAILED;
-        return { ok: true, entries: [], bytes: files.read(operation.file) };
+        return {
+          ok: true,
+          entries: [],
+          bytes: files.read(operation.file, operation.range),
+          size: operation.range && files.sizeOf(operation.file),
+        };
       case 'fsync':
         if (errors.includes('sync')) {
           files.failToSync(operation.file);

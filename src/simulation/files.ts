@@ -12,6 +12,11 @@ export interface Draws {
 /** What a loss of power takes of what was not synced: all of it or, `torn`, all but a drawn beginning. */
 export type Unsynced = 'lost' | 'torn';
 
+export interface ByteRange {
+  readonly offset: number;
+  readonly length: number;
+}
+
 type Names = ReadonlyMap<string, SimulatedFile>;
 
 /** Bytes of a file that wait for a sync; with more, all of them go to the disk unasked. */
@@ -35,8 +40,12 @@ export class Files {
   }
 
   /** What a file holds; undefined where there is none. */
-  read(name: string): Uint8Array | undefined {
-    return this.file(name)?.read();
+  read(name: string, range?: ByteRange): Uint8Array | undefined {
+    return this.file(name)?.read(range);
+  }
+
+  sizeOf(name: string): number | undefined {
+    return this.file(name)?.visibleSize;
   }
 
   /** The content of every file, as a process would read it now. */
@@ -158,11 +167,23 @@ class SimulatedFile {
     this.failed.clear();
   }
 
-  read(): Uint8Array {
-    const seen = new SimulatedFile();
-    seen.add(this.disk.subarray(0, this.size));
-    for (const change of this.changes) seen.carryOut(change);
-    return seen.disk.subarray(0, seen.size);
+  /** The size including unsynced changes. */
+  get visibleSize(): number {
+    return this.changes.reduce(sizeAfter, this.size);
+  }
+
+  read({ offset, length }: ByteRange = { offset: 0, length: Infinity }): Uint8Array {
+    const seen = new Uint8Array(Math.max(0, Math.min(length, this.visibleSize - offset)));
+    let size = 0;
+    for (const change of [this.disk.subarray(0, this.size), ...this.changes]) {
+      // Truncated bytes are either past the end or overwritten by a later append.
+      const at = size - offset;
+      if (typeof change !== 'number' && at < seen.length) {
+        seen.set(change.subarray(Math.max(0, -at), seen.length - at), Math.max(0, at));
+      }
+      size = sizeAfter(size, change);
+    }
+    return seen;
   }
 
   losePower(unsynced: Unsynced, draws: Draws): void {
@@ -235,4 +256,8 @@ class SimulatedFile {
 /** What a change counts for: a file is torn at any byte, and cut down at once. */
 function weightOf(change: Change): number {
   return typeof change === 'number' ? 1 : change.length;
+}
+
+function sizeAfter(size: number, change: Change): number {
+  return typeof change === 'number' ? Math.min(size, change) : size + change.length;
 }

@@ -78,3 +78,11 @@ describe('a hash trie', () => {
     expect(staying.size).toBe(0);
   });
 });
+
+test('a burst during iteration repeats no key', () => {
+  const trie = new HashTrie<number>();
+  for (let i = 0; i < 1024; i++) trie.set(`key ${i}`, i);
+  const seen: number[] = [];
+  for (const [, value] of trie) if (seen.push(value) === 1000) trie.set('one more', 1024);
+  expect(seen.sort((a, b) => a - b)).toEqual(Array.from({ length: 1025 }, (_, i) => i));
+});

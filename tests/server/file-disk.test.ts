@@ -25,6 +25,7 @@ test('real files do what simulated ones do', async () => {
     const [file, to] = random.below(2) === 0 ? FILES : ([FILES[1], FILES[0]] as const);
     const { bytes: seen } = (await perform({ kind: 'readFile', file })) as { bytes?: Uint8Array };
     const bytes = Uint8Array.from({ length: random.below(50) }, () => random.below(256));
+    const offset = random.below((seen?.length ?? 0) + 1);
     const operations: readonly FileOperation[] = [
       { kind: 'append', file, bytes },
       { kind: 'append', file, bytes },
@@ -41,17 +42,19 @@ test('real files do what simulated ones do', async () => {
             {
               kind: 'writeAgain',
               file,
-              bytes: seen.subarray(0, random.below(seen.length + 1)),
+              bytes: seen.subarray(offset, random.below(seen.length + 1)),
+              offset,
             } as const,
           ]),
     ];
     const operation = operations[random.below(operations.length)]!;
     expect((await perform(operation)).ok).toBe(simulated.perform(operation).ok);
     for (const each of FILES) {
-      const read = { kind: 'readFile', file: each } as const;
+      const part = i % 2 === 0 ? {} : { range: { offset, length: random.below(80) } };
+      const read = { kind: 'readFile', file: each, ...part } as const;
       const [one, other] = [await perform(read), simulated.perform(read)];
-      expect(one.ok && one.bytes && [...one.bytes]).toEqual(
-        other.ok && other.bytes && [...other.bytes],
+      expect(one.ok && one.bytes && [one.size, ...one.bytes]).toEqual(
+        other.ok && other.bytes && [other.size, ...other.bytes],
       );
     }
   }
@@ -81,4 +84,13 @@ test('close waits for submitted operations and closes every descriptor', async (
   expect(FILES.map((file) => readFileSync(a.here.at(file), 'utf8'))).toEqual(FILES);
   expect(close).toHaveBeenCalledTimes(FILES.length);
   close.mockRestore();
+});
+
+test('a failed operation keeps its error code', async () => {
+  mkdirSync(a.here.at('log'));
+  const results: DiskResult[] = [];
+  const disk = new FileDisk(a.here.path, (_, result) => results.push(result));
+  disk.submit({ kind: 'readFile', file: 'log', range: { offset: 0, length: 1 } });
+  await disk.close();
+  expect(results).toEqual([{ ok: false, reason: 'failed', code: 'EISDIR' }]);
 });

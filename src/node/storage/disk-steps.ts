@@ -1,61 +1,78 @@
 /**
- * Has a disk of files do one thing after another. Where it does not do one, and not for want of room, what it
- * holds is no longer known: the node ends, and its next boot reads what is there. To go on would be to
- * acknowledge what may be lost, for a sync that failed once may say that all is well the next time.
+ * Runs disk tasks on a node. After any error but a full disk, the content of the files is unknown, so the node stops
+ * and its next boot reads them again. Continuing could lose acknowledged writes: after a failed fsync, the next one
+ * may report success.
  */
 
-import type { DiskOperation, DiskResult, DiskToken, FileOperation, Host } from '../host';
+import type { DiskOperation, DiskResult, DiskToken, FileOperation, Host, TimerKind } from '../host';
+import { type DiskTask, inOrder, RESUME } from './disk-task';
 import type { StorageEvent } from './storage-events';
 
-interface Asked {
+interface InFlight {
   readonly operation: FileOperation;
-  readonly goOn: (result: DiskResult) => void;
+  readonly resume: (result: DiskResult) => void;
 }
 
+const PAUSE: TimerKind = { name: 'readOn', layer: 'store' };
+
 export class DiskSteps {
-  private readonly asked = new Map<DiskToken, Asked>();
+  private readonly inFlight = new Map<DiskToken, InFlight>();
+  private readonly paused: InFlight['resume'][] = [];
 
   constructor(private readonly host: Host) {}
 
-  /** Reads a file; `then` is given undefined where there is none. */
-  read(file: string, then: (bytes: Uint8Array | undefined) => void): void {
-    this.ask({ kind: 'readFile', file }, (result) => {
-      then(result.ok ? result.bytes : undefined);
-    });
+  start<T>(task: DiskTask<T>, then: (value: T) => void): void {
+    const resume = (result: DiskResult) => {
+      const { done, value } = task.next(result);
+      if (done === true) then(value);
+      else if (value === 'pause') {
+        this.paused.push(resume);
+        this.host.setTimer(0, PAUSE);
+      } else this.inFlight.set(this.host.disk.submit(value), { operation: value, resume });
+    };
+    resume(RESUME);
   }
 
-  /** Does one thing after another; `then` is told false where one did not fit, and none was done after it. */
+  /** Performs operations in order. Stops and passes false to `then` if the disk is full. */
   run(operations: readonly FileOperation[], then: (ok: boolean) => void): void {
-    const [first, ...rest] = operations;
-    if (first === undefined) {
-      then(true);
-      return;
-    }
-    this.ask(first, ({ ok }) => {
-      if (ok) this.run(rest, then);
-      else then(false);
-    });
+    this.start(inOrder(operations), then);
   }
 
   onDisk(token: DiskToken, result: DiskResult): void {
-    const asked = this.asked.get(token);
-    if (asked === undefined) return;
-    this.asked.delete(token);
-    const { operation, goOn } = asked;
-    if (!result.ok && result.reason === 'failed') {
-      endAfterFailure(this.host, operation.kind, 'file' in operation ? operation.file : '');
-    }
-    goOn(result);
+    const step = this.inFlight.get(token);
+    if (step === undefined) return;
+    this.inFlight.delete(token);
+    if (!result.ok) this.onError(step.operation, result);
+    step.resume(result);
   }
 
-  private ask(operation: FileOperation, goOn: Asked['goOn']): void {
-    this.asked.set(this.host.disk.submit(operation), { operation, goOn });
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind): boolean {
+    if (kind !== PAUSE) return false;
+    this.paused.shift()!(RESUME);
+    return true;
+  }
+
+  private onError(failed: FileOperation, { reason, code }: DiskResult & { ok: false }): void {
+    const operation = failed.kind;
+    const file = 'file' in failed ? failed.file : '';
+    if (reason === 'failed' || operation === 'readFile') {
+      endAfterFailure(this.host, operation, file, code);
+    }
+    if (code === undefined) return;
+    const event: StorageEvent = { kind: 'diskFull', operation, file, code };
+    this.host.record(event);
   }
 }
 
-/** Ends a node whose disk failed to do something, and says what. */
-export function endAfterFailure(host: Host, operation: DiskOperation['kind'], file = ''): never {
-  const event: StorageEvent = { kind: 'diskFailed', operation, file };
+/** Records a disk error and stops the node. */
+export function endAfterFailure(
+  host: Host,
+  operation: DiskOperation['kind'],
+  file = '',
+  code?: string,
+): never {
+  const event: StorageEvent = { kind: 'diskFailed', operation, file, code };
   host.record(event);
   return host.abort();
 }

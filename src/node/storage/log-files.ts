@@ -16,3 +16,6 @@ export const NEW_LOG = 'log.new';
  * crash midway, recovery then rejects the remaining WAL instead of serving a stale snapshot.
  */
 export const RECORD_FILES = ['snapshot', OLD_LOG, 'log'] as const;
+
+/** Separates the name of a file that was set aside as damaged from the boot in which that happened. */
+export const DAMAGED = '.damaged-';

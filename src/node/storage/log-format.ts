@@ -4,9 +4,15 @@
  */
 
 import { ByteReader, ByteWriter, counter, oneOf, unsigned } from '../fields';
-import { nameField, recordField, type StoredRecord } from '../store/record';
+import {
+  KEY_BYTES_MAX,
+  NAME_BYTES_MORE,
+  nameField,
+  recordField,
+  type StoredRecord,
+  VALUE_BYTES_MAX,
+} from '../store/record';
 import { crc32 } from './crc32';
-import { HEADER_BYTES, versionOf } from './file-header';
 
 /** One change of what is stored. */
 export interface LogEntry {
@@ -17,12 +23,6 @@ export interface LogEntry {
   readonly record: StoredRecord | undefined;
 }
 
-/**
- * What follows the entries of a log: `nothing`; a `torn` end, the beginning of what was being written when
- * the power went; or, because an entry that is whole follows, damage.
- */
-export type Rest = 'nothing' | 'torn' | 'damaged';
-
 const length = unsigned(0xffff_ffff);
 const checksum = unsigned(0xffff_ffff);
 const change = oneOf('put', 'remove');
@@ -30,6 +30,8 @@ const change = oneOf('put', 'remove');
 const FRAME_BYTES = 8;
 /** Of the smallest entry: number, kind and an empty key. */
 const CONTENT_BYTES_MIN = 11;
+/** An upper bound: the frame, number, version, expiry and lengths take less than 128 bytes. */
+export const ENTRY_BYTES_MAX = KEY_BYTES_MAX + NAME_BYTES_MORE + VALUE_BYTES_MAX + 128;
 
 /**
  * The bytes of entries.
@@ -49,7 +51,7 @@ export function entriesBytes(entries: readonly LogEntry[], isChecked: boolean): 
 }
 
 /** How many bytes an entry takes. */
-export function entrySize(entry: LogEntry): number {
+export function entrySize(entry: Omit<LogEntry, 'number'>): number {
   return FRAME_BYTES + contentSize(entry);
 }
 
@@ -64,8 +66,8 @@ export function joined(parts: readonly Uint8Array[]): Uint8Array {
   return all;
 }
 
-function contentSize({ number, key, record }: LogEntry): number {
-  return counter.size(number) + 1 + nameField.size(key) + (record ? recordField.size(record) : 0);
+function contentSize({ key, record }: Omit<LogEntry, 'number'>): number {
+  return counter.size(0) + 1 + nameField.size(key) + (record ? recordField.size(record) : 0);
 }
 
 function writeContent({ number, key, record }: LogEntry, writer: ByteWriter): void {
@@ -86,88 +88,42 @@ function addChecksums(bytes: Uint8Array, sizes: readonly number[]): void {
   }
 }
 
-/**
- * Reads a log entry by entry, whatever its bytes are. Without checksums damage is taken for content wherever
- * it can be read as such, and whatever cannot for the torn end.
- */
-export class LogReader {
-  /** Where the entries that were read end. */
-  end = 0;
-  /** The number of the entry that was read last; undefined where none was. */
-  last: number | undefined;
-  private readonly frame: ByteReader;
-  private readonly content: ByteReader;
+/** Decodes entries at any offset of a buffer with arbitrary content. */
+export class EntryDecoder {
+  private readonly reader: ByteReader;
 
-  /**
-   * @param isChecked whether checksums are looked at
-   * @param next the number of the next entry; any unless given
-   */
+  /** @param isChecked whether to verify checksums */
   constructor(
-    private readonly bytes: Uint8Array,
+    readonly bytes: Uint8Array,
     private readonly isChecked: boolean,
-    private next?: number,
   ) {
-    this.frame = new ByteReader(bytes);
-    this.content = new ByteReader(bytes);
-    if (versionOf(bytes) !== undefined) this.end = HEADER_BYTES;
+    this.reader = new ByteReader(bytes);
   }
 
-  /** The next entry; undefined where no more follow. */
-  read(): LogEntry | undefined {
-    if (this.end === 0) return undefined;
-    const size = this.sizeAt(this.end);
-    const entry = size === undefined ? undefined : this.entryAt(this.end, size);
-    if (entry === undefined) return undefined;
-    if (this.next !== undefined && entry.number !== this.next) return undefined;
-    this.end += FRAME_BYTES + size!;
-    this.next = entry.number + 1;
-    this.last = entry.number;
-    return entry;
+  /** The size that an entry declares, including its frame; undefined if no entry can have that size. */
+  sizeAt(offset: number): number | undefined {
+    this.reader.goTo(offset, this.bytes.length);
+    const size = FRAME_BYTES + length.read(this.reader);
+    return size >= FRAME_BYTES + CONTENT_BYTES_MIN && size <= ENTRY_BYTES_MAX ? size : undefined;
   }
 
-  /** What there is after the last entry that was read. */
-  rest(): Rest {
-    if (this.end === this.bytes.length) return 'nothing';
-    return this.isChecked && this.entryFollows() ? 'damaged' : 'torn';
+  /** The number that an entry declares, unverified. */
+  numberAt(offset: number): number {
+    this.reader.goTo(offset + FRAME_BYTES, this.bytes.length);
+    return counter.read(this.reader);
   }
 
-  /** True where an entry of a later number than was read last begins anywhere. */
-  private entryFollows(): boolean {
-    const { bytes, end, next = 1 } = this;
-    // What looks like entries in a value may have their checksums computed over and over: not without end.
-    let left = 16 * bytes.length;
-    for (let offset = end; offset < bytes.length && left > 0; offset++) {
-      const size = this.sizeAt(offset);
-      if (size === undefined) continue;
-      this.content.goTo(offset + FRAME_BYTES, bytes.length);
-      const number = counter.read(this.content);
-      // Each entry between would have taken some bytes.
-      if (number < next || number > next + bytes.length) continue;
-      if (this.entryAt(offset, size) !== undefined) return true;
-      left -= size;
-    }
-    return left <= 0;
-  }
-
-  /** How many bytes of content an entry has that begins at an offset; undefined where none can. */
-  private sizeAt(offset: number): number | undefined {
-    this.frame.goTo(offset, this.bytes.length);
-    const size = length.read(this.frame);
-    checksum.read(this.frame);
-    return size >= CONTENT_BYTES_MIN && size <= this.frame.remaining() ? size : undefined;
-  }
-
-  private entryAt(offset: number, size: number): LogEntry | undefined {
-    const { bytes, frame, content } = this;
-    frame.goTo(offset + 4, bytes.length);
-    const sum = checksum.read(frame);
-    const start = offset + FRAME_BYTES;
-    if (this.isChecked && sum !== crc32(bytes, start, start + size)) return undefined;
-    content.goTo(start, start + size);
-    const number = counter.read(content);
-    const kind = change.read(content);
-    const key = nameField.read(content);
-    const record = kind === 'put' ? recordField.read(content) : undefined;
-    return content.intact() ? { number, key, record } : undefined;
+  /** Undefined for an invalid entry. All `size` bytes must be in the buffer. */
+  entryAt(offset: number, size: number): LogEntry | undefined {
+    const { bytes, reader } = this;
+    reader.goTo(offset + 4, offset + size);
+    const sum = checksum.read(reader);
+    if (this.isChecked && sum !== crc32(bytes, offset + FRAME_BYTES, offset + size))
+      return undefined;
+    const number = counter.read(reader);
+    const kind = change.read(reader);
+    const key = nameField.read(reader);
+    const record = kind === 'put' ? recordField.read(reader) : undefined;
+    return reader.intact() ? { number, key, record } : undefined;
   }
 }

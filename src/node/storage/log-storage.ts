@@ -8,12 +8,24 @@
 import type { DiskResult, DiskToken, FileOperation, Host, TimerId, TimerKind } from '../host';
 import { HashTrie } from '../hash-trie';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
+import { COMMIT_BYTES, DiskBudget } from './disk-budget';
 import { DiskSteps } from './disk-steps';
+import { SYNC_NAMES } from './disk-task';
 import { headerBytes } from './file-header';
-import { NEW_LOG, OLD_LOG } from './log-files';
-import { entriesBytes, joined, type LogEntry } from './log-format';
-import { apply, type Damage, type Found, newerOf, Recovery, type StoredFiles } from './recovery';
-import { SnapshotWriter } from './snapshot-writer';
+import { DAMAGED, OLD_LOG, RECORD_FILES } from './log-files';
+import { entriesBytes, entrySize, joined, type LogEntry } from './log-format';
+import { rewriteLog } from './log-rewrite';
+import {
+  apply,
+  type Damage,
+  ENTRIES_AT_A_TIME,
+  type Found,
+  newerOf,
+  openFiles,
+  Recovery,
+  type StoredFiles,
+} from './recovery';
+import { compact } from './snapshot-writer';
 import type { Storage, StorageListener, StorageToken } from './storage';
 import type { StorageEvent } from './storage-events';
 import type { LogOptions } from './storage-options';
@@ -23,28 +35,24 @@ interface Change {
   readonly token: StorageToken;
   readonly key: string;
   readonly record: StoredRecord | undefined;
+  /** The size of its WAL entry. */
+  readonly bytes: number;
 }
 
 const BATCH: TimerKind = { name: 'batch', layer: 'store' };
 /** Tries again what did not fit. */
 const FREED: TimerKind = { name: 'freed', layer: 'store' };
-/** Goes on reading what is stored. */
-const READ_ON: TimerKind = { name: 'readOn', layer: 'store' };
-/** Goes on telling of it. */
+/** Continues passing recovered records to the listener. */
 const RECALL: TimerKind = { name: 'recall', layer: 'store' };
 const WAIT_MAX_TICKS = 0x4000_0000;
 /** So many changes go together at most: what waits for them is told of all at once. */
 const CHANGES_AT_A_TIME = 250;
-/** So many entries are read back, or told of, at a time, for some milliseconds. */
-const ENTRIES_AT_A_TIME = 1_000;
 
-const SYNC_NAMES: FileOperation = { kind: 'fsyncNames' };
 const SYNC_LOG: FileOperation = { kind: 'fsync', file: 'log' };
-const NO_BYTES = new Uint8Array(0);
 
 export class LogStorage implements Storage {
   private readonly disk: DiskSteps;
-  private readonly snapshots: SnapshotWriter;
+  private readonly budget = new DiskBudget();
   /** What is in the files. */
   private records = new HashTrie<StoredRecord>();
   /** The number of the last change that is. */
@@ -66,11 +74,8 @@ export class LogStorage implements Storage {
   private freed: TimerId | undefined;
   /** While the log is being written; what else comes waits. */
   private isBusy = true;
-  private isTakingSnapshot = false;
   private batch: TimerId | undefined;
   private tokens = 0;
-  /** While what is stored is being read. */
-  private recovery: Recovery | undefined;
   /** What was read and not told of yet. */
   private recalling: Iterator<readonly [string, StoredRecord], void> | undefined;
 
@@ -80,16 +85,11 @@ export class LogStorage implements Storage {
     private readonly listener: StorageListener,
   ) {
     this.disk = new DiskSteps(host);
-    this.snapshots = new SnapshotWriter(this.disk, options);
   }
 
   recover(): void {
-    this.disk.read('snapshot', (snapshot) => {
-      this.disk.read(OLD_LOG, (oldLog) => {
-        this.disk.read('log', (log) => {
-          this.onRead({ snapshot, oldLog, log });
-        });
-      });
+    this.disk.start(openFiles(), (files) => {
+      this.onOpened(files);
     });
   }
 
@@ -116,84 +116,61 @@ export class LogStorage implements Storage {
         this.freed = undefined;
         this.flush();
         return true;
-      case READ_ON:
-        this.readOn();
-        return true;
       case RECALL:
         this.recall();
         return true;
       default:
-        return false;
+        return this.disk.onTimer(kind);
     }
   }
 
-  private onRead(files: StoredFiles): void {
+  private onOpened(files: StoredFiles): void {
     const newer = newerOf(files);
     if (newer !== undefined) {
       this.record({ kind: 'storageNewer', ...newer });
       this.host.abort();
     }
-    this.isNamed = files.log !== undefined;
-    this.hasOldLog = files.oldLog !== undefined;
-    this.recovery = new Recovery(files, this.options.checksum);
-    this.readOn();
-  }
-
-  private readOn(): void {
-    const found = this.recovery!.readOn(ENTRIES_AT_A_TIME);
-    if (found === undefined) this.host.setTimer(0, READ_ON);
-    else if ('file' in found) this.setAside(found);
-    else this.onFound(found);
+    this.disk.start(new Recovery(files, this.options.checksum).run(), (found) => {
+      if ('file' in found) this.setAside(found);
+      else this.onFound(found, files);
+    });
   }
 
   /** Nothing of damaged storage is trusted, nor deleted: somebody may want to see what can be saved of it. */
   private setAside(damage: Damage): void {
     this.record({ kind: 'storageDamaged', ...damage });
     const { boot } = this.host;
-    // The snapshot first: a log whose beginning is in no snapshot is found to be damaged once more.
-    const renames = ['snapshot', OLD_LOG, 'log'].map((file): FileOperation => {
-      return { kind: 'rename', file, to: `${file}.damaged-${boot}` };
+    const renames = RECORD_FILES.map((file): FileOperation => {
+      return { kind: 'rename', file, to: `${file}${DAMAGED}${boot}` };
     });
-    this.disk.run([...renames, SYNC_NAMES], () => {
-      this.isNamed = false;
-      this.hasOldLog = false;
-      this.begin({ records: new HashTrie(), keys: 0, number: 0, changes: 0, log: NO_BYTES });
+    this.disk.run([...renames, SYNC_NAMES], (ok) => {
+      // The damaged WAL may still be in place, and must not be appended to.
+      if (!ok) this.host.abort();
+      this.begin({ records: new HashTrie(), keys: 0, number: 0, changes: 0, logBytes: 0 });
     });
   }
 
-  /**
-   * What a process that died left unsynced must be safe before anybody is told that it is here. Where it died of a
-   * sync that failed, the log still reads well and may never come to the disk, whatever later syncs say: it is
-   * written anew, whole or, where there is no room for another, in its place.
-   */
-  private onFound(found: Found): void {
-    const { end, tornBytes, log } = found;
+  /** Writes that a crashed process left unsynced must be durable before they are served. */
+  private onFound(found: Found, { snapshot, oldLog, log }: StoredFiles): void {
+    const { end, tornBytes, logBytes } = found;
     if (tornBytes > 0) this.record({ kind: 'tornTail', offset: end, bytes: tornBytes });
+    this.isNamed = log.exists;
+    this.hasOldLog = oldLog.exists;
+    this.budget.sealedBytes = snapshot.size + oldLog.size;
     const begin = () => {
       this.begin(found);
     };
-    const inPlace = [this.cutTo(log.length), SYNC_LOG, SYNC_NAMES];
     if (!this.isNamed) this.run(this.hasOldLog || found.number > 0 ? [SYNC_NAMES] : [], begin);
-    else if (this.options.fsync === 'never') this.run(inPlace, begin);
-    else
-      this.disk.run([...replaced(log), SYNC_NAMES], (ok) => {
-        if (ok) begin();
-        else {
-          const again: FileOperation = { kind: 'writeAgain', file: 'log', bytes: log };
-          this.disk.run([{ kind: 'unlink', file: NEW_LOG }, again], () => {
-            this.disk.run(inPlace, begin);
-          });
-        }
-      });
+    else if (this.options.fsync === 'never') this.run([this.cutTo(logBytes)], begin);
+    else this.disk.start(rewriteLog(log, logBytes), begin);
   }
 
-  private begin(found: Pick<Found, 'records' | 'keys' | 'number' | 'changes' | 'log'>): void {
-    const { records, keys, number, changes, log } = found;
-    this.recovery = undefined;
+  private begin(found: Omit<Found, 'end' | 'tornBytes'>): void {
+    const { records, keys, number, changes, logBytes } = found;
     this.records = records;
     this.number = number;
     this.changes = changes;
-    this.logBytes = log.length;
+    this.logBytes = logBytes;
     this.record({ kind: 'recovered', records: keys });
     this.recalling = records[Symbol.iterator]();
     this.recall();
@@ -205,7 +182,9 @@ export class LogStorage implements Storage {
     while (part.length < ENTRIES_AT_A_TIME) {
       const next = this.recalling!.next();
       if (next.done === true) break;
-      const [key, { version }] = next.value;
+      const [key, record] = next.value;
+      const { version } = record;
+      this.budget.liveBytes += entrySize({ key, record });
       if (!key.startsWith(INTERNAL_KEY_PREFIX)) this.record({ kind: 'recalled', key, version });
       part.push(next.value);
     }
@@ -222,7 +201,7 @@ export class LogStorage implements Storage {
 
   private change(key: string, record: StoredRecord | undefined): StorageToken {
     const token = ++this.tokens;
-    this.waiting.push({ token, key, record });
+    this.waiting.push({ token, key, record, bytes: entrySize({ key, record }) });
     if (this.options.fsync === 'batch' && this.waiting.length === 1) {
       this.batch = this.host.setTimer(this.options.batchTicks, BATCH);
     }
@@ -230,14 +209,19 @@ export class LogStorage implements Storage {
     return token;
   }
 
-  /** Writes what waits, if now is the time. */
+  /** Starts a compaction or a group commit, if one is due. */
   private flush(): void {
+    if (this.isBusy || this.budget.isThrottled(this.logBytes)) return;
+    if (this.budget.isCompactionDue(this.logBytes, this.hasOldLog)) {
+      this.takeSnapshot();
+      return;
+    }
     const isGathering = this.batch !== undefined && this.waiting.length < this.options.batchRecords;
     const isRetry = this.stuck.length > 0 && this.freed === undefined;
-    if (this.isBusy || isGathering || (this.waiting.length === 0 && !isRetry)) return;
+    if (isGathering || (this.waiting.length === 0 && !isRetry)) return;
     if (this.batch !== undefined) this.host.cancel(this.batch);
     this.batch = undefined;
-    const changes = [...this.stuck, ...this.waiting.splice(0, CHANGES_AT_A_TIME)];
+    const changes = [...this.stuck, ...this.takeGroup()];
     this.isBusy = true;
     const entries = changes.map(({ key, record }, i) => ({
       number: this.number + i + 1,
@@ -253,8 +237,25 @@ export class LogStorage implements Storage {
     });
   }
 
+  /** Removes the changes of the next group commit from the queue. */
+  private takeGroup(): Change[] {
+    const countMax = Math.min(this.waiting.length, CHANGES_AT_A_TIME);
+    let count = 0;
+    let bytes = 0;
+    while (count < countMax && bytes < COMMIT_BYTES) bytes += this.waiting[count++]!.bytes;
+    return this.waiting.splice(0, count);
+  }
+
+  private apply(change: Change): void {
+    const { key, record, bytes } = change;
+    const replaced = this.records.get(key);
+    if (replaced !== undefined) this.budget.liveBytes -= entrySize({ key, record: replaced });
+    if (record !== undefined) this.budget.liveBytes += bytes;
+    apply(this.records, change);
+  }
+
   private onWritten(changes: readonly Change[], entries: readonly LogEntry[], bytes: number): void {
-    for (const entry of entries) apply(this.records, entry);
+    for (const change of changes) this.apply(change);
     this.number += entries.length;
     this.changes += entries.length;
     this.logBytes += bytes;
@@ -264,7 +265,7 @@ export class LogStorage implements Storage {
     this.freed = undefined;
     this.waitTicks = 1;
     for (const { token } of changes) this.listener.done(token, true);
-    if (this.isSnapshotDue && !this.isTakingSnapshot) this.takeSnapshot();
+    if (this.isSnapshotDue && !this.budget.isCompacting) this.takeSnapshot();
     else this.goOn();
   }
 
@@ -290,27 +291,39 @@ export class LogStorage implements Storage {
 
   /** Has another log begin, and a snapshot of all up to then take the place of the old one. */
   private takeSnapshot(): void {
-    const { records, number } = this;
-    this.record({ kind: 'snapshotBegun', records: records.size });
-    this.isTakingSnapshot = true;
+    this.record({ kind: 'snapshotBegun', records: this.records.size });
+    this.isBusy = true;
+    this.budget.snapshotProgress = 0;
     this.changes = 0;
     // Where the last snapshot did not fit, its log is still there, and this one goes on.
     const rename: FileOperation = { kind: 'rename', file: 'log', to: OLD_LOG };
     // Whatever the settings say of changes: the log that begins now rests on this one.
-    this.disk.run(this.hasOldLog ? [SYNC_LOG] : [SYNC_LOG, rename], () => {
-      if (!this.hasOldLog) {
-        this.logBytes = 0;
-        this.isNamed = false;
-        this.hasOldLog = true;
-      }
-      this.snapshots.write(records, number, (ok) => {
-        this.isTakingSnapshot = false;
-        // Where it did not fit, the logs go on, and another is tried later.
-        if (!ok) return;
+    this.disk.run(this.hasOldLog ? [SYNC_LOG] : [SYNC_LOG, rename], (ok) => {
+      if (ok) this.onLogSealed();
+      else this.budget.onCompactionEnded(false, this.logBytes);
+      this.goOn();
+    });
+  }
+
+  private onLogSealed(): void {
+    const { records, number, budget } = this;
+    if (!this.hasOldLog) {
+      budget.sealedBytes += this.logBytes;
+      this.logBytes = 0;
+      this.isNamed = false;
+      this.hasOldLog = true;
+    }
+    const compaction = compact({ records, number }, this.options, (bytes) => {
+      budget.snapshotProgress = bytes;
+      this.flush();
+    });
+    this.disk.start(compaction, (ok) => {
+      budget.onCompactionEnded(ok, this.logBytes);
+      if (ok) {
         this.hasOldLog = false;
         this.record({ kind: 'snapshotTaken', records: records.size });
-      });
-      this.goOn();
+      }
+      this.flush();
     });
   }
 
@@ -333,13 +346,4 @@ export class LogStorage implements Storage {
   private record(event: StorageEvent): void {
     this.host.record(event);
   }
-}
-
-/** Gives the log other content, the whole of it or none. */
-function replaced(bytes: Uint8Array): FileOperation[] {
-  return [
-    { kind: 'writeFile', file: NEW_LOG, bytes },
-    { kind: 'fsync', file: NEW_LOG },
-    { kind: 'rename', file: NEW_LOG, to: 'log' },
-  ];
 }

@@ -1,36 +1,42 @@
-/** What was stored, by what the files say: read a part at a time, for there may be a million records. */
+/** Rebuilds the records from the snapshot and the WAL. Besides the records, it holds one chunk per file. */
 
 import { HashTrie } from '../hash-trie';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
-import { FORMAT_VERSION, versionOf } from './file-header';
-import type { LogFile } from './log-files';
-import { type LogEntry, LogReader } from './log-format';
-import { SnapshotReader } from './snapshot-format';
+import { ChunkedFile } from './chunked-file';
+import type { DiskTask } from './disk-task';
+import { FORMAT_VERSION } from './file-header';
+import { type LogFile, OLD_LOG } from './log-files';
+import type { LogEntry } from './log-format';
+import { LogReader } from './log-reader';
+import { openSnapshot } from './snapshot-format';
 
-/** What is in the files; undefined where there is none. */
+/** Entries handled between pauses: a few milliseconds of work. */
+export const ENTRIES_AT_A_TIME = 1_000;
+
 export interface StoredFiles {
-  readonly snapshot: Uint8Array | undefined;
-  /** The log up to the moment of which a snapshot was being written. */
-  readonly oldLog: Uint8Array | undefined;
-  readonly log: Uint8Array | undefined;
+  readonly snapshot: ChunkedFile;
+  /** The WAL from before an unfinished compaction. */
+  readonly oldLog: ChunkedFile;
+  readonly log: ChunkedFile;
 }
 
-/** What the files say, where they can be believed. */
+/** The content of undamaged files. */
 export interface Found {
   readonly records: HashTrie<StoredRecord>;
-  /** How many of them are under keys, and not under names that no key has. */
+  /** The number of records, not counting internal ones. */
   readonly keys: number;
-  /** The number of the last change that is in them. */
+  /** The number of the last change. */
   readonly number: number;
-  /** The offset at which the entries of the log end, and how many bytes come after. */
+  /** The offset at which the WAL's entries end, and how many bytes follow. */
   readonly end: number;
   readonly tornBytes: number;
-  /** What is still needed of the log, and how many changes are in no snapshot. */
-  readonly log: Uint8Array;
+  /** The length of the WAL to keep. */
+  readonly logBytes: number;
+  /** Changes that are not in the snapshot. */
   readonly changes: number;
 }
 
-/** A file that cannot be believed, from an offset on. */
+/** The first damaged offset of a file. */
 export interface Damage {
   readonly file: LogFile;
   readonly offset: number;
@@ -42,14 +48,21 @@ export interface Newer {
   readonly version: number;
 }
 
+export function* openFiles(): DiskTask<StoredFiles> {
+  return {
+    snapshot: yield* ChunkedFile.open('snapshot'),
+    oldLog: yield* ChunkedFile.open(OLD_LOG),
+    log: yield* ChunkedFile.open('log'),
+  };
+}
+
 /** The file that is newer than this program, if any is. */
 export function newerOf({ snapshot, oldLog, log }: StoredFiles): Newer | undefined {
-  for (const [file, bytes] of [
+  for (const [file, { version }] of [
     ['snapshot', snapshot],
     ['log', oldLog],
     ['log', log],
   ] as const) {
-    const version = bytes && versionOf(bytes);
     if (version !== undefined && version > FORMAT_VERSION) return { file, version };
   }
   return undefined;
@@ -58,61 +71,72 @@ export function newerOf({ snapshot, oldLog, log }: StoredFiles): Newer | undefin
 export class Recovery {
   private readonly records = new HashTrie<StoredRecord>();
   private keys = 0;
-  /** Until all of it is read. */
-  private snapshot: SnapshotReader | undefined;
-  /** Up to this number the snapshot has all changes. */
-  private readonly base: number;
-  private readonly logs: readonly Uint8Array[];
-  /** Of the log that is being read. */
-  private reader: LogReader | undefined;
-  private logsRead = 0;
-  private last: number;
+  /** The snapshot includes every change up to this number. */
+  private base = 0;
+  private last = 0;
   private changes = 0;
+  private reads = 0;
 
-  /** @param isChecked whether checksums are looked at */
+  /** @param isChecked whether to verify checksums */
   constructor(
-    files: StoredFiles,
+    private readonly files: StoredFiles,
     private readonly isChecked: boolean,
-  ) {
-    const { snapshot, oldLog = NO_FILE, log = NO_FILE } = files;
-    this.snapshot = snapshot && new SnapshotReader(snapshot, isChecked);
-    this.base = this.snapshot?.number ?? 0;
-    this.last = this.base;
-    this.logs = [oldLog, log];
+  ) {}
+
+  *run(): DiskTask<Found | Damage> {
+    const { oldLog, log } = this.files;
+    const reader = new LogReader(log, this.isChecked);
+    const damage =
+      (yield* this.readSnapshot()) ??
+      // The old WAL was synced before the current one began, so it cannot be torn.
+      (yield* this.replay(new LogReader(oldLog, this.isChecked), false)) ??
+      (yield* this.replay(reader, true));
+    if (damage !== undefined) return damage;
+    const { records, keys, last: number, changes } = this;
+    const { end, last = number } = reader;
+    // Appending to a WAL that ends before the snapshot would leave a gap in its numbers.
+    const logBytes = last < number ? 0 : end;
+    return { records, keys, number, end, tornBytes: log.size - end, logBytes, changes };
   }
 
-  /** Reads on, so many entries at most; undefined while there are more. */
-  readOn(entries: number): Found | Damage | undefined {
-    for (let left = entries; left > 0; left--) {
-      const end = this.snapshot === undefined ? this.readLog() : this.readSnapshot(this.snapshot);
-      if (end !== undefined) return end;
-    }
-    return undefined;
-  }
-
-  private readSnapshot(snapshot: SnapshotReader): Damage | undefined {
-    const entry = snapshot.read();
-    if (entry !== undefined) {
+  private *readSnapshot(): DiskTask<Damage | undefined> {
+    const { snapshot } = this.files;
+    if (!snapshot.exists) return undefined;
+    const { reader, trailer } = yield* openSnapshot(snapshot, this.isChecked);
+    if (snapshot.version === undefined || trailer === undefined)
+      return { file: 'snapshot', offset: 0 };
+    this.base = this.last = trailer.number;
+    for (;;) {
+      if (this.countRead()) yield 'pause';
+      const entry = yield* reader.read();
+      if (entry === undefined) break;
       this.apply(entry);
-      return undefined;
     }
-    this.snapshot = undefined;
-    const offset = snapshot.damagedFrom();
-    return offset === undefined ? undefined : { file: 'snapshot', offset };
+    const isComplete = reader.end === reader.limit && (reader.last ?? 0) === trailer.count;
+    return isComplete ? undefined : { file: 'snapshot', offset: reader.end };
   }
 
-  private readLog(): Found | Damage | undefined {
-    this.reader ??= new LogReader(this.logs[this.logsRead]!, this.isChecked);
-    const { reader, base } = this;
-    const entry = reader.read();
-    if (entry === undefined) return this.endLog(reader);
-    // What came between the snapshot and the log, or between two logs, is nowhere.
-    if (entry.number > this.last + 1) return { file: 'log', offset: 0 };
-    this.last = Math.max(this.last, entry.number);
-    if (entry.number <= base) return undefined;
-    this.apply(entry);
-    this.changes++;
-    return undefined;
+  private *replay(reader: LogReader, mayBeTorn: boolean): DiskTask<Damage | undefined> {
+    for (;;) {
+      if (this.countRead()) yield 'pause';
+      const entry = yield* reader.read();
+      if (entry === undefined) break;
+      // Changes are missing between the previous file and this one.
+      if (entry.number > this.last + 1) return { file: 'log', offset: 0 };
+      this.last = Math.max(this.last, entry.number);
+      if (entry.number <= this.base) continue;
+      this.apply(entry);
+      this.changes++;
+    }
+    const rest = yield* reader.rest(this.last);
+    const isDamaged = rest === 'damaged' || (rest === 'torn' && !mayBeTorn);
+    return isDamaged ? { file: 'log', offset: reader.end } : undefined;
+  }
+
+  /** Returns true if a pause is due before this read. */
+  private countRead(): boolean {
+    const before = this.reads++;
+    return before > 0 && before % ENTRIES_AT_A_TIME === 0;
   }
 
   private apply(entry: LogEntry): void {
@@ -121,36 +145,12 @@ export class Recovery {
     apply(records, entry);
     if (!entry.key.startsWith(INTERNAL_KEY_PREFIX)) this.keys += records.size - before;
   }
-
-  private endLog(reader: LogReader): Found | Damage | undefined {
-    const { end } = reader;
-    const log = this.logs[this.logsRead]!;
-    const isLast = this.logsRead === this.logs.length - 1;
-    const rest = reader.rest();
-    // What came before the last log was safe when that began.
-    if (rest === 'damaged' || (rest === 'torn' && !isLast)) return { file: 'log', offset: end };
-    this.logsRead++;
-    this.reader = undefined;
-    if (!isLast) return undefined;
-    const { records, keys, last: number, changes } = this;
-    // A log that a snapshot has overtaken would not go on where the next change does.
-    const isOver = (reader.last ?? number) < number;
-    return {
-      records,
-      keys,
-      number,
-      end,
-      tornBytes: log.length - end,
-      log: log.subarray(0, isOver ? 0 : end),
-      changes,
-    };
-  }
 }
 
-const NO_FILE = new Uint8Array(0);
-
-/** Makes a change to what is stored. */
-export function apply(records: HashTrie<StoredRecord>, { key, record }: LogEntry): void {
+export function apply(
+  records: HashTrie<StoredRecord>,
+  { key, record }: Omit<LogEntry, 'number'>,
+): void {
   if (record === undefined) records.delete(key);
   else records.set(key, record);
 }

@@ -4,9 +4,10 @@
  */
 
 import { ByteReader, ByteWriter, counter, unsigned } from '../fields';
+import type { ChunkedFile } from './chunked-file';
 import { crc32 } from './crc32';
-import { versionOf } from './file-header';
-import { type LogEntry, LogReader } from './log-format';
+import type { DiskTask } from './disk-task';
+import { LogReader } from './log-reader';
 
 /** What a snapshot says of itself. */
 export interface SnapshotEnd {
@@ -33,46 +34,15 @@ export function endBytes({ number, count }: SnapshotEnd, isChecked: boolean): Ui
   return bytes;
 }
 
-/**
- * Reads a snapshot record by record, whatever its bytes are. What is called a snapshot was on the disk before it
- * was called that: where a part of it is no part of one, it is damaged.
- */
-export class SnapshotReader {
-  private readonly entries: LogReader;
-  private readonly said: SnapshotEnd | undefined;
-  private count = 0;
-
-  /** @param isChecked whether checksums are looked at */
-  constructor(
-    private readonly bytes: Uint8Array,
-    isChecked: boolean,
-  ) {
-    const start = Math.max(0, bytes.length - END_BYTES);
-    this.entries = new LogReader(bytes.subarray(0, start), isChecked, 1);
-    const isOne = versionOf(bytes) !== undefined;
-    this.said = isOne ? endOf(bytes.subarray(start), isChecked) : undefined;
-  }
-
-  /** The number of the last change that is in it for sure. */
-  get number(): number {
-    return this.said?.number ?? 0;
-  }
-
-  /** The next record; undefined where no more follow. */
-  read(): LogEntry | undefined {
-    const entry = this.said && this.entries.read();
-    if (entry !== undefined) this.count++;
-    return entry;
-  }
-
-  /** Once all is read: the offset from which on it is damaged; undefined where it is not. */
-  damagedFrom(): number | undefined {
-    const { bytes, entries, said, count } = this;
-    if (said === undefined) return 0;
-    return entries.end === bytes.length - END_BYTES && count === said.count
-      ? undefined
-      : entries.end;
-  }
+/** Returns a reader for the records, and the trailer unless that is damaged. */
+export function* openSnapshot(
+  file: ChunkedFile,
+  isChecked: boolean,
+): DiskTask<{ reader: LogReader; trailer: SnapshotEnd | undefined }> {
+  const start = Math.max(0, file.size - END_BYTES);
+  const trailer = endOf(yield* file.read(start, END_BYTES), isChecked);
+  // Without a trailer the file may be truncated, so records may extend to its end.
+  return { reader: new LogReader(file, isChecked, 1, trailer ? start : file.size), trailer };
 }
 
 function endOf(bytes: Uint8Array, isChecked: boolean): SnapshotEnd | undefined {

@@ -6,7 +6,7 @@
 import type { FileOperation } from '../host';
 import type { HashTrie } from '../hash-trie';
 import type { StoredRecord } from '../store/record';
-import type { DiskSteps } from './disk-steps';
+import { type DiskTask, inOrder, SYNC_NAMES } from './disk-task';
 import { headerBytes } from './file-header';
 import { NEW_SNAPSHOT, OLD_LOG } from './log-files';
 import { entriesBytes, entrySize, joined, type LogEntry } from './log-format';
@@ -15,51 +15,57 @@ import type { LogOptions } from './storage-options';
 
 /** So that a node is at nothing else for a few milliseconds only. */
 const PART_BYTES = 65_536;
+/** The disk performs one operation at a time, so a single large fsync would stall WAL writes. */
+const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
 const REMOVE_OLD_LOG: FileOperation = { kind: 'unlink', file: OLD_LOG };
-const NAME: readonly FileOperation[] = [
-  { kind: 'fsync', file: NEW_SNAPSHOT },
+const SYNC: FileOperation = { kind: 'fsync', file: NEW_SNAPSHOT };
+
+export const INSTALL_SNAPSHOT: readonly FileOperation[] = [
   { kind: 'rename', file: NEW_SNAPSHOT, to: 'snapshot' },
-  { kind: 'fsyncNames' },
+  SYNC_NAMES,
 ];
+export const DISCARD_SNAPSHOT: FileOperation = { kind: 'unlink', file: NEW_SNAPSHOT };
 
-export class SnapshotWriter {
-  constructor(
-    private readonly disk: DiskSteps,
-    private readonly options: Pick<LogOptions, 'checksum' | 'renameBeforeTruncate'>,
-  ) {}
+export interface SnapshotContent {
+  readonly records: HashTrie<StoredRecord>;
+  /** The number of the last change applied to the records. */
+  readonly number: number;
+}
 
-  /**
-   * Has a snapshot take the place of the old log.
-   * @param number of the last change that was made to the records
-   * @param then is told false where it does not fit
-   */
-  write(records: HashTrie<StoredRecord>, number: number, then: (ok: boolean) => void): void {
-    const parts = partsOf(records, number, this.options.checksum);
-    if (this.options.renameBeforeTruncate) this.writeParts(parts, [...NAME, REMOVE_OLD_LOG], then);
-    else
-      this.disk.run([REMOVE_OLD_LOG], () => {
-        this.writeParts(parts, NAME, then);
-      });
+/** Replaces the snapshot and the old WAL with a new snapshot. Returns false if the disk is full. */
+export function* compact(
+  content: SnapshotContent,
+  { checksum, renameBeforeTruncate }: LogOptions,
+  onProgress: (bytes: number) => void,
+): DiskTask<boolean> {
+  if (!renameBeforeTruncate) yield REMOVE_OLD_LOG;
+  const install = renameBeforeTruncate ? [...INSTALL_SNAPSHOT, REMOVE_OLD_LOG] : INSTALL_SNAPSHOT;
+  const ok = (yield* writeSnapshot(content, checksum, onProgress)) && (yield* inOrder(install));
+  if (!ok) yield DISCARD_SNAPSHOT;
+  return ok;
+}
+
+/**
+ * Writes and syncs a snapshot under its temporary name. Returns false if the disk is full.
+ * @param onProgress receives the total number of bytes written so far
+ */
+export function* writeSnapshot(
+  { records, number }: SnapshotContent,
+  isChecked: boolean,
+  onProgress?: (bytes: number) => void,
+): DiskTask<boolean> {
+  let written = 0;
+  let synced = 0;
+  for (const bytes of partsOf(records, number, isChecked)) {
+    const kind = written === 0 ? 'writeFile' : 'append';
+    if (!(yield { kind, file: NEW_SNAPSHOT, bytes }).ok) return false;
+    written += bytes.length;
+    onProgress?.(written);
+    if (written - synced < UNSYNCED_BYTES_MAX) continue;
+    if (!(yield SYNC).ok) return false;
+    synced = written;
   }
-
-  private writeParts(
-    parts: Generator<Uint8Array, void>,
-    last: readonly FileOperation[],
-    then: (ok: boolean) => void,
-    kind: 'writeFile' | 'append' = 'writeFile',
-  ): void {
-    const part = parts.next();
-    const steps: readonly FileOperation[] =
-      part.done === true ? last : [{ kind, file: NEW_SNAPSHOT, bytes: part.value }];
-    this.disk.run(steps, (ok) => {
-      if (!ok)
-        this.disk.run([{ kind: 'unlink', file: NEW_SNAPSHOT }], () => {
-          then(false);
-        });
-      else if (part.done === true) then(true);
-      else this.writeParts(parts, last, then, 'append');
-    });
-  }
+  return (yield SYNC).ok;
 }
 
 /** The bytes of a snapshot, of each part when it is asked for. */

@@ -1,6 +1,6 @@
 /** What storage that is a log records for the history of a run. */
 
-import { counter, oneOf, text } from '../fields';
+import { counter, oneOf, optional, text } from '../fields';
 import type { DiskOperation } from '../host';
 import { Catalogue } from '../message';
 import { keyField, type Version, versionField } from '../store/record';
@@ -30,6 +30,15 @@ export type StorageEvent =
       readonly kind: 'diskFailed';
       readonly operation: DiskOperation['kind'];
       readonly file: string;
+      /** The operating system's error code, such as EIO. Simulated disks have none. */
+      readonly code?: string | undefined;
+    }
+  /** A real disk rejected an operation for lack of space. The node keeps running. */
+  | {
+      readonly kind: 'diskFull';
+      readonly operation: DiskOperation['kind'];
+      readonly file: string;
+      readonly code: string;
     }
   /** A snapshot of so many records is about to be written. */
   | { readonly kind: 'snapshotBegun'; readonly records: number }
@@ -51,6 +60,8 @@ const OPERATIONS: readonly DiskOperation['kind'][] = [
   'writeAgain',
 ];
 
+const failedOperation = { operation: oneOf(...OPERATIONS), file: text(100) };
+
 export const storageEvents = Catalogue.of<StorageEvent>({
   recovered: { number: 96, fields: { records: counter } },
   recalled: { number: 97, fields: { key: keyField, version: versionField } },
@@ -60,5 +71,6 @@ export const storageEvents = Catalogue.of<StorageEvent>({
   snapshotTaken: { number: 101, fields: { records: counter } },
   removing: { number: 102, fields: { key: keyField } },
   storageNewer: { number: 103, fields: { file: oneOf<LogFile>(...FILES), version: counter } },
-  diskFailed: { number: 104, fields: { operation: oneOf(...OPERATIONS), file: text(100) } },
+  diskFailed: { number: 104, fields: { ...failedOperation, code: optional(text(100)) } },
+  diskFull: { number: 105, fields: { ...failedOperation, code: text(100) } },
 });

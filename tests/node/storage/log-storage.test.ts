@@ -300,3 +300,28 @@ describe('when it is read back', () => {
     expect(machine.recovered!.get('a')).toEqual({ ...recordOf(1), value: 'w' });
   });
 });
+
+describe('an error of a real disk', () => {
+  /** Fails the next rename, which starts a compaction. */
+  function failRename(machine: StorageMachine, reason: 'full' | 'failed', code: string): void {
+    for (const key of ['a', 'b']) machine.storage.put(key, recordOf(1));
+    while (machine.host.submitted[0]!.operation.kind !== 'rename') machine.step();
+    machine.storage.onDisk(machine.host.submitted.shift()!.token, { ok: false, reason, code });
+  }
+
+  test('is recorded with its code', () => {
+    const machine = started({ snapshotEvery: 2 });
+    expect(() => {
+      failRename(machine, 'failed', 'EIO');
+    }).toThrow();
+    expect(machine.told('diskFailed')).toMatchObject([{ file: 'log', code: 'EIO' }]);
+  });
+
+  test('leaves the WAL usable if there was no space to rename it', () => {
+    const machine = started({ snapshotEvery: 2 });
+    failRename(machine, 'full', 'EDQUOT');
+    expect(machine.told('diskFull')).toMatchObject([{ file: 'log', code: 'EDQUOT' }]);
+    machine.storage.put('c', recordOf(1));
+    expect([...machine.settle().crash('lost').settle().recovered!.keys()]).toEqual(['a', 'b', 'c']);
+  });
+});

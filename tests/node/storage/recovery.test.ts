@@ -1,4 +1,5 @@
-import type { LogEntry } from '../../../src/node/storage/log-format';
+import { CHUNK_BYTES } from '../../../src/node/storage/chunked-file';
+import { joined, type LogEntry } from '../../../src/node/storage/log-format';
 import { recordOf } from './machine';
 import { logBytes, recover, snapshotBytes } from './whole-files';
 
@@ -44,14 +45,14 @@ test('what the snapshot has is not done again: it may have been overtaken since'
 
 test('a log that the snapshot has overtaken is emptied: the next change would not follow', () => {
   const found = recover(log(put(1, 'a')), snapshot(3, put(3, 'a')), true);
-  expect(found).toMatchObject({ number: 3, log: new Uint8Array(0), changes: 0 });
+  expect(found).toMatchObject({ number: 3, logBytes: 0, changes: 0 });
 });
 
 test('one that overlaps it is kept', () => {
   const both = log(put(3, 'a'), put(4, 'b'));
   expect(recover(both, snapshot(3, put(3, 'a')), true)).toMatchObject({
     number: 4,
-    log: both,
+    logBytes: both.length,
     changes: 1,
   });
 });
@@ -92,6 +93,38 @@ test('what is torn off is counted', () => {
     number: 1,
     end: good.length,
     tornBytes: 3,
-    log: good,
+    logBytes: good.length,
+  });
+});
+
+test.each([0, 30])(
+  'damage at byte %i of a short WAL after many changes is not a torn write',
+  (at) => {
+    const damaged = log(put(50_001, 'a'), put(50_002, 'b'));
+    damaged[at]! ^= 1;
+    expect(recover(damaged, snapshot(50_000), true)).toMatchObject({ file: 'log' });
+  },
+);
+
+describe('files of several chunks', () => {
+  const large = (first: number) =>
+    Array.from({ length: 9 }, (_, i) => {
+      const number = first + i;
+      const record = { ...recordOf(number), value: String(i).repeat(2 ** 20 - 1001 * i) };
+      return { number, key: `key ${number}`, record };
+    });
+
+  test('are read completely', () => {
+    const found = recover(log(...large(10)), snapshot(9, ...large(1)), true);
+    const records = new Map([...large(1), ...large(10)].map(({ key, record }) => [key, record]));
+    expect(found).toMatchObject({ records, number: 18, tornBytes: 0 });
+  });
+
+  test('are damaged if a valid entry follows in a later chunk, and torn otherwise', () => {
+    const good = log(put(1, 'a'));
+    const torn = joined([good, new Uint8Array(CHUNK_BYTES + 1)]);
+    expect(recover(torn, undefined, true)).toMatchObject({ tornBytes: CHUNK_BYTES + 1 });
+    const damaged = joined([torn, log(put(9, 'b'))]);
+    expect(recover(damaged, undefined, true)).toEqual({ file: 'log', offset: good.length });
   });
 });

@@ -1,16 +1,32 @@
 /** Logs and snapshots as whole files, written and read in one go. */
 
+import { type DiskTask, RESUME } from '../../../src/node/storage/disk-task';
+import type { DiskResult } from '../../../src/node/host';
+import { ChunkedFile } from '../../../src/node/storage/chunked-file';
 import { headerBytes } from '../../../src/node/storage/file-header';
-import {
-  entriesBytes,
-  joined,
-  type LogEntry,
-  LogReader,
-  type Rest,
-} from '../../../src/node/storage/log-format';
-import { type Damage, type Found, Recovery } from '../../../src/node/storage/recovery';
-import { endBytes, SnapshotReader } from '../../../src/node/storage/snapshot-format';
+import { entriesBytes, joined, type LogEntry } from '../../../src/node/storage/log-format';
+import { LogReader, type Rest } from '../../../src/node/storage/log-reader';
+import { type Damage, type Found, openFiles, Recovery } from '../../../src/node/storage/recovery';
+import { endBytes } from '../../../src/node/storage/snapshot-format';
 import type { StoredRecord } from '../../../src/node/store/record';
+import { SimulatedDisk } from '../../../src/simulation/disk';
+
+export function diskWith(files: Readonly<Record<string, Uint8Array | undefined>>): SimulatedDisk {
+  const disk = new SimulatedDisk(1, { latencyTicks: 0, maxRecords: 0 });
+  const present = Object.entries(files).flatMap(([name, bytes]) =>
+    bytes ? [[name, bytes] as const] : [],
+  );
+  disk.restore({ records: new Map(), files: new Map(present) });
+  return disk;
+}
+
+export function runTask<T>(disk: Pick<SimulatedDisk, 'perform'>, task: DiskTask<T>): T {
+  for (let result = RESUME; ;) {
+    const { done, value } = task.next(result);
+    if (done === true) return value;
+    result = value === 'pause' ? RESUME : (disk.perform(value) as DiskResult);
+  }
+}
 
 export function logBytes(entries: readonly LogEntry[], isChecked: boolean): Uint8Array {
   return joined([headerBytes(), entriesBytes(entries, isChecked)]);
@@ -23,10 +39,12 @@ export interface LogContent {
 }
 
 export function readLog(bytes: Uint8Array, isChecked: boolean, first?: number): LogContent {
-  const reader = new LogReader(bytes, isChecked, first);
+  const disk = diskWith({ log: bytes });
+  const reader = new LogReader(runTask(disk, ChunkedFile.open('log')), isChecked, first);
   const entries: LogEntry[] = [];
-  for (let entry = reader.read(); entry !== undefined; entry = reader.read()) entries.push(entry);
-  return { entries, end: reader.end, rest: reader.rest() };
+  const read = () => runTask(disk, reader.read());
+  for (let entry = read(); entry !== undefined; entry = read()) entries.push(entry);
+  return { entries, end: reader.end, rest: runTask(disk, reader.rest(reader.last ?? 0)) };
 }
 
 export interface Snapshot {
@@ -42,12 +60,8 @@ export function snapshotBytes({ number, records }: Snapshot, isChecked: boolean)
 
 /** What a snapshot holds; the offset from which on it is damaged where it is. */
 export function readSnapshot(bytes: Uint8Array, isChecked: boolean): Snapshot | number {
-  const reader = new SnapshotReader(bytes, isChecked);
-  const records = new Map<string, StoredRecord>();
-  for (let entry = reader.read(); entry !== undefined; entry = reader.read()) {
-    records.set(entry.key, entry.record!);
-  }
-  return reader.damagedFrom() ?? { number: reader.number, records };
+  const found = recover(undefined, bytes, isChecked);
+  return 'file' in found ? found.offset : { number: found.number, records: found.records };
 }
 
 /** All that was found, its records in a Map. */
@@ -62,10 +76,7 @@ export function recover(
   isChecked: boolean,
   oldLog?: Uint8Array,
 ): Whole | Damage {
-  const recovery = new Recovery({ snapshot, oldLog, log }, isChecked);
-  for (;;) {
-    const found = recovery.readOn(3);
-    if (found === undefined) continue;
-    return 'records' in found ? { ...found, records: new Map(found.records) } : found;
-  }
+  const disk = diskWith({ snapshot, 'log.old': oldLog, log });
+  const found = runTask(disk, new Recovery(runTask(disk, openFiles()), isChecked).run());
+  return 'records' in found ? { ...found, records: new Map(found.records) } : found;
 }

@@ -72,8 +72,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'late removal',
     effect: 'A removal that did not fit is written after what came since, and undoes it.',
     file: 'storage/log-storage.ts',
-    right: '[...this.stuck, ...this.waiting.splice(0, CHANGES_AT_A_TIME)]',
-    wrong: '[...this.waiting.splice(0, CHANGES_AT_A_TIME), ...this.stuck]',
+    right: '[...this.stuck, ...this.takeGroup()]',
+    wrong: '[...this.takeGroup(), ...this.stuck]',
   },
   {
     name: 'second refusal',
