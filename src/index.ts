@@ -142,6 +142,8 @@ export type {
   RemovingEvent,
   RepairingEvent,
   ReplyForgottenEvent,
+  ClockSkewedEvent,
+  ClockRecoveredEvent,
   SentEvent,
   SimulationEvent,
   SnapshotEvent,

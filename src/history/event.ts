@@ -224,6 +224,19 @@ export interface HandedOffEvent extends NodeEvent {
   readonly key: string;
 }
 
+/** The clock guard found the node's wall clock off by more than `maxClockOffset`. */
+export interface ClockSkewedEvent extends NodeEvent {
+  readonly kind: 'clockSkewed';
+  readonly direction: 'ahead' | 'behind';
+  /** Distance from the cluster's time. */
+  readonly ticks: number;
+}
+
+/** The node's wall clock agrees with the cluster again. */
+export interface ClockRecoveredEvent extends NodeEvent {
+  readonly kind: 'clockRecovered';
+}
+
 /** A remembered reply had to make room; a duplicate of its request would now be carried out. */
 export interface ReplyForgottenEvent extends NodeEvent {
   readonly kind: 'replyForgotten';
@@ -388,6 +401,8 @@ export type SimulationEvent =
   | CopiedEvent
   | HandedOffEvent
   | ReplyForgottenEvent
+  | ClockSkewedEvent
+  | ClockRecoveredEvent
   | HintedEvent
   | HintEndedEvent
   | RepairingEvent

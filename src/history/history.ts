@@ -46,6 +46,8 @@ const OUTCOMES = [
   'copied',
   'handedOff',
   'replyForgotten',
+  'clockSkewed',
+  'clockRecovered',
   'asked',
   'answered',
   'hinted',

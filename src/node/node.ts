@@ -1,6 +1,8 @@
 /** A node: membership, and above it, where it is part of a store, the ring and the store. */
 
 import { type Address, type NodeName, nodeName } from './address';
+import { ClockGuard, type ClockStatus } from './cluster/clock-guard';
+import { clockEvents, clockMessages } from './cluster/clock-messages';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from './host';
 import { heartbeatMessages } from './membership/heartbeat-messages';
 import type { Membership, MembershipListener } from './membership/membership';
@@ -24,7 +26,7 @@ import { type KeysFrom, Store, type StoreOptions, type StoreStatus } from './sto
 import type { Version } from './store/record';
 import type { WorldOptions } from './store/replica';
 import { storeEvents } from './store/store-events';
-import { type Operation, storeMessages } from './store/store-messages';
+import { type Operation, type OperationOptions, storeMessages } from './store/store-messages';
 
 /** What an operator wants to know of a node. */
 export interface NodeStatus {
@@ -32,6 +34,8 @@ export interface NodeStatus {
   readonly members: readonly NodeName[];
   readonly ring?: RingStatus | undefined;
   readonly store?: StoreStatus | undefined;
+  /** Undefined without the clock guard. */
+  readonly clock?: ClockStatus | undefined;
 }
 
 export interface NodeOptions {
@@ -41,12 +45,20 @@ export interface NodeOptions {
   /** What records are kept in; memory unless given. */
   readonly storage?: StorageOptions | undefined;
   readonly ring: RingOptions;
+  /** Whether a peer runs a version without the clock guard. By default none does. */
+  readonly isLegacyPeer?: ((peer: Address) => boolean) | undefined;
 }
 
 export const nodeMessages = Catalogue.union(
-  ...[heartbeatMessages, swimMessages, phiMessages, ringMessages, storeMessages],
+  ...[heartbeatMessages, swimMessages, phiMessages, ringMessages, storeMessages, clockMessages],
 );
-export const nodeEvents = Catalogue.union(membershipEvents, ringEvents, storeEvents, storageEvents);
+export const nodeEvents = Catalogue.union(
+  membershipEvents,
+  ringEvents,
+  storeEvents,
+  storageEvents,
+  clockEvents,
+);
 
 const NOBODY: MembershipListener = {
   joined: () => undefined,
@@ -61,18 +73,26 @@ export class Node implements Program {
   private readonly membership: Membership;
   private readonly ring: RingPolicy | undefined;
   private readonly store: Store | undefined;
+  private readonly clockGuard: ClockGuard | undefined;
   /** Members that are neither suspected nor removed: whom the store asks, not who owns what. */
   private readonly believedUp = new Set<Address>();
 
   /** @param views where the nodes of its cluster keep what they know of each other */
-  constructor(host: Host, options: NodeOptions, views?: ViewStore) {
+  constructor(
+    private readonly host: Host,
+    options: NodeOptions,
+    views?: ViewStore,
+  ) {
     let listener = NOBODY;
     if (options.store !== undefined) {
-      const onVersion = (version: RingVersion) => this.store?.onRing(version);
+      const onVersion = (version: RingVersion) => {
+        this.store?.onRing(version);
+        this.clockGuard?.onPeersChanged();
+      };
       const { settings, initial } = options.ring;
       const { pending } = settings;
       const { replicas, offerRetryTicks: retryTicks } = options.store;
-      const isUp = (node: Address) => node === host.self || this.believedUp.has(node);
+      const isUp = (node: Address) => this.isUp(node);
       const ofOperator: OperatorOptions = {
         initial,
         pending,
@@ -87,15 +107,18 @@ export class Node implements Program {
           ? new FollowView(host, initial, onVersion)
           : new OperatorRing(host, ofOperator, onVersion);
       this.ring = ring;
+      this.clockGuard = this.makeClockGuard(options.store, options.isLegacyPeer);
       const store = new Store(host, options.store, {
         ring: () => ring.current,
         ringNamed: (name) => ring.named(name),
         isUp,
+        clock: this.clockGuard,
         storage: options.storage,
         rules: settings,
         recovered: (kept, hasForgotten) => {
           ring.recovered(kept, hasForgotten);
         },
+        serving: () => this.clockGuard?.start(),
         hasVotes: () => ring.hasVotes,
         streamed: (version) => {
           ring.streamed(version);
@@ -105,7 +128,7 @@ export class Node implements Program {
         },
       });
       this.store = store;
-      listener = followWith(ring, this.believedUp, store);
+      listener = followWith(ring, this.believedUp, store, this.clockGuard);
     }
     const { membership } = options;
     this.membership = protocolOf(membership).create(host, membership, listener, views);
@@ -124,10 +147,12 @@ export class Node implements Program {
   onMessage(from: Address, message: Message): boolean {
     if (this.membership.onMessage(from, message)) return true;
     if (this.ring?.onMessage(from, message) === true) return true;
-    return this.store?.onMessage(from, message) ?? false;
+    if (this.store?.onMessage(from, message) === true) return true;
+    return this.clockGuard?.onMessage(from, message) ?? false;
   }
 
   onTimer(kind: TimerKind, data: number): void {
+    if (this.clockGuard?.onTimer(kind) === true) return;
     if (kind.layer === 'membership') this.membership.onTimer(kind, data);
     else if (kind === RING_CHANGE) this.ring?.onRingChange();
     else if (this.ring?.onTimer(kind) !== true) this.store?.onTimer(kind, data);
@@ -152,6 +177,7 @@ export class Node implements Program {
       members: [...this.membership.view.members()].sort((a, b) => a - b).map(nodeName),
       ring: this.ring?.status(),
       store: this.store?.status(),
+      clock: this.clockGuard?.status(),
     };
   }
 
@@ -170,12 +196,54 @@ export class Node implements Program {
     return this.store!.stamp();
   }
 
+  /** The version and TTL of a client's write; see `Store.writeOptions`. */
+  writeOptions(key: string, expiresAt: number | undefined, above?: Version): OperationOptions {
+    return this.store!.writeOptions(key, expiresAt, above);
+  }
+
+  /** False while the clock guard distrusts the wall clock: client writes must be rejected. */
+  canStamp(): boolean {
+    return this.clockGuard?.isTrusted() ?? true;
+  }
+
+  /** True from boot until the clock guard reaches its first verdict. */
+  isCheckingClock(): boolean {
+    return this.clockGuard?.currentState() === 'unchecked';
+  }
+
+  /** Whether membership believes that a node is up. */
+  isUp(node: Address): boolean {
+    return node === this.host.self || this.believedUp.has(node);
+  }
+
   inspect(): unknown {
     return {
       members: this.membership.inspect(),
       ring: this.ring?.current.inspect(),
       store: this.store?.inspect(),
     };
+  }
+
+  private makeClockGuard(
+    { clockGuard, maxClockOffsetTicks, writeQuorum }: StoreOptions,
+    isLegacy: NodeOptions['isLegacyPeer'] = () => false,
+  ): ClockGuard | undefined {
+    if (clockGuard !== true) return undefined;
+    const options = { maxOffsetTicks: maxClockOffsetTicks!, writeQuorum };
+    return new ClockGuard(this.host, options, {
+      peers: () => this.otherOwners(),
+      isUp: (peer) => this.isUp(peer),
+      isLegacy,
+      trusted: () => this.store?.onClockTrusted(),
+    });
+  }
+
+  /** Undefined while this node may only seem to be alone, because it lacks its stored ring. */
+  private otherOwners(): Address[] | undefined {
+    const { isRecovered, isRebuilding } = this.store!.status();
+    const owners = this.ring!.current.owners.map(({ address }) => address);
+    const others = owners.filter((owner) => owner !== this.host.self);
+    return !isRecovered || (isRebuilding && others.length === 0) ? undefined : others;
   }
 
   /** A view that it did not come to by itself: all in it start together, in their first lives. */
@@ -190,10 +258,16 @@ export class Node implements Program {
 }
 
 /** The ring goes by who is in the view, the store also by who is believed to be there. */
-function followWith(ring: RingPolicy, up: Set<Address>, store: Store): MembershipListener {
+function followWith(
+  ring: RingPolicy,
+  up: Set<Address>,
+  store: Store,
+  clockGuard: ClockGuard | undefined,
+): MembershipListener {
   const onUp = (member: Address) => {
     up.add(member);
     store.onUp(member);
+    clockGuard?.onPeersChanged();
   };
   const onDown = (member: Address) => {
     up.delete(member);

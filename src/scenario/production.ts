@@ -16,6 +16,7 @@ export const PRODUCTION = {
     startsSmall: true,
     clock: 'hybrid',
     maxClockOffset: '10s',
+    clockGuard: true,
     readRepair: 'blocking',
     readFrom: 'quorum',
     hints: { window: '180min' },

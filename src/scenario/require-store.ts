@@ -25,6 +25,9 @@ export function requireStore(store: StoreOptions): void {
     const why = 'sloppy needs hints: what stands in for a replica keeps its writes as hints';
     throw new InputError('store.quorum', why);
   }
+  if (store.clockGuard === true && store.maxClockOffsetTicks === undefined) {
+    throw new InputError('store.clockGuard', 'needs maxClockOffset, the skew that it tolerates');
+  }
   if (hints?.countTowardW === true && quorum !== 'sloppy') {
     const why = 'a hint is in the place of a replica only where the quorum is sloppy';
     throw new InputError('store.hints.countTowardW', why);

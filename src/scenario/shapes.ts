@@ -57,6 +57,7 @@ export const store: FieldsOf<StoreOptions> = {
   })),
   clock: optional(oneOf('wall', 'hybrid')),
   maxClockOffsetTicks: optional(whole(1)),
+  clockGuard: optional(flag),
   ties: optional(oneOf('actor', 'arrival')),
   graceTicks: optional(whole(1)),
   forgetUnheard: optional(flag),

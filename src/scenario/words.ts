@@ -80,6 +80,12 @@ export interface ReplicationWords {
    */
   readonly maxClockOffset?: Duration;
   /**
+   * Whether nodes compare clocks. A node that differs from most owners by more than
+   * `maxClockOffset` stops stamping writes and expiring keys until it agrees again. Default:
+   * false.
+   */
+  readonly clockGuard?: boolean;
+  /**
    * Which of two writes with the same timestamp wins: decided by their actors, the same on all
    * nodes, or the one that came last (to show why not: S05). Default: actor.
    */

@@ -2,6 +2,7 @@ import '../../src/jest';
 import { COURSE_RING } from '../../src/node/ring/ring-settings';
 import fc from 'fast-check';
 
+import { clockMessages } from '../../src/node/cluster/clock-messages';
 import { phiMessages } from '../../src/node/membership/phi/phi-messages';
 import { swimMessages } from '../../src/node/membership/swim/swim-messages';
 import type { Message } from '../../src/node/message';
@@ -49,7 +50,7 @@ describe('what nodes say', () => {
   test('is all that the round trips cover', () => {
     const kinds = nodeMessages.kinds().map(({ name }) => name);
     // Those of the other protocols, and the ring's, are covered beside them.
-    const others = [swimMessages, phiMessages, ringMessages];
+    const others = [clockMessages, swimMessages, phiMessages, ringMessages];
     const elsewhere = others.flatMap((catalogue) => catalogue.kinds()).map(({ name }) => name);
     const here = Object.keys({ ...heartbeatMessage, ...storeMessage });
     expect(kinds.sort()).toEqual([...here, ...elsewhere].sort());

@@ -148,6 +148,8 @@ const SIGNS: Readonly<Record<string, string>> = {
   groupStarted: 'group',
   joinTried: 'join',
   handedOff: 'deleted',
+  clockSkewed: 'skewed',
+  clockRecovered: 'clock ok',
   replyForgotten: 'forgot',
   hintDelivered: 'taken',
   hintExpired: 'over',

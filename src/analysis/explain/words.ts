@@ -139,6 +139,10 @@ function ofCopies(event: SimulationEvent, who: string): string {
       return `${who} stored a copy of ${quoted(event.key)} of ${event.from}`;
     case 'handedOff':
       return `${who} deleted ${quoted(event.key)}, which it no longer owns`;
+    case 'clockSkewed':
+      return `${who} found its clock ${event.ticks} ticks ${event.direction}`;
+    case 'clockRecovered':
+      return `${who} trusted its clock again`;
     case 'replyForgotten':
       return `${who} forgot its reply to request ${event.request} of client ${event.client}`;
     case 'hinted':

@@ -33,9 +33,9 @@ import type {
   ReplicaRequest,
   StabilizationMessage,
 } from './store-messages';
-import type { VersionClock } from './version-clock';
+import type { ClockOptions, VersionClock } from './version-clock';
 
-export interface CoordinatorOptions extends QuorumOptions {
+export interface CoordinatorOptions extends QuorumOptions, ClockOptions {
   /**
    * What is done about replicas that answer a read with something older than the newest: nothing
    * (unless given), they are sent it after the read has ended (`async`), or before, so that a later
@@ -107,6 +107,8 @@ interface End {
   readonly version: Version;
   readonly replaced?: readonly string[] | undefined;
   readonly expiresAt?: number | undefined;
+  /** The version that made a write stale. */
+  readonly conflict?: Version | undefined;
 }
 
 export class Coordinator {
@@ -146,6 +148,11 @@ export class Coordinator {
     const { client, request, key, value, options } = operation;
     const name = operation.operation;
     this.record({ kind: 'invoked', client, request, operation: name, key, value, options });
+    if (!isRead(operation) && !isStamped(operation) && !this.clock.wall.isTrusted()) {
+      const end: End = { value, outcome: 'fail', reason: 'clock skew', version: NO_VERSION };
+      this.complete(operation, asker, end);
+      return;
+    }
     const quorum = this.quorumFor(operation);
     if (quorum.targets.length < quorum.required) {
       // Nothing was written; but a read does not know that there is nothing to find.
@@ -279,7 +286,10 @@ export class Coordinator {
   }
 
   private endRead(progress: OperationInProgress, found: StoredRecord | undefined): void {
-    this.end(progress, isAlive(found, this.host.wallNow()) ? 'ok' : 'fail');
+    const { wall } = this.clock;
+    if (found?.expiresAt !== undefined && !wall.isKnown())
+      this.end(progress, 'unknown', 'clock skew');
+    else this.end(progress, isAlive(found, wall.now()) ? 'ok' : 'fail');
   }
 
   /**
@@ -329,7 +339,11 @@ export class Coordinator {
   }
 
   /** Tells the client; goes on listening where there may be something to mend. */
-  private end(progress: OperationInProgress, outcome: Outcome): void {
+  private end(
+    progress: OperationInProgress,
+    outcome: Outcome,
+    reason = reasonOf(progress, outcome),
+  ): void {
     const { operation, asker, answers, repair } = progress;
     progress.outcome = outcome;
     const found = isRead(operation)
@@ -338,13 +352,15 @@ export class Coordinator {
     const isPut = outcome === 'ok' && operation.operation === 'put';
     // What has expired is no value, though it is still stored.
     const read = outcome === 'fail' ? '' : (found?.value ?? '');
+    const hasConflict = reason === 'stale' && this.options.clockGuard === true;
     this.complete(operation, asker, {
       value: isRead(operation) ? read : operation.value,
       outcome,
-      reason: reasonOf(progress, outcome),
+      reason,
       version: found?.version ?? NO_VERSION,
       replaced: isPut ? replacedBy(progress) : undefined,
       expiresAt: isRead(operation) && outcome === 'ok' ? found?.expiresAt : undefined,
+      conflict: hasConflict ? newestFound(answers)?.version : undefined,
     });
     if (isAllIn(progress) || !this.isMended(progress)) this.settle(progress);
   }
@@ -409,7 +425,7 @@ export class Coordinator {
       outcome,
       reason,
       value,
-      version,
+      version: end.conflict ?? version,
       expiresAt,
     };
     if (isFinal(answer)) this.answers.add(answer);
@@ -438,7 +454,7 @@ export class Coordinator {
       ? targets
       : targets.map((target) => target.home ?? target);
     const ttlTicks = stores ? (options?.ttlTicks ?? 0) : 0;
-    const expiresAt = ttlTicks === 0 ? 0 : version.timestamp + ttlTicks;
+    const expiresAt = ttlTicks === 0 ? 0 : (options?.expiresAt ?? version.timestamp + ttlTicks);
     const ring = this.rules.epochCheck ? this.view.ring().agreed : 0;
     const isPlain = expiresAt === 0 && ring === 0;
     return {
@@ -454,11 +470,11 @@ export class Coordinator {
     };
   }
 
-  private versionFor({ options }: Operation): Version {
+  private versionFor(operation: Operation): Version {
+    const { options } = operation;
     if (options === undefined) return this.clock.stamp();
     this.clock.observe(seenTime(options));
-    const isStamped = compareVersions(options.version, NO_VERSION) > 0;
-    return isStamped ? options.version : this.clock.stamp();
+    return isStamped(operation) ? options.version : this.clock.stamp();
   }
 
   private record(event: StoreEvent): void {
@@ -541,6 +557,10 @@ function isAllIn({ answers, asked }: OperationInProgress): boolean {
 function noteHeld({ answers }: OperationInProgress, node: Address, record: StoredRecord): void {
   const index = answers.findIndex(({ from }) => from === node);
   answers[index] = { from: node, reply: { ...answers[index]!.reply, found: [record] } };
+}
+
+function isStamped({ options }: Operation): boolean {
+  return options !== undefined && compareVersions(options.version, NO_VERSION) > 0;
 }
 
 function isRead(operation: Operation): boolean {

@@ -22,6 +22,7 @@ import {
 } from './record';
 import { recordOf } from './replica';
 import type { SideRecords, Then } from './side-records';
+import { type StoreClock, unguardedClock } from './store-clock';
 import type { StoreEvent } from './store-events';
 import type {
   KeyVersion,
@@ -87,6 +88,7 @@ export class Hints {
     private readonly retryTicks: number,
     private readonly side: SideRecords,
     private readonly view: HintsView,
+    private readonly clock: StoreClock = unguardedClock(host),
   ) {
     this.startedAt = host.monotonicNow();
   }
@@ -97,7 +99,7 @@ export class Hints {
     const home = request.options!.home;
     if (operation === 'read') {
       const hint = this.hints.get(home)?.records.get(key);
-      const isFound = isAlive(hint, this.host.wallNow());
+      const isFound = isAlive(hint, this.clock.now());
       this.reply(from, request, isFound ? '' : 'no such key', hint);
       return;
     }
@@ -205,6 +207,8 @@ export class Hints {
 
   /** Gives a replica the next of its hints or, where it was given all, the first again. */
   private handOff(home: Address, ofHome: KeptHints): void {
+    // A hint of unknown age could resurrect a key whose tombstone has been purged.
+    if (!this.clock.isKnown()) return;
     ofHome.left ??= ofHome.records[Symbol.iterator]();
     ofHome.underWay = 0;
     for (let looks = 0; looks < HINTS_AT_A_TIME; looks++) {
@@ -251,7 +255,7 @@ export class Hints {
 
   /** Whether a tombstone of the write would be forgotten by now. */
   private isTooOld({ version }: StoredRecord): boolean {
-    return isPastGrace(version, this.options, this.host.wallNow());
+    return this.clock.isKnown() && isPastGrace(version, this.options, this.clock.now());
   }
 
   /** Whether a node has been down for longer than the window; one that never was up since this node started. */

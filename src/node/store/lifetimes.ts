@@ -4,8 +4,10 @@
  * the same time. That holds for a value that expires, too: it is there to be heard of from its write on.
  */
 
+import { HashTrie } from '../hash-trie';
 import type { Host, TimerId, TimerKind } from '../host';
 import { isExpired, type StoredRecord, type Version } from './record';
+import type { StoreClock } from './store-clock';
 
 export interface LifetimeOptions {
   /** Ticks for which tombstones are kept, 1 or more; for good unless given. */
@@ -15,6 +17,8 @@ export interface LifetimeOptions {
 /** Told when the time of what is stored under a key may be over. */
 export interface LifetimeListener {
   get(key: string): StoredRecord | undefined;
+  /** The number of expiries that storage has not acknowledged yet. */
+  backlog(): number;
   /** The value under a key has expired. */
   expire(key: string, record: StoredRecord): void;
   /** The grace of what is no value any more is over. */
@@ -22,22 +26,43 @@ export interface LifetimeListener {
 }
 
 const LIFETIME: TimerKind = { name: 'lifetime', layer: 'store' };
+/** Continues with the keys that are due. */
+const SWEEP: TimerKind = { name: 'sweep', layer: 'store' };
 
-interface Waiting {
+/**
+ * Up to this many keys have exact timers. Further keys share one timer per `SLOT_TICKS`, which
+ * delays only the cleanup: reads compare a value's expiry with the clock.
+ */
+const EXACT_KEYS_MAX = 1_000;
+const SLOT_TICKS = 1_000;
+const SLOTS_PER_WIDTH = 256;
+/** Limits the keys per sweep, and the expiries that a client's write can queue behind. */
+const SWEEP_KEYS = 250;
+
+/** Keys that share a timer. */
+interface Slot {
   readonly number: number;
-  readonly timer: TimerId;
+  /** On the wall clock. */
+  readonly end: number;
+  readonly keys: Set<string>;
+  /** Undefined once the slot is due. */
+  timer: TimerId | undefined;
 }
 
 export class Lifetimes {
-  /** What is waited for, by key. */
-  private readonly waiting = new Map<string, Waiting>();
-  /** The keys that timers are set for, by the number that a timer carries. */
-  private readonly keys = new Map<number, string>();
+  private readonly slotOfKey = new HashTrie<Slot>();
+  /** By the number that the timer carries. */
+  private readonly pending = new Map<number, Slot>();
+  /** The pending slots that accept more keys, by their end. */
+  private readonly shared = new Map<number, Slot>();
+  private readonly due = new Set<Slot>();
+  private sweepTimer: TimerId | undefined;
   private count = 0;
 
   constructor(
     private readonly host: Host,
     private readonly options: LifetimeOptions,
+    private readonly clock: StoreClock,
     private readonly listener: LifetimeListener,
   ) {}
 
@@ -46,45 +71,111 @@ export class Lifetimes {
     this.onRemoved(key);
     const end = this.endOf(record);
     if (end === undefined) return;
-    const number = ++this.count;
-    const timer = this.host.setTimer(Math.max(0, end - this.host.wallNow()), LIFETIME, number);
-    this.keys.set(number, key);
-    this.waiting.set(key, { number, timer });
+    const slot = this.slotOfKey.size < EXACT_KEYS_MAX ? this.openSlot(end) : this.sharedSlot(end);
+    slot.keys.add(key);
+    this.slotOfKey.set(key, slot);
   }
 
   /** Nothing is stored under a key any more. */
   onRemoved(key: string): void {
-    const waiting = this.waiting.get(key);
-    if (waiting === undefined) return;
-    this.host.cancel(waiting.timer);
-    this.waiting.delete(key);
-    this.keys.delete(waiting.number);
+    const slot = this.slotOfKey.get(key);
+    if (slot === undefined) return;
+    this.slotOfKey.delete(key);
+    slot.keys.delete(key);
+    if (slot.keys.size > 0) return;
+    if (slot.timer !== undefined) this.host.cancel(slot.timer);
+    this.closeSlot(slot);
+    this.due.delete(slot);
+  }
+
+  /** Resumes expiry, and resets the timers, which may have been set by a wrong clock. */
+  onClockTrusted(): void {
+    for (const slot of this.pending.values()) {
+      this.host.cancel(slot.timer!);
+      slot.timer = this.setTimer(slot.end, slot.number);
+    }
+    this.sweepLater();
   }
 
   /** True for what is deleted, or has expired, and whose grace is over. */
   isOver(record: StoredRecord): boolean {
-    const isGone = record.deleted || isExpired(record, this.host.wallNow());
+    const isGone = record.deleted || isExpired(record, this.clock.now());
     return isGone && this.isLate(record.version);
   }
 
   /** True for a version of so long ago that a tombstone which outdates it may be forgotten. */
   isLate(version: Version): boolean {
-    return isPastGrace(version, this.options, this.host.wallNow());
+    return isPastGrace(version, this.options, this.clock.now());
   }
 
   /** Returns false for a timer that is not of a lifetime. */
   onTimer(kind: TimerKind, number: number): boolean {
-    if (kind !== LIFETIME) return false;
-    const key = this.keys.get(number);
-    if (key === undefined) return true;
+    if (kind === SWEEP) this.sweepTimer = undefined;
+    else if (kind === LIFETIME) {
+      const slot = this.pending.get(number);
+      if (slot === undefined) return true;
+      this.closeSlot(slot);
+      this.due.add(slot);
+    } else return false;
+    if (this.sweepTimer === undefined && this.clock.isTrusted()) this.sweep();
+    return true;
+  }
+
+  private sweep(): void {
+    let left = SWEEP_KEYS - this.listener.backlog();
+    for (const { keys } of this.due) {
+      for (const key of keys) {
+        if (left-- <= 0) {
+          this.sweepLater();
+          return;
+        }
+        this.onDue(key);
+      }
+    }
+  }
+
+  private sweepLater(): void {
+    if (this.due.size > 0) this.sweepTimer ??= this.host.setTimer(1, SWEEP);
+  }
+
+  private onDue(key: string): void {
     this.onRemoved(key);
     const record = this.listener.get(key);
-    if (record === undefined) return true;
+    if (record === undefined) return;
     if (this.isOver(record)) this.listener.over(key);
-    else if (!record.deleted && isExpired(record, this.host.wallNow())) {
+    else if (!record.deleted && isExpired(record, this.clock.now())) {
       this.listener.expire(key, record);
     } else this.onStored(key, record);
-    return true;
+  }
+
+  private sharedSlot(exactEnd: number): Slot {
+    const now = this.clock.now();
+    // Distant slots are wider, which bounds the number of timers. They end early, and their keys
+    // then move to narrower ones.
+    let width = SLOT_TICKS;
+    while (width * SLOTS_PER_WIDTH < exactEnd - now) width *= SLOTS_PER_WIDTH;
+    const index = Math.max(exactEnd, now) / width;
+    const end = width * (width === SLOT_TICKS ? Math.ceil(index) : Math.floor(index));
+    const slot = this.shared.get(end) ?? this.openSlot(end);
+    this.shared.set(end, slot);
+    return slot;
+  }
+
+  private openSlot(end: number): Slot {
+    const number = ++this.count;
+    const slot = { number, end, keys: new Set<string>(), timer: this.setTimer(end, number) };
+    this.pending.set(number, slot);
+    return slot;
+  }
+
+  private closeSlot(slot: Slot): void {
+    slot.timer = undefined;
+    this.pending.delete(slot.number);
+    if (this.shared.get(slot.end) === slot) this.shared.delete(slot.end);
+  }
+
+  private setTimer(end: number, number: number): TimerId {
+    return this.host.setTimer(Math.max(0, end - this.clock.now()), LIFETIME, number);
   }
 
   /** When its time is over, on the wall clock; undefined for one that stays. */

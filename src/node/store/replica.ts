@@ -17,6 +17,7 @@ import type { StoredRecord, Version } from './record';
 import { type ClockOptions, isTooFarAhead } from './version-clock';
 import { PurgedVersions } from './purged-versions';
 import { RememberedReplies } from './remembered-replies';
+import { type StoreClock, unguardedClock } from './store-clock';
 import type { StoreEvent } from './store-events';
 import { isPassing } from './store-messages';
 import type {
@@ -119,6 +120,8 @@ export class Replica {
   private readonly purged = new PurgedVersions();
   private readonly lifetimes: Lifetimes;
   private isRecovering = true;
+  private expiringKeys = 0;
+  private expiriesInFlight = 0;
 
   /** @param storage of this node, which its other users tell tokens apart of by `onDone` */
   constructor(
@@ -126,10 +129,13 @@ export class Replica {
     private readonly options: ReplicaOptions & WorldOptions,
     private readonly storage: Storage,
     private readonly listener: ReplicaListener,
+    private readonly clock: StoreClock = unguardedClock(host),
   ) {
-    this.lifetimes = new Lifetimes(host, options, {
+    this.lifetimes = new Lifetimes(host, options, clock, {
       get: (key) => this.get(key),
+      backlog: () => this.expiriesInFlight,
       expire: (key, { version }) => {
+        this.expiriesInFlight++;
         this.write(key, tombstone(version), { kind: 'expiry' });
       },
       over: (key) => {
@@ -142,6 +148,15 @@ export class Replica {
   /** True until what storage held before this boot is here: until then every request is met with silence. */
   get recovering(): boolean {
     return this.isRecovering;
+  }
+
+  /** The number of stored values that have a TTL. */
+  get expiring(): number {
+    return this.expiringKeys;
+  }
+
+  onClockTrusted(): void {
+    this.lifetimes.onClockTrusted();
   }
 
   /** The keys that are stored and not given up. */
@@ -171,9 +186,11 @@ export class Replica {
 
   /** Merges a copy from another replica. */
   onCopy(from: Address, key: string, record: StoredRecord): void {
-    // What is stamped too far ahead comes again, until clocks are there.
-    if (this.isRecovering || isTooFarAhead(record.version, this.options, this.host.wallNow()))
-      return;
+    if (this.isRecovering) return;
+    // Under the clock guard a future version was stamped while most clocks were ahead, and may be
+    // acknowledged. Without the guard it is offered again until the clocks have caught up.
+    const isGuarded = this.options.clockGuard === true;
+    if (!isGuarded && isTooFarAhead(record.version, this.options, this.clock.now())) return;
     const stored = this.get(key);
     const isOutdated = stored === undefined && this.purged.outdate(key, record.version);
     // A tombstone may come again: whoever tells of it waits until it is here.
@@ -211,7 +228,7 @@ export class Replica {
 
   /** A record was stored before this boot. */
   onRecalled(key: string, record: StoredRecord): void {
-    this.records.set(key, record);
+    this.setRecord(key, record);
     this.lifetimes.onStored(key, record);
     this.listener.changed(key, record);
   }
@@ -249,7 +266,7 @@ export class Replica {
   /** @param askers the coordinators that have asked */
   private carryOut(askers: Address[], request: ReplicaRequest): void {
     const { operation, key, version } = request;
-    const now = this.host.wallNow();
+    const now = this.clock.now();
     if (operation === 'read') {
       const isPurged = this.leaving.get(key)?.purged !== undefined;
       const stored = isPurged ? this.records.get(key) : this.get(key);
@@ -264,7 +281,10 @@ export class Replica {
     // It is here already, as a copy or from before a restart, and is not to be refused for its own effect.
     const isDone = order === 0;
     const isLate = latest === undefined && this.lifetimes.isLate(version);
-    if (isTooFarAhead(version, this.options, now)) this.reply(askers, request, 'clock ahead');
+    // A key that already has a future version can only be overwritten with another one.
+    const floor = this.options.clockGuard === true ? (latest?.version.timestamp ?? now) : now;
+    if (isTooFarAhead(version, this.options, Math.max(now, floor)))
+      this.reply(askers, request, 'clock ahead');
     else if (!isDone && operation !== 'put' && exists === (operation === 'create')) {
       this.refuse(askers, request, exists ? 'exists' : 'no such key');
     } else if (this.options.clock === 'hybrid' && (order < 0 || isLate)) {
@@ -376,7 +396,8 @@ export class Replica {
       if (stored) this.reply(waiting, request, '', made, before);
       else this.reply(waiting, request, 'full');
       if (stored) this.listener.written(key, request.replicas);
-    } else if (purpose.kind === 'copy' && stored) {
+    } else if (purpose.kind === 'expiry') this.expiriesInFlight--;
+    else if (stored) {
       const { version } = this.records.get(key)!;
       this.record({ kind: 'copied', key, from: purpose.from, version });
       this.listener.copyStored(key, purpose.from);
@@ -384,10 +405,19 @@ export class Replica {
   }
 
   private store(key: string, record: StoredRecord): void {
-    this.records.set(key, record);
+    this.setRecord(key, record);
     if (this.leaving.has(key)) return;
     this.lifetimes.onStored(key, record);
     this.listener.changed(key, record);
+  }
+
+  /** Every change to `records` goes through here, which keeps the totals exact. */
+  private setRecord(key: string, record: StoredRecord | undefined): void {
+    const before = this.records.get(key);
+    if (before?.expiresAt !== undefined) this.expiringKeys--;
+    if (record?.expiresAt !== undefined) this.expiringKeys++;
+    if (record === undefined) this.records.delete(key);
+    else this.records.set(key, record);
   }
 
   private remove(removal: Removal): boolean {
@@ -402,7 +432,7 @@ export class Replica {
 
   private finishRemoval({ key, purged }: Removal): void {
     this.leaving.delete(key);
-    this.records.delete(key);
+    this.setRecord(key, undefined);
     if (purged === undefined) this.record({ kind: 'handedOff', key });
     else this.record({ kind: 'purged', key, version: purged });
   }

@@ -52,6 +52,8 @@ export interface OperationOptions {
   readonly seenLogical?: number | undefined;
   /** The version of a write that the client stamps itself; NO_VERSION: its coordinator does. */
   readonly version: Version;
+  /** Absolute expiry, if the version is too far ahead for `ttlTicks`. Requires `seenLogical`. */
+  readonly expiresAt?: number | undefined;
 }
 
 /** When the newest was stamped that a client has seen. */
@@ -93,10 +95,20 @@ export interface RequestOptions {
  * Why an operation was not carried out: the state of its key forbids it (`no such key`, `exists`), a
  * disk has no room, too few replicas did it in time, the replica goes by another ring (`wrong
  * epoch`), has a newer version than the one the write was given (`stale`), or a clock that is further behind that
- * version than clocks may be apart (`clock ahead`). Empty where it was.
+ * version than clocks may be apart (`clock ahead`); the node that would stamp it distrusts its clock
+ * (`clock skew`); or replicas are at their memory limit (`out of memory`). Empty where it was.
  */
 export type Reason =
-  '' | 'no such key' | 'exists' | 'full' | 'no quorum' | 'wrong epoch' | 'stale' | 'clock ahead';
+  | ''
+  | 'no such key'
+  | 'exists'
+  | 'full'
+  | 'no quorum'
+  | 'wrong epoch'
+  | 'stale'
+  | 'clock ahead'
+  | 'clock skew'
+  | 'out of memory';
 
 /** Whether another attempt may be carried out that is the same. */
 export function isPassing(reason: Reason): boolean {
@@ -113,7 +125,7 @@ export interface Answer extends RequestId {
   readonly reason: Reason;
   /** What was written or read. */
   readonly value: string;
-  /** The version of that. */
+  /** The version of that. For a `stale` write under the clock guard: the version to supersede. */
   readonly version: Version;
   /** Of a read: when the value expires, on the wall clock; undefined where it stays. */
   readonly expiresAt?: number | undefined;
@@ -252,6 +264,8 @@ export const reasonField = oneOf<Reason>(
   'wrong epoch',
   'stale',
   'clock ahead',
+  'clock skew',
+  'out of memory',
 );
 export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');
 export const clientField = unsigned(0xffff_ffff);
@@ -263,6 +277,7 @@ export const operationOptions = optional(
     seen: counter,
     version: versionField,
     seenLogical: optional(unsigned(0xffff_ffff)),
+    expiresAt: optional(counter),
   }),
 );
 const requestOptions = optional(

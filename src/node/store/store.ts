@@ -22,17 +22,20 @@ import { IdentityRecord } from './identity-record';
 import { POINTS } from './point-tree';
 import { KeyIndex } from './key-index';
 import { Offers } from './offers';
+import { operationOptions } from './operation-options';
 import { RangeDigests } from './range-digests';
-import { isAlive, NO_VERSION, type StoredRecord, type Version } from './record';
+import { compareVersions, isAlive, NO_VERSION, type StoredRecord, type Version } from './record';
 import { Rebuild } from './rebuild';
-import { Replica, type ReplicaOptions, type WorldOptions } from './replica';
+import { Replica, type ReplicaListener, type ReplicaOptions, type WorldOptions } from './replica';
 import { RingRecord } from './ring-record';
 import { SideRecords } from './side-records';
 import { Stabilizer, type StabilizerOptions } from './stabilizer';
+import type { StoreClock } from './store-clock';
 import type {
   KeyList,
   KeyVersion,
   Operation,
+  OperationOptions,
   ReplicaReply,
   ReplicaRequest,
   StoreMessage,
@@ -40,7 +43,7 @@ import type {
 import { Streaming } from './streaming';
 import { Streams } from './streams';
 import { Tombstones } from './tombstones';
-import { VersionClock } from './version-clock';
+import { isTooFarAhead, VersionClock } from './version-clock';
 
 /** The parameters of the store. */
 export interface StoreOptions extends CoordinatorOptions, ReplicaOptions, StabilizerOptions {
@@ -59,6 +62,8 @@ export interface StoreStatus {
   readonly isRecovered: boolean;
   /** Those that have a value. */
   readonly keys: number;
+  /** Keys that have a TTL. */
+  readonly expiring: number;
   /** Clients' operations that this node coordinates now. */
   readonly operations: number;
   /** Whether it lacks what it has lost, and is silent about it until others have brought it. */
@@ -89,6 +94,8 @@ export interface StoreGround {
   ringNamed?(name: string): RingVersion | undefined;
   /** Whether this node believes that another is there. */
   isUp?(node: Address): boolean;
+  /** The host's wall clock by default. */
+  readonly clock?: StoreClock | undefined;
   readonly storage?: StorageOptions | undefined;
   readonly rules?: Pick<RingSettings, 'policy' | 'pending' | 'epochCheck' | 'streamFrom'>;
   /** Is told of a replica that goes by another ring than this node did when it asked. */
@@ -98,6 +105,8 @@ export interface StoreGround {
    * @param hasForgotten whether there may have been more, which is lost
    */
   recovered?(ring: KeptRing | undefined, hasForgotten: boolean): void;
+  /** Called once recovery has finished. */
+  serving?(): void;
   /** False while an owner that has lost its storage may not vote on the ring; looked at with each version. */
   hasVotes?(): boolean;
   /** Is told the name of the version whose movement has brought this node all that it brings. */
@@ -143,6 +152,7 @@ export class Store {
     private readonly ground: StoreGround,
   ) {
     const isUp = (node: Address) => ground.isUp?.(node) ?? true;
+    this.clock = new VersionClock(host, options, ground.clock);
     this.storage = this.makeStorage(ground.storage ?? MEMORY);
     this.side = new SideRecords(this.storage);
     this.ringRecord = new RingRecord(this.side);
@@ -167,7 +177,6 @@ export class Store {
     this.antiEntropy = this.makeAntiEntropy(options, exchange, isUp);
     this.hints =
       options.hints === undefined ? undefined : this.makeHints(options, options.hints, isUp);
-    this.clock = new VersionClock(host, options);
     const { pending = 'none', epochCheck = false, streamFrom = 'any' } = ground.rules ?? {};
     this.streams = new Streams(host, options.offerRetryTicks, listed, {
       epoch: () => ground.ring().epoch,
@@ -232,6 +241,10 @@ export class Store {
   onDown(node: Address): void {
     this.streaming.onDown(node);
     this.hints?.onDown(node);
+  }
+
+  onClockTrusted(): void {
+    this.replica.onClockTrusted();
   }
 
   onOperation(operation: Operation): void {
@@ -319,6 +332,7 @@ export class Store {
     return {
       isRecovered: !replica.recovering,
       keys: index.size - this.tombstones.count,
+      expiring: replica.expiring,
       operations: coordinator.underWay,
       isRebuilding: lacking.length > 0,
     };
@@ -327,7 +341,7 @@ export class Store {
   /** So many of the keys that are here, or some more, from a point of the ring on. */
   keysFrom(point: number, count: number): KeysFrom {
     const { first, rest } = this.index.cut([{ first: point, last: POINTS - 1 }], count);
-    const now = this.host.wallNow();
+    const now = this.clock.wall.now();
     const keys = this.index.keysIn(first).map((key) => {
       const record = this.replica.get(key);
       const version = record?.version ?? NO_VERSION;
@@ -351,6 +365,23 @@ export class Store {
   /** A version for a write, above all that this node has seen. */
   stamp(): Version {
     return this.clock.stamp();
+  }
+
+  /**
+   * Stamps a client's write, above the local version of its key even if that is in the future.
+   * @param expiresAt on the wall clock
+   * @param above the version that made an earlier attempt stale
+   */
+  writeOptions(key: string, expiresAt: number | undefined, above = NO_VERSION): OperationOptions {
+    const stored = this.options.clockGuard === true ? this.replica.get(key)?.version : undefined;
+    const isNewer = stored !== undefined && compareVersions(stored, above) > 0;
+    const version = this.clock.stamp(isNewer ? stored : above);
+    if (expiresAt === undefined) return operationOptions({ version })!;
+    const ttlTicks = Math.max(1, expiresAt - version.timestamp);
+    const options = operationOptions({ version, ttlTicks })!;
+    // Older nodes cannot decode an absolute expiry, so it is sent only when it is needed.
+    const isAhead = isTooFarAhead(version, this.options, this.clock.wall.now());
+    return isAhead ? { ...options, seenLogical: 0, expiresAt } : options;
   }
 
   inspect(): unknown {
@@ -472,6 +503,7 @@ export class Store {
     this.ground.recovered?.(this.ringRecord.recovered, !isFirst && !this.identity.isUnbroken);
     const serve = () => {
       this.replica.onRecovered();
+      this.ground.serving?.();
     };
     // On a ring that follows views whoever comes back is offered what it is to have.
     if (this.ground.rules?.policy !== 'operator') serve();
@@ -530,7 +562,7 @@ export class Store {
   }
 
   private makeReplica(options: ReplicaOptions): Replica {
-    return new Replica(this.host, options, this.storage, {
+    const listener: ReplicaListener = {
       written: (key, replicas) => {
         this.stabilizer.onWritten(key, replicas);
       },
@@ -551,7 +583,8 @@ export class Store {
       changed: (key, record) => {
         this.onChanged(key, record);
       },
-    });
+    };
+    return new Replica(this.host, options, this.storage, listener, this.clock.wall);
   }
 
   private onChanged(key: string, record: StoredRecord | undefined): void {
@@ -575,7 +608,14 @@ export class Store {
     const isOperators = ground.rules?.policy === 'operator';
     const isOwner = (node: Address) => !isOperators || ground.ring().hasOwner(node);
     const lifetime = graceTicks === undefined ? {} : { graceTicks };
-    return new Hints(host, { ...options, ...lifetime }, offerRetryTicks, side, { isUp, isOwner });
+    return new Hints(
+      host,
+      { ...options, ...lifetime },
+      offerRetryTicks,
+      side,
+      { isUp, isOwner },
+      this.clock.wall,
+    );
   }
 
   private makeAntiEntropy(

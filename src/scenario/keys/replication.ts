@@ -102,6 +102,10 @@ const settings = map(
       'Versions that are further ahead of the clock of a replica than this are refused, so that one wrong clock does not put the others ahead.',
       { without: 'any', becomes: 'maxClockOffsetTicks' },
     ),
+    clockGuard: flag(
+      'Whether nodes compare clocks. A node that differs from most owners by more than `maxClockOffset` stops stamping writes and expiring keys until it agrees again.',
+      { without: false },
+    ),
     ties: word(
       'Which of two writes with the same timestamp wins: decided by their actors, the same on all nodes, or the one that came last (to show why not: S05).',
       ['actor', 'arrival'],

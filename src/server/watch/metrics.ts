@@ -21,7 +21,7 @@ export interface Watched {
 
 export function metricsText(watched: Watched): string {
   const { id, version, status, operations, events } = watched;
-  const { members, ring, store } = status;
+  const { members, ring, store, clock } = status;
   const traffic = Object.entries(watched.traffic);
   const cpu = process.cpuUsage();
   return [
@@ -32,6 +32,18 @@ export function metricsText(watched: Watched): string {
     single('ringsim_moves', 'gauge', 'Changes of the ring that are to come.', movesOf(ring)),
     single('ringsim_keys', 'gauge', 'Keys that this node has a value of.', store?.keys),
     single('ringsim_rebuilding', 'gauge', '1 while it lacks what it lost.', rebuilding(store)),
+    single(
+      'ringsim_clock_trusted',
+      'gauge',
+      '0 while the clock guard blocks writes and expiry.',
+      Number(clock === undefined || clock.state === 'ok'),
+    ),
+    single(
+      'ringsim_clock_offset_seconds',
+      'gauge',
+      'Local wall clock minus cluster time.',
+      (clock?.offsetTicks ?? 0) / 1000,
+    ),
     metric(
       'ringsim_operations_total',
       'counter',

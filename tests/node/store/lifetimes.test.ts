@@ -1,5 +1,6 @@
 import { Lifetimes } from '../../../src/node/store/lifetimes';
 import type { StoredRecord } from '../../../src/node/store/record';
+import { unguardedClock } from '../../../src/node/store/store-clock';
 import { FakeHost } from '../../support/protocol-host';
 
 function valueOf(timestamp: number, expiresAt?: number): StoredRecord {
@@ -15,12 +16,20 @@ function setUp(graceTicks?: number) {
   const host = new FakeHost(1);
   const stored = new Map<string, StoredRecord>();
   const told: string[] = [];
+  const state = { backlog: 0, isTrusted: true };
+  const clock = { ...unguardedClock(host), isTrusted: () => state.isTrusted };
   const listener = {
     get: (key: string) => stored.get(key),
+    backlog: () => state.backlog,
     expire: (key: string) => told.push(`${host.now}: ${key} expires`),
     over: (key: string) => told.push(`${host.now}: ${key} is over`),
   };
-  const lifetimes = new Lifetimes(host, graceTicks === undefined ? {} : { graceTicks }, listener);
+  const lifetimes = new Lifetimes(
+    host,
+    graceTicks === undefined ? {} : { graceTicks },
+    clock,
+    listener,
+  );
   const put = (key: string, record: StoredRecord) => {
     stored.set(key, record);
     lifetimes.onStored(key, record);
@@ -38,7 +47,7 @@ function setUp(graceTicks?: number) {
     }
     return told.splice(0);
   };
-  return { host, lifetimes, put, remove, runUntil };
+  return { host, state, lifetimes, put, remove, runUntil };
 }
 
 test('a value without an end, and a tombstone without a grace, stay', () => {

@@ -1,0 +1,46 @@
+/** Messages and events of the clock guard. */
+
+import { counter, oneOf } from '../fields';
+import { Catalogue } from '../message';
+
+/** `unchecked`: too few peers have replied since boot. `skewed`: off by more than `maxClockOffset`. */
+export type ClockState = 'unchecked' | 'ok' | 'skewed';
+
+export interface ClockProbe {
+  readonly kind: 'clockProbe';
+  /** On the prober's monotonic clock, which is only meaningful within one boot. */
+  readonly sentAt: number;
+  readonly boot: number;
+}
+
+export interface ClockReply extends Omit<ClockProbe, 'kind'> {
+  readonly kind: 'clockReply';
+  /** The responder's uncorrected wall clock. */
+  readonly wall: number;
+  readonly state: ClockState;
+}
+
+export type ClockMessage = ClockProbe | ClockReply;
+
+export type ClockEvent =
+  | {
+      readonly kind: 'clockSkewed';
+      readonly direction: 'ahead' | 'behind';
+      readonly ticks: number;
+    }
+  | { readonly kind: 'clockRecovered' };
+
+const probe = { sentAt: counter, boot: counter };
+
+export const clockMessages = Catalogue.of<ClockMessage>({
+  clockProbe: { number: 230, fields: probe },
+  clockReply: {
+    number: 231,
+    fields: { ...probe, wall: counter, state: oneOf('unchecked', 'ok', 'skewed') },
+  },
+});
+
+export const clockEvents = Catalogue.of<ClockEvent>({
+  clockSkewed: { number: 230, fields: { direction: oneOf('ahead', 'behind'), ticks: counter } },
+  clockRecovered: { number: 231, fields: {} },
+});
