@@ -144,6 +144,7 @@ export type {
   ReplyForgottenEvent,
   ClockSkewedEvent,
   ClockRecoveredEvent,
+  MemoryFullEvent,
   SentEvent,
   SimulationEvent,
   SnapshotEvent,

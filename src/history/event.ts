@@ -237,6 +237,11 @@ export interface ClockRecoveredEvent extends NodeEvent {
   readonly kind: 'clockRecovered';
 }
 
+/** The node has started to reject writes or copies because of `maxMemory`. */
+export interface MemoryFullEvent extends NodeEvent {
+  readonly kind: 'memoryFull';
+}
+
 /** A remembered reply had to make room; a duplicate of its request would now be carried out. */
 export interface ReplyForgottenEvent extends NodeEvent {
   readonly kind: 'replyForgotten';
@@ -403,6 +408,7 @@ export type SimulationEvent =
   | ReplyForgottenEvent
   | ClockSkewedEvent
   | ClockRecoveredEvent
+  | MemoryFullEvent
   | HintedEvent
   | HintEndedEvent
   | RepairingEvent

@@ -48,6 +48,7 @@ const OUTCOMES = [
   'replyForgotten',
   'clockSkewed',
   'clockRecovered',
+  'memoryFull',
   'asked',
   'answered',
   'hinted',

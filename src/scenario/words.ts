@@ -96,6 +96,11 @@ export interface ReplicationWords {
    */
   readonly tombstoneGrace?: Duration;
   /**
+   * Estimated size of a node's records above which writes fail with `out of memory`. `serve`
+   * derives its default from the heap limit. Default: no limit.
+   */
+  readonly maxMemory?: Size;
+  /**
    * Whether tombstones are forgotten although a replica has not heard of them (true to show why
    * not: S08). Default: false.
    */

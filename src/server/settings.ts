@@ -13,6 +13,7 @@ import { merged } from '../scenario/yaml/preset';
 import { YAML_BYTES_MAX } from '../scenario/yaml/read';
 import { readTree, refusal } from '../scenario/yaml/read-tree';
 import { pathText } from '../scenario/yaml/values';
+import { defaultMaxMemory } from './memory-limit';
 import { simulatedOnly } from './simulated-only';
 
 /** A tick is a millisecond. How many nodes there are is not known; it only has to be enough for every `n`. */
@@ -49,7 +50,8 @@ export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
     text: 'is one value here; simulations draw from ranges',
   }));
   if (ranges.length > 0) throw refusal(source, ranges);
-  return scenarioFor('1').cluster;
+  const { cluster } = scenarioFor('1');
+  return { ...cluster, store: { maxMemoryBytes: defaultMaxMemory(), ...cluster.store! } };
 }
 
 /**

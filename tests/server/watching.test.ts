@@ -96,7 +96,15 @@ test('an operation is counted among those that took as long', async () => {
 const WELL: NodeStatus = {
   members: ['n1', 'n2', 'n3'],
   ring: { epoch: 1, owners: ['n1', 'n2', 'n3'], next: [] },
-  store: { isRecovered: true, isRebuilding: false, expiring: 0, keys: 0, operations: 0 },
+  store: {
+    isRecovered: true,
+    isRebuilding: false,
+    expiring: 0,
+    memory: { usedBytes: 0, maxBytes: undefined },
+    droppedHints: 0,
+    keys: 0,
+    operations: 0,
+  },
 };
 
 test.each<[string | undefined, Partial<NodeStatus>]>([

@@ -74,6 +74,8 @@ export function refusal(served: Served | undefined): string {
       return 'uses another ring';
     case 'full':
       return 'disk full';
+    case 'out of memory':
+      return 'out of memory';
     case 'stale':
       return 'has a newer version';
     case 'clock ahead':

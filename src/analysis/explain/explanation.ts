@@ -150,6 +150,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   handedOff: 'deleted',
   clockSkewed: 'skewed',
   clockRecovered: 'clock ok',
+  memoryFull: 'OOM',
   replyForgotten: 'forgot',
   hintDelivered: 'taken',
   hintExpired: 'over',

@@ -143,6 +143,8 @@ function ofCopies(event: SimulationEvent, who: string): string {
       return `${who} found its clock ${event.ticks} ticks ${event.direction}`;
     case 'clockRecovered':
       return `${who} trusted its clock again`;
+    case 'memoryFull':
+      return `${who} reached its memory limit`;
     case 'replyForgotten':
       return `${who} forgot its reply to request ${event.request} of client ${event.client}`;
     case 'hinted':

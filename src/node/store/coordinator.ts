@@ -8,6 +8,8 @@ import type { Address } from '../address';
 import type { Host, TimerId, TimerKind } from '../host';
 import type { RingVersion } from '../ring/ring-version';
 import { ByRequest } from './by-request';
+import { FullReplicas } from './full-replicas';
+import { allowance, type MemoryOptions, recordBytes } from './memory-budget';
 import {
   isReplica,
   type Quorum,
@@ -35,7 +37,7 @@ import type {
 } from './store-messages';
 import type { ClockOptions, VersionClock } from './version-clock';
 
-export interface CoordinatorOptions extends QuorumOptions, ClockOptions {
+export interface CoordinatorOptions extends QuorumOptions, ClockOptions, MemoryOptions {
   /**
    * What is done about replicas that answer a read with something older than the newest: nothing
    * (unless given), they are sent it after the read has ended (`async`), or before, so that a later
@@ -73,6 +75,8 @@ const DEADLINE: TimerKind = { name: 'deadline', layer: 'store' };
 /** A read's first replicas have not answered yet. */
 const ASK_OTHERS: TimerKind = { name: 'askOthers', layer: 'store' };
 const ASK_OTHERS_TICKS = 20;
+/** The request, its quorum, its replies and its timer. */
+const OPERATION_OVERHEAD_BYTES = 1_500;
 
 interface OperationInProgress {
   readonly operation: Operation;
@@ -118,7 +122,10 @@ export class Coordinator {
   /** Reads that wait for a repair. */
   private readonly repairs = new Set<OperationInProgress>();
   /** The last words on clients' operations. */
-  private readonly answers = new RememberedReplies<Answer>(({ value }) => value.length);
+  private readonly answers: RememberedReplies<Answer>;
+  private readonly fullReplicas: FullReplicas;
+  /** Estimated memory use of the operations in progress. */
+  private bytes = 0;
   private started = 0;
   private readonly readRules: QuorumRules;
 
@@ -131,6 +138,11 @@ export class Coordinator {
   ) {
     // Whoever stands in for a replica has what was written meanwhile: it always counts for reads.
     this.readRules = { ...rules, countHints: true };
+    this.answers = new RememberedReplies(
+      ({ value }) => value.length,
+      allowance(options, 'replyCache'),
+    );
+    this.fullReplicas = new FullReplicas(host, options.operationTimeoutTicks);
   }
 
   /**
@@ -166,7 +178,7 @@ export class Coordinator {
     const deadline = this.host.setTimer(operationTimeoutTicks, DEADLINE, number);
     const first = this.firstAsked(operation, quorum);
     const askingOthers =
-      first === quorum.targets
+      first === quorum.targets || !isRead(operation)
         ? undefined
         : this.host.setTimer(ASK_OTHERS_TICKS, ASK_OTHERS, number);
     const progress: OperationInProgress = {
@@ -186,6 +198,7 @@ export class Coordinator {
     };
     this.inProgress.set(operation, progress);
     this.byNumber.set(number, progress);
+    this.bytes += operationBytes(operation);
     this.ask(progress, first);
   }
 
@@ -201,6 +214,8 @@ export class Coordinator {
     const counts = isRead(operation) ? reply.reason !== 'wrong epoch' : reply.ok;
     if (counts) done.push(from);
     if (reply.reason === 'wrong epoch') this.view.refusedBy(from);
+    if (reply.reason === 'out of memory') this.fullReplicas.add(from);
+    else if (!isRead(operation)) this.askOthers(progress);
     const { outcome, repair } = progress;
     if (outcome === undefined && repair === undefined) this.decide(progress);
     else if (outcome === undefined) this.endIfHeld(progress);
@@ -247,7 +262,9 @@ export class Coordinator {
   }
 
   /** All targets or, of a read that may do with a quorum, this node if it is one, and others that are there. */
-  private firstAsked(operation: Operation, { targets, required }: Quorum): readonly Target[] {
+  private firstAsked(operation: Operation, quorum: Quorum): readonly Target[] {
+    if (storesValue(operation)) return this.fullReplicas.firstAsked(quorum);
+    const { targets, required } = quorum;
     const { readFrom = 'all' } = this.options;
     // While a range moves, a quorum is more than so many of them.
     const isMoving = this.view.ring().next !== undefined;
@@ -262,7 +279,7 @@ export class Coordinator {
     for (const target of targets) this.host.send(target.address, requestTo(target, request));
   }
 
-  /** Asks those that a read was not put to at first; returns false where there are none. */
+  /** Asks those that were left out at first; returns false where there are none. */
   private askOthers(progress: OperationInProgress): boolean {
     const { asked, quorum } = progress;
     if (asked.length === quorum.targets.length) return false;
@@ -278,7 +295,7 @@ export class Coordinator {
   private decide(progress: OperationInProgress): void {
     const { operation, quorum, answers, done } = progress;
     if (!quorum.isMetBy(done)) {
-      if (!isAllIn(progress) || this.askOthers(progress)) return;
+      if (!isAllIn(progress) || (isRead(operation) && this.askOthers(progress))) return;
       this.end(progress, isRead(operation) || mayBeDone(progress) ? 'unknown' : 'fail');
     } else if (!isRead(operation)) this.end(progress, 'ok');
     else if (this.options.readRepair === 'blocking') this.repairFirst(progress);
@@ -362,7 +379,9 @@ export class Coordinator {
       expiresAt: isRead(operation) && outcome === 'ok' ? found?.expiresAt : undefined,
       conflict: hasConflict ? newestFound(answers)?.version : undefined,
     });
-    if (isAllIn(progress) || !this.isMended(progress)) this.settle(progress);
+    // Waiting for a dead replica retains every value until its deadline.
+    const isOverBudget = this.bytes > allowance(this.options, 'operations');
+    if (isAllIn(progress) || !this.isMended(progress) || isOverBudget) this.settle(progress);
   }
 
   /** Whether replicas that are silent, or stale, are looked after once an operation has ended. */
@@ -378,6 +397,7 @@ export class Coordinator {
     this.host.cancel(deadline);
     if (askingOthers !== undefined) this.host.cancel(askingOthers);
     this.byNumber.delete(number);
+    this.bytes -= operationBytes(operation);
     if (progress.repair !== undefined) this.repairs.delete(progress);
     if (!this.isMended(progress)) return;
     const record = newestFound(answers);
@@ -396,7 +416,9 @@ export class Coordinator {
     const record = recordOf(request);
     for (const target of quorum.targets) {
       const { address } = target.home ?? target;
-      const isRefused = outcome !== 'ok' && answers.some(({ from }) => from === target.address);
+      const reply = answers.find(({ from }) => from === target.address)?.reply;
+      const isRefused =
+        reply !== undefined && (outcome !== 'ok' || reply.reason === 'out of memory');
       if (done.includes(target.address) || isRefused || address === this.host.self) continue;
       this.view.hint?.(address, request.key, record);
     }
@@ -447,7 +469,7 @@ export class Coordinator {
 
   private requestFor(of: Operation, targets: readonly Target[]): ReplicaRequest {
     const { client, request, operation, key, value, options } = of;
-    const stores = operation === 'create' || operation === 'update' || operation === 'put';
+    const stores = storesValue(of);
     const carried = stores ? value : '';
     const version = this.versionFor(of);
     const replicas = targets.every(isReplica)
@@ -527,6 +549,7 @@ function reasonOf({ operation, quorum, answers }: OperationInProgress, outcome: 
   // What may be otherwise when the client asks again.
   const passing = replies.find(({ reason }) => isPassing(reason));
   if (passing !== undefined) return passing.reason;
+  if (replies.some(({ reason }) => reason === 'out of memory')) return 'out of memory';
   if (outcome === 'unknown') {
     // A create that came second may be with a replica that has not heard of the first, and win by its version.
     const refusals = replies.filter(({ reason }) => reason === 'exists');
@@ -557,6 +580,14 @@ function isAllIn({ answers, asked }: OperationInProgress): boolean {
 function noteHeld({ answers }: OperationInProgress, node: Address, record: StoredRecord): void {
   const index = answers.findIndex(({ from }) => from === node);
   answers[index] = { from: node, reply: { ...answers[index]!.reply, found: [record] } };
+}
+
+function storesValue({ operation }: Operation): boolean {
+  return operation === 'create' || operation === 'update' || operation === 'put';
+}
+
+function operationBytes(operation: Operation): number {
+  return OPERATION_OVERHEAD_BYTES + recordBytes(operation.key, operation);
 }
 
 function isStamped({ options }: Operation): boolean {

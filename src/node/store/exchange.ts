@@ -20,6 +20,9 @@ export interface ExchangeOptions {
   readonly offerRetryTicks: number;
 }
 
+/** Limits the values that one event sends to a peer, since all of them are buffered at once. */
+export const BURST_BYTES = 48 * 1024 * 1024;
+
 export class Exchange {
   /** When a copy of a key was asked for: until it is overdue, nobody else is asked. */
   private readonly askedAt = new Map<string, number>();
@@ -44,13 +47,23 @@ export class Exchange {
 
   /** Asks for copies of those of the keys that nobody was asked for lately. */
   sendWant(to: Address, keys: readonly string[]): void {
-    const wanted = keys.filter((key) => this.askFor(key));
+    // A newer version of a stored key may be a delete, so a full replica still requests those.
+    const { isExhausted } = this.replica.memory;
+    const mayFit = (key: string) => !isExhausted || this.replica.get(key) !== undefined;
+    const wanted = keys.filter((key) => mayFit(key) && this.askFor(key));
     for (const part of this.parts(wanted, bytesOfKey)) this.send(to, { kind: 'want', keys: part });
   }
 
-  sendCopy(to: Address, key: string): void {
-    const record = this.replica.get(key);
-    if (record !== undefined) this.send(to, { kind: 'copy', key, record });
+  /** Sends up to `BURST_BYTES`; the peer requests the remaining keys again. */
+  sendCopies(to: Address, keys: readonly string[]): void {
+    let bytes = 0;
+    for (const key of keys) {
+      const record = this.replica.get(key);
+      if (record === undefined) continue;
+      this.send(to, { kind: 'copy', key, record });
+      bytes += record.value.length;
+      if (bytes >= BURST_BYTES) return;
+    }
   }
 
   /** A copy of the key came. */

@@ -12,7 +12,9 @@
 import type { Address } from '../address';
 import { HashTrie } from '../hash-trie';
 import type { Host, TimerId, TimerKind } from '../host';
+import { BURST_BYTES } from './exchange';
 import { isPastGrace, type LifetimeOptions } from './lifetimes';
+import { allowance, type MemoryOptions, recordBytes } from './memory-budget';
 import {
   compareRecords,
   compareVersions,
@@ -72,19 +74,23 @@ class KeptHints {
 }
 
 export class Hints {
+  /** The number of hints that were not stored for lack of memory. */
+  dropped = 0;
   private readonly hints = new Map<Address, KeptHints>();
   /** Hints that are still to be looked at, whether they are over. */
   private looking: Iterator<readonly [Address, string, StoredRecord], void> | undefined;
   /** Since when nodes have been down that were up, on this node's monotonic clock. */
   private readonly downSince = new Map<Address, number>();
   private readonly startedAt: number;
+  /** Estimated memory use of all hints. */
+  private bytes = 0;
   private handOffTimer: TimerId | undefined;
   private giveUpTimer: TimerId | undefined;
 
   /** @param retryTicks how often hints are offered to those who are there */
   constructor(
     private readonly host: Host,
-    private readonly options: HintOptions & LifetimeOptions,
+    private readonly options: HintOptions & LifetimeOptions & MemoryOptions,
     private readonly retryTicks: number,
     private readonly side: SideRecords,
     private readonly view: HintsView,
@@ -104,6 +110,10 @@ export class Hints {
       return;
     }
     const record = recordOf(request);
+    if (!this.hasRoomFor(home, key, record)) {
+      this.reply(from, request, 'out of memory');
+      return;
+    }
     this.keep(home, key, record, (ok) => {
       this.reply(from, request, ok ? '' : 'full', { ...record, value: '' });
     });
@@ -112,7 +122,17 @@ export class Hints {
   /** A replica did not take a write that this node coordinates. */
   onMissed(home: Address, key: string, record: StoredRecord): void {
     if (this.isAwayForLong(home) || !this.view.isOwner(home)) return;
-    this.keep(home, key, record, () => undefined);
+    if (this.hasRoomFor(home, key, record)) this.keep(home, key, record, () => undefined);
+    else this.dropped++;
+  }
+
+  private hasRoomFor(home: Address, key: string, record: StoredRecord): boolean {
+    const growth = this.growth(home, key, record);
+    return growth <= 0 || this.bytes + growth <= allowance(this.options, 'hints');
+  }
+
+  private growth(home: Address, key: string, record: StoredRecord | undefined): number {
+    return recordBytes(key, record) - recordBytes(key, this.hints.get(home)?.records.get(key));
   }
 
   /** Keeps a record for a replica, unless a newer one is kept. */
@@ -120,7 +140,7 @@ export class Hints {
     const { records } = this.keptFor(home);
     const kept = records.get(key);
     const hint = kept === undefined || compareRecords(record, kept) > 0 ? record : kept;
-    records.set(key, hint);
+    this.set(home, key, hint);
     this.side.put(nameOf(home, key), hint, (ok) => {
       if (!ok) this.takeBack(home, key, hint, kept);
       // It may have been delivered before it was stored.
@@ -174,7 +194,7 @@ export class Hints {
     const key = name.slice(PREFIX.length + home!.length + 1);
     const { records } = this.keptFor(Number(home));
     const kept = records.get(key);
-    if (kept === undefined || compareRecords(record, kept) > 0) records.set(key, record);
+    if (kept === undefined || compareRecords(record, kept) > 0) this.set(Number(home), key, record);
     this.wait();
     return true;
   }
@@ -211,7 +231,8 @@ export class Hints {
     if (!this.clock.isKnown()) return;
     ofHome.left ??= ofHome.records[Symbol.iterator]();
     ofHome.underWay = 0;
-    for (let looks = 0; looks < HINTS_AT_A_TIME; looks++) {
+    let bytes = 0;
+    for (let looks = 0; looks < HINTS_AT_A_TIME && bytes < BURST_BYTES; looks++) {
       const next = ofHome.left.next();
       if (next.done === true) {
         ofHome.left = undefined;
@@ -222,6 +243,7 @@ export class Hints {
       const copy: StabilizationMessage = { kind: 'copy', key, record };
       this.host.send(home, copy);
       ofHome.underWay++;
+      bytes += record.value.length;
     }
   }
 
@@ -274,7 +296,7 @@ export class Hints {
   ): void {
     const records = this.hints.get(home)?.records;
     if (records?.get(key) !== hint || hint === before) return;
-    if (before !== undefined) records.set(key, before);
+    if (before !== undefined) this.set(home, key, before);
     else this.drop(home, key);
   }
 
@@ -283,7 +305,13 @@ export class Hints {
     this.side.remove(nameOf(home, key));
   }
 
+  private set(home: Address, key: string, record: StoredRecord): void {
+    this.bytes += this.growth(home, key, record);
+    this.keptFor(home).records.set(key, record);
+  }
+
   private drop(home: Address, key: string): void {
+    this.bytes += this.growth(home, key, undefined);
     const { records } = this.hints.get(home)!;
     records.delete(key);
     if (records.size === 0) this.hints.delete(home);

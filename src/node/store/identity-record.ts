@@ -11,10 +11,10 @@ import type { Host, TimerKind } from '../host';
 import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
 import type { SideRecords } from './side-records';
 
-const IDENTITY = `${INTERNAL_KEY_PREFIX}identity`;
+export const IDENTITY = `${INTERNAL_KEY_PREFIX}identity`;
 /** Nothing was ever lost; something is missing; or the name of a version of the ring. */
-const WHOLE = 'whole';
-const LACKING = 'lacking';
+export const WHOLE = 'whole';
+export const LACKING = 'lacking';
 
 /** Tries again what did not fit. */
 const IDENTIFY: TimerKind = { name: 'identify', layer: 'store' };

@@ -12,6 +12,7 @@ import { HashTrie } from '../hash-trie';
 import type { Storage, StorageToken } from '../storage/storage';
 import { ByRequest } from './by-request';
 import { type LifetimeOptions, Lifetimes } from './lifetimes';
+import { allowance, MemoryBudget, type MemoryOptions, recordBytes } from './memory-budget';
 import { compareRecords, compareVersions, isAlive, NO_VERSION, tombstone } from './record';
 import type { StoredRecord, Version } from './record';
 import { type ClockOptions, isTooFarAhead } from './version-clock';
@@ -30,7 +31,7 @@ import type {
 } from './store-messages';
 
 /** How a replica merges and remembers. */
-export interface ReplicaOptions extends LifetimeOptions, ClockOptions {
+export interface ReplicaOptions extends LifetimeOptions, ClockOptions, MemoryOptions {
   /**
    * Which of two writes with one timestamp wins: by their actors (unless given), which all replicas
    * order alike, or the one that came last, wherever it did (for showing why not).
@@ -104,6 +105,7 @@ export interface ReplicaListener {
 }
 
 export class Replica {
+  readonly memory: MemoryBudget;
   /** What storage has acknowledged. */
   private readonly records = new HashTrie<StoredRecord>();
   /** Per key the write submitted last, of the newest record, until it is acknowledged. */
@@ -114,9 +116,7 @@ export class Replica {
   private readonly removals = new Map<StorageToken, Removal>();
   /** Per request whose write is being stored, the coordinators that have asked for it. */
   private readonly waiting = new ByRequest<Address[]>();
-  private readonly replies = new RememberedReplies<Carried>(({ record, replaced }) => {
-    return (record?.value.length ?? 0) + (replaced?.[0]?.value.length ?? 0);
-  });
+  private readonly replies: RememberedReplies<Carried>;
   private readonly purged = new PurgedVersions();
   private readonly lifetimes: Lifetimes;
   private isRecovering = true;
@@ -131,6 +131,11 @@ export class Replica {
     private readonly listener: ReplicaListener,
     private readonly clock: StoreClock = unguardedClock(host),
   ) {
+    this.memory = new MemoryBudget(host, options);
+    this.replies = new RememberedReplies(
+      ({ record, replaced }) => (record?.value.length ?? 0) + (replaced?.[0]?.value.length ?? 0),
+      allowance(options, 'replyCache'),
+    );
     this.lifetimes = new Lifetimes(host, options, clock, {
       get: (key) => this.get(key),
       backlog: () => this.expiriesInFlight,
@@ -196,6 +201,7 @@ export class Replica {
     // A tombstone may come again: whoever tells of it waits until it is here.
     if (isOutdated && !record.deleted) return;
     if (stored === undefined || this.wins(record, stored)) {
+      if (!this.hasRoomForCopy(key, record)) return;
       // It comes as the one that was forgotten: an older one would let in what was written between the two.
       const taken = isOutdated ? tombstone(this.purged.of(key)!) : record;
       this.write(key, taken, { kind: 'copy', from });
@@ -289,11 +295,28 @@ export class Replica {
       this.refuse(askers, request, exists ? 'exists' : 'no such key');
     } else if (this.options.clock === 'hybrid' && (order < 0 || isLate)) {
       this.reply(askers, request, 'stale', latest);
+    } else if (!isDone && !this.hasRoomFor(request)) {
+      this.reply(askers, request, 'out of memory');
     } else {
       this.waiting.set(request, askers);
       const made = recordOf(request);
       this.write(key, made, { kind: 'request', request, made, before: latest });
     }
+  }
+
+  private hasRoomFor(request: ReplicaRequest): boolean {
+    const { operation, key } = request;
+    return operation === 'delete' || this.memory.admitsWrite(this.growth(key, request));
+  }
+
+  private hasRoomForCopy(key: string, record: StoredRecord): boolean {
+    // No replica can purge a tombstone, and so free its memory, until all have stored it.
+    const isBeingPurged = record.deleted && this.lifetimes.isOver(record);
+    return isBeingPurged || this.memory.admitsCopy(this.growth(key, record));
+  }
+
+  private growth(key: string, record: Pick<StoredRecord, 'value'>): number {
+    return recordBytes(key, record) - recordBytes(key, this.latest(key));
   }
 
   /**
@@ -345,6 +368,7 @@ export class Replica {
     }
     const winner = this.winner(this.latest(key), record);
     const write = { key, record: winner, purpose, then: [] };
+    this.memory.add(recordBytes(key, winner));
     this.accepted.set(key, write);
     this.writes.set(this.storage.put(key, winner), write);
   }
@@ -382,6 +406,7 @@ export class Replica {
 
   private finishWrite(write: WriteInProgress, stored: boolean): void {
     const { key, record, purpose, then } = write;
+    this.memory.add(-recordBytes(key, record));
     if (this.accepted.get(key) === write) this.accepted.delete(key);
     if (stored) this.store(key, this.winner(this.records.get(key), record));
     this.endWrite(key, purpose, stored);
@@ -414,6 +439,7 @@ export class Replica {
   /** Every change to `records` goes through here, which keeps the totals exact. */
   private setRecord(key: string, record: StoredRecord | undefined): void {
     const before = this.records.get(key);
+    this.memory.add(recordBytes(key, record) - recordBytes(key, before));
     if (before?.expiresAt !== undefined) this.expiringKeys--;
     if (record?.expiresAt !== undefined) this.expiringKeys++;
     if (record === undefined) this.records.delete(key);

@@ -120,7 +120,7 @@ export class Stabilizer {
   }
 
   onWant(from: Address, keys: readonly string[]): void {
-    for (const key of keys) this.state.exchange.sendCopy(from, key);
+    this.state.exchange.sendCopies(from, keys);
   }
 
   /** A copy from another replica is stored here. */

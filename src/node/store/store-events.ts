@@ -109,6 +109,8 @@ export type StoreEvent =
     }
   /** A replica that had lost what it stored has from others what it may have acknowledged, and its votes. */
   | { readonly kind: 'rebuilt' }
+  /** The replica has started to reject writes or copies at its memory limit. */
+  | { readonly kind: 'memoryFull' }
   /** A tombstone whose grace is over is gone from storage. */
   | { readonly kind: 'purged'; readonly key: string; readonly version: Version }
   /** A list of another replica's keys was compared with what is here: so many were not the same. */
@@ -153,6 +155,7 @@ export const storeEvents = Catalogue.of<StoreEvent>({
   hintExpired: { number: 72, fields: ofHint },
   repairing: { number: 73, fields: { key: keyField, to: address, version: versionField } },
   rebuilt: { number: 75, fields: {} },
+  memoryFull: { number: 232, fields: {} },
   purged: { number: 74, fields: { key: keyField, version: versionField } },
   synced: { number: 79, fields: { with: address, differing: unsigned(0xffff_ffff) } },
 });

@@ -21,6 +21,7 @@ import { type HintOptions, Hints } from './hints';
 import { IdentityRecord } from './identity-record';
 import { POINTS } from './point-tree';
 import { KeyIndex } from './key-index';
+import type { MemoryStatus } from './memory-budget';
 import { Offers } from './offers';
 import { operationOptions } from './operation-options';
 import { RangeDigests } from './range-digests';
@@ -64,6 +65,9 @@ export interface StoreStatus {
   readonly keys: number;
   /** Keys that have a TTL. */
   readonly expiring: number;
+  readonly memory: MemoryStatus;
+  /** Hints that were not stored for lack of memory, since boot. */
+  readonly droppedHints: number;
   /** Clients' operations that this node coordinates now. */
   readonly operations: number;
   /** Whether it lacks what it has lost, and is silent about it until others have brought it. */
@@ -333,6 +337,8 @@ export class Store {
       isRecovered: !replica.recovering,
       keys: index.size - this.tombstones.count,
       expiring: replica.expiring,
+      memory: replica.memory.status(),
+      droppedHints: this.hints?.dropped ?? 0,
       operations: coordinator.underWay,
       isRebuilding: lacking.length > 0,
     };
@@ -599,7 +605,7 @@ export class Store {
   }
 
   private makeHints(
-    { graceTicks, offerRetryTicks }: StoreOptions,
+    store: StoreOptions,
     options: HintOptions,
     isUp: (node: Address) => boolean,
   ): Hints {
@@ -607,11 +613,10 @@ export class Store {
     // Where the ring follows views, whoever is off it may be back at any time.
     const isOperators = ground.rules?.policy === 'operator';
     const isOwner = (node: Address) => !isOperators || ground.ring().hasOwner(node);
-    const lifetime = graceTicks === undefined ? {} : { graceTicks };
     return new Hints(
       host,
-      { ...options, ...lifetime },
-      offerRetryTicks,
+      { ...store, ...options },
+      store.offerRetryTicks,
       side,
       { isUp, isOwner },
       this.clock.wall,

@@ -28,6 +28,8 @@ interface Step {
 
 /** A replica is asked about so many keys at a time. */
 const KEYS_AT_ONCE = 1000;
+/** The pause between full batches, which paces a large purge. */
+const BATCH_TICKS = 100;
 
 const FORGET: TimerKind = { name: 'forget', layer: 'store' };
 /** Time to tell of the tombstones whose grace was over in this tick. */
@@ -47,6 +49,8 @@ export class Tombstones {
   /** Per replica the keys that it is asked about. */
   private readonly asked = new Map<Address, Set<string>>();
   private timer: TimerId | undefined;
+  /** Acknowledgements received and purges begun since the timer was last set. */
+  private progress = 0;
 
   /** @param retryTicks until somebody who does not answer is asked again; more than an exchange takes */
   constructor(
@@ -134,8 +138,10 @@ export class Tombstones {
     if (kind !== FORGET) return false;
     this.timer = undefined;
     const due = this.host.monotonicNow() - this.retryTicks;
+    let left = KEYS_AT_ONCE;
     for (const [key, at] of this.toldAt) {
-      if (at > due) break;
+      if (at > due || left-- === 0) break;
+      this.progress++;
       this.toldAt.delete(key);
       this.begin(key, 'forget');
     }
@@ -161,6 +167,7 @@ export class Tombstones {
   private onDone(node: Address, key: string, kind: Step['kind']): void {
     const step = this.steps.get(key);
     if (step?.kind !== kind || !step.left.delete(node)) return;
+    this.progress++;
     this.keysOf(node).delete(key);
     if (step.left.size === 0) this.onAllDone(key, kind);
   }
@@ -185,9 +192,10 @@ export class Tombstones {
       if (keys.size === 0) this.asked.delete(node);
       else if (this.view.isUp(node)) this.askOne(node, chosen(keys));
     }
-    if (this.asked.size > 0 || this.toldAt.size > 0) {
-      this.timer ??= this.host.setTimer(this.retryTicks, FORGET);
-    }
+    if (this.timer !== undefined || (this.asked.size === 0 && this.toldAt.size === 0)) return;
+    const pause = this.progress >= KEYS_AT_ONCE ? BATCH_TICKS : Infinity;
+    this.timer = this.host.setTimer(Math.min(pause, this.retryTicks), FORGET);
+    this.progress = 0;
   }
 
   private askOne(node: Address, keys: Iterable<string>): void {

@@ -3,10 +3,12 @@
 import { COURSE_STORE, REPLICAS_MAX } from '../require-store';
 import { defaultReplicas } from '../ring';
 import { made } from '../yaml/given';
-import { count, duration, flag, word } from './kinds';
+import { count, duration, flag, size, word } from './kinds';
 import { map } from './map';
 
 const REPLICAS = { min: 1, max: REPLICAS_MAX };
+/** 1 TiB. */
+const MEMORY_BYTES_MAX = 0x100_0000_0000;
 
 const hints = map(
   'Other nodes keep writes for replicas that missed them, and deliver them later.',
@@ -114,6 +116,10 @@ const settings = map(
     tombstoneGrace: duration(
       'Tombstones and expired values are forgotten this long after the write, or once every replica has heard of them.',
       { without: 'never', becomes: 'graceTicks' },
+    ),
+    maxMemory: size(
+      "Estimated size of a node's records above which writes fail with `out of memory`. `serve` derives its default from the heap limit.",
+      { max: MEMORY_BYTES_MAX, without: 'no limit', becomes: 'maxMemoryBytes' },
     ),
     forgetUnheard: flag(
       'Whether tombstones are forgotten although a replica has not heard of them (true to show why not: S08).',

@@ -33,6 +33,24 @@ export function metricsText(watched: Watched): string {
     single('ringsim_keys', 'gauge', 'Keys that this node has a value of.', store?.keys),
     single('ringsim_rebuilding', 'gauge', '1 while it lacks what it lost.', rebuilding(store)),
     single(
+      'ringsim_memory_used_bytes',
+      'gauge',
+      'Estimated size of the stored records.',
+      store?.memory.usedBytes,
+    ),
+    single(
+      'ringsim_memory_max_bytes',
+      'gauge',
+      'Size of the records at which writes are rejected.',
+      store?.memory.maxBytes,
+    ),
+    single(
+      'ringsim_hints_dropped_total',
+      'counter',
+      'Hints not stored for lack of memory.',
+      store?.droppedHints,
+    ),
+    single(
       'ringsim_clock_trusted',
       'gauge',
       '0 while the clock guard blocks writes and expiry.',

@@ -14,6 +14,9 @@ export function troubleOf(
   if (store?.isRecovered !== true) return 'it reads what it has stored';
   const owners: readonly string[] = ring?.owners ?? [];
   if (!owners.includes(name)) return 'it is no owner of the ring';
+  if (store.isRebuilding && owners.length === 1 && members.length <= 1) {
+    return 'its data is damaged or missing; if it has no peers, stop it and run salvage';
+  }
   if (store.isRebuilding) return 'it lacks what it has lost until the others have brought it';
   const there = owners.filter((owner) => (members as readonly string[]).includes(owner));
   if (there.length * 2 > owners.length) return clock && clockTrouble(clock);
