@@ -11,11 +11,12 @@ const LONG = 0xffff;
 const LONG_HEADER_BYTES = 7;
 const NARROW = 0;
 const WIDE = 1;
+/** V8 tests a one-byte string against this without reading it. */
+const WIDE_CHARACTER = /[\u0100-\uffff]/;
 
 /** How many bytes a text takes, without those that say how many. */
 export function byteLength(value: string): number {
-  const length = utf8Length(value);
-  return length > value.length && isNarrow(value) ? value.length : length;
+  return WIDE_CHARACTER.test(value) ? utf8Length(value) : value.length;
 }
 
 /** At most maxBytes bytes; lone surrogates have none and are refused. */
@@ -64,9 +65,4 @@ function readValue(reader: ByteReader, maxBytes: number): string | undefined {
 
 function isLong(value: string, length: number): boolean {
   return length >= LONG || length > value.length;
-}
-
-function isNarrow(value: string): boolean {
-  for (let i = 0; i < value.length; i++) if (value.charCodeAt(i) > 0xff) return false;
-  return true;
 }

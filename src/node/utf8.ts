@@ -65,7 +65,8 @@ function asciiText(bytes: Uint8Array): string | undefined {
 }
 
 function isAscii(bytes: Uint8Array): boolean {
-  for (const byte of bytes) if (byte > 0x7f) return false;
+  // An iterator is ten times slower on large values.
+  for (let i = bytes.length - 1; i >= 0; i--) if (bytes[i]! > 0x7f) return false;
   return true;
 }
 
@@ -75,7 +76,9 @@ export function narrowText(bytes: Uint8Array): string {
   if (isAscii(bytes)) return decoder.decode(bytes);
   let text = '';
   for (let start = 0; start < bytes.length; start += ARGUMENTS_MAX) {
-    text += String.fromCharCode(...bytes.subarray(start, start + ARGUMENTS_MAX));
+    // Spreading would go through an iterator.
+    const codes = bytes.subarray(start, start + ARGUMENTS_MAX);
+    text += Reflect.apply(String.fromCharCode, undefined, codes) as string;
   }
   return text;
 }
