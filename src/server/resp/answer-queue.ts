@@ -12,10 +12,8 @@ const BYTES_MAX = 1_048_576;
 /** The answers of one connection, in the order of its requests whatever order they come in. */
 export class AnswerQueue {
   private readonly expected = new Queue<Expected>();
-  private bytes = 0;
-
-  /** @param onAnswer is called for each answer */
-  constructor(private readonly onAnswer: () => void) {}
+  /** The size of the replies that wait to be sent. */
+  bytes = 0;
 
   get isEmpty(): boolean {
     return this.expected.length === 0;
@@ -32,8 +30,12 @@ export class AnswerQueue {
     return (reply) => {
       expected.reply = reply;
       this.bytes += reply.length;
-      this.onAnswer();
     };
+  }
+
+  clear(): void {
+    this.expected.clear();
+    this.bytes = 0;
   }
 
   /** Takes out what can be sent by now: about a megabyte at most, so that a slow client is seen to go on. */

@@ -1,7 +1,7 @@
 /** What a command is, and how it reads its arguments. */
 
 import { isUtf8 } from 'node:buffer';
-import type { KeyValues } from '../key-values';
+import type { OrderedStore } from './ordered-store';
 import { refusalOfCommand } from './refused-commands';
 import type { Protocol } from './reply';
 import type { ServerFacts } from './server-facts';
@@ -16,8 +16,10 @@ export interface Call {
   /** In which its reply is to be, whatever the client asks for in the meantime. */
   readonly protocol: Protocol;
   readonly session: Session;
-  readonly store: KeyValues;
+  readonly store: OrderedStore;
   readonly server: ServerFacts;
+  /** Charges the connection for bytes that the command keeps until it answers. */
+  readonly hold: (bytes: number) => void;
   /** To be called once. */
   readonly answer: (reply: string) => void;
 }
@@ -42,6 +44,7 @@ export class CommandError extends Error {}
 export const SYNTAX_ERROR = 'ERR syntax error';
 
 const KEY_BYTES_MAX = 1024;
+const PATTERN_BYTES_MAX = 4096;
 const WHOLE = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
 export function keyOf(word: Buffer): string {
@@ -61,6 +64,13 @@ export function integerOf(word: Buffer): number {
     throw new CommandError('ERR value is not an integer or out of range');
   }
   return Number(text);
+}
+
+/** Matching blocks the event loop for up to (pattern length × text length) steps. */
+export function requireShortPatterns(patterns: readonly Buffer[]): void {
+  if (patterns.reduce((bytes, { length }) => bytes + length, 0) > PATTERN_BYTES_MAX) {
+    throw new CommandError(`ERR pattern too long: use at most ${PATTERN_BYTES_MAX} bytes`);
+  }
 }
 
 /** An option or a subcommand, in small letters. */

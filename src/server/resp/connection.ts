@@ -1,10 +1,10 @@
 import type { Duplex } from 'node:stream';
-import type { KeyValues } from '../key-values';
 import { AnswerQueue } from './answer-queue';
-import { wordOf } from './command';
-import { OrderedStore } from './ordered-store';
+import type { ClientMemory } from './client-memory';
+import { type Call, wordOf } from './command';
+import type { OrderedStore } from './ordered-store';
 import { error } from './reply';
-import { ProtocolError, type Request, RequestParser } from './request-parser';
+import { bytesOf, ProtocolError, type Request, RequestParser } from './request-parser';
 import { serveRequest } from './serve-request';
 import type { ServerFacts } from './server-facts';
 import type { Session } from './session';
@@ -18,11 +18,11 @@ const OF_WEB_PAGES = /^(?:post$|host:)/;
 
 /** Serves the requests of one client, as many at once as its limits allow. */
 export class Connection {
-  private readonly parser = new RequestParser();
-  private readonly answers = new AnswerQueue(() => {
-    this.sendSoon();
-  });
-  private readonly store: OrderedStore;
+  private parser = new RequestParser();
+  private readonly answers = new AnswerQueue();
+  /** Memory of the unanswered requests. They keep running after the client disconnects, unless it was evicted. */
+  private requestBytes = 0;
+  private isEvicted = false;
   private willSend = false;
   /** The client sends no more. */
   private hasEnded = false;
@@ -34,11 +34,11 @@ export class Connection {
   constructor(
     private readonly socket: Duplex,
     private readonly session: Session,
-    store: KeyValues,
+    private readonly store: OrderedStore,
+    private readonly memory: ClientMemory,
     private readonly server: ServerFacts,
     private readonly patienceMs: number,
   ) {
-    this.store = new OrderedStore(store);
     socket.on('data', (chunk: Buffer) => {
       if (this.isEnding) return;
       this.parser.push(chunk);
@@ -53,8 +53,8 @@ export class Connection {
       this.goOn();
     });
     socket.on('close', () => {
-      this.isEnding = true;
-      this.stopPatience();
+      this.discardBuffers();
+      this.reportMemory();
     });
     // 'close' follows.
     socket.on('error', () => undefined);
@@ -64,6 +64,27 @@ export class Connection {
   end(): void {
     this.isEnding = true;
     this.goOn();
+  }
+
+  evict(): void {
+    this.isEvicted = true;
+    this.store.cancel();
+    this.discardBuffers();
+    this.socket.destroy();
+  }
+
+  private discardBuffers(): void {
+    this.isEnding = true;
+    this.stopPatience();
+    this.parser = new RequestParser();
+    this.answers.clear();
+  }
+
+  private reportMemory(): void {
+    if (this.isEvicted) return;
+    const { socket, parser, answers, session } = this;
+    const buffered = parser.heldBytes + answers.bytes + socket.writableLength + session.heldBytes;
+    this.memory.report(this, this.requestBytes + (socket.destroyed ? 0 : buffered));
   }
 
   /** Answers come in bursts: those of one turn of the event loop are sent together. */
@@ -90,8 +111,9 @@ export class Connection {
     }
   }
 
+  /** Never sends, so a deep pipeline fills the answer queue and yields to other connections. */
   private takeRequests(): void {
-    while (!this.isEnding && this.hasRoom()) {
+    while (!this.isEnding && !this.isFull) {
       const request = this.nextRequest();
       if (request === undefined) {
         if (this.hasEnded) this.isEnding = true;
@@ -104,15 +126,11 @@ export class Connection {
     else if (this.isFull) this.socket.pause();
     else if (this.socket.isPaused()) this.socket.resume();
     if (this.isClientsTurn) this.startPatience();
+    this.reportMemory();
   }
 
   private get isFull(): boolean {
     return this.answers.isFull || this.store.isFull;
-  }
-
-  private hasRoom(): boolean {
-    if (this.isFull) this.send();
-    return !this.isFull;
   }
 
   private nextRequest(): Request | undefined {
@@ -121,13 +139,14 @@ export class Connection {
       return this.parser.next(isAuthenticated ? REQUEST_BYTES_MAX : STRANGERS_REQUEST_BYTES_MAX);
     } catch (problem) {
       if (!(problem instanceof ProtocolError)) throw problem;
-      this.answers.expect()(error(`ERR Protocol error: ${problem.message}`));
+      this.expectAnswer(0).answer(error(`ERR Protocol error: ${problem.message}`));
       this.isEnding = true;
       return undefined;
     }
   }
 
-  private serve({ words, refusal }: Request): void {
+  private serve(request: Request): void {
+    const { words, refusal } = request;
     const { session, store, server } = this;
     const name = wordOf(words[0]);
     if (OF_WEB_PAGES.test(name)) {
@@ -137,9 +156,29 @@ export class Connection {
     }
     server.requests.add();
     const { protocol } = session;
-    const answer = this.answers.expect();
-    serveRequest({ name, words, protocol, session, store, server, answer }, refusal);
+    const { hold, answer } = this.expectAnswer(bytesOf(request));
+    serveRequest({ name, words, protocol, session, store, server, hold, answer }, refusal);
     if (session.hasQuit) this.isEnding = true;
+  }
+
+  /** Reserves the next place in the reply order, and charges `bytes` until the reply is ready. */
+  private expectAnswer(bytes: number): Pick<Call, 'hold' | 'answer'> {
+    const enqueue = this.answers.expect();
+    let held = bytes;
+    this.requestBytes += bytes;
+    return {
+      hold: (more) => {
+        held += more;
+        this.requestBytes += more;
+        this.reportMemory();
+      },
+      answer: (reply) => {
+        this.requestBytes -= held;
+        if (!this.socket.destroyed) enqueue(reply);
+        this.reportMemory();
+        this.sendSoon();
+      },
+    };
   }
 
   private endOnceAnswered(): void {

@@ -3,6 +3,8 @@
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const EMPTY: Buffer = Buffer.alloc(0);
+/** Approximate memory of a chunk besides its bytes. It dominates when bytes arrive one at a time. */
+const CHUNK_OVERHEAD_BYTES = 256;
 
 export class IncomingBytes {
   /** How many bytes are to be read. */
@@ -10,6 +12,11 @@ export class IncomingBytes {
   private chunk = EMPTY;
   private at = 0;
   private later: Buffer[] = [];
+
+  /** Approximate memory held, including the consumed part of the current chunk. */
+  get heldBytes(): number {
+    return this.at + this.length + this.later.length * CHUNK_OVERHEAD_BYTES;
+  }
 
   push(chunk: Buffer): void {
     this.later.push(chunk);
@@ -53,6 +60,10 @@ export class IncomingBytes {
   private advance(count: number): void {
     this.at += count;
     this.length -= count;
+    if (this.at < this.chunk.length) return;
+    // An idle connection must not keep its last chunk alive.
+    this.chunk = EMPTY;
+    this.at = 0;
   }
 
   /** Where the line's last byte is in the chunk; less than 0 while it is not there. */

@@ -7,23 +7,25 @@ import {
   CommandError,
   integerOf,
   keyOf,
+  requireShortPatterns,
   SYNTAX_ERROR,
   wordOf,
 } from './command';
 import { matchesGlob } from './glob';
 import { readProblem, writesProblem } from './outcomes';
 import { array, bulk, error, integer, simple, utf8Characters } from './reply';
-import { onEach } from './several-keys';
 
 const COUNT_DEFAULT = 10;
 /** COUNT is a hint; a page that is larger would keep others waiting. */
 const COUNT_MAX = 10_000;
+/** Bounds keys per page × pattern bytes, and with it the time to match a page. */
+const MATCH_COST_MAX = 16_384;
 const KEYS_UNKNOWN = error('UNAVAILABLE too few nodes answer to know all keys');
 const CURSOR = /^[0-9]{1,16}$/;
 
 function remove({ words, store, answer }: Call): void {
   const keys = words.slice(1).map(keyOf);
-  onEach<Answer>(
+  store.forEach<Answer>(
     keys,
     (key, done) => {
       store.remove(key, done);
@@ -36,7 +38,7 @@ function remove({ words, store, answer }: Call): void {
 }
 
 function exists({ words, store, answer }: Call): void {
-  onEach<{ problem: string | undefined; isThere: boolean }>(
+  store.forEach<{ problem: string | undefined; isThere: boolean }>(
     words.slice(1).map(keyOf),
     (key, done) => {
       store.read(key, (found) => {
@@ -87,8 +89,10 @@ function scanOptions(words: readonly Buffer[]): ScanOptions {
     const value = words[i + 1];
     const name = wordOf(words[i]);
     if (value === undefined) throw new CommandError(SYNTAX_ERROR);
-    if (name === 'match') options.pattern = value.toString('latin1');
-    else if (name === 'type') options.type = wordOf(value);
+    if (name === 'match') {
+      requireShortPatterns([value]);
+      options.pattern = value.toString('latin1');
+    } else if (name === 'type') options.type = wordOf(value);
     else if (name === 'count') options.count = Math.min(integerOf(value), COUNT_MAX);
     else throw new CommandError(SYNTAX_ERROR);
   }
@@ -101,7 +105,8 @@ function scan({ words, store, answer }: Call): void {
   if (!CURSOR.test(cursor) || Number(cursor) > CURSOR_MAX)
     throw new CommandError('ERR invalid cursor');
   const { pattern, type, count } = scanOptions(words.slice(2));
-  store.scan(Number(cursor), count, (page) => {
+  const affordable = Math.floor(MATCH_COST_MAX / (pattern?.length ?? 1));
+  store.scan(Number(cursor), Math.min(count, affordable), (page) => {
     if (page === undefined) {
       answer(KEYS_UNKNOWN);
       return;

@@ -1,143 +1,154 @@
 import type { Answer, KeyPage, KeyValues } from '../key-values';
+import type { Admission, Operation } from './admission';
 import { Queue } from './queue';
-import { onEach } from './several-keys';
 
-type Start = () => void;
-type Operation = (done: (answer: Answer) => void) => void;
+type Done<Result> = (result: Result) => void;
 
-const NOTHING: Answer = { outcome: 'missing' };
-/** What one connection has at work in the store; more waits. */
-export const OPERATIONS_MAX = 128;
+/** Limits on the unfinished operations of one connection. */
+const OPERATIONS_MAX = 128;
+const BYTES_MAX = 4_194_304;
+/** A full page of the longest keys. */
+const PAGE_BYTES = 1_048_576;
 
 /**
- * The store as one connection uses it. Operations run at once, except that one on a key waits for those before it on
- * the same key, and one on all keys for all before it: so a pipelined SET and GET see each other.
+ * The store as one connection uses it. Operations on one key run in order, and operations on different keys run
+ * concurrently. `scan` and `count` are barriers. The order holds only if no command starts while `isFull`.
  */
-export class OrderedStore implements KeyValues {
-  /** Keys that are at work, with what waits for them. */
-  private readonly keys = new Map<string, Queue<Start> | undefined>();
-  /** What waits for no key, but for others to end. */
-  private readonly ready = new Queue<Start>();
-  private running = 0;
+export class OrderedStore {
+  /** Keys with a submitted operation, and the operations queued behind it. */
+  private readonly keys = new Map<string, Queue<Operation>>();
+  private readonly awaitingAdmission = new Queue<Operation>();
   private unfinished = 0;
+  private unfinishedBytes = 0;
+  /** Set while a barrier or a multi-key command holds back later commands. Called after each key operation. */
+  private resume: (() => void) | undefined;
 
-  constructor(private readonly store: KeyValues) {}
+  constructor(
+    private readonly store: KeyValues,
+    private readonly admission: Admission,
+  ) {}
 
-  /** True where as much as may run is here already, at work or waiting. */
   get isFull(): boolean {
-    return this.unfinished >= OPERATIONS_MAX;
+    return this.resume !== undefined || !this.hasCapacity;
   }
 
-  read(key: string, done: (answer: Answer) => void): void {
-    this.inOrder(
-      key,
-      (ended) => {
-        this.store.read(key, ended);
-      },
-      done,
-    );
+  read(key: string, done: Done<Answer>): void {
+    this.inOrder(key, undefined, done, (ended) => {
+      this.store.read(key, (answer) => {
+        this.admission.observeRead(answer.outcome === 'ok' ? answer.value.length : 0);
+        ended(answer);
+      });
+    });
   }
 
-  put(
-    key: string,
-    value: string,
-    expiresAt: number | undefined,
-    done: (answer: Answer) => void,
+  put(key: string, value: Buffer, expiresAt: number | undefined, done: Done<Answer>): void {
+    this.inOrder(key, value.length, done, (ended) => {
+      this.store.put(key, value.toString('latin1'), expiresAt, ended);
+    });
+  }
+
+  remove(key: string, done: Done<Answer>): void {
+    this.inOrder(key, undefined, done, (ended) => {
+      this.store.remove(key, ended);
+    });
+  }
+
+  scan(from: number, count: number, done: Done<KeyPage | undefined>): void {
+    this.asBarrier(PAGE_BYTES, done, (ended) => {
+      this.store.scan(from, count, ended);
+    });
+  }
+
+  count(done: Done<number | undefined>): void {
+    this.asBarrier(0, done, (ended) => {
+      this.store.count(ended);
+    });
+  }
+
+  /**
+   * Calls `operate` for each of one or more keys, as capacity allows.
+   * @param ended receives the results in the order of the keys
+   */
+  forEach<Result>(
+    keys: readonly string[],
+    operate: (key: string, done: Done<Result>, index: number) => void,
+    ended: Done<readonly Result[]>,
   ): void {
-    this.inOrder(
-      key,
-      (ended) => {
-        this.store.put(key, value, expiresAt, ended);
-      },
-      done,
-    );
+    const results = new Array<Result>(keys.length);
+    let started = 0;
+    let finished = 0;
+    this.resume = () => {
+      while (this.resume !== undefined && this.hasCapacity) {
+        const index = started++;
+        if (started === keys.length) this.resume = undefined;
+        const done = (result: Result) => {
+          results[index] = result;
+          if (++finished === keys.length) ended(results);
+        };
+        operate(keys[index]!, done, index);
+      }
+    };
+    this.resume();
   }
 
-  remove(key: string, done: (answer: Answer) => void): void {
-    this.inOrder(
-      key,
-      (ended) => {
-        this.store.remove(key, ended);
-      },
-      done,
-    );
+  /** Drops the operations that have not started. Nothing may be submitted afterwards. */
+  cancel(): void {
+    this.resume = undefined;
+    this.keys.clear();
+    this.admission.cancel(this.awaitingAdmission);
   }
 
-  scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
-    this.afterAll(() => {
-      this.store.scan(from, count, done);
-    });
+  private get hasCapacity(): boolean {
+    return this.unfinished < OPERATIONS_MAX && this.unfinishedBytes < BYTES_MAX;
   }
 
-  count(done: (keys: number | undefined) => void): void {
-    this.afterAll(() => {
-      this.store.count(done);
-    });
-  }
-
-  info(): ReturnType<KeyValues['info']> {
-    return this.store.info();
-  }
-
-  /** What looks at all keys waits for what is at work on any. */
-  private afterAll(start: Start): void {
-    const keys = [...this.keys.keys()];
-    if (keys.length === 0) start();
-    else
-      onEach<Answer>(
-        keys,
-        (key, done) => {
-          this.inOrder(
-            key,
-            (ended) => {
-              ended(NOTHING);
-            },
-            done,
-          );
-        },
-        start,
-      );
-  }
-
-  private inOrder(key: string, operate: Operation, done: (answer: Answer) => void): void {
-    const start = () => {
-      operate((answer) => {
-        this.running--;
-        this.unfinished--;
-        this.startNextOf(key);
-        this.startReady();
-        done(answer);
+  private asBarrier<Result>(
+    bytes: number,
+    done: Done<Result>,
+    run: (ended: Done<Result>) => void,
+  ): void {
+    const start = (release: () => void) => {
+      run((result) => {
+        release();
+        this.resume = undefined;
+        done(result);
       });
     };
+    this.resume = () => {
+      if (this.unfinished === 0) this.admission.submit({ bytes, start }, this.awaitingAdmission);
+    };
+    this.resume();
+  }
+
+  private inOrder(
+    key: string,
+    bytes: Operation['bytes'],
+    done: Done<Answer>,
+    run: (ended: Done<Answer>) => void,
+  ): void {
+    const cost = this.admission.costOf(bytes);
     this.unfinished++;
-    if (!this.keys.has(key)) {
-      this.keys.set(key, undefined);
-      this.startOrWait(start);
-      return;
-    }
-    const waiting = this.keys.get(key) ?? new Queue<Start>();
-    waiting.push(start);
-    this.keys.set(key, waiting);
+    this.unfinishedBytes += cost;
+    const start = (release: () => void) => {
+      run((answer) => {
+        release();
+        this.unfinished--;
+        this.unfinishedBytes -= cost;
+        this.submitNextOf(key);
+        done(answer);
+        this.resume?.();
+      });
+    };
+    const queued = this.keys.get(key);
+    if (queued === undefined) {
+      this.keys.set(key, new Queue());
+      this.admission.submit({ bytes, start }, this.awaitingAdmission);
+    } else queued.push({ bytes, start });
   }
 
-  private startOrWait(start: Start): void {
-    if (this.running >= OPERATIONS_MAX) {
-      this.ready.push(start);
-      return;
-    }
-    this.running++;
-    start();
-  }
-
-  private startNextOf(key: string): void {
-    const start = this.keys.get(key)?.shift();
-    if (start === undefined) this.keys.delete(key);
-    else this.startOrWait(start);
-  }
-
-  private startReady(): void {
-    if (this.running >= OPERATIONS_MAX) return;
-    const start = this.ready.shift();
-    if (start !== undefined) this.startOrWait(start);
+  private submitNextOf(key: string): void {
+    const next = this.keys.get(key)?.shift();
+    if (next === undefined) this.keys.delete(key);
+    else this.admission.submit(next, this.awaitingAdmission);
   }
 }

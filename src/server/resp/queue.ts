@@ -21,6 +21,12 @@ export class Queue<Item> {
     this.length++;
   }
 
+  clear(): void {
+    this.first = undefined;
+    this.last = undefined;
+    this.length = 0;
+  }
+
   shift(): Item | undefined {
     const link = this.first;
     if (link === undefined) return undefined;

@@ -30,6 +30,11 @@ const ZERO = 0x30;
 const CARRIAGE_RETURN = 0x0d;
 const LINE_FEED = 0x0a;
 
+/** Approximate memory of a parsed request. */
+export function bytesOf({ words }: Request): number {
+  return words.reduce((bytes, { length }) => bytes + length + WORD_OVERHEAD_BYTES, 0);
+}
+
 export class RequestParser {
   private readonly incoming = new IncomingBytes();
   private words: Buffer[] = [];
@@ -42,6 +47,11 @@ export class RequestParser {
 
   push(chunk: Buffer): void {
     this.incoming.push(chunk);
+  }
+
+  /** Approximate memory of the input that has not been returned as a request. */
+  get heldBytes(): number {
+    return this.incoming.heldBytes + this.cost;
   }
 
   /** True where there are bytes of a request that was not returned yet. */

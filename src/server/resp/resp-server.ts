@@ -1,10 +1,14 @@
 import { type AddressInfo, createServer, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { getHeapStatistics } from 'node:v8';
 import { type Info, together } from '../info';
 import type { KeyValues } from '../key-values';
 import type { RingControl } from '../ring-control';
 import { Traffic } from '../traffic';
+import { Admission } from './admission';
+import { ClientMemory } from './client-memory';
 import { Connection } from './connection';
+import { OrderedStore } from './ordered-store';
 import { Password } from './password';
 import { Rate } from './rate';
 import { error } from './reply';
@@ -18,11 +22,14 @@ export interface RespOptions {
   readonly connectionsMax?: number;
   /** Milliseconds for which a client may leave a request half sent, or its answers unread; a minute unless given. */
   readonly patienceMs?: number;
+  /** Memory for the requests and replies of all clients; an eighth of the heap limit by default. */
+  readonly clientBytesMax?: number;
   /** For operators. */
   readonly ring?: RingControl;
 }
 
 const CONNECTIONS_MAX = 10_000;
+const CLIENT_HEAP_SHARE = 1 / 8;
 const PATIENCE_MS = 60_000;
 /** Clients that are gone without a word are noticed after some such times. */
 const KEEP_ALIVE_MS = 60_000;
@@ -30,6 +37,8 @@ const KEEP_ALIVE_MS = 60_000;
 /** A store for clients of Redis. */
 export class RespServer {
   private readonly connections = new Map<Duplex, Connection>();
+  private readonly admission = new Admission();
+  private readonly memory: ClientMemory;
   private readonly password: Password | undefined;
   private readonly connectionsMax: number;
   private readonly patienceMs: number;
@@ -67,8 +76,11 @@ export class RespServer {
     private readonly store: KeyValues,
     options: RespOptions = {},
   ) {
-    const { password, connectionsMax, patienceMs, ring } = options;
+    const { password, connectionsMax, patienceMs, clientBytesMax, ring } = options;
     this.ring = ring;
+    this.memory = new ClientMemory(
+      clientBytesMax ?? Math.floor(getHeapStatistics().heap_size_limit * CLIENT_HEAP_SHARE),
+    );
     this.password = password === undefined ? undefined : new Password(password);
     this.connectionsMax = connectionsMax ?? CONNECTIONS_MAX;
     this.patienceMs = patienceMs ?? PATIENCE_MS;
@@ -101,7 +113,15 @@ export class RespServer {
     this.accepted++;
     const { remote, local } = addressesOf(socket);
     const session = new Session(this.accepted, remote, local, Date.now(), this.password);
-    const connection = new Connection(socket, session, this.store, this.facts, this.patienceMs);
+    const store = new OrderedStore(this.store, this.admission);
+    const connection = new Connection(
+      socket,
+      session,
+      store,
+      this.memory,
+      this.facts,
+      this.patienceMs,
+    );
     this.connections.set(socket, connection);
     this.traffic.add(socket);
     socket.once('close', () => {
@@ -140,6 +160,8 @@ export class RespServer {
         used_memory: memory,
         used_memory_human: `${(memory / 1_048_576).toFixed(2)}M`,
         used_memory_rss: memory,
+        mem_clients_normal: this.memory.bytes,
+        maxmemory_clients: this.memory.bytesMax,
       },
       // Clients wait until it is 0.
       Persistence: { loading: 0 },
@@ -149,6 +171,7 @@ export class RespServer {
         instantaneous_ops_per_sec: requests.perSecond,
         total_net_input_bytes: this.traffic.received,
         total_net_output_bytes: this.traffic.sent,
+        evicted_clients: this.memory.evictions,
       },
       Replication: { role: 'master' },
       Cluster: { cluster_enabled: 0 },

@@ -4,6 +4,7 @@ import {
   type Call,
   type Command,
   CommandError,
+  requireShortPatterns,
   unknownSubcommand,
   wordOf,
   wrongNumber,
@@ -43,6 +44,7 @@ function config({ words, protocol, server, answer }: Call): void {
   const name = wordOf(words[1]);
   if (name !== 'get') throw new CommandError(unknownSubcommand('config', name));
   if (words.length < 3) throw new CommandError(wrongNumber('config|get'));
+  requireShortPatterns(words.slice(2));
   const patterns = words.slice(2).map(wordOf);
   const settings = Object.entries(server.settings())
     .filter(([setting]) => patterns.some((pattern) => matchesGlob(setting, pattern)))

@@ -29,6 +29,11 @@ export class Session {
     this.isAuthenticated = password === undefined;
   }
 
+  /** The size of the fields that the client sets. */
+  get heldBytes(): number {
+    return this.name.length + this.libraryName.length + this.libraryVersion.length;
+  }
+
   /** As if the client had just come. */
   reset(): void {
     this.protocol = 2;

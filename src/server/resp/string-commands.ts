@@ -14,7 +14,6 @@ import { type ExpiryOption, isExpiryOption, expiryOf } from './expiry';
 import { readProblem, writeProblem, writesProblem } from './outcomes';
 import { refusalOfOption } from './refused-commands';
 import { array, bulk, integer, nothing, OK, type Protocol } from './reply';
-import { onEach } from './several-keys';
 
 /** Values that one MGET gives together. */
 const ANSWER_BYTES_MAX = 67_108_864;
@@ -41,13 +40,19 @@ function strlen({ words, store, answer }: Call): void {
   });
 }
 
-function mget({ words, protocol, store, answer }: Call): void {
+function mget({ words, protocol, store, hold, answer }: Call): void {
   let bytes = 0;
-  onEach<Answer>(
+  store.forEach<Answer>(
     words.slice(1).map(keyOf),
     (key, done) => {
+      if (bytes > ANSWER_BYTES_MAX) {
+        done(TOO_MUCH);
+        return;
+      }
       store.read(key, (found) => {
-        if (found.outcome === 'ok') bytes += found.value.length;
+        const length = found.outcome === 'ok' ? found.value.length : 0;
+        bytes += length;
+        if (bytes <= ANSWER_BYTES_MAX) hold(length);
         done(bytes > ANSWER_BYTES_MAX ? TOO_MUCH : found);
       });
     },
@@ -70,7 +75,7 @@ function write(call: Call, value: Buffer, expiresAt: number | undefined): void {
     answer(writeProblem(written) ?? OK);
   };
   if (expiresAt !== undefined && expiresAt <= Date.now()) store.remove(key, done);
-  else store.put(key, value.toString('latin1'), expiresAt, done);
+  else store.put(key, value, expiresAt, done);
 }
 
 function set(call: Call): void {
@@ -100,10 +105,10 @@ function setWith(option: ExpiryOption): Command['run'] {
 function mset({ words, store, answer }: Call): void {
   if (words.length % 2 === 0) throw new CommandError(wrongNumber('mset'));
   const keys = words.filter((_, i) => i % 2 === 1).map(keyOf);
-  onEach<Answer>(
+  store.forEach<Answer>(
     keys,
     (key, done, place) => {
-      store.put(key, words[2 * place + 2]!.toString('latin1'), undefined, done);
+      store.put(key, words[2 * place + 2]!, undefined, done);
     },
     (written) => {
       answer(writesProblem(keys, written) ?? OK);

@@ -1,0 +1,66 @@
+import type { Queue } from './queue';
+
+/** Well below what a peer connection buffers before it drops messages. */
+const IN_FLIGHT_BYTES_MAX = 16_777_216;
+/** The least that an operation is charged, which limits their number to 1,024. */
+const OPERATION_BYTES_MIN = 16_384;
+/** The estimate falls from the largest value to the minimum in about 80 small reads. */
+const ESTIMATE_DECAY = 0.95;
+
+export interface Operation {
+  /** The payload size; undefined for a read, whose size is known only afterwards. */
+  readonly bytes: number | undefined;
+  /** Must call `release` once, after it has returned. */
+  readonly start: (release: () => void) => void;
+}
+
+/** Limits the store operations in flight for all clients of a node. At the limit, connections take turns. */
+export class Admission {
+  /** One queue per waiting connection. Empty while `inFlightBytes` is below the limit. */
+  private readonly waiting = new Set<Queue<Operation>>();
+  private inFlightBytes = 0;
+  private readEstimate = 0;
+
+  costOf(bytes: Operation['bytes']): number {
+    return Math.max(bytes ?? this.readEstimate, OPERATION_BYTES_MIN);
+  }
+
+  /** Later reads are expected to be as large as the largest recent one. */
+  observeRead(bytes: number): void {
+    this.readEstimate = Math.max(bytes, Math.floor(this.readEstimate * ESTIMATE_DECAY));
+  }
+
+  /** Starts the operation, or leaves it in its connection's queue until there is capacity. */
+  submit(operation: Operation, queue: Queue<Operation>): void {
+    if (this.inFlightBytes < IN_FLIGHT_BYTES_MAX) {
+      this.start(operation);
+      return;
+    }
+    queue.push(operation);
+    this.waiting.add(queue);
+  }
+
+  cancel(queue: Queue<Operation>): void {
+    this.waiting.delete(queue);
+    queue.clear();
+  }
+
+  private start({ bytes, start }: Operation): void {
+    const cost = this.costOf(bytes);
+    this.inFlightBytes += cost;
+    start(() => {
+      this.inFlightBytes -= cost;
+      this.startWaiting();
+    });
+  }
+
+  private startWaiting(): void {
+    for (const queue of this.waiting) {
+      if (this.inFlightBytes >= IN_FLIGHT_BYTES_MAX) return;
+      const operation = queue.shift()!;
+      this.waiting.delete(queue);
+      if (queue.length > 0) this.waiting.add(queue);
+      this.start(operation);
+    }
+  }
+}
