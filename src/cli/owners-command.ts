@@ -3,19 +3,23 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Argv } from 'yargs';
 import { InputError, shown } from '../scenario/input-error';
-import { numberOf } from '../server/identity';
 import { Disconnected } from '../server/resp/resp-client';
 import { command, wordsOf } from './command';
+import { confirm, YES_FLAG } from './confirm';
 import { accessOf, reached, withAccess, withHost } from './node-reached';
 import { isChanging, type OwnersStatus, progressInWords } from './owners-status';
 import { PROGRAM } from './program-name';
 import { RingClient, Undecided } from './ring-client';
+import { shellWord } from './shell';
 import { type Column, tableText } from './table';
-import { printLine, warn } from './terminal';
+import { printLine, printProse, warn } from './terminal';
+import { thisShell } from './this-shell';
 import { wholeFlag } from './whole-flag';
 
 /** Between two looks at how far a change is. */
 const LOOK_MS = 200;
+
+const DEFAULT_PORT = '7001';
 
 const NOT_DONE = 1;
 const UNDECIDED = 3;
@@ -24,10 +28,12 @@ const INTERRUPTED = 130;
 interface Change {
   readonly usage: string;
   /** How many nodes it names. */
-  readonly nodes: number;
-  readonly begins: (first: string, second: string) => string;
-  readonly isDone: (owners: readonly string[], first: string, second: string) => boolean;
-  readonly ends: (first: string, second: string) => string;
+  readonly nodes: number | 'one or more';
+  /** Whether it may lose data, and so needs confirmation. */
+  readonly isForced?: boolean;
+  readonly begins?: (...ids: string[]) => string;
+  readonly isDone: (owners: readonly string[], ...ids: string[]) => boolean;
+  readonly ends: (...ids: string[]) => string;
 }
 
 const CHANGES: Readonly<Record<string, Change>> = {
@@ -52,6 +58,21 @@ const CHANGES: Readonly<Record<string, Change>> = {
     isDone: (all, old, id) => all.includes(id) && !all.includes(old),
     ends: (old, id) => `${id} is an owner; ${old} is none any more: stop it; its folder can go.`,
   },
+  'force-remove': {
+    usage: 'force-remove NODE...',
+    nodes: 'one or more',
+    isForced: true,
+    begins: () => 'Restoring replicas from the surviving copies.',
+    isDone: (all, ...ids) => !ids.some((id) => all.includes(id)),
+    ends: (...ids) => `Removed from the ring: ${ids.join(' ')}.`,
+  },
+  'reset-votes': {
+    usage: 'reset-votes',
+    nodes: 0,
+    isForced: true,
+    isDone: () => true,
+    ends: () => 'All owners can vote again.',
+  },
 };
 
 export const owners = command({
@@ -59,16 +80,27 @@ export const owners = command({
   words: '[change..]',
   describe: 'Show or change who owns a real cluster',
   flags: ownersFlags,
-  run: async ({ change: words, host, port, passwordFile, tlsCa, _: rest }) => {
+  run: async ({ change: words, host, port, passwordFile, tlsCa, yes, _: rest }) => {
     const [name, ...ids] = wordsOf(words, rest, 'owners');
     const change = name === undefined ? undefined : changeNamed(name, ids);
+    if (yes && change?.isForced !== true) {
+      throw new InputError('--yes', 'applies only to force-remove and reset-votes');
+    }
     const server = { host, port: wholeFlag('--port', port, 1, 65_535) };
     const access = accessOf({ passwordFile, tlsCa });
     const ring = await reached(RingClient.connect(server, access));
     try {
-      if (change === undefined) show(await ring.status());
-      else return await carryOut(ring, name!, ids, change);
-      return 0;
+      const flags = connectionFlags({ host, port, passwordFile, tlsCa });
+      if (change === undefined) {
+        show(await ring.status(), flags);
+        return 0;
+      }
+      if (change.isForced === true) {
+        await confirm(await ring.plan(name!, ...ids), yes);
+        printLine('Waiting for all remaining owners to agree.');
+        await ring.begin(name!, 'CONFIRM', ...ids);
+      } else await ring.begin(name!, ...ids);
+      return await follow(ring, ids, change, flags);
     } catch (error) {
       if (!(error instanceof Undecided)) throw error;
       warn(error.message);
@@ -84,8 +116,26 @@ function changeNamed(name: string, ids: readonly string[]): Change {
   if (change === undefined) {
     throw new InputError(shown(name), `none of ${Object.keys(CHANGES).join(', ')}`);
   }
-  if (ids.length === change.nodes) return change;
+  if (change.nodes === 'one or more' ? ids.length > 0 : ids.length === change.nodes) return change;
+  if (change.nodes === 0) throw new InputError(name, 'takes no node ids');
   throw new InputError(name, `needs ids of nodes: ${PROGRAM} owners ${change.usage}`);
+}
+
+/** The flags that make a suggested command reach the same cluster. */
+function connectionFlags(
+  given: Record<'host' | 'port' | 'passwordFile' | 'tlsCa', string | undefined>,
+): string {
+  const flags = Object.entries({
+    host: given.host === 'localhost' ? undefined : given.host,
+    port: given.port === DEFAULT_PORT ? undefined : given.port,
+    'password-file': given.passwordFile,
+    'tls-ca': given.tlsCa,
+  });
+  return flags
+    .map(([name, value]) =>
+      value === undefined ? '' : ` --${name} ${shellWord(value, thisShell())}`,
+    )
+    .join('');
 }
 
 const COLUMNS: readonly Column[] = [
@@ -94,9 +144,11 @@ const COLUMNS: readonly Column[] = [
   { head: 'ring', align: 'left' },
 ];
 
-function show(status: OwnersStatus): void {
+function show(status: OwnersStatus, flags: string): void {
   const { members, owners: all } = status;
-  const ids = [...new Set([...all, ...members])].sort((a, b) => numberOf(a)! - numberOf(b)!);
+  const ids = [...new Set([...all, ...members])].sort((a, b) =>
+    a.localeCompare(b, 'en', { numeric: true }),
+  );
   const rows = ids.map((id) => [
     id,
     members.includes(id) ? 'up' : 'down',
@@ -106,28 +158,38 @@ function show(status: OwnersStatus): void {
   const down = all.filter((id) => !members.includes(id));
   const progress = progressInWords(status);
   if (progress !== undefined) printLine(progress);
-  else if (down.length === 0) printLine('All owners are up, and nothing changes.');
+  showProblems(status, flags);
+  if (progress !== undefined || status.problems.length > 0) return;
+  if (down.length === 0) printLine('All owners are up, and nothing changes.');
   else
     printLine(
       `Down: ${down.join(' ')}. Places are kept: start again what can be, replace the rest.`,
     );
 }
 
-async function carryOut(
+function showProblems({ problems }: OwnersStatus, flags: string): void {
+  for (const { problem, fix, command } of problems) {
+    printProse(`${problem} ${fix}`);
+    if (command !== '') printLine(`  ${PROGRAM} ${command}${flags}`);
+  }
+}
+
+/** Follows a change that has begun, and returns the exit code. */
+async function follow(
   ring: RingClient,
-  name: string,
   ids: readonly string[],
   { begins, isDone, ends }: Change,
+  flags: string,
 ): Promise<number> {
-  const [first = '', second = ''] = ids;
-  await ring.begin(name, ...ids);
-  printLine(begins(first, second));
-  printLine('Ctrl-C ends this command, not the change.');
+  if (begins !== undefined) {
+    printLine(begins(...ids));
+    printLine('Ctrl-C ends this command, not the change.');
+  }
   process.once('SIGINT', leave);
-  const { owners: all } = await untilOver(ring, ids);
+  const { owners: all } = await untilOver(ring, ids, flags);
   process.off('SIGINT', leave);
-  if (isDone(all, first, second)) {
-    printLine(ends(first, second));
+  if (isDone(all, ...ids)) {
+    printLine(ends(...ids));
     return 0;
   }
   warn('The change was given up: a new node was down for too long, or somebody took it back.');
@@ -140,7 +202,12 @@ function leave(): never {
 }
 
 /** Tells how far the change is, whenever that is news. */
-async function untilOver(ring: RingClient, ids: readonly string[]): Promise<OwnersStatus> {
+async function untilOver(
+  ring: RingClient,
+  ids: readonly string[],
+  flags: string,
+): Promise<OwnersStatus> {
+  let shownBlocker: string | undefined;
   let told: string | undefined;
   try {
     for (;;) {
@@ -149,6 +216,9 @@ async function untilOver(ring: RingClient, ids: readonly string[]): Promise<Owne
       const progress = progressInWords(status);
       if (progress !== told) printLine(progress!);
       told = progress;
+      const blocker = status.isBlocked ? status.problems[0]?.problem : undefined;
+      if (blocker !== undefined && blocker !== shownBlocker) showProblems(status, flags);
+      shownBlocker = blocker;
       await pause(LOOK_MS);
     }
   } catch (error) {
@@ -168,10 +238,11 @@ function ownersFlags(flags: Argv) {
     } as const)
     .option('port', {
       type: 'string',
-      default: '7001',
+      default: DEFAULT_PORT,
       requiresArg: true,
       describe: 'Of any node of the cluster',
     } as const)
+    .option('yes', YES_FLAG)
     .example('$0 owners', 'Who owns what, and what changes')
     .example('$0 owners remove node3', 'Have node3 leave for good');
 }

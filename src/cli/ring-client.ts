@@ -33,6 +33,11 @@ export class RingClient {
     await this.ask(change, ...ids);
   }
 
+  /** The warnings for a forced change, in paragraphs. Changes nothing. */
+  async plan(change: string, ...ids: readonly string[]): Promise<string[]> {
+    return (await this.ask(change, 'PLAN', ...ids)).split('\r\n');
+  }
+
   close(): void {
     this.client.close();
   }

@@ -13,6 +13,7 @@ import { phiMessages } from './membership/phi/phi-messages';
 import { protocolOf } from './membership/protocols';
 import { swimMessages } from './membership/swim/swim-messages';
 import { Catalogue, type Message } from './message';
+import type { RingFacts } from './ring/diagnosis';
 import { FollowView } from './ring/follow-view';
 import { type OperatorOptions, OperatorRing } from './ring/operator-ring';
 import { ringEvents } from './ring/ring-events';
@@ -89,10 +90,11 @@ export class Node implements Program {
         this.store?.onRing(version);
         this.clockGuard?.onPeersChanged();
       };
-      const { settings, initial } = options.ring;
+      const { settings, initial, reportsHealth = false } = options.ring;
       const { pending } = settings;
-      const { replicas, offerRetryTicks: retryTicks } = options.store;
+      const { replicas, readQuorum, writeQuorum, offerRetryTicks: retryTicks } = options.store;
       const isUp = (node: Address) => this.isUp(node);
+      const isRebuilding = () => this.store!.status().isRebuilding;
       const ofOperator: OperatorOptions = {
         initial,
         pending,
@@ -100,6 +102,7 @@ export class Node implements Program {
         retryTicks,
         members: () => this.membership.view.members(),
         isUp,
+        store: reportsHealth ? { readQuorum, writeQuorum, isRebuilding } : undefined,
         keep: (kept, then) => this.store?.keepRing(kept, then),
       };
       const ring =
@@ -179,6 +182,11 @@ export class Node implements Program {
       store: this.store?.status(),
       clock: this.clockGuard?.status(),
     };
+  }
+
+  /** Input for the ring's diagnosis; undefined without `reportsHealth`. */
+  ringFacts(): RingFacts | undefined {
+    return this.ring?.facts?.();
   }
 
   /** So many of the keys that are stored here, or some more, from a point of the ring on. */

@@ -1,34 +1,52 @@
 /** What operators ask of the ring at a node, who is to come and who is to go, and what becomes of it. */
 
-import { type Address, nodeName, type NodeName } from '../node/address';
+import { type Address, nodeName, type NodeName, parseAddress } from '../node/address';
 import type { RecordedEvent } from '../node/message';
 import type { NodeStatus } from '../node/node';
+import { diagnose, type RingFacts } from '../node/ring/diagnosis';
+import { forceRefusal, isForcedSince } from '../node/ring/forced-change';
+import type { Refused } from '../node/ring/moves';
 import type { Refusal, RingEvent } from '../node/ring/ring-events';
-import type { RingCommand } from '../node/ring/ring-messages';
+import type { ForceCommand, RingCommand } from '../node/ring/ring-messages';
+import { participantsOf } from '../node/ring/ring-state';
 import type { RingStatus } from '../node/ring/ring-status';
 import type { Info } from './info';
-import type { OwnerChange, RingControl, RingOutcome } from './ring-control';
+import { diagnosisFields, forceWarnings, type ListIds } from './ring-advice';
+import type { ForcePlan, OwnerChange, RingControl, RingOutcome } from './ring-control';
 
 export interface OperatorAccess {
   status(): NodeStatus;
+  facts(): RingFacts;
   /** What `RING STATUS` tells. */
   info(): Info[string];
   /** The ids of all nodes that are known, this one among them. */
   ids(): ReadonlyMap<string, Address>;
-  command(command: RingCommand): void;
+  command(command: RingCommand | ForceCommand): void;
 }
 
 interface Asked {
-  /** All that the change is about. */
-  readonly members: readonly Address[];
+  readonly command: RingCommand | ForceCommand;
+  /** The reply to a refusal by the ring; undefined if the refusal concerns another request. */
+  readonly rejection: (refused: Refused) => string | undefined;
   readonly isBegun: () => boolean;
   readonly end: (outcome: RingOutcome) => void;
 }
 
 /** Owners that are up decide sooner. */
 const DECISION_MS = 5_000;
+/** Longer than the ring takes to abandon a forced change, with the default settings. */
+const FORCED_DECISION_MS = 30_000;
 const UNDECIDED =
-  'most owners have to agree, and have not yet: the change begins once they do, unless this node stops first';
+  'the owners have not agreed yet; the change begins once they do, unless this node stops first. Run "owners" or RING STATUS for the cause';
+
+/** Refusals that only a forced change gets, as text that follows the node's id. */
+const FORCE_REFUSALS: Partial<Record<Refusal, string>> = {
+  'it is up':
+    'is up; use "owners remove" or "owners replace", or stop it and wait until every owner shows it as down',
+  'it is down and was not named': 'is down; start it, or name it in "owners force-remove"',
+  'it did not agree in time':
+    'did not agree in time; check that it is reachable, has free disk space and runs this version',
+};
 
 export class RingOperator implements RingControl {
   private readonly asked = new Set<Asked>();
@@ -36,7 +54,11 @@ export class RingOperator implements RingControl {
   constructor(private readonly node: OperatorAccess) {}
 
   status(): Info[string] {
-    return this.node.info();
+    // The status includes the progress that other nodes have reported.
+    const awaited =
+      this.node.status().ring!.movement?.awaited.map((name) => parseAddress(name)!) ?? [];
+    const facts = { ...this.node.facts(), awaited };
+    return { ...this.node.info(), ...diagnosisFields(facts, this.list) };
   }
 
   change(change: OwnerChange, done: (outcome: RingOutcome) => void): void {
@@ -49,22 +71,46 @@ export class RingOperator implements RingControl {
     const member = ids.get(change.member)!;
     const replaced = change.kind === 'replace' ? ids.get(change.replaced)! : undefined;
     const willOwn = (address: Address) => willBeOwner(this.node.status().ring!, nodeName(address));
-    const patience = setTimeout(() => {
-      asked.end({ outcome: 'unknown', reason: UNDECIDED });
-    }, DECISION_MS);
-    const asked: Asked = {
-      members: replaced === undefined ? [member] : [member, replaced],
+    this.submit(DECISION_MS, {
+      command: commandOf(change.kind, member, replaced),
+      rejection: ({ member: about, reason }) =>
+        [member, replaced].includes(about) && !(reason in FORCE_REFUSALS)
+          ? withAdvice(reason)
+          : undefined,
       isBegun: () =>
         willOwn(member) === (change.kind !== 'remove') &&
         (replaced === undefined || !willOwn(replaced)),
-      end: (outcome) => {
-        clearTimeout(patience);
-        if (this.asked.delete(asked)) done(outcome);
+      end: done,
+    });
+  }
+
+  planForce(ids: readonly string[]): ForcePlan {
+    const reason = this.problemOfForce(ids);
+    if (reason !== undefined) return { outcome: 'refused', reason };
+    const warnings = forceWarnings(this.node.facts(), this.addressesOf(ids), this.list);
+    return { outcome: 'planned', warnings };
+  }
+
+  force(ids: readonly string[], done: (outcome: RingOutcome) => void): void {
+    const reason = this.problemOfForce(ids);
+    if (reason !== undefined) {
+      done({ outcome: 'refused', reason });
+      return;
+    }
+    const members = this.addressesOf(ids);
+    const { epoch } = this.node.facts().state;
+    this.submit(FORCED_DECISION_MS, {
+      command: { kind: 'forceRemove', members },
+      rejection: (refused) => {
+        const hasLeft =
+          refused.reason === 'it is not on the ring' && members.includes(refused.member);
+        return hasLeft || refused.reason in FORCE_REFUSALS
+          ? this.forceRejection(refused)
+          : undefined;
       },
-    };
-    this.asked.add(asked);
-    this.node.command(commandOf(change.kind, member, replaced));
-    this.look();
+      isBegun: () => isForcedSince(this.node.facts().state, epoch, members),
+      end: done,
+    });
   }
 
   /** The node has recorded it. */
@@ -72,15 +118,71 @@ export class RingOperator implements RingControl {
     const ofRing = event as RingEvent;
     if (ofRing.kind === 'ringChanged') this.look();
     if (ofRing.kind !== 'moveRefused') return;
-    const { member, reason } = ofRing;
-    for (const { members, end } of this.asked) {
-      if (members.includes(member)) end({ outcome: 'refused', reason: withAdvice(reason) });
+    for (const { rejection, end } of this.asked) {
+      const reason = rejection(ofRing);
+      if (reason !== undefined) end({ outcome: 'refused', reason });
     }
   }
 
   close(): void {
     for (const { end } of this.asked)
       end({ outcome: 'unknown', reason: 'the node stops: ask another one' });
+  }
+
+  private submit(timeoutMs: number, request: Asked): void {
+    const timeout = setTimeout(() => {
+      asked.end({ outcome: 'unknown', reason: UNDECIDED });
+    }, timeoutMs);
+    const asked: Asked = {
+      ...request,
+      end: (outcome) => {
+        clearTimeout(timeout);
+        if (this.asked.delete(asked)) request.end(outcome);
+      },
+    };
+    this.asked.add(asked);
+    this.node.command(request.command);
+    this.look();
+  }
+
+  /** Known ids. An owner that this node has never met goes by its internal name, as in the status. */
+  private idsWithOwners(): ReadonlyMap<string, Address> {
+    const ids = this.node.ids();
+    const known = new Set(ids.values());
+    const unnamed = participantsOf(this.node.facts().state).filter((node) => !known.has(node));
+    return new Map([...unnamed.map((node) => [nodeName(node), node] as const), ...ids]);
+  }
+
+  private addressesOf(ids: readonly string[]): Address[] {
+    const known = this.idsWithOwners();
+    return [...new Set(ids)].map((id) => known.get(id)!);
+  }
+
+  private readonly list: ListIds = (nodes) => {
+    const ids = new Map([...this.node.ids()].map(([id, node]) => [node, id]));
+    return nodes
+      .map((node) => ids.get(node) ?? nodeName(node))
+      .sort()
+      .join(' ');
+  };
+
+  private problemOfForce(ids: readonly string[]): string | undefined {
+    if ([...this.asked].some(({ command }) => command.kind === 'forceRemove')) {
+      return 'another forced change is being decided; wait for it';
+    }
+    const unknown = unknownAmong(ids, this.idsWithOwners());
+    if (unknown !== undefined) return unknown;
+    const facts = this.node.facts();
+    const refused = forceRefusal(facts.state, this.addressesOf(ids), facts.isUp);
+    if (refused !== undefined) return this.forceRejection(refused);
+    const isNeeded = ids.length > 0 || diagnose(facts).some(({ cause }) => cause === 'votesLost');
+    return isNeeded ? undefined : 'enough owners can vote; there is nothing to reset';
+  }
+
+  private forceRejection({ member, reason }: Refused): string {
+    if (reason === 'too few owners would be left')
+      return 'no owner would be left; restore one from a backup first';
+    return `${this.list([member])} ${FORCE_REFUSALS[reason] ?? 'is not an owner'}`;
   }
 
   /** Whom it has begun for is told. */
@@ -93,10 +195,8 @@ export class RingOperator implements RingControl {
     const ids = this.node.ids();
     const { members, ring } = this.node.status();
     const named = change.kind === 'replace' ? [change.replaced, change.member] : [change.member];
-    const unknown = named.find((id) => !ids.has(id));
-    if (unknown !== undefined) {
-      return `no node ${unknown} is known; there are ${[...ids.keys()].sort().join(' ')}`;
-    }
+    const unknown = unknownAmong(named, ids);
+    if (unknown !== undefined) return unknown;
     const nameOf = (id: string) => nodeName(ids.get(id)!);
     const isChanging = (id: string) =>
       changesIn(ring!).some(({ member, replaces }) => [member, replaces].includes(nameOf(id)));
@@ -112,6 +212,15 @@ export class RingOperator implements RingControl {
     }
     return change.kind === 'add' ? undefined : `${member} comes or goes already: wait for that`;
   }
+}
+
+function unknownAmong(
+  named: readonly string[],
+  ids: ReadonlyMap<string, Address>,
+): string | undefined {
+  const unknown = named.find((id) => !ids.has(id));
+  if (unknown === undefined) return undefined;
+  return `no node ${unknown} is known; there are ${[...ids.keys()].sort().join(' ')}`;
 }
 
 function withAdvice(reason: Refusal): string {

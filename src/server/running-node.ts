@@ -185,6 +185,7 @@ export class RunningNode {
     );
     this.operator = new RingOperator({
       status: () => this.status(),
+      facts: () => this.node.ringFacts()!,
       info: () => clusterFacts(this.named(this.status())),
       ids: () => new Map([this.self, ...this.peers.present].map((peer) => [peer.id, peer.number])),
       command: (command) => {

@@ -69,6 +69,6 @@ export function nodeOptions(
     // Only the events of a simulation are judged.
     store: store && { ...store, tellsReplaced: false },
     storage,
-    ring: { settings: ring, initial: ringOf(ringSpace(ring), [founder]) },
+    ring: { settings: ring, initial: ringOf(ringSpace(ring), [founder]), reportsHealth: true },
   };
 }

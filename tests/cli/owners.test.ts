@@ -27,6 +27,14 @@ class ScriptedRing implements RingControl {
     this.asked.push(change);
     done(this.outcome);
   }
+
+  planForce(): never {
+    throw new Error('forced changes are tested on real nodes');
+  }
+
+  force(): never {
+    this.planForce();
+  }
 }
 
 const WHOLE = { members: 'node1 node10 node2', owners: 'node1 node2 node10' };
@@ -101,7 +109,10 @@ test.each<[RingOutcome, number]>([
 });
 
 test.each([
-  [['leave', 'node1'], '"leave": none of add, remove, replace'],
+  [['leave', 'node1'], '"leave": none of add, remove, replace, force-remove, reset-votes'],
+  [['force-remove'], 'force-remove: needs ids of nodes: ./Application owners force-remove NODE...'],
+  [['reset-votes', 'node1'], 'reset-votes: takes no node ids'],
+  [['remove', 'node1', '--yes'], '--yes: applies only to force-remove and reset-votes'],
   [['replace', 'node1'], 'replace: needs ids of nodes: ./Application owners replace OLD NEW'],
   [['--port', '0'], '--port: cannot be "0": a whole number from 1 to 65535'],
 ])('%j is refused', async (words, problem) => {

@@ -1,7 +1,7 @@
 /** What operators are told of the changes that they ask for. */
 
 import type { RecordedEvent } from '../../src/node/message';
-import type { RingCommand } from '../../src/node/ring/ring-messages';
+import type { ForceCommand, RingCommand } from '../../src/node/ring/ring-messages';
 import type { RingStatus } from '../../src/node/ring/ring-status';
 import { Departures } from '../../src/server/departures';
 import type { OwnerChange, RingOutcome } from '../../src/server/ring-control';
@@ -14,10 +14,13 @@ const NAMES = ['n1', 'n2', 'n3', 'n4'] as const;
 
 /** An operator's way in to a node that does not decide by itself. */
 function operatorOf(ring: RingStatus, members: readonly (typeof NAMES)[number][] = NAMES) {
-  const commands: RingCommand[] = [];
+  const commands: (RingCommand | ForceCommand)[] = [];
   const node = { ring };
   const operator = new RingOperator({
     status: () => ({ members, ring: node.ring }),
+    facts: () => {
+      throw new Error('ordinary changes need no diagnosis');
+    },
     info: () => ({}),
     ids: () => new Map(NAMES.map((name, i) => [`node${name.slice(1)}`, i + 1])),
     command: (command) => commands.push(command),

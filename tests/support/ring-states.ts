@@ -20,4 +20,7 @@ export const anyRingState: fc.Arbitrary<RingState> = fc.record({
   places,
   moving: fc.array(address, { maxLength: 5 }),
   replacing: places,
+  forced: fc.option(fc.record({ epoch: fc.maxSafeNat(), removed: fc.array(address) }), {
+    nil: undefined,
+  }),
 });

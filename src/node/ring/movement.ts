@@ -1,7 +1,7 @@
 /** The movement that a state tells of, as far as this node has heard who has what it gains by it. */
 
 import type { Address } from '../address';
-import { ringOfOwners, type RingState, stateAfter } from './ring-state';
+import { forcedLeavers, ringOfOwners, type RingState, stateAfter, votersOf } from './ring-state';
 import { gainersOf, type TokenRing } from './token-ring';
 
 export class Movement {
@@ -32,6 +32,8 @@ export class Movement {
   /** Who has not said yet that it has all that it gains. */
   get awaited(): readonly Address[] {
     const { state, initial, replicas } = this;
+    // After a forced removal, replicas that gain no range still merge their copies.
+    if (forcedLeavers(state).length > 0) this.gainers ??= new Set(votersOf(stateAfter(state)));
     this.gainers ??= gainersOf(
       ringOfOwners(initial, state),
       ringOfOwners(initial, stateAfter(state)),

@@ -6,7 +6,7 @@
 import type { Address } from '../address';
 import type { Refusal } from './ring-events';
 import type { RingCommand } from './ring-messages';
-import { isOwner, ownersIn, type RingState, stateAfter } from './ring-state';
+import { forcedLeavers, isOwner, ownersIn, type RingState, stateAfter } from './ring-state';
 
 /** Who is not to come or to go, and why. */
 export interface Refused {
@@ -39,7 +39,7 @@ export class Moves {
     }
     const refused = this.refusalOf(state, command);
     if (refused !== undefined) return { state, refused: [refused] };
-    const next = withCommand(state, command);
+    const next = withCommand(readmitted(state, member), command);
     if (this.fits(next)) return { state: next, refused: [] };
     return { state, refused: [{ member, reason: 'the ring would not fit a message' }] };
   }
@@ -58,7 +58,7 @@ export class Moves {
   private refusalOf(state: RingState, command: RingCommand): Refused | undefined {
     const { kind, member } = command;
     const last = lastOf(state);
-    if (state.replacing.some(({ of }) => of === member)) {
+    if (forcedLeavers(state).length > 0 || state.replacing.some(({ of }) => of === member)) {
       return { member, reason: 'a movement is under way' };
     }
     if (kind !== 'removeOwner' && isOwner(last, member)) {
@@ -71,6 +71,13 @@ export class Moves {
     const isTooFew = kind === 'removeOwner' && ownersIn(last) <= this.replicas;
     return isTooFew ? { member, reason: 'too few owners would be left' } : undefined;
   }
+}
+
+/** A force-removed node that is added again becomes an ordinary joining node. */
+function readmitted(state: RingState, member: Address): RingState {
+  if (state.forced === undefined) return state;
+  const removed = state.forced.removed.filter((node) => node !== member);
+  return { ...state, forced: { ...state.forced, removed } };
 }
 
 function withCommand(state: RingState, command: RingCommand): RingState {

@@ -23,23 +23,35 @@
 import { type Address, nodeName } from '../address';
 import type { Host, TimerKind } from '../host';
 import type { Message } from '../message';
+import type { RingFacts } from './diagnosis';
+import { HealthReports } from './health-reports';
+import { ForceRequests } from './force-requests';
 import { Movement } from './movement';
 import { Moves, type Outcome, type Refused } from './moves';
 import { RingConsensus } from './ring-consensus';
 import type { RingEvent } from './ring-events';
-import { type RingCommand, type RingMessage, ringMessages } from './ring-messages';
+import {
+  type Condition,
+  type ForceCommand,
+  type RingCommand,
+  type RingMessage,
+  ringMessages,
+} from './ring-messages';
 import { RING_CHANGE, type RingPolicy } from './ring-policy';
 import type { PendingRule } from './ring-settings';
 import {
   addressesIn,
   differenceFrom,
   firstState,
-  isOwner,
+  forcedLeavers,
+  isForceRemoved,
+  isMoving,
   isSameRing,
-  ownersIn,
+  joiningNode,
   ringOfOwners,
   type RingState,
   stateAfter,
+  votersOf,
 } from './ring-state';
 import { changesIn, type RingStatus } from './ring-status';
 import { type KeptRing, nameOf, namedState } from './ring-text';
@@ -58,8 +70,15 @@ export interface OperatorOptions {
   readonly members: () => Iterable<Address>;
   /** Whether this node believes that another is there. */
   readonly isUp: (node: Address) => boolean;
+  /** Enables health reports and `facts`. */
+  readonly store?: DiagnosedStore | undefined;
   /** Stores what must outlive a restart; `then` is told whether it is there. One after the other, in order. */
   keep(ring: KeptRing, then: (isKept: boolean) => void): void;
+}
+
+/** What diagnosis needs to know about this node's store. */
+interface DiagnosedStore extends Pick<RingFacts, 'readQuorum' | 'writeQuorum'> {
+  isRebuilding(): boolean;
 }
 
 /** Time to say again what was not answered. */
@@ -85,6 +104,8 @@ export class OperatorRing implements RingPolicy {
   private shown: RingState;
   private readonly consensus: RingConsensus;
   private readonly moves: Moves;
+  private readonly force: ForceRequests;
+  private readonly health: HealthReports | undefined;
   /** The newest incarnation of each member that has had more than one. */
   private readonly incarnations = new Map<Address, number>();
   private hasChanged = false;
@@ -124,6 +145,9 @@ export class OperatorRing implements RingPolicy {
         this.change();
       },
     });
+    this.force = new ForceRequests(host, this.consensus, options);
+    this.health =
+      options.store && new HealthReports(host, options.members, () => this.conditions());
   }
 
   get current(): RingVersion {
@@ -146,6 +170,23 @@ export class OperatorRing implements RingPolicy {
     };
   }
 
+  facts(): RingFacts | undefined {
+    const { initial, replicas, isUp, store } = this.options;
+    const { newest: state } = this.consensus;
+    return (
+      store && {
+        state,
+        ring: state === this.shown ? this.version.current : ringOfOwners(initial, state),
+        replicas,
+        readQuorum: store.readQuorum,
+        writeQuorum: store.writeQuorum,
+        awaited: this.movement?.awaited ?? [],
+        isUp,
+        conditionsOf: (node) => this.health!.conditionsOf(node),
+      }
+    );
+  }
+
   get hasVotes(): boolean {
     return this.consensus.hasVote;
   }
@@ -163,6 +204,9 @@ export class OperatorRing implements RingPolicy {
       this.movement?.onReturn(member);
       this.returned = member;
     }
+    // Force-removed nodes that return together can form a quorum of the old ring until they learn the new one.
+    if (isForceRemoved(this.consensus.newest, member)) this.consensus.tell(member);
+    this.health?.broadcast();
     if (member === this.host.self || (isNews && this.version.hasOwner(member))) this.change();
   }
 
@@ -179,7 +223,7 @@ export class OperatorRing implements RingPolicy {
       this.follow(kept.state);
       this.show();
     }
-    if (kept !== undefined || hasForgotten) this.wake();
+    if (kept !== undefined || hasForgotten || this.health !== undefined) this.wake();
     this.proposeNext();
   }
 
@@ -204,6 +248,15 @@ export class OperatorRing implements RingPolicy {
       case 'ringStreamed':
         this.onStreamed(from, message.epoch);
         return true;
+      case 'ringHealth':
+        this.health?.onReport(from, message);
+        return true;
+      case 'ringForceVeto':
+        this.force.onSeenUp(message.member);
+        return true;
+      case 'ringForcePrepare':
+        if (this.isRecovered) this.force.onPrepare(from, message);
+        return true;
       case 'ringState':
       case 'ringPrepare':
       case 'ringPromise':
@@ -211,6 +264,7 @@ export class OperatorRing implements RingPolicy {
       case 'ringAccepted':
       case 'ringRejected':
       case 'ringForgotten':
+        this.force.onSeenUp(from);
         // What comes before the storage is read back will be said again.
         if (this.isRecovered) this.consensus.onMessage(from, message);
         return true;
@@ -222,7 +276,9 @@ export class OperatorRing implements RingPolicy {
   onTimer(kind: TimerKind): boolean {
     if (kind !== RING_RETRY) return false;
     this.host.setTimer(this.options.retryTicks, RING_RETRY);
+    this.force.onRetry();
     this.consensus.onRetry();
+    this.health?.onRetry();
     this.reportStreamed();
     this.lookForNewcomer();
     this.proposeNext();
@@ -231,8 +287,13 @@ export class OperatorRing implements RingPolicy {
   }
 
   onCommand(received: Message): boolean {
-    const command = received as RingCommand;
+    const command = received as RingCommand | ForceCommand;
     switch (command.kind) {
+      case 'forceRemove':
+        this.force.begin(command.members);
+        this.wake();
+        this.proposeNext();
+        return true;
       case 'addOwner':
       case 'removeOwner':
       case 'replaceOwner':
@@ -252,6 +313,15 @@ export class OperatorRing implements RingPolicy {
     this.shown = state;
     if (!isSameRing(shown, state)) this.recordState();
     this.onVersion(this.version);
+    this.health?.broadcast();
+  }
+
+  private conditions(): Condition[] {
+    const conditions: Condition[] = [];
+    if (this.consensus.isForgetful) conditions.push('noVote');
+    if (this.options.store!.isRebuilding()) conditions.push('rebuilding');
+    if (this.consensus.isRefused) conditions.push('diskFull');
+    return conditions;
   }
 
   /** Hears from now on who has what it gains by the movement that the newest state tells of. */
@@ -259,7 +329,7 @@ export class OperatorRing implements RingPolicy {
     if (this.movement?.since === state.since) return;
     this.looksWithout = 0;
     const { initial, replicas } = this.options;
-    this.movement = state.moving.length === 0 ? undefined : new Movement(state, initial, replicas);
+    this.movement = isMoving(state) ? new Movement(state, initial, replicas) : undefined;
   }
 
   private onDecided(state: RingState): void {
@@ -276,7 +346,14 @@ export class OperatorRing implements RingPolicy {
   }
 
   private proposeNext(): void {
-    if (!this.isRecovered || this.consensus.isProposing) return;
+    if (!this.isRecovered) return;
+    this.force.propose();
+    if (this.consensus.isProposing) return;
+    if (this.proposed !== undefined) {
+      // An abandoned forced change displaced it. A node proposes only one state per epoch and boot.
+      this.consensus.propose(this.proposed.state);
+      return;
+    }
     const wanted = this.wanted();
     if (wanted === undefined) return;
     const state = this.successor(wanted.state);
@@ -344,8 +421,8 @@ export class OperatorRing implements RingPolicy {
 
   /** Says that it has all that the present movement brings it, once it has. */
   private reportStreamed(): void {
-    const { since, moving } = this.shown;
-    if (moving.length === 0 || this.streamedSince !== since) return;
+    const { since } = this.shown;
+    if (!isMoving(this.shown) || this.streamedSince !== since) return;
     const leader = this.leader();
     if (leader === this.host.self) this.onStreamed(leader, since);
     else if (leader !== undefined) {
@@ -356,8 +433,9 @@ export class OperatorRing implements RingPolicy {
 
   /** The first owner that is up, as far as this node knows. */
   private leader(): Address | undefined {
-    for (const owner of addressesIn(this.consensus.newest.owners)) {
-      if (this.options.isUp(owner)) return owner;
+    const { newest } = this.consensus;
+    for (const owner of addressesIn(newest.owners)) {
+      if (this.options.isUp(owner) && !isForceRemoved(newest, owner)) return owner;
     }
     return undefined;
   }
@@ -366,11 +444,11 @@ export class OperatorRing implements RingPolicy {
   private lookForNewcomer(): void {
     const { newest } = this.consensus;
     const { isUp } = this.options;
-    const [member] = newest.moving;
-    const isMissing = member !== undefined && !isOwner(newest, member) && !isUp(member);
+    const member = joiningNode(newest);
+    const isMissing = member !== undefined && !isUp(member);
     const isLeader = isMissing && this.leader() === this.host.self;
-    const up = isLeader ? [...addressesIn(newest.owners)].filter(isUp).length : 0;
-    this.looksWithout = 2 * up > ownersIn(newest) ? this.looksWithout + 1 : 0;
+    const voters = isLeader ? votersOf(newest) : [];
+    this.looksWithout = 2 * voters.filter(isUp).length > voters.length ? this.looksWithout + 1 : 0;
   }
 
   /** The one that has come up again or, by chance, any member. */
@@ -401,7 +479,7 @@ export class OperatorRing implements RingPolicy {
       added,
       taken,
       places,
-      moving,
+      moving: [...forcedLeavers(this.shown), ...moving],
       replacing,
     });
   }
@@ -416,8 +494,14 @@ export class OperatorRing implements RingPolicy {
   }
 
   private versionOf(state: RingState): RingVersion {
-    const next = state.moving.length === 0 ? undefined : this.ringOf(stateAfter(state));
-    return new RingVersion(state.epoch, this.ringOf(state), next, nameOf(state));
+    const next = isMoving(state) ? this.ringOf(stateAfter(state)) : undefined;
+    return new RingVersion(
+      state.epoch,
+      this.ringOf(state),
+      next,
+      nameOf(state),
+      state.forced?.removed,
+    );
   }
 
   private ringOf(state: RingState): TokenRing {
@@ -426,9 +510,9 @@ export class OperatorRing implements RingPolicy {
 
   /** The same version, with the incarnations of which this node has heard since. */
   private renewed(): RingVersion {
-    const { epoch, current, next, name } = this.version;
+    const { epoch, current, next, name, forceRemoved } = this.version;
     const renewed = this.withIncarnations(current);
-    return new RingVersion(epoch, renewed, next && this.withIncarnations(next), name);
+    return new RingVersion(epoch, renewed, next && this.withIncarnations(next), name, forceRemoved);
   }
 
   private withIncarnations(ring: TokenRing): TokenRing {

@@ -67,11 +67,15 @@ export class Proposer<Value> {
   private readonly promises = new Map<Address, Proposal<Value> | undefined>();
   private readonly accepted = new Set<Address>();
 
-  /** @param value is proposed where nothing may have been chosen yet */
+  /**
+   * @param value is proposed where nothing may have been chosen yet
+   * @param quorum how many acceptors must answer in each phase; a majority by default
+   */
   constructor(
     readonly ballot: Ballot,
     readonly value: Value,
     private readonly acceptors: readonly Address[],
+    private readonly quorum = Math.floor(acceptors.length / 2) + 1,
   ) {}
 
   /** Who has not answered in the present phase. */
@@ -83,7 +87,7 @@ export class Proposer<Value> {
   /** Phase 2a: with the promises of a majority it is settled what is proposed; returns true when it is. */
   onPromise(from: Address, accepted: Proposal<Value> | undefined): boolean {
     this.promises.set(from, accepted);
-    if (this.proposal !== undefined || !this.isMajority(this.promises.size)) return false;
+    if (this.proposal !== undefined || this.promises.size < this.quorum) return false;
     const before = [...this.promises.values()].filter((each) => each !== undefined);
     before.sort((a, b) => compareBallots(b.ballot, a.ballot));
     this.proposal = { ballot: this.ballot, value: before[0]?.value ?? this.value };
@@ -93,10 +97,6 @@ export class Proposer<Value> {
   /** Returns true where the proposal is chosen: a majority has accepted it. */
   onAccepted(from: Address): boolean {
     this.accepted.add(from);
-    return this.isMajority(this.accepted.size);
-  }
-
-  private isMajority(count: number): boolean {
-    return 2 * count > this.acceptors.length;
+    return this.accepted.size >= this.quorum;
   }
 }

@@ -13,6 +13,7 @@
 import type { Address } from '../address';
 import type { Host } from '../host';
 import { type Arc, mergeArcs } from './arcs';
+import { instanceOf } from './forced-change';
 import {
   afterAccept,
   afterPrepare,
@@ -23,7 +24,14 @@ import {
   type Vote,
 } from './paxos';
 import type { PaxosMessage, RingStateMessage } from './ring-messages';
-import { addressesIn, isOwner, type RingState } from './ring-state';
+import {
+  addressesIn,
+  isForceRemoved,
+  isOwner,
+  participantsOf,
+  type RingState,
+  votersOf,
+} from './ring-state';
 import type { KeptRing } from './ring-text';
 
 export interface ConsensusOptions {
@@ -42,6 +50,10 @@ export class RingConsensus {
   /** Owners that have said so of themselves. */
   private readonly forgetful = new Set<Address>();
   private proposer: Proposer<RingState> | undefined;
+  /** The nodes that `proposer` removes by force; undefined for an ordinary proposal. */
+  private forcing: readonly Address[] | undefined;
+  /** Whether any ballot of this node's proposal reached phase 2, from where another proposer may complete it. */
+  hasSentAccept = false;
   /** The highest round that was heard of in the present instance. */
   private round = 0;
   /** How often this proposer was overtaken by another, and for how many looks it gives way. */
@@ -50,7 +62,7 @@ export class RingConsensus {
   /** What is stored. */
   private kept: KeptRing;
   /** Whether the disk did not take what was to be stored last. */
-  private isRefused = false;
+  isRefused = false;
 
   /** @param newest the newest state that is known to be decided */
   constructor(
@@ -63,19 +75,23 @@ export class RingConsensus {
 
   /** Whether this node is an owner that has forgotten how it has voted. */
   get isForgetful(): boolean {
-    return !this.isVoter && isOwner(this.newest, this.host.self);
+    return !this.isVoter && this.isAcceptor;
   }
 
   /** Whether this node has its vote, if it is an owner, and will still have it after a restart. */
   get hasVote(): boolean {
-    return this.kept.isVoter || !isOwner(this.newest, this.host.self);
+    return this.kept.isVoter || !this.isAcceptor;
+  }
+
+  private get isAcceptor(): boolean {
+    return isOwner(this.newest, this.host.self) && !isForceRemoved(this.newest, this.host.self);
   }
 
   /** Whether this node must not vote. */
   private get isSilent(): boolean {
     const { host, newest, forgetful } = this;
     if (!this.isForgetful) return false;
-    const others = [...addressesIn(newest.owners)].filter((owner) => owner !== host.self);
+    const others = votersOf(newest).filter((owner) => owner !== host.self);
     return others.some((owner) => !forgetful.has(owner));
   }
 
@@ -102,6 +118,36 @@ export class RingConsensus {
     return this.proposer !== undefined;
   }
 
+  /** Replaces this node's proposal with one that all participants except `members` must accept. */
+  force(value: RingState, members: readonly Address[]): void {
+    this.withdraw();
+    this.forcing = members;
+    this.round = Math.max(this.round, this.vote.promised.round);
+    this.begin(value);
+  }
+
+  get isForcing(): boolean {
+    return this.forcing !== undefined;
+  }
+
+  /** Acceptors that have not answered the current phase of this node's proposal. */
+  get awaited(): readonly Address[] {
+    return this.proposer?.awaited ?? [];
+  }
+
+  withdraw(): void {
+    this.proposer = undefined;
+    this.forcing = undefined;
+    this.hasSentAccept = false;
+    this.overtaken = 0;
+    this.pause = 0;
+  }
+
+  /** Makes a live node answer: a prepare for a past epoch changes nothing and returns the newest state. */
+  probe(node: Address): void {
+    this.send(node, { kind: 'ringPrepare', epoch: 0, ballot: NO_VOTE.promised });
+  }
+
   /** Tells a node the newest state, or has that tell a newer one. */
   tell(node: Address): void {
     this.send(node, { kind: 'ringState', ...this.newest });
@@ -116,6 +162,11 @@ export class RingConsensus {
         break;
       }
       case 'ringPrepare':
+        this.onPrepare(from, message.epoch, message.ballot);
+        break;
+      case 'ringForcePrepare':
+        // The operator has accepted that forgotten votes no longer count.
+        if (message.epoch === this.newest.epoch + 1) this.isVoter = true;
         this.onPrepare(from, message.epoch, message.ballot);
         break;
       case 'ringAccept':
@@ -145,9 +196,15 @@ export class RingConsensus {
 
   private begin(value: RingState): void {
     const { self, boot } = this.host;
-    const acceptors = [...addressesIn(this.newest.owners)];
-    const voters = this.isSilent ? acceptors.filter((owner) => owner !== self) : acceptors;
-    this.proposer = new Proposer({ round: ++this.round, proposer: self, boot }, value, voters);
+    const { newest, forcing, isSilent } = this;
+    const ballot = { round: ++this.round, proposer: self, boot };
+    if (forcing === undefined) {
+      const voters = votersOf(newest).filter((owner) => owner !== self || !isSilent);
+      this.proposer = new Proposer(ballot, value, voters);
+    } else {
+      const survivors = participantsOf(newest).filter((node) => !forcing.includes(node));
+      this.proposer = new Proposer(ballot, value, survivors, survivors.length);
+    }
     this.ask();
   }
 
@@ -155,10 +212,12 @@ export class RingConsensus {
   private ask(): void {
     const { ballot, proposal, awaited } = this.proposer!;
     const epoch = this.newest.epoch + 1;
-    const message: PaxosMessage =
-      proposal === undefined
+    const prepare: PaxosMessage =
+      this.forcing === undefined
         ? { kind: 'ringPrepare', epoch, ballot }
-        : { kind: 'ringAccept', ...proposal };
+        : { kind: 'ringForcePrepare', epoch, ballot, members: this.forcing };
+    const message: PaxosMessage =
+      proposal === undefined ? prepare : { kind: 'ringAccept', ...proposal };
     for (const acceptor of awaited) this.send(acceptor, message);
   }
 
@@ -175,7 +234,7 @@ export class RingConsensus {
   }
 
   private onAccept(from: Address, ballot: Ballot, value: RingState): void {
-    const { epoch } = value;
+    const epoch = instanceOf(value);
     if (!this.isToVote(from, epoch)) return;
     const vote = afterAccept(this.vote, { ballot, value });
     if (vote === undefined) this.reject(from, epoch, ballot);
@@ -217,7 +276,9 @@ export class RingConsensus {
   }
 
   private onPromise(from: Address, accepted: Vote<RingState>['accepted']): void {
-    if (this.proposer!.onPromise(from, accepted)) this.ask();
+    if (!this.proposer!.onPromise(from, accepted)) return;
+    this.hasSentAccept = true;
+    this.ask();
   }
 
   private onAccepted(from: Address): void {
@@ -251,10 +312,8 @@ export class RingConsensus {
     const { self, boot } = this.host;
     this.newest = state;
     this.vote = NO_VOTE;
-    this.proposer = undefined;
     this.round = 0;
-    this.overtaken = 0;
-    this.pause = 0;
+    this.withdraw();
     if (state.coordinator === self && state.boot === boot) this.isVoter = true;
     for (const node of addressesIn(concerned)) if (node !== self) this.tell(node);
     this.store(() => undefined);

@@ -29,6 +29,9 @@ export type Refusal =
   | 'too few owners would be left'
   | 'the ring would not fit a message'
   | 'it was down for too long'
+  | 'it is up'
+  | 'it is down and was not named'
+  | 'it did not agree in time'
   // Only in histories of earlier releases, in which one node decided.
   | 'too many have come and gone'
   | 'another version was newer'
@@ -48,6 +51,9 @@ const refusals = oneOf<Refusal>(
   'too few owners would be left',
   'the ring would not fit a message',
   'it was down for too long',
+  'it is up',
+  'it is down and was not named',
+  'it did not agree in time',
 );
 
 export const ringEvents = Catalogue.of<RingEvent>({

@@ -1,11 +1,11 @@
 /** What an operator says to the nodes of a ring, and what they say to each other of it. */
 
 import type { Address } from '../address';
-import { address, counter, type Field, listOf, optional, struct } from '../fields';
+import { address, counter, type Field, listOf, oneOf, optional, struct } from '../fields';
 import { Catalogue } from '../message';
 import { type Arc, positionsIn } from './arcs';
 import type { Ballot, Proposal } from './paxos';
-import type { Place, RingState } from './ring-state';
+import type { Forced, Place, RingState } from './ring-state';
 import { OWNERS_MAX } from './token-ring';
 
 /** An operator's command: who is to come to the ring, or to go. */
@@ -14,6 +14,30 @@ export type RingCommand =
   /** The member is to come, with the tokens of the owner that it replaces. */
   | { readonly kind: 'replaceOwner'; readonly member: Address; readonly replaced: Address };
 
+/** An operator's command to remove dead owners without a majority. With no members, it only resets lost votes. */
+export interface ForceCommand {
+  readonly kind: 'forceRemove';
+  readonly members: readonly Address[];
+}
+
+const CONDITIONS = ['noVote', 'rebuilding', 'diskFull'] as const;
+export type Condition = (typeof CONDITIONS)[number];
+
+/** What is wrong with the sender; empty once it has recovered. */
+export interface RingHealth {
+  readonly kind: 'ringHealth';
+  readonly conditions: readonly Condition[];
+}
+
+/** Phase 1a of a forced change. */
+export interface ForcePrepare {
+  readonly kind: 'ringForcePrepare';
+  readonly epoch: number;
+  readonly ballot: Ballot;
+  /** The nodes to remove. */
+  readonly members: readonly Address[];
+}
+
 /** The newest state that the sender knows to be decided. */
 export interface RingStateMessage extends RingState {
   readonly kind: 'ringState';
@@ -21,6 +45,7 @@ export interface RingStateMessage extends RingState {
 
 /** What is said of the state that is to be of an epoch, as in `paxos.ts`. */
 export type PaxosMessage =
+  | ForcePrepare
   | { readonly kind: 'ringPrepare'; readonly epoch: number; readonly ballot: Ballot }
   | {
       readonly kind: 'ringPromise';
@@ -50,6 +75,10 @@ export type RingMessage =
   | RingStateMessage
   | PaxosMessage
   | RingStreamed
+  | RingHealth
+  | ForceCommand
+  /** The sender rejects a forced change because it sees this member up. */
+  | { readonly kind: 'ringForceVeto'; readonly member: Address }
   | { readonly kind: 'addOwner'; readonly member: Address }
   | { readonly kind: 'removeOwner'; readonly member: Address }
   | { readonly kind: 'replaceOwner'; readonly member: Address; readonly replaced: Address };
@@ -75,16 +104,21 @@ const owners: Field<readonly Arc[]> = {
   },
 };
 
-export const stateFields: { readonly [K in keyof RingState]: Field<RingState[K]> } = {
+const members = listOf(address, COUNT_MAX);
+
+export const forced = struct<Forced>({ epoch: counter, removed: members });
+export const unforcedStateFields = {
   epoch: counter,
   coordinator: address,
   boot: counter,
   since: counter,
   owners,
   places,
-  moving: listOf(address, COUNT_MAX),
+  moving: members,
   replacing: places,
 };
+/** `forced` takes no bytes while it is undefined, so a state must come last in a message. */
+const stateFields = { ...unforcedStateFields, forced: optional(forced) };
 export const ballot = struct<Ballot>({ round: counter, proposer: address, boot: counter });
 export const proposal = struct<Proposal<RingState>>({
   ballot,
@@ -104,4 +138,11 @@ export const ringMessages = Catalogue.of<RingMessage>({
   ringAccepted: { number: 57, fields: ofBallot },
   ringRejected: { number: 58, fields: { ...ofBallot, promised: ballot } },
   ringForgotten: { number: 59, fields: {} },
+  forceRemove: { number: 220, fields: { members } },
+  ringForcePrepare: { number: 221, fields: { ...ofBallot, members } },
+  ringForceVeto: { number: 222, fields: { member: address } },
+  ringHealth: {
+    number: 223,
+    fields: { conditions: listOf(oneOf(...CONDITIONS), CONDITIONS.length) },
+  },
 });

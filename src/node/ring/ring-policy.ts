@@ -6,6 +6,7 @@
 import type { Address } from '../address';
 import type { TimerKind } from '../host';
 import type { Message } from '../message';
+import type { RingFacts } from './diagnosis';
 import type { RingSettings } from './ring-settings';
 import type { RingStatus } from './ring-status';
 import type { KeptRing } from './ring-text';
@@ -20,12 +21,16 @@ export interface RingOptions {
   readonly settings: RingSettings;
   /** The operator's ring as it was set up; where the ring follows the view, one that nobody is on. */
   readonly initial: TokenRing;
+  /** Whether nodes tell their peers what blocks ring changes (`health-reports.ts`). Default: false. */
+  readonly reportsHealth?: boolean;
 }
 
 export interface RingPolicy {
   /** The version that this node goes by now. */
   readonly current: RingVersion;
   status(): RingStatus;
+  /** Input for `diagnosis.ts`. Only an operator's ring with `reportsHealth` has it. */
+  facts?(): RingFacts | undefined;
   /** False for an owner that has lost its storage, until it has its say again in what becomes of the ring. */
   readonly hasVotes: boolean;
   /** The version of that name, which this node went by in an earlier boot; undefined for what is no name. */

@@ -43,6 +43,15 @@ export interface RingState extends RingName, Owners {
   readonly moving: readonly Address[];
   /** Of those who are to come: the owner whose place each takes, where it takes one's. */
   readonly replacing: readonly Place[];
+  /** Undefined until an operator first forces a change (`forced-change.ts`). */
+  readonly forced?: Forced | undefined;
+}
+
+export interface Forced {
+  /** The epoch of the latest forced state. */
+  readonly epoch: number;
+  /** Force-removed nodes that were not added again. Those still in `owners` leave when the active movement ends. */
+  readonly removed: readonly Address[];
 }
 
 /** How a ring differs from that of the start, which all know. */
@@ -68,9 +77,43 @@ export function ownersIn({ owners }: Owners): number {
   return positionsIn(owners);
 }
 
+export function isForceRemoved({ forced }: RingState, node: Address): boolean {
+  return forced?.removed.includes(node) === true;
+}
+
+/** Force-removed owners whose token ranges are still being restored. */
+export function forcedLeavers(state: RingState): Address[] {
+  return state.forced?.removed.filter((node) => isOwner(state, node)) ?? [];
+}
+
+export function isMoving(state: RingState): boolean {
+  return state.moving.length > 0 || forcedLeavers(state).length > 0;
+}
+
+/** The owners that decide the next state. */
+export function votersOf(state: RingState): Address[] {
+  return [...addressesIn(state.owners)].filter((owner) => !isForceRemoved(state, owner));
+}
+
+/** The node that the active movement adds, if any. */
+export function joiningNode(state: RingState): Address | undefined {
+  const [member] = state.moving;
+  return member === undefined || isOwner(state, member) ? undefined : member;
+}
+
+/** The nodes that hold replicas: the voters and the joining node. */
+export function participantsOf(state: RingState): Address[] {
+  const joining = joiningNode(state);
+  return joining === undefined ? votersOf(state) : [...votersOf(state), joining];
+}
+
 /** Whether two states say the same of who owns the ring, and who is to: some are agreed on only for the votes. */
 export function isSameRing(a: RingState, b: RingState): boolean {
-  return a.since === b.since && a.moving.join() === b.moving.join();
+  return (
+    a.since === b.since &&
+    a.forced?.epoch === b.forced?.epoch &&
+    a.moving.join() === b.moving.join()
+  );
 }
 
 /** Each address in ranges, in rising order. */
@@ -82,6 +125,11 @@ export function* addressesIn(ranges: readonly Arc[]): Generator<Address> {
 
 /** The state when its movement has ended: whoever was to come or to go has, and the next one's turn is there. */
 export function stateAfter(state: RingState): RingState {
+  const moved = afterFirstMove(state);
+  return forcedLeavers(moved).reduce((rest, node) => ({ ...rest, ...without(rest, node) }), moved);
+}
+
+function afterFirstMove(state: RingState): RingState {
   const [member, ...moving] = state.moving;
   if (member === undefined) return state;
   const replacing = state.replacing.filter(({ node }) => node !== member);

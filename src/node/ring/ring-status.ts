@@ -1,7 +1,7 @@
 /** What an operator wants to know of the ring: who owns it, what changes, and what that waits for. */
 
 import { type NodeName, nodeName } from '../address';
-import { isOwner, type RingState } from './ring-state';
+import { forcedLeavers, isOwner, type RingState } from './ring-state';
 
 /** Who comes to the ring, or leaves it. */
 export interface RingChange {
@@ -30,7 +30,7 @@ export interface RingStatus {
 
 /** Who is to come and to go, in their order. */
 export function changesIn(state: RingState): RingChange[] {
-  return state.moving.map((member) => {
+  return [...forcedLeavers(state), ...state.moving].map((member) => {
     const replaced = state.replacing.find(({ node }) => node === member);
     return {
       member: nodeName(member),

@@ -5,12 +5,13 @@ import { Catalogue } from '../message';
 import type { Vote } from './paxos';
 import {
   ballot,
+  forced,
   proposal,
   ringMessages,
   type RingStateMessage,
-  stateFields,
+  unforcedStateFields,
 } from './ring-messages';
-import type { RingState } from './ring-state';
+import { type Forced, forcedLeavers, type RingState } from './ring-state';
 
 /** What must outlive a restart. */
 export interface KeptRing {
@@ -22,26 +23,29 @@ export interface KeptRing {
   readonly isVoter: boolean;
 }
 
-interface KeptMessage extends RingState, Vote<RingState> {
-  readonly kind: 'kept';
+interface KeptFields extends Omit<RingState, 'forced'>, Vote<RingState> {
   readonly voter: 'yes' | 'no';
 }
 
+type KeptMessage = KeptFields &
+  ({ readonly kind: 'kept' } | { readonly kind: 'keptForced'; readonly forced: Forced });
+
+const keptFields = {
+  ...unforcedStateFields,
+  voter: oneOf('yes', 'no'),
+  promised: ballot,
+  accepted: optional(proposal),
+};
+
 const kept = Catalogue.of<KeptMessage>({
-  kept: {
-    number: 1,
-    fields: {
-      ...stateFields,
-      voter: oneOf('yes', 'no'),
-      promised: ballot,
-      accepted: optional(proposal),
-    },
-  },
+  kept: { number: 1, fields: keptFields },
+  keptForced: { number: 2, fields: { forced, ...keptFields } },
 });
 
 export function keptText({ state, vote, isVoter }: KeptRing): string {
   const voter = isVoter ? 'yes' : 'no';
-  return textOf(kept.encode({ kind: 'kept', ...state, ...vote, voter } as KeptMessage));
+  const kind = state.forced === undefined ? 'kept' : 'keptForced';
+  return textOf(kept.encode({ kind, ...state, ...vote, voter } as KeptMessage));
 }
 
 /** What `keptText` made; undefined for any other text, as of a damaged record. */
@@ -56,6 +60,7 @@ export function keptOf(text: string): KeptRing | undefined {
 export function nameOf(state: RingState): string {
   const { since, moving, replacing } = state;
   const [member] = moving;
+  const removed = forcedLeavers(state);
   const now: RingStateMessage = {
     kind: 'ringState',
     ...state,
@@ -64,6 +69,7 @@ export function nameOf(state: RingState): string {
     boot: 0,
     moving: moving.slice(0, 1),
     replacing: replacing.filter(({ node }) => node === member),
+    forced: removed.length === 0 ? undefined : { epoch: since, removed },
   };
   return textOf(ringMessages.encode(now));
 }

@@ -38,13 +38,33 @@ export class RingVersion {
    * each node knows what it heard
    * @param next the ring that a movement leads to; undefined where none is under way
    * @param given its name; of its epoch and checksum unless given
+   * @param forceRemoved undefined if no change was ever forced
    */
   constructor(
     readonly epoch: number,
     readonly current: TokenRing,
     readonly next?: TokenRing,
     private readonly given?: string,
+    readonly forceRemoved?: readonly Address[],
   ) {}
+
+  /** A force-removed node serves no replica requests and is no stream source. */
+  isForceRemoved(node: Address): boolean {
+    return this.forceRemoved?.includes(node) === true;
+  }
+
+  /**
+   * Whether a node must keep keys that it does not own, because nothing may have been streamed from it. Besides the
+   * named nodes, a forced change drops any owner that the survivors never heard of.
+   */
+  mayHoldLastCopies(node: Address): boolean {
+    return this.forceRemoved !== undefined && !this.hasOwner(node);
+  }
+
+  /** Whether the active movement restores the token ranges of force-removed owners. */
+  get isForcedMovement(): boolean {
+    return this.forceRemoved?.some((node) => this.current.ownerOf(node) !== undefined) === true;
+  }
 
   get owners(): readonly Owner[] {
     return this.current.owners;

@@ -69,7 +69,7 @@ export class Rebuild {
     this.version = name;
     this.streams.end(this.begun);
     this.begun = [];
-    if (this.has.length === 0 && ringsOf(version).every((ring) => !this.isKnown(ring))) {
+    if (this.has.length === 0 && ringsOf(version).every((ring) => !this.isKnown(version, ring))) {
       // It does not know yet what it owns, or owns nothing.
       this.listener.lacking([{ first: 0, last: version.current.space.size - 1 }]);
       return;
@@ -83,7 +83,7 @@ export class Rebuild {
 
   private rebuild(version: RingVersion, owned: readonly Arc[], lacking: readonly Arc[]): void {
     this.listener.lacking(lacking);
-    const groups = ringsOf(version).flatMap((ring) => this.groups(ring, lacking));
+    const groups = ringsOf(version).flatMap((ring) => this.groups(version, ring, lacking));
     let left = groups.length + 1;
     const onDone = () => {
       if (--left > 0) return;
@@ -100,12 +100,14 @@ export class Rebuild {
   }
 
   /** What it lacks on a ring by who else has it: all of those are asked, and enough have to answer. */
-  private groups(ring: TokenRing, lacking: readonly Arc[]): StreamGroup[] {
+  private groups(version: RingVersion, ring: TokenRing, lacking: readonly Arc[]): StreamGroup[] {
     const { replicas, writeQuorum } = this.options;
     const arcs = commonArcs(ring.arcsOf(this.self, replicas), lacking);
     const groups = groupedBySource(cutArcs(arcs, [ring]), (position) => {
       const list = ring.listAt(position, replicas).map(({ address }) => address);
-      const sources = list.filter((node) => node !== this.self).sort((a, b) => a - b);
+      const sources = list
+        .filter((node) => node !== this.self && !version.isForceRemoved(node))
+        .sort((a, b) => a - b);
       return { sources, needed: Math.min(sources.length, replicas - writeQuorum + 1) };
     });
     const asked = groups.filter(({ sources }) => sources.length > 0);
@@ -122,8 +124,10 @@ export class Rebuild {
    * Whether a ring says what this node is to have. Where a cluster grows from one node, that one alone owns the ring
    * as it was set up: if it has lost its storage, that is all that it knows, and others may own most of it.
    */
-  private isKnown(ring: TokenRing): boolean {
-    if (this.options.startsSmall === true && ring.owners.length === 1) return false;
+  private isKnown(version: RingVersion, ring: TokenRing): boolean {
+    // A forced removal can leave a single owner too.
+    const mayBeInitial = this.options.startsSmall === true && version.forceRemoved === undefined;
+    if (mayBeInitial && ring.owners.length === 1) return false;
     return ring.ownerOf(this.self) !== undefined;
   }
 }

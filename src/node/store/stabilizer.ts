@@ -167,7 +167,9 @@ export class Stabilizer {
    * What is here of what a movement that begins is to bring was left behind when this node had it last. It may have
    * been down since: nothing of it may be taken for what is brought. Returns false where there is nothing.
    */
-  dropLeftovers({ current, next = current }: RingVersion): boolean {
+  dropLeftovers({ current, next = current, isForcedMovement }: RingVersion): boolean {
+    // What an interrupted movement streamed here may be the last copy.
+    if (isForcedMovement) return false;
     const { self } = this.host;
     const { replicas } = this.options;
     const gained = current.arcsOf(self, replicas).reduce(arcsWithout, next.arcsOf(self, replicas));
@@ -258,6 +260,7 @@ export class Stabilizer {
   /** Forgets keys that all owners have acknowledged, and gives up those not owned here. */
   private dropAcknowledged(): void {
     if (this.acknowledged.size === 0) return;
+    if (this.ring.mayHoldLastCopies(this.host.self)) return;
     for (const key of this.acknowledged) {
       if (this.isOwnedHere(key) || this.state.replica.drop(key)) this.forget(key);
     }

@@ -403,8 +403,8 @@ export class Store {
     this.clock.observe(request.version);
     const { home = 0, ring = 0 } = request.options ?? {};
     const own = this.ground.ring();
-    if (ring !== 0 && (ring !== own.agreed || own.epoch < this.oldestEpoch))
-      this.refuseEpoch(from, request);
+    const isOtherRing = ring !== 0 && (ring !== own.agreed || own.epoch < this.oldestEpoch);
+    if (isOtherRing || own.isForceRemoved(this.host.self)) this.refuseEpoch(from, request);
     else if (home === 0) {
       if (!this.lacks(request.key)) this.replica.onRequest(from, request);
     } else if (!this.replica.recovering) this.hints?.onRequest(from, request);

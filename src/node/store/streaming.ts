@@ -64,7 +64,9 @@ export class Streaming {
   /** Asks for all that this node gains by a movement. */
   private begin(version: RingVersion): void {
     const { epoch, name } = version;
-    const groups = this.groupsGained(version);
+    const groups = version.isForcedMovement
+      ? this.groupsToRestore(version)
+      : this.groupsGained(version);
     let left = groups.length + 1;
     const onDone = () => {
       if (--left === 0) this.view.streamed(name);
@@ -84,6 +86,26 @@ export class Streaming {
     const pieces = cutArcs(next!.arcsOf(this.view.self, replicas), [current, next!]);
     const gained = pieces.filter(({ last }) => !arcsHold(had, last));
     const groups = groupedBySource(gained, (position) => this.sourcesOf(version, position));
+    const asked = groups.filter(({ sources }) => sources.length > 0);
+    return asked.map((group) => ({ ...group, partial: false }));
+  }
+
+  /**
+   * After a forced removal, any one survivor may hold the last copy of a write. So in each range that loses or gains a
+   * replica, every future replica streams from all surviving ones, pending replicas included.
+   */
+  private groupsToRestore(version: RingVersion): StreamGroup[] {
+    const { self } = this.view;
+    const { replicas } = this.options;
+    const rings = [version.current, version.next!];
+    const pieces = cutArcs(version.next!.arcsOf(self, replicas), rings);
+    const groups = groupedBySource(pieces, (position) => {
+      const lists = rings.map((ring) => ring.listAt(position, replicas));
+      const holders = new Set(lists.flat().map(({ address }) => address));
+      if (lists.every(({ length }) => length === holders.size)) return { sources: [], needed: 0 };
+      const sources = [...holders].filter((node) => node !== self && !version.isForceRemoved(node));
+      return { sources: sources.sort((a, b) => a - b), needed: sources.length };
+    });
     const asked = groups.filter(({ sources }) => sources.length > 0);
     return asked.map((group) => ({ ...group, partial: false }));
   }

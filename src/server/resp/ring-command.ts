@@ -1,6 +1,6 @@
 /** RING, by which operators see and change who owns the ring. */
 
-import type { OwnerChange, RingOutcome } from '../ring-control';
+import type { OwnerChange, RingControl, RingOutcome } from '../ring-control';
 import {
   type Call,
   type Command,
@@ -12,7 +12,8 @@ import {
 import { error, plainText, simple } from './reply';
 import { linesOf } from './server-commands';
 
-function ring({ words, protocol, server, answer }: Call): void {
+function ring(call: Call): void {
+  const { words, protocol, server, answer } = call;
   const control = server.ring();
   if (control === undefined) throw new CommandError('ERR there is no ring here');
   const name = wordOf(words[1]);
@@ -21,9 +22,33 @@ function ring({ words, protocol, server, answer }: Call): void {
     answer(plainText(linesOf(control.status()), protocol));
     return;
   }
+  if (name === 'force-remove' || name === 'reset-votes') {
+    force(name, control, call);
+    return;
+  }
   control.change(changeIn(name, words.slice(2)), (outcome) => {
     answer(replyTo(outcome));
   });
+}
+
+/** The mode comes before the ids, because "confirm" is a valid node id. */
+function force(name: string, control: RingControl, { words, protocol, answer }: Call): void {
+  const mode = wordOf(words[2]);
+  const ids = words.slice(3).map((word) => word.toString('utf8'));
+  const takesIds = name === 'force-remove';
+  if ((mode !== 'plan' && mode !== 'confirm') || takesIds !== ids.length > 0) {
+    const usage = `RING ${name.toUpperCase()} PLAN|CONFIRM${takesIds ? ' id [id ...]' : ''}`;
+    throw new CommandError(`ERR syntax error, use ${usage}; PLAN shows what may be lost`);
+  }
+  if (mode === 'confirm') {
+    control.force(ids, (outcome) => {
+      answer(replyTo(outcome));
+    });
+    return;
+  }
+  const plan = control.planForce(ids);
+  if (plan.outcome === 'refused') answer(replyTo(plan));
+  else answer(plainText(plan.warnings.join('\r\n'), protocol));
 }
 
 function changeIn(name: string, words: readonly Buffer[]): OwnerChange {
@@ -53,7 +78,8 @@ function replyTo(outcome: RingOutcome): string {
 export const ringCommand: Command = {
   name: 'ring',
   arity: -2,
-  summary: 'Tells who owns the ring with STATUS; changes it with ADD, REMOVE or REPLACE.',
+  summary:
+    'Shows the ring with STATUS; changes it with ADD, REMOVE, REPLACE, FORCE-REMOVE or RESET-VOTES.',
   group: 'server',
   run: ring,
 };

@@ -6,6 +6,7 @@ import { ringMessages, type RingMessage } from '../../../src/node/ring/ring-mess
 import { anyRingState } from '../../support/ring-states';
 
 const address = fc.integer({ min: 1, max: ADDRESS_MAX });
+const members = fc.array(address);
 const epoch = fc.maxSafeNat();
 const ballot = fc.record({ round: fc.maxSafeNat(), proposer: address, boot: fc.maxSafeNat() });
 
@@ -31,6 +32,13 @@ const messages: {
     promised: ballot,
   }),
   ringForgotten: fc.record({ kind: fc.constant('ringForgotten') }),
+  forceRemove: fc.record({ kind: fc.constant('forceRemove'), members }),
+  ringForcePrepare: fc.record({ kind: fc.constant('ringForcePrepare'), epoch, ballot, members }),
+  ringForceVeto: fc.record({ kind: fc.constant('ringForceVeto'), member: address }),
+  ringHealth: fc.record({
+    kind: fc.constant('ringHealth'),
+    conditions: fc.subarray(['noVote', 'rebuilding', 'diskFull'] as const),
+  }),
   addOwner: fc.record({ kind: fc.constant('addOwner'), member: address }),
   removeOwner: fc.record({ kind: fc.constant('removeOwner'), member: address }),
   replaceOwner: fc.record({

@@ -1,0 +1,159 @@
+/** Finds what blocks or endangers the ring, and what a forced change could lose. */
+
+import type { Address } from '../address';
+import { positionsIn } from './arcs';
+import type { Condition } from './ring-messages';
+import {
+  isForceRemoved,
+  isMoving,
+  isOwner,
+  ownersIn,
+  participantsOf,
+  type RingState,
+  stateAfter,
+  votersOf,
+} from './ring-state';
+import { cutArcs, type TokenRing } from './token-ring';
+
+/** One node's knowledge of the ring and its owners. */
+export interface RingFacts {
+  readonly state: RingState;
+  /** The current ring of `state`. */
+  readonly ring: TokenRing;
+  readonly replicas: number;
+  readonly readQuorum: number;
+  readonly writeQuorum: number;
+  /** Nodes that the active movement still streams to. */
+  readonly awaited: readonly Address[];
+  readonly isUp: (node: Address) => boolean;
+  readonly conditionsOf: (node: Address) => readonly Condition[];
+}
+
+/** Causes that stop ring changes until a node returns or an operator acts. */
+const BLOCKING = [
+  'noMajority',
+  'noQuorum',
+  'movementStuck',
+  'rebuildStuck',
+  'joinerDown',
+  'votesLost',
+  'diskFull',
+] as const;
+
+export type Cause =
+  | (typeof BLOCKING)[number]
+  | 'ownerDown'
+  | 'leaverDown'
+  | 'rebuilding'
+  | 'noVote'
+  | 'tooFewOwners'
+  | 'removedNodeUp';
+
+export interface Problem {
+  readonly cause: Cause;
+  /** Never empty. */
+  readonly nodes: readonly Address[];
+}
+
+export function isBlocking({ cause }: Problem): boolean {
+  return (BLOCKING as readonly Cause[]).includes(cause);
+}
+
+/** All problems, in the order in which to fix them. */
+export function diagnose(facts: RingFacts): Problem[] {
+  const { state, isUp, replicas } = facts;
+  const down = participantsOf(state).filter((node) => !isUp(node));
+  const areVotesLost = down.length === 0 && !canDecide(facts);
+  const hasShrunk = state.forced !== undefined && !isMoving(state) && ownersIn(state) < replicas;
+  const problems: Problem[] = [
+    ...(down.length === 0 ? [] : [{ cause: effectOfOutage(facts, down), nodes: down }]),
+    { cause: 'diskFull', nodes: nodesWith(facts, 'diskFull') },
+    { cause: areVotesLost ? 'votesLost' : 'noVote', nodes: nodesWith(facts, 'noVote') },
+    { cause: 'rebuilding', nodes: nodesWith(facts, 'rebuilding') },
+    { cause: 'tooFewOwners', nodes: hasShrunk ? votersOf(state) : [] },
+    { cause: 'removedNodeUp', nodes: state.forced?.removed.filter(isUp) ?? [] },
+  ];
+  return problems.filter(({ nodes }) => nodes.length > 0);
+}
+
+/** Fractions of the key space, from 0 to 1. */
+export interface Exposure {
+  /** A whole write quorum is gone, so acknowledged writes may be. Includes `lost`. */
+  readonly atRisk: number;
+  /** Every replica is gone. */
+  readonly lost: number;
+}
+
+/** What may be lost with the owners that are down, already force-removed, or still rebuilding. */
+export function exposureOf(facts: RingFacts): Exposure {
+  const isIntact = (node: Address) =>
+    isServing(facts, node) && !facts.conditionsOf(node).includes('rebuilding');
+  const copies = Math.min(facts.replicas, ownersIn(facts.state));
+  return {
+    atRisk: shareBelow(facts, Math.max(1, copies - facts.writeQuorum + 1), isIntact),
+    lost: shareBelow(facts, 1, isIntact),
+  };
+}
+
+/** The fraction of the key space with too few live replicas for reads or writes. */
+export function unavailableShare(facts: RingFacts): number {
+  const quorum = Math.min(Math.max(facts.readQuorum, facts.writeQuorum), ownersIn(facts.state));
+  return shareBelow(facts, quorum, (node) => isServing(facts, node));
+}
+
+function effectOfOutage(facts: RingFacts, down: readonly Address[]): Cause {
+  if (!canDecide(facts)) return 'noMajority';
+  if (down.every((node) => !isOwner(facts.state, node))) return 'joinerDown';
+  if (unavailableShare(facts) > 0) return 'noQuorum';
+  if (facts.awaited.some((node) => down.includes(node))) return 'movementStuck';
+  if (isRebuildStuck(facts)) return 'rebuildStuck';
+  const next = stateAfter(facts.state);
+  return down.some((node) => isOwner(next, node)) ? 'ownerDown' : 'leaverDown';
+}
+
+/** Whether the live owners can decide a state, if necessary after regaining votes as in `ring-consensus.ts`. */
+function canDecide(facts: RingFacts): boolean {
+  const voters = votersOf(facts.state);
+  const voteless = nodesWith(facts, 'noVote');
+  if (voteless.length === voters.length) return true;
+  const able = voters.filter((node) => facts.isUp(node) && !voteless.includes(node));
+  return 2 * able.length > voters.length - Math.min(voteless.length, 1);
+}
+
+/** A rebuild needs N - W + 1 intact replicas of each range, or else all of them (`store/rebuild.ts`). */
+function isRebuildStuck(facts: RingFacts): boolean {
+  const { replicas, writeQuorum, isUp } = facts;
+  const rebuilding = nodesWith(facts, 'rebuilding');
+  const isStuck = (nodes: readonly Address[]) => {
+    const intact = nodes.filter((node) => isUp(node) && !rebuilding.includes(node));
+    const isRebuilt = nodes.some((node) => rebuilding.includes(node));
+    return isRebuilt && !nodes.every(isUp) && intact.length <= replicas - writeQuorum;
+  };
+  return shareOf(facts, isStuck) > 0;
+}
+
+function nodesWith({ state, isUp, conditionsOf }: RingFacts, condition: Condition): Address[] {
+  return participantsOf(state).filter(
+    (node) => isUp(node) && conditionsOf(node).includes(condition),
+  );
+}
+
+function isServing({ state, isUp }: RingFacts, node: Address): boolean {
+  return isUp(node) && !isForceRemoved(state, node);
+}
+
+/** The fraction of the key space in which fewer than `count` replicas pass a test. */
+function shareBelow(facts: RingFacts, count: number, test: (node: Address) => boolean): number {
+  return shareOf(facts, (nodes) => nodes.filter(test).length < count);
+}
+
+function shareOf(
+  { ring, replicas }: RingFacts,
+  test: (replicas: readonly Address[]) => boolean,
+): number {
+  const { size } = ring.space;
+  const ranges = cutArcs([{ first: 0, last: size - 1 }], [ring]).filter(({ last }) =>
+    test(ring.listAt(last, replicas).map(({ address }) => address)),
+  );
+  return positionsIn(ranges) / size;
+}

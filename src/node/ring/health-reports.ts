@@ -1,0 +1,53 @@
+/**
+ * Tells peers about conditions that block ring changes and that only this node can see, so that any node can explain a
+ * stuck ring. Reports are advisory: no protocol decision depends on them. A healthy node sends none.
+ */
+
+import type { Address } from '../address';
+import type { Host } from '../host';
+import type { Condition, RingHealth } from './ring-messages';
+
+/** Retry periods until a report expires, in case the report that clears it is lost. */
+const LIFETIME_PERIODS = 3;
+
+interface Report {
+  readonly conditions: readonly Condition[];
+  periodsLeft: number;
+}
+
+export class HealthReports {
+  private readonly received = new Map<Address, Report>();
+  private wasHealthy = true;
+
+  constructor(
+    private readonly host: Host,
+    private readonly members: () => Iterable<Address>,
+    private readonly ownConditions: () => readonly Condition[],
+  ) {}
+
+  conditionsOf(node: Address): readonly Condition[] {
+    if (node === this.host.self) return this.ownConditions();
+    return this.received.get(node)?.conditions ?? [];
+  }
+
+  onReport(from: Address, { conditions }: RingHealth): void {
+    this.received.set(from, { conditions, periodsLeft: LIFETIME_PERIODS });
+  }
+
+  onRetry(): void {
+    for (const [node, report] of this.received) {
+      if (--report.periodsLeft === 0) this.received.delete(node);
+    }
+    this.broadcast();
+  }
+
+  broadcast(): void {
+    const report: RingHealth = { kind: 'ringHealth', conditions: this.ownConditions() };
+    const isHealthy = report.conditions.length === 0;
+    if (isHealthy && this.wasHealthy) return;
+    this.wasHealthy = isHealthy;
+    for (const member of this.members()) {
+      if (member !== this.host.self) this.host.send(member, report);
+    }
+  }
+}

@@ -1,0 +1,184 @@
+/** Simulated nodes with the `serve` settings, for tests that play the operator in a disaster. */
+
+import type { Address } from '../../src/node/address';
+import type { Host } from '../../src/node/host';
+import { Node, nodeEvents, nodeMessages } from '../../src/node/node';
+import { diagnose, type RingFacts } from '../../src/node/ring/diagnosis';
+import type { RingEvent } from '../../src/node/ring/ring-events';
+import type { ForceCommand, RingCommand } from '../../src/node/ring/ring-messages';
+import { ringOf } from '../../src/node/ring/ring-of';
+import { ringSpace } from '../../src/node/ring/ring-space';
+import type { StoreEvent } from '../../src/node/store/store-events';
+import type { Operation } from '../../src/node/store/store-messages';
+import { defaultSettings } from '../../src/server/settings';
+import { Kernel } from '../../src/simulation/kernel';
+import { range } from './course-logs';
+import { scenarioOf } from './yaml-files';
+
+export const KEYS = range(1, 40).map((i) => `key${i}`);
+
+const { network, disk } = scenarioOf(`
+duration: 1s
+cluster: { nodes: 3, replication: { n: 3 }, storage: { kind: log } }
+network: { latency: 1ms..10ms }
+`);
+const SETTINGS = defaultSettings();
+
+export class RecoveryCluster {
+  readonly kernel: Kernel;
+  readonly refusals: string[] = [];
+  private readonly nodes = new Map<Address, Node>();
+  private readonly results = new Map<string, string>();
+  private readonly rules: string[] = [];
+  private requests = 0;
+
+  /** Nodes 1 to `owners` own the ring; two more are spares. Every key starts with the value "old". */
+  constructor(owners: number, seed = '1') {
+    const all = range(1, owners + 2);
+    const settings = { ...SETTINGS.ring, tokens: 8 };
+    // Background repair would hide a recovery that copies too little.
+    const { hints: _, ...store } = SETTINGS.store!;
+    const options = {
+      ...SETTINGS,
+      store: { ...store, antiEntropy: { kind: 'merkle', everyTicks: 1e9 } as const },
+      membership: { ...SETTINGS.membership, introducers: all },
+      ring: {
+        settings,
+        initial: ringOf(ringSpace(settings), range(1, owners)),
+        reportsHealth: true,
+      },
+    };
+    const create = (host: Host) => {
+      const node = new Node(host, options);
+      this.nodes.set(host.self, node);
+      return node;
+    };
+    const program = { messages: nodeMessages, events: nodeEvents, create };
+    this.kernel = new Kernel({
+      seed,
+      network,
+      disk,
+      program,
+      nodes: all.length,
+      nodeOrder: 'arrival',
+    });
+    this.kernel.subscribe({
+      kinds: ['moveRefused', 'completed'],
+      on: ({ data }) => {
+        this.onEvent(data as RingEvent | StoreEvent);
+      },
+    });
+    this.start(...all)
+      .run(10)
+      .write(1, 'old');
+  }
+
+  run(seconds: number): this {
+    this.kernel.advance(this.kernel.now + Math.round(1000 * seconds));
+    return this;
+  }
+
+  start(...nodes: Address[]): this {
+    for (const node of nodes) this.kernel.start(node);
+    return this;
+  }
+
+  crash(...nodes: Address[]): this {
+    for (const node of nodes) this.kernel.crash(node, 'lost');
+    return this;
+  }
+
+  /** Restarts nodes with empty disks. */
+  wipe(...nodes: Address[]): this {
+    this.crash(...nodes);
+    for (const node of nodes) this.kernel.wipe(node);
+    return this.start(...nodes);
+  }
+
+  /** Drops messages to nodes until `heal`: those of some kinds, or by default all. */
+  drop(to: Address[], kinds?: string[], from = [...this.nodes.keys()]): this {
+    const id = String(this.rules.length);
+    this.rules.push(id);
+    this.kernel.net.addRule(id, { from, to, cut: true, ...(kinds && { messages: kinds }) });
+    return this;
+  }
+
+  heal(): this {
+    for (const id of this.rules.splice(0)) this.kernel.net.removeRule(id);
+    return this;
+  }
+
+  command(by: Address, command: RingCommand | ForceCommand): this {
+    this.kernel.command(by, command);
+    return this;
+  }
+
+  force(by: Address, ...members: Address[]): this {
+    return this.command(by, { kind: 'forceRemove', members });
+  }
+
+  /** Writes every key, and returns those that were acknowledged. */
+  write(by: Address, value: string): string[] {
+    return this.operate(by, 'put', value).get(value) ?? [];
+  }
+
+  /** Reads every key, and groups the keys by value, or by "fail" (no such key) and "unknown". */
+  read(by: Address): Record<string, string[]> {
+    return Object.fromEntries(this.operate(by, 'read', ''));
+  }
+
+  /** The running nodes that store this value under a key. */
+  holders(key: string, value: string): Address[] {
+    return this.kernel.upNodes().filter((node) => {
+      const { store } = this.kernel.inspect(node) as {
+        store: { records: Record<string, { value: string }> };
+      };
+      return store.records[key]?.value === value;
+    });
+  }
+
+  facts(node: Address): RingFacts {
+    return this.nodes.get(node)!.ringFacts()!;
+  }
+
+  problems(node: Address): string[] {
+    return diagnose(this.facts(node)).map(({ cause, nodes }) => `${cause} ${nodes.join(' ')}`);
+  }
+
+  /** The distinct rings that running nodes use. */
+  rings(): string[] {
+    const rings = this.kernel.upNodes().map((node) => {
+      const { owners, movement } = this.nodes.get(node)!.status().ring!;
+      return owners.join(' ') + (movement === undefined ? '' : ', moving');
+    });
+    return [...new Set(rings)];
+  }
+
+  private operate(by: Address, operation: 'put' | 'read', value: string): Map<string, string[]> {
+    this.results.clear();
+    for (const key of KEYS) {
+      const command: Operation = {
+        kind: 'operation',
+        client: 0,
+        request: ++this.requests,
+        operation,
+        key,
+        value,
+      };
+      this.kernel.command(by, command);
+    }
+    while (this.results.size < KEYS.length) this.run(0.1);
+    const groups = new Map<string, string[]>();
+    for (const key of KEYS) {
+      const result = this.results.get(key)!;
+      groups.set(result, [...(groups.get(result) ?? []), key]);
+    }
+    return groups;
+  }
+
+  private onEvent(event: RingEvent | StoreEvent): void {
+    if (event.kind === 'moveRefused') this.refusals.push(`n${event.member}: ${event.reason}`);
+    if (event.kind !== 'completed') return;
+    this.results.set(event.key, event.outcome === 'ok' ? event.value : event.outcome);
+  }
+}
