@@ -16,6 +16,8 @@ x-node: &node
     - --data-dir=/data
     - --password-file=/run/secrets/password
     - --secret-file=/run/secrets/secret
+    - --bootstrap-expect=3
+    - --join=node1:7000,node2:7000,node3:7000
     - --watch=9000
   healthcheck:
     test:
@@ -35,12 +37,12 @@ services:
     volumes: ['data1:/data']
   node2:
     <<: *node
-    command: [--node-id=node2, --advertise=node2:7000, --join=node1:7000]
+    command: [--node-id=node2, --advertise=node2:7000]
     ports: ['127.0.0.1:7002:7000']
     volumes: ['data2:/data']
   node3:
     <<: *node
-    command: [--node-id=node3, --advertise=node3:7000, --join=node1:7000]
+    command: [--node-id=node3, --advertise=node3:7000]
     ports: ['127.0.0.1:7003:7000']
     volumes: ['data3:/data']
 

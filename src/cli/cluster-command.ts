@@ -25,7 +25,7 @@ export const cluster = command({
     if (more.length > 0) throw new InputError(PROGRAM, 'cluster takes one number of nodes');
     const count = wholeFlag('nodes', word!, 1, NODES_MAX);
     const first = wholeFlag('--port', port, 1, PORT_MAX + 1 - count);
-    const plan = plannedNodes(dataDir, count, first);
+    const plan = await plannedNodes(dataDir, count, first);
     for (const node of plan) await requireFree(node.port);
     const where = count === 1 ? `port ${first}` : `ports ${first} to ${first + count - 1}`;
     printLine(

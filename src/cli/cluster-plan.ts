@@ -2,7 +2,6 @@
 
 import { join } from 'node:path';
 import { InputError } from '../scenario/input-error';
-import { type Identity, readIdentity } from '../server/identity';
 
 /** Where all of them listen. */
 export const HOST = 'localhost';
@@ -13,15 +12,20 @@ export interface PlannedNode {
   readonly id: string;
   readonly port: number;
   readonly folder: string;
-  /** Ports of nodes that it can join; none where it was in the cluster before, or founds it. */
+  /** Ports of all nodes. */
   readonly join: readonly number[];
 }
 
 /**
  * @param first the port of the first node; the others follow
- * @throws InputError where the folder has more nodes, or nodes of other ports
+ * @throws InputError where the folder has more nodes
  */
-export function plannedNodes(dataDir: string, count: number, first: number): PlannedNode[] {
+export async function plannedNodes(
+  dataDir: string,
+  count: number,
+  first: number,
+): Promise<PlannedNode[]> {
+  const { readIdentity } = await import('../server/identity.js');
   const folders = Array.from({ length: NODES_MAX }, (_, i) => join(dataDir, String(i + 1)));
   const stored = folders.map(readIdentity);
   const known = stored.findLastIndex((identity) => identity !== undefined) + 1;
@@ -29,29 +33,11 @@ export function plannedNodes(dataDir: string, count: number, first: number): Pla
     const why = `${dataDir} has ${known} nodes, which keep each other's copies: start all of them`;
     throw new InputError('cluster', `cannot be of ${count}: ${why}`);
   }
-  requireSamePorts(stored, first);
-  const members = stored.flatMap((identity, i) => (identity === undefined ? [] : [first + i]));
-  return folders.slice(0, count).map((folder, i) => {
-    const identity = stored[i];
-    const contacts = members.length > 0 ? members : i > 0 ? [first] : [];
-    return {
-      id: identity?.id ?? `node${i + 1}`,
-      port: first + i,
-      folder,
-      join: identity === undefined ? contacts : [],
-    };
-  });
-}
-
-/** They find each other where they were. */
-function requireSamePorts(stored: readonly (Identity | undefined)[], first: number): void {
-  const peers = stored.flatMap((identity) => identity?.peers ?? []);
-  stored.forEach((identity, i) => {
-    const moved = peers.find(
-      ({ number, port }) => number === identity?.number && port !== first + i,
-    );
-    if (moved === undefined) return;
-    const why = `the others know ${moved.id} by port ${moved.port}`;
-    throw new InputError('--port', `cannot be ${first}: ${why}; take ${moved.port - i}`);
-  });
+  const ports = Array.from({ length: count }, (_, i) => first + i);
+  return ports.map((port, i) => ({
+    id: stored[i]?.id ?? `node${i + 1}`,
+    port,
+    folder: folders[i]!,
+    join: ports,
+  }));
 }

@@ -25,9 +25,7 @@ export class ClusterRun {
         for (const node of this.nodes) node.stop();
       });
     }
-    // Who is to join needs somebody who answers.
-    await this.start(({ join }) => join.length === 0);
-    await this.start(({ join }) => join.length > 0);
+    await Promise.all(this.plan.map((planned) => this.startNode(planned).answers()));
     const running = this.nodes.find((node) => node.isRunning);
     if (running !== undefined && !this.isStopping) {
       const { port } = running.planned;
@@ -35,13 +33,6 @@ export class ClusterRun {
     }
     await Promise.all(this.nodes.map(({ ended }) => ended));
     return this.isStopping;
-  }
-
-  /** Resolves once those nodes answer, or have ended. */
-  private async start(isMeant: (planned: PlannedNode) => boolean): Promise<void> {
-    if (this.isStopping) return;
-    const started = this.plan.filter(isMeant).map((planned) => this.startNode(planned));
-    await Promise.all(started.map((node) => node.answers()));
   }
 
   private startNode(planned: PlannedNode): NodeProcess {

@@ -3,7 +3,7 @@
 import { onOneLine, shown } from '../scenario/input-error';
 import { utf8Characters } from '../server/resp/reply';
 import { type Access, Disconnected, RespClient } from '../server/resp/resp-client';
-import type { Contact } from '../server/running-node';
+import type { Contact } from '../node/cluster/identity';
 
 export interface Said {
   readonly text: string;

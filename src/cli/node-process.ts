@@ -27,9 +27,9 @@ export class NodeProcess {
     says: (line: string) => void,
   ) {
     const { id, port, folder, join } = planned;
-    const contacts = join.map((contact) => `--join=${HOST}:${contact}`);
+    const contacts = join.map((contact) => `${HOST}:${contact}`).join(',');
     const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${folder}`];
-    this.words = ['serve', ...own, ...contacts];
+    this.words = ['serve', ...own, `--bootstrap-expect=${join.length}`, `--join=${contacts}`];
     this.child = spawn(process.execPath, [process.argv[1]!, ...this.words], {
       // Ctrl-C reaches this program alone, which then ends the nodes. That it was killed they see by the channel.
       detached: true,

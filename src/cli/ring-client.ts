@@ -3,7 +3,7 @@
 import { InputError, onOneLine } from '../scenario/input-error';
 import { utf8Characters } from '../server/resp/reply';
 import { type Access, RespClient } from '../server/resp/resp-client';
-import type { Contact } from '../server/running-node';
+import type { Contact } from '../node/cluster/identity';
 import { type OwnersStatus, ownersStatusIn } from './owners-status';
 
 /** Nobody can tell yet whether the ring changes. */

@@ -1,14 +1,17 @@
 /** `serve`: a node of a real cluster. */
 
+import type { Contact } from '../node/cluster/identity';
 import { InputError } from '../scenario/input-error';
-import type { Contact, RunningNode as Running, ServeOptions } from '../server/running-node';
+import type { RunningNode as Running, ServeOptions } from '../server/running-node';
 import { command } from './command';
 import { firstBytes, yamlReader } from './load-scenario';
 import { placeIn, portOf } from './place';
-import { VERSION } from './program-name';
+import { PROGRAM, VERSION } from './program-name';
 import { accessOf } from './serve-access';
 import { serveFlags } from './serve-flags';
 import { ServeLog } from './serve-log';
+import { shellWord } from './shell';
+import { thisShell } from './this-shell';
 
 /** Every address of the machine: none at which others reach it. */
 const ANYWHERE = ['0.0.0.0', '::'];
@@ -20,20 +23,21 @@ export const serve = command({
   flags: serveFlags,
   run: async ({ nodeId, port: given, host, dataDir, join = [], seed = [], ...flags }) => {
     const port = portOf('--port', given);
-    const contacts = [...join, ...seed].map((text) => placeIn('--join', text));
+    const contacts = [...join, ...seed]
+      .flatMap((list) => list.split(','))
+      .map((text) => placeIn('--join', text));
     if (flags.spare && contacts.length === 0) {
       throw new InputError('--spare', 'needs --join: who founds a cluster owns it');
     }
     const advertise = advertised(host, flags.advertise);
     const access = accessOf({ host, ...flags });
-    const { requireNumber } = await import('../server/identity.js');
-    requireNumber(nodeId);
+    requireNodeId(nodeId);
+    const bootstrapExpect = expectedNodes(flags.bootstrapExpect, contacts, flags.spare);
     const { RunningNode } = await import('../server/running-node.js');
     const settings = await settingsIn(flags.config);
     const log = new ServeLog(nodeId, flags.log);
     const found = contacts.length === 0 ? '' : `, joins ${[...join, ...seed].join(' ')}`;
     log.say('starting', `${nodeId} on ${host}:${port}, data in ${dataDir}${found}`);
-    const told = new Set<string>();
     let running: Running | undefined;
     const watching = await watchOn(flags.watch, () => running);
     return new Promise<number>((resolve, reject) => {
@@ -44,43 +48,48 @@ export const serve = command({
         advertise,
         folder: dataDir,
         join: contacts,
+        bootstrapExpect,
         settings,
         isSpare: flags.spare,
         ...access,
         version: VERSION,
         log: (...[event, named]: Parameters<ServeOptions['log']>) => {
-          log.sayEvent(event, named, () => running?.status().ring);
+          log.sayEvent(event, named, () => running?.active?.status().ring);
         },
-        waits: (contact: Contact, refusal?: string) => {
-          const who = `${contact.host}:${contact.port}`;
-          const text =
-            refusal === undefined
-              ? `${who} does not answer; trying on`
-              : `${who} and ${nodeId} do not talk: ${refusal}`;
-          if (told.has(text)) return;
-          told.add(text);
-          log.say(refusal === undefined ? 'unanswered' : 'refused', text, { node: who, refusal });
+        waits: (node: string, refusal?: string) => {
+          if (refusal === undefined)
+            log.say('unanswered', `${node} does not respond; retrying`, { node });
+          else log.say('refused', `handshake with ${node} failed: ${refusal}`, { node, refusal });
         },
-        ended: () => {
-          log.say('ended', `${nodeId} ended itself: its disk failed. Mend it and start again.`);
-          // Whatever else goes on, it is no node any more.
-          process.exit(1);
+        ended: (
+          reason = `${nodeId} stopped because its disk failed. Repair the disk and restart.`,
+        ) => {
+          log.say('ended', reason);
+          resolve(1);
         },
       };
-      RunningNode.start(options).then((node) => {
-        running = node;
+      const node = new RunningNode(options);
+      running = node;
+      const stop = () => {
+        void node.stop().then(() => {
+          log.say('stopped', `${nodeId} stopped. It keeps its place: start it again as it was.`);
+          resolve(0);
+        });
+      };
+      process.once('SIGINT', stop);
+      process.once('SIGTERM', stop);
+      node.started.then(() => {
         const tls = access.certificates === undefined ? '' : ' --tls';
         const password = access.password === undefined ? '' : ' --askpass';
         const client = `redis-cli -p ${port}${tls}${password}`;
         log.say('started', `${nodeId} takes clients: ${client}. Ctrl-C stops it.`);
-        const stop = () => {
-          void node.stop().then(() => {
-            log.say('stopped', `${nodeId} stopped. It keeps its place: start it again as it was.`);
-            resolve(0);
-          });
-        };
-        process.once('SIGINT', stop);
-        process.once('SIGTERM', stop);
+        if (node.status().store!.isRebuilding && node.active!.keeper.peers.present.length === 0) {
+          const salvage = `${PROGRAM} salvage --data-dir ${shellWord(dataDir, thisShell())}`;
+          log.say(
+            'salvageNeeded',
+            `${nodeId} has damaged or missing data and no peer to rebuild from. Stop it and run: ${salvage}`,
+          );
+        }
       }, reject);
     }).finally(() => {
       watching?.closeAllConnections();
@@ -88,6 +97,34 @@ export const serve = command({
     });
   },
 });
+
+/** Ids that end in a number were always accepted, whatever else they contain. */
+function requireNodeId(id: string): void {
+  if (id.length <= 253 && /^[^\s\p{C}]+$|[1-9][0-9]*$/u.test(id)) return;
+  throw new InputError(
+    '--node-id',
+    'must be 1 to 253 characters without spaces, such as a hostname',
+  );
+}
+
+function expectedNodes(
+  text: string | undefined,
+  join: readonly Contact[],
+  isSpare: boolean,
+): number | undefined {
+  if (text === undefined) return undefined;
+  const flag = '--bootstrap-expect';
+  if (!/^[1-9][0-9]{0,2}$/.test(text))
+    throw new InputError(flag, 'must be a number of nodes from 1 to 999');
+  if (isSpare)
+    throw new InputError(
+      flag,
+      'cannot be combined with --spare, because founding nodes are owners',
+    );
+  if (text !== '1' && join.length === 0)
+    throw new InputError(flag, 'needs --join with the address of every founding node');
+  return Number(text);
+}
 
 function advertised(host: string, text: string | undefined): Contact | undefined {
   if (text !== undefined) return placeIn('--advertise', text);

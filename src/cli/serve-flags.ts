@@ -10,7 +10,7 @@ export function serveFlags(flags: Argv) {
         type: 'string',
         demandOption: true,
         requiresArg: true,
-        describe: 'Its name; its last number is its own',
+        describe: 'Unique name, such as the hostname',
       } as const)
       .option('port', {
         type: 'string',
@@ -28,13 +28,18 @@ export function serveFlags(flags: Argv) {
         type: 'string',
         array: true,
         requiresArg: true,
-        describe: 'A node to join, such as localhost:7001',
+        describe: 'Cluster nodes: host:port,host:port',
       } as const)
       .option('seed', {
         type: 'string',
         array: true,
         requiresArg: true,
         describe: 'The same as --join',
+      } as const)
+      .option('bootstrap-expect', {
+        type: 'string',
+        requiresArg: true,
+        describe: 'Number of nodes in a new cluster',
       } as const)
       .option('spare', {
         type: 'boolean',

@@ -1,5 +1,6 @@
 /** What `serve` tells of a node: in plain words, or a line of JSON for each thing that happens. */
 
+import type { StartupEvent } from '../node/cluster/cluster-events';
 import type { RecordedEvent } from '../node/message';
 import { nodeEvents } from '../node/node';
 import type { RingStatus } from '../node/ring/ring-status';
@@ -40,6 +41,11 @@ export class ServeLog {
   ): void {
     const { kind } = event;
     if (kind === 'served' && (event as ServedEvent).reason === 'full') this.sayFull();
+    if (kind === 'startup') {
+      const { step, text } = event as StartupEvent;
+      // The command reports a halt when the node has stopped.
+      if (step !== 'halted') this.say(kind, text, { step });
+    }
     const words = WORDS.get(kind);
     // Most are of single operations.
     if (words === undefined) return;

@@ -4,7 +4,7 @@ import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { RandomRoot, type Stream } from '../simulation/random';
 import type { Reply } from './resp/reply-reader';
 import { type Access, Disconnected, RespClient } from './resp/resp-client';
-import type { Contact } from './running-node';
+import type { Contact } from '../node/cluster/identity';
 
 /** A client's connection; what is asked on it rejects with Disconnected where it goes. */
 export interface LoadConnection {

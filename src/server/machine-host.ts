@@ -1,88 +1,91 @@
 /** A node's host in the real world: the machine's clocks, timers, chance and disk, and connections to the other nodes. */
 
 import { randomInt } from 'node:crypto';
-import type { Address } from '../node/address';
-import type { Host, Program, TimerId, TimerKind } from '../node/host';
+import type { ClusterHost, Endpoint } from '../node/cluster/cluster-host';
+import type { ClusterNode } from '../node/cluster/cluster-node';
+import type { Greeting } from '../node/cluster/greeting';
+import type { Candidate, Contact, StoredIdentity } from '../node/cluster/identity';
+import type { TimerId, TimerKind } from '../node/host';
 import type { Message, RecordedEvent } from '../node/message';
 import { FileDisk } from './file-disk';
+import { IdentityWriter } from './identity-writer';
+import type { Credentials } from './outbound-connection';
+import { Peers } from './peers';
 
 /** Node.js fires at once what is to wait for longer. */
 const WAIT_MAX_MS = 0x7fff_ffff;
 
-/** Thrown where a node has to end itself. */
-export class NodeEnded extends Error {
-  override readonly name = 'NodeEnded';
+/** Why a node ended its session. */
+export type Exit =
+  | { readonly kind: 'diskFailed' }
+  | { readonly kind: 'halt'; readonly reason: string }
+  | { readonly kind: 'restart'; readonly reset: Candidate | undefined };
+
+/** Unwinds the node's stack when it ends its session. */
+class NodeExit extends Error {
+  constructor(readonly exit: Exit) {
+    super(exit.kind);
+  }
 }
 
 export interface HostOptions {
-  readonly self: Address;
-  readonly boot: number;
-  readonly storageId: number;
-  /** Where it stores. */
   readonly folder: string;
-  readonly send: (to: Address, message: Message) => void;
-  /** Is given what the node says to itself, and never before the call returns in which it does. */
-  readonly sendSelf: (message: Message) => void;
+  readonly credentials: Credentials;
   readonly record: (event: RecordedEvent) => void;
-  /** The node has ended itself: its disk did not do what it was to. */
-  readonly ended: () => void;
+  readonly exited: (exit: Exit) => void;
 }
 
-export class MachineHost implements Host {
-  readonly self: Address;
-  readonly boot: number;
-  readonly storageId: number;
+export class MachineHost implements ClusterHost {
   readonly maxMessageBytes = 65_536;
   readonly disk: FileDisk;
+  readonly peers: Peers;
   readonly random = { below: (bound: number) => randomInt(bound) };
+  private readonly identity: IdentityWriter;
   private readonly timers = new Map<TimerId, NodeJS.Timeout | NodeJS.Immediate>();
   private lastTimer = 0;
-  /** What it has said to itself in this turn of the event loop. */
+  /** Messages that the node sent to itself in this turn of the event loop. */
   private toSelf: Message[] = [];
-  private readonly takeOwn = () => {
-    const messages = this.toSelf;
-    this.toSelf = [];
-    for (const message of messages) this.options.sendSelf(message);
-  };
-  private program: Program | undefined;
+  private node: ClusterNode | undefined;
 
   constructor(private readonly options: HostOptions) {
-    this.self = options.self;
-    this.boot = options.boot;
-    this.storageId = options.storageId;
+    this.peers = new Peers(options.credentials, this.call);
     this.disk = new FileDisk(options.folder, (token, result) => {
-      this.call((program) => {
-        program.onDisk(token, result);
+      this.call((node) => {
+        node.onDisk(token, result);
       });
     });
-  }
-
-  /** Starts the node. */
-  run(program: Program): void {
-    this.program = program;
-    this.call(() => {
-      program.start();
+    this.identity = new IdentityWriter(options.folder, ({ message }) => {
+      // An active node keeps serving while the write is retried.
+      if (this.node?.active === undefined) this.call(() => this.halt(message));
     });
   }
 
-  /** Ends the node: nothing reaches it any more. */
-  stop(): void {
-    this.program = undefined;
-    for (const timer of this.timers.values()) stopTimer(timer);
-    this.timers.clear();
+  run(node: ClusterNode, stored: StoredIdentity | undefined): void {
+    this.node = node;
+    this.call(() => {
+      node.start(stored);
+    });
   }
 
-  /** Has the node do something, if it runs. */
-  call(action: (program: Program) => void): void {
-    if (this.program === undefined) return;
-    try {
-      action(this.program);
-    } catch (error) {
-      this.stop();
-      if (!(error instanceof NodeEnded)) throw error;
-      this.options.ended();
-    }
+  /** Stops the node, and resolves once its files are closed. */
+  async close(): Promise<void> {
+    this.node = undefined;
+    for (const timer of this.timers.values()) stopTimer(timer);
+    this.peers.close();
+    await Promise.all([this.identity.close(), this.disk.close()]);
   }
+
+  /** Runs an action on the node, unless the node has stopped. Every input to the node passes through here. */
+  readonly call = (action: (node: ClusterNode) => void): void => {
+    if (this.node === undefined) return;
+    try {
+      action(this.node);
+    } catch (error) {
+      this.node = undefined;
+      if (!(error instanceof NodeExit)) throw error;
+      this.options.exited(error.exit);
+    }
+  };
 
   monotonicNow(): number {
     return Math.floor(performance.now());
@@ -92,20 +95,28 @@ export class MachineHost implements Host {
     return Date.now();
   }
 
-  send(to: Address, message: Message): void {
-    if (to !== this.self) this.options.send(to, message);
-    else {
-      this.toSelf.push(message);
-      if (this.toSelf.length === 1) setImmediate(this.takeOwn);
-    }
+  greet(contact: Contact, greeting: Greeting): void {
+    this.peers.greet(contact, greeting);
+  }
+
+  sendTo(endpoint: Endpoint, message: Message): void {
+    this.peers.send(endpoint, message);
+  }
+
+  sendToSelf(message: Message): void {
+    if (this.toSelf.push(message) === 1) setImmediate(this.call, this.deliverOwn);
+  }
+
+  save(identity: StoredIdentity, then?: () => void): void {
+    this.identity.save(identity, then && this.call.bind(this, then));
   }
 
   setTimer(delay: number, kind: TimerKind, data = 0): TimerId {
     const timer = ++this.lastTimer;
     this.wait(timer, delay, () => {
       this.timers.delete(timer);
-      this.call((program) => {
-        program.onTimer(kind, data);
+      this.call((node) => {
+        node.onTimer(kind, data);
       });
     });
     return timer;
@@ -118,12 +129,26 @@ export class MachineHost implements Host {
   }
 
   abort(): never {
-    throw new NodeEnded();
+    throw new NodeExit({ kind: 'diskFailed' });
+  }
+
+  restart(reset?: Candidate): never {
+    throw new NodeExit({ kind: 'restart', reset });
+  }
+
+  halt(reason: string): never {
+    throw new NodeExit({ kind: 'halt', reason });
   }
 
   record(event: RecordedEvent): void {
     this.options.record(event);
   }
+
+  private readonly deliverOwn = (node: ClusterNode): void => {
+    const messages = this.toSelf;
+    this.toSelf = [];
+    for (const message of messages) node.onOwnMessage(message);
+  };
 
   private wait(timer: TimerId, delay: number, then: () => void): void {
     const next = () => {

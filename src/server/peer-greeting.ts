@@ -5,10 +5,8 @@
 
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { Address } from '../node/address';
 import { shortened } from '../scenario/input-error';
 import { FrameReader, frameOf } from './frames';
-import { numberOf, type Peer } from './identity';
 import { isNonce, newNonce, type Secret } from './secret';
 
 /** Begins a connection between nodes: no client of Redis begins so. */
@@ -17,22 +15,6 @@ export const NODE_MARK = Buffer.from('\0ringsim');
 const GREETING_MS = 10_000;
 /** Characters of a reason that another node gives. */
 const REASON_MAX = 200;
-
-export interface Hello extends Peer {
-  /** Undefined for one that belongs to no cluster yet. */
-  readonly cluster?: string | undefined;
-  /** What all nodes have to share, by name; older versions do not say. */
-  readonly settings?: unknown;
-  /** Where it has a secret. */
-  readonly nonce?: unknown;
-}
-
-export interface Welcome {
-  readonly cluster: string;
-  readonly founder: Address;
-  /** All that are known, whoever says so among them. */
-  readonly peers: readonly Peer[];
-}
 
 const OTHER_SECRET = 'it has another secret';
 
@@ -53,7 +35,7 @@ export function refusalIn(socket: Socket, error: Error): string | undefined {
 
 type Said = Readonly<Record<string, unknown>>;
 
-export function say(socket: Socket, said: Hello | Welcome | Said): void {
+export function say(socket: Socket, said: object): void {
   socket.write(frameOf(bytesOf(said)));
 }
 
@@ -69,44 +51,20 @@ function heard(bytes: Buffer): Said {
   return said;
 }
 
-function isPeer(value: unknown): value is Peer {
-  const { number, id, host, port, boot } = (value ?? {}) as Partial<Record<keyof Peer, unknown>>;
-  return (
-    typeof id === 'string' &&
-    numberOf(id) === number &&
-    typeof host === 'string' &&
-    isWhole(port, 1, 65_535) &&
-    isWhole(boot, 0, Number.MAX_SAFE_INTEGER)
-  );
-}
-
-function isWhole(value: unknown, min: number, max: number): boolean {
-  return Number.isInteger(value) && (value as number) >= min && (value as number) <= max;
-}
-
-function welcomeOf({ cluster, founder, peers }: Said): Welcome {
-  const isOne =
-    typeof cluster === 'string' &&
-    Number.isSafeInteger(founder) &&
-    Array.isArray(peers) &&
-    peers.every(isPeer);
-  if (isOne) return { cluster, founder: founder as Address, peers };
-  throw new Error('no greeting of a node');
-}
-
 /**
- * Says who connects, and calls `onWelcome` when the other node has answered; whatever else comes ends the connection,
- * with a Refused for its error where there is a reason.
+ * Sends the hello, and calls `onReply` with each frame from the authenticated peer. Invalid input, or an exception from
+ * `onReply`, closes the connection. The socket's error is a Refused if there is a reason to report.
  */
 export function greet(
   socket: Socket,
-  hello: Hello,
+  hello: object,
   secret: Secret | undefined,
-  onWelcome: (welcome: Welcome) => void,
+  onReply: (reply: Said) => void,
 ): void {
   const reader = new FrameReader();
   const greeting = bytesOf(secret === undefined ? hello : { ...hello, nonce: newNonce() });
   let nonce: string | undefined;
+  let isAuthenticated = false;
   const onFrame = (bytes: Buffer) => {
     const said = heard(bytes);
     if (secret !== undefined && nonce === undefined) {
@@ -115,11 +73,15 @@ export function greet(
       say(socket, { proof: secret.proof('connects', socket, greeting, nonce) });
       return;
     }
-    if (secret?.isProven(said['proof'], 'accepts', socket, greeting, nonce!) === false) {
+    if (
+      !isAuthenticated &&
+      secret?.isProven(said['proof'], 'accepts', socket, greeting, nonce!) === false
+    ) {
       throw new Refused(OTHER_SECRET);
     }
     clearTimeout(patience);
-    onWelcome(welcomeOf(said));
+    isAuthenticated = true;
+    onReply(said);
   };
   const patience = setTimeout(() => socket.destroy(), GREETING_MS);
   socket.write(Buffer.concat([NODE_MARK, frameOf(greeting)]));
@@ -143,7 +105,7 @@ export function greet(
  */
 export class Greeted {
   private greeting: Buffer | undefined;
-  private hello: Hello | undefined;
+  private hello: Said | undefined;
   private readonly nonce = newNonce();
 
   constructor(
@@ -156,16 +118,17 @@ export class Greeted {
    * @returns who it is, once that is proven
    * @throws Error for what is no greeting, and Refused where there is a reason to tell
    */
-  take(bytes: Buffer): Hello | undefined {
+  take(bytes: Buffer): Said | undefined {
     const { socket, secret, nonce, greeting, hello } = this;
     const said = heard(bytes);
     if (greeting !== undefined && secret !== undefined) {
       if (secret.isProven(said['proof'], 'connects', socket, greeting, nonce)) return hello;
       throw new Refused(OTHER_SECRET);
     }
-    if (!isPeer(said)) throw new Error('no greeting of a node');
+    const { id } = said;
+    if (typeof id !== 'string') throw new Error('no greeting of a node');
     if (secret === undefined) return said;
-    if (!isNonce((said as Hello).nonce)) throw new Refused(`${shortened(said.id)} has no secret`);
+    if (!isNonce(said['nonce'])) throw new Refused(`${shortened(id)} has no secret`);
     this.greeting = Buffer.from(bytes);
     this.hello = said;
     say(socket, { nonce });
@@ -173,7 +136,7 @@ export class Greeted {
   }
 
   /** Answers the greeting. */
-  welcome(welcome: Welcome): void {
+  welcome(welcome: object): void {
     const { socket, secret, nonce, greeting } = this;
     const proof = greeting && secret?.proof('accepts', socket, greeting, nonce);
     say(socket, { ...welcome, proof });

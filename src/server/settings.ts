@@ -1,10 +1,6 @@
 /** The settings of a real cluster: those of scenario files under `cluster`, with defaults that keep what is acknowledged. */
 
-import type { Address } from '../node/address';
 import { PROTOCOLS } from '../node/membership/protocols';
-import type { NodeOptions } from '../node/node';
-import { ringOf } from '../node/ring/ring-of';
-import { ringSpace } from '../node/ring/ring-space';
 import { InputErrors } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
 import { textOf } from '../scenario/text-encoding';
@@ -52,23 +48,4 @@ export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
   if (ranges.length > 0) throw refusal(source, ranges);
   const { cluster } = scenarioFor('1');
   return { ...cluster, store: { maxMemoryBytes: defaultMaxMemory(), ...cluster.store! } };
-}
-
-/**
- * What a node of a cluster runs with.
- * @param founder who owned all of the ring at first
- * @param contacts whom it finds the others through; itself among them where it need not find anybody
- */
-export function nodeOptions(
-  { membership, store, storage, ring }: ClusterSettings,
-  founder: Address,
-  contacts: readonly Address[],
-): NodeOptions {
-  return {
-    membership: { ...membership, introducers: contacts },
-    // Only the events of a simulation are judged.
-    store: store && { ...store, tellsReplaced: false },
-    storage,
-    ring: { settings: ring, initial: ringOf(ringSpace(ring), [founder]), reportsHealth: true },
-  };
 }

@@ -29,7 +29,9 @@ function store(
     cluster: 'c',
     number,
     id,
-    founder: 1,
+    founders: [1],
+    history: [],
+    restores: 0,
     boot: 1,
     storageId: number,
     isMember: true,
@@ -40,33 +42,22 @@ function store(
 }
 
 /** Names, ports and whom they join. */
-function planIn(here: Folder, count: number, first = 7001): string[] {
-  const plan = plannedNodes(here.at('data'), count, first);
+async function planIn(here: Folder, count: number, first = 7001): Promise<string[]> {
+  const plan = await plannedNodes(here.at('data'), count, first);
   return plan.map(({ id, port, join }) => [id, port, ...join].join(' '));
 }
 
-test('the first node founds a cluster, and the others join it', () => {
-  expect(planIn(a.here, 3)).toEqual(['node1 7001', 'node2 7002 7001', 'node3 7003 7001']);
-});
-
-test('nodes that were there go on, and new ones join all of them', async () => {
+test('every node gets the same join list, and stored nodes keep their ids on new ports', async () => {
+  expect(await planIn(a.here, 2)).toEqual(['node1 7001 7001 7002', 'node2 7002 7001 7002']);
   await store(a.here, 1, [2], 'my1');
-  await store(a.here, 2, [1]);
-  expect(planIn(a.here, 3)).toEqual(['my1 7001', 'node2 7002', 'node3 7003 7001 7002']);
+  expect(await planIn(a.here, 2, 81)).toEqual(['my1 81 81 82', 'node2 82 81 82']);
 });
 
-test('a node whose folder was lost founds no second cluster, be it the first', async () => {
-  await store(a.here, 2, [1, 3]);
-  await store(a.here, 3, [1, 2]);
-  expect(planIn(a.here, 3)).toEqual(['node1 7001 7002 7003', 'node2 7002', 'node3 7003']);
-});
-
-test('fewer nodes than there are are refused, and ports on which they do not find each other', async () => {
+test('rejects fewer nodes than the directory holds', async () => {
   await store(a.here, 1, [2]);
   await store(a.here, 2, [1]);
-  expect(() => planIn(a.here, 1)).toThrow(/^cluster: cannot be of 1: .*data has 2 nodes, which/);
-  expect(() => planIn(a.here, 2, 8001)).toThrow(
-    '--port: cannot be 8001: the others know node1 by port 7001; take 7001',
+  await expect(planIn(a.here, 1)).rejects.toThrow(
+    /^cluster: cannot be of 1: .*data has 2 nodes, which/,
   );
 });
 

@@ -29,6 +29,9 @@ test.each([
   ['--tls-cert cert.pem --tls-key key.pem', 'cannot be used: '],
   ['--tls-cert cert.pem --tls-key secret', 'secret: has no certificate or key in PEM'],
   ['--config nodes.yaml', 'nodes.yaml:1:12: cluster.nodes: nodes of a real cluster come and go'],
+  ['--bootstrap-expect 3', 'needs --join with the address of every founding node'],
+  ['--bootstrap-expect three', 'must be a number of nodes'],
+  ['--bootstrap-expect 2 --join localhost:1 --spare', 'cannot be combined with --spare'],
   ['--log loud', '--log: cannot be "loud": words, json'],
 ])('%s is refused in a line', async (flags, problem) => {
   const { code, stdout, stderr } = await ask(a.here, ...NODE, ...flags.split(' '));
@@ -38,9 +41,11 @@ test.each([
   expect(a.here.list()).not.toContain('data');
 });
 
-test('an id without a number is refused before there is a folder', async () => {
-  const { code, stdout, stderr } = await ask(a.here, ...NODE.with(2, 'west'));
-  expect(stderr).toBe('west: has to end in a number that no other node has, as in node1\n');
+test('rejects an id with a space before it creates the directory', async () => {
+  const { code, stdout, stderr } = await ask(a.here, ...NODE.with(2, 'far west'));
+  expect(stderr).toBe(
+    '--node-id: must be 1 to 253 characters without spaces, such as a hostname\n',
+  );
   expect([code, stdout]).toEqual([2, '']);
   expect(a.here.list()).not.toContain('data');
 });

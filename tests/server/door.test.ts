@@ -82,7 +82,7 @@ test('a node keeps the settings that its data depends on', async () => {
   await nodes.stop();
   const settings = readSettings('c', Buffer.from('cluster: { replication: { n: 5, r: 3, w: 3 } }'));
   await expect(nodes.start(1, { settings })).rejects.toThrow(
-    'its data has replication.n 3, and node1 has 5: that is for good',
+    'its data has replication.n 3, and node1 has 5: this setting cannot change',
   );
   await nodes.start(1);
   await nodes.end();

@@ -1,10 +1,9 @@
 /** A node that cannot write who it is. */
 
-import { once } from 'node:events';
 import { mkdirSync, rmdirSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { readIdentity } from '../../src/server/identity';
 import { folderPerTest } from '../support/cli-program';
+import { freePort } from '../support/free-port';
 import { RealNodes } from '../support/real-nodes';
 
 const a = folderPerTest();
@@ -15,15 +14,11 @@ async function until(isSo: () => boolean): Promise<void> {
 }
 
 test('does not start, and leaves no half of it', async () => {
-  // Where another program listens no node goes on, whatever became of its file.
-  const taken = createServer().listen(0, 'localhost');
-  await once(taken, 'listening');
-  const { port } = taken.address() as AddressInfo;
-  // Longer than the block of 512 bytes that a file may have.
-  const id = `${'n'.repeat(600)}1`;
+  const port = await freePort();
+  // Makes node.json longer than the 512 bytes that the limit allows.
+  const id = 'n'.repeat(253);
   const serve = `./Application serve --node-id ${id} --port ${port} --data-dir data`;
   const { stdout } = a.here.shell(`(ulimit -f 1; ${serve} 2>&1; echo "exit code $?") | cat`);
-  taken.close();
   expect(stdout).toMatch(/node\.json: cannot be written: .*\nexit code 2\n$/);
   expect(readIdentity(a.here.at('data'))).toBeUndefined();
 });

@@ -3,10 +3,10 @@
 import type { RecordedEvent } from '../../src/node/message';
 import type { ForceCommand, RingCommand } from '../../src/node/ring/ring-messages';
 import type { RingStatus } from '../../src/node/ring/ring-status';
-import { Departures } from '../../src/server/departures';
+import { Departures } from '../../src/node/cluster/departures';
 import type { OwnerChange, RingOutcome } from '../../src/server/ring-control';
 import { RingOperator } from '../../src/server/ring-operator';
-import { withProgress } from '../../src/server/ring-progress';
+import { withProgress } from '../../src/node/cluster/ring-progress';
 
 const OWNERS: RingStatus = { epoch: 5, owners: ['n1', 'n2', 'n3'], next: [] };
 const GOES = { member: 'n3', change: 'goes' } as const;

@@ -118,7 +118,6 @@ test('one that has lost its folder does not pass for a new one, and is given all
 }, 30_000);
 
 test.each([
-  ['other1', 1, 'node1 has the number 1 already'],
   ['node1', 1, 'another node1 is running'],
   // That one knows of node1 and is not it.
   ['node1', 2, 'another node1 is running'],

@@ -1,8 +1,8 @@
 /** Tells who has left a cluster for good: it was in it, and is neither there nor an owner any more. */
 
-import { type Address, type NodeName, parseAddress } from '../node/address';
-import type { RecordedEvent } from '../node/message';
-import type { NodeStatus } from '../node/node';
+import { type Address, type NodeName, parseAddress } from '../address';
+import type { RecordedEvent } from '../message';
+import type { NodeStatus } from '../node';
 
 /** Events by which nodes come and go, or become owners and cease to be. */
 const KINDS: readonly string[] = ['joined', 'removed', 'left', 'ringChanged'];

@@ -1,9 +1,9 @@
 /** How far a change of the ring is: one owner is told who has what it gains, and tells all others. */
 
-import { type Address, nodeName, parseAddress } from '../node/address';
-import { address, counter, listOf } from '../node/fields';
-import { Catalogue } from '../node/message';
-import type { RingStatus } from '../node/ring/ring-status';
+import { type Address, nodeName, parseAddress } from '../address';
+import { address, counter, listOf } from '../fields';
+import { Catalogue } from '../message';
+import type { RingStatus } from '../ring/ring-status';
 
 /** Who has all that it gains by the change that is under way in this epoch. */
 export interface ProgressMessage {
@@ -12,7 +12,6 @@ export interface ProgressMessage {
   readonly ready: readonly Address[];
 }
 
-/** Beside the messages of nodes and those of `cluster-keys.ts`, with a number of its own. */
 export const progressMessages = Catalogue.of<ProgressMessage>({
   ringProgress: { number: 242, fields: { epoch: counter, ready: listOf(address, 0xffff) } },
 });

@@ -1,13 +1,17 @@
 /** The settings that all nodes of a cluster have to share: where they differ, quorums may not meet. */
 
-import { shortened } from '../scenario/input-error';
-import type { ClusterSettings } from './settings';
+import type { NodeOptions } from '../node';
+import type { RingSettings } from '../ring/ring-settings';
+
+export interface NodeSettings extends Omit<NodeOptions, 'ring'> {
+  readonly ring: RingSettings;
+}
 
 /** By their names in settings files. */
 export type SharedSettings = Readonly<Record<string, string>>;
 
 /** What is stored depends on these: with others, reads would miss what was acknowledged. */
-const FOR_GOOD = [
+const PERMANENT = [
   'replication.n',
   'replication.r',
   'replication.w',
@@ -17,11 +21,11 @@ const FOR_GOOD = [
 ];
 
 /** Those that a cluster keeps from its first start on. */
-export function settingsForGood(shared: SharedSettings): SharedSettings {
-  return Object.fromEntries(FOR_GOOD.map((name) => [name, shared[name]!]));
+export function permanentSettings(shared: SharedSettings): SharedSettings {
+  return Object.fromEntries(PERMANENT.map((name) => [name, shared[name]!]));
 }
 
-export function sharedSettings({ membership, store, ring }: ClusterSettings): SharedSettings {
+export function sharedSettings({ membership, store, ring }: NodeSettings): SharedSettings {
   const shared = {
     'membership.protocol': membership.protocol,
     'replication.n': store?.replicas,
@@ -38,21 +42,13 @@ export function sharedSettings({ membership, store, ring }: ClusterSettings): Sh
   return Object.fromEntries(Object.entries(shared).map(([name, value]) => [name, String(value)]));
 }
 
-/**
- * The first that differs, in words. What only one of the two has is of another version, and no difference.
- * @param theirs as it came from the other node
- */
+/** Describes the first setting that differs. A setting that only one version knows is not a difference. */
 export function differenceOf(
   own: SharedSettings,
-  theirs: unknown,
+  other: SharedSettings,
   id: string,
   ownId: string,
 ): string | undefined {
-  if (typeof theirs !== 'object' || theirs === null) return undefined;
-  const other = theirs as Readonly<Record<string, unknown>>;
-  const name = Object.keys(own).find(
-    (each) => typeof other[each] === 'string' && other[each] !== own[each],
-  );
-  if (name === undefined) return undefined;
-  return `${id} has ${name} ${shortened(String(other[name]))}, and ${ownId} has ${own[name]}`;
+  const name = Object.keys(own).find((each) => (other[each] ?? own[each]) !== own[each]);
+  return name && `${id} has ${name} ${other[name]}, and ${ownId} has ${own[name]}`;
 }

@@ -1,0 +1,151 @@
+/** An admitted node: membership and store, plus the router and scan that serve its clients. */
+
+import { type Address, nodeName, parseAddress } from '../address';
+import type { Host, TimerKind } from '../host';
+import { Catalogue, type Message } from '../message';
+import { Node, nodeMessages, type NodeStatus } from '../node';
+import { ringOf } from '../ring/ring-of';
+import { ringSpace } from '../ring/ring-space';
+import { ClusterScan, type ScanMessage, scanMessages } from '../router/cluster-scan';
+import { RequestRouter } from '../router/request-router';
+import type { Answer } from '../store/store-messages';
+import { Departures } from './departures';
+import type { IdentityKeeper } from './identity-keeper';
+import { Ownership } from './ownership';
+import { type ProgressMessage, progressMessages, progressOf, withProgress } from './ring-progress';
+import type { Session } from './session';
+
+/** All messages between active nodes. */
+export const peerMessages = Catalogue.union(nodeMessages, scanMessages, progressMessages);
+
+/** Runs after the handler that changed the members or owners has finished. */
+const MEMBERS_CHANGED: TimerKind = { name: 'membersChanged', layer: 'store' };
+
+export class ActiveNode {
+  readonly host: Host;
+  readonly node: Node;
+  readonly router: RequestRouter;
+  readonly scan: ClusterScan;
+  private readonly ownership: Ownership;
+  private readonly departures = new Departures();
+  private progress: ProgressMessage | undefined;
+
+  constructor(
+    session: Session,
+    readonly keeper: IdentityKeeper,
+  ) {
+    const { settings, isSpare } = session.options;
+    const { identity, peers } = keeper;
+    const host = this.hostFor(session);
+    const others = peers.present.map(({ number }) => number);
+    const node = new Node(host, {
+      ...settings,
+      isLegacyPeer: (peer) => peers.isConnected(peer) && peers.get(peer)!.storageId === undefined,
+      // A node that is not its own introducer retries quickly until a peer responds.
+      membership: {
+        ...settings.membership,
+        introducers: others.length === 0 ? [host.self] : others,
+      },
+      ring: {
+        settings: settings.ring,
+        initial: ringOf(ringSpace(settings.ring), identity.founders),
+        reportsHealth: true,
+      },
+    });
+    const isConnected = (peer: Address) => peers.isConnected(peer);
+    const owners = () => node.status().ring!.owners;
+    this.host = host;
+    this.node = node;
+    this.router = new RequestRouter(host, settings.store!, node, isConnected);
+    this.scan = new ClusterScan(host, settings.store!, {
+      isConnected,
+      owners: () => owners().map((name) => parseAddress(name)!),
+      keysFrom: (point, count) => node.keysFrom(point, count),
+      status: () => node.status().store!,
+    });
+    this.ownership = new Ownership(
+      host,
+      keeper,
+      () => isSpare || owners().includes(nodeName(host.self)),
+    );
+  }
+
+  status(): NodeStatus {
+    const status = this.node.status();
+    return { ...status, ring: status.ring && withProgress(status.ring, this.progress) };
+  }
+
+  onMessage(from: Address, message: Message): void {
+    switch (message.kind) {
+      case 'answer':
+        this.router.onAnswer(from, message as Answer);
+        return;
+      case 'scanRequest':
+      case 'scanResponse':
+      case 'scanDeclined':
+        this.scan.onMessage(from, message as ScanMessage);
+        return;
+      case 'ringProgress':
+        this.progress = message as ProgressMessage;
+        return;
+      case 'addOwner':
+        this.node.onCommand(message);
+        return;
+      default:
+        this.node.onMessage(from, message);
+        if (message.kind === 'ringStreamed') this.broadcastProgress();
+    }
+  }
+
+  onTimer(kind: TimerKind, data: number): void {
+    if (kind === MEMBERS_CHANGED) {
+      this.ownership.update();
+      for (const peer of this.departures.since(this.status())) this.keeper.peers.markLeft(peer);
+    } else if (!this.router.onTimer(kind, data) && !this.scan.onTimer(kind, data)) {
+      this.node.onTimer(kind, data);
+    }
+  }
+
+  onRound(): void {
+    this.ownership.onRound();
+    this.router.checkTimeouts();
+  }
+
+  onDisconnected(peer: Address): void {
+    this.router.onDisconnected(peer);
+    this.scan.onDisconnected(peer);
+  }
+
+  private broadcastProgress(): void {
+    const progress = progressOf(this.node.status().ring!);
+    if (progress === undefined) return;
+    for (const { number } of this.keeper.peers.present) this.host.send(number, progress);
+  }
+
+  private hostFor({ host }: Session): Host {
+    const { identity, peers } = this.keeper;
+    const { number: self, boot, storageId } = identity;
+    return {
+      self,
+      boot,
+      storageId,
+      maxMessageBytes: host.maxMessageBytes,
+      disk: host.disk,
+      random: host.random,
+      monotonicNow: host.monotonicNow.bind(host),
+      wallNow: host.wallNow.bind(host),
+      setTimer: host.setTimer.bind(host),
+      cancel: host.cancel.bind(host),
+      abort: host.abort.bind(host),
+      send: (to, message) => {
+        const endpoint = peers.admitted(to);
+        if (endpoint !== undefined) host.sendTo(endpoint, message);
+        else if (to === self) host.sendToSelf(message);
+      },
+      record: (event) => {
+        host.record(event);
+        if (this.departures.canFollow(event)) host.setTimer(0, MEMBERS_CHANGED);
+      },
+    };
+  }
+}

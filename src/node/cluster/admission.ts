@@ -1,0 +1,331 @@
+/**
+ * Peer admission for a node that has an identity. A starting node compares its directory with its peers' records, and
+ * becomes active only if it is neither rolled back nor a duplicate. Each peer makes the same checks before it exchanges
+ * messages with the node, so a node that started while its peers were unreachable is still caught.
+ */
+
+import type { Address } from '../address';
+import type { StoreStatus } from '../store/store';
+import { claimedMessage, Claims } from './claims';
+import {
+  type Greeting,
+  type GreetingReply,
+  type MemberProfile,
+  peerOf,
+  type Profile,
+  SILENCE_TICKS,
+  STARTUP_WAIT_TICKS,
+} from './greeting';
+import {
+  addressOf,
+  type Contact,
+  contactOf,
+  type Identity,
+  isSameAddress,
+  type Peer,
+} from './identity';
+import type { IdentityKeeper } from './identity-keeper';
+import type { PeerTable } from './peer-table';
+import { type Condition, isRolledBack, recoveryFor } from './rollback';
+import type { Session } from './session';
+
+/** Connected peers are greeted once in this many rounds. */
+const KEEP_ALIVE_ROUNDS = 4;
+const CHECKPOINT_ROUNDS = 40;
+const FORK_HINT = 'To start a backup as a separate cluster, run fork on it first.';
+
+export interface AdmissionListener {
+  /** The new boot is durable, and the node may serve. */
+  activated(): void;
+  disconnected(peer: Address): void;
+  store(): StoreStatus | undefined;
+}
+
+export class Admission {
+  private state: MemberProfile['state'] | 'activating' = 'starting';
+  private readonly peers: PeerTable;
+  private readonly claims: Claims;
+  private readonly startedAt: number;
+  private rounds = 0;
+  /** Addresses that have responded, or refused a connection, during startup. */
+  private readonly settled = new Set<string>();
+  /** Each peer's record of this node, by peer id. */
+  private readonly ownRecords = new Map<string, Peer>();
+  /** The latest profile of each known peer, admitted or not. */
+  private readonly heard = new Map<string, { readonly profile: Profile; readonly at: number }>();
+  /** When a peer last reported another connected node with this id. */
+  private duplicateAt = -Infinity;
+
+  constructor(
+    private readonly session: Session,
+    private readonly keeper: IdentityKeeper,
+    private readonly listener: AdmissionListener,
+  ) {
+    const { boot, claimedBy } = keeper.identity;
+    if (claimedBy !== undefined) session.halt(claimedMessage(claimedBy));
+    this.peers = keeper.peers;
+    this.claims = new Claims(session, boot === 0);
+    this.startedAt = session.now;
+  }
+
+  onRound(): void {
+    const { peers, session, profile } = this;
+    if (this.state !== 'active') {
+      session.greet(this.startupContacts(), profile);
+      this.decide();
+      return;
+    }
+    const missing = peers.present.filter(({ number }) => !peers.isConnected(number));
+    // A missing peer may have moved to an address in --join.
+    if (missing.length > 0 || peers.all.length === 0)
+      session.greet([...missing, ...this.unlinkedSeeds()], profile);
+    if (++this.rounds % KEEP_ALIVE_ROUNDS !== 0) return;
+    const connected = peers.present.filter(({ number }) => peers.isConnected(number));
+    // One peer at a time sends its whole table.
+    const turn = (this.rounds / KEEP_ALIVE_ROUNDS) % connected.length;
+    for (const [i, peer] of connected.entries()) session.greet([peer], profile, i === turn);
+    if (this.rounds % CHECKPOINT_ROUNDS === 0 && connected.length > 0) this.keeper.checkpoint();
+  }
+
+  onGreeting({ sender, sentAt, wantsPeers }: Greeting): GreetingReply {
+    const { session, peers } = this;
+    const rejection = this.rejectionOf(sender);
+    if (rejection === undefined) {
+      const before = this.heard.get(sender.id)?.profile;
+      this.hear(sender);
+      const isNews =
+        before?.session !== sender.session || before.member?.state !== sender.member?.state;
+      // Messages to the sender need a connection in the other direction.
+      if (isNews && this.heard.get(sender.id)?.profile === sender)
+        session.greet([sender], this.profile);
+    } else if (this.mayBeClaimedBy(sender)) {
+      // Version 0.2 shows its peers only to members and to nodes without a cluster.
+      session.greet([sender], session.profile(this.identity.storageId));
+    }
+    const { profile } = this;
+    return {
+      sender: profile,
+      sentAt,
+      founders: this.identity.founders,
+      peers: wantsPeers
+        ? [peerOf(profile, profile.member), ...peers.all]
+        : peers.all.filter(({ id }) => id === sender.id),
+      rejection,
+      duplicate: this.duplicateOf(sender),
+    };
+  }
+
+  onReply(contact: Contact, reply: GreetingReply): void {
+    const { sender } = reply;
+    const rejection = reply.rejection ?? this.rejectionOf(sender);
+    if (rejection !== undefined) {
+      if (this.mayBeClaimedBy(sender) && this.claims.add(reply)) this.yieldTo(sender);
+      this.onDisconnected(contact, rejection);
+      return;
+    }
+    if (sender.id === this.identity.id) this.onOwnId(sender);
+    else if (this.hear(sender) && sender.member !== undefined) this.onMemberReply(reply);
+    this.settle(contact, sender.session);
+  }
+
+  onDisconnected(contact: Contact, rejection?: string): void {
+    if (rejection !== undefined) this.session.reportFailure(contact, rejection);
+    this.settle(contact, undefined);
+  }
+
+  private get identity(): Identity {
+    return this.keeper.identity;
+  }
+
+  private get profile(): Profile & { readonly member: MemberProfile } {
+    const { cluster, number, restores, storageId } = this.identity;
+    const state = this.state === 'activating' ? 'starting' : this.state;
+    const isRebuilding = this.listener.store()?.isRebuilding === true;
+    const member = { cluster, number, state, ...this.keeper.durable, restores, isRebuilding };
+    return { ...this.session.profile(storageId), member };
+  }
+
+  /** Includes this node's former addresses, where the original of a copied directory would respond. */
+  private startupContacts(): Contact[] {
+    const { address } = this.identity;
+    const former = [...this.ownRecords.values(), ...(address === undefined ? [] : [address])];
+    const heard = [...this.heard.values()].map(({ profile }) => profile);
+    return [...this.peers.present, ...this.session.options.join, ...former, ...heard].filter(
+      ({ port }) => port !== 0,
+    );
+  }
+
+  private unlinkedSeeds(): Contact[] {
+    const { join, address } = this.session.options;
+    const known = [address, ...this.peers.present];
+    return join.filter((seed) => !known.some((each) => isSameAddress(each, seed)));
+  }
+
+  private rejectionOf(sender: Profile): string | undefined {
+    const { identity } = this;
+    const { id, member } = sender;
+    if (member !== undefined) {
+      if (member.cluster !== identity.cluster)
+        return `${id} and ${identity.id} belong to different clusters`;
+      const holder = member.number === identity.number ? identity : this.peers.get(member.number);
+      if (holder !== undefined && holder.id !== id) {
+        return `${holder.id} already has node number ${member.number}; restart ${id} with an empty data directory`;
+      }
+    }
+    return this.session.settingsMismatch(sender);
+  }
+
+  private duplicateOf(sender: Profile): Contact | undefined {
+    const known = this.peers.named(sender.id);
+    const isDuplicate =
+      known !== undefined && this.peers.isConnected(known.number) && !isSameAddress(known, sender);
+    return isDuplicate ? contactOf(known) : undefined;
+  }
+
+  private isStale(member: MemberProfile): boolean {
+    const record = this.peers.get(member.number);
+    return record !== undefined && isRolledBack(member, record, this.identity.restores);
+  }
+
+  /** Admits the sender if it is active and current. Returns false for a duplicate, whose information is ignored. */
+  private hear(sender: Profile): boolean {
+    const { id, member } = sender;
+    if (id === this.identity.id || this.duplicateOf(sender) !== undefined) return false;
+    if (member !== undefined) {
+      if (member.restores > this.identity.restores)
+        this.keeper.change({ restores: member.restores });
+      if (member.state === 'active' && !this.isStale(member))
+        this.peers.admit(peerOf(sender, member), sender.session);
+    }
+    if (this.peers.named(id) !== undefined)
+      this.heard.set(id, { profile: sender, at: this.session.now });
+    return true;
+  }
+
+  private onOwnId(sender: Profile): void {
+    if (this.state === 'active' || sender.member?.state !== 'active') return;
+    this.session.halt(`another ${sender.id} is running at ${addressOf(sender)}. ${FORK_HINT}`);
+  }
+
+  private onMemberReply({ sender, peers, duplicate }: GreetingReply): void {
+    const { session, identity } = this;
+    for (const peer of peers) {
+      if (peer.id === identity.id) this.ownRecords.set(sender.id, peer);
+      // A node's record of itself counts only through `hear`, which checks it.
+      else if (peer.id !== sender.id && peer.number !== identity.number) this.peers.learn(peer);
+    }
+    if (duplicate !== undefined) {
+      this.duplicateAt = session.now;
+      session.reportDuplicate(duplicate);
+    }
+    const { address } = session.options;
+    const isAdmitted = this.ownRecords.get(sender.id)?.session === session.id;
+    if (isAdmitted && (identity.address === undefined || this.hasMoved))
+      this.keeper.change({ address });
+  }
+
+  private get hasMoved(): boolean {
+    const { address } = this.identity;
+    return address !== undefined && !isSameAddress(address, this.session.options.address);
+  }
+
+  private settle(contact: Contact, session: number | undefined): void {
+    if (this.state !== 'active') this.settled.add(addressOf(contact));
+    for (const peer of this.peers.observe(contact, session)) this.listener.disconnected(peer);
+    this.decide();
+  }
+
+  private decide(): void {
+    const { session, identity } = this;
+    const evidence = [...this.ownRecords.values()].find((record) =>
+      isRolledBack(identity, record, identity.restores),
+    );
+    if (this.state === 'active' || this.state === 'activating') {
+      if (evidence === undefined) return;
+      session.report('rolledBack', 'a peer has seen newer data from this node; restarting');
+      session.host.restart();
+    }
+    this.state = evidence === undefined ? 'starting' : 'rolledBack';
+    const hasHeardAll = this.startupContacts().every((each) => this.settled.has(addressOf(each)));
+    if (!hasHeardAll && session.now - this.startedAt < STARTUP_WAIT_TICKS) return;
+    if (session.now - this.duplicateAt < STARTUP_WAIT_TICKS) return;
+    if (evidence === undefined) this.activate();
+    else this.recover(evidence);
+  }
+
+  private recover(evidence: Peer): void {
+    const { session, identity } = this;
+    const problem = 'the data directory is an old copy';
+    const peers = this.peers.present;
+    const recovery = recoveryFor(
+      peers.map((peer) => this.conditionOf(peer)),
+      session.options.settings.store!,
+    );
+    if (recovery === 'wait') {
+      const silent = peers
+        .filter((peer) => this.conditionOf(peer) === 'unknown')
+        .map(({ id }) => id);
+      session.report(
+        'rolledBack',
+        `${problem}; waiting for ${silent.join(' ')} to decide whether to keep it`,
+      );
+    } else if (recovery === 'restore') {
+      session.report(
+        'restored',
+        `${problem}, and peers cannot rebuild it; keeping it as a restored backup. Later writes may be lost and deleted keys may return`,
+      );
+      this.keeper.change({ restores: identity.restores + 1 });
+      this.activate();
+    } else if (
+      [evidence, identity.address ?? evidence].some((each) =>
+        isSameAddress(each, session.options.address),
+      )
+    ) {
+      session.reset(peers, problem);
+    } else {
+      // This may be a restore drill while the original restarts, so the copy must not take its place.
+      session.halt(
+        `${problem} of the ${identity.id} at ${addressOf(evidence)}. To replace that node, use an empty directory and --join. ${FORK_HINT}`,
+      );
+    }
+  }
+
+  private conditionOf({ id }: Peer): Condition {
+    const heard = this.heard.get(id);
+    if (heard === undefined || this.session.now - heard.at >= SILENCE_TICKS) return 'unknown';
+    const { member } = heard.profile;
+    if (member === undefined || member.state === 'rolledBack' || member.isRebuilding)
+      return 'damaged';
+    return member.state === 'active' && !this.isStale(member) ? 'intact' : 'unknown';
+  }
+
+  private activate(): void {
+    this.state = 'activating';
+    // After a restore, peers may remember request ids and incarnations of later boots.
+    const last = Math.max(
+      this.identity.boot,
+      ...[...this.ownRecords.values()].map(({ boot }) => boot),
+    );
+    this.keeper.beginBoot(last + 1, () => {
+      this.state = 'active';
+      this.session.greet([...this.peers.present, ...this.unlinkedSeeds()], this.profile);
+      this.listener.activated();
+    });
+  }
+
+  private mayBeClaimedBy({ member }: Profile): boolean {
+    const { cluster, claimedBy } = this.identity;
+    const isAlone = this.peers.all.length === 0 && claimedBy === undefined;
+    return isAlone && member !== undefined && member.cluster !== cluster;
+  }
+
+  private yieldTo(claimant: Profile): void {
+    const store = this.listener.store();
+    if (store?.isRecovered !== true) return;
+    if (store.keys === 0)
+      this.session.reset([claimant], `this node belongs to the cluster of ${claimant.id}`);
+    this.keeper.change({ claimedBy: contactOf(claimant) }, () =>
+      this.session.halt(claimedMessage(claimant)),
+    );
+  }
+}

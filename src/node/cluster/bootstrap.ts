@@ -1,0 +1,229 @@
+/**
+ * Finds or creates the cluster of a node with an empty data directory. Joining always takes precedence.
+ *
+ * With `--bootstrap-expect`, only the listed node with the lowest id may create a cluster, and only after every listed
+ * address has reported that it has none. Nodes that share a `--join` list therefore create exactly one cluster, and a
+ * wiped node cannot create another while any listed node still has its data, even if that node is down.
+ */
+
+import {
+  type Greeting,
+  type GreetingReply,
+  type Profile,
+  SILENCE_TICKS,
+  STARTUP_WAIT_TICKS,
+} from './greeting';
+import { addressOf, type Candidate, type Contact, type Identity, type Peer } from './identity';
+import { numberFor } from './node-numbers';
+import { randomId, type Session } from './session';
+
+/** A wiped node skips this many boot numbers, because the reachable peers may have missed its last boots. */
+const BOOTS_SKIPPED = 16;
+
+type Cluster = Pick<Identity, 'cluster' | 'founders' | 'restores' | 'peers'>;
+
+export class Bootstrap {
+  private readonly startedAt: number;
+  /** Addresses to greet. */
+  private readonly contacts = new Map<string, Contact>();
+  /** The latest reply from each address; undefined after a failed connection. */
+  private readonly replies = new Map<string, GreetingReply | undefined>();
+  /** When each node last greeted this one without belonging to a cluster. */
+  private readonly emptyAt = new Map<string, number>();
+  /** Replies of active members of a cluster that this node may join, by node id. */
+  private readonly offers = new Map<string, GreetingReply>();
+  private firstOfferAt = Infinity;
+  /** Whether this node is in any `--join` list. */
+  private isListed = false;
+
+  constructor(
+    private readonly session: Session,
+    private readonly candidate: Candidate,
+    private readonly done: (identity: Identity) => void,
+  ) {
+    this.startedAt = session.now;
+    for (const contact of this.seeds) this.contacts.set(addressOf(contact), contact);
+  }
+
+  onRound(): void {
+    this.session.greet([...this.contacts.values()], this.profile);
+    this.decide();
+  }
+
+  onGreeting({ sender, sentAt, isListed }: Greeting): GreetingReply {
+    const rejection = this.session.settingsMismatch(sender);
+    this.isListed ||= isListed;
+    if (sender.member === undefined) this.emptyAt.set(sender.id, this.session.now);
+    this.discover([sender]);
+    return { sender: this.profile, sentAt, founders: [], peers: [], rejection };
+  }
+
+  onReply(contact: Contact, reply: GreetingReply): void {
+    const { session } = this;
+    const { sender, rejection, sentAt } = reply;
+    const isOwnCluster = this.recordIn(reply) !== undefined;
+    if (rejection !== undefined) {
+      if (isOwnCluster) session.halt(`cannot join ${addressOf(contact)}: ${rejection}`);
+      this.onDisconnected(contact, rejection);
+      return;
+    }
+    this.replies.set(addressOf(contact), reply);
+    const isInvited = session.isListed(contact) && this.candidate.rejoin.length === 0;
+    // A delayed reply may come from a node that has since lost its data and counted this one as a founder.
+    const isCurrent = sentAt >= (this.emptyAt.get(sender.id) ?? -Infinity);
+    if (sender.member?.state === 'active' && (isOwnCluster || isInvited) && isCurrent) {
+      if (sender.id === this.candidate.id) {
+        session.halt(
+          `another ${sender.id} is running at ${addressOf(sender)}. Stop it, or choose a different --node-id.`,
+        );
+      }
+      this.offers.set(sender.id, reply);
+      this.firstOfferAt = Math.min(this.firstOfferAt, session.now);
+      this.discover(reply.peers.filter(({ hasLeft }) => hasLeft !== true));
+    }
+    this.decide();
+  }
+
+  onDisconnected(contact: Contact, rejection?: string): void {
+    const { session } = this;
+    this.replies.set(addressOf(contact), undefined);
+    if (rejection !== undefined) {
+      // While a cluster is forming, it may be the other node that is misconfigured.
+      if (session.options.bootstrapExpect === undefined && session.isListed(contact)) {
+        session.halt(`cannot join ${addressOf(contact)}: ${rejection}`);
+      }
+      session.reportFailure(contact, rejection);
+    }
+    this.decide();
+  }
+
+  private get seeds(): Contact[] {
+    return [...this.session.options.join, ...this.candidate.rejoin];
+  }
+
+  private get expects(): number | undefined {
+    const hasCluster = this.offers.size > 0 || this.candidate.rejoin.length > 0;
+    return hasCluster ? undefined : this.session.options.bootstrapExpect;
+  }
+
+  private get profile(): Profile {
+    return { ...this.session.profile(this.candidate.storageId), expects: this.expects };
+  }
+
+  private recordIn({ peers }: GreetingReply): Peer | undefined {
+    return peers.find(({ id }) => id === this.candidate.id);
+  }
+
+  private discover(contacts: readonly Contact[]): void {
+    const added = contacts.filter((each) => each.port !== 0 && !this.contacts.has(addressOf(each)));
+    for (const contact of added) this.contacts.set(addressOf(contact), contact);
+    this.session.greet(added, this.profile);
+  }
+
+  private decide(): void {
+    const { now } = this.session;
+    const hasWaited = now - this.startedAt >= STARTUP_WAIT_TICKS;
+    const hasHeardAll = this.replies.size >= this.contacts.size;
+    if (this.offers.size > 0) {
+      if (hasHeardAll || now - this.firstOfferAt >= STARTUP_WAIT_TICKS) this.join();
+    } else if (this.seeds.length === 0) {
+      // The wait lets former peers, which redial every round, reach a node that has lost its data.
+      if (hasWaited) this.create([this.profile]);
+    } else if (this.mayCreate()) this.create(this.founders());
+    else if (hasWaited) this.reportWaiting();
+  }
+
+  /** The node at an address, if it has responded recently. */
+  private nodeAt(contact: Contact): Profile | undefined {
+    const reply = this.replies.get(addressOf(contact));
+    return reply && this.session.now - reply.sentAt < SILENCE_TICKS ? reply.sender : undefined;
+  }
+
+  /** The nodes that are willing to create a cluster with this one, including itself. */
+  private founders(): Profile[] {
+    const nodes = [...this.contacts.values()].flatMap((contact) => this.nodeAt(contact) ?? []);
+    const willing = [...nodes, this.profile].filter(({ expects }) => expects === this.expects);
+    return [...new Map(willing.map((node) => [node.id, node])).values()];
+  }
+
+  private mayCreate(): boolean {
+    const { expects, session, candidate } = this;
+    if (expects === undefined || !this.isListed) return false;
+    const defers = (node: Profile | undefined) =>
+      node?.expects === expects && (node.session === session.id || node.id > candidate.id);
+    return (
+      this.seeds.every((seed) => defers(this.nodeAt(seed))) && this.founders().length >= expects
+    );
+  }
+
+  private reportWaiting(): void {
+    const silent = this.seeds.filter((seed) => this.nodeAt(seed) === undefined);
+    if (this.expects === undefined) for (const seed of silent) this.session.reportFailure(seed);
+    this.session.report('waiting', this.obstacle(silent));
+  }
+
+  private obstacle(silent: readonly Contact[]): string {
+    const { expects } = this;
+    const nodes = this.seeds.flatMap((seed) => this.nodeAt(seed) ?? []);
+    if (
+      nodes.some(({ member }) => member !== undefined) ||
+      (expects === undefined && nodes.length === 0)
+    ) {
+      return 'waiting for a running member of the cluster';
+    }
+    if (expects === undefined) {
+      return 'no node in --join belongs to a cluster yet. To create one, start every node with --bootstrap-expect N, where N is the number of nodes';
+    }
+    if (silent.length > 0)
+      return `waiting for ${silent.map(addressOf).join(', ')} before creating a cluster`;
+    const other = nodes.find((node) => node.expects !== expects);
+    if (other !== undefined)
+      return `${other.id} was not started with --bootstrap-expect ${expects}`;
+    return `found ${this.founders().length} of ${expects} expected nodes; each needs its own --node-id and the same --join list`;
+  }
+
+  private create(founders: readonly Profile[]): void {
+    const { session } = this;
+    const peers: Peer[] = [];
+    for (const { id, host, port, storageId } of founders) {
+      peers.push({ number: numberFor(id, peers)!, id, host, port, storageId, boot: 0 });
+    }
+    peers.sort((a, b) => a.number - b.number);
+    const cluster = [1, 2, 3].map(() => randomId(session.host.random).toString(16)).join('-');
+    session.report('created', `created a new cluster of ${peers.map(({ id }) => id).join(' ')}`);
+    this.enter({ cluster, founders: peers.map(({ number }) => number), restores: 0, peers });
+  }
+
+  private join(): void {
+    const offers = [...this.offers.values()];
+    const blocking = offers.find(
+      (offer) => offer.duplicate !== undefined && this.session.now - offer.sentAt < SILENCE_TICKS,
+    );
+    if (blocking !== undefined) {
+      this.session.reportDuplicate(blocking.duplicate!);
+      return;
+    }
+    const bootIn = (offer: GreetingReply) => this.recordIn(offer)?.boot ?? -1;
+    const { sender, founders, peers } = offers.reduce((a, b) => (bootIn(b) > bootIn(a) ? b : a));
+    const { cluster, restores } = sender.member!;
+    this.session.report('joined', `joining the cluster of ${sender.id}`);
+    this.enter({ cluster, founders, restores, peers });
+  }
+
+  private enter(cluster: Cluster): void {
+    const { id, storageId } = this.candidate;
+    const known = cluster.peers.find((peer) => peer.id === id);
+    const peers = cluster.peers.filter((peer) => peer !== known);
+    const number =
+      known?.number ??
+      numberFor(id, peers) ??
+      this.session.halt(
+        'some nodes still run version 0.2. Upgrade them first, or choose a --node-id that ends in an unused number.',
+      );
+    // The store rebuilds an empty directory unless this is boot 1.
+    const isFirstBoot = known === undefined || (known.boot === 0 && known.storageId === storageId);
+    const boot = isFirstBoot ? 0 : known.boot + BOOTS_SKIPPED;
+    const isMember = known !== undefined && known.hasLeft !== true;
+    this.done({ ...cluster, peers, number, id, storageId, boot, history: [], isMember });
+  }
+}

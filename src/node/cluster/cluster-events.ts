@@ -1,0 +1,34 @@
+/** Events of bootstrap and peer admission. */
+
+import { oneOf, text } from '../fields';
+import { Catalogue } from '../message';
+
+const STEPS = [
+  'waiting',
+  'created',
+  'joined',
+  'rolledBack',
+  'reset',
+  'restored',
+  'halted',
+] as const;
+
+export interface StartupEvent {
+  readonly kind: 'startup';
+  readonly step: (typeof STEPS)[number];
+  readonly text: string;
+}
+
+export interface PeerFailedEvent {
+  readonly kind: 'peerFailed';
+  readonly address: string;
+  /** Empty if the peer does not respond. */
+  readonly rejection: string;
+}
+
+const sentence = text(0xffff);
+
+export const clusterEvents = Catalogue.of<StartupEvent | PeerFailedEvent>({
+  startup: { number: 140, fields: { step: oneOf(...STEPS), text: sentence } },
+  peerFailed: { number: 141, fields: { address: sentence, rejection: sentence } },
+});

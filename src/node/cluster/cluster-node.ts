@@ -1,0 +1,104 @@
+/** The whole program of `serve`, without I/O: bootstrap, then admission, then the active node. */
+
+import type { Address } from '../address';
+import type { DiskResult, DiskToken, TimerKind } from '../host';
+import type { Message } from '../message';
+import { ActiveNode } from './active-node';
+import { Admission } from './admission';
+import { Bootstrap } from './bootstrap';
+import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
+import { type Greeting, type GreetingReply, ROUND_TICKS } from './greeting';
+import type { Candidate, Contact, Identity, StoredIdentity } from './identity';
+import { IdentityKeeper } from './identity-keeper';
+import { randomId, Session } from './session';
+
+const ROUND: TimerKind = { name: 'greetingRound', layer: 'membership' };
+
+export class ClusterNode {
+  readonly session: Session;
+  /** Undefined until the node has been admitted. */
+  active: ActiveNode | undefined;
+  /** Undefined until a new directory's identity is durable. */
+  private phase: Bootstrap | Admission | undefined;
+
+  constructor(
+    private readonly host: ClusterHost,
+    options: ClusterNodeOptions,
+  ) {
+    this.session = new Session(host, options);
+  }
+
+  /** @param stored undefined for an empty data directory */
+  start(stored: StoredIdentity | undefined): void {
+    const { host, session } = this;
+    host.setTimer(ROUND_TICKS, ROUND);
+    if (stored === undefined) {
+      // Saved first, so that a founder that restarts during bootstrap is not mistaken for a wiped node.
+      const candidate = { id: session.options.id, storageId: randomId(host.random), rejoin: [] };
+      host.save(candidate, () => {
+        this.beginBootstrap(candidate);
+      });
+    } else if ('cluster' in stored) this.beginAdmission(stored);
+    else this.beginBootstrap({ ...stored, id: session.options.id });
+  }
+
+  /** Returns undefined if the node cannot respond yet. */
+  onGreeting(greeting: Greeting): GreetingReply | undefined {
+    return this.phase?.onGreeting(greeting);
+  }
+
+  onReply(contact: Contact, reply: GreetingReply): void {
+    this.phase?.onReply(contact, reply);
+  }
+
+  /** The connection to an address failed or closed. `rejection` gives the reason if the handshake was rejected. */
+  onDisconnected(contact: Contact, rejection?: string): void {
+    this.phase?.onDisconnected(contact, rejection);
+  }
+
+  isAdmitted(peer: Address, session: number): boolean {
+    return this.active?.keeper.peers.admitted(peer)?.session === session;
+  }
+
+  onMessage(from: Address, session: number, message: Message): void {
+    if (this.isAdmitted(from, session)) this.active!.onMessage(from, message);
+  }
+
+  onOwnMessage(message: Message): void {
+    this.active?.onMessage(this.active.host.self, message);
+  }
+
+  onTimer(kind: TimerKind, data: number): void {
+    if (kind !== ROUND) {
+      this.active?.onTimer(kind, data);
+      return;
+    }
+    this.host.setTimer(ROUND_TICKS, ROUND);
+    this.phase?.onRound();
+    this.active?.onRound();
+  }
+
+  onDisk(token: DiskToken, result: DiskResult): void {
+    this.active?.node.onDisk(token, result);
+  }
+
+  private beginBootstrap(candidate: Candidate): void {
+    this.phase = new Bootstrap(this.session, candidate, (identity) => {
+      this.beginAdmission(identity);
+    });
+    this.phase.onRound();
+  }
+
+  private beginAdmission(identity: Identity): void {
+    const keeper = new IdentityKeeper(this.session, identity);
+    this.phase = new Admission(this.session, keeper, {
+      activated: () => {
+        this.active = new ActiveNode(this.session, keeper);
+        this.active.node.start();
+      },
+      disconnected: (peer) => this.active?.onDisconnected(peer),
+      store: () => this.active?.node.status().store,
+    });
+    this.phase.onRound();
+  }
+}

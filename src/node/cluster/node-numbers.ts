@@ -1,0 +1,34 @@
+/** Assigns each node id the number that the protocols use as its address. */
+
+import type { Address } from '../address';
+import { Digest } from '../fields';
+import type { Peer } from './identity';
+
+/** Hashed numbers lie above all suffixes and below the addresses of simulated clients. */
+const FIRST_HASHED = 1_000_000;
+const HASHED_COUNT = 7_000_000;
+
+/** The number that version 0.2 derives from an id. */
+export function suffixOf(id: string): Address | undefined {
+  const [digits] = /[1-9][0-9]{0,5}$/.exec(id) ?? [];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/**
+ * An unused number for a new node. `node3` and `n3` get 3. Other ids are hashed, so that `eu-1` and `us-1` can join
+ * concurrently without coordination.
+ * @returns undefined if a peer still runs version 0.2 and the id does not end in an unused number
+ */
+export function numberFor(id: string, peers: readonly Peer[]): Address | undefined {
+  const isFree = (number: Address) => peers.every((peer) => peer.number !== number);
+  const needsSuffix = peers.some((peer) => peer.storageId === undefined && peer.hasLeft !== true);
+  const suffix = needsSuffix || /^n(ode)?[0-9]+$/.test(id) ? suffixOf(id) : undefined;
+  if (suffix !== undefined && isFree(suffix)) return suffix;
+  if (needsSuffix) return undefined;
+  const digest = new Digest();
+  for (;;) {
+    digest.addText(id);
+    const number = FIRST_HASHED + ((digest.low >>> 0) % HASHED_COUNT);
+    if (isFree(number)) return number;
+  }
+}

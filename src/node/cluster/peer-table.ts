@@ -1,0 +1,96 @@
+/** The other nodes of the cluster: their durable records, and the sessions admitted since this node started. */
+
+import type { Address } from '../address';
+import type { Endpoint } from './cluster-host';
+import { SILENCE_TICKS } from './greeting';
+import { type Contact, contactOf, isSameAddress, type Peer } from './identity';
+
+interface Link extends Endpoint {
+  /** When the peer last replied; -Infinity while there is no connection to it. */
+  repliedAt: number;
+}
+
+export class PeerTable {
+  private readonly records = new Map<Address, Peer>();
+  private readonly links = new Map<Address, Link>();
+
+  /** @param changed called when a record changes in more than its checkpoint */
+  constructor(
+    peers: readonly Peer[],
+    private readonly now: () => number,
+    private readonly changed: () => void,
+  ) {
+    for (const peer of peers) this.records.set(peer.number, peer);
+  }
+
+  get all(): Peer[] {
+    return [...this.records.values()];
+  }
+
+  /** All peers except those that have left. */
+  get present(): Peer[] {
+    return this.all.filter(({ hasLeft }) => hasLeft !== true);
+  }
+
+  get(number: Address): Peer | undefined {
+    return this.records.get(number);
+  }
+
+  named(id: string): Peer | undefined {
+    return this.all.find((peer) => peer.id === id);
+  }
+
+  /** The only session with which messages for this number are exchanged. */
+  admitted(number: Address): Endpoint | undefined {
+    return this.links.get(number);
+  }
+
+  isConnected(number: Address): boolean {
+    return this.now() - (this.links.get(number)?.repliedAt ?? -Infinity) < SILENCE_TICKS;
+  }
+
+  admit(peer: Peer, session: number): void {
+    if (this.links.get(peer.number)?.session !== session) {
+      this.links.set(peer.number, { ...contactOf(peer), session, repliedAt: -Infinity });
+    }
+    this.put(peer);
+  }
+
+  /** Merges a record from another node's table. */
+  learn(peer: Peer): void {
+    const known = this.records.get(peer.number);
+    if (known !== undefined) {
+      const order = (peer.restores ?? 0) - (known.restores ?? 0) || peer.boot - known.boot;
+      if (known.id !== peer.id || order <= 0) return;
+      if (peer.boot !== known.boot) this.links.delete(peer.number);
+    }
+    this.put(peer);
+  }
+
+  /** Updates the connection state of the peers at an address. `session` is undefined after a disconnect. */
+  observe(contact: Contact, session: number | undefined): Address[] {
+    const lost: Address[] = [];
+    for (const [number, link] of this.links) {
+      if (!isSameAddress(link, contact)) continue;
+      if (link.session !== session && link.repliedAt > -Infinity) lost.push(number);
+      link.repliedAt = link.session === session ? this.now() : -Infinity;
+    }
+    return lost;
+  }
+
+  /** Stops dialling a peer until it greets this node again. */
+  markLeft(number: Address): void {
+    const peer = this.records.get(number);
+    if (peer !== undefined) this.put({ ...peer, hasLeft: true });
+  }
+
+  private put(peer: Peer): void {
+    const known = this.records.get(peer.number);
+    this.records.set(peer.number, peer);
+    const isSame =
+      known?.boot === peer.boot &&
+      known.restores === peer.restores &&
+      known.hasLeft === peer.hasLeft;
+    if (!isSame) this.changed();
+  }
+}

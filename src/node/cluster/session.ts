@@ -1,0 +1,88 @@
+/** State shared by bootstrap and admission during one start of a node. */
+
+import type { Random } from '../host';
+import type { PeerFailedEvent, StartupEvent } from './cluster-events';
+import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
+import type { Profile } from './greeting';
+import { addressOf, type Contact, contactOf, isSameAddress } from './identity';
+import { differenceOf, type SharedSettings, sharedSettings } from './shared-settings';
+
+/** 40 random bits. Storage ids must stay below the actor ids of simulated clients. */
+export function randomId(random: Random): number {
+  return random.below(0x100) * 0x1_0000_0000 + random.below(0x1_0000_0000);
+}
+
+export class Session {
+  readonly id: number;
+  readonly settings: SharedSettings;
+  /** The last failure reported for each address, so that retries do not repeat it. */
+  private readonly failures = new Map<string, string>();
+  private lastReport = '';
+
+  constructor(
+    readonly host: ClusterHost,
+    readonly options: ClusterNodeOptions,
+  ) {
+    this.id = randomId(host.random);
+    this.settings = sharedSettings(options.settings);
+  }
+
+  get now(): number {
+    return this.host.monotonicNow();
+  }
+
+  profile(storageId: number): Profile {
+    const { id, address } = this.options;
+    return { id, ...contactOf(address), session: this.id, storageId, settings: this.settings };
+  }
+
+  isListed(contact: Contact): boolean {
+    return this.options.join.some((listed) => isSameAddress(listed, contact));
+  }
+
+  /** Greets each known address once. */
+  greet(contacts: readonly Contact[], sender: Profile, wantsPeers = true): void {
+    for (const contact of new Map(contacts.map((each) => [addressOf(each), each])).values()) {
+      if (contact.port === 0) continue;
+      const greeting = { sender, sentAt: this.now, wantsPeers, isListed: this.isListed(contact) };
+      this.host.greet(contactOf(contact), greeting);
+    }
+  }
+
+  settingsMismatch({ settings, id }: Profile): string | undefined {
+    return differenceOf(this.settings, settings, id, this.options.id);
+  }
+
+  report(step: StartupEvent['step'], text: string): void {
+    if (text === this.lastReport) return;
+    this.lastReport = text;
+    const event: StartupEvent = { kind: 'startup', step, text };
+    this.host.record(event);
+  }
+
+  reportFailure(contact: Contact, rejection = ''): void {
+    const address = addressOf(contact);
+    if (this.failures.get(address) === rejection) return;
+    this.failures.set(address, rejection);
+    const event: PeerFailedEvent = { kind: 'peerFailed', address, rejection };
+    this.host.record(event);
+  }
+
+  reportDuplicate(duplicate: Contact): void {
+    const { id } = this.options;
+    this.report('waiting', `peers are still connected to another ${id} at ${addressOf(duplicate)}`);
+  }
+
+  /** Sets the data aside, and rejoins the cluster of `members` as an empty node. */
+  reset(members: readonly Contact[], reason: string): never {
+    const { host, options } = this;
+    this.report('reset', `${reason}; setting the data files aside and rebuilding from peers`);
+    const storageId = randomId(host.random);
+    return host.restart({ id: options.id, storageId, rejoin: members.map(contactOf) });
+  }
+
+  halt(reason: string): never {
+    this.report('halted', reason);
+    return this.host.halt(reason);
+  }
+}

@@ -1,0 +1,184 @@
+/**
+ * Cluster-wide SCAN and DBSIZE. Each owner lists its keys from the same token on. A page ends where the shortest list
+ * ends, and the newest version of each key decides whether it exists, as in a read.
+ */
+
+import type { Address } from '../address';
+import { firstRequestOf } from '../client/request-numbers';
+import { counter, listOf, oneOf, struct, text, unsigned } from '../fields';
+import type { Host, TimerId, TimerKind } from '../host';
+import { Catalogue } from '../message';
+import { compareVersions, KEY_BYTES_MAX, versionField } from '../store/record';
+import type { KeyHere, KeysFrom, StoreStatus } from '../store/store';
+
+interface ScanRequest {
+  readonly kind: 'scanRequest';
+  readonly request: number;
+  readonly from: number;
+  readonly count: number;
+}
+
+interface ScanResponse extends KeysFrom {
+  readonly kind: 'scanResponse';
+  readonly request: number;
+  /** Number of live keys on the node. */
+  readonly total: number;
+}
+
+/** The node is recovering or rebuilding, so its keys must not count toward a quorum. */
+interface ScanDeclined {
+  readonly kind: 'scanDeclined';
+  readonly request: number;
+}
+
+export type ScanMessage = ScanRequest | ScanResponse | ScanDeclined;
+
+export interface KeyPage {
+  readonly keys: readonly string[];
+  /** Cursor of the next page; 0 after the last. */
+  readonly next: number;
+}
+
+/** A page of the longest keys must fit in one frame. */
+const KEYS_MAX = 1_000;
+const TIMEOUT_TICKS = 1_000;
+const TIMEOUT: TimerKind = { name: 'scanTimeout', layer: 'store' };
+
+const token = unsigned(0xffff_ffff);
+const storedKey = struct<KeyHere>({
+  key: text(KEY_BYTES_MAX),
+  point: token,
+  version: versionField,
+  holds: oneOf('value', 'nothing'),
+});
+
+export const scanMessages = Catalogue.of<ScanMessage>({
+  scanRequest: {
+    number: 240,
+    fields: { request: counter, from: token, count: unsigned(KEYS_MAX) },
+  },
+  scanResponse: {
+    number: 241,
+    fields: { request: counter, keys: listOf(storedKey, 0xffff), next: token, total: counter },
+    isDivisible: true,
+  },
+  scanDeclined: { number: 243, fields: { request: counter } },
+});
+
+export interface ScanSource {
+  owners(): readonly Address[];
+  isConnected(peer: Address): boolean;
+  keysFrom(token: number, count: number): KeysFrom;
+  status(): Pick<StoreStatus, 'keys' | 'isRecovered' | 'isRebuilding'>;
+}
+
+interface Pending {
+  readonly awaited: Set<Address>;
+  readonly responses: ScanResponse[];
+  /** Responses that cover a read quorum of every key. */
+  readonly needed: number;
+  readonly timeout: TimerId;
+  readonly done: (responses: readonly ScanResponse[] | undefined) => void;
+}
+
+export class ClusterScan {
+  private readonly pending = new Map<number, Pending>();
+  private nextRequest: number;
+
+  constructor(
+    private readonly host: Host,
+    private readonly options: { readonly replicas: number; readonly readQuorum: number },
+    private readonly source: ScanSource,
+  ) {
+    this.nextRequest = firstRequestOf(host.boot);
+  }
+
+  /** Yields undefined if too few owners respond to read every key. */
+  page(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
+    this.request(from, Math.min(count, KEYS_MAX), (responses) => {
+      done(responses && pageOf(responses));
+    });
+  }
+
+  /** Estimates the number of live keys. Yields undefined in the same case as `page`. */
+  size(done: (keys: number | undefined) => void): void {
+    this.request(0, 0, (responses) => {
+      done(responses && this.sizeOf(responses.map(({ total }) => total)));
+    });
+  }
+
+  onMessage(from: Address, message: ScanMessage): void {
+    if (message.kind === 'scanRequest') {
+      this.host.send(from, this.responseTo(message));
+      return;
+    }
+    const pending = this.pending.get(message.request);
+    if (pending?.awaited.delete(from) !== true) return;
+    if (message.kind === 'scanResponse') pending.responses.push(message);
+    const { awaited, responses, needed } = pending;
+    const isReachable = (owner: Address) =>
+      owner === this.host.self || this.source.isConnected(owner);
+    // Disconnected owners are awaited only if the result depends on them.
+    const isComplete = responses.length >= needed && ![...awaited].some(isReachable);
+    if (isComplete || awaited.size === 0) this.finish(message.request);
+  }
+
+  onDisconnected(peer: Address): void {
+    for (const request of [...this.pending.keys()])
+      this.onMessage(peer, { kind: 'scanDeclined', request });
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind, request: number): boolean {
+    if (kind === TIMEOUT) this.finish(request);
+    return kind === TIMEOUT;
+  }
+
+  private request(from: number, count: number, done: Pending['done']): void {
+    const request = this.nextRequest++;
+    const owners = this.source.owners();
+    const replicas = Math.min(this.options.replicas, owners.length);
+    const needed = owners.length - Math.max(0, replicas - this.options.readQuorum);
+    const timeout = this.host.setTimer(TIMEOUT_TICKS, TIMEOUT, request);
+    this.pending.set(request, { awaited: new Set(owners), responses: [], needed, timeout, done });
+    const message: ScanRequest = { kind: 'scanRequest', request, from, count };
+    for (const owner of owners) this.host.send(owner, message);
+  }
+
+  private responseTo({ request, from, count }: ScanRequest): ScanMessage {
+    const { keys: total, isRecovered, isRebuilding } = this.source.status();
+    if (!isRecovered || isRebuilding) return { kind: 'scanDeclined', request };
+    const stored = count === 0 ? { keys: [], next: 0 } : this.source.keysFrom(from, count);
+    return { kind: 'scanResponse', request, ...stored, total };
+  }
+
+  private finish(request: number): void {
+    const pending = this.pending.get(request);
+    if (pending === undefined) return;
+    const { responses, needed, timeout, done } = pending;
+    this.pending.delete(request);
+    this.host.cancel(timeout);
+    done(responses.length >= needed ? responses : undefined);
+  }
+
+  private sizeOf(totals: readonly number[]): number {
+    const owners = this.source.owners().length;
+    // Every owner is a replica of every key, so a lower total only means that repair is pending.
+    if (owners <= this.options.replicas) return Math.max(...totals);
+    const mean = totals.reduce((sum, total) => sum + total, 0) / totals.length;
+    return Math.round((mean * owners) / this.options.replicas);
+  }
+}
+
+function pageOf(responses: readonly ScanResponse[]): KeyPage {
+  const end = Math.min(...responses.map(({ next }) => next).filter((next) => next > 0));
+  const newest = new Map<string, KeyHere>();
+  for (const stored of responses.flatMap(({ keys }) => keys)) {
+    if (stored.point >= end) continue;
+    const known = newest.get(stored.key);
+    if (known === undefined || compareVersions(stored.version, known.version) > 0)
+      newest.set(stored.key, stored);
+  }
+  const keys = [...newest.values()].filter(({ holds }) => holds === 'value').map(({ key }) => key);
+  return { keys, next: end === Infinity ? 0 : end };
+}

@@ -1,0 +1,90 @@
+/** The interfaces of an active node for clients and operators: RESP, RING commands, health and metrics. */
+
+import type { Socket } from 'node:net';
+import { nodeName } from '../node/address';
+import type { ActiveNode } from '../node/cluster/active-node';
+import { connectionsMax } from './connections-max';
+import { together } from './info';
+import { withIdsOf } from './node-ids';
+import { NodeStore } from './node-store';
+import { RespServer } from './resp/resp-server';
+import { RingOperator } from './ring-operator';
+import type { ServeOptions } from './serve-options';
+import type { Traffic } from './traffic';
+import { MeasuredStore } from './watch/measured-store';
+import { metricsText } from './watch/metrics';
+import { clusterFacts, troubleOf } from './watch/node-facts';
+
+export class ClientServices {
+  readonly operator: RingOperator;
+  private readonly store: MeasuredStore;
+  private readonly resp: RespServer;
+  private readonly sockets = new Set<Socket>();
+
+  /** @param call runs an action unless the node has stopped */
+  constructor(
+    readonly active: ActiveNode,
+    private readonly options: ServeOptions,
+    call: (action: () => void) => void,
+  ) {
+    const { id, port, version = '', password } = options;
+    const { keeper, node } = active;
+    const info = () => clusterFacts(withIdsOf(active, active.status()));
+    this.store = new MeasuredStore(new NodeStore(active, call), () =>
+      together(
+        { Server: { ringsim_version: version, node: id, tcp_port: port } },
+        { Cluster: info() },
+      ),
+    );
+    this.operator = new RingOperator({
+      status: () => active.status(),
+      facts: () => node.ringFacts()!,
+      info,
+      ids: () =>
+        new Map([keeper.identity, ...keeper.peers.present].map((each) => [each.id, each.number])),
+      command: (command) => {
+        call(() => {
+          node.onCommand(command);
+        });
+      },
+    });
+    this.resp = new RespServer(this.store, {
+      password,
+      connectionsMax: connectionsMax(),
+      ring: this.operator,
+    });
+  }
+
+  accept(socket: Socket): void {
+    this.sockets.add(socket);
+    socket.once('close', () => this.sockets.delete(socket));
+    this.resp.accept(socket);
+  }
+
+  trouble(): string | undefined {
+    return troubleOf(nodeName(this.active.host.self), this.active.status());
+  }
+
+  metrics(events: ReadonlyMap<string, number>, peerTraffic: Traffic): string {
+    const { id, version = '' } = this.options;
+    return metricsText({
+      id,
+      version,
+      status: this.active.status(),
+      operations: this.store.measures,
+      events,
+      traffic: { clients: this.resp.traffic, nodes: peerTraffic },
+    });
+  }
+
+  /** Resolves once the requests in flight have been answered. */
+  async close(): Promise<void> {
+    this.operator.close();
+    await this.resp.close();
+  }
+
+  /** Drops all connections, for a node that can no longer answer. */
+  disconnect(): void {
+    for (const socket of this.sockets) socket.destroy();
+  }
+}

@@ -1,0 +1,101 @@
+/** Validates the JSON that a node reads from its peers and from `node.json`. Unknown fields are ignored. */
+
+import * as z from 'zod';
+import { ADDRESS_MAX } from '../node/address';
+import { MEMBER_STATES } from '../node/cluster/greeting';
+
+const count = z.int().nonnegative();
+const name = z.string().max(512);
+const number = z.int().min(1).max(ADDRESS_MAX);
+const settings = z.record(name, name);
+const contact = z.object({ host: name, port: count.max(65_535) });
+const history = z.array(z.object({ boot: count, session: count, checkpoint: count }));
+
+const peer = contact.extend({
+  number,
+  id: name,
+  boot: count,
+  session: count.optional(),
+  checkpoint: count.optional(),
+  storageId: count.optional(),
+  restores: count.optional(),
+  hasLeft: z.boolean().optional(),
+});
+const peers = z.array(peer);
+
+const profile = contact.extend({
+  id: name,
+  session: count,
+  storageId: count,
+  settings,
+  expects: count.optional(),
+  member: z
+    .object({
+      cluster: name,
+      number,
+      state: z.enum(MEMBER_STATES),
+      boot: count,
+      history,
+      restores: count,
+      isRebuilding: z.boolean(),
+    })
+    .optional(),
+});
+
+export const greetingSchema = z.object({
+  sender: profile,
+  sentAt: count,
+  wantsPeers: z.boolean(),
+  isListed: z.boolean(),
+});
+
+export const replySchema = z.object({
+  sender: profile,
+  sentAt: count,
+  founders: z.array(number),
+  peers,
+  rejection: z.string().max(4096).optional(),
+  duplicate: contact.optional(),
+});
+
+export const legacyHelloSchema = peer.extend({
+  cluster: name.optional(),
+  settings: settings.default({}),
+});
+export const legacyWelcomeSchema = z.object({
+  cluster: name,
+  founder: number,
+  peers: peers.min(1),
+});
+
+const member = z.object({
+  cluster: name,
+  number,
+  id: name,
+  storageId: count,
+  boot: count,
+  isMember: z.boolean(),
+  peers,
+  settings: settings.optional(),
+});
+
+/** Format 1, migrated on reading. */
+export const legacyIdentitySchema = member
+  .extend({ founder: number })
+  .transform(({ founder, ...rest }) => ({
+    ...rest,
+    founders: [founder],
+    history: [],
+    restores: 0,
+  }));
+
+export const identitySchema = z.union([
+  member.extend({
+    founders: z.array(number).min(1),
+    history,
+    restores: count,
+    address: contact.optional(),
+    claimedBy: contact.optional(),
+  }),
+  z.object({ id: name, storageId: count, rejoin: z.array(contact) }),
+]);

@@ -1,0 +1,137 @@
+/** One session of a real node: its listener, its host and, once the WAL is replayed, its client services. */
+
+import type { Socket } from 'node:net';
+import type { PeerFailedEvent, StartupEvent } from '../node/cluster/cluster-events';
+import { ClusterNode } from '../node/cluster/cluster-node';
+import { contactOf, type StoredIdentity } from '../node/cluster/identity';
+import type { RecordedEvent } from '../node/message';
+import { ClientServices } from './client-services';
+import { connectionsMax } from './connections-max';
+import { Door } from './door';
+import { type Exit, MachineHost } from './machine-host';
+import { withIdsOf } from './node-ids';
+import { Secret } from './secret';
+import type { ServeOptions } from './serve-options';
+
+const RECOVERY_POLL_MS = 10;
+
+export interface ServerListener {
+  ready(services: ClientServices): void;
+  exited(exit: Exit): void;
+}
+
+export class NodeServer {
+  private readonly host: MachineHost;
+  private readonly node: ClusterNode;
+  private readonly door: Door;
+  private readonly eventCounts = new Map<string, number>();
+  /** Clients that connected before the node was ready. The listener bounds their number and age. */
+  private readonly earlyClients = new Map<Socket, () => void>();
+  private services: ClientServices | undefined;
+  private recoveryPoll: NodeJS.Timeout | undefined;
+  private startupStep = 'starting';
+
+  constructor(
+    private readonly options: ServeOptions,
+    private readonly listener: ServerListener,
+  ) {
+    const {
+      id,
+      folder,
+      join,
+      bootstrapExpect,
+      isSpare = false,
+      settings,
+      secret,
+      certificates,
+    } = options;
+    this.host = new MachineHost({
+      folder,
+      credentials: { secret: secret === undefined ? undefined : new Secret(secret), certificates },
+      record: (event) => {
+        this.onEvent(event);
+      },
+      exited: (exit) => {
+        this.services?.disconnect();
+        listener.exited(exit);
+      },
+    });
+    this.node = new ClusterNode(this.host, {
+      id,
+      address: contactOf(options.advertise ?? options),
+      join,
+      bootstrapExpect,
+      isSpare,
+      // Only the simulator's checks need the value that a write replaced.
+      settings: { ...settings, store: { ...settings.store!, tellsReplaced: false } },
+    });
+    this.door = new Door({
+      certificates,
+      strangersMax: connectionsMax(),
+      toNodes: (socket, onKnown) => {
+        this.host.peers.accept(socket, onKnown);
+      },
+      toClients: (socket, onKnown) => {
+        this.acceptClient(socket, onKnown);
+      },
+    });
+  }
+
+  /** @throws InputError if the port is unavailable */
+  async open(stored: StoredIdentity | undefined): Promise<void> {
+    await this.door.open(this.options);
+    this.recoveryPoll = setInterval(() => {
+      this.serveIfRecovered();
+    }, RECOVERY_POLL_MS);
+    this.host.run(this.node, stored);
+  }
+
+  trouble(): string | undefined {
+    if (this.services !== undefined) return this.services.trouble();
+    return this.node.active === undefined ? this.startupStep : 'replaying the WAL';
+  }
+
+  metrics(): string | undefined {
+    return this.services?.metrics(this.eventCounts, this.host.peers.traffic);
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.recoveryPoll);
+    const closed = this.door.close();
+    await this.services?.close();
+    await this.host.close();
+    await closed;
+  }
+
+  private serveIfRecovered(): void {
+    const { active } = this.node;
+    if (active?.status().store?.isRecovered !== true) return;
+    clearInterval(this.recoveryPoll);
+    this.services = new ClientServices(active, this.options, this.host.call);
+    for (const [socket, onKnown] of this.earlyClients) this.acceptClient(socket, onKnown);
+    this.earlyClients.clear();
+    this.listener.ready(this.services);
+  }
+
+  private acceptClient(socket: Socket, onKnown: () => void): void {
+    if (this.services === undefined) {
+      this.earlyClients.set(socket, onKnown);
+      socket.once('close', () => this.earlyClients.delete(socket));
+    } else if (!socket.destroyed) {
+      onKnown();
+      this.services.accept(socket);
+    }
+  }
+
+  private onEvent(event: RecordedEvent): void {
+    const { kind } = event;
+    this.eventCounts.set(kind, (this.eventCounts.get(kind) ?? 0) + 1);
+    if (kind === 'startup') this.startupStep = (event as StartupEvent).text;
+    if (kind === 'peerFailed') {
+      const { address, rejection } = event as PeerFailedEvent;
+      this.options.waits(address, rejection === '' ? undefined : rejection);
+    }
+    this.options.log(event, (value) => withIdsOf(this.node.active, value));
+    this.services?.operator.onEvent(event);
+  }
+}

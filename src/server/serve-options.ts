@@ -1,0 +1,34 @@
+import type { Contact } from '../node/cluster/identity';
+import type { RecordedEvent } from '../node/message';
+import type { Certificates } from './certificates';
+import type { WithIds } from './node-ids';
+import type { ClusterSettings } from './settings';
+
+export interface ServeOptions {
+  readonly id: string;
+  /** Data directory. */
+  readonly folder: string;
+  /** Listen address. */
+  readonly host: string;
+  readonly port: number;
+  /** The address at which other nodes reach this one. Defaults to the listen address. */
+  readonly advertise?: Contact | undefined;
+  readonly join: readonly Contact[];
+  readonly bootstrapExpect?: number | undefined;
+  /** A spare becomes an owner only on an operator's command. */
+  readonly isSpare?: boolean;
+  readonly settings: ClusterSettings;
+  /** Client password. */
+  readonly password?: string | undefined;
+  /** Shared cluster secret. */
+  readonly secret?: string | undefined;
+  readonly certificates?: Certificates | undefined;
+  /** Version of this program. */
+  readonly version?: string | undefined;
+  /** Receives every event. `named` replaces node names in plain data with node ids. */
+  readonly log: (event: RecordedEvent, named: <T>(value: T) => WithIds<T>) => void;
+  /** Called when a peer does not respond while this node joins, or when a handshake is rejected. */
+  readonly waits: (address: string, rejection?: string) => void;
+  /** Called when the node has stopped by itself. Without a reason, its disk failed. */
+  readonly ended: (reason?: string) => void;
+}

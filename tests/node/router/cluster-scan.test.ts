@@ -1,0 +1,96 @@
+import {
+  ClusterScan,
+  type KeyPage,
+  type ScanMessage,
+  scanMessages,
+} from '../../../src/node/router/cluster-scan';
+import type { KeyHere } from '../../../src/node/store/store';
+import { FakeHost } from '../../support/protocol-host';
+
+type Faults = Readonly<Record<number, 'silent' | 'disconnected' | 'rebuilding'>>;
+
+/** Scans through node 1, and counts the requests that had to time out. */
+function scanOf(stored: readonly (readonly KeyHere[])[], faults: Faults = {}) {
+  const hosts = stored.map((_, i) => new FakeHost(i + 1));
+  const nodes = stored.map(
+    (keys, i) =>
+      new ClusterScan(
+        hosts[i]!,
+        { replicas: 3, readQuorum: 2 },
+        {
+          owners: () => hosts.map(({ self }) => self),
+          isConnected: (peer) => faults[peer] !== 'disconnected',
+          status: () => ({
+            keys: keys.length,
+            isRecovered: true,
+            isRebuilding: faults[i + 1] === 'rebuilding',
+          }),
+          keysFrom: (from, count) => {
+            const rest = keys.filter(({ point }) => point >= from);
+            return { keys: rest.slice(0, count), next: rest[count]?.point ?? 0 };
+          },
+        },
+      ),
+  );
+  const result = { keys: [] as string[] | undefined, size: 0 as number | undefined, timeouts: 0 };
+  const first = nodes[0]!;
+  const onPage = (page: KeyPage | undefined) => {
+    result.keys = page && [...result.keys!, ...page.keys];
+    if (page !== undefined && page.next !== 0) first.page(page.next, 7, onPage);
+  };
+  first.page(0, 7, onPage);
+  first.size((size) => (result.size = size));
+  while (hosts[0]!.timers.length > 0) {
+    const sent = hosts.flatMap((host) => host.take());
+    for (const { from, to, message } of sent) {
+      if (faults[to] === 'silent' || faults[to] === 'disconnected') continue;
+      nodes[to - 1]!.onMessage(
+        from,
+        scanMessages.decode(scanMessages.encode(message)) as ScanMessage,
+      );
+    }
+    if (sent.length > 0) continue;
+    const { kind, data } = hosts[0]!.timers[0]!;
+    result.timeouts++;
+    first.onTimer(kind, data);
+  }
+  return result;
+}
+
+/** Places each key on three nodes. */
+function placed(keys: number, nodes: number): KeyHere[][] {
+  const stored: KeyHere[][] = Array.from({ length: nodes }, () => []);
+  for (let i = 0; i < keys; i++) {
+    const version = { timestamp: 1, storageId: 1, counter: i };
+    const key: KeyHere = { key: `key ${i}`, point: 1000 * i, version, holds: 'value' };
+    for (let copy = 0; copy < 3; copy++) stored[(i + copy) % nodes]!.push(key);
+  }
+  return stored;
+}
+
+test('lists each key once', () => {
+  const { keys, size } = scanOf(placed(100, 5));
+  expect([keys!.length, new Set(keys).size, size]).toEqual([100, 100, 100]);
+});
+
+test('omits a key whose delete one replica missed', () => {
+  const stored = placed(3, 3);
+  const version = { timestamp: 2, storageId: 1, counter: 9 };
+  for (const keys of stored.slice(1)) keys[0] = { ...keys[0]!, version, holds: 'nothing' };
+  expect(scanOf(stored).keys).toEqual(['key 1', 'key 2']);
+});
+
+test.each(['disconnected', 'rebuilding'] as const)('does not wait for a %s owner', (fault) => {
+  expect(scanOf(placed(50, 4), { 3: fault })).toMatchObject({ keys: { length: 50 }, timeouts: 0 });
+});
+
+test.each(['silent', 'disconnected', 'rebuilding'] as const)(
+  'tolerates one %s owner, but not two',
+  (fault) => {
+    expect(scanOf(placed(10, 4), { 3: fault }).keys).toHaveLength(10);
+    expect(scanOf(placed(10, 4), { 2: fault, 3: fault })).toMatchObject({
+      keys: undefined,
+      size: undefined,
+    });
+  },
+);
