@@ -77,6 +77,10 @@ const WORDS: ReadonlyMap<string, Words> = new Map(
     moveRefused: ({ member, reason }) =>
       `the ring stays as it is: ${String(member)}: ${String(reason)}`,
     recovered: ({ records }) => `${String(records)} records are stored`,
+    clockSkewed: ({ direction, ticks }) =>
+      `clock is ${(Number(ticks) / 1000).toFixed(1)} s ${String(direction)}: rejecting writes until it is corrected`,
+    clockRecovered: () => 'clock agrees with the cluster again: accepting writes',
+    memoryFull: () => 'memory limit reached: rejecting writes; delete keys or raise the limit',
     rebuilt: () => 'all that was lost is there again',
     tornTail: ({ bytes }) =>
       `the last ${String(bytes)} bytes of the log were cut short, and are left out`,
