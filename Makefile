@@ -106,9 +106,9 @@ bench: build
 	$(BUNDLE) bench/main.ts --outfile=dist/bench.js
 	node --expose-gc dist/bench.js
 
-# Three nodes beside etcd and redis, where these are installed: some nine minutes.
+# Compares three nodes with etcd and Redis: five minutes, or QUICK=1 for a smoke test. Needs Go; see docs/measurements.md.
 bench-cluster: build
-	$(BUNDLE) bench/cluster/main.ts --external:@grpc/grpc-js --outfile=dist/bench-cluster.js
+	$(BUNDLE) bench/cluster/main.ts --outfile=dist/bench-cluster.js
 	node dist/bench-cluster.js
 
 # The page of a run in a browser: a minute.

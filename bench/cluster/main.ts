@@ -1,98 +1,102 @@
-/**
- * `make bench-cluster`: real clusters on this machine, in turn under the same load. It measures and asserts nothing; the
- * goals are those of docs/measurements.md.
- */
+/** `make bench-cluster`: compares real clusters under the same load. docs/measurements.md describes the method. */
 
-import { load, type LoadResult } from '../../src/server/load';
-import { isInstalled } from './processes';
-import { type Running, type System, SYSTEMS } from './systems';
+import { buildDriver, drive, type Measurement } from './go-driver';
+import { isInstalled, Processes } from './processes';
+import { type Cluster, type System, SYSTEMS } from './systems';
 
-const KEYS = 10_000;
-const VALUE_BYTES = 100;
-const ROUNDS = 3;
-/** Until Node.js has compiled what runs often. */
-const WARM_MS = 40_000;
+/** QUICK=1 only checks that the benchmark runs. */
+const PLAN =
+  process.env.QUICK === '1'
+    ? { rounds: 1, warmUp: '0.3s', duration: '0.3s' }
+    : { rounds: 3, warmUp: '20s', duration: '2.5s' };
 
-/** What clients do, and how often in a round: some seconds for each. */
-const LOADS = [
-  { name: 'writes', reads: 0, operations: 10_000 },
-  { name: 'reads', reads: 1, operations: 20_000 },
-  { name: 'half reads', reads: 0.5, operations: 15_000 },
-] as const;
-const TASKS = [16, 64].flatMap((clients) => LOADS.map((load) => ({ clients, ...load })));
-
-interface Measured extends LoadResult {
-  /** Of all processes of the system, for each operation. */
-  readonly workedUs: number;
-}
-
-async function measure(running: Running, clients: number, reads: number, operations: number) {
-  const { servers, connect, processes } = running;
-  const before = processes.workedUs();
-  const options = { servers, connect, clients, operations, reads, keys: KEYS };
-  const more = { valueBytes: VALUE_BYTES, seed: '1', onProgress: () => undefined };
-  const result = await load({ ...options, ...more });
-  return { ...result, workedUs: (processes.workedUs() - before) / operations };
-}
+const WORKLOADS = Object.entries({ SET: 0, GET: 1, mixed: 0.5 }).flatMap(([name, reads]) =>
+  [16, 64].map((clients) => ({ name: `${name}, ${clients}`, reads, clients })),
+);
+const COLUMNS = ['load', 'system', 'ops/s', 'ratio', 'p50', 'p99', 'server CPU', 'driver CPU'];
 
 function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)]!;
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]!;
 }
 
-function rowOf(name: string, measured: readonly Measured[]): string {
-  const of = (figure: (one: Measured) => number) => median(measured.map(figure));
-  const pace = of(({ all, seconds }) => all.count / seconds);
-  const failed = measured.reduce((sum, { failures }) => {
-    return sum + [...failures.values()].reduce((all, count) => all + count, 0);
-  }, 0);
-  const latencies = [({ all }: Measured) => all.p50, ({ all }: Measured) => all.p99];
-  const columns = [
-    Math.round(pace).toString(),
-    ...latencies.map((latency) => of(latency).toFixed(1)),
-    Math.round(of(({ workedUs }) => workedUs)).toString(),
+function throughput({ operations, seconds }: Measurement): number {
+  return operations / seconds;
+}
+
+function figures(
+  rounds: readonly Measurement[],
+  etcd: readonly Measurement[] | undefined,
+): string[] {
+  const medianOf = (digits: number, figure: (one: Measurement, round: number) => number) =>
+    median(rounds.map(figure)).toLocaleString('en-US', {
+      minimumFractionDigits: digits,
+      maximumFractionDigits: digits,
+    });
+  const failures = rounds.reduce((sum, one) => sum + one.failures, 0);
+  return [
+    medianOf(0, throughput) + (failures === 0 ? '' : ` (${failures} failed)`),
+    etcd === undefined
+      ? ''
+      : medianOf(2, (one, round) => throughput(one) / throughput(etcd[round]!)),
+    medianOf(1, (one) => one.p50Ms),
+    medianOf(1, (one) => one.p99Ms),
+    medianOf(0, (one) => one.serverCpuUs / one.operations),
+    medianOf(0, (one) => one.driverCpuUs / one.operations),
   ];
-  const failures = failed === 0 ? '' : `  ${failed} failed`;
-  return `  ${name.padEnd(26)}${columns.map((column) => column.padStart(10)).join('')}${failures}`;
 }
 
-/** All tasks, with nothing else on the machine. */
-async function measureAlone(system: System): Promise<Measured[]> {
-  const running = await system.start();
-  try {
-    const warmAt = performance.now() + WARM_MS;
-    // Nearly every key has a value then.
-    await measure(running, 64, 0, 3 * KEYS);
-    while (performance.now() < warmAt) await measure(running, 64, 0.5, KEYS);
-    const measured: Measured[] = [];
-    for (const { clients, reads, operations } of TASKS) {
-      measured.push(await measure(running, clients, reads, operations));
+function printRow(cells: readonly string[]): void {
+  console.log(`| ${cells.join(' | ')} |`);
+}
+
+async function compare(clusters: readonly Cluster[]): Promise<void> {
+  console.log('\nLoad: operation, clients. Ratio: to etcd. Latency: ms. CPU: µs per operation.\n');
+  printRow(COLUMNS);
+  printRow(COLUMNS.map(() => '---'));
+  const order = [...clusters];
+  for (const { name, ...load } of WORKLOADS) {
+    const results = new Map(clusters.map(({ system }) => [system.name, new Array<Measurement>()]));
+    for (let round = 0; round < PLAN.rounds; round++) {
+      for (const cluster of order) {
+        results
+          .get(cluster.system.name)!
+          .push(await drive(cluster, { ...load, duration: PLAN.duration }));
+      }
+      // No system always runs during the leftover background work of the same neighbour.
+      order.reverse();
     }
-    return measured;
-  } finally {
-    await running.processes.end();
+    for (const [system, rounds] of results)
+      printRow([name, system, ...figures(rounds, results.get('etcd'))]);
   }
+}
+
+function isAvailable({ needs }: System): boolean {
+  if (needs === undefined || isInstalled(needs.program)) return true;
+  console.error(`Skipping ${needs.program}. To include it: apt-get install ${needs.debianPackage}`);
+  return false;
 }
 
 async function main(): Promise<void> {
-  console.log('Real clusters under the same load, one after the other');
-  const systems = SYSTEMS.filter(({ program }) => {
-    const isThere = program === undefined || isInstalled(program);
-    if (!isThere) console.log(`${program} is not installed: left out`);
-    return isThere;
-  });
-  for (const { name, promise } of systems) console.log(`${name}: a write outlives ${promise}`);
-  const results = systems.map((): Measured[][] => []);
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const [i, system] of systems.entries()) results[i]!.push(await measureAlone(system));
-  }
-  for (const [task, { clients, name }] of TASKS.entries()) {
-    const head = `${clients} clients, ${name}`;
-    console.log(`\n${head.padEnd(28)} per second   p50, ms   p99, ms    CPU us`);
-    for (const [i, system] of systems.entries()) {
-      const measured = results[i]!.map((round) => round[task]!);
-      console.log(rowOf(system.name, measured));
+  console.error('Building the load generator');
+  buildDriver();
+  const started: Processes[] = [];
+  const clusters: Cluster[] = [];
+  try {
+    for (const system of SYSTEMS.filter(isAvailable)) {
+      console.error(`Starting and warming up ${system.name}`);
+      const processes = new Processes();
+      started.push(processes);
+      const cluster = { system, processes, ports: await system.start(processes) };
+      await drive(cluster, { clients: 64, reads: 0.5, duration: PLAN.warmUp, fill: true });
+      clusters.push(cluster);
     }
+    await compare(clusters);
+  } finally {
+    for (const processes of started) await processes.end();
   }
 }
 
-void main();
+main().catch((error: unknown) => {
+  console.error((error as Error).message);
+  process.exitCode = 1;
+});

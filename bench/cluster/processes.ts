@@ -9,7 +9,8 @@ import { join } from 'node:path';
 
 /** Linux counts the time of processes in hundredths of a second. */
 const TICK_US = 10_000;
-const LOOK_MS = 50;
+const POLL_MS = 50;
+const START_TIMEOUT_MS = 60_000;
 
 export function isInstalled(program: string): boolean {
   return spawnSync(program, ['--version']).error === undefined;
@@ -23,26 +24,24 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-/** Resolves once something listens. */
-export async function listens(port: number): Promise<void> {
-  for (;;) {
+export function listens(port: number): Promise<void> {
+  return until(`a server on port ${port}`, async () => {
     const socket = connect(port, '127.0.0.1');
-    const isThere = await new Promise((resolve) => {
-      socket.once('connect', () => {
-        resolve(true);
-      });
-      socket.once('error', () => {
-        resolve(false);
-      });
-    });
+    const isOpen = await once(socket, 'connect').then(
+      () => true,
+      () => false,
+    );
     socket.destroy();
-    if (isThere === true) return;
-    await pause();
-  }
+    return isOpen;
+  });
 }
 
-export function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+export async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
+  const deadline = performance.now() + START_TIMEOUT_MS;
+  while (!(await holds())) {
+    if (performance.now() > deadline) throw new Error(`Timed out waiting for ${what}.`);
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  }
 }
 
 export class Processes {
@@ -77,7 +76,7 @@ export class Processes {
   async end(): Promise<void> {
     for (const child of this.running) {
       const exited = once(child, 'exit');
-      if (child.exitCode === null && child.kill()) await exited;
+      if (child.exitCode === null && child.kill('SIGKILL')) await exited;
     }
     rmSync(this.root, { recursive: true });
   }

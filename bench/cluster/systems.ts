@@ -2,58 +2,52 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Contact } from '../../src/server/certificates';
-import type { LoadConnection } from '../../src/server/load';
 import { RespClient } from '../../src/server/resp/resp-client';
-import { connectToEtcd } from './etcd-client';
-import { freePorts, listens, pause, Processes } from './processes';
-import { connectToRedis } from './redis-client';
+import { freePorts, listens, type Processes, until } from './processes';
 
 export interface System {
   readonly name: string;
-  /** What an acknowledged write outlives, and what a read is sure to see. */
-  readonly promise: string;
-  /** What has to be installed for it. */
-  readonly program?: string;
-  start(): Promise<Running>;
+  readonly protocol: 'resp' | 'resp-wait' | 'etcd';
+  readonly needs?: { readonly program: string; readonly debianPackage: string };
+  /** Resolves to the client ports. */
+  start(processes: Processes): Promise<number[]>;
 }
 
-export interface Running {
-  readonly servers: readonly Contact[];
-  readonly connect?: (server: Contact) => Promise<LoadConnection>;
+export interface Cluster {
+  readonly system: System;
+  readonly ports: readonly number[];
   readonly processes: Processes;
 }
 
-const host = '127.0.0.1';
+export const HOST = '127.0.0.1';
 const NODES = [0, 1, 2];
 
-async function startRingsim(fsync: string): Promise<Running> {
-  const processes = new Processes();
+async function startRingsim(processes: Processes, fsync: string): Promise<number[]> {
   const ports = await freePorts(NODES.length);
   const config = join(processes.folder('config'), 'cluster.yaml');
   writeFileSync(config, `cluster: { storage: { kind: log, fsync: ${fsync} } }\n`);
   const program = join(__dirname, 'ringsim.js');
   for (const node of NODES) {
     const port = ports[node]!;
-    const join = node === 0 ? [] : ['--join', `${host}:${ports[0]}`];
-    const of = ['--node-id', `node${node + 1}`, '--host', host, '--port', String(port)];
+    const join = node === 0 ? [] : ['--join', `${HOST}:${ports[0]}`];
+    const of = ['--node-id', `node${node + 1}`, '--host', HOST, '--port', String(port)];
     const data = ['--data-dir', processes.folder(`data ${node}`), '--config', config];
     processes.start(process.execPath, [program, 'serve', ...of, ...data, ...join]);
     await listens(port);
   }
-  const client = await RespClient.connect({ host, port: ports[0]! });
+  const client = await RespClient.connect({ host: HOST, port: ports[0]! });
   const isWhole = async () =>
     /^owners:\S+ \S+ \S+\r?$/m.test(String((await client.ask('INFO')).bytes));
-  while (!(await isWhole())) await pause();
-  client.close();
-  return { servers: ports.map((port) => ({ host, port })), processes };
+  await until('three ring owners', isWhole).finally(() => {
+    client.close();
+  });
+  return ports;
 }
 
-async function startEtcd(): Promise<Running> {
-  const processes = new Processes();
+async function startEtcd(processes: Processes): Promise<number[]> {
   const clients = await freePorts(2 * NODES.length);
   const peers = clients.splice(NODES.length);
-  const url = (port: number | undefined) => `http://${host}:${port}`;
+  const url = (port: number | undefined) => `http://${HOST}:${port}`;
   const cluster = NODES.map((node) => `node${node}=${url(peers[node])}`).join(',');
   for (const node of NODES) {
     const listening = ['--listen-client-urls', '--advertise-client-urls'];
@@ -65,49 +59,38 @@ async function startEtcd(): Promise<Running> {
       ...['--initial-cluster', cluster, '--log-level', 'error'],
     ]);
   }
-  const servers = clients.map((port) => ({ host, port }));
-  const first = await connectToEtcd(servers[0]!);
-  while ((await first.write('begun', 'yes')).isError) await pause();
-  first.close();
-  return { servers, connect: connectToEtcd, processes };
+  for (const port of clients) await listens(port);
+  return clients;
 }
 
-async function startRedis(): Promise<Running> {
-  const processes = new Processes();
+async function startRedis(processes: Processes): Promise<number[]> {
   const [main, replica] = await freePorts(2);
-  const flags = ['--bind', host, '--save', '', '--appendonly', 'yes', '--appendfsync', 'always'];
+  const flags = ['--bind', HOST, '--save', '', '--appendonly', 'yes', '--appendfsync', 'always'];
   processes.start('redis-server', ['--port', String(main), ...flags]);
   await listens(main!);
-  const follows = ['--replicaof', `${host} ${main}`];
+  const follows = ['--replicaof', `${HOST} ${main}`];
   processes.start('redis-server', ['--port', String(replica), ...flags, ...follows]);
-  const servers = [{ host, port: main! }];
-  const first = await connectToRedis(servers[0]!);
-  await first.write('begun', 'yes');
-  first.close();
-  return { servers, connect: connectToRedis, processes };
+  return [main!];
 }
 
+/** The main comparison comes first, so that its two systems run back to back in every round. */
 export const SYSTEMS: readonly System[] = [
-  {
-    name: 'ringsim',
-    promise: 'two of three disks; reads see the last write',
-    start: () => startRingsim('always'),
-  },
-  {
-    name: 'ringsim, in memory',
-    promise: 'two of three processes, not the loss of power; reads see the last write',
-    start: () => startRingsim('never'),
-  },
+  { name: 'ringsim', protocol: 'resp', start: (processes) => startRingsim(processes, 'always') },
   {
     name: 'etcd',
-    promise: 'two of three disks; reads see the last write, as do transactions',
-    program: 'etcd',
+    protocol: 'etcd',
+    needs: { program: 'etcd', debianPackage: 'etcd-server' },
     start: startEtcd,
   },
   {
-    name: 'redis, a replica, WAIT 1',
-    promise: "one disk and a replica's memory; a failover may undo writes",
-    program: 'redis-server',
+    name: 'ringsim, no fsync',
+    protocol: 'resp',
+    start: (processes) => startRingsim(processes, 'never'),
+  },
+  {
+    name: 'Redis, WAIT 1',
+    protocol: 'resp-wait',
+    needs: { program: 'redis-server', debianPackage: 'redis-server' },
     start: startRedis,
   },
 ];

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"net"
+	"strings"
+
+	"go.etcd.io/etcd/clientv3"
+)
+
+// A client has one connection to one node, and one request in flight.
+type client interface {
+	// get returns "" for a missing key.
+	get(key string) (string, error)
+	put(key, value string) error
+}
+
+func connect(protocol, address string) (client, error) {
+	if protocol == "etcd" {
+		kv, err := clientv3.New(clientv3.Config{Endpoints: []string{address}})
+		return etcdClient{kv}, err
+	}
+	conn, err := net.Dial("tcp", address)
+	stream := bufio.NewReadWriter(bufio.NewReader(conn), bufio.NewWriter(conn))
+	return respClient{stream, protocol == "resp-wait"}, err
+}
+
+// etcdClient reads linearizably, which is etcd's default.
+type etcdClient struct{ kv clientv3.KV }
+
+func (c etcdClient) get(key string) (string, error) {
+	response, err := c.kv.Get(context.Background(), key)
+	if err != nil || len(response.Kvs) == 0 {
+		return "", err
+	}
+	return string(response.Kvs[0].Value), nil
+}
+
+func (c etcdClient) put(key, value string) error {
+	_, err := c.kv.Put(context.Background(), key, value)
+	return err
+}
+
+type respClient struct {
+	stream *bufio.ReadWriter
+	// Pipelines a WAIT behind each SET.
+	waitsForReplica bool
+}
+
+func (c respClient) get(key string) (string, error) {
+	c.queue("GET", key)
+	return c.reply()
+}
+
+func (c respClient) put(key, value string) error {
+	c.queue("SET", key, value)
+	if c.waitsForReplica {
+		c.queue("WAIT", "1", "0")
+	}
+	_, err := c.reply()
+	if c.waitsForReplica {
+		if _, waitErr := c.reply(); err == nil {
+			err = waitErr
+		}
+	}
+	return err
+}
+
+func (c respClient) queue(words ...string) {
+	fmt.Fprintf(c.stream, "*%d\r\n", len(words))
+	for _, word := range words {
+		fmt.Fprintf(c.stream, "$%d\r\n%s\r\n", len(word), word)
+	}
+}
+
+// reply sends the queued commands and reads one reply. Benchmark values have no line breaks.
+func (c respClient) reply() (string, error) {
+	if err := c.stream.Flush(); err != nil {
+		return "", err
+	}
+	line, err := c.stream.ReadString('\n')
+	switch {
+	case err != nil || line == "$-1\r\n":
+		return "", err
+	case line[0] == '-':
+		return "", fmt.Errorf("%s", strings.TrimSpace(line))
+	case line[0] == '$':
+		line, err = c.stream.ReadString('\n')
+	}
+	return strings.TrimSpace(line), err
+}
