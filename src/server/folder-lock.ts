@@ -1,34 +1,116 @@
 /**
- * A data folder serves one process: whoever has it listens on a socket in it. Of a process that died the socket is
- * left, but nobody answers there.
+ * Locks a data directory by listening on a Unix socket in it. A dead process leaves its socket file behind, but
+ * connections to it fail.
  */
 
 import { once } from 'node:events';
-import { mkdirSync, unlinkSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  unlinkSync,
+} from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
-import { join } from 'node:path';
-import { InputError, shortened } from '../scenario/input-error';
+import { dirname, join } from 'node:path';
+import { InputError } from '../scenario/input-error';
+
+const LOCK = 'lock';
+/** The limit on macOS; Linux allows 107. Node.js silently truncates longer socket paths. */
+const SOCKET_PATH_BYTES_MAX = 103;
+/** An ancestor may be unreadable, or on a file system that cannot sync directories. */
+const CANNOT_SYNC: readonly (string | undefined)[] = [
+  'EACCES',
+  'EPERM',
+  'EINVAL',
+  'EROFS',
+  'ENOTSUP',
+];
 
 /**
- * Makes a folder where there is none, and has it until the server is closed.
- * @throws InputError where another process has it, or it cannot be used
+ * Creates the directory if necessary, and holds its lock until the returned server is closed.
+ * @throws InputError if another process holds the lock, or the directory is unusable
  */
 export async function lockFolder(folder: string): Promise<Server> {
-  const path = join(folder, 'lock');
   try {
     mkdirSync(folder, { recursive: true });
-    const lock = await listenOn(path);
+    // An empty directory is new even if mkdir, or a start that crashed, created it.
+    if (readdirSync(folder).length === 0) syncAncestors(realpathSync(folder));
+    const path = join(folder, LOCK);
+    const isShort = Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX;
+    const lock = await (isShort ? acquire(path) : acquireByAlias(folder));
     if (lock !== undefined) return lock;
-    if (!(await isAnswered(path))) {
-      unlinkSync(path);
-      const again = await listenOn(path);
-      if (again !== undefined) return again;
-    }
   } catch (error) {
-    const { message } = error as Error;
-    throw new InputError(folder, `cannot be a data folder: ${shortened(message)}`);
+    throw new InputError(folder, `cannot be a data folder: ${(error as Error).message}`);
   }
-  throw new InputError(folder, 'another process stores there');
+  throw new InputError(folder, 'another process stores there; stop it first');
+}
+
+/** A new directory survives a power loss only once its parent is synced. */
+function syncAncestors(directory: string): void {
+  const parent = dirname(directory);
+  if (parent === directory) return;
+  let fd: number | undefined;
+  try {
+    fd = openSync(parent, 'r');
+    fsyncSync(fd);
+  } catch (error) {
+    if (!CANNOT_SYNC.includes((error as NodeJS.ErrnoException).code)) throw error;
+  } finally {
+    if (fd !== undefined) closeSync(fd);
+  }
+  syncAncestors(parent);
+}
+
+/** Undefined if another process holds the lock. */
+async function acquire(path: string): Promise<Server | undefined> {
+  const lock = await listenOn(path);
+  if (lock !== undefined || (await isAnswered(path))) return lock;
+  unlinkSync(path);
+  return listenOn(path);
+}
+
+async function acquireByAlias(folder: string): Promise<Server | undefined> {
+  // Earlier versions listen on the truncated path.
+  if (await isAnswered(join(folder, LOCK))) return undefined;
+  const { path, release } = shortAlias(folder);
+  let lock: Server | undefined;
+  try {
+    lock = await acquire(join(path, LOCK));
+    // Closing the server unlinks the socket through the alias.
+    return lock?.once('close', release);
+  } finally {
+    if (lock === undefined) release();
+  }
+}
+
+/** A short path to a directory. Prefers /proc, because a container's /tmp may be read-only. */
+function shortAlias(directory: string): { path: string; release: () => void } {
+  if (existsSync('/proc/self/fd')) {
+    const fd = openSync(directory, 'r');
+    return {
+      path: `/proc/self/fd/${fd}`,
+      release: () => {
+        closeSync(fd);
+      },
+    };
+  }
+  // Not TMPDIR, which may itself be too long.
+  const temporary = mkdtempSync('/tmp/ringsim-');
+  const path = join(temporary, 'data');
+  symlinkSync(realpathSync(directory), path);
+  return {
+    path,
+    release: () => {
+      rmSync(temporary, { recursive: true, force: true });
+    },
+  };
 }
 
 /** Undefined where there is such a socket already. */
