@@ -25,6 +25,7 @@ import { replay } from './replay-command';
 import { ring } from './ring-command';
 import { run } from './run-command';
 import { commandOn } from './scenario-file';
+import { salvage } from './salvage-command';
 import { schema } from './schema-command';
 import { search } from './search-command';
 import { serve } from './serve-command';
@@ -53,6 +54,7 @@ const COMMANDS: readonly Command[] = [
   serve,
   cluster,
   owners,
+  salvage,
   kv,
   load,
   completionOf(() => COMMANDS),

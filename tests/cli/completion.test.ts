@@ -50,6 +50,7 @@ const COMMANDS = [
   'replay',
   'ring',
   'run',
+  'salvage',
   'schema',
   'search',
   'serve',

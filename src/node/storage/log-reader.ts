@@ -59,8 +59,9 @@ export class LogReader {
   *rest(highest: number): DiskTask<Rest> {
     if (this.end === this.limit) return 'nothing';
     if (!this.isChecked) return 'torn';
-    // Every missing entry would have taken at least a byte.
-    const found = yield* this.search(this.end, this.limit, highest + 1 + this.limit);
+    // Every missing entry would have taken at least a byte. With no number known, the snapshot may be missing too.
+    const numberMax = highest === 0 ? undefined : highest + 1 + this.limit;
+    const found = yield* this.search(this.end, this.limit, numberMax);
     return found !== undefined || this.searchBudget <= 0 ? 'damaged' : 'torn';
   }
 

@@ -1,0 +1,57 @@
+/** A generation is a snapshot with its WAL files: either the current ones, or those set aside in one incident. */
+
+import { ChunkedFile } from './chunked-file';
+import type { DiskTask } from './disk-task';
+import { DAMAGED, RECORD_FILES } from './log-files';
+import { LogReader } from './log-reader';
+
+/** Recovery appends its boot. Salvage also appends a sequence number, so neither overwrites the other's files. */
+const INCIDENT = /^\.damaged-(\d+)(?:-(\d+))?$/;
+
+/** The file names of each generation, newest generation first and oldest data first within it. */
+export function* generationsOf(names: readonly string[]): DiskTask<string[][]> {
+  const generations: string[][] = [];
+  for (const suffix of ['', ...incidentsOf(names).map((each) => each.suffix)]) {
+    const files = RECORD_FILES.map((file) => file + suffix).filter((name) => names.includes(name));
+    if (files.length === 0) continue;
+    const newer = generations.at(-1);
+    if (newer !== undefined && (yield* continues(newer[0]!, files.at(-1)!)))
+      newer.unshift(...files);
+    else generations.push(files);
+  }
+  return generations;
+}
+
+/** An unused suffix that sorts after all others, and before those of later boots. */
+export function nextSuffix(names: readonly string[]): string {
+  const [{ boot, sequence } = { boot: 0, sequence: 0 }] = incidentsOf(names);
+  return `${DAMAGED}${boot}-${sequence + 1}`;
+}
+
+export function isSnapshot(name: string): boolean {
+  return RECORD_FILES[positionOf(name)] === 'snapshot';
+}
+
+/** Newest first. */
+function incidentsOf(
+  names: readonly string[],
+): { suffix: string; boot: number; sequence: number }[] {
+  const suffixes = new Set(names.map((name) => name.slice(name.indexOf(DAMAGED))));
+  return [...suffixes]
+    .flatMap((suffix) => {
+      const [, boot, sequence = '0'] = INCIDENT.exec(suffix) ?? [];
+      return boot === undefined ? [] : [{ suffix, boot: Number(boot), sequence: Number(sequence) }];
+    })
+    .sort((a, b) => b.boot - a.boot || b.sequence - a.sequence);
+}
+
+/** A crash while files are set aside splits a generation. A WAL that starts at entry 1 needs no earlier file. */
+function* continues(log: string, earlier: string): DiskTask<boolean> {
+  if (positionOf(log) <= positionOf(earlier)) return false;
+  const first = yield* new LogReader(yield* ChunkedFile.open(log), true).read();
+  return first?.number !== 1;
+}
+
+function positionOf(name: string): number {
+  return RECORD_FILES.findIndex((file) => file === name.split(DAMAGED)[0]);
+}

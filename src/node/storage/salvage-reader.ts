@@ -1,0 +1,75 @@
+/** Reads every valid entry of a damaged snapshot and WAL, and counts what is missing. */
+
+import { HashTrie } from '../hash-trie';
+import type { StoredRecord } from '../store/record';
+import type { ChunkedFile } from './chunked-file';
+import type { DiskTask } from './disk-task';
+import { isSnapshot } from './generations';
+import type { LogEntry } from './log-format';
+import { LogReader } from './log-reader';
+import { apply } from './recovery';
+import { openSnapshot } from './snapshot-format';
+
+export interface FileReport {
+  readonly file: string;
+  /** Entries with a valid checksum. */
+  readonly readable: number;
+  /** Entries known to be missing, from gaps in their numbers. */
+  readonly lost: number;
+  readonly unreadableBytes: number;
+  /** Whether the end of the file is damaged, so that more entries may be missing. */
+  readonly isEndDamaged: boolean;
+}
+
+export class SalvageReader {
+  readonly records = new HashTrie<StoredRecord>();
+  /** The number of the last change read; undefined after a snapshot without a trailer. */
+  private last: number | undefined = 0;
+  /** An intact snapshot includes every change up to this number. */
+  private base = 0;
+
+  /** Call it for the files of one generation, oldest data first. */
+  read(file: ChunkedFile): DiskTask<FileReport> {
+    return isSnapshot(file.name) ? this.readSnapshot(file) : this.readLog(file);
+  }
+
+  private *readSnapshot(file: ChunkedFile): DiskTask<FileReport> {
+    const { reader, trailer } = yield* openSnapshot(file, true);
+    const counts = yield* scan(reader, (entry) => {
+      apply(this.records, entry);
+    });
+    const lost = (trailer?.count ?? reader.last ?? 0) - counts.readable;
+    this.last = trailer?.number;
+    if (lost === 0) this.base = this.last ?? 0;
+    return { file: file.name, ...counts, lost, isEndDamaged: trailer === undefined };
+  }
+
+  private *readLog(file: ChunkedFile): DiskTask<FileReport> {
+    const reader = new LogReader(file, true);
+    let lost = 0;
+    const counts = yield* scan(reader, (entry) => {
+      const { last = entry.number } = this;
+      lost += Math.max(0, entry.number - last - 1);
+      this.last = Math.max(last, entry.number);
+      if (entry.number > this.base) apply(this.records, entry);
+    });
+    return { file: file.name, ...counts, lost, isEndDamaged: reader.end < file.size };
+  }
+}
+
+function* scan(
+  reader: LogReader,
+  onEntry: (entry: LogEntry) => void,
+): DiskTask<Pick<FileReport, 'readable' | 'unreadableBytes'>> {
+  const counts = { readable: 0, unreadableBytes: 0 };
+  for (;;) {
+    for (let entry = yield* reader.read(); entry !== undefined; entry = yield* reader.read()) {
+      counts.readable++;
+      onEntry(entry);
+    }
+    const from = reader.end;
+    const hasMore = yield* reader.skipDamage();
+    counts.unreadableBytes += (hasMore ? reader.end : reader.limit) - from;
+    if (!hasMore) return counts;
+  }
+}

@@ -1,0 +1,89 @@
+/** Turns the readable records of a damaged, stopped node into a snapshot that the node will serve. */
+
+import { HashTrie } from '../hash-trie';
+import type { FileOperation } from '../host';
+import { IDENTITY, LACKING, WHOLE } from '../store/identity-record';
+import { INTERNAL_KEY_PREFIX, newest, NO_VERSION, type StoredRecord } from '../store/record';
+import { ChunkedFile } from './chunked-file';
+import { type DiskTask, inOrder, SYNC_NAMES } from './disk-task';
+import { FORMAT_VERSION } from './file-header';
+import { generationsOf, nextSuffix } from './generations';
+import { RECORD_FILES } from './log-files';
+import { newerOf, openFiles, Recovery } from './recovery';
+import { type FileReport, SalvageReader } from './salvage-reader';
+import { DISCARD_SNAPSHOT, INSTALL_SNAPSHOT, writeSnapshot } from './snapshot-writer';
+
+type Records = HashTrie<StoredRecord>;
+
+export interface SalvagePlan {
+  readonly kind: 'damaged';
+  readonly reports: readonly FileReport[];
+  readonly records: Records;
+  /** The number of client keys that have a value. */
+  readonly keys: number;
+  /** Appended to the names of the current files, to keep them. */
+  readonly suffix: string;
+}
+
+export type Diagnosis =
+  SalvagePlan | { readonly kind: 'intact' } | { readonly kind: 'newer'; readonly file: string };
+
+/**
+ * Finds out what can be salvaged. Changes nothing.
+ * @param names all files in the data directory
+ */
+export function* diagnose(names: readonly string[]): DiskTask<Diagnosis> {
+  if (yield* isIntact()) return { kind: 'intact' };
+  const records: Records = new HashTrie();
+  const reports: FileReport[] = [];
+  for (const generation of yield* generationsOf(names)) {
+    const reader = new SalvageReader();
+    for (const name of generation) {
+      const file = yield* ChunkedFile.open(name);
+      if ((file.version ?? 0) > FORMAT_VERSION) return { kind: 'newer', file: name };
+      reports.push(yield* reader.read(file));
+    }
+    // After setting files aside, a node starts a generation that only says that data is missing.
+    if (!isComplete(reader.records) && countKeys(reader.records) === 0) continue;
+    for (const [key, record] of reader.records) records.set(key, newest(records.get(key), record)!);
+    // Older generations are from incidents that were resolved, and would bring deleted keys back.
+    if (reader.records.get(IDENTITY)?.value !== LACKING) break;
+  }
+  records.set(IDENTITY, { version: NO_VERSION, deleted: false, value: WHOLE });
+  return { kind: 'damaged', reports, records, keys: countKeys(records), suffix: nextSuffix(names) };
+}
+
+/**
+ * Applies a plan; returns false if the disk is full. The final rename is the commit point: until then the node counts
+ * as damaged, and another `diagnose` finds the same records.
+ */
+export function* applySalvage({ records, suffix }: SalvagePlan): DiskTask<boolean> {
+  const setAside = RECORD_FILES.flatMap((file): FileOperation[] => [
+    { kind: 'rename', file, to: file + suffix },
+    SYNC_NAMES,
+  ]);
+  // Not 0: a WAL that starts at entry 1 would be accepted without this snapshot.
+  const isWritten = yield* writeSnapshot({ records, number: 1 }, true);
+  const ok = isWritten && (yield* inOrder([...setAside, ...INSTALL_SNAPSHOT]));
+  if (!ok) yield DISCARD_SNAPSHOT;
+  return ok;
+}
+
+/** Whether the node would serve its current files. */
+function* isIntact(): DiskTask<boolean> {
+  const files = yield* openFiles();
+  if (newerOf(files) !== undefined) return false;
+  const found = yield* new Recovery(files, true).run();
+  return 'records' in found && isComplete(found.records);
+}
+
+function isComplete(records: Records): boolean {
+  return (records.get(IDENTITY)?.value ?? LACKING) !== LACKING;
+}
+
+function countKeys(records: Records): number {
+  let keys = 0;
+  for (const [key, { deleted }] of records)
+    if (!deleted && !key.startsWith(INTERNAL_KEY_PREFIX)) keys++;
+  return keys;
+}
