@@ -112,7 +112,7 @@ export class Streaming {
 
   /** Whom this node has the keys at a position from. */
   private sourcesOf(version: RingVersion, position: number): From {
-    const { replicas, streamFrom } = this.options;
+    const { replicas, writeQuorum, streamFrom } = this.options;
     const list = version.current.listAt(position, replicas).map(({ address }) => address);
     const present = list.filter((node) => node !== this.view.self);
     const up = present.filter((node) => this.view.isUp(node));
@@ -120,6 +120,10 @@ export class Streaming {
       return pending.address === this.view.self;
     });
     const replaced = own?.replaced?.address;
+    if (streamFrom === 'replaced' && replaced === undefined && present.length <= writeQuorum) {
+      // The ring is growing: a write from when it had fewer than W owners may be on only one of them.
+      return { sources: present, needed: present.length };
+    }
     if (streamFrom === 'any' || replaced === undefined) {
       return { sources: (up.length > 0 ? up : present).slice(0, 1), needed: 1 };
     }
