@@ -53,11 +53,13 @@ export interface CommandEvent extends Omit<InvokedEvent, 'kind'> {
 /** An operator's command reached a node, which then coordinates the movement. */
 export interface MoveCommandEvent extends NodeEvent {
   readonly kind: 'command';
-  readonly move: 'addOwner' | 'removeOwner' | 'replaceOwner';
+  readonly move: 'addOwner' | 'removeOwner' | 'replaceOwner' | 'forceRemove';
   /** Who is to come or to go. */
   readonly member: MemberName;
   /** Whose place it is to take. */
   readonly replaced?: MemberName;
+  /** All nodes that `forceRemove` names; `member` is the first. */
+  readonly members?: readonly MemberName[];
 }
 
 /** A line for the log, of a node or (without one) of the scenario. */
@@ -479,7 +481,8 @@ function detailsOf(view: EventView): object {
 /** A client's operation, or what an operator wants of the ring. */
 function commandOf(command: { readonly kind: string }): object {
   if (command.kind === 'operation') return namedFields(command);
-  return { move: command.kind, ...nodeMessages.plain(command) };
+  const fields: Partial<MoveCommandEvent> = nodeMessages.plain(command);
+  return { move: command.kind, member: fields.members?.[0], ...fields };
 }
 
 const ADDRESSES = [

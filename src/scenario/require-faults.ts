@@ -134,7 +134,10 @@ function requireTrigger(place: string, step: FaultStep, limits: Limits): void {
 
 function requireAction(place: string, step: FaultStep, limits: Limits): void {
   // A client neither says goodbye nor has a disk.
-  const struck = 'leave' in step || 'disk' in step ? { ...limits, clients: [] } : limits;
+  const struck =
+    'leave' in step || 'disk' in step || 'forceRemove' in step
+      ? { ...limits, clients: [] }
+      : limits;
   for (const target of targetsOf(step)) requireTarget(place, target, struck);
   if ('link' in step && step.link.delay !== undefined) {
     requireDelay(`${place}: link.delay`, step.link.delay);
@@ -155,6 +158,7 @@ function requireAction(place: string, step: FaultStep, limits: Limits): void {
     requireMove(place, [step.addOwner, step.replaces, step.by], limits);
   }
   if ('removeOwner' in step) requireMove(place, [step.removeOwner, step.by], limits);
+  if ('forceRemove' in step) requireMove(place, [step.by], limits);
   if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
   if ('partition' in step) requireGroups(place, step.partition);
   if ('link' in step) requireMessages(`${place}: messages`, step.messages ?? [], limits);

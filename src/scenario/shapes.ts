@@ -250,6 +250,19 @@ export interface Faults {
     /** The node that receives the command; default: the lowest live owner. */
     readonly by?: Address;
   };
+  /**
+   * The operator force-removes dead owners, which needs no majority. Writes that only they
+   * stored are lost.
+   */
+  readonly forceRemove: {
+    /**
+     * The operator force-removes dead owners, which needs no majority. Writes that only they
+     * stored are lost.
+     */
+    readonly forceRemove: Target;
+    /** The node that receives the command; default: the lowest live owner. */
+    readonly by?: Address;
+  };
   /** Disks of nodes go wrong. */
   readonly disk: {
     /** Disks of nodes go wrong. */
@@ -337,6 +350,10 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
   },
   removeOwner: {
     removeOwner: address,
+    by: optional(address),
+  },
+  forceRemove: {
+    forceRemove: target,
     by: optional(address),
   },
   disk: {

@@ -506,6 +506,14 @@ export interface ActionWords {
     /** The node that receives the command; default: the lowest live owner. */
     readonly by?: NodeWord;
   };
+  /**
+   * The operator force-removes dead owners, which needs no majority. Writes that only they
+   * stored are lost.
+   */
+  readonly forceRemove: TargetWords | (TargetMap & {
+    /** The node that receives the command; default: the lowest live owner. */
+    readonly by?: NodeWord;
+  });
   /** Disks of nodes go wrong. */
   readonly disk: TargetWords | (TargetMap & {
     /** Every operation takes this much longer; 0s ends it. */

@@ -109,7 +109,9 @@ function struckOf(scenario: Scenario, random: RandomRoot, lostDisks: number): St
     ...operations.map(({ key }) => key),
     ...Array.from({ length: Math.min(clients?.keys.count ?? 0, KEYS_MAX) }, (_, i) => `k${i + 1}`),
   ];
-  const isMoved = faults.some((step) => 'addOwner' in step || 'removeOwner' in step);
+  const isMoved = faults.some(
+    (step) => 'addOwner' in step || 'removeOwner' in step || 'forceRemove' in step,
+  );
   const spare = nodes.length - (cluster.store?.replicas ?? Infinity);
   return {
     nodes,

@@ -101,13 +101,8 @@ export class RingOperator implements RingControl {
     const { epoch } = this.node.facts().state;
     this.submit(FORCED_DECISION_MS, {
       command: { kind: 'forceRemove', members },
-      rejection: (refused) => {
-        const hasLeft =
-          refused.reason === 'it is not on the ring' && members.includes(refused.member);
-        return hasLeft || refused.reason in FORCE_REFUSALS
-          ? this.forceRejection(refused)
-          : undefined;
-      },
+      rejection: (refused) =>
+        refused.reason in FORCE_REFUSALS ? this.forceRejection(refused) : undefined,
       isBegun: () => isForcedSince(this.node.facts().state, epoch, members),
       end: done,
     });

@@ -130,6 +130,9 @@ const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, strin
       '{ at: 1s, removeOwner: n4 }, { at: 9s, addOwner: { node: n4, replaces: n1 } }',
     ],
   ],
+  forceRemove: [
+    [(to) => to.at('1s').forceRemove(['n4', 'n5']), '{ at: 1s, forceRemove: [n4, n5] }'],
+  ],
   removeOwner: [[(to) => to.at('1s').removeOwner('n4'), '{ at: 1s, removeOwner: n4 }']],
   start: [
     [

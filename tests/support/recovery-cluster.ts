@@ -8,6 +8,7 @@ import type { RingEvent } from '../../src/node/ring/ring-events';
 import type { ForceCommand, RingCommand } from '../../src/node/ring/ring-messages';
 import { ringOf } from '../../src/node/ring/ring-of';
 import { ringSpace } from '../../src/node/ring/ring-space';
+import type { TokenRing } from '../../src/node/ring/token-ring';
 import type { StoreEvent } from '../../src/node/store/store-events';
 import type { Operation } from '../../src/node/store/store-messages';
 import { defaultSettings } from '../../src/server/settings';
@@ -26,6 +27,7 @@ const SETTINGS = defaultSettings();
 
 export class RecoveryCluster {
   readonly kernel: Kernel;
+  readonly initial: TokenRing;
   readonly refusals: string[] = [];
   private readonly nodes = new Map<Address, Node>();
   private readonly results = new Map<string, string>();
@@ -36,20 +38,24 @@ export class RecoveryCluster {
   constructor(owners: number, seed = '1') {
     const all = range(1, owners + 2);
     const settings = { ...SETTINGS.ring, tokens: 8 };
+    this.initial = ringOf(ringSpace(settings), range(1, owners));
     // Background repair would hide a recovery that copies too little.
     const { hints: _, ...store } = SETTINGS.store!;
     const options = {
       ...SETTINGS,
       store: { ...store, antiEntropy: { kind: 'merkle', everyTicks: 1e9 } as const },
-      membership: { ...SETTINGS.membership, introducers: all },
       ring: {
         settings,
-        initial: ringOf(ringSpace(settings), range(1, owners)),
+        initial: this.initial,
         reportsHealth: true,
       },
     };
     const create = (host: Host) => {
-      const node = new Node(host, options);
+      const introducers = all.filter((other) => other !== host.self);
+      const node = new Node(host, {
+        ...options,
+        membership: { ...SETTINGS.membership, introducers },
+      });
       this.nodes.set(host.self, node);
       return node;
     };

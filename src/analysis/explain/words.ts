@@ -110,6 +110,8 @@ function ofMembersAndOperations(event: SimulationEvent, who: string): string {
     case 'command':
       if ('move' in event) {
         const { move, member, replaced } = event;
+        if (move === 'forceRemove')
+          return `${who} was told to force-remove ${listed(event.members!)}`;
         if (move === 'replaceOwner') return `${who} was told to replace ${replaced} by ${member}`;
         return `${who} was told to ${move === 'addOwner' ? 'add' : 'remove'} ${member}`;
       }

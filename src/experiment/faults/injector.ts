@@ -3,7 +3,7 @@
 import { type Address, nodeName } from '../../node/address';
 import { NewestRing, type RingPlan } from '../../node/ring/newest-ring';
 import type { RingChangedEvent } from '../../node/ring/ring-events';
-import type { RingCommand } from '../../node/ring/ring-messages';
+import type { ForceCommand, RingCommand } from '../../node/ring/ring-messages';
 import type { InvokedEvent } from '../../node/store/store-events';
 import type { TokenRing } from '../../node/ring/token-ring';
 import type { EventSink, EventView } from '../../node/events';
@@ -212,13 +212,23 @@ export class FaultInjector {
       return {
         addOwner,
         ...(replaces === undefined ? {} : { replaces }),
-        ...this.move(step, addOwner),
+        ...this.move(step, commandOf(step, addOwner)),
       };
     }
     if ('removeOwner' in step) {
-      return { removeOwner: step.removeOwner, ...this.move(step, step.removeOwner) };
+      return {
+        removeOwner: step.removeOwner,
+        ...this.move(step, commandOf(step, step.removeOwner)),
+      };
     }
+    if ('forceRemove' in step) return this.forceRemove(step);
     return { lose: step.lose };
+  }
+
+  private forceRemove(step: Of<'forceRemove'> & FaultStep): Action {
+    const members = this.nodesOf(step.forceRemove, step.id);
+    const sent = members.length === 0 ? {} : this.move(step, { kind: 'forceRemove', members });
+    return { forceRemove: { nodes: members }, ...sent };
   }
 
   private crash(step: Of<'crash'> & FaultStep, { id, at }: Occurrence): Action {
@@ -406,8 +416,8 @@ export class FaultInjector {
 
   /** Tells an owner of the ring who is to come or to go; returns whom, if there is one. */
   private move(
-    step: Of<'addOwner'> | Of<'removeOwner'>,
-    member: Address,
+    step: Of<'addOwner'> | Of<'removeOwner'> | Of<'forceRemove'>,
+    command: RingCommand | ForceCommand,
   ): { readonly by?: Address } {
     const { simulation, ring } = this;
     const owners = ring.current.owners.map(({ address }) => address).sort((a, b) => a - b);
@@ -415,7 +425,7 @@ export class FaultInjector {
       simulation.isUp(node),
     );
     if (by === undefined) return {};
-    simulation.command(by, commandOf(step, member));
+    simulation.command(by, command);
     return { by };
   }
 

@@ -7,6 +7,7 @@ import type { Refused } from './moves';
 import type { RingConsensus } from './ring-consensus';
 import type { RingEvent } from './ring-events';
 import type { ForcePrepare, RingMessage } from './ring-messages';
+import { participantsOf } from './ring-state';
 
 /** Retry periods during which the named nodes are probed. A node that has just started believes all peers down. */
 const PROBE_PERIODS = 2;
@@ -52,7 +53,13 @@ export class ForceRequests {
       this.end();
       return;
     }
-    const refused = forceRefusal(newest, members, this.options.isUp);
+    // A state decided since the request may have removed a named node already.
+    const remaining = participantsOf(newest).filter((node) => members.includes(node));
+    const refused = forceRefusal(
+      newest,
+      newest.epoch === epoch ? members : remaining,
+      this.options.isUp,
+    );
     if (refused !== undefined) this.abandon(refused);
     else if (members.length === 0 || age >= PROBE_PERIODS) {
       const state = forcedState(newest, members, this.options.replicas);

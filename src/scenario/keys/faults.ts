@@ -112,6 +112,12 @@ export const FAULTS = {
     by,
   }),
   removeOwner: onOne('The operator removes an owner from the ring.', 'node', moved, { by }),
+  forceRemove: onNodes(
+    nodeTarget(
+      'The operator force-removes dead owners, which needs no majority. Writes that only they stored are lost.',
+    ),
+    { by },
+  ),
   disk: onNodes(
     nodeTarget('Disks of nodes go wrong.'),
     {

@@ -2,7 +2,7 @@
 
 import { exposureOf } from '../../../src/node/ring/diagnosis';
 import { swimMessages } from '../../../src/node/membership/swim/swim-messages';
-import { votersOf } from '../../../src/node/ring/ring-state';
+import { ringOfOwners, stateAfter, votersOf } from '../../../src/node/ring/ring-state';
 import { RandomRoot } from '../../../src/simulation/random';
 import { range } from '../../support/course-logs';
 import { KEYS, RecoveryCluster } from '../../support/recovery-cluster';
@@ -147,6 +147,22 @@ describe('wiped owners', () => {
   });
 });
 
+test('a named owner may finish leaving while the command is in progress', () => {
+  const cluster = new RecoveryCluster(5).crash(5).run(SETTLE).drop([1], ['ringAccepted']);
+  cluster.command(2, { kind: 'removeOwner', member: 5 }).run(SETTLE).crash(1).run(0.1);
+  cluster.drop([2], ['ringStreamed']).run(SETTLE);
+  expect(cluster.rings()).toEqual(['n1 n2 n3 n4 n5, moving']);
+  expect(cluster.force(3, 1, 5).run(10).heal().run(SETTLE).rings()).toEqual(['n2 n3 n4']);
+});
+
+test('a write acknowledged by a single owner is on a quorum once the ring has grown', () => {
+  const cluster = new RecoveryCluster(1).drop([1], ['ringStreamed']);
+  cluster.command(1, { kind: 'addOwner', member: 2 }).run(SETTLE);
+  const acknowledged = writeWithout(cluster, 1, [2]);
+  cluster.drop([2, 3], ['offer']).command(1, { kind: 'addOwner', member: 3 }).run(SETTLE);
+  expect(withCopies(cluster, 'new', 2)).toEqual(expect.arrayContaining(acknowledged));
+});
+
 test('one node that is down is diagnosed by what it blocks', () => {
   const cluster = new RecoveryCluster(4).crash(4, 5).run(SETTLE);
   expect(cluster.problems(1)).toEqual(['ownerDown 4']);
@@ -219,11 +235,16 @@ test.each(range(1, 6))(
         alive.splice(random.below(alive.length), 1),
       ),
     );
-    const surviving = withCopies(cluster.run(SETTLE), 'new', 1).filter((key) =>
-      acknowledged.includes(key),
-    );
-    const { state, isUp } = cluster.facts(pick());
-    const dead = votersOf(state).filter((node) => !isUp(node));
+    const { state } = cluster.run(SETTLE).facts(pick());
+    // The dead owners may have decided to end the movement; its leaving replicas then drop their copies.
+    const ring = ringOfOwners(cluster.initial, stateAfter(state));
+    const surviving = acknowledged.filter((key) => {
+      const holders = cluster.holders(key, 'new');
+      return ring.preferenceList(key, 3).some(({ address }) => holders.includes(address));
+    });
+    const deadOwners = () =>
+      votersOf(cluster.facts(pick()).state).filter((node) => !cluster.kernel.isUp(node));
+    const dead = deadOwners();
     cluster.force(pick(), ...dead).force(pick(), ...dead);
     for (const seconds of [2 + random.below(2100) / 1000, random.below(100) / 1000]) {
       const node = pick();
@@ -232,7 +253,7 @@ test.each(range(1, 6))(
     // A restart may have discarded the commands.
     cluster
       .run(SETTLE)
-      .force(pick(), ...dead)
+      .force(pick(), ...deadOwners())
       .run(SETTLE)
       .start(...dead)
       .run(SETTLE);
