@@ -4,7 +4,6 @@ import type { StartupEvent } from '../node/cluster/cluster-events';
 import type { RecordedEvent } from '../node/message';
 import { nodeEvents } from '../node/node';
 import type { RingStatus } from '../node/ring/ring-status';
-import type { ServedEvent } from '../node/store/store-events';
 import { onOneLine } from '../scenario/input-error';
 import type { WithIds } from '../server/node-ids';
 import { print, printLine } from './terminal';
@@ -40,7 +39,7 @@ export class ServeLog {
     ring: () => RingStatus | undefined,
   ): void {
     const { kind } = event;
-    if (kind === 'served' && (event as ServedEvent).reason === 'full') this.sayFull();
+    if (kind === 'diskFull') this.sayFull(nodeEvents.plain(event));
     if (kind === 'startup') {
       const { step, text } = event as StartupEvent;
       // The command reports a halt when the node has stopped.
@@ -55,11 +54,11 @@ export class ServeLog {
     if (text !== undefined) this.say(kind, text, fields);
   }
 
-  private sayFull(): void {
+  private sayFull(fields: Fields): void {
     const now = performance.now();
     if (now - this.saidFullAt < FULL_AGAIN_MS) return;
     this.saidFullAt = now;
-    this.say('diskFull', 'the disk is full: writes are refused until there is room');
+    this.say('diskFull', `the disk is full: ${diskError(fields)}; free some space`, fields);
   }
 }
 
@@ -86,9 +85,13 @@ const WORDS: ReadonlyMap<string, Words> = new Map(
       `the last ${String(bytes)} bytes of the log were cut short, and are left out`,
     storageDamaged: ({ file }) => `${String(file)} is damaged and was set aside`,
     storageNewer: ({ file }) => `${String(file)} was written by a later version`,
-    diskFailed: ({ operation, file }) => `the disk failed: ${String(operation)} ${String(file)}`,
+    diskFailed: (fields) => `the disk failed: ${diskError(fields)}`,
   }),
 );
+
+function diskError({ operation, file, code }: Fields): string {
+  return `${String(operation)} ${String(file)} (${String(code)})`;
+}
 
 function ringInWords({ owners, movement }: WithIds<RingStatus>): string {
   const change = movement === undefined ? '' : `; ${movement.member} ${movement.change}`;

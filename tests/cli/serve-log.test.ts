@@ -1,22 +1,27 @@
-import type { ServedEvent } from '../../src/node/store/store-events';
 import { ServeLog } from '../../src/cli/serve-log';
+import type { StorageEvent } from '../../src/node/storage/storage-events';
 
-test('a full disk is told of once a minute, however many writes are refused', () => {
+test('disk errors are logged with their code, and a full disk once a minute', () => {
   jest.useFakeTimers();
   const lines: string[] = [];
   jest.spyOn(process.stdout, 'write').mockImplementation((text) => lines.push(String(text)) > 0);
   const log = new ServeLog('node1', 'json');
-  const write = (reason: ServedEvent['reason']) => {
-    const served = { kind: 'served', reason } as ServedEvent;
+  const fail = (kind: 'diskFull' | 'diskFailed', code: string) => {
+    const event: StorageEvent = { kind, operation: 'append', file: 'log', code };
     log.sayEvent(
-      served,
+      event,
       (value) => value as never,
       () => undefined,
     );
   };
-  for (const reason of ['', 'exists', 'full', 'full'] as const) write(reason);
+  fail('diskFull', 'ENOSPC');
+  fail('diskFull', 'ENOSPC');
   jest.advanceTimersByTime(60_000);
-  write('full');
-  const told = lines.map((line) => (JSON.parse(line) as { event: string }).event);
-  expect(told).toEqual(['diskFull', 'diskFull']);
+  fail('diskFull', 'EDQUOT');
+  fail('diskFailed', 'EIO');
+  expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
+    { event: 'diskFull', text: 'the disk is full: append log (ENOSPC); free some space' },
+    { event: 'diskFull', fields: { code: 'EDQUOT' } },
+    { event: 'diskFailed', text: 'the disk failed: append log (EIO)' },
+  ]);
 });
