@@ -13,6 +13,7 @@ import { type Declarations, declarationsOf } from './declared-flags';
 import { diff } from './diff-command';
 import { explain } from './explain-command';
 import { flagProblem } from './flag-problems';
+import { fork } from './fork-command';
 import { grade } from './grade-command';
 import { init } from './init-command';
 import { kv } from './kv-command';
@@ -55,6 +56,7 @@ const COMMANDS: readonly Command[] = [
   cluster,
   owners,
   salvage,
+  fork,
   kv,
   load,
   completionOf(() => COMMANDS),

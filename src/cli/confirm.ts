@@ -8,7 +8,7 @@ import { printProse } from './terminal';
 export const YES_FLAG = {
   type: 'boolean',
   default: false,
-  describe: 'Proceed without asking for confirmation',
+  describe: 'Skip the confirmation',
 } as const;
 
 /**

@@ -2,10 +2,10 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Identity } from '../node/cluster/identity';
 import { applySalvage, diagnose } from '../node/storage/salvage';
 import type { FileReport } from '../node/storage/salvage-reader';
 import { InputError, InputErrors } from '../scenario/input-error';
-import type { Identity } from '../server/identity';
 import { command, requireNoWords } from './command';
 import { confirm, YES_FLAG } from './confirm';
 import { PROGRAM } from './program-name';

@@ -1,7 +1,6 @@
 /** Access to the data directory of a stopped node, for offline commands. */
 
-import { lockFolder } from '../server/folder-lock';
-import { type Identity, readIdentity } from '../server/identity';
+import type { Identity } from '../node/cluster/identity';
 import { InputError } from '../scenario/input-error';
 
 /**
@@ -13,17 +12,20 @@ export async function withStoppedNode(
   action: (identity: Identity) => Promise<void>,
 ): Promise<void> {
   // Checked first, because locking would create a mistyped directory.
-  requireIdentity(directory);
+  await requireIdentity(directory);
+  const { lockFolder } = await import('../server/folder-lock.js');
   const lock = await lockFolder(directory);
   try {
-    await action(requireIdentity(directory));
+    await action(await requireIdentity(directory));
   } finally {
     lock.close();
   }
 }
 
-function requireIdentity(directory: string): Identity {
+async function requireIdentity(directory: string): Promise<Identity> {
+  // Imported on demand, because it loads zod.
+  const { readIdentity } = await import('../server/identity.js');
   const identity = readIdentity(directory);
   if (identity !== undefined) return identity;
-  throw new InputError(directory, 'has no node.json; give the --data-dir of a node');
+  throw new InputError(directory, 'has no node.json of a cluster member; check --data-dir');
 }

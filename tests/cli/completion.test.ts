@@ -40,6 +40,7 @@ const COMMANDS = [
   'conformance',
   'diff',
   'explain',
+  'fork',
   'grade',
   'init',
   'kv',
