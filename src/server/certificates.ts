@@ -2,6 +2,7 @@
 
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, createServer, type Server, TLSSocket } from 'node:tls';
+import type { Contact } from '../node/cluster/identity';
 
 /** Texts in PEM. */
 export interface Certificates {
@@ -11,10 +12,7 @@ export interface Certificates {
   readonly ca?: Uint8Array | undefined;
 }
 
-export interface Contact {
-  readonly host: string;
-  readonly port: number;
-}
+export type { Contact };
 
 const HANDSHAKE_MS = 10_000;
 

@@ -1,5 +1,6 @@
 /** What servers for clients need of the store behind them. Each `done` is called once, and never before the call returns. */
 
+import type { KeyPage } from '../node/router/cluster-scan';
 import type { Info } from './info';
 
 /** What became of an operation. */
@@ -16,11 +17,7 @@ export type Answer =
 /** A scan cursor is a ring token. */
 export const CURSOR_MAX = 0xffff_ffff;
 
-export interface KeyPage {
-  readonly keys: readonly string[];
-  /** Where the next page begins; 0 after the last. */
-  readonly next: number;
-}
+export type { KeyPage };
 
 /**
  * Keys are text, 1 to 1,024 bytes of UTF-8 that do not begin with U+0000. Values are bytes, given as text with a

@@ -8,7 +8,6 @@ const OUT_OF_MEMORY = 'out of memory';
 const ADVICE: Readonly<Record<string, string>> = {
   [OUT_OF_MEMORY]: 'a node is at its memory limit; delete keys or give the nodes more memory',
   'clock skew': "a node's clock disagrees with its peers; try another node and check /healthz",
-  'not serving': 'this node rejects requests; try another node and check /healthz for the cause',
 };
 /** Bounds the size of the error reply to a multi-key write. */
 const NAMED_KEYS_MAX = 1_000;

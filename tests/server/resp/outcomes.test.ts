@@ -15,9 +15,9 @@ test.each<[string, Answer[]]>([
   expect(writesProblem(keys, answers)).toMatch(new RegExp(`^-${code} .*delete keys`));
 });
 
-test.each(['clock skew', 'not serving'])('%s points to /healthz', (reason) => {
+test('clock skew points to /healthz', () => {
   for (const reply of [readProblem, writeProblem]) {
-    expect(reply({ outcome: 'failed', reason })).toMatch(/^-UNAVAILABLE .*\/healthz/);
+    expect(reply({ outcome: 'failed', reason: 'clock skew' })).toMatch(/^-UNAVAILABLE .*\/healthz/);
   }
 });
 
