@@ -199,11 +199,6 @@ export class Node implements Program {
     return this.store!.writerOf(key);
   }
 
-  /** A version for a write, above all that this node's store has seen. */
-  stamp(): Version {
-    return this.store!.stamp();
-  }
-
   /** The version and TTL of a client's write; see `Store.writeOptions`. */
   writeOptions(key: string, expiresAt: number | undefined, above?: Version): OperationOptions {
     return this.store!.writeOptions(key, expiresAt, above);

@@ -3,7 +3,9 @@
 import { ringPlan, type Scenario } from '../../scenario/scenario';
 import type { EventSink } from '../../node/events';
 import { Copies } from './copies';
+import { earlyExpiryTicks } from './early-expiry';
 import { Forgotten } from './forgotten';
+import { Ledger } from './ledger';
 import { QuorumsKeepAcknowledged } from './quorums-keep-acknowledged';
 import { WritesReachQuorum } from './writes-reach-quorum';
 
@@ -27,6 +29,10 @@ export class Folds {
   /** @param wanted nodes that are to hold a key */
   copies(wanted: number): Copies {
     return this.once(wanted, () => new Copies(wanted, ringPlan(this.cluster)));
+  }
+
+  ledger(scenario: Scenario): Ledger {
+    return this.once(Ledger, () => new Ledger(earlyExpiryTicks(scenario)));
   }
 
   forgotten(): Forgotten {

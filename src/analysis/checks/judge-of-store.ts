@@ -8,7 +8,6 @@ import { acknowledgedWritesSurvive } from './acknowledged-writes-survive';
 import { Availability } from './availability';
 import { deletesStayDeleted } from './deletes-stay-deleted';
 import type { Folds } from './folds';
-import { Ledger } from './ledger';
 import { OneVersionPerRequest } from './one-version-per-request';
 import { ScriptedOutcomes } from './outcome';
 import { QuorumsMeet } from './quorums-meet';
@@ -52,21 +51,22 @@ const INVARIANTS = {
 
 export function judgeOfStore(
   expectation: StoreExpectation,
-  { cluster }: Scenario,
+  scenario: Scenario,
   folds: Folds,
   { settleTicks, mergeTicks }: Patience,
 ): StoreJudge {
+  const { cluster } = scenario;
   switch (expectation.check) {
     case 'replicated': {
       const copies = folds.copies(expectation.copies ?? cluster.store?.replicas ?? 0);
       return (_run, now) => replicated(copies, now, settleTicks, mergeTicks);
     }
     case 'acknowledgedWritesSurvive': {
-      const ledger = folds.of(Ledger);
+      const ledger = folds.ledger(scenario);
       return () => acknowledgedWritesSurvive(ledger);
     }
     case 'deletesStayDeleted': {
-      const ledger = folds.of(Ledger);
+      const ledger = folds.ledger(scenario);
       return () => deletesStayDeleted(ledger);
     }
     case 'replicasAgree': {

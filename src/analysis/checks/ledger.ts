@@ -108,6 +108,9 @@ export class Ledger implements EventSink {
   /** The oldest first. */
   private readonly unknown: UnknownValue[] = [];
 
+  /** @param earlyExpiryTicks how early wrong clocks may expire a value; earlier is a lost write */
+  constructor(private readonly earlyExpiryTicks = Infinity) {}
+
   on(event: EventView): void {
     if (event.kind === 'crashed' || event.kind === 'stopped') {
       this.abandon(event);
@@ -187,7 +190,9 @@ export class Ledger implements EventSink {
     if (mayStand(key.writes.get(value), newest.begunAt) || key.unknown.has(value)) return;
     const expiresFrom = value === undefined ? firstExpiry(key, newest.begunAt) : Infinity;
     if (expiresFrom <= event.time) return;
-    if (expiresFrom < Infinity && this.areClocksOff) {
+    const isNearExpiry =
+      expiresFrom < Infinity && expiresFrom - event.time <= this.earlyExpiryTicks;
+    if (isNearExpiry && this.areClocksOff) {
       this.openByClocks++;
       return;
     }

@@ -1,6 +1,7 @@
 /** The passes over a run that explain one of its events. The caller runs the scenario for each. */
 
 import type { RunRecord } from '../../history/run';
+import { earlyExpiryTicks } from '../checks/early-expiry';
 import { Ledger } from '../checks/ledger';
 import type { SimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/scenario';
@@ -26,7 +27,7 @@ export function* explainEvent(
   scenario: Scenario,
   id: number,
 ): Passes<Told | { readonly events: number }> {
-  const ledger = new Ledger();
+  const ledger = new Ledger(earlyExpiryTicks(scenario));
   const ancestry = yield* firstPass(scenario, id, [ledger]);
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };

@@ -116,8 +116,10 @@ export class ClockGuard implements StoreClock {
     const message = received as ClockMessage;
     switch (message.kind) {
       case 'clockProbe': {
-        const wall = Math.max(0, this.host.wallNow());
-        this.send(from, { ...message, kind: 'clockReply', wall, state: this.currentState() });
+        const wall = this.host.wallNow();
+        const state = this.currentState();
+        // A time before the epoch cannot be encoded.
+        if (wall >= 0) this.send(from, { ...message, kind: 'clockReply', wall, state });
         return true;
       }
       case 'clockReply':

@@ -33,14 +33,14 @@ export type ClockEvent =
 const probe = { sentAt: counter, boot: counter };
 
 export const clockMessages = Catalogue.of<ClockMessage>({
-  clockProbe: { number: 230, fields: probe },
+  clockProbe: { number: 200, fields: probe },
   clockReply: {
-    number: 231,
+    number: 201,
     fields: { ...probe, wall: counter, state: oneOf('unchecked', 'ok', 'skewed') },
   },
 });
 
 export const clockEvents = Catalogue.of<ClockEvent>({
-  clockSkewed: { number: 230, fields: { direction: oneOf('ahead', 'behind'), ticks: counter } },
-  clockRecovered: { number: 231, fields: {} },
+  clockSkewed: { number: 200, fields: { direction: oneOf('ahead', 'behind'), ticks: counter } },
+  clockRecovered: { number: 201, fields: {} },
 });

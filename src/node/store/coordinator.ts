@@ -101,6 +101,8 @@ interface OperationInProgress {
   readonly deadline: TimerId;
   /** When that is, on the monotonic clock. */
   readonly endsAt: number;
+  /** Estimated memory use, including the values in its replies. */
+  bytes: number;
 }
 
 /** How an operation ends. */
@@ -192,13 +194,14 @@ export class Coordinator {
       done: [],
       repair: undefined,
       outcome: undefined,
+      bytes: 0,
       number,
       deadline,
       endsAt: this.host.monotonicNow() + operationTimeoutTicks,
     };
     this.inProgress.set(operation, progress);
     this.byNumber.set(number, progress);
-    this.bytes += operationBytes(operation);
+    this.retain(progress, OPERATION_OVERHEAD_BYTES + recordBytes(key, operation));
     this.ask(progress, first);
   }
 
@@ -210,6 +213,7 @@ export class Coordinator {
     // To a node that was held up answers may come before its timer: whoever gave one may have lost its disk since.
     if (this.host.monotonicNow() > progress.endsAt) return;
     progress.answers.push({ from, reply });
+    this.retain(progress, reply.found[0]?.value.length ?? 0);
     for (const { version } of reply.found) this.clock.observe(version);
     const counts = isRead(operation) ? reply.reason !== 'wrong epoch' : reply.ok;
     if (counts) done.push(from);
@@ -273,6 +277,11 @@ export class Coordinator {
     const rank = ({ address }: Target) =>
       address === this.host.self ? 0 : this.view.isUp(address) ? 1 : 2;
     return [...targets].sort((a, b) => rank(a) - rank(b)).slice(0, required);
+  }
+
+  private retain(progress: OperationInProgress, bytes: number): void {
+    progress.bytes += bytes;
+    this.bytes += bytes;
   }
 
   private ask({ request }: OperationInProgress, targets: readonly Target[]): void {
@@ -397,7 +406,7 @@ export class Coordinator {
     this.host.cancel(deadline);
     if (askingOthers !== undefined) this.host.cancel(askingOthers);
     this.byNumber.delete(number);
-    this.bytes -= operationBytes(operation);
+    this.bytes -= progress.bytes;
     if (progress.repair !== undefined) this.repairs.delete(progress);
     if (!this.isMended(progress)) return;
     const record = newestFound(answers);
@@ -584,10 +593,6 @@ function noteHeld({ answers }: OperationInProgress, node: Address, record: Store
 
 function storesValue({ operation }: Operation): boolean {
   return operation === 'create' || operation === 'update' || operation === 'put';
-}
-
-function operationBytes(operation: Operation): number {
-  return OPERATION_OVERHEAD_BYTES + recordBytes(operation.key, operation);
 }
 
 function isStamped({ options }: Operation): boolean {

@@ -155,7 +155,7 @@ export const storeEvents = Catalogue.of<StoreEvent>({
   hintExpired: { number: 72, fields: ofHint },
   repairing: { number: 73, fields: { key: keyField, to: address, version: versionField } },
   rebuilt: { number: 75, fields: {} },
-  memoryFull: { number: 232, fields: {} },
+  memoryFull: { number: 202, fields: {} },
   purged: { number: 74, fields: { key: keyField, version: versionField } },
   synced: { number: 79, fields: { with: address, differing: unsigned(0xffff_ffff) } },
 });

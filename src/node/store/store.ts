@@ -368,11 +368,6 @@ export class Store {
     return replicas.find(({ address }) => isUp(address))?.address ?? self;
   }
 
-  /** A version for a write, above all that this node has seen. */
-  stamp(): Version {
-    return this.clock.stamp();
-  }
-
   /**
    * Stamps a client's write, above the local version of its key even if that is in the future.
    * @param expiresAt on the wall clock

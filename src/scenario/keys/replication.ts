@@ -117,10 +117,14 @@ const settings = map(
       'Tombstones and expired values are forgotten this long after the write, or once every replica has heard of them.',
       { without: 'never', becomes: 'graceTicks' },
     ),
-    maxMemory: size(
-      "Estimated size of a node's records above which writes fail with `out of memory`. `serve` derives its default from the heap limit.",
-      { max: MEMORY_BYTES_MAX, without: 'no limit', becomes: 'maxMemoryBytes' },
-    ),
+    maxMemory: {
+      ...size(
+        "Estimated size of a node's records above which writes fail with `out of memory`. `serve` derives its default from the heap limit.",
+        { max: MEMORY_BYTES_MAX, without: 'no limit', becomes: 'maxMemoryBytes' },
+      ),
+      // The default validator stops at 31 bits.
+      shape: `whole(1, ${MEMORY_BYTES_MAX})`,
+    },
     forgetUnheard: flag(
       'Whether tombstones are forgotten although a replica has not heard of them (true to show why not: S08).',
       { without: false },

@@ -16,8 +16,8 @@ function setUp(graceTicks?: number) {
   const host = new FakeHost(1);
   const stored = new Map<string, StoredRecord>();
   const told: string[] = [];
-  const state = { backlog: 0, isTrusted: true };
-  const clock = { ...unguardedClock(host), isTrusted: () => state.isTrusted };
+  const state = { backlog: 0 };
+  const clock = unguardedClock(host);
   const listener = {
     get: (key: string) => stored.get(key),
     backlog: () => state.backlog,
@@ -119,4 +119,25 @@ test.each([
 test('other timers are not its own', () => {
   const { lifetimes } = setUp();
   expect(lifetimes.onTimer({ name: 'offer', layer: 'store' }, 1)).toBe(false);
+});
+
+test('mass expiry shares timers, runs in batches and waits for storage', () => {
+  const { host, state, put, runUntil } = setUp();
+  for (let i = 0; i < 3000; i++) put(`k${i}`, valueOf(1, 1000));
+  expect(host.timers).toHaveLength(1001);
+  state.backlog = 250;
+  expect(runUntil(1010)).toEqual([]);
+  state.backlog = 0;
+  expect(runUntil(1011)).toHaveLength(250);
+  expect(runUntil(1030)).toHaveLength(2750);
+  expect(host.timers).toEqual([]);
+});
+
+test('distant expiries share few timers, and are neither early nor a second late', () => {
+  const { host, put, runUntil } = setUp();
+  for (let i = 0; i < 2000; i++) put(`k${i}`, valueOf(1, 1e9 + 1000 * i));
+  expect(host.timers.length).toBeLessThan(1005);
+  put('k', valueOf(1, 300_500));
+  host.now = 300_400;
+  expect(runUntil(301_100)).toEqual(['301000: k expires']);
 });

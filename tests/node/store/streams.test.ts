@@ -47,7 +47,7 @@ class Node {
       if (this.storing === undefined) then();
       else this.storing.push(then);
     };
-    const replica = { get, afterWrites };
+    const replica = { get, afterWrites, memory: { isExhausted: false } };
     const exchange = new Exchange(host, { offerRetryTicks: RETRY }, replica as unknown as Replica);
     const state = { replica: replica as unknown as Replica, index, exchange };
     this.streams = new Streams(host, RETRY, state, {

@@ -129,3 +129,20 @@ test('whatever is lost and whoever restarts, no deleted value is back and all is
   });
   fc.assert(property, { seed: 1, numRuns: tries(200) });
 });
+
+test.each([[[1]], [[1, 2]]])('a large purge on nodes %j runs in paced batches', (nodes) => {
+  const keys = Array.from({ length: 5000 }, (_, i) => `key ${i}`);
+  const world = stores({ offerRetryTicks: 2000 })
+    .start(...nodes)
+    .see()
+    .fill(keys, recordOf(1, true))
+    .reload();
+  const { stored } = world.world.host(1);
+  let largestBatch = 0;
+  for (let tick = 0; tick < 5000; tick++) {
+    const before = stored.size;
+    world.run(1);
+    largestBatch = Math.max(largestBatch, before - stored.size);
+  }
+  expect([stored.size, largestBatch]).toEqual([0, 1000]);
+});

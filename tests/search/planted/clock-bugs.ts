@@ -1,0 +1,21 @@
+/** Reverts of the clock guard. A search finds them only in a scenario that enables the guard. */
+
+import type { PlantedBug } from './bugs';
+
+export const CLOCK_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'stamps from the future',
+    effect: 'A node stores writes stamped by its fast clock, which no other replica accepts.',
+    file: 'node.ts',
+    right: 'const store = new Store(host, options.store, {',
+    wrong: `this.clockGuard = undefined;
+      const store = new Store(host, { ...options.store, clockGuard: false }, {`,
+  },
+  {
+    name: 'expiry by a fast clock',
+    effect: 'A replica expires values early, and repair spreads its tombstones.',
+    file: 'store/replica.ts',
+    right: 'new Lifetimes(host, options, clock, {',
+    wrong: 'new Lifetimes(host, options, unguardedClock(host), {',
+  },
+];

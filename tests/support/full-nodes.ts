@@ -1,0 +1,99 @@
+/** Whole nodes on fake hosts, with a fixed ring and a client that stamps like the router. */
+
+import type { Address } from '../../src/node/address';
+import { Node, nodeMessages, type NodeOptions } from '../../src/node/node';
+import { ringOf } from '../../src/node/ring/ring-of';
+import { ringSpace } from '../../src/node/ring/ring-space';
+import type { Version } from '../../src/node/store/record';
+import type { StoreOptions } from '../../src/node/store/store';
+import type { Answer, Operation } from '../../src/node/store/store-messages';
+import { cluster } from '../../src/scenario/cluster';
+import { FakeWorld } from './protocol-world';
+
+const CLIENT = 1000;
+/** The wall clock at tick 0, which leaves room for steps back. */
+const EPOCH = 1_000_000_000;
+
+const STORE: StoreOptions = {
+  replicas: 3,
+  readQuorum: 2,
+  writeQuorum: 2,
+  startsSmall: true,
+  operationTimeoutTicks: 10,
+  offerRetryTicks: 5,
+  clock: 'hybrid',
+  maxClockOffsetTicks: 100,
+  readRepair: 'blocking',
+  antiEntropy: { kind: 'merkle', everyTicks: 20 },
+  graceTicks: 1000,
+};
+
+export class FullNodes extends FakeWorld<Node> {
+  private requests = 0;
+
+  constructor(
+    nodes: number,
+    storeOf: (node: Address) => Partial<StoreOptions>,
+    isLegacyPeer?: NodeOptions['isLegacyPeer'],
+  ) {
+    const all = Array.from({ length: nodes }, (_, i) => i + 1);
+    const { membership, ring: settings } = cluster({
+      nodes: 3,
+      durationTicks: 100,
+      store: true,
+      ring: { policy: 'operator', hash: 'murmur3' },
+    }).cluster;
+    const ring = { settings, initial: ringOf(ringSpace(settings), all) };
+    super(
+      (host) =>
+        new Node(host, {
+          membership,
+          ring,
+          store: { ...STORE, ...storeOf(host.self) },
+          isLegacyPeer,
+        }),
+      (host) => (host.wallAhead = EPOCH),
+    );
+    this.start(...all).run(20);
+  }
+
+  /** Sets wall clocks to this many ticks ahead of the true time. */
+  skew(ticks: number, ...nodes: Address[]): this {
+    for (const node of nodes) this.host(node).wallAhead = EPOCH + ticks;
+    return this;
+  }
+
+  put(
+    at: Address,
+    key: string,
+    value: string,
+    { ttl, above }: { ttl?: number; above?: Version } = {},
+  ): Answer {
+    const expiresAt = ttl === undefined ? undefined : this.host(at).wallNow() + ttl;
+    const options = this.program(at).writeOptions(key, expiresAt, above);
+    return this.operate(at, { operation: 'put', key, value, options });
+  }
+
+  delete(at: Address, key: string): Answer {
+    const options = this.program(at).writeOptions(key, undefined);
+    return this.operate(at, { operation: 'delete', key, value: '', options });
+  }
+
+  /** The value, or the reason why there is none. */
+  get(at: Address, key: string): string {
+    const { outcome, value, reason } = this.operate(at, { operation: 'read', key, value: '' });
+    return outcome === 'ok' ? value : reason;
+  }
+
+  operate(at: Address, fields: Omit<Operation, 'kind' | 'client' | 'request'>): Answer {
+    const since = this.history.length;
+    const operation = { kind: 'operation', client: CLIENT, request: ++this.requests, ...fields };
+    this.program(at).onMessage(CLIENT, nodeMessages.decode(nodeMessages.encode(operation))!);
+    this.run(STORE.operationTimeoutTicks + 1);
+    return this.sentOf('answer', since)[0]!.message as Answer;
+  }
+
+  store(node: Address) {
+    return this.program(node).status().store!;
+  }
+}
