@@ -136,6 +136,8 @@ export type {
   NoteEvent,
   OutcomeEvent,
   PurgedEvent,
+  PeerFailedEvent,
+  StartupEvent,
   RebuiltEvent,
   RecalledEvent,
   RecoveredEvent,

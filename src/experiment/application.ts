@@ -8,7 +8,8 @@ import type { Host } from '../node/host';
 import type { ViewStore } from '../node/membership/membership-protocol';
 import { protocolOf, usersProtocolOf } from '../node/membership/protocols';
 import { Catalogue } from '../node/message';
-import { Node, nodeEvents, nodeMessages } from '../node/node';
+import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogues';
+import { Node, nodeMessages } from '../node/node';
 import { ringOf } from '../node/ring/ring-of';
 import type { RingOptions } from '../node/ring/ring-policy';
 import { allNodes, ringPlan, type Scenario, startingNodes, startTick } from '../scenario/scenario';
@@ -20,6 +21,7 @@ import { ClientRunner } from './workload/client-runner';
 import { clientsOf, COORDINATOR } from '../scenario/clients';
 import { ScriptRunner } from './workload/operations';
 import type { OperationStep } from '../scenario/script';
+import { Deployment } from './production/deployment';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 
@@ -38,6 +40,8 @@ export class Application {
   readonly simulation: Kernel;
   /** Where the scenario runs a protocol of a user: whose it is, and what it is at. */
   readonly users: { readonly origin: string; readonly handled: LastHandled } | undefined;
+  /** Present under the production preset. */
+  readonly deployment: Deployment | undefined;
   private readonly messages: Catalogue;
   private readonly timeline: CourseTimeline;
   private readonly script: ScriptRunner;
@@ -56,16 +60,16 @@ export class Application {
     const views = this.viewStore();
     const clientSetting = clientSettingOf(scenario, nodeOptions.ring);
     const users = usersProtocolOf(cluster.membership);
-    this.messages =
-      users === undefined ? nodeMessages : Catalogue.union(nodeMessages, users.messages);
+    const builtIn = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
+    this.messages = users === undefined ? builtIn : Catalogue.union(builtIn, users.messages);
     const program = {
       messages: this.messages,
-      events: nodeEvents,
+      events: clusterNodeEvents,
       bytesOf: protocolOf(cluster.membership).bytesOf?.(cluster.membership),
       create: (host: Host) =>
         isClient(host.self)
           ? clientProgram(host, clientSetting!)
-          : new Node(host, nodeOptions, views),
+          : (this.deployment?.createProgram(host) ?? new Node(host, nodeOptions, views)),
     };
     const { nodes, nodeOrder } = cluster;
     // Ours are known to leave messages as they are.
@@ -81,6 +85,7 @@ export class Application {
       isCompared: options.isCompared ?? true,
       ...(clientSetting === undefined ? {} : { clients: clientSetting.clients?.count ?? 0 }),
     });
+    this.deployment = cluster.preset && new Deployment(this.simulation, scenario);
     if (users !== undefined) {
       this.users = { origin: users.origin!, handled: new LastHandled(this.messages) };
       this.simulation.subscribe(this.users.handled);
@@ -95,7 +100,7 @@ export class Application {
     this.queueStarts();
     this.timeline = this.resolveTimeline();
     const { introducers } = cluster.membership;
-    const known = { nodes, introducers, ring: plan };
+    const known = { nodes, introducers, ring: plan, deployment: this.deployment };
     this.faults = new FaultInjector(this.simulation, known, this.timeline.faults);
     const { coordinator = 'node' } = cluster;
     this.script = new ScriptRunner(this.simulation, this.timeline, {

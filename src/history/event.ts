@@ -294,6 +294,22 @@ export interface RebuiltEvent extends NodeEvent {
   readonly kind: 'rebuilt';
 }
 
+/** `node` reached a step of bootstrap or admission (production preset only). */
+export interface StartupEvent extends NodeEvent {
+  readonly kind: 'startup';
+  readonly step: 'waiting' | 'created' | 'joined' | 'rolledBack' | 'reset' | 'restored' | 'halted';
+  /** The line that `serve` logs. */
+  readonly text: string;
+}
+
+/** `node` cannot connect to a peer (production preset only). */
+export interface PeerFailedEvent extends NodeEvent {
+  readonly kind: 'peerFailed';
+  readonly address: string;
+  /** Empty if the peer does not respond. */
+  readonly rejection: string;
+}
+
 /** `node` goes by another version of the operator's ring. */
 export interface RingChangedEvent extends NodeEvent {
   readonly kind: 'ringChanged';
@@ -416,6 +432,8 @@ export type SimulationEvent =
   | RepairingEvent
   | PurgedEvent
   | SyncedEvent
+  | StartupEvent
+  | PeerFailedEvent
   | RebuiltEvent
   | RecoveredEvent
   | RecalledEvent

@@ -57,6 +57,8 @@ const OUTCOMES = [
   'repairing',
   'purged',
   'synced',
+  'startup',
+  'peerFailed',
   'rebuilt',
   'ringChanged',
   'moveRefused',

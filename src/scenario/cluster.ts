@@ -22,6 +22,7 @@ import { requireFaults, requireHealed } from './require-faults';
 import { requireNetwork } from './require-network';
 import { requireOperations } from './require-operations';
 import { defaultReplicas, type GivenRing, presetOf, ringSettings } from './ring';
+import { requirePreset } from './require-preset';
 import { requireRing } from './require-ring';
 import type { Scenario } from './scenario';
 import { COURSE_STORE, requireStore } from './require-store';
@@ -171,6 +172,7 @@ export function requireSense(scenario: Scenario): void {
   whole('starts.ticks', built.starts.ticks, 1, TICKS_MAX);
   requireMembership(built.membership, built.nodes, 2 * leastTicks(network.delay));
   requireStart(built);
+  requirePreset(scenario);
   if (built.store !== undefined) requireStore(built.store);
   requireStorage(built);
   requireRing(built);
@@ -183,6 +185,7 @@ export function requireSense(scenario: Scenario): void {
   }
   requireNodes('later', built.later, built.nodes);
   requireFaults(faults, {
+    preset: built.preset,
     nodes: built.nodes,
     clients: clientsOf(
       built.coordinator ?? 'node',

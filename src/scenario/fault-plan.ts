@@ -37,6 +37,15 @@ export function fits({ node, data }: EventView, pattern: EventPattern): boolean 
 /** What a step does. With `for` it is undone so many ticks, 1 or more, later. */
 export type Action = Faults[keyof Faults];
 
+const INCIDENTS = ['backup', 'restore', 'clone', 'changeAddress'] as const;
+
+/** A fault that needs the production preset. */
+export type Incident = Faults[(typeof INCIDENTS)[number]];
+
+export function isIncident(action: Action): action is Incident {
+  return INCIDENTS.some((name) => name in action);
+}
+
 /** One thing that goes wrong. */
 export type FaultStep = Trigger & Action & StepName & Drawn;
 

@@ -1,7 +1,7 @@
 /** Whether a fault plan makes sense for a cluster. */
 
 import { type FieldRange, isFraction, isOfEachTime, numberIn, withNumbers } from './field-ranges';
-import type { Action, FaultStep, Target } from './fault-plan';
+import { type Action, type FaultStep, isIncident, type Target } from './fault-plan';
 import { healingNames, stepNames } from './step-names';
 import { type Address, nodeName } from '../node/address';
 import { RING_SIZE } from '../node/ring/course-hash';
@@ -9,7 +9,8 @@ import type { RingSettings } from '../node/ring/ring-settings';
 import type { StorageOptions } from '../node/storage/storage-options';
 import type { MembershipOptions } from '../node/membership/parameters';
 import { usersProtocolOf } from '../node/membership/protocols';
-import { nodeEvents, nodeMessages } from '../node/node';
+import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogues';
+import { nodeMessages } from '../node/node';
 import { KERNEL_EVENTS, RENAMED_EVENTS } from '../node/events';
 import { InputError, ofItem, shortened } from './input-error';
 import { hintOf } from './nearest-word';
@@ -20,6 +21,7 @@ import { faults } from './shapes';
 import { targets } from './value-shapes';
 
 interface Limits extends Hosts {
+  readonly preset?: 'production' | undefined;
   readonly durationTicks: number;
   readonly membership: MembershipOptions;
   readonly ring: RingSettings;
@@ -28,7 +30,7 @@ interface Limits extends Hosts {
 
 export const EVENT_KINDS = [
   ...Object.keys(KERNEL_EVENTS),
-  ...nodeEvents.kinds().map(({ name }) => name),
+  ...clusterNodeEvents.kinds().map(({ name }) => name),
   ...Object.keys(RENAMED_EVENTS),
 ];
 const TICKS_MAX = 0x7fff_ffff;
@@ -133,9 +135,11 @@ function requireTrigger(place: string, step: FaultStep, limits: Limits): void {
 }
 
 function requireAction(place: string, step: FaultStep, limits: Limits): void {
+  if (isIncident(step) && limits.preset === undefined)
+    throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
   // A client neither says goodbye nor has a disk.
   const struck =
-    'leave' in step || 'disk' in step || 'forceRemove' in step
+    'leave' in step || 'disk' in step || 'forceRemove' in step || isIncident(step)
       ? { ...limits, clients: [] }
       : limits;
   for (const target of targetsOf(step)) requireTarget(place, target, struck);
@@ -165,9 +169,14 @@ function requireAction(place: string, step: FaultStep, limits: Limits): void {
 }
 
 /** @throws InputError for a kind of message that no node sends */
-function requireMessages(place: string, named: readonly string[], { membership }: Limits): void {
+function requireMessages(
+  place: string,
+  named: readonly string[],
+  { membership, preset }: Limits,
+): void {
   const own = usersProtocolOf(membership)?.messages.kinds() ?? [];
-  const known = [...nodeMessages.kinds(), ...own].map(({ name }) => name);
+  const builtIn = preset === undefined ? nodeMessages : clusterNodeMessages;
+  const known = [...builtIn.kinds(), ...own].map(({ name }) => name);
   const unknown = named.find((name) => !known.includes(name));
   if (unknown === undefined) return;
   const asked = JSON.stringify(shortened(unknown));

@@ -285,6 +285,48 @@ export interface Faults {
     /** ... in one of the bytes from the first to the second; in any unless given. */
     readonly bytes?: readonly [number, number];
   };
+  /**
+   * Copies the data directories of nodes, replacing their previous backups. Needs `preset:
+   * production`.
+   */
+  readonly backup: {
+    /**
+     * Copies the data directories of nodes, replacing their previous backups. Needs `preset:
+     * production`.
+     */
+    readonly backup: Target;
+  };
+  /** Replaces the data directories of nodes with their backups. Running nodes restart. */
+  readonly restore: {
+    /** Replaces the data directories of nodes with their backups. Running nodes restart. */
+    readonly restore: Target;
+    /**
+     * Skip a node unless every other node has recorded a later state of it. Only then is an old
+     * copy certain to be detected. Default: false.
+     */
+    readonly ifOutdated?: boolean;
+  };
+  /** Starts the backups of running nodes beside them, on another port. */
+  readonly clone: {
+    /** Starts the backups of running nodes beside them, on another port. */
+    readonly clone: Target;
+    /**
+     * Skip a node unless every other node has recorded a later state of it. Only then is an old
+     * copy certain to be detected. Default: false.
+     */
+    readonly ifOutdated?: boolean;
+  };
+  /**
+   * Moves nodes to new ports. Running nodes restart with an updated `--join` list. Needs
+   * `preset: production`.
+   */
+  readonly changeAddress: {
+    /**
+     * Moves nodes to new ports. Running nodes restart with an updated `--join` list. Needs
+     * `preset: production`.
+     */
+    readonly changeAddress: Target;
+  };
 }
 
 export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
@@ -365,6 +407,20 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
     full: optional(flag),
     rot: optional(oneOf('log', 'snapshot')),
     bytes: optional(pair(natural)),
+  },
+  backup: {
+    backup: target,
+  },
+  restore: {
+    restore: target,
+    ifOutdated: optional(flag),
+  },
+  clone: {
+    clone: target,
+    ifOutdated: optional(flag),
+  },
+  changeAddress: {
+    changeAddress: target,
   },
 };
 

@@ -534,6 +534,32 @@ export interface ActionWords {
     /** ... in one of the bytes from the first to the second; in any unless given. */
     readonly bytes?: readonly [Count, Count];
   });
+  /**
+   * Copies the data directories of nodes, replacing their previous backups. Needs `preset:
+   * production`.
+   */
+  readonly backup: TargetWords;
+  /** Replaces the data directories of nodes with their backups. Running nodes restart. */
+  readonly restore: TargetWords | (TargetMap & {
+    /**
+     * Skip a node unless every other node has recorded a later state of it. Only then is an old
+     * copy certain to be detected. Default: false.
+     */
+    readonly ifOutdated?: boolean;
+  });
+  /** Starts the backups of running nodes beside them, on another port. */
+  readonly clone: TargetWords | (TargetMap & {
+    /**
+     * Skip a node unless every other node has recorded a later state of it. Only then is an old
+     * copy certain to be detected. Default: false.
+     */
+    readonly ifOutdated?: boolean;
+  });
+  /**
+   * Moves nodes to new ports. Running nodes restart with an updated `--join` list. Needs
+   * `preset: production`.
+   */
+  readonly changeAddress: TargetWords;
 }
 
 /** What each check takes. */

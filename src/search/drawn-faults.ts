@@ -3,6 +3,7 @@
 import type { FaultStep } from '../scenario/fault-plan';
 import type { RandomRoot, Stream } from '../simulation/random';
 import { FAULT_KINDS, type Focus, FOCUSES, type Span, type Struck } from './fault-kinds';
+import { INCIDENT_KINDS } from './incident-kinds';
 import { anyScale, oneOf } from './scales';
 import type { Harm } from './survived';
 
@@ -36,7 +37,7 @@ export function drawnFaults(
   times: Times,
 ): FaultStep[] {
   const focus = drawnFocus(random.stream('search: focus'), struck, harms);
-  const drawn = Object.entries(FAULT_KINDS).flatMap(([name, kind]) => {
+  const drawn = Object.entries({ ...FAULT_KINDS, ...INCIDENT_KINDS }).flatMap(([name, kind]) => {
     const { focuses = [], harm, isFor, steps } = kind;
     const draw = random.stream(`search: ${name}`);
     const role = focus === undefined ? 'equal' : focuses.includes(focus) ? 'main' : 'minor';

@@ -13,7 +13,7 @@ import { withDrawnClients } from './drawn-clients';
 import { drawnFaults } from './drawn-faults';
 import type { Struck } from './fault-kinds';
 import { promisedChecks } from './promised-checks';
-import { someOf } from './scales';
+import { oneOf, someOf } from './scales';
 import { ticksApart } from './ticks-apart';
 import { withSmallLimits } from './small-limits';
 import { withoutMending } from './without-mending';
@@ -118,6 +118,9 @@ function struckOf(scenario: Scenario, random: RandomRoot, lostDisks: number): St
     clients: clientsOf('node', clients).slice(0, STRUCK_MAX),
     losers: someOf(random.stream('search: lost disks'), nodes, lostDisks),
     keys: cluster.store === undefined ? [] : keys,
+    incidents:
+      cluster.preset &&
+      oneOf(random.stream('search: incidents'), ['restores', 'addresses'] as const),
     hasLog: cluster.storage?.kind === 'log',
     hasSpareOwners: cluster.ring.policy === 'operator' && !isMoved && spare > 0,
     shortTicks: cluster.store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),

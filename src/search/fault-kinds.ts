@@ -18,6 +18,11 @@ export interface Struck {
   /** Some that clients ask for. */
   readonly keys: readonly string[];
   readonly hasLog: boolean;
+  /**
+   * Present under the production preset. A run has either restores or address changes, because an old copy at a new
+   * address stops and waits for an operator.
+   */
+  readonly incidents?: 'restores' | 'addresses' | undefined;
   /** Whether owners can come and go by command and still leave each key its replicas. */
   readonly hasSpareOwners: boolean;
   /** A disk that is slow takes so much longer, and a clock that is wrong is so far off. */
@@ -35,7 +40,7 @@ export interface Span {
 export const FOCUSES = ['disks', 'ranges', 'order'] as const;
 export type Focus = (typeof FOCUSES)[number];
 
-interface FaultKind {
+export interface FaultKind {
   /** In runs with one of these it is there more likely, and nearly all the time. */
   readonly focuses?: readonly Focus[];
   /** What it does to a store: it is drawn where the settings promise to survive that. */
@@ -366,7 +371,7 @@ function one(draw: Stream, nodes: readonly Address[]): Target {
 }
 
 /** One of them as often as several. */
-function some(draw: Stream, nodes: readonly Address[]): Target {
+export function some(draw: Stream, nodes: readonly Address[]): Target {
   const count = draw.below(2) === 0 ? 1 : draw.whole(1, nodes.length);
   return { nodes: someOf(draw, nodes, count) };
 }

@@ -1,7 +1,7 @@
 /** The checks that hold, whatever goes wrong, with a store whose settings are safe. */
 
 import type { Expectation } from '../scenario/expectation';
-import type { Scenario } from '../scenario/scenario';
+import { type Scenario, startingNodes } from '../scenario/scenario';
 
 export function promisedChecks({ cluster, workload }: Scenario): Expectation[] {
   const { store, storage } = cluster;
@@ -13,7 +13,10 @@ export function promisedChecks({ cluster, workload }: Scenario): Expectation[] {
     'versionsNeverFall',
     'quorumsMeet',
   ];
-  if (store.startsSmall !== true) checks.push('writesReachQuorum', 'quorumsKeepAcknowledged');
+  const hasFullQuorums =
+    store.startsSmall !== true ||
+    (cluster.preset !== undefined && startingNodes(cluster).length >= store.replicas);
+  if (hasFullQuorums) checks.push('writesReachQuorum', 'quorumsKeepAcknowledged');
   if (clients !== undefined && clients.mix.delete > 0) checks.push('deletesStayDeleted');
   if (storage?.kind === 'log') checks.push('storageKeepsAcknowledged');
   // A replica that missed the last write of a key hears of it from another.

@@ -91,5 +91,5 @@ function isStampedOnce({ workload }: Scenario): boolean {
 
 /** Whether the scenario itself has nodes lose what they have stored. */
 function losesData({ faults }: Scenario): boolean {
-  return faults.some((step) => ('wipe' in step && step.wipe) || 'rot' in step);
+  return faults.some((step) => ('wipe' in step && step.wipe) || 'rot' in step || 'restore' in step);
 }

@@ -204,10 +204,24 @@ const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, strin
       '{ at: 1s, disk: { draw: one, slow: 2ms, full: true } }',
     ],
   ],
+  backup: [[(to) => to.at('1s').backup('n3'), '{ at: 1s, backup: n3 }']],
+  restore: [[(to) => to.at('1s').restore('n3'), '{ at: 1s, restore: n3 }']],
+  clone: [[(to) => to.at('1s').clone('n3'), '{ at: 1s, clone: n3 }']],
+  changeAddress: [[(to) => to.at('1s').changeAddress('n3'), '{ at: 1s, changeAddress: n3 }']],
 };
+const { backup, restore, clone, changeAddress, ...ORDINARY_STEPS } = STEPS;
 type Add = (to: FluentScenario) => FluentScenario;
 
-test.each(Object.values(STEPS).flat())('%s is the step %s', (add, step) => {
+test.each([backup, restore, clone, changeAddress].flat())(
+  '%s needs the preset: %s',
+  (add, step) => {
+    const file = `${BASE.replace('5', '5, preset: production')}faults: [${step}]`;
+    expect(add(cluster({ nodes: 5, preset: 'production' }))).toStrictEqual(scenarioOf(file));
+    expect(() => add(cluster({ nodes: 5 }))).toThrow('needs `preset: production`');
+  },
+);
+
+test.each(Object.values(ORDINARY_STEPS).flat())('%s is the step %s', (add, step) => {
   const built = add(cluster({ nodes: 5 }));
   expect(built).toStrictEqual(scenarioOf(`${BASE}faults: [${step}]`));
 });

@@ -18,6 +18,10 @@ export function changeInWords(step: ResolvedFault): string {
   if ('heal' in step) return `step ${JSON.stringify(step.heal)} is undone`;
   if ('clock' in step) return `the clock of ${endInWords(step.clock)} ${clockInWords(step)}`;
   if ('disk' in step) return `the disk of ${endInWords(step.disk)} ${diskInWords(step)}`;
+  if ('backup' in step) return `backup of ${endInWords(step.backup)} taken`;
+  if ('restore' in step) return `${endInWords(step.restore)} restored from backup`;
+  if ('clone' in step) return `clone of ${endInWords(step.clone)} started`;
+  if ('changeAddress' in step) return `address of ${endInWords(step.changeAddress)} changed`;
   return '';
 }
 

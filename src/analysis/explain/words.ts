@@ -163,6 +163,10 @@ function ofCopies(event: SimulationEvent, who: string): string {
       const keys = event.differing === 1 ? '1 key differs' : `${event.differing} keys differ`;
       return `${who} compared its keys with those of ${event.with}: ${keys}`;
     }
+    case 'startup':
+      return `${who}: ${event.text}`;
+    case 'peerFailed':
+      return `${who} cannot connect to ${event.address}: ${event.rejection || 'no response'}`;
     case 'rebuilt':
       return `${who} rebuilt its data from the other replicas`;
     case 'recovered':

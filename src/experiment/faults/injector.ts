@@ -13,12 +13,16 @@ import type { Stream } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
 import { type FieldRange, isFraction, withNumbers } from '../../scenario/field-ranges';
 import { type IdleReason, type IdleStep, whyIdle, whyUnmet } from './idle';
+import type { Deployment } from '../production/deployment';
+import { applyIncident } from './incidents';
 import { LinkChanges } from './link-changes';
 import { endOf, Pauses } from './pauses';
 import {
   type Action,
   actionOf,
   fits,
+  isIncident,
+  type Incident,
   type FaultStep,
   type ResolvedFault,
   type Target,
@@ -30,6 +34,8 @@ export interface Cluster {
   readonly nodes: number;
   readonly introducers: readonly Address[];
   readonly ring: RingPlan;
+  /** Present under the production preset. */
+  readonly deployment?: Deployment | undefined;
 }
 
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
@@ -197,6 +203,7 @@ export class FaultInjector {
 
   /** Does what a step says and returns what that came to. */
   private carryOut(step: FaultStep, occurrence: Occurrence): Action | undefined {
+    if (isIncident(step)) return this.incident(step, occurrence);
     if ('crash' in step) return this.crash(step, occurrence);
     if ('start' in step) return this.start(step);
     if ('leave' in step) return this.leave(step);
@@ -231,13 +238,26 @@ export class FaultInjector {
     return { forceRemove: { nodes: members }, ...sent };
   }
 
+  private incident(step: Incident & FaultStep, { id }: Occurrence): Action {
+    return applyIncident(step, id, {
+      kernel: this.simulation,
+      deployment: this.cluster.deployment!,
+      nodesOf: (target) => this.nodesOf(target, step.id),
+      crash: this.crashNode.bind(this),
+    });
+  }
+
+  private crashNode(node: Address, unsynced?: Of<'crash'>['unsynced']): void {
+    for (const pause of this.pauses.of(node)) this.lookAt(pause);
+    this.simulation.crash(node, unsynced);
+    this.pauses.forget(node);
+  }
+
   private crash(step: Of<'crash'> & FaultStep, { id, at }: Occurrence): Action {
     const { restartAfter, wipe, unsynced } = step;
     const nodes = this.nodesOf(step.crash, step.id).filter((node) => this.simulation.isUp(node));
     for (const node of nodes) {
-      for (const pause of this.pauses.of(node)) this.lookAt(pause);
-      this.simulation.crash(node, unsynced);
-      this.pauses.forget(node);
+      this.crashNode(node, unsynced);
       this.announce(step);
     }
     const wiped = wipe === undefined ? {} : { wipe };

@@ -26,6 +26,9 @@ const undone = duration('It ends after this time.');
 const wipe = flag('Their stored data is lost.');
 const moved = node('The node that joins or leaves the ring.');
 const by = node('The node that receives the command; default: the lowest live owner.');
+const ifOutdated = flag(
+  'Skip a node unless every other node has recorded a later state of it. Only then is an old copy certain to be detected.',
+);
 
 export const FAULTS = {
   crash: onNodes(target('Nodes crash.'), {
@@ -143,5 +146,22 @@ export const FAULTS = {
       ),
     },
     { changes: ['slow', 'slowSync', 'fails', 'full', 'rot'] },
+  ),
+  backup: onNodes(
+    nodeTarget(
+      'Copies the data directories of nodes, replacing their previous backups. Needs `preset: production`.',
+    ),
+  ),
+  restore: onNodes(
+    nodeTarget('Replaces the data directories of nodes with their backups. Running nodes restart.'),
+    { ifOutdated },
+  ),
+  clone: onNodes(nodeTarget('Starts the backups of running nodes beside them, on another port.'), {
+    ifOutdated,
+  }),
+  changeAddress: onNodes(
+    nodeTarget(
+      'Moves nodes to new ports. Running nodes restart with an updated `--join` list. Needs `preset: production`.',
+    ),
   ),
 } satisfies Readonly<Record<string, Fault>>;

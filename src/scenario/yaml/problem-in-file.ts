@@ -17,6 +17,7 @@ const PARTS: Readonly<Record<string, Path>> = {
   nodeOrder: ['cluster', 'order'],
 };
 const OF_THE_CLUSTER = [
+  'preset',
   'nodes',
   'start',
   'starts',

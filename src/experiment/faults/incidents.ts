@@ -1,0 +1,80 @@
+/** Applies the faults that need the production preset: backups, restores, clones and address changes. */
+
+import type { Address } from '../../node/address';
+import type { Incident, Target } from '../../scenario/fault-plan';
+import type { Kernel } from '../../simulation/kernel';
+import type { Deployment } from '../production/deployment';
+
+export interface IncidentContext {
+  readonly kernel: Kernel;
+  readonly deployment: Deployment;
+  readonly nodesOf: (target: Target) => Address[];
+  readonly crash: (node: Address) => void;
+}
+
+/** Returns the incident with the nodes that it affected. */
+export function applyIncident(
+  step: Incident,
+  id: string,
+  { kernel, deployment, nodesOf, crash }: IncidentContext,
+): Incident {
+  const change = (nodes: readonly Address[], text: string, apply: (node: Address) => void) => {
+    for (const node of nodes) {
+      kernel.changed(node, id, text);
+      apply(node);
+    }
+    return { nodes };
+  };
+  const whileStopped = (nodes: readonly Address[], apply: () => Target) => {
+    const running = [...new Set(nodes)].filter((node) => kernel.isUp(node));
+    for (const node of running) crash(node);
+    const affected = apply();
+    for (const node of running) kernel.start(node);
+    return affected;
+  };
+  const isMember = (node: Address) => deployment.server(node).directory.identity !== undefined;
+
+  if ('backup' in step) {
+    const backUp = (node: Address) => {
+      const server = deployment.server(node);
+      server.backup = server.directory.backup();
+    };
+    return { backup: change(nodesOf(step.backup).filter(isMember), 'backup taken', backUp) };
+  }
+  if ('changeAddress' in step) {
+    const nodes = nodesOf(step.changeAddress);
+    // Nodes that are still bootstrapping need the new --join list.
+    const restarted = [...nodes, ...kernel.upNodes().filter((node) => !isMember(node))];
+    const move = (node: Address) => deployment.server(node).port++;
+    return { changeAddress: whileStopped(restarted, () => change(nodes, 'address changed', move)) };
+  }
+  const nodes = nodesOf('clone' in step ? step.clone : step.restore).filter((node) => {
+    const { backup } = deployment.server(node);
+    return (
+      backup !== undefined &&
+      (step.ifOutdated !== true || deployment.isBackupOutdated(node, backup))
+    );
+  });
+  if ('clone' in step) {
+    const running = nodes.filter((node) => kernel.isUp(node));
+    return {
+      clone: change(running, 'clone started', deployment.startClone.bind(deployment)),
+      ...conditionOf(step),
+    };
+  }
+  const restore = (node: Address) => {
+    const { directory, backup } = deployment.server(node);
+    directory.restore(backup!);
+  };
+  return {
+    restore: whileStopped(nodes, () => change(nodes, 'backup restored', restore)),
+    ...conditionOf(step),
+  };
+}
+
+/** A resolved step keeps its condition, so that shrinking cannot turn it into an undetectable rollback. */
+function conditionOf({ ifOutdated }: { readonly ifOutdated?: boolean }): {
+  readonly ifOutdated?: true;
+} {
+  return ifOutdated === true ? { ifOutdated } : {};
+}

@@ -1,0 +1,87 @@
+/**
+ * A second process on a node's machine, started from a backup on another port. It has no clients, and only its startup
+ * events are recorded, because checks attribute a machine's events to the original.
+ */
+
+import type { StartupEvent } from '../../node/cluster/cluster-events';
+import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
+import type { DiskResult, Host, TimerId, TimerKind } from '../../node/host';
+import { SimulatedDisk } from '../../simulation/disk';
+import { type Backup, DataDirectory } from './data-directory';
+import { SimulatedProcess } from './simulated-process';
+
+/** Carries its own handler, because the machine delivers the timers of both processes to one program. */
+export interface CloneTimer extends TimerKind {
+  fire(): void;
+}
+
+class CloneExit extends Error {}
+
+export class Clone {
+  /** Undefined once the clone has exited. */
+  private process: SimulatedProcess | undefined;
+
+  constructor(
+    private readonly machine: Host,
+    backup: Backup,
+    options: ClusterNodeOptions,
+  ) {
+    const directory = new DataDirectory(
+      new SimulatedDisk(machine.self, { latencyTicks: 0, maxRecords: Infinity }),
+    );
+    directory.restore(backup);
+    let tokens = 0;
+    const exit = () => {
+      throw new CloneExit();
+    };
+    this.process = new SimulatedProcess(
+      machine,
+      {
+        directory,
+        abort: exit,
+        restart: exit,
+        record: (event) => {
+          if (event.kind !== 'startup') return;
+          const { kind, step, text } = event as StartupEvent;
+          const labelled: StartupEvent = { kind, step, text: `clone: ${text}` };
+          machine.record(labelled);
+        },
+        setTimer: (delay, kind, data = 0) =>
+          this.after(delay, (clone) => {
+            clone.onTimer(kind, data);
+          }),
+        disk: {
+          submit: (operation) => {
+            const token = ++tokens;
+            this.after(0, ({ node }) => {
+              node.onDisk(token, directory.disk.perform(operation) as DiskResult);
+            });
+            return token;
+          },
+        },
+      },
+      options,
+    );
+    this.after(1, (clone) => {
+      clone.start();
+    });
+  }
+
+  run(action: (clone: SimulatedProcess) => void): void {
+    try {
+      if (this.process !== undefined) action(this.process);
+    } catch (error) {
+      if (!(error instanceof CloneExit)) throw error;
+      this.stop();
+    }
+  }
+
+  stop(): void {
+    this.process = undefined;
+  }
+
+  private after(delay: number, action: (clone: SimulatedProcess) => void): TimerId {
+    const timer: CloneTimer = { name: 'clone', layer: 'store', fire: this.run.bind(this, action) };
+    return this.machine.setTimer(delay, timer);
+  }
+}

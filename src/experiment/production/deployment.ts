@@ -1,0 +1,114 @@
+/**
+ * The operator's side of a simulated production cluster: each machine's flags, port, data directory and backup. The
+ * nodes that start by themselves share `--bootstrap-expect` and a `--join` list. A single one runs plain `serve`.
+ */
+
+import { type Address, nodeName } from '../../node/address';
+import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
+import type { Contact } from '../../node/cluster/identity';
+import { isRolledBack } from '../../node/cluster/rollback';
+import type { Host } from '../../node/host';
+import { type Scenario, startingNodes } from '../../scenario/scenario';
+import type { Kernel } from '../../simulation/kernel';
+import { Clone } from './clone';
+import { type Backup, DataDirectory } from './data-directory';
+import { ServerProgram } from './server-program';
+import { type ProcessEnvironment, SimulatedProcess } from './simulated-process';
+
+const FIRST_PORT = 7000;
+const CLONE_PORT = 6999;
+
+interface Server {
+  readonly directory: DataDirectory;
+  port: number;
+  backup?: Backup | undefined;
+  /** The latest boot. */
+  program?: ServerProgram;
+}
+
+export class Deployment {
+  private readonly servers = new Map<Address, Server>();
+  private readonly founders: readonly Address[];
+
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly scenario: Scenario,
+  ) {
+    this.founders = startingNodes(scenario.cluster);
+  }
+
+  server(node: Address): Server {
+    const server = this.servers.get(node) ?? {
+      directory: new DataDirectory(this.kernel.machineOf(node).disk),
+      port: FIRST_PORT,
+    };
+    this.servers.set(node, server);
+    return server;
+  }
+
+  createProgram(host: Host): ServerProgram {
+    const { kernel } = this;
+    const server = this.server(host.self);
+    const { directory } = server;
+    const environment: ProcessEnvironment = {
+      directory,
+      disk: host.disk,
+      setTimer: host.setTimer.bind(host),
+      record: host.record.bind(host),
+      abort: host.abort.bind(host),
+      restart: (reset) => {
+        if (reset !== undefined) {
+          directory.disk.wipe();
+          directory.save(reset);
+        }
+        kernel.at(kernel.now, 'faults', () => {
+          if (server.program === program) kernel.start(host.self);
+        });
+        return host.abort();
+      },
+    };
+    const program = new ServerProgram(
+      host,
+      new SimulatedProcess(host, environment, this.flagsOf(host.self)),
+    );
+    server.program = program;
+    return program;
+  }
+
+  /** The node must be up and have a backup. Replaces any earlier clone. */
+  startClone(node: Address): void {
+    const { program, backup } = this.server(node);
+    const address = { host: nodeName(node), port: CLONE_PORT };
+    program!.clone?.stop();
+    program!.clone = new Clone(program!.host, backup!, { ...this.flagsOf(node), address });
+  }
+
+  /** Whether every other node has durably recorded a later state of a node than its backup contains. */
+  isBackupOutdated(node: Address, { identity }: Backup): boolean {
+    return [...this.servers].every(([other, { directory }]) => {
+      const record = directory.identity?.peers.find(({ number }) => number === node);
+      return (
+        other === node ||
+        (record !== undefined && isRolledBack(identity, record, identity.restores))
+      );
+    });
+  }
+
+  private flagsOf(node: Address): ClusterNodeOptions {
+    const { founders, scenario } = this;
+    const isFounder = founders.includes(node);
+    const isPlain = isFounder && founders.length === 1;
+    return {
+      id: nodeName(node),
+      address: this.addressOf(node),
+      join: isPlain ? [] : founders.map((founder) => this.addressOf(founder)),
+      bootstrapExpect: isFounder && !isPlain ? founders.length : undefined,
+      isSpare: scenario.faults.some((step) => 'addOwner' in step && step.addOwner === node),
+      settings: scenario.cluster,
+    };
+  }
+
+  private addressOf(node: Address): Contact {
+    return { host: nodeName(node), port: this.server(node).port };
+  }
+}

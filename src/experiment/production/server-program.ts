@@ -1,0 +1,98 @@
+/** The program of a simulated machine under the production preset. */
+
+import type { Address } from '../../node/address';
+import type { ActiveNode } from '../../node/cluster/active-node';
+import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node/host';
+import type { Message } from '../../node/message';
+import { compareVersions, NO_VERSION } from '../../node/store/record';
+import { RememberedReplies } from '../../node/store/remembered-replies';
+import type { Answer, Operation, RequestId } from '../../node/store/store-messages';
+import type { Clone, CloneTimer } from './clone';
+import type { Packet, SimulatedProcess } from './simulated-process';
+
+interface Submitted extends RequestId {
+  answer?: Answer;
+}
+
+export class ServerProgram implements Program {
+  clone: Clone | undefined;
+  /** Real clients use TCP, so a request that EmulNet duplicates must reach the router only once. */
+  private readonly submitted = new RememberedReplies<Submitted>(() => 0);
+
+  constructor(
+    readonly host: Host,
+    private readonly main: SimulatedProcess,
+  ) {}
+
+  get active(): ActiveNode | undefined {
+    return this.main.node.active;
+  }
+
+  start(): void {
+    this.main.start();
+  }
+
+  leave(): void {
+    this.active?.node.leave();
+  }
+
+  onMessage(from: Address, message: Message): boolean {
+    if ('route' in message) {
+      this.main.onPacket(from, message as Packet);
+      this.clone?.run((clone) => {
+        clone.onPacket(from, message as Packet);
+      });
+    } else this.onClientRequest(from, message as Operation);
+    return true;
+  }
+
+  onTimer(kind: TimerKind | CloneTimer, data: number): void {
+    if ('fire' in kind) kind.fire();
+    else this.main.onTimer(kind, data);
+  }
+
+  onDisk(token: DiskToken, result: DiskResult): void {
+    this.main.node.onDisk(token, result);
+  }
+
+  /** Scripted operations name their coordinator, so they bypass the router. */
+  onCommand(command: Message): void {
+    this.active?.node.onCommand(command);
+  }
+
+  inspect(): unknown {
+    return this.active?.node.inspect() ?? { members: [] };
+  }
+
+  status(): unknown {
+    return this.active?.status() ?? { members: [] };
+  }
+
+  private onClientRequest(
+    from: Address,
+    { client, request, operation, key, value, options }: Operation,
+  ): void {
+    const { active, host } = this;
+    const id: Submitted = { client, request };
+    const known = this.submitted.get(id);
+    if (known?.answer !== undefined) host.send(from, known.answer);
+    if (known !== undefined || active?.node.status().store?.isRecovered !== true) return;
+    this.submitted.add(id);
+    const { ttlTicks = 0, version = NO_VERSION } = options ?? {};
+    const expiresAt = ttlTicks === 0 ? undefined : host.wallNow() + ttlTicks;
+    const stamped = compareVersions(version, NO_VERSION) > 0 ? options : undefined;
+    active.router.submit({ id, operation, key, value, expiresAt, stamped }, (result) => {
+      id.answer = {
+        kind: 'answer',
+        client,
+        request,
+        outcome: result.outcome,
+        reason: result.reason === 'clock skew' ? 'clock ahead' : result.reason,
+        value: operation === 'read' ? result.value : value,
+        version: result.version,
+        expiresAt: result.expiresAt,
+      };
+      host.send(from, id.answer);
+    });
+  }
+}

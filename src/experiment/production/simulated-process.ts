@@ -1,0 +1,130 @@
+/** One simulated `serve` process: a `ClusterNode` and its `ClusterHost`, at a port of a simulated machine. */
+
+import { type Address, nodeName, parseAddress } from '../../node/address';
+import type { GreetingMessage } from '../../node/cluster/catalogues';
+import type { ClusterHost, ClusterNodeOptions } from '../../node/cluster/cluster-host';
+import { ClusterNode } from '../../node/cluster/cluster-node';
+import type { Candidate, StoredIdentity } from '../../node/cluster/identity';
+import type { Host, TimerKind } from '../../node/host';
+import type { Message } from '../../node/message';
+import type { DataDirectory } from './data-directory';
+
+/** EmulNet addresses machines. The route adds the port and sessions, which a TCP connection would imply. */
+interface Route {
+  readonly fromPort: number;
+  readonly fromSession: number;
+  readonly toPort: number;
+  /** Undefined for a greeting. */
+  readonly toSession: number | undefined;
+}
+
+export type Packet = Message & { readonly route: Route };
+
+/** The facilities that differ between a machine's main process and a clone. */
+export interface ProcessEnvironment extends Pick<Host, 'disk' | 'setTimer' | 'record' | 'abort'> {
+  readonly directory: DataDirectory;
+  restart(reset?: Candidate): never;
+}
+
+const IDENTITY_SAVED: TimerKind = { name: 'identitySaved', layer: 'store' };
+const SAVE_RETRY_TICKS = 250;
+
+export class SimulatedProcess {
+  readonly node: ClusterNode;
+  private unsaved: StoredIdentity | undefined;
+  private readonly onSaved: (() => void)[] = [];
+
+  constructor(
+    private readonly machine: Host,
+    private readonly environment: ProcessEnvironment,
+    private readonly options: ClusterNodeOptions,
+  ) {
+    this.node = new ClusterNode(this.clusterHost(), options);
+  }
+
+  start(): void {
+    this.node.start(this.environment.directory.stored);
+  }
+
+  /** Ignores packets for another port or session. */
+  onPacket(from: Address, packet: Packet): void {
+    const { node } = this;
+    const { fromPort, fromSession, toPort, toSession = node.session.id } = packet.route;
+    if (toPort !== this.options.address.port || toSession !== node.session.id) return;
+    const message = packet as Message as GreetingMessage;
+    switch (message.kind) {
+      case 'greeting': {
+        const body = node.onGreeting(message.body);
+        if (body !== undefined)
+          this.send(from, fromPort, fromSession, { kind: 'greetingReply', body });
+        return;
+      }
+      case 'greetingReply':
+        node.onReply({ host: nodeName(from), port: fromPort }, message.body);
+        return;
+      default:
+        if (fromSession === toSession) node.onOwnMessage(packet);
+        else node.onMessage(from, fromSession, packet);
+    }
+  }
+
+  onTimer(kind: TimerKind, data: number): void {
+    if (kind === IDENTITY_SAVED) this.finishSave();
+    else this.node.onTimer(kind, data);
+  }
+
+  private finishSave(): void {
+    const { directory } = this.environment;
+    if (directory.disk.isFull || directory.disk.errors.length > 0) {
+      this.environment.setTimer(SAVE_RETRY_TICKS, IDENTITY_SAVED);
+      return;
+    }
+    directory.save(this.unsaved!);
+    this.unsaved = undefined;
+    for (const then of this.onSaved.splice(0)) then();
+  }
+
+  private send(
+    to: Address,
+    toPort: number,
+    toSession: number | undefined,
+    message: Message | GreetingMessage,
+  ): void {
+    const route = {
+      fromPort: this.options.address.port,
+      fromSession: this.node.session.id,
+      toPort,
+      toSession,
+    };
+    const packet: Packet = { ...message, route };
+    this.machine.send(to, packet);
+  }
+
+  private clusterHost(): ClusterHost {
+    const { machine, environment } = this;
+    return {
+      ...environment,
+      maxMessageBytes: machine.maxMessageBytes,
+      random: machine.random,
+      monotonicNow: machine.monotonicNow.bind(machine),
+      wallNow: machine.wallNow.bind(machine),
+      cancel: machine.cancel.bind(machine),
+      halt: environment.abort,
+      greet: ({ host, port }, body) => {
+        this.send(parseAddress(host)!, port, undefined, { kind: 'greeting', body });
+      },
+      sendTo: ({ host, port, session }, message) => {
+        this.send(parseAddress(host)!, port, session, message);
+      },
+      sendToSelf: (message) => {
+        this.send(machine.self, this.options.address.port, this.node.session.id, message);
+      },
+      save: (identity, then) => {
+        const ticks = environment.directory.disk.ticksFor({ kind: 'fsyncNames' });
+        if (this.unsaved === undefined) environment.setTimer(ticks, IDENTITY_SAVED);
+        this.unsaved = identity;
+        if (then !== undefined) this.onSaved.push(then);
+      },
+    };
+  }
+}

@@ -1,0 +1,38 @@
+/** The messages and events of a simulated `ClusterNode`. */
+
+import type { Field } from '../fields';
+import { text } from '../fields';
+import { Catalogue } from '../message';
+import { nodeEvents } from '../node';
+import { peerMessages } from './active-node';
+import { clusterEvents } from './cluster-events';
+import type { Greeting, GreetingReply } from './greeting';
+
+export type GreetingMessage =
+  | { readonly kind: 'greeting'; readonly body: Greeting }
+  | { readonly kind: 'greetingReply'; readonly body: GreetingReply };
+
+/** Real nodes exchange greetings as JSON. */
+function json<T>(): Field<T> {
+  const field = text(0xffff);
+  return {
+    size: (value) => field.size(JSON.stringify(value)),
+    digest: (value, digest) => {
+      field.digest(JSON.stringify(value), digest);
+    },
+    write: (value, writer) => {
+      field.write(JSON.stringify(value), writer);
+    },
+    read: (reader) => JSON.parse(field.read(reader)) as T,
+  };
+}
+
+export const clusterNodeMessages = Catalogue.union(
+  peerMessages,
+  Catalogue.of<GreetingMessage>({
+    greeting: { number: 244, fields: { body: json() }, isDivisible: true },
+    greetingReply: { number: 245, fields: { body: json() }, isDivisible: true },
+  }),
+);
+
+export const clusterNodeEvents = Catalogue.union(nodeEvents, clusterEvents);

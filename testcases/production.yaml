@@ -1,0 +1,16 @@
+# Five nodes with exactly the defaults of `serve`. To test them under generated faults:
+#   ./Application search testcases/production.yaml --faults
+name: production
+duration: 20s
+cluster: { nodes: 5, preset: production }
+network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
+workload:
+  clients: 3
+  ratePerClient: 5/s
+  keys: 8
+  mix: { read: 50%, put: 35%, delete: 15% }
+  ttl: 10min
+  timeout: 1s
+  # Like Redis clients, these leave retries and failover to the node.
+  retries: 0
+expect: [acknowledgedWritesSurvive, deletesStayDeleted]

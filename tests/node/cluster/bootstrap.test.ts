@@ -1,0 +1,122 @@
+import type { Peer } from '../../../src/node/cluster/identity';
+import { numberFor } from '../../../src/node/cluster/node-numbers';
+import { RandomRoot } from '../../../src/simulation/random';
+import { ProductionCluster } from '../../support/production-cluster';
+
+const FIRST = { nodes: [1] };
+const OTHERS = { nodes: [2, 3] };
+
+describe('--bootstrap-expect', () => {
+  test.each(['1', '2', '3', '4', '5', '6'])(
+    'forms one cluster in any start order (seed %s)',
+    (seed) => {
+      const draw = new RandomRoot(seed).stream('order');
+      const sim = new ProductionCluster(
+        { nodes: 3, network: { latency: '5ms', loss: '10%' } },
+        seed,
+      );
+      for (const node of [1, 2, 3])
+        sim.inject({ crash: { nodes: [node] }, restartAfter: draw.whole(1, 5000) });
+      sim.wait(12);
+      expect(sim.reported('created')).toEqual([1]);
+      for (const node of [1, 2, 3]) {
+        expect(sim.active(node)!.status()).toMatchObject({
+          ring: { owners: ['n1', 'n2', 'n3'] },
+          store: { isRebuilding: false },
+        });
+      }
+    },
+  );
+
+  test('a wiped first node waits for its peers and then rejoins', () => {
+    const sim = new ProductionCluster({ nodes: 3 }).wait(3);
+    sim.request(1, 'put', 'k', 'v');
+    sim.inject({ crash: OTHERS }, { crash: FIRST, wipe: true, restartAfter: 1 }).wait(10);
+    expect(sim.log.at(-1)!.text).toBe('waiting for n2:7000, n3:7000 before creating a cluster');
+    sim.inject({ start: OTHERS }).wait(20);
+    expect(sim.reported('created')).toEqual([1]);
+    expect(sim.active(1)!.status().store).toMatchObject({ keys: 1, isRebuilding: false });
+  });
+
+  test('two wiped nodes do not create a cluster while the third is down', () => {
+    const sim = new ProductionCluster({ nodes: 3 }).wait(3);
+    sim
+      .inject({ crash: { nodes: [3] } }, { crash: { nodes: [1, 2] }, wipe: true, restartAfter: 1 })
+      .wait(10);
+    expect([sim.active(1), sim.active(2)]).toEqual([undefined, undefined]);
+  });
+});
+
+describe('a wiped first node without --join', () => {
+  function grown(): ProductionCluster {
+    const sim = new ProductionCluster({ nodes: 3, later: ['n2', 'n3'] })
+      .inject({ start: OTHERS })
+      .wait(10);
+    expect(sim.active(3)!.status().ring!.owners).toHaveLength(3);
+    sim.request(1, 'put', 'old', 'v');
+    return sim;
+  }
+  const wipedAlone = () =>
+    grown().inject({ crash: OTHERS }, { crash: FIRST, wipe: true, restartAfter: 1 }).wait(3);
+
+  test('rejoins if its peers are up', () => {
+    const sim = grown().inject({ crash: FIRST, wipe: true, restartAfter: 5000 }).wait(25);
+    expect(sim.reported('created')).toEqual([1]);
+    expect(sim.request(1, 'read', 'old')).toBe('v');
+  });
+
+  test('gives up its new cluster if that is still empty', () => {
+    const sim = wipedAlone().inject({ start: OTHERS }).wait(20);
+    expect(sim.reported('reset')).toEqual([1]);
+    expect(sim.request(1, 'read', 'old')).toBe('v');
+  });
+
+  test('stops if it has accepted writes, and stays stopped after a restart', () => {
+    const sim = wipedAlone();
+    sim.request(1, 'put', 'new', 'v');
+    sim.inject({ start: { nodes: [2] } }).wait(2);
+    expect(sim.log.at(-1)!.text).toContain('belongs to the cluster of n2:7000');
+    sim.inject({ crash: OTHERS }, { start: FIRST }).wait(2);
+    expect(sim.reported('halted')).toEqual([1, 1]);
+  });
+
+  test('once established, ignores one stray node but yields to a majority', () => {
+    const sim = wipedAlone();
+    sim.request(1, 'put', 'new', 'v');
+    sim.inject({ crash: FIRST, restartAfter: 1 }, { start: { nodes: [2] } }).wait(10);
+    expect(sim.request(1, 'read', 'new')).toBe('v');
+    sim.inject({ start: OTHERS }).wait(2);
+    expect(sim.reported('halted')).toEqual([1]);
+  });
+
+  test('never yields once its new cluster has a second node', () => {
+    const sim = wipedAlone()
+      .inject({ start: { nodes: [2] }, wipe: true })
+      .wait(8);
+    sim.inject({ start: OTHERS }).wait(10);
+    expect(sim.request(1, 'put', 'new', 'v')).toBe('v');
+    expect([...sim.reported('halted'), ...sim.reported('reset')]).toEqual([]);
+  });
+});
+
+describe('node numbers', () => {
+  const legacy: Peer = { number: 1, id: 'node1', host: 'h', port: 1, boot: 1 };
+
+  test('differ for ids that join concurrently', () => {
+    const ids = ['node1', 'kv-0', 'alpha', 'eu-1', 'us-1', 'db.example.com'];
+    expect(new Set(ids.map((id) => numberFor(id, []))).size).toBe(ids.length);
+  });
+
+  test.each(['n1', 'alpha'])('avoid the number of %s if it is taken', (id) => {
+    const number = numberFor(id, [])!;
+    expect([undefined, number]).not.toContain(numberFor(id, [{ ...legacy, storageId: 1, number }]));
+  });
+
+  test('follow the suffix while a peer runs version 0.2', () => {
+    expect(['eu-2', 'eu-1', 'alpha'].map((id) => numberFor(id, [legacy]))).toEqual([
+      2,
+      undefined,
+      undefined,
+    ]);
+  });
+});

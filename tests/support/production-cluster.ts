@@ -1,0 +1,85 @@
+import { Application } from '../../src/experiment/application';
+import { cluster } from '../../src/experiment/cluster';
+import type { Address } from '../../src/node/address';
+import type { ActiveNode } from '../../src/node/cluster/active-node';
+import type { StartupEvent } from '../../src/node/cluster/cluster-events';
+import type { EventSink } from '../../src/node/events';
+import type { Result } from '../../src/node/router/request-router';
+import type { OperationName } from '../../src/node/store/store-messages';
+import type { Action } from '../../src/scenario/fault-plan';
+import type { ScenarioWords } from '../../src/scenario/timed-words';
+
+/** A simulated cluster with the production preset, driven step by step. */
+export class ProductionCluster {
+  readonly log: (StartupEvent & { readonly node: Address })[] = [];
+  private readonly application: Application;
+  private faults = 0;
+
+  constructor(options: ScenarioWords, seed = '1') {
+    const scenario = cluster(
+      { preset: 'production', duration: '60min', network: { latency: '2ms' }, ...options },
+      { seed },
+    );
+    const sink: EventSink = {
+      kinds: ['startup'],
+      on: ({ node, data }) => this.log.push({ node, ...(data as StartupEvent) }),
+    };
+    this.application = new Application(scenario, seed, [sink], { isCompared: false });
+  }
+
+  wait(seconds: number): this {
+    this.application.advanceTo(this.application.now + 1000 * seconds);
+    return this;
+  }
+
+  /** Applies the faults in one tick. */
+  inject(...actions: Action[]): this {
+    const at = this.application.now + 1;
+    for (const action of actions)
+      this.application.addFault({ id: `fault ${++this.faults}`, at, ...action });
+    this.application.advanceTo(at + 1);
+    return this;
+  }
+
+  /** Backs up one node after another, each while it is stopped. */
+  backUp(...nodes: Address[]): this {
+    for (const node of nodes)
+      this.inject(
+        { crash: { nodes: [node] }, restartAfter: 10 },
+        { backup: { nodes: [node] } },
+      ).wait(3);
+    return this;
+  }
+
+  directory(node: Address) {
+    return this.application.deployment!.server(node).directory;
+  }
+
+  active(node: Address): ActiveNode | undefined {
+    const { simulation, deployment } = this.application;
+    return simulation.isUp(node) ? deployment!.server(node).program!.active : undefined;
+  }
+
+  /** The nodes that reported a step, in order. */
+  reported(step: StartupEvent['step']): Address[] {
+    return this.log.filter((event) => event.step === step).map(({ node }) => node);
+  }
+
+  /** Returns the value, or the reason for a failure. */
+  request(node: Address, operation: OperationName, key: string, value = ''): string {
+    const result = this.await<Result>((done) => {
+      this.active(node)!.router.submit({ operation, key, value }, done);
+    });
+    return result.outcome === 'ok' ? result.value : result.reason;
+  }
+
+  await<T>(begin: (done: (result: T) => void) => void): T {
+    const results: T[] = [];
+    this.application.simulation.at(this.application.now + 1, 'application', () => {
+      begin((result) => results.push(result));
+    });
+    for (let i = 0; i < 2000 && results.length === 0; i++) this.wait(0.01);
+    expect(results).toHaveLength(1);
+    return results[0]!;
+  }
+}
