@@ -6,7 +6,7 @@ import { type Cluster, type System, SYSTEMS } from './systems';
 
 /** QUICK=1 only checks that the benchmark runs. */
 const PLAN =
-  process.env.QUICK === '1'
+  process.env['QUICK'] === '1'
     ? { rounds: 1, warmUp: '0.3s', duration: '0.3s' }
     : { rounds: 3, warmUp: '20s', duration: '2.5s' };
 
