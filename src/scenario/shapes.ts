@@ -60,7 +60,7 @@ export const store: FieldsOf<StoreOptions> = {
   clockGuard: optional(flag),
   ties: optional(oneOf('actor', 'arrival')),
   graceTicks: optional(whole(1)),
-  maxMemoryBytes: optional(whole(1)),
+  maxMemoryBytes: optional(whole(1, 1099511627776)),
   forgetUnheard: optional(flag),
   dedupe: optional(flag),
   rebalance: optional(flag),

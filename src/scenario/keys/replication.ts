@@ -123,7 +123,7 @@ const settings = map(
         { max: MEMORY_BYTES_MAX, without: 'no limit', becomes: 'maxMemoryBytes' },
       ),
       // The default validator stops at 31 bits.
-      shape: `whole(1, ${MEMORY_BYTES_MAX})`,
+      form: { type: 'Size', shape: `whole(1, ${MEMORY_BYTES_MAX})` },
     },
     forgetUnheard: flag(
       'Whether tombstones are forgotten although a replica has not heard of them (true to show why not: S08).',
