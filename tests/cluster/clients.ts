@@ -24,6 +24,10 @@ type Told = { readonly value: string | undefined } | 'no effect' | 'unknown';
 const COMMANDS = { read: 'GET', put: 'SET', delete: 'DEL' } as const;
 /** Few, so that clients meet. */
 const KEYS = ['a', 'b', 'c', 'd', 'e'];
+/** Written only by incidents, so that no later write hides their loss or return. */
+const COLD_KEYS = Array.from({ length: 20 }, (_, i) => `cold${i}`);
+/** Every second write has this TTL, which outlasts any trial. */
+export const TTL_SECONDS = 30 * 86_400;
 /** As likely as each other. */
 const KINDS = ['read', 'read', 'read', 'read', 'put', 'put', 'put', 'delete'] as const;
 /** Between two operations of a client, at most: others come between, and the machine is not all theirs. */
@@ -91,8 +95,13 @@ export class Clients {
 
   /** Reads all keys from one node. */
   async readAll(port: number): Promise<void> {
+    await this.askEach(port, 'read', [...KEYS, ...COLD_KEYS]);
+  }
+
+  /** Applies one kind of operation to several keys at one node; by default, to the cold keys. */
+  async askEach(port: number, kind: Operation['kind'], keys = COLD_KEYS): Promise<void> {
     const client = await RespClient.connect({ host: 'localhost', port });
-    for (const key of KEYS) await this.ask({ port, client }, 0, key, 'read');
+    for (const key of keys) await this.ask({ port, client }, 0, key, kind);
     client.close();
   }
 
@@ -135,7 +144,13 @@ export class Clients {
     const askedAt = this.moments++;
     const question = `asked port ${port} to ${asked} ${key}`;
     this.last.set(client, `${question}, and waits`);
-    const told = await answerTo(connection, asked, key, written);
+    const ttl = this.puts % 2 === 0 ? ['EX', String(TTL_SECONDS)] : [];
+    const told = await answerTo(
+      connection,
+      asked,
+      key,
+      written === undefined ? [] : [written, ...ttl],
+    );
     this.last.set(client, `${question}: ${typeof told === 'string' ? told : 'answered'}`);
     const now = this.moments++;
     if (told === 'no effect' || (told === 'unknown' && asked === 'read')) return;
@@ -155,9 +170,9 @@ async function answerTo(
   connection: RespClient,
   kind: Operation['kind'],
   key: string,
-  written: string | undefined,
+  rest: readonly string[],
 ): Promise<Told> {
-  const words = [COMMANDS[kind], key, ...(written === undefined ? [] : [written])];
+  const words = [COMMANDS[kind], key, ...rest];
   try {
     const { isError, bytes } = await connection.ask(...words);
     const text = bytes?.toString();

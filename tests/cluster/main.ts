@@ -35,7 +35,9 @@ async function main(): Promise<void> {
       console.log(`${told} min: ${trial.summary}`);
     }
     await trial.readAll();
+    console.log(trial.incidentCounts);
   } catch (error) {
+    console.log(trial.incidentCounts);
     console.log(`${(error as Error).message}\n\nFAILED after ${trial.summary}.`);
     console.log(`SEED=${seed} has the same faults again, at other moments.`);
     console.log(`What nodes stored and said is in ${folder}`);

@@ -4,15 +4,19 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   appendFileSync,
+  cpSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { Disconnected, RespClient } from '../../src/server/resp/resp-client';
 import { freePort } from '../support/free-port';
+import { CLOCK_SHIM_FLAG } from './clock-shim';
 
 /**
  * No file grows beyond so many blocks of 512 bytes: what is beyond is refused in the middle of a write, as on a full
@@ -29,42 +33,58 @@ const SAID_MAX = 10;
 /** For anything that a node has to get done, on a machine however slow. */
 const PATIENCE_MS = 120_000;
 
+/** What all nodes of a cluster share. */
+export interface Deployment {
+  /** The launcher. */
+  readonly application: string;
+  /** Holds the data directories, and a log beside each. */
+  readonly folder: string;
+  /** The nodes that every `--join` list names. */
+  readonly founders: readonly NodeProcess[];
+}
+
 interface StartOptions {
-  /** The port of a node to join; unless given it founds a cluster, or goes on with its data. */
-  readonly join?: number;
   /** There is room for a few writes at most. */
   readonly isFull?: boolean;
 }
 
 export class NodeProcess {
-  private readonly folder: string;
   private process: ChildProcess | undefined;
   /** Whether clients are to ask it. */
   isServing = false;
 
   private constructor(
-    private readonly application: string,
-    base: string,
+    private readonly deployment: Deployment,
     readonly id: string,
-    readonly port: number,
+    private readonly folder: string,
+    public port: number,
     private readonly watchPort: number,
-  ) {
-    this.folder = join(base, id);
+  ) {}
+
+  /** @param name of its data directory */
+  static async place(deployment: Deployment, id: string, name = id): Promise<NodeProcess> {
+    const folder = join(deployment.folder, name);
+    return new NodeProcess(deployment, id, folder, await freePort(), await freePort());
   }
 
-  /** @param base has its folder, and what it says in a file beside that */
-  static async place(application: string, base: string, id: string): Promise<NodeProcess> {
-    return new NodeProcess(application, base, id, await freePort(), await freePort());
-  }
-
-  start({ join: contact, isFull = false }: StartOptions = {}): void {
-    const { application, id, port, folder, watchPort } = this;
+  start({ isFull = false }: StartOptions = {}): void {
+    const { id, port, folder, watchPort } = this;
+    const { application, founders } = this.deployment;
     const settings = `${folder}.yaml`;
     writeFileSync(settings, SETTINGS);
     const serve = ['serve', '--node-id', id, '--port', port, '--data-dir', folder];
     const options = ['--watch', watchPort, '--config', settings];
-    const joins = contact === undefined ? [] : ['--join', `localhost:${contact}`];
-    const command = [process.execPath, application, ...serve, ...options, ...joins];
+    const joins = founders.flatMap((founder) => ['--join', `localhost:${founder.port}`]);
+    if (founders.some((founder) => founder.id === id))
+      joins.push('--bootstrap-expect', String(founders.length));
+    const command = [
+      process.execPath,
+      CLOCK_SHIM_FLAG,
+      application,
+      ...serve,
+      ...options,
+      ...joins,
+    ];
     const blocks = isFull ? Math.ceil(this.largestFile() / BLOCK_BYTES) : 'unlimited';
     const child = spawn('sh', ['-c', LIMITED, 'sh', blocks, ...command].map(String), {
       // Nodes see by the channel that the tests were killed, and end.
@@ -80,13 +100,57 @@ export class NodeProcess {
 
   /** Resolves once it takes part in the cluster and lacks nothing. */
   async well(): Promise<void> {
+    await this.reports(/^ok$/);
+    this.isServing = true;
+  }
+
+  /** Resolves once the text of /healthz matches. */
+  async reports(health: RegExp): Promise<void> {
     const until = performance.now() + PATIENCE_MS;
-    for (let trouble = await this.trouble(); trouble !== 'ok'; trouble = await this.trouble()) {
+    for (let text = await this.trouble(); !health.test(text); text = await this.trouble()) {
       if (this.ending !== undefined) throw new Error(`${this.id} ${this.ending}`);
-      if (performance.now() > until) throw new Error(`${this.id} does not get well: ${trouble}`);
+      if (performance.now() > until)
+        throw new Error(`${this.id} reports "${text}", not ${String(health)}`);
       await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
     }
-    this.isServing = true;
+  }
+
+  /** Resolves once it has exited with an error; throws if it is healthy or serves a client before that. */
+  async rejected(): Promise<void> {
+    const until = performance.now() + PATIENCE_MS;
+    while (this.ending === undefined) {
+      if (performance.now() > until) throw new Error(`${this.folder} keeps running`);
+      if ((await this.trouble()) === 'ok' || (await this.acceptsWrite()))
+        throw new Error(`${this.folder} serves`);
+      await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    }
+    if (![1, 2].includes(this.process!.exitCode ?? 0))
+      throw new Error(`${this.folder} ${this.ending}`);
+  }
+
+  /** Lasts until the next call or restart. */
+  setClockOffset(clockOffsetMs: number): void {
+    this.process!.send({ clockOffsetMs });
+  }
+
+  /** Takes effect at the next start. */
+  async changePort(): Promise<void> {
+    this.port = await freePort();
+  }
+
+  /** A node with the same id, a copy of the data directory and other ports. This node must be stopped or paused. */
+  async copy(): Promise<NodeProcess> {
+    const copy = await NodeProcess.place(this.deployment, this.id, `${this.id}-copy`);
+    // The lock is a socket, which cannot be copied.
+    const filter = (path: string) =>
+      statSync(path, { throwIfNoEntry: false })?.isSocket() === false;
+    cpSync(this.folder, copy.folder, { recursive: true, filter });
+    return copy;
+  }
+
+  restoreFrom(copy: NodeProcess): void {
+    this.loseFolder();
+    renameSync(copy.folder, this.folder);
   }
 
   /** It does nothing, and does not know that it does not. */
@@ -112,8 +176,14 @@ export class NodeProcess {
 
   /** Resolves once it owns nothing any more. @param port of a node that is told so */
   async leaveRing(port: number): Promise<void> {
-    const { application, id } = this;
-    const command = [application, 'owners', 'remove', id, '--port', String(port)];
+    const command = [
+      this.deployment.application,
+      'owners',
+      'remove',
+      this.id,
+      '--port',
+      String(port),
+    ];
     await promisify(execFile)(process.execPath, command, { timeout: PATIENCE_MS });
   }
 
@@ -145,6 +215,23 @@ export class NodeProcess {
       return (await answer.text()).trim();
     } catch (error) {
       return `it does not say how it is: ${(error as Error).message}`;
+    }
+  }
+
+  private async acceptsWrite(): Promise<boolean> {
+    try {
+      const client = await RespClient.connect({ host: 'localhost', port: this.port });
+      const timeout = setTimeout(() => {
+        client.close();
+      }, PATIENCE_MS);
+      const { isError } = await client.ask('SET', 'probe', '').finally(() => {
+        clearTimeout(timeout);
+      });
+      client.close();
+      return !isError;
+    } catch (error) {
+      if (error instanceof Disconnected) return false;
+      throw error;
     }
   }
 

@@ -11,9 +11,10 @@ import { Trial } from './trial';
 const STEPS: readonly Step[] = [
   { fault: 'out of room', node: 2, answers: 50 },
   { fault: 'paused', node: 3, answers: 50 },
-  { fault: 'without its folder', node: 1, answers: 50 },
+  { fault: 'first node wiped', node: 1, answers: 50 },
+  { fault: 'clock ahead and back', node: 2, answers: 50 },
   { fault: 'killed while another joins', node: 3, answers: 50 },
-  { fault: 'killed with all others', node: 1, answers: 0 },
+  { fault: 'on new ports with all others', node: 1, answers: 0 },
 ];
 
 test('whatever befalls nodes, each answer is explained by those before', async () => {

@@ -25,6 +25,7 @@ const TOLD_MAX = 60;
 export class Trial {
   private last = 'none';
   private readonly counts = { operations: 0, unknown: 0, faults: 0 };
+  private readonly incidents = new Map(Object.keys(FAULTS).map((name) => [name, 0]));
   private readonly nodes: NodeProcess[] = [];
   /** Those that came later, and went. */
   private readonly newcomers: NodeProcess[] = [];
@@ -39,11 +40,8 @@ export class Trial {
 
   async begin(): Promise<void> {
     for (let number = 1; number <= NODES; number++) this.nodes.push(await this.place(number));
-    const [first, ...others] = this.nodes;
-    first!.start();
-    await first!.well();
-    for (const node of others) node.start({ join: first!.port });
-    for (const node of others) await node.well();
+    for (const node of this.nodes) node.start();
+    for (const node of this.nodes) await node.well();
   }
 
   /**
@@ -67,12 +65,21 @@ export class Trial {
       await FAULTS[fault]({ node, others, clients, newcomer, goOn });
       for (const each of nodes) await each.well();
       await clients.goOn(ANSWERS);
+      await clients.askEach(node.port, 'read');
     } catch (error) {
       const reports = await Promise.all(this.all.map((each) => each.report()));
       throw new Error([(error as Error).message, ...reports].join('\n'), { cause: error });
     }
     this.judge(await clients.pause());
     this.counts.faults++;
+    this.incidents.set(fault, this.incidents.get(fault)! + 1);
+  }
+
+  /** How often the cluster survived each incident, a line each. */
+  get incidentCounts(): string {
+    return [...this.incidents]
+      .map(([name, count]) => `${String(count).padStart(5)}  ${name}`)
+      .join('\n');
   }
 
   get summary(): string {
@@ -100,7 +107,7 @@ export class Trial {
 
   private place(number: number): Promise<NodeProcess> {
     const { application, folder } = this.options;
-    return NodeProcess.place(application, folder, `node${number}`);
+    return NodeProcess.place({ application, folder, founders: this.nodes }, `node${number}`);
   }
 
   private judge(ledger: readonly Entry[]): void {
@@ -124,11 +131,11 @@ export class Trial {
       `nothing explains what client ${wrong.client} found in ${wrong.key}:`,
       `  at first: ${before.map(wordOf).join(' or ')}`,
       ...shown.slice(-TOLD_MAX).map((entry) => {
-        const node = this.all.find(({ port }) => port === entry.port)!;
+        const node = this.all.find(({ port }) => port === entry.port)?.id ?? `port ${entry.port}`;
         const end = entry.answeredAt === Infinity ? 'unknown' : entry.answeredAt;
         const what = `${entry.command} ${entry.kind === 'read' ? 'found ' : ''}${wordOf(entry.value)}`;
         const mark = entry === wrong ? ' <- this' : '';
-        return `  ${entry.askedAt}-${end} client ${entry.client} at ${node.id}: ${what}${mark}`;
+        return `  ${entry.askedAt}-${end} client ${entry.client} at ${node}: ${what}${mark}`;
       }),
     ].join('\n');
   }
