@@ -3,7 +3,7 @@ import { InputError } from './input-error';
 import { type Scenario, startingNodes } from './scenario';
 
 /** Every node greets every other, so the cost of a run grows with the square of this number. */
-const NODES_MAX = 200;
+const NODES_MAX = 1000;
 
 /** @throws InputError if a scenario combines the production preset with a setting that `serve` cannot have */
 export function requirePreset({ cluster, tickMicros }: Scenario): void {
