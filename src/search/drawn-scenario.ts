@@ -9,6 +9,7 @@ import { type Scenario, startingNodes } from '../scenario/scenario';
 import type { Script } from '../scenario/script';
 import { typicalTicks } from '../simulation/delay';
 import { RandomRoot } from '../simulation/random';
+import { isClockJump, survivesClockJumps, withTtls } from './clock-jump';
 import { withDrawnClients } from './drawn-clients';
 import { drawnFaults } from './drawn-faults';
 import type { Struck } from './fault-kinds';
@@ -61,6 +62,7 @@ export function drawnScenario(
     ...limited,
     cluster: beyond ? limited.cluster : withLongerGrace(limited.cluster, drawn, durationTicks),
     durationTicks,
+    workload: withTtls(limited.workload, drawn, random),
     faults: [...scenario.faults, ...drawn],
     expect: checksOf(limited),
     expectFailure: [],
@@ -76,7 +78,10 @@ function withLongerGrace(
 ): Scenario['cluster'] {
   const { store } = cluster;
   if (store?.graceTicks === undefined) return cluster;
-  const graceTicks = store.graceTicks + Math.ceil(ticksApart(faults, durationTicks));
+  const small = faults.filter((step) => !isClockJump(step));
+  // The clock guard replaces a clock that has jumped with an estimate of bounded error.
+  const estimateTicks = small.length < faults.length ? (store.maxClockOffsetTicks ?? 0) : 0;
+  const graceTicks = store.graceTicks + estimateTicks + Math.ceil(ticksApart(small, durationTicks));
   return { ...cluster, store: { ...store, graceTicks } };
 }
 
@@ -121,6 +126,7 @@ function struckOf(scenario: Scenario, random: RandomRoot, lostDisks: number): St
     incidents:
       cluster.preset &&
       oneOf(random.stream('search: incidents'), ['restores', 'addresses'] as const),
+    survivesClockJumps: survivesClockJumps(cluster),
     hasLog: cluster.storage?.kind === 'log',
     hasSpareOwners: cluster.ring.policy === 'operator' && !isMoved && spare > 0,
     shortTicks: cluster.store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),

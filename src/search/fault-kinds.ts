@@ -6,6 +6,7 @@ import type { Action, EventPattern, FaultStep, Target } from '../scenario/fault-
 import type { Faults } from '../scenario/shapes';
 import { DISK_ERRORS } from '../simulation/disk';
 import type { Stream } from '../simulation/random';
+import { clockJump } from './clock-jump';
 import { anyScale, oneOf, someOf } from './scales';
 import type { Harm } from './survived';
 
@@ -18,6 +19,7 @@ export interface Struck {
   /** Some that clients ask for. */
   readonly keys: readonly string[];
   readonly hasLog: boolean;
+  readonly survivesClockJumps: boolean;
   /**
    * Present under the production preset. A run has either restores or address changes, because an old copy at a new
    * address stops and waits for an operator.
@@ -178,6 +180,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
+  'clock jump': { harm: 'clocks', isFor: (struck) => struck.survivesClockJumps, steps: clockJump },
   'clock drift': {
     harm: 'clocks',
     steps: (draw, { id, at, ticks }, { nodes }) => {

@@ -382,7 +382,7 @@ export class Store {
     const options = operationOptions({ version, ttlTicks })!;
     // Older nodes cannot decode an absolute expiry, so it is sent only when it is needed.
     const isAhead = isTooFarAhead(version, this.options, this.clock.wall.now());
-    return isAhead ? { ...options, seenLogical: 0, expiresAt } : options;
+    return isAhead ? { ...options, seenLogical: 0, expiresAt: Math.max(1, expiresAt) } : options;
   }
 
   inspect(): unknown {

@@ -1,6 +1,7 @@
 import { recordBytes } from '../../../src/node/store/memory-budget';
 import { RememberedReplies } from '../../../src/node/store/remembered-replies';
 import { FullNodes } from '../../support/full-nodes';
+import { recordOf } from '../../support/store-world';
 
 const VALUE = 'v'.repeat(10_000);
 const RECORD = recordBytes('k10', { value: VALUE });
@@ -103,4 +104,18 @@ test('the reply cache is bounded in bytes', () => {
   const all = Array.from({ length: 9 }, (_, request) => ({ client: 1, request }));
   for (const reply of all) replies.add(reply);
   expect(all.filter((reply) => replies.get(reply) !== undefined)).toHaveLength(3);
+});
+
+test('hints and requested copies are sent in bounded bursts', () => {
+  const world = limitedTo(1e6, 1e6, 1e6).crash(1);
+  const record = { ...recordOf(world.host(2).wallNow()), value: 'v'.repeat(1024 * 1024) };
+  const keys = Array.from({ length: 60 }, (_, i) => `k${i}`);
+  for (const key of keys) world.host(1).stored.set(key, record).set(`\0hint 2 ${key}`, record);
+  world.fate = ({ message }) => Number(message.kind !== 'copy' && message.kind !== 'want');
+  world.start(1);
+  for (let tick = 0; tick < 50 && world.sentOf('copy').length === 0; tick++) world.step();
+  expect(world.sentOf('copy')).toHaveLength(48);
+  const want = { kind: 'want', keys };
+  world.program(1).onMessage(3, want);
+  expect(world.host(1).take()).toHaveLength(48);
 });

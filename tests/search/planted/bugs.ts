@@ -3,18 +3,11 @@
  * notice: whoever writes a test that does takes the mistake off the list.
  */
 
-export interface PlantedBug {
-  readonly name: string;
-  /** What goes wrong by it. */
-  readonly effect: string;
-  /** Below `src/node`. */
-  readonly file: string;
-  /** Stands there once, and is replaced. */
-  readonly right: string;
-  readonly wrong: string;
-}
+import { CLOCK_BUGS } from './clock-bugs';
+import type { PlantedBug } from './planted-bug';
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
+  ...CLOCK_BUGS,
   {
     name: 'tombstone not stored yet',
     effect: 'A replica says that it has a tombstone, which it loses if the power fails.',

@@ -1,11 +1,14 @@
 /** Reverts of the clock guard. A search finds them only in a scenario that enables the guard. */
 
-import type { PlantedBug } from './bugs';
+import type { PlantedBug } from './planted-bug';
+
+const scenario = 'testcases/production.yaml';
 
 export const CLOCK_BUGS: readonly PlantedBug[] = [
   {
     name: 'stamps from the future',
     effect: 'A node stores writes stamped by its fast clock, which no other replica accepts.',
+    scenario,
     file: 'node.ts',
     right: 'const store = new Store(host, options.store, {',
     wrong: `this.clockGuard = undefined;
@@ -14,6 +17,7 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
   {
     name: 'expiry by a fast clock',
     effect: 'A replica expires values early, and repair spreads its tombstones.',
+    scenario,
     file: 'store/replica.ts',
     right: 'new Lifetimes(host, options, clock, {',
     wrong: 'new Lifetimes(host, options, unguardedClock(host), {',

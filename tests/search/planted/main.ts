@@ -7,8 +7,9 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { PLANTED_BUGS, type PlantedBug } from './bugs';
+import { PLANTED_BUGS } from './bugs';
 import type { Searched } from './find';
+import type { PlantedBug } from './planted-bug';
 
 const HERE = 'tests/search/planted';
 const PROGRAM = 'dist/planted.js';
@@ -38,7 +39,7 @@ async function searchesFor(bug: PlantedBug): Promise<Searched> {
     plugins: [planted(bug)],
     outfile: PROGRAM,
   });
-  const args = [PROGRAM, join(HERE, 'store.yaml')];
+  const args = [PROGRAM, bug.scenario ?? join(HERE, 'store.yaml')];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   if (stdout === '') throw new Error(`${bug.name}: ${stderr}`);
   return JSON.parse(stdout) as Searched;
