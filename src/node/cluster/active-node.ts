@@ -100,10 +100,20 @@ export class ActiveNode {
   onTimer(kind: TimerKind, data: number): void {
     if (kind === MEMBERS_CHANGED) {
       this.ownership.update();
+      this.outrankForceRemoved();
       for (const peer of this.departures.since(this.status())) this.keeper.peers.markLeft(peer);
     } else if (!this.router.onTimer(kind, data) && !this.scan.onTimer(kind, data)) {
       this.node.onTimer(kind, data);
     }
+  }
+
+  /**
+   * A forced ring change makes the survivors' data authoritative, even if it came from a backup. It counts as a
+   * restore, so that a removed node that returns and remembers a later boot cannot make a survivor discard its data.
+   */
+  private outrankForceRemoved(): void {
+    const restores = this.node.ringFacts()?.state.forced?.epoch ?? 0;
+    if (restores > this.keeper.identity.restores) this.keeper.change({ restores });
   }
 
   onRound(): void {

@@ -53,7 +53,7 @@ export interface Identity {
   readonly boot: number;
   /** The most recent boots, oldest first. */
   readonly history: readonly Boot[];
-  /** Number of times the whole cluster was restored from backups. */
+  /** Increases whenever the whole cluster is restored from backups or a ring change is forced. */
   readonly restores: number;
   /** The address at which a peer last admitted this node. */
   readonly address?: Contact | undefined;
