@@ -13,4 +13,5 @@ workload:
   timeout: 1s
   # Like Redis clients, these leave retries and failover to the node.
   retries: 0
-expect: [acknowledgedWritesSurvive, deletesStayDeleted]
+# The search adds every other check that these settings guarantee.
+expect: [viewsAgree, acknowledgedWritesSurvive]

@@ -18,6 +18,8 @@ const TICKS_MIN = 3;
 const CHANCES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 
 interface Times {
+  /** No timed fault begins earlier. */
+  readonly firstTick: number;
   /** All that is drawn is undone by then. */
   readonly lastTick: number;
   /** Faults come a few times as often or as seldom, and are over sooner or later than that. */
@@ -49,7 +51,7 @@ export function drawnFaults(
     let n = 0;
     for (const { at, ticks } of spans(draw, times.usualTicks)) {
       if (at >= times.lastTick || ++n > FAULTS_MAX) break;
-      if (at + ticks > times.lastTick) continue;
+      if (at < times.firstTick || at + ticks > times.lastTick) continue;
       const own = random.stream(`search: ${name} ${n}`);
       plan.push(...steps(own, { id: `${prefix}${name} ${n}`, at, ticks }, struck));
     }

@@ -1,6 +1,6 @@
 /** A scenario in which a seed has drawn what goes wrong. */
 
-import { mergeTicksOf, settleTicksOf } from '../analysis/checks/settle';
+import { antiEntropyCycleTicks, mergeTicksOf, settleTicksOf } from '../analysis/checks/settle';
 import { protocolOf } from '../node/membership/protocols';
 import { clientsOf } from '../scenario/clients';
 import { type Expectation, PAIRS_NODES_MAX } from '../scenario/expectation';
@@ -29,6 +29,7 @@ export interface DrawOptions {
 const STRUCK_MAX = 500;
 /** So many keys of the clients are enough to choose from. */
 const KEYS_MAX = 20;
+const BOOTSTRAP_TICKS = 2000;
 const TIMEOUTS = 20;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
 /** What may go wrong where nothing has to be survived. */
@@ -55,7 +56,11 @@ export function drawnScenario(
     struckOf(limited, random, lostDisks),
     harms,
     // Clients go on for a while, and see what has become of their writes.
-    { lastTick: Math.floor(scenario.durationTicks * 0.75), usualTicks: usualTicksOf(limited) },
+    {
+      firstTick: firstTickOf(scenario, random),
+      lastTick: Math.floor(scenario.durationTicks * 0.75),
+      usualTicks: usualTicksOf(limited),
+    },
   );
   const durationTicks = scenario.durationTicks + restTicksOf(limited);
   return {
@@ -68,6 +73,13 @@ export function drawnScenario(
     expectFailure: [],
     rubric: undefined,
   };
+}
+
+/** Bootstrap needs every node, so faults from the very start often leave no cluster to test. Most runs spare it. */
+function firstTickOf({ cluster }: Scenario, random: RandomRoot): number {
+  return cluster.preset === undefined || random.stream('search: bootstrap').below(8) === 0
+    ? 0
+    : BOOTSTRAP_TICKS;
 }
 
 /** Tombstones are to be kept for longer than clocks are apart. */
@@ -103,7 +115,7 @@ function usualTicksOf({ cluster }: Scenario): number {
 function restTicksOf(scenario: Scenario): number {
   const settleTicks = settleTicksOf(scenario);
   // For half of it nodes may still be removed by mistake, because of what was before.
-  return Math.ceil(1.5 * settleTicks) + mergeTicksOf(scenario);
+  return Math.ceil(1.5 * settleTicks) + mergeTicksOf(scenario) + antiEntropyCycleTicks(scenario);
 }
 
 function struckOf(scenario: Scenario, random: RandomRoot, lostDisks: number): Struck {

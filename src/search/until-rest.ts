@@ -3,6 +3,7 @@
  * as nearly all take. It may end sooner: once all that it expects holds, and holds still when tombstones are forgotten.
  */
 
+import { antiEntropyCycleTicks } from '../analysis/checks/settle';
 import { Application } from '../experiment/application';
 import { Judge, type Judgement } from '../experiment/judge';
 import type { Scenario } from '../scenario/scenario';
@@ -20,7 +21,8 @@ export function judgedAtRest(scenario: Scenario, seed: string, lastTick: number)
   const { cluster, durationTicks } = scenario;
   const { store } = cluster;
   const forgetTicks = (store?.graceTicks ?? 0) + RETRIES * (store?.offerRetryTicks ?? Infinity);
-  const lookTicks = Math.ceil(Math.min(forgetTicks, (durationTicks - lastTick) / 4));
+  const restTicks = durationTicks - lastTick - antiEntropyCycleTicks(scenario);
+  const lookTicks = Math.ceil(Math.min(forgetTicks, restTicks / 4));
   let wasAtRest = false;
   for (let tick = lastTick + lookTicks; tick < durationTicks; tick += lookTicks) {
     application.advanceTo(tick);

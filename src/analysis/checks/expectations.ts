@@ -12,7 +12,7 @@ import { Folds } from './folds';
 import { type StoreJudge, judgeOfStore } from './judge-of-store';
 import { messageLoad } from './message-load';
 import { noFalseRemovals } from './no-false-removals';
-import { mergeTicksOf, settleTicksOf } from './settle';
+import { antiEntropyCycleTicks, mergeTicksOf, settleTicksOf } from './settle';
 import { asAsked, type Expected } from '../../history/verdict';
 import { Sometimes } from './sometimes';
 import { Views } from './views';
@@ -98,6 +98,9 @@ export function judgeOf(expectation: Expectation, scenario: Scenario, folds: Fol
       return () => sometimes.verdict();
     }
     default:
-      return judgeOfStore(expectation, scenario, folds, { settleTicks, mergeTicks });
+      return judgeOfStore(expectation, scenario, folds, {
+        settleTicks: within ?? settleTicks + antiEntropyCycleTicks(scenario),
+        mergeTicks,
+      });
   }
 }

@@ -22,3 +22,12 @@ export function settleTicksOf({ cluster, network, disk }: Scenario): number {
   // Noticing it, asking anew, repair, and as long again for good measure.
   return 2 * (noticeTicks + joinRetryTicks + repair);
 }
+
+/**
+ * Extra time for replicas to converge under the production preset. Anti-entropy compares with one partner per period,
+ * and a full cycle takes longer than membership needs to settle.
+ */
+export function antiEntropyCycleTicks({ cluster }: Scenario): number {
+  if (cluster.preset === undefined) return 0;
+  return (cluster.nodes - 1) * (cluster.store?.antiEntropy?.everyTicks ?? 0);
+}

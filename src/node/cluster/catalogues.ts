@@ -16,7 +16,8 @@ export type GreetingMessage =
 function json<T>(): Field<T> {
   const field = text(0xffff);
   return {
-    size: (value) => field.size(JSON.stringify(value)),
+    // Simulated ids and addresses are ASCII.
+    size: (value) => field.size('') + JSON.stringify(value).length,
     digest: (value, digest) => {
       field.digest(JSON.stringify(value), digest);
     },

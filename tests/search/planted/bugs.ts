@@ -4,10 +4,12 @@
  */
 
 import { CLOCK_BUGS } from './clock-bugs';
+import { CLUSTER_BUGS } from './cluster-bugs';
 import type { PlantedBug } from './planted-bug';
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...CLOCK_BUGS,
+  ...CLUSTER_BUGS,
   {
     name: 'tombstone not stored yet',
     effect: 'A replica says that it has a tombstone, which it loses if the power fails.',

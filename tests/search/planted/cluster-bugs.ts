@@ -1,0 +1,29 @@
+/** Reverts of safe bootstrap and rollback detection. */
+
+import type { PlantedBug } from './planted-bug';
+
+const scenario = 'testcases/production.yaml';
+
+export const CLUSTER_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'second cluster',
+    effect: 'The first node loses its disk and creates a new cluster instead of rejoining.',
+    scenario,
+    file: 'cluster/bootstrap.ts',
+    right: '    if (this.offers.size > 0) {',
+    wrong: `if (this.offers.size > 0 && this.candidate.id === 'n1') {
+      this.create([this.profile]);
+      (this.session as { reset: unknown }).reset = () => undefined;
+      (this.session as { halt: unknown }).halt = () => undefined;
+    } else if (this.offers.size > 0) {`,
+  },
+  {
+    name: 'old copy serves',
+    effect: 'A node starts from an old backup and serves it.',
+    scenario,
+    file: 'cluster/admission.ts',
+    right: "import { type Condition, isRolledBack, recoveryFor } from './rollback';",
+    wrong: `import { type Condition, recoveryFor } from './rollback';
+      const isRolledBack = (..._: unknown[]) => false;`,
+  },
+];
