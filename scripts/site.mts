@@ -22,7 +22,7 @@ const SCENARIO = /testcases\/([\w./-]+\.(?:yaml|conf))/g;
 /** @param file a document from the top of the repository, whose text becomes a page */
 function pageOf(file: string, text: string): string {
   const folder = posix.dirname(file);
-  const top = folder === '.' ? '' : '../';
+  const top = folder === '.' ? '' : `${posix.relative(folder, '.')}/`;
   const walkTokens = (token: Token) => {
     if (token.type === 'link' || token.type === 'image') lead(token as Tokens.Link, folder);
   };
@@ -79,13 +79,12 @@ function write(name: string, text: string): void {
 }
 
 rmSync(SITE, { recursive: true, force: true });
-const pages = readdirSync('docs').filter((name) => name.endsWith('.md'));
-for (const file of [
-  'README.md',
-  'CHANGELOG.md',
-  'CONTRIBUTING.md',
-  ...pages.map((name) => `docs/${name}`),
-]) {
+const pages = ['docs', 'docs/operations'].flatMap((folder) =>
+  readdirSync(folder)
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => `${folder}/${name}`),
+);
+for (const file of ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...pages]) {
   write(nameOf(file), pageOf(file, readFileSync(file, 'utf8')));
 }
 const styles = [join('src', 'page', 'colours.css'), join('scripts', STYLE)];

@@ -36,9 +36,11 @@ test('three nodes are started, and clients of any read what another was given', 
   const run: string[][] = commands.map((line) => {
     return line.replace(/700[123]/g, (port) => String(ports.get(port))).split(' ');
   });
+  const ready: Promise<void>[] = [];
   const clients: string[] = [];
   for (const [program, ...words] of run) {
     if (program === 'redis-cli') {
+      await Promise.all(ready);
       const [, port, ...command] = words;
       const client = new Redis(Number(port), 'localhost');
       clients.push(String(await client.call(command[0]!, ...command.slice(1))));
@@ -48,7 +50,7 @@ test('three nodes are started, and clients of any read what another was given', 
     expect(program).toBe('./Application');
     const node = spawn(process.execPath, [join(ROOT, 'Application'), ...words], { cwd: folder });
     nodes.push(node);
-    await printed(node, 'takes clients');
+    ready.push(printed(node, 'takes clients'));
   }
   expect(clients).toEqual(['OK', 'hello']);
   for (const node of nodes) {

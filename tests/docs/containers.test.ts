@@ -49,7 +49,7 @@ test('the nodes of compose.yaml find each other, are well, and end cleanly', asy
     // Each container has its own files and addresses; here all share those of this machine.
     const here = (word: string) =>
       word
-        .replace(/(node[123]):7000/, (_, node: string) => `127.0.0.1:${ports.get(node)}`)
+        .replace(/(node[123]):7000/g, (_, node: string) => `127.0.0.1:${ports.get(node)}`)
         .replace('=7000', `=${ports.get(name)}`)
         .replace('0.0.0.0', '127.0.0.1')
         .replace('9000', watchPort)
