@@ -4,6 +4,9 @@ import type { FaultStep, Target } from '../scenario/fault-plan';
 import { type FaultKind, some, type Span } from './fault-kinds';
 import { oneOf } from './scales';
 
+/** An early backup misses the most writes and deletes. */
+const LATEST_BACKUP_TICK = 3000;
+
 export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
   'first node loses its disk': {
     isFor: ({ incidents, losers, nodes }) => incidents !== undefined && losers.includes(nodes[0]!),
@@ -41,7 +44,8 @@ export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
 };
 
 /** The documented procedure: stop the node, copy its directory, start it again. */
-function backup({ id, at }: Span, node: Target): FaultStep[] {
+function backup({ id, at: begin }: Span, node: Target): FaultStep[] {
+  const at = Math.min(begin, LATEST_BACKUP_TICK);
   return [
     { id: `${id} stop`, at, crash: node, restartAfter: 1 },
     { id: `${id} backup`, at, backup: node },
