@@ -94,7 +94,7 @@ export class Node implements Program {
       const { pending } = settings;
       const { replicas, readQuorum, writeQuorum, offerRetryTicks: retryTicks } = options.store;
       const isUp = (node: Address) => this.isUp(node);
-      const isRebuilding = () => this.store!.status().isRebuilding;
+      const status = () => this.store!.status();
       const ofOperator: OperatorOptions = {
         initial,
         pending,
@@ -102,7 +102,7 @@ export class Node implements Program {
         retryTicks,
         members: () => this.membership.view.members(),
         isUp,
-        store: reportsHealth ? { readQuorum, writeQuorum, isRebuilding } : undefined,
+        store: reportsHealth ? { readQuorum, writeQuorum, status } : undefined,
         keep: (kept, then) => this.store?.keepRing(kept, then),
       };
       const ring =

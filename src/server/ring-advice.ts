@@ -97,6 +97,11 @@ function adviceFor({ cause, nodes }: Problem, facts: RingFacts, list: ListIds): 
       ];
     case 'diskFull':
       return [`Cannot store the ring state: ${ids}.`, `Free disk space on ${ids}.`];
+    case 'memoryFull':
+      return [
+        `Over the memory limit: ${ids}. Ring changes and rebuilds that stream keys there may not finish.`,
+        `Delete keys, or restart ${ids} with a higher limit.`,
+      ];
     case 'rebuilding':
       return [`Rebuilding from other replicas: ${ids}.`, 'Keep the other owners up and wait.'];
     case 'tooFewOwners':

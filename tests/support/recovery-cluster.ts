@@ -9,6 +9,7 @@ import type { ForceCommand, RingCommand } from '../../src/node/ring/ring-message
 import { ringOf } from '../../src/node/ring/ring-of';
 import { ringSpace } from '../../src/node/ring/ring-space';
 import type { TokenRing } from '../../src/node/ring/token-ring';
+import type { MemoryOptions } from '../../src/node/store/memory-budget';
 import type { StoreEvent } from '../../src/node/store/store-events';
 import type { Operation } from '../../src/node/store/store-messages';
 import { defaultSettings } from '../../src/server/settings';
@@ -35,7 +36,7 @@ export class RecoveryCluster {
   private requests = 0;
 
   /** Nodes 1 to `owners` own the ring; two more are spares. Every key starts with the value "old". */
-  constructor(owners: number, seed = '1') {
+  constructor(owners: number, seed = '1', memory: MemoryOptions = {}) {
     const all = range(1, owners + 2);
     const settings = { ...SETTINGS.ring, tokens: 8 };
     this.initial = ringOf(ringSpace(settings), range(1, owners));
@@ -43,7 +44,7 @@ export class RecoveryCluster {
     const { hints: _, ...store } = SETTINGS.store!;
     const options = {
       ...SETTINGS,
-      store: { ...store, antiEntropy: { kind: 'merkle', everyTicks: 1e9 } as const },
+      store: { ...store, ...memory, antiEntropy: { kind: 'merkle', everyTicks: 1e9 } as const },
       ring: {
         settings,
         initial: this.initial,

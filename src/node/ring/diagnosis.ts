@@ -38,6 +38,7 @@ const BLOCKING = [
   'joinerDown',
   'votesLost',
   'diskFull',
+  'memoryFull',
 ] as const;
 
 export type Cause =
@@ -68,6 +69,7 @@ export function diagnose(facts: RingFacts): Problem[] {
   const problems: Problem[] = [
     ...(down.length === 0 ? [] : [{ cause: effectOfOutage(facts, down), nodes: down }]),
     { cause: 'diskFull', nodes: nodesWith(facts, 'diskFull') },
+    { cause: 'memoryFull', nodes: nodesWith(facts, 'memoryFull') },
     { cause: areVotesLost ? 'votesLost' : 'noVote', nodes: nodesWith(facts, 'noVote') },
     { cause: 'rebuilding', nodes: nodesWith(facts, 'rebuilding') },
     { cause: 'tooFewOwners', nodes: hasShrunk ? votersOf(state) : [] },

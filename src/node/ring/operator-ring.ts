@@ -78,7 +78,10 @@ export interface OperatorOptions {
 
 /** What diagnosis needs to know about this node's store. */
 interface DiagnosedStore extends Pick<RingFacts, 'readQuorum' | 'writeQuorum'> {
-  isRebuilding(): boolean;
+  status(): {
+    readonly isRebuilding: boolean;
+    readonly memory: { readonly usedBytes: number; readonly maxBytes: number | undefined };
+  };
 }
 
 /** Time to say again what was not answered. */
@@ -317,10 +320,12 @@ export class OperatorRing implements RingPolicy {
   }
 
   private conditions(): Condition[] {
+    const { isRebuilding, memory } = this.options.store!.status();
     const conditions: Condition[] = [];
     if (this.consensus.isForgetful) conditions.push('noVote');
-    if (this.options.store!.isRebuilding()) conditions.push('rebuilding');
+    if (isRebuilding) conditions.push('rebuilding');
     if (this.consensus.isRefused) conditions.push('diskFull');
+    if (memory.usedBytes >= (memory.maxBytes ?? Infinity)) conditions.push('memoryFull');
     return conditions;
   }
 

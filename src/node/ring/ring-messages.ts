@@ -20,7 +20,7 @@ export interface ForceCommand {
   readonly members: readonly Address[];
 }
 
-const CONDITIONS = ['noVote', 'rebuilding', 'diskFull'] as const;
+const CONDITIONS = ['noVote', 'rebuilding', 'diskFull', 'memoryFull'] as const;
 export type Condition = (typeof CONDITIONS)[number];
 
 /** What is wrong with the sender; empty once it has recovered. */

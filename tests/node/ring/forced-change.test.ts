@@ -121,6 +121,18 @@ describe('two of three owners are dead', () => {
   });
 });
 
+test('survivors merge their copies even if they gain no range', () => {
+  const cluster = new RecoveryCluster(3);
+  expect(writeWithout(cluster, 1, [2])).toEqual(KEYS);
+  cluster.crash(3).run(SETTLE).drop([2], ['streamKeys']).force(1, 3).run(SETTLE);
+  expect(withCopies(cluster.heal().run(SETTLE), 'new', 2)).toEqual(KEYS);
+});
+
+test('a majority of the survivors is not enough', () => {
+  const cluster = new RecoveryCluster(5).crash(4, 5).run(SETTLE).drop([3], ['ringForcePrepare']);
+  expect(cluster.force(1, 4, 5).run(SETTLE).refusals).toEqual(['n3: it did not agree in time']);
+});
+
 describe('wiped owners', () => {
   test('two of three: every node reports the lost votes, and a reset unblocks the ring', () => {
     const cluster = new RecoveryCluster(3).wipe(2, 3).run(SETTLE);
@@ -173,6 +185,21 @@ test('one node that is down is diagnosed by what it blocks', () => {
   expect(cluster.force(1, 4).run(SETTLE).rings()).toEqual(['n1 n2 n3']);
   cluster.command(1, { kind: 'addOwner', member: 5 }).run(SETTLE);
   expect(cluster.problems(1)).toEqual(['joinerDown 5']);
+});
+
+test('a full disk that blocks a ring change is reported until it has space', () => {
+  const cluster = new RecoveryCluster(4);
+  const { disk } = cluster.kernel.machineOf(2);
+  disk.isFull = true;
+  cluster.command(1, { kind: 'removeOwner', member: 4 }).run(SETTLE);
+  expect(cluster.problems(1)).toEqual(['diskFull 2']);
+  disk.isFull = false;
+  expect(cluster.run(SETTLE).problems(1)).toEqual([]);
+});
+
+test('survivors without memory for the restored ranges are reported', () => {
+  const cluster = new RecoveryCluster(5, '1', { maxMemoryBytes: 20_000 }).crash(4, 5).run(SETTLE);
+  expect(cluster.force(1, 4, 5).run(SETTLE).problems(1)).toEqual(['memoryFull 1 2 3']);
 });
 
 describe('force-remove changes nothing', () => {
