@@ -162,7 +162,8 @@ function jobsOf(text: string | undefined): number {
 function resumed(words: readonly string[], path: string): SavedSearch {
   if (words.length > 0) throw new InputError(words[0]!, '--resume has its scenario already');
   const saved = readSearchFile(path);
-  if (saved.search.ringsim === VERSION) return saved;
+  // Version 0.2.0 generates the same faults for every scenario that it can read.
+  if ([VERSION, '0.2.0'].includes(saved.search.ringsim)) return saved;
   const { ringsim } = saved.search;
   throw new InputError(path, `begun by ringsim ${ringsim}, whose runs may be others than now`);
 }
