@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=../scenario.schema.json
 # Five nodes with exactly the defaults of `serve`. To test them under generated faults:
 #   ./Application search testcases/production.yaml --faults
 name: production

@@ -8,7 +8,7 @@ const count = z.int().nonnegative();
 const name = z.string().max(512);
 const number = z.int().min(1).max(ADDRESS_MAX);
 const settings = z.record(name, name);
-const contact = z.object({ host: name, port: count.max(65_535) });
+const contact = z.object({ host: name.regex(/^\P{C}*$/u), port: count.max(65_535) });
 const history = z.array(z.object({ boot: count, session: count, checkpoint: count }));
 
 const peer = contact.extend({

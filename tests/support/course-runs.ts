@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Application } from '../../src/experiment/application';
 import type { RunRecord } from '../../src/history/run';
 import { Grader, type Grade } from '../../src/course/grade/grade';
-import { nodeEvents } from '../../src/node/node';
+import { clusterNodeEvents } from '../../src/node/cluster/catalogues';
 import { CourseOutput } from '../../src/course/course-output';
 import { DbgLog, type LogEntry } from '../../src/course/dbg-log';
 import { MessageCounts } from '../../src/course/message-counts';
@@ -38,7 +38,11 @@ export function quiet(nodes: number, durationTicks: number): GradedScenario {
   return { ...scenario, durationTicks, faults: [] };
 }
 
-export const ALL_KINDS = [...Object.keys(KERNEL_EVENTS), ...nodeEvents.kinds().map((k) => k.name)];
+/** Every kind that a simulation records. Only real disks report `diskFull`. */
+export const ALL_KINDS = [
+  ...Object.keys(KERNEL_EVENTS),
+  ...clusterNodeEvents.kinds().map((k) => k.name),
+].filter((kind) => kind !== 'diskFull');
 
 export interface Recorded {
   readonly run: RunRecord;
