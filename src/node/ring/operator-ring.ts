@@ -280,8 +280,9 @@ export class OperatorRing implements RingPolicy {
     if (kind !== RING_RETRY) return false;
     this.host.setTimer(this.options.retryTicks, RING_RETRY);
     this.force.onRetry();
-    this.consensus.onRetry();
+    // Reports come first, because retrying a rejected write clears `isRefused`.
     this.health?.onRetry();
+    this.consensus.onRetry();
     this.reportStreamed();
     this.lookForNewcomer();
     this.proposeNext();

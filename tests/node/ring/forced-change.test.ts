@@ -43,7 +43,8 @@ describe('two of five owners are dead', () => {
       shared.includes(key),
     );
     expect(surviving).not.toEqual([]);
-    cluster.run(SETTLE).force(3, 4, 5).run(SETTLE);
+    cluster.run(SETTLE).drop([2, 3], ['streamKeys', 'offer'], [1]).force(3, 4, 5).run(SETTLE);
+    cluster.heal().drop([2, 3], ['offer']).run(SETTLE);
     expect(withCopies(cluster, 'new', 3)).toEqual(expect.arrayContaining(surviving));
   });
 
