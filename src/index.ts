@@ -247,3 +247,6 @@ export type { Expectation } from './scenario/expectation';
 export type { CheckOptions, Faults } from './scenario/shapes';
 export type { Verdict } from './history/verdict';
 export type { Version } from './node/store/record';
+export type { ClockStatus } from './node/cluster/clock-guard';
+export type { ClockState } from './node/cluster/clock-messages';
+export type { MemoryStatus } from './node/store/memory-budget';

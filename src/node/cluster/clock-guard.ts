@@ -28,6 +28,7 @@ export interface ClockGuardView {
   trusted(): void;
 }
 
+/** The clock guard's verdict on a node's wall clock. */
 export interface ClockStatus {
   readonly state: ClockState;
   /** Local wall clock minus the cluster's; 0 if unknown. */

@@ -11,6 +11,7 @@ export interface MemoryOptions {
   readonly maxMemoryBytes?: number;
 }
 
+/** A node's estimated memory use and its limit. */
 export interface MemoryStatus {
   /** Estimated size of this replica's records, including tombstones and writes in flight. */
   readonly usedBytes: number;
