@@ -10,7 +10,6 @@ workload:
   ratePerClient: 5/s
   keys: 8
   mix: { read: 50%, put: 35%, delete: 15% }
-  ttl: 10min
   timeout: 1s
   # Like Redis clients, these leave retries and failover to the node.
   retries: 0
