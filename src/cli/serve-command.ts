@@ -72,7 +72,7 @@ export const serve = command({
       running = node;
       const stop = () => {
         void node.stop().then(() => {
-          log.say('stopped', `${nodeId} stopped. It keeps its place: start it again as it was.`);
+          log.say('stopped', `${nodeId} stopped. Run the same command to start it again.`);
           resolve(0);
         });
       };

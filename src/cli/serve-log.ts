@@ -80,7 +80,7 @@ const WORDS: ReadonlyMap<string, Words> = new Map(
       `clock is ${(Number(ticks) / 1000).toFixed(1)} s ${String(direction)}: rejecting writes until it is corrected`,
     clockRecovered: () => 'clock agrees with the cluster again: accepting writes',
     memoryFull: () => 'memory limit reached: rejecting writes; delete keys or raise the limit',
-    rebuilt: () => 'all that was lost is there again',
+    rebuilt: () => 'rebuild from peers finished',
     tornTail: ({ bytes }) =>
       `the last ${String(bytes)} bytes of the log were cut short, and are left out`,
     storageDamaged: ({ file }) => `${String(file)} is damaged and was set aside`,

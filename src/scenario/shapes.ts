@@ -296,9 +296,15 @@ export interface Faults {
      */
     readonly backup: Target;
   };
-  /** Replaces the data directories of nodes with their backups. Running nodes restart. */
+  /**
+   * Replaces the data directories of nodes with their backups. Running nodes restart. Skips
+   * nodes without an earlier `backup`.
+   */
   readonly restore: {
-    /** Replaces the data directories of nodes with their backups. Running nodes restart. */
+    /**
+     * Replaces the data directories of nodes with their backups. Running nodes restart. Skips
+     * nodes without an earlier `backup`.
+     */
     readonly restore: Target;
     /**
      * Skip a node unless every other node has recorded a later state of it. Only then is an old

@@ -539,7 +539,10 @@ export interface ActionWords {
    * production`.
    */
   readonly backup: TargetWords;
-  /** Replaces the data directories of nodes with their backups. Running nodes restart. */
+  /**
+   * Replaces the data directories of nodes with their backups. Running nodes restart. Skips
+   * nodes without an earlier `backup`.
+   */
   readonly restore: TargetWords | (TargetMap & {
     /**
      * Skip a node unless every other node has recorded a later state of it. Only then is an old

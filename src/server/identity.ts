@@ -1,6 +1,6 @@
 /** Reads and writes `node.json`. */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { copyFile, mkdir, open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Candidate, Identity, StoredIdentity } from '../node/cluster/identity';
@@ -35,6 +35,18 @@ export function readStoredIdentity(folder: string): StoredIdentity | undefined {
 export function readIdentity(folder: string): Identity | undefined {
   const stored = readStoredIdentity(folder);
   return stored !== undefined && 'cluster' in stored ? stored : undefined;
+}
+
+/** @throws InputError if a node's data is one level down, as after `cp -r` into an existing directory */
+export function rejectNestedCopy(folder: string, id: string): void {
+  const nested = readdirSync(folder).find(
+    (name) => !name.startsWith('set-aside-') && readIdentity(join(folder, name))?.id === id,
+  );
+  if (nested === undefined) return;
+  throw new InputError(
+    folder,
+    `has no data, but its subdirectory ${nested} has the data of ${id}. Move those files up, or move the subdirectory away to start empty.`,
+  );
 }
 
 function parsed(path: string): unknown {

@@ -14,13 +14,9 @@ export interface LoadConnection {
   close(): void;
 }
 
-type Connect = (server: Contact, access?: Access) => Promise<LoadConnection>;
-
 export interface LoadOptions {
   /** The clients are spread on them. One that loses its server goes on at the next. */
   readonly servers: readonly Contact[];
-  /** How clients reach them: in Redis's protocol unless given. Rejects with Disconnected. */
-  readonly connect?: Connect | undefined;
   /** What Redis's protocol needs to come in. */
   readonly access?: Access | undefined;
   readonly clients: number;
@@ -62,7 +58,7 @@ export interface LoadResult {
 const KEY_PREFIX = 'load:';
 const NANOSECONDS_A_MILLISECOND = 1_000_000;
 
-async function connectAsToRedis(server: Contact, access?: Access): Promise<LoadConnection> {
+async function connect(server: Contact, access?: Access): Promise<LoadConnection> {
   const client = await RespClient.connect(server, access);
   return {
     get isConnected() {
@@ -78,7 +74,7 @@ async function connectAsToRedis(server: Contact, access?: Access): Promise<LoadC
 
 /** @returns rejects with Disconnected where one of the servers does not answer at the beginning */
 export async function load(options: LoadOptions): Promise<LoadResult> {
-  const { servers, operations, onProgress, access, connect = connectAsToRedis } = options;
+  const { servers, operations, onProgress, access } = options;
   const tally = new Tally(onProgress);
   const random = new RandomRoot(options.seed);
   const value = 'x'.repeat(options.valueBytes);
@@ -190,7 +186,7 @@ class LoadClient {
 
   /** Tries each server once, the next one first; false where none answers. */
   private async reconnect(): Promise<boolean> {
-    const { servers, access, connect = connectAsToRedis } = this.options;
+    const { servers, access } = this.options;
     for (let left = servers.length; left > 0; left--) {
       this.server = (this.server + 1) % servers.length;
       try {

@@ -51,7 +51,7 @@ function healthOf({ state }: RingFacts, problems: readonly Problem[]): string {
 function adviceFor({ cause, nodes }: Problem, facts: RingFacts, list: ListIds): Advice {
   const ids = list(nodes);
   const first = list(nodes.slice(0, 1));
-  const restart = `Start ${ids} again. If that is impossible, run:`;
+  const restart = `Start ${ids} again; if a node is running already, its log says what it waits for. If that is impossible, run:`;
   const outage = (effect: string): Advice => [
     `Down: ${ids}. ${effect}`,
     restart,

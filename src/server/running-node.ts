@@ -6,7 +6,7 @@ import { differenceOf, permanentSettings, sharedSettings } from '../node/cluster
 import type { NodeStatus } from '../node/node';
 import { InputError } from '../scenario/input-error';
 import { lockFolder } from './folder-lock';
-import { readStoredIdentity, resetDirectory } from './identity';
+import { readStoredIdentity, rejectNestedCopy, resetDirectory } from './identity';
 import type { Exit } from './machine-host';
 import { NodeServer } from './node-server';
 import type { ServeOptions } from './serve-options';
@@ -106,6 +106,7 @@ export class RunningNode {
 /** @throws InputError if the flags contradict the data directory */
 function identityFor({ id, folder, settings }: ServeOptions): StoredIdentity | undefined {
   const stored = readStoredIdentity(folder);
+  if (stored === undefined) rejectNestedCopy(folder, id);
   if (stored === undefined || !('cluster' in stored)) return stored;
   if (stored.id !== id) throw new InputError(folder, `has the data of ${stored.id}, not of ${id}`);
   // Early versions had only the defaults, and did not record them.

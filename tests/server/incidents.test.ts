@@ -102,3 +102,10 @@ test('a backup is rejected beside the original, and rebuilt in its place', async
   expect(existsSync(join(live, 'set-aside-1', 'log'))).toBe(true);
   expect(nodes[2]!.status().store!.keys).toBe(1);
 });
+
+test('a backup nested in the data directory is not mistaken for an empty node', async () => {
+  cpSync(join(root, 'backup'), join(root, 'nested', 'copy'), { recursive: true });
+  await expect(serve(2, { folder: join(root, 'nested') }).started).rejects.toThrow(
+    'its subdirectory copy has the data of us-1',
+  );
+});

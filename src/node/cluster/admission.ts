@@ -21,6 +21,7 @@ import {
   type Contact,
   contactOf,
   type Identity,
+  isForked,
   isSameAddress,
   type Peer,
 } from './identity';
@@ -166,7 +167,7 @@ export class Admission {
     const { id, member } = sender;
     if (member !== undefined) {
       if (member.cluster !== identity.cluster)
-        return `${id} and ${identity.id} belong to different clusters`;
+        return `${[id, identity.id].sort().join(' and ')} belong to different clusters`;
       const holder = member.number === identity.number ? identity : this.peers.get(member.number);
       if (holder !== undefined && holder.id !== id) {
         return `${holder.id} already has node number ${member.number}; restart ${id} with an empty data directory`;
@@ -267,7 +268,7 @@ export class Admission {
         .map(({ id }) => id);
       session.report(
         'rolledBack',
-        `${problem}; waiting for ${silent.join(' ')} to decide whether to keep it`,
+        `${problem}; waiting for ${silent.join(' ')} to decide whether to keep it. Start a node that has no data left on an empty directory`,
       );
     } else if (recovery === 'restore') {
       session.report(
@@ -315,7 +316,8 @@ export class Admission {
 
   private mayBeClaimedBy({ member }: Profile): boolean {
     const { cluster, claimedBy } = this.identity;
-    const isAlone = this.peers.all.length === 0 && claimedBy === undefined;
+    const isAlone =
+      this.peers.all.length === 0 && claimedBy === undefined && !isForked(this.identity);
     return isAlone && member !== undefined && member.cluster !== cluster;
   }
 

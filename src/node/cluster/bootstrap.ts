@@ -176,10 +176,13 @@ export class Bootstrap {
     }
     if (silent.length > 0)
       return `waiting for ${silent.map(addressOf).join(', ')} before creating a cluster`;
+    const twins = nodes.filter((a) => nodes.some((b) => a.id === b.id && a.session !== b.session));
+    if (twins.length > 0)
+      return `each node needs its own --node-id, but found ${twins.map((node) => `${node.id} at ${addressOf(node)}`).join(', ')}`;
     const other = nodes.find((node) => node.expects !== expects);
     if (other !== undefined)
       return `${other.id} was not started with --bootstrap-expect ${expects}`;
-    return `found ${this.founders().length} of ${expects} expected nodes; each needs its own --node-id and the same --join list`;
+    return `found ${this.founders().length} of ${expects} expected nodes; all need the same --join list`;
   }
 
   private create(founders: readonly Profile[]): void {

@@ -93,3 +93,7 @@ export function forked(identity: Identity, name: string): Identity {
     peers: identity.peers.map((peer) => ({ ...peer, host: '', port: 0 })),
   };
 }
+
+export function isForked({ cluster }: Identity): boolean {
+  return cluster.includes('/');
+}

@@ -153,7 +153,9 @@ export const FAULTS = {
     ),
   ),
   restore: onNodes(
-    nodeTarget('Replaces the data directories of nodes with their backups. Running nodes restart.'),
+    nodeTarget(
+      'Replaces the data directories of nodes with their backups. Running nodes restart. Skips nodes without an earlier `backup`.',
+    ),
     { ifOutdated },
   ),
   clone: onNodes(nodeTarget('Starts the backups of running nodes beside them, on another port.'), {

@@ -54,7 +54,10 @@ export class RespClient {
     socket.setTimeout(ANSWER_MS);
     socket.on('timeout', () => {
       // Between requests there is nothing to wait for.
-      if (this.waiting !== undefined) this.end(`no answer in ${ANSWER_MS / 1000} seconds`);
+      if (this.waiting !== undefined)
+        this.end(
+          `no answer in ${ANSWER_MS / 1000} seconds; if the node is still starting, see its log`,
+        );
     });
     socket.on('data', (chunk) => {
       this.read(chunk);

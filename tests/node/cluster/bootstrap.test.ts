@@ -1,4 +1,4 @@
-import type { Peer } from '../../../src/node/cluster/identity';
+import { forked, type Peer } from '../../../src/node/cluster/identity';
 import { numberFor } from '../../../src/node/cluster/node-numbers';
 import { RandomRoot } from '../../../src/simulation/random';
 import { ProductionCluster } from '../../support/production-cluster';
@@ -87,6 +87,12 @@ describe('a wiped first node without --join', () => {
     expect(sim.request(1, 'read', 'new')).toBe('v');
     sim.inject({ start: OTHERS }).wait(2);
     expect(sim.reported('halted')).toEqual([1]);
+  });
+
+  test('never yields after a fork', () => {
+    const sim = wipedAlone().inject({ crash: FIRST, restartAfter: 10 });
+    sim.directory(1).save(forked(sim.directory(1).identity!, 'drill'));
+    expect(sim.inject({ start: OTHERS }).wait(5).request(1, 'read', 'old')).toBe('no such key');
   });
 
   test('never yields once its new cluster has a second node', () => {

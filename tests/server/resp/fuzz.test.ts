@@ -36,7 +36,16 @@ const OPTIONS: Readonly<Record<string, readonly string[]>> = {
   client: ['SETNAME name', 'SETINFO LIB-NAME name', 'NO-EVICT ON', 'INFO'],
   command: ['INFO get', 'DOCS get', 'COUNT'],
   config: ['GET *'],
-  ring: ['STATUS', 'ADD node1', 'REMOVE node9', 'REPLACE node1 node9'],
+  ring: [
+    'STATUS',
+    'ADD node1',
+    'REMOVE node9',
+    'REPLACE node1 node9',
+    'FORCE-REMOVE PLAN node2',
+    'FORCE-REMOVE CONFIRM node9',
+    'RESET-VOTES PLAN',
+    'RESET-VOTES CONFIRM',
+  ],
 };
 
 /** Well-formed argument lists to mutate. "1" is a valid key, value, cursor and TTL. */
