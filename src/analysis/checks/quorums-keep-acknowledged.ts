@@ -15,8 +15,6 @@ import { Findings } from './findings';
 import type { Forgotten } from './forgotten';
 import { named } from './named';
 
-/** Events that prove that a peer has admitted the node. */
-const TAKES_PART = ['copied', 'synced'];
 const CHECK = 'quorumsKeepAcknowledged';
 
 export class QuorumsKeepAcknowledged implements EventSink {
@@ -31,10 +29,6 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private readonly storages = new Map<Address, number>();
   /** Who has lost what it had stored, and is not rebuilt. */
   private readonly lost = new Set<Address>();
-  /** Nodes that run from a backup. They count as replicas again as soon as they take part. */
-  private readonly restored = new Set<Address>();
-  /** Nodes in their first boot on a different disk. Such a disk has records only if it is a backup. */
-  private readonly hasNewDisk = new Set<Address>();
   private epoch = 1;
   private isMoving = false;
   private time = 0;
@@ -48,7 +42,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     private readonly copies: Copies,
     private readonly forgotten: Forgotten,
   ) {
-    this.kinds = [...copies.kinds, 'storageDamaged', 'rebuilt', 'synced'];
+    this.kinds = [...copies.kinds, 'storageDamaged', 'rebuilt'];
   }
 
   on(event: EventView): void {
@@ -59,8 +53,6 @@ export class QuorumsKeepAcknowledged implements EventSink {
     if (kind === 'started') this.onStarted(node, event.b);
     else if (kind === 'storageDamaged') this.lost.add(node);
     else if (kind === 'rebuilt') this.lost.delete(node);
-    else if (kind === 'recalled' && this.hasNewDisk.has(node)) this.restored.add(node);
-    else if (TAKES_PART.includes(kind) && this.restored.delete(node)) this.countAgain(node);
     else if (kind === 'ringChanged') this.onRingChanged(event.data as RingChangedEvent);
     this.changed.add((event.data as { readonly key?: string } | undefined)?.key);
     this.copies.on(event);
@@ -76,17 +68,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private onStarted(node: Address, storage: number): void {
     const before = this.storages.get(node) ?? storage;
     this.storages.set(node, storage);
-    this.hasNewDisk.delete(node);
-    if (before === storage) return;
-    this.lost.add(node);
-    this.hasNewDisk.add(node);
-    this.restored.delete(node);
-  }
-
-  private countAgain(node: Address): void {
-    this.lost.delete(node);
-    this.changed.add(undefined);
-    this.judge();
+    if (before !== storage) this.lost.add(node);
   }
 
   private onRingChanged({ epoch, moving }: RingChangedEvent): void {

@@ -1,6 +1,7 @@
 /**
  * What a replica's storage has acknowledged is there again when it is read back after a start (I10), on the
  * same disk, of which no bit has turned over. Only storage that is a log tells what it read back.
+ * A node that was restored from a backup must not replicate while it lacks what it had acknowledged.
  */
 
 import { nodeName } from '../../node/address';
@@ -47,6 +48,10 @@ export class StorageKeepsAcknowledged implements EventSink {
     'purged',
   ];
   private readonly machines = new Map<number, Machine>();
+  /** What each restored node had acknowledged before the restore. */
+  private readonly rolledBack = new Map<number, ReadonlyMap<string, Stored>>();
+  /** Restored nodes that have not started yet. */
+  private readonly restoring = new Set<number>();
   private readonly findings = new Findings();
 
   on(event: EventView): void {
@@ -64,6 +69,8 @@ export class StorageKeepsAcknowledged implements EventSink {
 
   private onStarted(node: number, storage: number): void {
     if (this.machines.get(node)?.storage === storage) return;
+    if (this.restoring.delete(node)) this.rolledBack.set(node, this.machines.get(node)!.stored);
+    else this.rolledBack.delete(node);
     const nothing = {
       isRotten: false,
       stored: new Map(),
@@ -78,6 +85,7 @@ export class StorageKeepsAcknowledged implements EventSink {
   private onChanged({ node, data }: EventView): void {
     const { text } = data as { readonly text: string };
     const machine = this.machines.get(node);
+    if (text === 'backup restored') this.restoring.add(node);
     if (machine === undefined || !text.startsWith('disk ') || !text.includes('"rot"')) return;
     machine.isRotten = true;
     machine.stored.clear();
@@ -90,6 +98,8 @@ export class StorageKeepsAcknowledged implements EventSink {
         if (machine.isRotten) stored.clear();
         break;
       case 'recovered':
+        // A backup that was wiped before its first start is just a lost disk.
+        if (told.records === 0) this.rolledBack.delete(event.node);
         this.beginReadingBack(machine, event, told.records);
         break;
       case 'recalled':
@@ -106,8 +116,20 @@ export class StorageKeepsAcknowledged implements EventSink {
         stored.set(told.key, { version: told.version, event: event.id });
         break;
       case 'copied':
+        this.judgeRollback(machine, event);
         stored.set(told.key, { version: told.version, event: event.id });
     }
+  }
+
+  /** A copy proves that a peer has admitted the node. */
+  private judgeRollback({ stored }: Machine, { id, node, time }: EventView): void {
+    for (const [key, { version, event }] of this.rolledBack.get(node) ?? []) {
+      const now = stored.get(key);
+      if (now !== undefined && compareVersions(now.version, version) >= 0) continue;
+      const what = `${nodeName(node)} ran from a backup without the acknowledged ${JSON.stringify(key)}`;
+      this.findings.add(`${what} at tick ${time}`, id, event);
+    }
+    this.rolledBack.delete(node);
   }
 
   private beginReadingBack(machine: Machine, { id, node, time }: EventView, records: number): void {

@@ -1,3 +1,4 @@
+import { cluster, runScenario } from '../../../src';
 import { forked } from '../../../src/node/cluster/identity';
 import { allNodes } from '../../../src/scenario/scenario';
 import { ProductionCluster } from '../../support/production-cluster';
@@ -118,3 +119,35 @@ test('a scan lists every key with one node down', () => {
   expect(keys).toEqual(KEYS);
   expect(host.monotonicNow() - begun).toBeLessThan(50);
 });
+
+test.each([
+  ['7s', 'fail'],
+  ['25s', 'pass'],
+] as const)(
+  'storageKeepsAcknowledged on a snapshot from 3s restored at %s: %s',
+  (time, verdict) => {
+    const scenario = cluster({
+      nodes: 3,
+      preset: 'production',
+      duration: '45s',
+      workload: {
+        operations: [
+          { at: '2s', operation: 'put', key: 'k', value: 'old' },
+          { at: '5s', operation: 'put', key: 'k', value: 'new' },
+        ],
+      },
+      expect: ['storageKeepsAcknowledged'],
+    });
+    // Before the first checkpoint, peers cannot recognize the snapshot.
+    const run = runScenario(
+      scenario
+        .at('3s')
+        .backup('n3')
+        .at(time)
+        .restore('n3')
+        .at('43s')
+        .crash({ nodes: 'n1', restartAfter: '1s' }),
+    );
+    expect(run.expected).toMatchObject([{ result: verdict }]);
+  },
+);
