@@ -2,11 +2,12 @@
 # Five nodes with exactly the defaults of `serve`. To test them under generated faults:
 #   ./Application search testcases/production.yaml --faults
 name: production
-duration: 20s
+duration: 16s
 cluster: { nodes: 5, preset: production }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:
   clients: 3
+  from: 1s
   ratePerClient: 5/s
   keys: 8
   mix: { read: 50%, put: 35%, delete: 15% }
