@@ -20,7 +20,9 @@ afterAll(() => {
 test('the tarball holds the bundles, their types, the scenarios, their schema and the documents', () => {
   const others = project.packed.filter(
     (path) =>
-      !/^(types\/.*\.d\.ts|docs\/\w+\.md|testcases\/([a-z]+\/)?[\w.-]+\.(conf|yaml))$/.test(path),
+      !/^(types\/.*\.d\.ts|docs\/([a-z]+\/)?[\w-]+\.md|testcases\/([a-z]+\/)?[\w.-]+\.(conf|yaml))$/.test(
+        path,
+      ),
   );
   expect(others.sort()).toEqual([
     'Application',
