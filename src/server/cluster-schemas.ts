@@ -56,6 +56,7 @@ export const replySchema = z.object({
   peers,
   rejection: z.string().max(4096).optional(),
   duplicate: contact.optional(),
+  owners: z.array(number).optional(),
 });
 
 export const legacyHelloSchema = peer.extend({

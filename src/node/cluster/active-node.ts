@@ -9,7 +9,7 @@ import { ringSpace } from '../ring/ring-space';
 import { ClusterScan, type ScanMessage, scanMessages } from '../router/cluster-scan';
 import { RequestRouter } from '../router/request-router';
 import type { Answer } from '../store/store-messages';
-import { Departures } from './departures';
+import { Departures, ownersOf } from './departures';
 import type { IdentityKeeper } from './identity-keeper';
 import { Ownership } from './ownership';
 import { type ProgressMessage, progressMessages, progressOf, withProgress } from './ring-progress';
@@ -21,6 +21,9 @@ export const peerMessages = Catalogue.union(nodeMessages, scanMessages, progress
 /** Runs after the handler that changed the members or owners has finished. */
 const MEMBERS_CHANGED: TimerKind = { name: 'membersChanged', layer: 'store' };
 
+/** After a minute the members and the ring are current, so they show which peers left while this node was down. */
+const SETTLE_ROUNDS = 240;
+
 export class ActiveNode {
   readonly host: Host;
   readonly node: Node;
@@ -29,6 +32,8 @@ export class ActiveNode {
   private readonly ownership: Ownership;
   private readonly departures = new Departures();
   private progress: ProgressMessage | undefined;
+  private rounds = 0;
+  private hasSettled = false;
 
   constructor(
     session: Session,
@@ -75,6 +80,13 @@ export class ActiveNode {
     return { ...status, ring: status.ring && withProgress(status.ring, this.progress) };
   }
 
+  /** Current and pending owners; undefined until the stored ring is loaded or rebuilt. */
+  trustedOwners(): Address[] | undefined {
+    const { store, ring } = this.node.status();
+    if (!store!.isRecovered || store!.isRebuilding) return undefined;
+    return ownersOf(ring!).map((name) => parseAddress(name)!);
+  }
+
   onMessage(from: Address, message: Message): void {
     switch (message.kind) {
       case 'answer':
@@ -101,7 +113,7 @@ export class ActiveNode {
     if (kind === MEMBERS_CHANGED) {
       this.ownership.update();
       this.outrankForceRemoved();
-      for (const peer of this.departures.since(this.status())) this.keeper.peers.markLeft(peer);
+      this.markDepartures();
     } else if (!this.router.onTimer(kind, data) && !this.scan.onTimer(kind, data)) {
       this.node.onTimer(kind, data);
     }
@@ -119,6 +131,15 @@ export class ActiveNode {
   onRound(): void {
     this.ownership.onRound();
     this.router.checkTimeouts();
+    if (++this.rounds < SETTLE_ROUNDS || this.hasSettled || !this.trustedOwners()) return;
+    this.hasSettled = true;
+    const { peers } = this.keeper;
+    this.departures.watch(peers.present.map(({ number }) => nodeName(number)));
+    this.markDepartures();
+  }
+
+  private markDepartures(): void {
+    for (const peer of this.departures.since(this.status())) this.keeper.peers.markLeft(peer);
   }
 
   onDisconnected(peer: Address): void {

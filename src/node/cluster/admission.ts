@@ -40,6 +40,8 @@ export interface AdmissionListener {
   activated(): void;
   disconnected(peer: Address): void;
   store(): StoreStatus | undefined;
+  /** Current and pending owners; undefined while the node's ring may be outdated. */
+  owners(): Address[] | undefined;
 }
 
 export class Admission {
@@ -54,6 +56,8 @@ export class Admission {
   private readonly ownRecords = new Map<string, Peer>();
   /** The latest profile of each known peer, admitted or not. */
   private readonly heard = new Map<string, { readonly profile: Profile; readonly at: number }>();
+  /** The ring owners according to each peer, by peer id. */
+  private readonly reportedOwners = new Map<string, readonly Address[]>();
   /** When a peer last reported another connected node with this id. */
   private duplicateAt = -Infinity;
 
@@ -113,6 +117,7 @@ export class Admission {
         : peers.all.filter(({ id }) => id === sender.id),
       rejection,
       duplicate: this.duplicateOf(sender),
+      owners: sender.member?.state === 'rolledBack' ? this.listener.owners() : undefined,
     };
   }
 
@@ -208,8 +213,9 @@ export class Admission {
     this.session.halt(`another ${sender.id} is running at ${addressOf(sender)}. ${FORK_HINT}`);
   }
 
-  private onMemberReply({ sender, peers, duplicate }: GreetingReply): void {
+  private onMemberReply({ sender, peers, duplicate, owners }: GreetingReply): void {
     const { session, identity } = this;
+    if (owners !== undefined) this.reportedOwners.set(sender.id, owners);
     for (const peer of peers) {
       if (peer.id === identity.id) this.ownRecords.set(sender.id, peer);
       // A node's record of itself counts only through `hear`, which checks it.
@@ -257,7 +263,7 @@ export class Admission {
   private recover(evidence: Peer): void {
     const { session, identity } = this;
     const problem = 'the data directory is an old copy';
-    const peers = this.peers.present;
+    const peers = this.dataHolders();
     const recovery = recoveryFor(
       peers.map((peer) => this.conditionOf(peer)),
       session.options.settings.store!,
@@ -282,13 +288,20 @@ export class Admission {
         isSameAddress(each, session.options.address),
       )
     ) {
-      session.reset(peers, problem);
+      session.reset(this.peers.present, problem);
     } else {
       // This may be a restore drill while the original restarts, so the copy must not take its place.
       session.halt(
         `${problem} of the ${identity.id} at ${addressOf(evidence)}. To replace that node, use an empty directory and --join. ${FORK_HINT}`,
       );
     }
+  }
+
+  /** The peers that may hold data. An old peer table also lists spares and nodes that have since been removed. */
+  private dataHolders(): Peer[] {
+    if (this.reportedOwners.size === 0) return this.peers.present;
+    const owners = new Set([...this.reportedOwners.values()].flat());
+    return this.peers.all.filter(({ number }) => owners.has(number));
   }
 
   private conditionOf({ id }: Peer): Condition {

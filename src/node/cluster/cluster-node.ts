@@ -98,6 +98,7 @@ export class ClusterNode {
       },
       disconnected: (peer) => this.active?.onDisconnected(peer),
       store: () => this.active?.node.status().store,
+      owners: () => this.active?.trustedOwners(),
     });
     this.phase.onRound();
   }

@@ -3,6 +3,7 @@
 import { type Address, type NodeName, parseAddress } from '../address';
 import type { RecordedEvent } from '../message';
 import type { NodeStatus } from '../node';
+import type { RingStatus } from '../ring/ring-status';
 
 /** Events by which nodes come and go, or become owners and cease to be. */
 const KINDS: readonly string[] = ['joined', 'removed', 'left', 'ringChanged'];
@@ -15,13 +16,22 @@ export class Departures {
     return KINDS.includes(event.kind);
   }
 
+  /** Makes the next call of `since` consider these nodes too. */
+  watch(nodes: readonly NodeName[]): void {
+    this.involved = new Set([...this.involved, ...nodes]);
+  }
+
   /** Who has left since it was called last. */
   since({ members, ring }: NodeStatus): Address[] {
-    const { owners, movement, next } = ring!;
-    const coming = movement === undefined ? next : [movement, ...next];
-    const involved = new Set([...members, ...owners, ...coming.map(({ member }) => member)]);
+    const involved = new Set([...members, ...ownersOf(ring!)]);
     const gone = [...this.involved].filter((name) => !involved.has(name));
     this.involved = involved;
     return gone.map((name) => parseAddress(name)!);
   }
+}
+
+/** The ring's owners, and the nodes in its active or queued changes. */
+export function ownersOf({ owners, movement, next }: RingStatus): NodeName[] {
+  const changes = movement === undefined ? next : [movement, ...next];
+  return [...owners, ...changes.map(({ member }) => member)];
 }

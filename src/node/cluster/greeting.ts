@@ -57,6 +57,8 @@ export interface GreetingReply {
   readonly rejection?: string | undefined;
   /** The address of another connected node with the greeter's id. */
   readonly duplicate?: Contact | undefined;
+  /** Current and pending ring owners. Only an intact node reports them, and only to a rolled-back one. */
+  readonly owners?: readonly Address[] | undefined;
 }
 
 export function peerOf(profile: Profile, { number, boot, history, restores }: MemberProfile): Peer {

@@ -15,6 +15,18 @@ function filled(nodes = 3): ProductionCluster {
 const readAll = (sim: ProductionCluster, node: number) =>
   KEYS.map((key) => sim.request(node, 'read', key));
 
+/** n3 is backed up, and then n4 and n5 are removed from the ring and stopped. */
+function withTwoRemoved(): ProductionCluster {
+  const sim = filled(5).backUp(3).inject({ removeOwner: 4 }, { removeOwner: 5 }).wait(10);
+  return sim.inject({ crash: { nodes: [4, 5] } });
+}
+
+test('a node stops dialing peers that left while it was down', () => {
+  const sim = withTwoRemoved().inject({ crash: THIRD, restartAfter: 40_000 }).wait(105);
+  const left = sim.directory(3).identity!.peers.filter(({ hasLeft }) => hasLeft);
+  expect(left.map(({ id }) => id)).toEqual(['n4', 'n5']);
+});
+
 describe('an old copy', () => {
   test.each(['stopped', 'running'])(
     'of a %s node is rebuilt, and deleted keys stay deleted',
@@ -48,6 +60,12 @@ describe('an old copy', () => {
         .wait(3)
         .reported('reset'),
     ).toEqual([3]);
+  });
+
+  test('does not wait for nodes that were removed after it was taken', () => {
+    const sim = withTwoRemoved().inject({ restore: THIRD }).wait(5);
+    expect(sim.reported('reset')).toEqual([3]);
+    expect(readAll(sim.wait(15), 3)).toEqual(KEYS);
   });
 
   test('at a new address does not replace the original', () => {
