@@ -22,10 +22,13 @@ export function lengthInWords(ticks: number, tickMicros: number | undefined): st
   return seconds >= WHOLE_FROM ? `${Math.ceil(seconds)} s` : ticksInWords(ticks, tickMicros);
 }
 
-/** `tick 700`; where a tick has a length `tick 700, 700 ms`, but for the first. */
+/**
+ * Formats a point in simulated time: `10.072 s` or `250 ms` if ticks have a length, otherwise
+ * `tick 150`.
+ */
 export function momentInWords(tick: number, tickMicros: number | undefined): string {
-  const time = tickMicros === undefined || tick === 0 ? '' : `, ${ticksInWords(tick, tickMicros)}`;
-  return `tick ${tick}${time}`;
+  if (tickMicros === undefined) return `tick ${tick}`;
+  return tick === 0 ? '0 s' : ticksInWords(tick, tickMicros);
 }
 
 function rounded(value: number): number {
