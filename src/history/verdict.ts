@@ -1,5 +1,5 @@
 import type { Expectation } from '../scenario/expectation';
-import { lengthInWords } from '../scenario/time-words';
+import { convertTicks, lengthInWords } from '../scenario/time-words';
 
 /** What a check comes to. */
 export interface Verdict {
@@ -96,9 +96,10 @@ export function asAsked(
   { neededTicks, isEmpty: _, ...verdict }: Judged,
   tickMicros?: number,
 ): Verdict {
-  if (neededTicks === undefined) return verdict;
+  const reason = convertTicks(verdict.reason, tickMicros);
+  if (neededTicks === undefined) return { ...verdict, reason };
   const length = lengthInWords(neededTicks, tickMicros);
-  return { ...verdict, reason: `${verdict.reason} (too early to tell: needs a run of ${length})` };
+  return { ...verdict, reason: `${reason} (too early to tell: needs a run of ${length})` };
 }
 
 /** The same of a check that nobody asked for: one that had nothing to judge found nothing wrong. */

@@ -31,6 +31,20 @@ export function momentInWords(tick: number, tickMicros: number | undefined): str
   return tick === 0 ? '0 s' : ticksInWords(tick, tickMicros);
 }
 
+/** Matches a JSON string, `tick 150` or `700 ticks`. */
+const STRING_OR_TICKS = /"(?:[^"\\]|\\.)*"|\btick (\d+)\b|\b(\d+) ticks\b/g;
+
+/**
+ * Rewrites every `tick 150` and `700 ticks` in `text` in the scenario's time unit. JSON strings are
+ * left alone, so `text` must quote user data such as keys and values.
+ */
+export function convertTicks(text: string, tickMicros: number | undefined): string {
+  return text.replace(STRING_OR_TICKS, (match, tick?: string, ticks?: string) => {
+    if (tick !== undefined) return momentInWords(Number(tick), tickMicros);
+    return ticks === undefined ? match : ticksInWords(Number(ticks), tickMicros);
+  });
+}
+
 function rounded(value: number): number {
   return Number(value.toPrecision(DIGITS));
 }

@@ -29,6 +29,7 @@ export function crashOf(thrown: unknown): Failure {
 
 const VALUES = /"(?:[^"\\]|\\.)*"/gs;
 const NODES = /\b[cn]\d+(?:, [cn]\d+)*(?: and \d+ more)?\b/g;
+const TIMES = /\btick \d+\b|\b\d+(?:\.\d+)? (?:ticks?|us|ms|s)\b/g;
 const NUMBERS = /\d+(?:\.\d+)?/g;
 /** Words that tell one from several. */
 const SINGULARS: Readonly<Record<string, string>> = { has: 'have', lacks: 'lack', time: 'times' };
@@ -38,6 +39,7 @@ function inGeneral(reason: string): string {
   const [first = ''] = reason.replace(VALUES, '…').split('; ');
   return first
     .replace(NODES, '…')
+    .replace(TIMES, '…')
     .replace(NUMBERS, '…')
     .replace(/\b(?:has|lacks|time)\b/g, (word) => SINGULARS[word]!);
 }

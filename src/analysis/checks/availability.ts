@@ -61,7 +61,8 @@ export class Availability implements EventSink {
     const { ended, answered, options } = this;
     const { firstTick, lastTick } = options;
     const isPart = firstTick !== undefined || lastTick !== undefined;
-    const window = ` that began from tick ${firstTick ?? 0} to ${lastTick ?? 'the end'}`;
+    const end = lastTick === undefined ? 'the end of the run' : `tick ${lastTick}`;
+    const window = ` that began between tick ${firstTick ?? 0} and ${end}`;
     const which = `operations${isPart ? window : ''}`;
     const reason = `${answered} of ${ended} ${which} were answered`;
     if (ended === 0) return nothingToJudge(CHECK, 'operation ended');

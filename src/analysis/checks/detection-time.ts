@@ -79,5 +79,5 @@ function asOpen(wanted: Wanted): OpenProblem {
 
 function inWords({ failure: { node, at }, what, atMost, took }: Wanted): string {
   const soFar = took === undefined ? 'is not over' : `took ${took} ticks`;
-  return `${nodeName(node)}, which failed at tick ${at}: ${what} ${soFar}, ${atMost} at most`;
+  return `${nodeName(node)}, which failed at tick ${at}: ${what} ${soFar}, ${atMost} ticks at most`;
 }

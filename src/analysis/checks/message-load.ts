@@ -13,7 +13,7 @@ export function messageLoad({ scenario, counts }: RunRecord, now: number, atMost
   if (counts.network.sent === 0) return nothingToJudge(CHECK, 'message to judge');
   const { nodes } = scenario.cluster;
   const load = (1000 * counts.network.sent) / (nodes * Math.max(1, now));
-  const reason = `${load.toFixed(1)} messages a node in a thousand ticks`;
+  const reason = `${load.toFixed(1)} messages per node every 1000 ticks`;
   if (load <= atMost) return pass(CHECK, reason);
   return against(CHECK, 'fail', [`${reason}, more than ${atMost}`], []);
 }

@@ -34,8 +34,8 @@ export class ScriptedOutcomes implements EventSink {
     const end = this.ends.get(step.request);
     // Nothing was done where its coordinator was down; what never ended is not known.
     const outcome = end?.outcome ?? (step.coordinator === undefined ? 'fail' : 'unknown');
-    const what = end?.outcome === 'ok' ? end.value : end?.reason;
-    const found = `${operation} came to ${outcome}${what === undefined ? '' : ` (${what})`}`;
+    const what = end?.outcome === 'ok' ? JSON.stringify(end.value) : end?.reason;
+    const found = `${JSON.stringify(operation)} came to ${outcome}${what === undefined ? '' : ` (${what})`}`;
     const isRight = outcome === is && (value === undefined || end?.value === value);
     if (isRight) return pass(CHECK, found);
     return against(CHECK, 'fail', [found], end === undefined ? [] : [end.event]);

@@ -13,7 +13,7 @@ export function measureRows(measures: Measures, { tickMicros }: Scenario): Row[]
   return [
     ...crashRows(measures, tickMicros),
     ...mistakeRows(measures),
-    ...(measures.store === undefined ? [] : storeRows(measures.store)),
+    ...(measures.store === undefined ? [] : storeRows(measures.store, tickMicros)),
     ...comparingRows(measures),
     ...loadRows(measures, tickMicros),
   ];

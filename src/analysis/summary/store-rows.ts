@@ -6,14 +6,18 @@ import type { RefusedMove } from '../measures/refused-moves';
 import type { StoreMeasures } from '../measures/store-measures';
 import { type Address, nodeName } from '../../node/address';
 import { FILES } from '../../node/storage/log-files';
+import { momentInWords } from '../../scenario/time-words';
 
 type Row = [name: string, value: string];
 
 /** Rows of a summary, in words that no grader looks for. */
-export function storeRows({ damage, refusedMoves, pendingMoves, hints }: StoreMeasures): Row[] {
+export function storeRows(
+  { damage, refusedMoves, pendingMoves, hints }: StoreMeasures,
+  tickMicros?: number,
+): Row[] {
   return [
     ...damageRows(damage),
-    ...refusalRows(refusedMoves),
+    ...refusalRows(refusedMoves, tickMicros),
     ...pendingRows(pendingMoves),
     ...hintRows(hints),
   ];
@@ -52,11 +56,16 @@ function nodesInWords(nodes: readonly Address[]): string {
   return told.length === 1 ? told[0]! : `${told.slice(0, -1).join(', ')} and ${told.at(-1)!}`;
 }
 
-function refusalRows(refused: readonly RefusedMove[]): Row[] {
+function refusalRows(refused: readonly RefusedMove[], tickMicros: number | undefined): Row[] {
   const [first] = refused;
   if (first === undefined) return [];
   const whose = `${refused.length === 1 ? '' : 'first '}${nodeName(first.member)}'s`;
-  return [['moves', `${refused.length} refused, ${whose} at tick ${first.at}: ${first.reason}`]];
+  return [
+    [
+      'moves',
+      `${refused.length} refused, ${whose} at ${momentInWords(first.at, tickMicros)}: ${first.reason}`,
+    ],
+  ];
 }
 
 function pendingRows(moving: readonly Address[]): Row[] {

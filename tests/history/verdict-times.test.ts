@@ -1,0 +1,31 @@
+import { against, asAsked } from '../../src/history/verdict';
+import { failureOf } from '../../src/search/failure';
+
+function printed(reason: string, tickMicros?: number): string {
+  return asAsked(against('check', 'fail', [reason], []), tickMicros).reason;
+}
+
+function generalized(reason: string): string | undefined {
+  const shortfall = { name: 'check', did: 'failed', reason, line: '', place: 0 };
+  return failureOf({ shortfalls: [{ ...shortfall, isOpen: false, isExplained: true }] })?.reason;
+}
+
+test.each([
+  [undefined, 'n1 failed at tick 10072 and stayed for 250 ticks'],
+  [1000, 'n1 failed at 10.072 s and stayed for 250 ms'],
+  [2, 'n1 failed at 20.144 ms and stayed for 500 us'],
+])('with tickMicros %s a reason reads "%s"', (tickMicros, expected) => {
+  expect(printed('n1 failed at tick 10072 and stayed for 250 ticks', tickMicros)).toBe(expected);
+});
+
+test('keys and values that look like times are not converted', () => {
+  const read = 'a read of "tick 5" returned "a \\" 7 ticks"';
+  expect(printed(`${read} at tick 9`, 1000)).toBe(`${read} at 9 ms`);
+});
+
+test.each([undefined, 1, 1000])('with tickMicros %s failures group across units', (tickMicros) => {
+  for (const ticks of [0, 1, 900, 1200]) {
+    const reason = printed(`n1 failed at tick ${ticks} and stayed for ${ticks} ticks`, tickMicros);
+    expect(generalized(reason)).toBe('… failed at … and stayed for …');
+  }
+});
