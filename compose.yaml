@@ -18,7 +18,7 @@ x-node: &node
     - --secret-file=/run/secrets/secret
     - --bootstrap-expect=3
     - --join=node1:7000,node2:7000,node3:7000
-    - --watch=9000
+    - --metrics-addr=9000
   healthcheck:
     test:
       - CMD

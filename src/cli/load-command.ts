@@ -15,7 +15,7 @@ import { type Column, tableText } from './table';
 import { printLine, Progress } from './terminal';
 import { wholeFlag } from './whole-flag';
 
-const THREADS_MAX = 1000;
+const CLIENTS_MAX = 1000;
 const OPERATIONS_MAX = 1_000_000_000;
 const KEYS_MAX = 1_000_000_000;
 const VALUE_BYTES_MAX = 1_048_576;
@@ -31,9 +31,9 @@ export const load = command({
     const { host, port } = flags;
     const access = accessOf(flags);
     const servers = port.map((each) => ({ host, port: wholeFlag('--port', each, 1, 65_535) }));
-    const clients = wholeFlag('--threads', flags.threads, 1, THREADS_MAX);
+    const clients = wholeFlag('--clients', flags.clients, 1, CLIENTS_MAX);
     const operations = wholeFlag('--ops', flags.ops, 1, OPERATIONS_MAX);
-    const reads = shareOf(flags.ratio);
+    const reads = shareOf(flags.readRatio);
     const keys = wholeFlag('--keys', flags.keys, 1, KEYS_MAX);
     const valueBytes = wholeFlag('--value-size', flags.valueSize, 1, VALUE_BYTES_MAX);
     const seed = readSeed(flags.seed);
@@ -62,7 +62,7 @@ async function measured(options: Omit<LoadOptions, 'onProgress'>): Promise<LoadR
 function shareOf(word: string): number {
   const share = /^[0-9.]+$/.test(word) ? Number(word) : NaN;
   if (share >= 0 && share <= 1) return share;
-  throw new InputError('--ratio', `cannot be ${shown(word)}: a number from 0 to 1`);
+  throw new InputError('--read-ratio', `cannot be ${shown(word)}: a number from 0 to 1`);
 }
 
 const COLUMNS: readonly Column[] = [
@@ -101,7 +101,8 @@ function loadFlags(flags: Argv) {
       requiresArg: true,
       describe: 'Of a node, or of several',
     } as const)
-    .option('threads', {
+    .option('clients', {
+      alias: 'threads',
       type: 'string',
       default: '8',
       requiresArg: true,
@@ -113,7 +114,8 @@ function loadFlags(flags: Argv) {
       requiresArg: true,
       describe: 'Operations of all clients',
     } as const)
-    .option('ratio', {
+    .option('read-ratio', {
+      alias: 'ratio',
       type: 'string',
       default: '0.5',
       requiresArg: true,
@@ -137,6 +139,6 @@ function loadFlags(flags: Argv) {
       requiresArg: true,
       describe: 'The same one, the same operations',
     } as const)
-    .example('$0 load --threads 32 --ratio 0.9', 'Mostly reads')
+    .example('$0 load --clients 32 --read-ratio 0.9', 'Mostly reads')
     .example('$0 load --port 7001 --port 7002', 'At two nodes');
 }

@@ -39,7 +39,7 @@ export const serve = command({
     const found = contacts.length === 0 ? '' : `, joins ${[...join, ...seed].join(' ')}`;
     log.say('starting', `${nodeId} on ${host}:${port}, data in ${dataDir}${found}`);
     let running: Running | undefined;
-    const watching = await watchOn(flags.watch, () => running);
+    const watching = await watchOn(flags.metricsAddr, () => running);
     return new Promise<number>((resolve, reject) => {
       const options = {
         id: nodeId,
@@ -137,8 +137,8 @@ async function watchOn(text: string | undefined, node: () => Running | undefined
   if (text === undefined) return undefined;
   const { serveWatch } = await import('../server/watch/watch-server.js');
   const place = text.includes(':')
-    ? placeIn('--watch', text)
-    : { host: 'localhost', port: portOf('--watch', text) };
+    ? placeIn('--metrics-addr', text)
+    : { host: 'localhost', port: portOf('--metrics-addr', text) };
   return serveWatch(place, {
     trouble: () => {
       const running = node();

@@ -51,13 +51,15 @@ export function serveFlags(flags: Argv) {
         requiresArg: true,
         describe: 'Settings of the cluster, in YAML',
       } as const)
-      .option('watch', {
+      .option('metrics-addr', {
+        alias: 'watch',
         type: 'string',
         requiresArg: true,
         describe: 'A port for /healthz and /metrics',
       } as const)
       .option('log', {
         choices: LOG_FORMS,
+        default: 'text',
         requiresArg: true,
         describe: 'How it tells what happens',
       } as const)

@@ -8,7 +8,8 @@ import { onOneLine } from '../scenario/input-error';
 import type { WithIds } from '../server/node-ids';
 import { print, printLine } from './terminal';
 
-export const LOG_FORMS = ['words', 'json'] as const;
+/** `words` is the former name of `text`. */
+export const LOG_FORMS = ['text', 'json', 'words'] as const;
 
 /** While a disk is full each write is refused: it is said again after so long. */
 const FULL_AGAIN_MS = 60_000;
@@ -20,7 +21,7 @@ export class ServeLog {
 
   constructor(
     private readonly node: string,
-    private readonly form: (typeof LOG_FORMS)[number] = 'words',
+    private readonly form: (typeof LOG_FORMS)[number],
   ) {}
 
   /** @param event names what happened, for programs */

@@ -34,7 +34,7 @@ export async function serveWatch({ host, port }: Contact, watch: Watch): Promise
   try {
     await once(server, 'listening');
   } catch (error) {
-    throw new InputError(`--watch ${host}:${port}`, (error as Error).message);
+    throw new InputError(`--metrics-addr ${host}:${port}`, (error as Error).message);
   }
   return server;
 }
