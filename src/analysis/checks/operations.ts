@@ -1,13 +1,14 @@
 /**
- * Operations by outcome, with how long they took: a fold over a run's events. Scripted operations count
- * as their coordinator saw them, clients' once each, as the client did, whatever attempts they took.
+ * Counts operations by outcome and measures their latency. A scripted operation counts as its
+ * coordinator saw it. A client operation counts once, as the client saw it, including any retries.
  */
 
 import type { Address } from '../../node/address';
-import type { Outcome } from '../../node/store/store-events';
+import type { CompletedEvent, Outcome } from '../../node/store/store-events';
+import type { Reason } from '../../node/store/store-messages';
 import type { EventSink, EventView } from '../../node/events';
 
-/** Latencies in ticks, by nearest rank; undefined where there was no operation. */
+/** Latency percentiles in ticks, by the nearest-rank method. */
 export interface Latency {
   readonly p50: number;
   readonly p95: number;
@@ -16,89 +17,109 @@ export interface Latency {
 
 export interface OutcomeCounts {
   readonly count: number;
+  /** Undefined if none of the operations completed. */
   readonly latencyTicks: Latency | undefined;
 }
 
-const OUTCOMES: readonly Outcome[] = ['ok', 'fail', 'unknown'];
+/** `notFound` and `alreadyExists` are normal responses of a healthy cluster; `other` is an error. */
+type FailureKind = 'notFound' | 'alreadyExists' | 'other';
 
-/** What is told of an operation when it begins and when it ends. */
-interface Told {
-  readonly client: number;
-  readonly request: number;
-  readonly outcome?: Outcome;
+export interface OutcomesOfOperations {
+  readonly ok: OutcomeCounts;
+  /** All failed operations. `byReason` splits them into three disjoint groups. */
+  readonly fail: OutcomeCounts & { readonly byReason: Record<FailureKind, OutcomeCounts> };
+  /** Includes the operations that never completed. */
+  readonly unknown: OutcomeCounts;
 }
 
-interface UnderWay {
+interface InFlightOperation {
   readonly since: number;
-  /** The coordinator that dies with it; undefined for a client's, which goes on asking. */
+  /** The node whose crash abandons the operation. Undefined for a client, which retries. */
   readonly coordinator: Address | undefined;
 }
 
 export class OperationOutcomes implements EventSink {
   readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped'];
-  /** Operations under way, by client and request. */
-  private readonly underWay = new Map<string, UnderWay>();
-  /** Operations whose coordinator died before it could tell. */
+  /** Keyed by client and request number. */
+  private readonly inFlight = new Map<string, InFlightOperation>();
+  /** Number of operations whose coordinator went down before it reported an outcome. */
   private abandoned = 0;
-  /** How many operations took so many ticks: as long as a run may be, latencies are few. */
-  private readonly latencies = new Map<Outcome, Map<number, number>>();
+  /** Maps latency to count. Even a long run has few distinct latencies, so these stay small. */
+  private readonly histograms = new Map<Outcome | FailureKind, Map<number, number>>();
 
   on({ kind, node, time, data }: EventView): void {
     if (kind === 'crashed' || kind === 'stopped') {
       this.abandon(node);
       return;
     }
-    const told = data as Told;
-    const isClients = kind === 'asked' || kind === 'answered';
-    // A client's operation is invoked once an attempt; what counts is what the client saw.
-    if (isClients !== told.client > 0) return;
-    const id = `${told.client} ${told.request}`;
-    if (kind === 'asked') this.underWay.set(id, { since: time, coordinator: undefined });
-    else if (kind === 'invoked') this.underWay.set(id, { since: time, coordinator: node });
-    else this.end(id, told.outcome!, time);
+    const payload = data as CompletedEvent;
+    const isClientEvent = kind === 'asked' || kind === 'answered';
+    // A client operation is invoked once per attempt. Count only what the client saw.
+    if (isClientEvent !== payload.client > 0) return;
+    const id = `${payload.client} ${payload.request}`;
+    if (kind === 'asked') this.inFlight.set(id, { since: time, coordinator: undefined });
+    else if (kind === 'invoked') this.inFlight.set(id, { since: time, coordinator: node });
+    else this.end(id, payload, time);
   }
 
-  /** Every outcome, and operations that nobody told the end of, as unknown. */
-  finish(): Record<Outcome, OutcomeCounts> {
-    const neverTold = this.abandoned + this.underWay.size;
-    const counts = OUTCOMES.map((outcome) => {
-      const latencies = [...(this.latencies.get(outcome) ?? [])].sort(([a], [b]) => a - b);
-      const ended = latencies.reduce((sum, [, count]) => sum + count, 0);
-      const abandoned = outcome === 'unknown' ? neverTold : 0;
-      const value = { count: ended + abandoned, latencyTicks: percentiles(latencies, ended) };
-      return [outcome, value] as const;
-    });
-    return Object.fromEntries(counts) as Record<Outcome, OutcomeCounts>;
+  finish(): OutcomesOfOperations {
+    const byReason = {
+      notFound: this.summarize('notFound'),
+      alreadyExists: this.summarize('alreadyExists'),
+      other: this.summarize('other'),
+    };
+    const unknown = this.summarize('unknown');
+    return {
+      ok: this.summarize('ok'),
+      fail: { ...this.summarize('fail'), byReason },
+      unknown: { ...unknown, count: unknown.count + this.abandoned + this.inFlight.size },
+    };
   }
 
-  private end(id: string, outcome: Outcome, time: number): void {
-    const began = this.underWay.get(id);
-    if (began === undefined) return;
-    this.underWay.delete(id);
-    const latencies = this.latencies.get(outcome) ?? new Map<number, number>();
-    const ticks = time - began.since;
-    latencies.set(ticks, (latencies.get(ticks) ?? 0) + 1);
-    this.latencies.set(outcome, latencies);
+  private summarize(group: Outcome | FailureKind): OutcomeCounts {
+    const histogram = [...(this.histograms.get(group) ?? [])].sort(([a], [b]) => a - b);
+    const count = histogram.reduce((sum, [, times]) => sum + times, 0);
+    return { count, latencyTicks: percentiles(histogram, count) };
+  }
+
+  private end(id: string, { outcome, reason }: CompletedEvent, time: number): void {
+    const operation = this.inFlight.get(id);
+    if (operation === undefined) return;
+    this.inFlight.delete(id);
+    const ticks = time - operation.since;
+    this.record(outcome, ticks);
+    if (outcome === 'fail') this.record(classifyFailure(reason), ticks);
+  }
+
+  private record(group: Outcome | FailureKind, ticks: number): void {
+    const histogram = this.histograms.get(group) ?? new Map<number, number>();
+    histogram.set(ticks, (histogram.get(ticks) ?? 0) + 1);
+    this.histograms.set(group, histogram);
   }
 
   private abandon(node: Address): void {
-    for (const [id, { coordinator }] of this.underWay) {
+    for (const [id, { coordinator }] of this.inFlight) {
       if (coordinator !== node) continue;
-      this.underWay.delete(id);
+      this.inFlight.delete(id);
       this.abandoned++;
     }
   }
 }
 
-/** @param rising latencies and how often there were such, the shortest first: `count` in all */
+function classifyFailure(reason: Reason): FailureKind {
+  if (reason === 'no such key') return 'notFound';
+  return reason === 'exists' ? 'alreadyExists' : 'other';
+}
+
+/** @param histogram `[latency, count]` pairs in ascending order, whose counts add up to `total` */
 function percentiles(
-  rising: readonly (readonly [number, number])[],
-  count: number,
+  histogram: readonly (readonly [number, number])[],
+  total: number,
 ): Latency | undefined {
-  if (count === 0) return undefined;
+  if (total === 0) return undefined;
   const rank = (percent: number) => {
-    let left = Math.ceil((percent * count) / 100);
-    return rising.find(([, times]) => (left -= times) <= 0)![0];
+    let left = Math.ceil((percent * total) / 100);
+    return histogram.find(([, times]) => (left -= times) <= 0)![0];
   };
   return { p50: rank(50), p95: rank(95), p99: rank(99) };
 }

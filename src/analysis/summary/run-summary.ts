@@ -1,14 +1,13 @@
 /** What a person is told of a finished run: figures first, the verdict last. */
 
 import type { RunRecord } from '../../history/run';
-import type { Latency, OutcomeCounts } from '../checks/operations';
-import type { Outcome } from '../../node/store/store-events';
+import type { Latency, OutcomesOfOperations } from '../checks/operations';
 import type { Measures } from '../measures/measures';
 import type { Scenario } from '../../scenario/scenario';
 import { measureRows } from './measure-rows';
 import { ticksInWords } from '../../scenario/time-words';
 
-export type OutcomesOfOperations = Record<Outcome, OutcomeCounts>;
+export type { OutcomesOfOperations };
 
 /** `read.conf: 10 nodes, membership and store` and the like: what runs. */
 export function titleOf({ name, cluster }: Scenario): string {
@@ -65,15 +64,22 @@ function commandRows({ counts }: RunRecord): [string, string][] {
 }
 
 function operationRows(
-  operations: OutcomesOfOperations,
+  { ok, fail, unknown }: OutcomesOfOperations,
   { tickMicros }: Scenario,
 ): [string, string][] {
-  return Object.entries(operations)
+  const groups = {
+    'ops ok': ok,
+    'key not found': fail.byReason.notFound,
+    'key exists': fail.byReason.alreadyExists,
+    'ops fail': fail.byReason.other,
+    'ops unknown': unknown,
+  };
+  return Object.entries(groups)
     .filter(([, { count }]) => count > 0)
-    .map(([outcome, { count, latencyTicks }]) => {
+    .map(([name, { count, latencyTicks }]) => {
       const latency =
         latencyTicks === undefined ? 'never completed' : latencyInWords(latencyTicks, tickMicros);
-      return [`ops ${outcome}`, `${count}, ${latency}`];
+      return [name, `${count}, ${latency}`];
     });
 }
 
