@@ -113,9 +113,16 @@ function expectedInWords(expected: readonly Expected[]): Judgement {
   return {
     expected,
     result: failed > 0 ? 'short' : open > 0 ? 'unknown' : 'good',
-    inWords: countsInWords(expected.length, failed, open),
+    inWords: countsInWords(expected.length, failed, open) + describeExpectedFailures(expected),
     shortfalls,
   };
+}
+
+/** Returns a suffix such as `; replicated failed as expected`, or an empty string. */
+function describeExpectedFailures(expected: readonly Expected[]): string {
+  const failed = expected.filter(({ isToFail, result }) => isToFail && result === 'pass');
+  const names = new Set(failed.map(({ verdict }) => verdict.check));
+  return names.size === 0 ? '' : `; ${[...names].join(', ')} failed as expected`;
 }
 
 /** The first check that failed or, where none did, that is open; undefined where `explain` knows nothing. */

@@ -1,0 +1,25 @@
+import { runScenario } from '../../src/experiment/application';
+import { Judge } from '../../src/experiment/judge';
+import type { Expectation } from '../../src/scenario/expectation';
+import type { Scenario } from '../../src/scenario/scenario';
+import { quiet } from '../support/course-runs';
+
+const FAILS: Expectation = { check: 'messageLoad', atMost: 0 };
+const PASSES: Expectation = { check: 'noFalseRemovals' };
+
+function verdictLine(expect: Expectation[], expectFailure: Expectation[]): string {
+  const { rubric: _, ...base } = quiet(3, 30);
+  const scenario: Scenario = { ...base, expect, expectFailure };
+  const judge = new Judge(scenario);
+  return judge.finish(runScenario(scenario, '1', judge.sinks)).inWords;
+}
+
+test('a failed check under expectFailure is reported as "failed as expected"', () => {
+  expect(verdictLine([PASSES], [FAILS])).toBe(
+    'met all 2 expectations; messageLoad failed as expected',
+  );
+});
+
+test('an unexpected failure or pass is not', () => {
+  expect(verdictLine([FAILS], [PASSES])).toBe('failed 2 of 2 expectations');
+});
