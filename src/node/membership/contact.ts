@@ -10,7 +10,7 @@ import type { MembershipEvent } from './membership-events';
 
 export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
 
-interface ContactOptions {
+export interface ContactOptions {
   readonly introducers: readonly Address[];
   /** Ticks between two requests, while none was answered and after that. */
   readonly joinRetryTicks: number;
@@ -36,12 +36,12 @@ export class Contact {
     else if (first !== undefined) this.record({ kind: 'joinTried', introducer: first });
   }
 
-  /** Asks every introducer that is not in the view. */
-  askMissing(view: View, ask: (introducer: Address) => void): void {
-    for (const introducer of this.options.introducers) {
+  /** The introducers that are not in the view. */
+  missingFrom(view: View): Address[] {
+    return this.options.introducers.filter((introducer) => {
       const state = view.stateOf(introducer);
-      if (state === undefined || state === 'removed') ask(introducer);
-    }
+      return state === undefined || state === 'removed';
+    });
   }
 
   /** Sets the timer for the next time. */

@@ -12,8 +12,9 @@
 import type { Address } from '../address';
 import type { Host, TimerKind } from '../host';
 import type { Message } from '../message';
-import { CONTACT, Contact } from './contact';
+import { CONTACT } from './contact';
 import { fanOutFor } from './fan-out';
+import { HeartbeatBase, PERIOD } from './heartbeat-base';
 import {
   bytesForRows,
   type HeartbeatMessage,
@@ -22,10 +23,9 @@ import {
   rowsThatFit,
   RowWriter,
 } from './heartbeat-messages';
-import { firstOfBoot, INCARNATION_MAX } from './incarnations';
+import { firstOfBoot } from './incarnations';
 import { ALIVE, MemberTable, OWN_ROW, REMOVED, SUSPECTED } from './member-table';
-import type { Membership, MembershipListener, MemberState, View } from './membership';
-import type { MembershipEvent } from './membership-events';
+import type { MembershipListener, MemberState } from './membership';
 
 /** The parameters of gossiped heartbeats. */
 export interface HeartbeatOptions {
@@ -48,14 +48,11 @@ export interface HeartbeatOptions {
   readonly incarnations: 'kept' | 'clock' | 'learned' | 'forgotten';
 }
 
-const PERIOD: TimerKind = { name: 'period', layer: 'membership' };
 /** Each message about a member holds the sender's row too. */
 export const LEAST_MESSAGE_BYTES = bytesForRows(2);
 
-export class Heartbeat implements Membership, View {
+export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   private readonly table = new MemberTable();
-  private readonly contact: Contact;
-  private inView = 1;
   /** Rows of the other members that are alive, as of the last look: the first `peerCount`. */
   private peers = new Int32Array(0);
   private peerCount = 0;
@@ -71,11 +68,8 @@ export class Heartbeat implements Membership, View {
   private readonly failPeriods: number;
   private readonly removePeriods: number;
 
-  constructor(
-    private readonly host: Host,
-    private readonly options: HeartbeatOptions,
-    private readonly listener: MembershipListener,
-  ) {
+  constructor(host: Host, options: HeartbeatOptions, listener: MembershipListener) {
+    super(host, options, listener);
     if (host.maxMessageBytes < LEAST_MESSAGE_BYTES) {
       throw new RangeError(`a message of ${host.maxMessageBytes} bytes does not hold two rows`);
     }
@@ -84,15 +78,18 @@ export class Heartbeat implements Membership, View {
     this.table.setState(row, ALIVE);
     this.failPeriods = options.failTicks / options.periodTicks;
     this.removePeriods = options.removeTicks / options.periodTicks;
-    this.contact = new Contact(host, options);
   }
 
-  get view(): View {
-    return this;
+  protected get incarnation(): number {
+    return this.table.incarnation[OWN_ROW]!;
   }
 
-  get size(): number {
-    return this.inView;
+  protected set incarnation(incarnation: number) {
+    this.table.incarnation[OWN_ROW] = incarnation;
+  }
+
+  protected get heartbeat(): number {
+    return this.table.heartbeat[OWN_ROW]!;
   }
 
   stateOf(member: Address): MemberState | undefined {
@@ -108,23 +105,7 @@ export class Heartbeat implements Membership, View {
     }
   }
 
-  start(): void {
-    this.contact.begin();
-    const incarnation = this.table.incarnation[OWN_ROW]!;
-    this.record({ kind: 'joined', member: this.host.self, incarnation });
-    this.listener.joined(this.host.self, incarnation);
-    this.contactIntroducers();
-    this.host.setTimer(this.options.periodTicks, PERIOD);
-  }
-
-  leave(): void {
-    const incarnation = this.table.incarnation[OWN_ROW]!;
-    for (const member of this.members()) {
-      if (member !== this.host.self) this.sendTo(member, { kind: 'leaving', incarnation });
-    }
-  }
-
-  onMessage(from: Address, received: Message): boolean {
+  override onMessage(from: Address, received: Message): boolean {
     const message = received as HeartbeatMessage;
     switch (message.kind) {
       case 'gossip':
@@ -134,17 +115,8 @@ export class Heartbeat implements Membership, View {
         this.contact.inGroup = true;
         this.merge(message.rows);
         return true;
-      case 'joinRequest':
-        this.answer(from, message.incarnation, message.heartbeat);
-        return true;
-      case 'removalNotice':
-        if (this.outlive(message.incarnation)) this.askToJoin(from);
-        return true;
-      case 'leaving':
-        this.sayGoodbye(from, message.incarnation);
-        return true;
       default:
-        return false;
+        return super.onMessage(from, received);
     }
   }
 
@@ -222,10 +194,10 @@ export class Heartbeat implements Membership, View {
   }
 
   private fanOut(): number {
-    if (this.options.fanOut === 'all') return this.inView;
-    if (this.fanOutOfSize !== this.inView) {
-      this.fanOutOfSize = this.inView;
-      this.fanOutNow = fanOutFor(this.inView, this.failPeriods, this.removePeriods);
+    if (this.options.fanOut === 'all') return this.viewSize;
+    if (this.fanOutOfSize !== this.viewSize) {
+      this.fanOutOfSize = this.viewSize;
+      this.fanOutNow = fanOutFor(this.viewSize, this.failPeriods, this.removePeriods);
     }
     return this.fanOutNow;
   }
@@ -291,7 +263,7 @@ export class Heartbeat implements Membership, View {
     const known = table.incarnation[row]!;
     const isNews = incarnation === known && heartbeat > table.heartbeat[row]!;
     if (row === OWN_ROW) {
-      if (incarnation > known) this.outlive(incarnation);
+      if (incarnation > known) this.refute(incarnation);
     } else if (isNews) this.hearAgain(row, heartbeat);
     else if (incarnation > known) {
       if (table.stateOf(row) === REMOVED) this.admit(row, incarnation, heartbeat);
@@ -303,7 +275,7 @@ export class Heartbeat implements Membership, View {
     const { table } = this;
     const member = table.address[row]!;
     this.setHeard(row, incarnation, heartbeat);
-    this.inView++;
+    this.viewSize++;
     this.record({ kind: 'joined', member, incarnation });
     this.listener.joined(member, incarnation);
   }
@@ -355,20 +327,20 @@ export class Heartbeat implements Membership, View {
   private remove(row: number): void {
     const member = this.table.address[row]!;
     this.table.setState(row, REMOVED);
-    this.inView--;
+    this.viewSize--;
     this.record({ kind: 'removed', member, incarnation: this.table.incarnation[row]! });
     this.listener.removed(member);
   }
 
   /** A member goes: gossip of that incarnation never brings it back, as of one that was removed. */
-  private sayGoodbye(member: Address, incarnation: number): void {
+  protected handleLeave(member: Address, incarnation: number): void {
     const { table } = this;
     const row = table.find(member);
     if (row <= OWN_ROW || table.incarnation[row]! > incarnation) return;
     if (table.stateOf(row) === REMOVED) return;
     table.incarnation[row] = incarnation;
     table.setState(row, REMOVED);
-    this.inView--;
+    this.viewSize--;
     this.record({ kind: 'left', member, incarnation });
     this.listener.left(member);
   }
@@ -386,30 +358,11 @@ export class Heartbeat implements Membership, View {
     }
   }
 
-  /** An incarnation of this node is over elsewhere: if it is the present one, the next starts. */
-  private outlive(incarnation: number): boolean {
-    const isPast = incarnation < this.table.incarnation[OWN_ROW]!;
-    const isDeaf = this.options.incarnations === 'forgotten';
-    if (isPast || isDeaf || incarnation === INCARNATION_MAX) return false;
-    this.table.incarnation[OWN_ROW] = incarnation + 1;
-    return true;
+  protected override refute(incarnation: number): boolean {
+    return this.options.incarnations !== 'forgotten' && super.refute(incarnation);
   }
 
-  /** Asks every introducer that is not in the view, now and for ever. */
-  private contactIntroducers(): void {
-    this.contact.askMissing(this, (introducer) => {
-      this.askToJoin(introducer);
-    });
-    this.contact.awaitNext();
-  }
-
-  private askToJoin(member: Address): void {
-    const incarnation = this.table.incarnation[OWN_ROW]!;
-    const heartbeat = this.table.heartbeat[OWN_ROW]!;
-    this.sendTo(member, { kind: 'joinRequest', incarnation, heartbeat });
-  }
-
-  private answer(from: Address, incarnation: number, heartbeat: number): void {
+  protected handleJoin(from: Address, incarnation: number, heartbeat: number): void {
     const row = this.table.find(from);
     if (row > OWN_ROW) this.tellOfRemoval(from, row, incarnation);
     this.mergeChange(from, incarnation, heartbeat);
@@ -424,17 +377,5 @@ export class Heartbeat implements Membership, View {
     const known = this.table.incarnation[row]!;
     const isOver = this.table.stateOf(row) === REMOVED && incarnation <= known;
     if (isOver) this.notifyOfRemoval(member, known);
-  }
-
-  private notifyOfRemoval(member: Address, incarnation: number): void {
-    this.sendTo(member, { kind: 'removalNotice', incarnation });
-  }
-
-  private sendTo(to: Address, message: HeartbeatMessage): void {
-    this.host.send(to, message);
-  }
-
-  private record(event: MembershipEvent): void {
-    this.host.record(event);
   }
 }

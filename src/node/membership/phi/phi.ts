@@ -9,7 +9,7 @@
 import type { Address } from '../../address';
 import type { Host, TimerId, TimerKind } from '../../host';
 import type { Message } from '../../message';
-import { Contact } from '../contact';
+import { HeartbeatBase, PERIOD } from '../heartbeat-base';
 import {
   bytesForRows,
   type HeartbeatMessage,
@@ -18,9 +18,8 @@ import {
   rowsThatFit,
   RowWriter,
 } from '../heartbeat-messages';
-import { firstOfBoot, INCARNATION_MAX } from '../incarnations';
-import type { Membership, MembershipListener, MemberState, View } from '../membership';
-import type { MembershipEvent } from '../membership-events';
+import { firstOfBoot } from '../incarnations';
+import type { MembershipListener, MemberState } from '../membership';
 import { type AccrualOptions, firstIntervals, isSample, silenceLimit } from './accrual';
 import type { Intervals } from './intervals';
 import type { BeatMessage } from './phi-messages';
@@ -53,37 +52,22 @@ interface Member {
 
 /** Of a message about a member. */
 export const LEAST_MESSAGE_BYTES = bytesForRows(1);
-const PERIOD: TimerKind = { name: 'period', layer: 'membership' };
 const SILENCE: TimerKind = { name: 'silence', layer: 'membership' };
 
-export class Phi implements Membership, View {
+export class Phi extends HeartbeatBase<PhiOptions> {
   private readonly others = new Map<Address, Member>();
   private readonly limitOf: (intervals: Intervals) => number;
   private readonly writer = new RowWriter();
-  private incarnation: number;
-  private sequence = 0;
-  private inView = 1;
-  private readonly contact: Contact;
+  protected incarnation: number;
+  protected heartbeat = 0;
 
-  constructor(
-    private readonly host: Host,
-    private readonly options: PhiOptions,
-    private readonly listener: MembershipListener,
-  ) {
+  constructor(host: Host, options: PhiOptions, listener: MembershipListener) {
+    super(host, options, listener);
     if (host.maxMessageBytes < LEAST_MESSAGE_BYTES) {
       throw new RangeError(`a message of ${host.maxMessageBytes} bytes does not hold a row`);
     }
     this.incarnation = firstOfBoot(host.boot);
-    this.contact = new Contact(host, options);
     this.limitOf = silenceLimit(options);
-  }
-
-  get view(): View {
-    return this;
-  }
-
-  get size(): number {
-    return this.inView;
   }
 
   stateOf(member: Address): MemberState | undefined {
@@ -95,39 +79,18 @@ export class Phi implements Membership, View {
     for (const { address, state } of this.others.values()) if (state !== 'removed') yield address;
   }
 
-  start(): void {
-    this.contact.begin();
-    this.record({ kind: 'joined', member: this.host.self, incarnation: this.incarnation });
-    this.listener.joined(this.host.self, this.incarnation);
-    this.contactIntroducers();
-    this.host.setTimer(this.options.periodTicks, PERIOD);
-  }
-
-  leave(): void {
-    this.sendToView({ kind: 'leaving', incarnation: this.incarnation });
-  }
-
-  onMessage(from: Address, received: Message): boolean {
+  override onMessage(from: Address, received: Message): boolean {
     const message = received as BeatMessage | HeartbeatMessage;
     switch (message.kind) {
       case 'beat':
         this.onBeat(from, message.incarnation, message.sequence);
         return true;
-      case 'joinRequest':
-        this.answer(from, message.incarnation);
-        return true;
       case 'joinReply':
         this.contact.inGroup = true;
         this.merge(from, message.rows);
         return true;
-      case 'removalNotice':
-        if (this.outlive(message.incarnation)) this.askToJoin(from);
-        return true;
-      case 'leaving':
-        this.sayGoodbye(from, message.incarnation);
-        return true;
       default:
-        return false;
+        return super.onMessage(from, received);
     }
   }
 
@@ -150,7 +113,7 @@ export class Phi implements Membership, View {
   private beat(): void {
     this.host.setTimer(this.options.periodTicks, PERIOD);
     const { incarnation } = this;
-    const beat: BeatMessage = { kind: 'beat', incarnation, sequence: ++this.sequence };
+    const beat: BeatMessage = { kind: 'beat', incarnation, sequence: ++this.heartbeat };
     this.sendToView(beat);
     this.tellOneRemoved(beat);
   }
@@ -163,7 +126,7 @@ export class Phi implements Membership, View {
     const all = [...this.others.values()];
     const removed = all.filter(({ state }) => state === 'removed');
     if (removed.length === 0) return;
-    this.sendTo(removed[this.host.random.below(removed.length)]!.address, beat);
+    this.host.send(removed[this.host.random.below(removed.length)]!.address, beat);
   }
 
   private onBeat(from: Address, incarnation: number, sequence: number): void {
@@ -233,7 +196,7 @@ export class Phi implements Membership, View {
     this.others.set(address, member);
     this.awaitSilence(member, heardAt + this.limitOf(intervals));
     const kind = isReturn ? 'returned' : 'joined';
-    if (!isReturn) this.inView++;
+    if (!isReturn) this.viewSize++;
     this.record({ kind, member: address, incarnation });
     this.listener[kind](address, incarnation);
   }
@@ -258,7 +221,7 @@ export class Phi implements Membership, View {
   }
 
   /** A member goes: what it said before never brings it back. */
-  private sayGoodbye(address: Address, incarnation: number): void {
+  protected handleLeave(address: Address, incarnation: number): void {
     const member = this.others.get(address);
     if (member === undefined || member.state === 'removed') return;
     if (member.incarnation > incarnation) return;
@@ -272,45 +235,24 @@ export class Phi implements Membership, View {
     if (member.look !== undefined) this.host.cancel(member.look);
     member.look = undefined;
     member.state = 'removed';
-    this.inView--;
+    this.viewSize--;
   }
 
-  /** An incarnation of this node is over elsewhere: if it is the present one, the next starts. */
-  private outlive(incarnation: number): boolean {
-    if (incarnation < this.incarnation || incarnation === INCARNATION_MAX) return false;
-    this.incarnation = incarnation + 1;
-    return true;
-  }
-
-  /**
-   * Asks every introducer that is not in the view, now and for ever, and one member for its view:
-   * what was lost of an earlier answer comes with another.
-   */
-  private contactIntroducers(): void {
-    this.contact.askMissing(this, (introducer) => {
-      this.askToJoin(introducer);
-    });
+  /** Adds one random member, whose reply makes up for any lost part of an earlier reply. */
+  protected override joinTargets(): Address[] {
+    const targets = super.joinTargets();
     const members = [...this.members()].slice(1);
-    if (members.length > 0) this.askToJoin(members[this.host.random.below(members.length)]!);
-    this.contact.awaitNext();
+    if (members.length > 0) targets.push(members[this.host.random.below(members.length)]!);
+    return targets;
   }
 
-  private askToJoin(member: Address): void {
-    const { incarnation, sequence: heartbeat } = this;
-    this.sendTo(member, { kind: 'joinRequest', incarnation, heartbeat });
-  }
-
-  private answer(from: Address, incarnation: number): void {
+  protected handleJoin(from: Address, incarnation: number): void {
     const known = this.others.get(from);
     if (known === undefined || incarnation > known.incarnation) this.hearOf(from, incarnation);
     else if (known.state === 'removed') this.notifyOfRemoval(from, known.incarnation);
     this.forEachPart((rows) => {
       this.sendTo(from, { kind: 'joinReply', rows });
     });
-  }
-
-  private notifyOfRemoval(member: Address, incarnation: number): void {
-    this.sendTo(member, { kind: 'removalNotice', incarnation });
   }
 
   /**
@@ -332,12 +274,16 @@ export class Phi implements Membership, View {
 
   /** Sends the latest heartbeat, which is none to those that had it. */
   private showItself(to: Address): void {
-    const { incarnation, sequence } = this;
-    this.sendTo(to, { kind: 'beat', incarnation, sequence });
+    const beat: BeatMessage = {
+      kind: 'beat',
+      incarnation: this.incarnation,
+      sequence: this.heartbeat,
+    };
+    this.host.send(to, beat);
   }
 
   private outliveIfNewer(incarnation: number): void {
-    if (incarnation > this.incarnation) this.outlive(incarnation);
+    if (incarnation > this.incarnation) this.refute(incarnation);
   }
 
   /** Cuts the view into as few messages as hold it. */
@@ -355,17 +301,9 @@ export class Phi implements Membership, View {
     }
   }
 
-  private sendToView(message: BeatMessage | HeartbeatMessage): void {
+  private sendToView(beat: BeatMessage): void {
     for (const { address, state } of this.others.values()) {
-      if (state !== 'removed') this.sendTo(address, message);
+      if (state !== 'removed') this.host.send(address, beat);
     }
-  }
-
-  private sendTo(to: Address, message: BeatMessage | HeartbeatMessage): void {
-    this.host.send(to, message);
-  }
-
-  private record(event: MembershipEvent): void {
-    this.host.record(event);
   }
 }
