@@ -92,7 +92,7 @@ export class Gossip {
   }
 
   /** Something to look at before the node's next event. */
-  glance(): number {
+  prefetch(): number {
     return this.phase;
   }
 

@@ -129,7 +129,7 @@ export class Prober {
   }
 
   /** Something to look at before the node's next event. */
-  glance(): number {
+  prefetch(): number {
     return this.target + this.lastSequence + (this.round?.size ?? 0);
   }
 

@@ -158,8 +158,8 @@ export class Swim implements Membership, SwimNode {
     }
   }
 
-  glance(): number {
-    return this.members.size + this.gossip.glance() + this.prober.glance();
+  prefetch(): number {
+    return this.members.size + this.gossip.prefetch() + this.prober.prefetch();
   }
 
   inspect(): unknown {
