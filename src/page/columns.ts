@@ -2,8 +2,8 @@
 
 import type { EventView } from '../node/events';
 import type { History } from '../history/history';
-
-export const OUTCOMES = ['ok', 'fail', 'unknown'] as const;
+import type { Outcome, Reason } from '../node/store/store-messages';
+import { classifyOutcome, OUTCOMES } from './outcomes';
 
 /** An event has the same place in each column; its id is that place plus 1. */
 export interface Columns {
@@ -44,7 +44,8 @@ interface Said {
   readonly member?: number;
   readonly client?: number;
   readonly request?: number;
-  readonly outcome?: (typeof OUTCOMES)[number];
+  readonly outcome?: Outcome;
+  readonly reason?: Reason;
 }
 
 const MESSAGES = ['sent', 'delivered', 'lost', 'dropped'];
@@ -90,7 +91,7 @@ export function columnsOf(history: History): Columns {
       const id = `${said.client} ${said.request}`;
       if (isOnce('asked', 'invoked', event.kind, said)) begun.set(id, i);
       else if (isOnce('answered', 'completed', event.kind, said)) {
-        columns.word[i] = OUTCOMES.indexOf(said.outcome!) + 1;
+        columns.word[i] = OUTCOMES.indexOf(classifyOutcome(said.outcome!, said.reason!)) + 1;
         end[begun.get(id) ?? i] = i;
         begun.delete(id);
       }

@@ -3,9 +3,9 @@
 import { max, range, sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { stack } from 'd3-shape';
-import { OUTCOMES } from './columns';
 import { figure } from './in-words';
 import type { Lane, Named } from './lane';
+import { OUTCOME_COLORS, OUTCOMES } from './outcomes';
 import type { Counted, Counts } from './time-counts';
 
 /** From one bar to the next, and so how much of the time line each counts. */
@@ -14,9 +14,7 @@ const BARS = 40;
 const MARK = 7;
 
 const COLOURS: Readonly<Record<Counted, string>> = {
-  ok: 'good',
-  fail: 'bad',
-  unknown: 'open',
+  ...OUTCOME_COLORS,
   suspected: 'open',
   removed: 'bad',
 };
@@ -25,6 +23,8 @@ const COLOURS: Readonly<Record<Counted, string>> = {
 export function countInWords(name: Counted, count: number): string {
   const words = {
     ok: 'ok',
+    notFound: 'key not found',
+    exists: 'already exists',
     fail: 'failed',
     unknown: 'unknown',
     suspected: count === 1 ? 'suspicion' : 'suspicions',
@@ -43,14 +43,18 @@ export function operationsLane(counts: Counts): Lane {
   const most = max(bars, (bar) => sum(OUTCOMES, (name) => counts[name][bar]!))!;
   const height = scaleLinear([0, most], [0, BARS]);
   const stacked = stack<number, Counted>()
-    .keys(['fail', 'unknown', 'ok'])
+    .keys(['fail', 'unknown', 'exists', 'notFound', 'ok'])
     .value((bar, name) => {
       const count = counts[name][bar]!;
       // One alone is seen, too, beside a hundred.
       return count === 0 ? 0 : Math.max(3, height(count));
     })(bars);
+  // A zero count is worth showing only for the three outcomes that every workload can have.
+  const listed = OUTCOMES.filter(
+    (name) => (name !== 'notFound' && name !== 'exists') || sum(counts[name]) > 0,
+  );
   return {
-    names: [['operations'], ...OUTCOMES.map((name) => named(counts, name))],
+    names: [['operations'], ...listed.map((name) => named(counts, name))],
     height: BARS + 4,
     draw: ({ context, colour }, x, top) => {
       const bottom = top + BARS + 4;

@@ -4,9 +4,10 @@ import { minIndex } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { nodeName } from '../node/address';
 import type { Scenario } from '../scenario/scenario';
-import { type Columns, OUTCOMES, placeAfter, underWay } from './columns';
+import { type Columns, placeAfter, underWay } from './columns';
 import { tickInWords } from './in-words';
 import type { Lit } from './lit';
+import { OUTCOME_COLORS, OUTCOMES } from './outcomes';
 import { type Pen, penOn } from './pen';
 import type { Stretch } from './player';
 import { namedMoments, type TimeScale } from './time-scale';
@@ -60,7 +61,6 @@ const COLOURS: Readonly<Record<string, string>> = {
 };
 const ENDS = ['crashed', 'stopped', 'diskFailed', 'storageNewer', 'clientCrashed'];
 const STARTS = ['started', 'clientStarted'];
-const OUTCOME_COLOURS = { ok: 'good', fail: 'bad', unknown: 'open' } as const;
 
 export class Diagram {
   private spots: Spot[] = [];
@@ -200,7 +200,7 @@ export class Diagram {
     const y = lines.get(node[i]!);
     if (y === undefined) return;
     const [from, to] = [x(at[i]!), x(at[end[i]!]!)];
-    context.fillStyle = colour(OUTCOME_COLOURS[OUTCOMES[word[end[i]!]! - 1]!]);
+    context.fillStyle = colour(OUTCOME_COLORS[OUTCOMES[word[end[i]!]! - 1]!]);
     context.globalAlpha = 0.4 / crowd;
     context.fillRect(from, y - 4, Math.max(2, to - from), 8);
     context.globalAlpha = 1;
@@ -262,7 +262,7 @@ export class Diagram {
     const isLit = litAmong(lit)(i);
     context.globalAlpha = isLit === false ? 0.4 : 1;
     const outcome = OUTCOMES[this.columns.word[i]! - 1];
-    const own = outcome === undefined ? COLOURS[name] : OUTCOME_COLOURS[outcome];
+    const own = outcome === undefined ? COLOURS[name] : OUTCOME_COLORS[outcome];
     context.fillStyle = colour(isChosen || isLit === true ? 'accent' : (own ?? 'muted'));
     context.beginPath();
     context.arc(left, y, isChosen ? 6 : own === undefined ? 2 : 4.5, 0, 2 * Math.PI);

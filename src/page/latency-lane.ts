@@ -3,8 +3,9 @@
 import { extent, medianIndex } from 'd3-array';
 import { scaleLog } from 'd3-scale';
 import { ticksInWords } from '../scenario/time-words';
-import { type Columns, OUTCOMES } from './columns';
+import type { Columns } from './columns';
 import type { Lane } from './lane';
+import { OUTCOMES } from './outcomes';
 import type { Pen } from './pen';
 
 /** From one line to the next, where there are several. */

@@ -10,6 +10,14 @@ export interface Pen {
 
 const FONT = '12px system-ui, sans-serif';
 
+const measuringContext = document.createElement('canvas').getContext('2d')!;
+measuringContext.font = FONT;
+
+/** Returns the width of `text` in pixels, for layout that decides the height of a canvas. */
+export function measureText(text: string): number {
+  return measuringContext.measureText(text).width;
+}
+
 /** Clears a canvas and gives it a height; it is as wide as its place. */
 export function penOn(canvas: HTMLCanvasElement, height: number): Pen {
   const width = canvas.parentElement!.clientWidth;

@@ -1,6 +1,7 @@
 /** What the time line counts of a run: operations by outcome, suspicions and removals, each in short stretches. */
 
-import { type Columns, OUTCOMES } from './columns';
+import type { Columns } from './columns';
+import { OUTCOMES } from './outcomes';
 
 export const COUNTED = [...OUTCOMES, 'suspected', 'removed'] as const;
 export type Counted = (typeof COUNTED)[number];
@@ -11,8 +12,9 @@ export type Counts = Readonly<Record<Counted, Uint32Array>>;
  * @param stretches how many there are: the last has all that comes later, too
  */
 export function countsOf(columns: Columns, length: number, stretches: number): Counts {
-  const none = () => new Uint32Array(stretches);
-  const counts = { ok: none(), fail: none(), unknown: none(), suspected: none(), removed: none() };
+  const counts = Object.fromEntries(
+    COUNTED.map((name) => [name, new Uint32Array(stretches)]),
+  ) as Counts;
   const { at, kind, kinds, word } = columns;
   const ends = [undefined, ...OUTCOMES.map((name) => counts[name])];
   /** By the kind of an event, and then by its word. */

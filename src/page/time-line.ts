@@ -4,12 +4,13 @@ import { sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { momentInWords } from '../scenario/time-words';
 import { countInWords, membersLane, operationsLane, STEP } from './count-lanes';
-import { OUTCOMES } from './columns';
 import { part } from './elements';
 import { faultLane } from './fault-lane';
 import { tickInWords } from './in-words';
-import type { Lane, Named } from './lane';
+import type { Lane } from './lane';
 import { type Latencies, latenciesOf, latencyLane, medianOf } from './latency-lane';
+import { layOutLegend } from './legend';
+import { OUTCOMES } from './outcomes';
 import { type Pen, penOn } from './pen';
 import type { Outcome, ShownRun } from './shown-run';
 import { COUNTED, type Counts, countsOf } from './time-counts';
@@ -18,7 +19,6 @@ import { namedMoments, type TimeScale } from './time-scale';
 
 /** Half of the slider's thumb: where its ends are. */
 const EDGE = 8;
-const TITLE = 24;
 const AXIS = 22;
 
 /** Faults that are told to who does not see them. */
@@ -65,20 +65,22 @@ export class TimeLine {
   }
 
   private drawLanes(lanes: readonly Lane[]): void {
-    const pen = penOn(this.canvas, sum(lanes, ({ height }) => TITLE + height) + AXIS);
+    const place = this.canvas.parentElement!;
+    const legends = lanes.map(({ names }) => layOutLegend(names, EDGE, place.clientWidth - EDGE));
+    const pen = penOn(this.canvas, sum([...legends, ...lanes], ({ height }) => height) + AXIS);
     const marker: string[] = [];
     let top = 0;
-    for (const { names, height, draw } of lanes) {
-      drawNames(pen, top, names);
-      // The marker of the moment does not go through names.
-      marker.push(`#0000 ${top}px ${top + TITLE}px`);
-      top += TITLE;
+    for (const [i, { height, draw }] of lanes.entries()) {
+      const legend = legends[i]!;
+      legend.draw(pen, top);
+      // Keep the current-time marker from crossing the legend.
+      marker.push(`#0000 ${top}px ${top + legend.height}px`);
+      top += legend.height;
       draw(pen, this.x, top);
       marker.push(`var(--accent) ${top}px ${top + height}px`);
       top += height;
     }
     drawAxis(pen, this.x, this.run.scenario.tickMicros, top);
-    const place = this.canvas.parentElement!;
     part(place, 'marker').style.background = `linear-gradient(${marker.join()})`;
   }
 
@@ -103,27 +105,6 @@ export class TimeLine {
       took.length === 0 ? '' : `${medianOf(took, tickMicros)} if ok`,
       ...faults.map(({ text }) => text),
     ].filter((line) => line !== '');
-  }
-}
-
-function drawNames({ context, colour, width }: Pen, top: number, names: readonly Named[]): void {
-  let left = EDGE;
-  const middle = top + TITLE / 2 + 2;
-  const lengthOf = (some: readonly Named[]) => {
-    return EDGE + sum(some, ([text]) => context.measureText(text).width + 13);
-  };
-  // On a phone the colours say it.
-  const shown = lengthOf(names) + 5 * names.length > width ? names.slice(1) : names;
-  const gap = Math.min(14, (width - lengthOf(shown)) / shown.length);
-  for (const [text, patch] of shown) {
-    if (patch !== undefined) {
-      context.fillStyle = colour(patch);
-      context.fillRect(left, middle - 5, 8, 8);
-      left += 13;
-    }
-    context.fillStyle = colour('muted');
-    context.fillText(text, left, middle);
-    left += context.measureText(text).width + gap;
   }
 }
 

@@ -1,14 +1,18 @@
 import { loadScenario } from '../../src/cli/load-scenario';
 import { runScenario } from '../../src/experiment/run-scenario';
+import { Simulation } from '../../src/experiment/simulation';
 import { columnsOf } from '../../src/page/columns';
 import { countsOf } from '../../src/page/time-counts';
+import { cluster } from '../../src/scenario/cluster';
 
-test('operations and changes of members are counted where they happened, each once', () => {
+const sum = (counts: Uint32Array) => counts.reduce((total, count) => total + count);
+
+test('counts each operation and membership change once, in the bucket where it happened', () => {
   const { events, operations } = runScenario(loadScenario('testcases/read.conf'), {
     events: 'messages',
   });
-  const { ok, fail, unknown, removed } = countsOf(columnsOf(events), 100, 7);
-  const counted = [ok, fail, unknown].map((counts) => counts.reduce((sum, one) => sum + one));
+  const { ok, notFound, fail, unknown, removed } = countsOf(columnsOf(events), 100, 7);
+  const counted = [sum(ok), sum(notFound) + sum(fail), sum(unknown)];
   expect(counted).toEqual(
     ['ok', 'fail', 'unknown'].map((name) => {
       return operations.filter(({ outcome }) => outcome === name).length;
@@ -22,4 +26,18 @@ test('operations and changes of members are counted where they happened, each on
       return times.filter((time) => Math.floor(time / 100) === stretch).length;
     }),
   );
+});
+
+test('does not count "key not found" and "already exists" as failures', () => {
+  const scenario = cluster({ nodes: 3, store: true, durationTicks: 300 });
+  const simulation = new Simulation(scenario, { events: 'messages' }).runUntil(100);
+  const node = simulation.node('n1');
+  node.read('missing');
+  node.delete('missing');
+  node.create('key', 'first');
+  simulation.runUntil(150);
+  node.create('key', 'second');
+  const counts = countsOf(columnsOf(simulation.finish().events), 300, 1);
+  const { ok, notFound, exists, fail } = counts;
+  expect([ok, notFound, exists, fail].map(sum)).toEqual([1, 2, 1, 0]);
 });
