@@ -40,6 +40,11 @@ const RESULTS: Readonly<Record<ShownCheck['result'], string>> = {
   short: 'failed',
   unknown: 'undecided',
 };
+const EXPECTED_FAILURE_RESULTS: typeof RESULTS = {
+  good: 'failed as expected',
+  short: 'passed unexpectedly',
+  unknown: 'undecided',
+};
 
 export class RunView implements Follower {
   readonly durationTicks: number;
@@ -192,16 +197,17 @@ export class RunView implements Follower {
   }
 
   private showChecks(): void {
-    const rows = this.outcome.checks.map(({ name, result, text, event }) => {
+    const rows = this.outcome.checks.map(({ name, result, isExpectedToFail, text, event }) => {
       const jump = () => {
         this.jump(event!);
       };
       const named = event === undefined ? element('span', 'name', name) : link(name, jump);
       named.classList.add('name');
+      const labels = isExpectedToFail === true ? EXPECTED_FAILURE_RESULTS : RESULTS;
       return element(
         'li',
         '',
-        element('span', result, RESULTS[result]),
+        element('span', result, labels[result]),
         element('span', '', named, ` ${text}`),
       );
     });

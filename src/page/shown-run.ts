@@ -22,6 +22,8 @@ export interface ShownRun {
 export interface ShownCheck {
   readonly name: string;
   readonly result: 'good' | 'short' | 'unknown';
+  /** True for a check under `expectFailure`, whose `result` is `good` when the check fails. */
+  readonly isExpectedToFail?: boolean;
   readonly text: string;
   /** The place of an event that shows it, where one does. */
   readonly event?: number | undefined;

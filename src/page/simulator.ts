@@ -95,11 +95,10 @@ function checksOf({ grade, expected = [] }: Judgement): ShownCheck[] {
   });
   const checks = expected.map(({ verdict, isToFail, result }): ShownCheck => {
     const { check: name, reason, evidence } = verdict;
-    const text = isToFail ? `${verdict.verdict}, and expected to fail: ${reason}` : reason;
     const [first] = evidence;
     const event = first === undefined || first > history.length ? undefined : first - 1;
     const came = result === 'fail' ? 'short' : result === 'pass' ? 'good' : 'unknown';
-    return { name, result: came, text, event };
+    return { name, result: came, isExpectedToFail: isToFail, text: reason, event };
   });
   return [...tests, ...checks].sort((a, b) => ORDER.indexOf(a.result) - ORDER.indexOf(b.result));
 }

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { ask } from '../support/ask-program';
 import { folderPerTest } from '../support/cli-program';
@@ -39,6 +40,17 @@ describeInBrowser('in a browser the page of a run', () => {
     const check = ['--check', 'acknowledgedWritesSurvive'];
     const { stdout } = await ask(a.here, 'explain', STALE, '--seed', '7', ...check);
     expect(stdout).toContain((await full.textContent())!);
+  });
+
+  test('labels checks under expectFailure by whether they failed', async () => {
+    const scenario = readFileSync(STALE, 'utf8').replace('expect:', 'expectFailure:');
+    a.here.write('x.yaml', `${scenario}  - viewsAgree\n`);
+    await open('x.yaml');
+    const labels = tab.page.locator('.checks li > :first-child');
+    expect(await labels.allTextContents()).toEqual(['passed unexpectedly', 'failed as expected']);
+    expect(await tab.page.locator('.checks .short').allTextContents()).toEqual([
+      'passed unexpectedly',
+    ]);
   });
 
   test('steps, plays, and tells of the message that is clicked', async () => {
