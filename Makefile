@@ -29,7 +29,8 @@ LAZY := --external:yaml --external:zod
 
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/main.ts --minify-whitespace --banner:js='#!/usr/bin/env node' \
-	  --external:yargs --external:chalk --external:string-width --external:cli-progress $(LAZY) $(SAY) --outfile=$@
+	  --external:yargs --external:chalk --external:string-width --external:cli-progress \
+	  --external:prom-client $(LAZY) $(SAY) --outfile=$@
 
 dist/index.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/index.ts $(LAZY) $(SAY) --outfile=$@

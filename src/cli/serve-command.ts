@@ -38,6 +38,7 @@ export const serve = command({
     const log = new ServeLog(nodeId, flags.log);
     const found = contacts.length === 0 ? '' : `, joins ${[...join, ...seed].join(' ')}`;
     log.say('starting', `${nodeId} on ${host}:${port}, data in ${dataDir}${found}`);
+    const createMetrics = flags.metricsAddr === undefined ? undefined : await loadMetrics();
     let running: Running | undefined;
     const watching = await watchOn(flags.metricsAddr, () => running);
     return new Promise<number>((resolve, reject) => {
@@ -53,6 +54,7 @@ export const serve = command({
         isSpare: flags.spare,
         ...access,
         version: VERSION,
+        createMetrics,
         log: (...[event, named]: Parameters<ServeOptions['log']>) => {
           log.sayEvent(event, named, () => running?.active?.status().ring);
         },
@@ -130,6 +132,11 @@ function advertised(host: string, text: string | undefined): Contact | undefined
   if (text !== undefined) return placeIn('--advertise', text);
   if (!ANYWHERE.includes(host)) return undefined;
   throw new InputError(`--host ${host}`, 'needs --advertise host:port, where others reach it');
+}
+
+async function loadMetrics(): Promise<ServeOptions['createMetrics']> {
+  const { Metrics } = await import('../server/watch/metrics.js');
+  return () => new Metrics();
 }
 
 /** Says how the node is, from before it runs. */

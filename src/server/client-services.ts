@@ -4,15 +4,14 @@ import type { Socket } from 'node:net';
 import { nodeName } from '../node/address';
 import type { ActiveNode } from '../node/cluster/active-node';
 import { connectionsMax } from './connections-max';
-import { together } from './info';
 import { withIdsOf } from './node-ids';
 import { NodeStore } from './node-store';
 import { RespServer } from './resp/resp-server';
 import { RingOperator } from './ring-operator';
 import type { ServeOptions } from './serve-options';
 import type { Traffic } from './traffic';
-import { MeasuredStore } from './watch/measured-store';
-import { metricsText } from './watch/metrics';
+import { type LatencyObserver, MeasuredStore } from './watch/measured-store';
+import type { MetricsSnapshot } from './watch/metrics';
 import { clusterFacts, troubleOf } from './watch/node-facts';
 
 export class ClientServices {
@@ -26,16 +25,14 @@ export class ClientServices {
     readonly active: ActiveNode,
     private readonly options: ServeOptions,
     call: (action: () => void) => void,
+    observer: LatencyObserver | undefined,
   ) {
     const { id, port, version = '', password } = options;
     const { keeper, node } = active;
     const info = () => clusterFacts(withIdsOf(active, active.status()));
-    this.store = new MeasuredStore(new NodeStore(active, call), () =>
-      together(
-        { Server: { ringsim_version: version, node: id, tcp_port: port } },
-        { Cluster: info() },
-      ),
-    );
+    const server = { ringsim_version: version, node: id, tcp_port: port };
+    const sections = () => ({ Server: server, Cluster: info() });
+    this.store = new MeasuredStore(new NodeStore(active, call), sections, observer);
     this.operator = new RingOperator({
       status: () => active.status(),
       facts: () => node.ringFacts()!,
@@ -65,16 +62,15 @@ export class ClientServices {
     return troubleOf(nodeName(this.active.host.self), this.active.status());
   }
 
-  metrics(events: ReadonlyMap<string, number>, peerTraffic: Traffic): string {
+  metricsSnapshot(peerTraffic: Traffic): MetricsSnapshot {
     const { id, version = '' } = this.options;
-    return metricsText({
+    return {
       id,
       version,
       status: this.active.status(),
-      operations: this.store.measures,
-      events,
+      outcomes: this.store.outcomes,
       traffic: { clients: this.resp.traffic, nodes: peerTraffic },
-    });
+    };
   }
 
   /** Resolves once the requests in flight have been answered. */

@@ -12,6 +12,7 @@ import { type Exit, MachineHost } from './machine-host';
 import { withIdsOf } from './node-ids';
 import { Secret } from './secret';
 import type { ServeOptions } from './serve-options';
+import type { Metrics } from './watch/metrics';
 
 const RECOVERY_POLL_MS = 10;
 
@@ -24,7 +25,7 @@ export class NodeServer {
   private readonly host: MachineHost;
   private readonly node: ClusterNode;
   private readonly door: Door;
-  private readonly eventCounts = new Map<string, number>();
+  private readonly collector: Metrics | undefined;
   /** Clients that connected before the node was ready. The listener bounds their number and age. */
   private readonly earlyClients = new Map<Socket, () => void>();
   private services: ClientServices | undefined;
@@ -45,6 +46,7 @@ export class NodeServer {
       secret,
       certificates,
     } = options;
+    this.collector = options.createMetrics?.();
     this.host = new MachineHost({
       folder,
       credentials: { secret: secret === undefined ? undefined : new Secret(secret), certificates },
@@ -91,8 +93,9 @@ export class NodeServer {
     return this.node.active === undefined ? this.startupStep : 'replaying the WAL';
   }
 
-  metrics(): string | undefined {
-    return this.services?.metrics(this.eventCounts, this.host.peers.traffic);
+  metrics(): Promise<string> | undefined {
+    const snapshot = this.services?.metricsSnapshot(this.host.peers.traffic);
+    return snapshot && this.collector?.render(snapshot);
   }
 
   async close(): Promise<void> {
@@ -107,7 +110,7 @@ export class NodeServer {
     const { active } = this.node;
     if (active?.status().store?.isRecovered !== true) return;
     clearInterval(this.recoveryPoll);
-    this.services = new ClientServices(active, this.options, this.host.call);
+    this.services = new ClientServices(active, this.options, this.host.call, this.collector);
     for (const [socket, onKnown] of this.earlyClients) this.acceptClient(socket, onKnown);
     this.earlyClients.clear();
     this.listener.ready(this.services);
@@ -125,7 +128,7 @@ export class NodeServer {
 
   private onEvent(event: RecordedEvent): void {
     const { kind } = event;
-    this.eventCounts.set(kind, (this.eventCounts.get(kind) ?? 0) + 1);
+    this.collector?.countEvent(kind);
     if (kind === 'startup') this.startupStep = (event as StartupEvent).text;
     if (kind === 'peerFailed') {
       const { address, rejection } = event as PeerFailedEvent;

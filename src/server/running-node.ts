@@ -50,8 +50,8 @@ export class RunningNode {
     return this.server === undefined ? 'starting' : this.server.trouble();
   }
 
-  /** In the Prometheus text format; undefined while the node is starting. */
-  metrics(): string | undefined {
+  /** In the Prometheus text format; undefined if metrics are off or the node is starting. */
+  metrics(): Promise<string> | undefined {
     return this.server?.metrics();
   }
 

@@ -3,6 +3,7 @@ import type { RecordedEvent } from '../node/message';
 import type { Certificates } from './certificates';
 import type { WithIds } from './node-ids';
 import type { ClusterSettings } from './settings';
+import type { Metrics } from './watch/metrics';
 
 export interface ServeOptions {
   readonly id: string;
@@ -25,6 +26,8 @@ export interface ServeOptions {
   readonly certificates?: Certificates | undefined;
   /** Version of this program. */
   readonly version?: string | undefined;
+  /** Called once per session. If omitted, the node collects no metrics. */
+  readonly createMetrics?: (() => Metrics) | undefined;
   /** Receives every event. `named` replaces node names in plain data with node ids. */
   readonly log: (event: RecordedEvent, named: <T>(value: T) => WithIds<T>) => void;
   /** Called when a peer does not respond while this node joins, or when a handshake is rejected. */

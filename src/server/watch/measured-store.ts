@@ -1,41 +1,32 @@
-/** A store that knows what was asked of it, what became of that, and how long it took. */
+/** Wraps a store to count operations by outcome and, if metrics are enabled, to time them. */
 
 import { type Info, together } from '../info';
 import type { Answer, KeyPage, KeyValues } from '../key-values';
 
 export const OPERATIONS = ['read', 'put', 'delete'] as const;
-type OperationName = (typeof OPERATIONS)[number];
+export type OperationName = (typeof OPERATIONS)[number];
 
-/** Seconds within which operations are counted together; all others took longer. */
-export const BOUNDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+export type OutcomeCounts = Readonly<Record<OperationName, Record<Answer['outcome'], number>>>;
 
-export interface Measures {
-  readonly outcomes: Record<Answer['outcome'], number>;
-  /** How many took as long as each of the bounds, and not as long as the one before; the last is of those beyond. */
-  readonly counts: number[];
-  /** Of all together. */
-  seconds: number;
-}
-
-function noMeasures(): Measures {
-  return {
-    outcomes: { ok: 0, missing: 0, failed: 0, unknown: 0 },
-    counts: new Array<number>(BOUNDS.length + 1).fill(0),
-    seconds: 0,
-  };
+export interface LatencyObserver {
+  observeLatency(operation: OperationName, seconds: number): void;
 }
 
 export class MeasuredStore implements KeyValues {
-  readonly measures: Readonly<Record<OperationName, Measures>> = {
-    read: noMeasures(),
-    put: noMeasures(),
-    delete: noMeasures(),
+  readonly outcomes: OutcomeCounts = {
+    read: { ok: 0, missing: 0, failed: 0, unknown: 0 },
+    put: { ok: 0, missing: 0, failed: 0, unknown: 0 },
+    delete: { ok: 0, missing: 0, failed: 0, unknown: 0 },
   };
 
-  /** @param more what else there is to know of the server */
+  /**
+   * @param more returns additional INFO sections
+   * @param observer if omitted, operations are counted but not timed
+   */
   constructor(
     private readonly store: KeyValues,
     private readonly more: () => Info,
+    private readonly observer?: LatencyObserver,
   ) {}
 
   read(key: string, done: (answer: Answer) => void): void {
@@ -65,7 +56,7 @@ export class MeasuredStore implements KeyValues {
 
   info(): Info {
     const counts = OPERATIONS.flatMap((operation) =>
-      Object.entries(this.measures[operation].outcomes).map(
+      Object.entries(this.outcomes[operation]).map(
         ([outcome, count]) => [`${operation}_${outcome}`, count] as const,
       ),
     );
@@ -76,14 +67,10 @@ export class MeasuredStore implements KeyValues {
     operation: OperationName,
     done: (answer: Answer) => void,
   ): (answer: Answer) => void {
-    const begun = performance.now();
+    const startMs = this.observer === undefined ? 0 : performance.now();
     return (answer) => {
-      const seconds = (performance.now() - begun) / 1000;
-      const measures = this.measures[operation];
-      const place = BOUNDS.findIndex((bound) => seconds <= bound);
-      measures.counts[place < 0 ? BOUNDS.length : place]!++;
-      measures.seconds += seconds;
-      measures.outcomes[answer.outcome]++;
+      this.observer?.observeLatency(operation, (performance.now() - startMs) / 1000);
+      this.outcomes[operation][answer.outcome]++;
       done(answer);
     };
   }

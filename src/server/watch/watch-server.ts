@@ -14,7 +14,7 @@ export interface Watch {
   /** Why the node does not take part now; undefined where it does. */
   readonly trouble: () => string | undefined;
   /** For Prometheus; undefined until there is a node. */
-  readonly metrics: () => string | undefined;
+  readonly metrics: () => Promise<string> | undefined;
 }
 
 /** @throws InputError where it cannot listen there */
@@ -26,7 +26,7 @@ export async function serveWatch({ host, port }: Contact, watch: Watch): Promise
       // What else it sends is not read.
       response.setHeader('Connection', 'close');
       say(response, 405, 'only GET and HEAD are served\n');
-    } else answer(response, url.replace(/\?.*$/s, ''), watch);
+    } else void answer(response, url.replace(/\?.*$/s, ''), watch);
   });
   server.maxConnections = CONNECTIONS_MAX;
   server.setTimeout(PATIENCE_MS);
@@ -39,13 +39,17 @@ export async function serveWatch({ host, port }: Contact, watch: Watch): Promise
   return server;
 }
 
-function answer(response: ServerResponse, path: string, { trouble, metrics }: Watch): void {
+async function answer(
+  response: ServerResponse,
+  path: string,
+  { trouble, metrics }: Watch,
+): Promise<void> {
   if (path === '/healthz') {
     const problem = trouble();
     say(response, problem === undefined ? 200 : 503, `${problem ?? 'ok'}\n`);
     return;
   }
-  const text = path === '/metrics' ? metrics() : undefined;
+  const text = path === '/metrics' ? await metrics() : undefined;
   if (text !== undefined) {
     say(response, 200, text, 'text/plain; version=0.0.4; charset=utf-8');
   } else if (path === '/metrics') say(response, 503, 'the node has not started yet\n');
