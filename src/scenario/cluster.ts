@@ -13,6 +13,7 @@ import type { DiskOptions } from '../simulation/disk';
 import { leastTicks } from '../simulation/delay';
 import type { NetworkOptions } from '../simulation/emulnet';
 import { type Expectation, needsAllPairs, PAIRS_NODES_MAX } from './expectation';
+import { type ErrorLocation, fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { membershipOptions, requireMembership } from './membership';
 import { requireMoves } from './moves';
@@ -168,8 +169,8 @@ export function requireSense(scenario: Scenario): void {
   const { cluster: built, network, disk, workload, faults, durationTicks } = scenario;
   whole('nodes', built.nodes, 1, NODES_MAX);
   whole('durationTicks', durationTicks, 1, TICKS_MAX);
-  whole('starts.nodes', built.starts.nodes, 1, NODES_MAX);
-  whole('starts.ticks', built.starts.ticks, 1, TICKS_MAX);
+  whole(fieldAt('starts', 'nodes'), built.starts.nodes, 1, NODES_MAX);
+  whole(fieldAt('starts', 'ticks'), built.starts.ticks, 1, TICKS_MAX);
   requireMembership(built.membership, built.nodes, 2 * leastTicks(network.delay));
   requireStart(built);
   requirePreset(scenario);
@@ -204,7 +205,11 @@ export function requireSense(scenario: Scenario): void {
 }
 
 /** Whether checks can be told in a cluster of so many nodes. */
-function requireTellable(place: string, expected: readonly Expectation[], nodes: number): void {
+function requireTellable(
+  place: ErrorLocation,
+  expected: readonly Expectation[],
+  nodes: number,
+): void {
   const untold = expected.find(({ check }) => needsAllPairs(check));
   if (untold === undefined || nodes <= PAIRS_NODES_MAX) return;
   const instead = 'detectionTime, disseminationTime, falseSuspicions and messageLoad do not';
@@ -244,7 +249,10 @@ function requireCoordinator({ cluster: built, workload }: Scenario): void {
   }
   if (store.hints !== undefined && !isThroughNodes(workload)) {
     const why = 'whoever is no node has no disk to keep them on';
-    throw new InputError('store.hints', `nobody keeps any with coordinator ${coordinator}: ${why}`);
+    throw new InputError(
+      fieldAt('store', 'hints'),
+      `nobody keeps any with coordinator ${coordinator}: ${why}`,
+    );
   }
 }
 

@@ -1,3 +1,5 @@
+import { type ErrorLocation, type FieldLocation, toFieldLocation } from './field-location';
+
 /** What moves a cursor, breaks a line or turns its direction, spelled out. */
 export function onOneLine(text: string): string {
   // Nearly all text is plain, which is told in a fraction of the time.
@@ -12,12 +14,24 @@ export function onOneLine(text: string): string {
 export class InputError extends Error {
   override readonly name = 'InputError';
 
-  /** @param place a flag, a file, or `file:line:column`, lines and columns counted from 1 */
-  constructor(
-    readonly place: string,
-    readonly problem: string,
-  ) {
-    super(onOneLine(`${place}: ${problem}`));
+  /** Where the error is: a flag, a field, a file, or `file:line:column` (both 1-based). */
+  readonly place: string;
+  /** The message without its location. */
+  readonly problem: string;
+  /** @internal The structured form of `place`. */
+  readonly location: FieldLocation;
+
+  /** Creates an error with the message `place: problem`. */
+  constructor(place: string, problem: string);
+  /** @internal */
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- only the first overload is public
+  constructor(place: ErrorLocation, problem: string);
+  constructor(place: ErrorLocation, problem: string) {
+    const location = toFieldLocation(place);
+    super(onOneLine(`${location.text}: ${problem}`));
+    this.place = location.text;
+    this.problem = problem;
+    this.location = location;
   }
 }
 
@@ -26,40 +40,6 @@ const SHOWN_MAX = 40;
 
 export function shortened(word: string): string {
   return word.length > SHOWN_MAX ? `${word.slice(0, SHOWN_MAX)}...` : word;
-}
-
-/** What is wrong with an item of a list: code names it by its id, a file by where it stands. */
-export class ItemError extends InputError {
-  /** @param inItem what is wrong, without the item's place */
-  constructor(
-    place: string,
-    problem: string,
-    readonly index: number,
-    readonly inItem: string,
-  ) {
-    super(place, problem);
-  }
-}
-
-/**
- * Checks an item of a list.
- * @throws ItemError for the InputError that the check throws
- */
-export function ofItem(
-  list: string,
-  index: number,
-  id: string,
-  check: (place: string) => void,
-): void {
-  const item = `${list}, ${shortened(id)}`;
-  try {
-    check(item);
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-    const { place, problem } = error;
-    const inItem = place === item ? problem : `${place.slice(`${item}: `.length)}: ${problem}`;
-    throw new ItemError(place, problem, index, inItem);
-  }
 }
 
 /** Several things that are wrong with what a person gave us: a line each. */

@@ -14,6 +14,7 @@ import {
   usersProtocolOf,
   withProtocol,
 } from '../node/membership/protocols';
+import { type ErrorLocation, fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { hintOf } from './nearest-word';
 import { requireNodes, whole } from './require';
@@ -65,7 +66,10 @@ function protocolNamed(name: unknown, protocols: Protocols): AnyProtocol {
   const protocol = protocols.get(name as string);
   if (protocol !== undefined) return protocol;
   const hint = hintOf(String(name), [...protocols.keys()]);
-  throw new InputError('membership.protocol', `there is no ${JSON.stringify(name)}, ${hint}`);
+  throw new InputError(
+    fieldAt('membership', 'protocol'),
+    `there is no ${JSON.stringify(name)}, ${hint}`,
+  );
 }
 
 /**
@@ -80,23 +84,24 @@ export function requireMembership(
 ): void {
   const { protocol: name, introducers } = options;
   const protocol = usersProtocolOf(options) ?? protocolNamed(name, PROTOCOLS);
-  if (introducers.length === 0) throw new InputError('membership.introducers', 'needs one or more');
-  requireNodes('membership.introducers', introducers, nodes);
+  if (introducers.length === 0)
+    throw new InputError(fieldAt('membership', 'introducers'), 'needs one or more');
+  requireNodes(fieldAt('membership', 'introducers'), introducers, nodes);
   for (const given of Object.keys(options)) {
     if (given === 'protocol' || given === 'introducers' || given in protocol.parameters) continue;
     const hint = hintOf(given, Object.keys(protocol.parameters));
-    throw new InputError(`membership.${given}`, `${name} has no such parameter, ${hint}`);
+    throw new InputError(fieldAt('membership', given), `${name} has no such parameter, ${hint}`);
   }
   for (const [parameter, declared] of Object.entries<Parameter>(protocol.parameters)) {
-    requireParameter(`membership.${parameter}`, parameterOf(options, parameter), declared);
+    requireParameter(fieldAt('membership', parameter), parameterOf(options, parameter), declared);
   }
   const problem = protocol.problem(options, nodes, roundTripTicks);
   if (problem === undefined) return;
-  throw new InputError(`membership.${problem.parameter}`, problem.text);
+  throw new InputError(fieldAt('membership', problem.parameter), problem.text);
 }
 
 /** @throws InputError for a value that a parameter cannot have */
-export function requireParameter(place: string, value: unknown, declared: Parameter): void {
+export function requireParameter(place: ErrorLocation, value: unknown, declared: Parameter): void {
   switch (declared.kind) {
     case 'time':
       whole(place, value as number, declared.min, TICKS_MAX);

@@ -2,6 +2,7 @@
 
 import type { FaultStep } from './fault-plan';
 import { type Address, nodeName } from '../node/address';
+import { itemAt } from './field-location';
 import { InputError } from './input-error';
 import { type Scenario, startingNodes } from './scenario';
 
@@ -27,7 +28,7 @@ interface Move {
 export function requireMoves(scenario: Scenario): void {
   const idle = idleMoves(scenario).find(({ isAlways }) => isAlways);
   if (idle === undefined) return;
-  throw new InputError(`faults, ${scenario.faults[idle.index]!.id}`, idle.problem);
+  throw new InputError(itemAt('faults', scenario.faults[idle.index]!.id), idle.problem);
 }
 
 /** The steps before which none of the plan does the opposite, though it would have to. */

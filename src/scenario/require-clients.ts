@@ -1,6 +1,7 @@
 /** Whether a workload of clients makes sense for a scenario. */
 
 import type { ClientsOptions } from './clients';
+import { fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { between, requireFields, whole } from './require';
 import type { Scenario } from './scenario';
@@ -12,17 +13,17 @@ const SLACK = 1e-9;
 
 /** @throws InputError for a value that cannot be: which, and what is allowed */
 export function requireClients(clients: ClientsOptions, scenario: Scenario): void {
-  const place = 'workload.clients';
+  const place = fieldAt('workload', 'clients');
   const last = scenario.durationTicks - 1;
   if (scenario.cluster.store === undefined) {
     throw new InputError(place, 'clients need a store: store: true');
   }
-  between(`${place}.intervalTicks`, clients.intervalTicks, 1, TICKS_MAX);
-  whole(`${place}.firstTick`, clients.firstTick, 0, last);
-  whole(`${place}.lastTick`, clients.lastTick, clients.firstTick, last);
+  between(fieldAt(place, 'intervalTicks'), clients.intervalTicks, 1, TICKS_MAX);
+  whole(fieldAt(place, 'firstTick'), clients.firstTick, 0, last);
+  whole(fieldAt(place, 'lastTick'), clients.lastTick, clients.firstTick, last);
   requireFields(place, clients, fields);
   const { mix } = clients;
   const sum = mix.read + mix.update + mix.delete + (mix.put ?? 0);
   if (Math.abs(sum - 1) < SLACK) return;
-  throw new InputError(`${place}.mix`, `the shares must add up to 1, not ${sum}`);
+  throw new InputError(fieldAt(place, 'mix'), `the shares must add up to 1, not ${sum}`);
 }

@@ -12,7 +12,8 @@ import { usersProtocolOf } from '../node/membership/protocols';
 import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogues';
 import { nodeMessages } from '../node/node';
 import { KERNEL_EVENTS, RENAMED_EVENTS } from '../node/events';
-import { InputError, ofItem, shortened } from './input-error';
+import { type ErrorLocation, itemAt, withDetail } from './field-location';
+import { InputError, shortened } from './input-error';
 import { hintOf } from './nearest-word';
 import { between, type Hosts, requireHosts, requireNodes, whole } from './require';
 import { requireDelay } from './require-network';
@@ -47,24 +48,26 @@ export function requireFaults(steps: readonly FaultStep[], limits: Limits): void
       throw new InputError('faults', `two steps have the id ${twice}`);
     }
     ids.add(id);
-    ofItem('faults', index, id, (place) => {
-      for (const range of step.ranges ?? []) requireRange(place, range, step);
-      for (const extreme of extremesOf(step)) {
-        requireTrigger(place, extreme, limits);
-        requireAction(place, extreme, limits);
-      }
-    });
+    const place = itemAt('faults', shortened(id), index);
+    for (const range of step.ranges ?? []) requireRange(place, range, step);
+    for (const extreme of extremesOf(step)) {
+      requireTrigger(place, extreme, limits);
+      requireAction(place, extreme, limits);
+    }
   }
 }
 
-function requireRange(place: string, range: FieldRange, step: FaultStep): void {
+function requireRange(place: ErrorLocation, range: FieldRange, step: FaultStep): void {
   const { field, low, high } = range;
   const name = field.join('.');
   if (!isOfEachTime(range) || numberIn(step, field) === undefined) {
-    throw new InputError(`${place}: ranges`, `${JSON.stringify(name)} is nothing to draw anew`);
+    throw new InputError(
+      withDetail(place, 'ranges'),
+      `${JSON.stringify(name)} is nothing to draw anew`,
+    );
   }
-  if (isFraction(range)) between(`${place}: ${name}`, low, -Infinity, high);
-  else for (const end of [low, high]) whole(`${place}: ${name}`, end, low, high);
+  if (isFraction(range)) between(withDetail(place, name), low, -Infinity, high);
+  else for (const end of [low, high]) whole(withDetail(place, name), end, low, high);
 }
 
 /** The step with what it may come to at most: whatever is drawn lies between, and fits as these do. */
@@ -87,7 +90,7 @@ export function requireHealed(steps: readonly FaultStep[]): void {
     if (!('heal' in step) || healable.has(step.heal)) continue;
     if (healingNames(step.heal).some((name) => ids.has(name))) continue;
     const problem = `there is no step ${JSON.stringify(step.heal)} of partitions or links`;
-    throw new InputError(`faults, ${step.id}`, problem);
+    throw new InputError(itemAt('faults', step.id), problem);
   }
   const byId = new Map(steps.map((step) => [step.id, step]));
   for (const { id } of steps) {
@@ -96,7 +99,7 @@ export function requireHealed(steps: readonly FaultStep[]): void {
       .find((step) => step !== undefined && isMadeBy(step, id));
     if (maker === undefined) continue;
     const problem = `${JSON.stringify(id)} is what a part of it will be called`;
-    throw new InputError(`faults, ${maker.id}`, problem);
+    throw new InputError(itemAt('faults', maker.id), problem);
   }
 }
 
@@ -112,29 +115,32 @@ function isMadeBy(step: FaultStep, name: string): boolean {
   return undoing === undefined || isUndone;
 }
 
-function requireTrigger(place: string, step: FaultStep, limits: Limits): void {
+function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): void {
   const { durationTicks } = limits;
   const last = durationTicks - 1;
-  if ('at' in step) whole(`${place}: at`, step.at, 0, last);
+  if ('at' in step) whole(withDetail(place, 'at'), step.at, 0, last);
   else if ('every' in step) {
-    whole(`${place}: every`, step.every, 1, TICKS_MAX);
-    whole(`${place}: first`, step.first, 0, last);
-    whole(`${place}: last`, step.last, step.first, last);
+    whole(withDetail(place, 'every'), step.every, 1, TICKS_MAX);
+    whole(withDetail(place, 'first'), step.first, 0, last);
+    whole(withDetail(place, 'last'), step.last, step.first, last);
     const count = Math.floor((step.last - step.first) / step.every) + 1;
-    whole(`${place}: times that it happens`, count, 1, OCCURRENCES_MAX);
+    whole(withDetail(place, 'times that it happens'), count, 1, OCCURRENCES_MAX);
   } else {
     const { kind, node, member } = step.when;
     if (!EVENT_KINDS.includes(kind)) {
       const allowed = EVENT_KINDS.join(', ');
-      throw new InputError(`${place}: when`, `no event is ${JSON.stringify(kind)}: ${allowed}`);
+      throw new InputError(
+        withDetail(place, 'when'),
+        `no event is ${JSON.stringify(kind)}: ${allowed}`,
+      );
     }
-    requireHosts(`${place}: when`, [node ?? 1, member ?? 1], limits);
-    whole(`${place}: after`, step.after, 1, TICKS_MAX);
-    whole(`${place}: times`, step.times, 1, OCCURRENCES_MAX);
+    requireHosts(withDetail(place, 'when'), [node ?? 1, member ?? 1], limits);
+    whole(withDetail(place, 'after'), step.after, 1, TICKS_MAX);
+    whole(withDetail(place, 'times'), step.times, 1, OCCURRENCES_MAX);
   }
 }
 
-function requireAction(place: string, step: FaultStep, limits: Limits): void {
+function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): void {
   if (isIncident(step) && limits.preset === undefined)
     throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
   // A client neither says goodbye nor has a disk.
@@ -144,12 +150,12 @@ function requireAction(place: string, step: FaultStep, limits: Limits): void {
       : limits;
   for (const target of targetsOf(step)) requireTarget(place, target, struck);
   if ('link' in step && step.link.delay !== undefined) {
-    requireDelay(`${place}: link.delay`, step.link.delay);
+    requireDelay(withDetail(place, 'link.delay'), step.link.delay);
   }
   const fields = step as unknown as Readonly<Record<string, unknown>>;
   const shapes = Object.entries(faults).filter(([name]) => name in step);
   for (const [name, shape] of shapes.flatMap(([, each]) => Object.entries<Shape>(each))) {
-    shape(fields[name], `${place}: ${name}`);
+    shape(fields[name], withDetail(place, name));
   }
   if ('lose' in step) {
     if (!('at' in step)) throw new InputError(place, 'lose needs at: the tick of the message');
@@ -157,7 +163,10 @@ function requireAction(place: string, step: FaultStep, limits: Limits): void {
   }
   if ('addOwner' in step) {
     if (step.replaces === step.addOwner) {
-      throw new InputError(`${place}: replaces`, 'is another owner: no node replaces itself');
+      throw new InputError(
+        withDetail(place, 'replaces'),
+        'is another owner: no node replaces itself',
+      );
     }
     requireMove(place, [step.addOwner, step.replaces, step.by], limits);
   }
@@ -165,12 +174,12 @@ function requireAction(place: string, step: FaultStep, limits: Limits): void {
   if ('forceRemove' in step) requireMove(place, [step.by], limits);
   if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
   if ('partition' in step) requireGroups(place, step.partition);
-  if ('link' in step) requireMessages(`${place}: messages`, step.messages ?? [], limits);
+  if ('link' in step) requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
 }
 
 /** @throws InputError for a kind of message that no node sends */
 function requireMessages(
-  place: string,
+  place: ErrorLocation,
   named: readonly string[],
   { membership, preset }: Limits,
 ): void {
@@ -185,7 +194,7 @@ function requireMessages(
 
 /** Only the operator's ring is changed by command. */
 function requireMove(
-  place: string,
+  place: ErrorLocation,
   named: readonly (Address | undefined)[],
   { nodes, ring }: Limits,
 ): void {
@@ -200,7 +209,7 @@ function requireMove(
 
 /** What happens to files needs a node that has some. */
 function requireFiles(
-  place: string,
+  place: ErrorLocation,
   step: Extract<Action, { readonly crash: Target } | { readonly disk: Target }>,
   { storage }: Limits,
 ): void {
@@ -215,19 +224,22 @@ function requireFiles(
   const asked = Object.entries(ofFiles).find(([, value]) => value !== undefined);
   if (asked !== undefined && storage?.kind !== 'log') {
     const why = "memory is never synced, and loses nothing: storage: { kind: 'log' }";
-    throw new InputError(`${place}: ${asked[0]}`, why);
+    throw new InputError(withDetail(place, asked[0]), why);
   }
   if (!('disk' in step)) return;
   if (step.restartAfter !== undefined && step.fails === undefined) {
-    throw new InputError(`${place}: restartAfter`, 'is of nodes whose disk fails: needs fails');
+    throw new InputError(
+      withDetail(place, 'restartAfter'),
+      'is of nodes whose disk fails: needs fails',
+    );
   }
   if (step.bytes === undefined) return;
-  if (step.rot === undefined) throw new InputError(`${place}: bytes`, 'are those of rot');
+  if (step.rot === undefined) throw new InputError(withDetail(place, 'bytes'), 'are those of rot');
   const [from, to] = step.bytes;
-  whole(`${place}: bytes`, to, from, TICKS_MAX);
+  whole(withDetail(place, 'bytes'), to, from, TICKS_MAX);
 }
 
-function requireGroups(place: string, groups: readonly Target[]): void {
+function requireGroups(place: ErrorLocation, groups: readonly Target[]): void {
   if (groups.length < 2) throw new InputError(place, 'a partition needs two groups or more');
   const taken = new Set<Address>();
   for (const group of groups) {
@@ -244,14 +256,17 @@ function targetsOf(step: object): readonly Target[] {
   return (Object.values(step) as unknown[]).flat().filter(isTarget);
 }
 
-function requireTarget(place: string, target: Target, limits: Limits): void {
+function requireTarget(place: ErrorLocation, target: Target, limits: Limits): void {
   const { nodes, ring } = limits;
   if ('nodes' in target) requireHosts(place, target.nodes, limits);
-  if ('random' in target) whole(`${place}: random`, target.random, 1, nodes);
-  if ('replicas' in target) whole(`${place}: replicas`, target.replicas, 1, nodes);
+  if ('random' in target) whole(withDetail(place, 'random'), target.random, 1, nodes);
+  if ('replicas' in target) whole(withDetail(place, 'replicas'), target.replicas, 1, nodes);
   if (!('slots' in target)) return;
   if (ring.hash !== 'course') {
-    throw new InputError(`${place}: slots`, "are those of the course's hash; name the nodes");
+    throw new InputError(
+      withDetail(place, 'slots'),
+      "are those of the course's hash; name the nodes",
+    );
   }
-  for (const slot of target.slots) whole(`${place}: slots`, slot, 0, RING_SIZE - 1);
+  for (const slot of target.slots) whole(withDetail(place, 'slots'), slot, 0, RING_SIZE - 1);
 }

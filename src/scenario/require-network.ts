@@ -4,6 +4,7 @@ import type { MembershipOptions } from '../node/membership/parameters';
 import { protocolOf } from '../node/membership/protocols';
 import type { Delay } from '../simulation/delay';
 import type { NetworkOptions } from '../simulation/emulnet';
+import { type ErrorLocation, fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { between, requireFields, whole } from './require';
 import { network as fields } from './shapes';
@@ -15,31 +16,36 @@ const TICKS_MAX = 0x7fff_ffff;
  * @throws InputError for a setting that is not allowed: which, and what is
  */
 export function requireNetwork(network: NetworkOptions, membership: MembershipOptions): void {
-  requireDelay('network.delay', network.delay);
+  requireDelay(fieldAt('network', 'delay'), network.delay);
   requireFields('network', network, fields);
   const { leastMessageBytes = 1 } = protocolOf(membership);
-  whole('network.maxMessageBytes', network.maxMessageBytes, leastMessageBytes, 1_000_000);
+  whole(
+    fieldAt('network', 'maxMessageBytes'),
+    network.maxMessageBytes,
+    leastMessageBytes,
+    1_000_000,
+  );
 }
 
 /** @throws InputError for what is no distribution, or one of impossible ticks */
-export function requireDelay(place: string, delay: Delay): void {
+export function requireDelay(place: ErrorLocation, delay: Delay): void {
   switch (delay.distribution) {
     case 'constant':
-      whole(`${place}.ticks`, delay.ticks, 1, TICKS_MAX);
+      whole(fieldAt(place, 'ticks'), delay.ticks, 1, TICKS_MAX);
       return;
     case 'uniform':
-      whole(`${place}.minTicks`, delay.minTicks, 1, TICKS_MAX);
-      whole(`${place}.maxTicks`, delay.maxTicks, delay.minTicks, TICKS_MAX);
+      whole(fieldAt(place, 'minTicks'), delay.minTicks, 1, TICKS_MAX);
+      whole(fieldAt(place, 'maxTicks'), delay.maxTicks, delay.minTicks, TICKS_MAX);
       return;
     case 'exponential':
-      whole(`${place}.floorTicks`, delay.floorTicks, 1, TICKS_MAX);
-      between(`${place}.meanTicks`, delay.meanTicks, delay.floorTicks, TICKS_MAX);
+      whole(fieldAt(place, 'floorTicks'), delay.floorTicks, 1, TICKS_MAX);
+      between(fieldAt(place, 'meanTicks'), delay.meanTicks, delay.floorTicks, TICKS_MAX);
       return;
     case 'tail':
-      whole(`${place}.minTicks`, delay.minTicks, 1, TICKS_MAX);
-      whole(`${place}.maxTicks`, delay.maxTicks, delay.minTicks, TICKS_MAX);
-      between(`${place}.slowShare`, delay.slowShare, 0, 1);
-      whole(`${place}.slowTicks`, delay.slowTicks, delay.maxTicks, TICKS_MAX);
+      whole(fieldAt(place, 'minTicks'), delay.minTicks, 1, TICKS_MAX);
+      whole(fieldAt(place, 'maxTicks'), delay.maxTicks, delay.minTicks, TICKS_MAX);
+      between(fieldAt(place, 'slowShare'), delay.slowShare, 0, 1);
+      whole(fieldAt(place, 'slowTicks'), delay.slowTicks, delay.maxTicks, TICKS_MAX);
       return;
     default: {
       // JavaScript lets other things through, a plain number of ticks for one.

@@ -5,11 +5,13 @@ import type { StoreOptions } from '../node/store/store';
 import { byteLength } from '../node/byte-text';
 import { utf8Length } from '../node/utf8';
 import type { OperationStep } from './script';
-import { InputError, ofItem, shortened } from './input-error';
+import { type ErrorLocation, fieldAt, itemAt, withDetail } from './field-location';
+import { InputError, shortened } from './input-error';
 import { requireNodes, whole } from './require';
 import type { Scenario } from './scenario';
 
 const TICKS_MAX = 0x7fff_ffff;
+const OPERATIONS = fieldAt('workload', 'operations');
 
 /** What of an operation says which others it has to meet. */
 export type OwnQuorum = Pick<OperationStep, 'id' | 'operation' | 'quorum'>;
@@ -26,13 +28,11 @@ export const NO_LIFETIME = 'belongs to what stores a value: create, update or pu
 export function requireOperations(operations: readonly OperationStep[], scenario: Scenario): void {
   const { cluster: built, durationTicks } = scenario;
   if (operations.length > 0 && built.store === undefined) {
-    throw new InputError('workload.operations', 'need a store: store: true');
+    throw new InputError(OPERATIONS, 'need a store: store: true');
   }
-  requireIds('workload.operations', operations, durationTicks);
+  requireIds(OPERATIONS, operations, durationTicks);
   for (const [index, step] of operations.entries()) {
-    ofItem('workload.operations', index, step.id, (place) => {
-      requireOperation(place, step, built);
-    });
+    requireOperation(itemAt(OPERATIONS, shortened(step.id), index), step, built);
   }
   if (built.store !== undefined) requireMeeting(operations, built.store);
 }
@@ -57,27 +57,28 @@ export function requireMeeting(
   const sum = `${read.quorum} + ${write.quorum} <= ${replicas}`;
   const both = `${shortened(read.id)} and ${shortened(write.id)}`;
   const why = `the store is strict: R + W > N, and here ${sum}`;
-  throw new InputError('workload.operations', `quorum of ${both}: ${why}`);
+  throw new InputError(OPERATIONS, `quorum of ${both}: ${why}`);
 }
 
 /** @throws InputError for an operation that no store of the scenario's carries out */
 export function requireOperation(
-  place: string,
+  place: ErrorLocation,
   { operation, key, value, coordinator, quorum, ttlTicks }: Omit<OperationStep, 'id' | 'at'>,
   { store, nodes }: Scenario['cluster'],
 ): void {
   requireKeyAndValue(place, key, value);
-  if (quorum !== undefined) requireOwnQuorum(`${place}: quorum`, operation, quorum, store!);
+  if (quorum !== undefined)
+    requireOwnQuorum(withDetail(place, 'quorum'), operation, quorum, store!);
   if (ttlTicks !== undefined) {
-    whole(`${place}: ttlTicks`, ttlTicks, 1, TICKS_MAX);
-    if (isWithoutValue(operation)) throw new InputError(`${place}: ttlTicks`, NO_LIFETIME);
+    whole(withDetail(place, 'ttlTicks'), ttlTicks, 1, TICKS_MAX);
+    if (isWithoutValue(operation)) throw new InputError(withDetail(place, 'ttlTicks'), NO_LIFETIME);
   }
   if (coordinator !== undefined) requireNodes(place, [coordinator], nodes);
 }
 
 /** Whether an operation may have this R or W of its own. */
 function requireOwnQuorum(
-  place: string,
+  place: ErrorLocation,
   operation: OperationStep['operation'],
   own: number,
   { replicas, readQuorum, writeQuorum, quorum }: StoreOptions,
@@ -90,7 +91,7 @@ function requireOwnQuorum(
 }
 
 /** Whether a store takes a key and a value. */
-function requireKeyAndValue(place: string, key: string, value: string): void {
+function requireKeyAndValue(place: ErrorLocation, key: string, value: string): void {
   // JavaScript lets other things through.
   for (const text of [key, value] as unknown[]) {
     if (typeof text !== 'string') throw new InputError(place, 'keys and values are text');
@@ -104,13 +105,13 @@ function requireKeyAndValue(place: string, key: string, value: string): void {
       'a key cannot begin with U+0000: what nodes store beside records does',
     );
   }
-  whole(`${place}: bytes of the key`, utf8Length(key), 1, KEY_BYTES_MAX);
-  whole(`${place}: bytes of the value`, byteLength(value), 0, VALUE_BYTES_MAX);
+  whole(withDetail(place, 'bytes of the key'), utf8Length(key), 1, KEY_BYTES_MAX);
+  whole(withDetail(place, 'bytes of the value'), byteLength(value), 0, VALUE_BYTES_MAX);
 }
 
 /** Steps draw from streams that are named for them, so no two may have one id. */
 function requireIds(
-  place: string,
+  place: ErrorLocation,
   steps: readonly { readonly id: string; readonly at: number }[],
   durationTicks: number,
 ): void {
@@ -120,8 +121,6 @@ function requireIds(
       throw new InputError(place, `two steps have the id ${JSON.stringify(shortened(id))}`);
     }
     ids.add(id);
-    ofItem(place, index, id, (item) => {
-      whole(`${item}: at`, at, 0, durationTicks - 1);
-    });
+    whole(withDetail(itemAt(place, shortened(id), index), 'at'), at, 0, durationTicks - 1);
   }
 }

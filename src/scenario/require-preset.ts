@@ -1,4 +1,5 @@
 import { usersProtocolOf } from '../node/membership/protocols';
+import {} from './field-location';
 import { InputError } from './input-error';
 import { type Scenario, startingNodes } from './scenario';
 

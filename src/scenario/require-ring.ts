@@ -3,6 +3,7 @@
 import type { Address } from '../node/address';
 import type { RingSettings } from '../node/ring/ring-settings';
 import type { StoreOptions } from '../node/store/store';
+import { fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { requireFields } from './require';
 import { COURSE_REPLICAS } from './ring';
@@ -22,7 +23,7 @@ export function requireRing({ ring, store, nodes, later }: RingOfCluster): void 
   if (ring.hash === 'course' && ring.tokens > 1) {
     const problem =
       "cannot be more than 1: the course's hash gives a node one of 512 slots; murmur3 gives tokens";
-    throw new InputError('ring.tokens', problem);
+    throw new InputError(fieldAt('ring', 'tokens'), problem);
   }
   if (ring.policy === 'auto') requireAuto(ring);
   // The course's three copies are asked of any number of nodes.
@@ -32,19 +33,21 @@ export function requireRing({ ring, store, nodes, later }: RingOfCluster): void 
     ring.policy === 'auto' ? Math.max(nodes, COURSE_REPLICAS) : isGrowing ? nodes : owners;
   if (store?.rebalance === false && ring.pending !== 'none') {
     const problem = 'nothing moves while a movement is pending: needs pending none';
-    throw new InputError('store.rebalance', problem);
+    throw new InputError(fieldAt('store', 'rebalance'), problem);
   }
   if (store !== undefined && store.replicas > most) {
     const { replicas } = store;
     const available = ring.policy === 'auto' || isGrowing ? nodes : owners;
     const problem = `${replicas} replicas need ${replicas} nodes, but the ring has ${available}`;
-    throw new InputError('store.replicas', problem);
+    throw new InputError(fieldAt('store', 'replicas'), problem);
   }
 }
 
 /** Where a ring follows views, what they say holds at once. */
 function requireAuto({ pending, streamFrom }: RingSettings): void {
   const why = 'a ring that follows the view has changed at once: needs policy operator';
-  if (pending !== 'none') throw new InputError('ring.pending', `cannot be ${pending}: ${why}`);
-  if (streamFrom !== 'any') throw new InputError('ring.streamFrom', `cannot be replaced: ${why}`);
+  if (pending !== 'none')
+    throw new InputError(fieldAt('ring', 'pending'), `cannot be ${pending}: ${why}`);
+  if (streamFrom !== 'any')
+    throw new InputError(fieldAt('ring', 'streamFrom'), `cannot be replaced: ${why}`);
 }

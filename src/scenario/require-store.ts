@@ -1,6 +1,7 @@
 /** Whether the settings of a store can be, alone and together. */
 
 import type { StoreOptions } from '../node/store/store';
+import { fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { requireFields, whole } from './require';
 import { store as fields } from './shapes';
@@ -14,22 +15,25 @@ export const COURSE_STORE = { operationTimeoutTicks: 10, offerRetryTicks: 5 };
 export function requireStore(store: StoreOptions): void {
   requireFields('store', store, fields);
   const { replicas, readQuorum, writeQuorum, quorum, hints } = store;
-  whole('store.readQuorum', readQuorum, 1, replicas);
-  whole('store.writeQuorum', writeQuorum, 1, replicas);
+  whole(fieldAt('store', 'readQuorum'), readQuorum, 1, replicas);
+  whole(fieldAt('store', 'writeQuorum'), writeQuorum, 1, replicas);
   if (quorum === 'strict' && readQuorum + writeQuorum <= replicas) {
     const sum = `${readQuorum} + ${writeQuorum} <= ${replicas}`;
     const rule = `R + W > N, so that what is read meets what was written: here ${sum}`;
-    throw new InputError('store.quorum', `strict needs ${rule}`);
+    throw new InputError(fieldAt('store', 'quorum'), `strict needs ${rule}`);
   }
   if (quorum === 'sloppy' && hints === undefined) {
     const why = 'sloppy needs hints: what stands in for a replica keeps its writes as hints';
-    throw new InputError('store.quorum', why);
+    throw new InputError(fieldAt('store', 'quorum'), why);
   }
   if (store.clockGuard === true && store.maxClockOffsetTicks === undefined) {
-    throw new InputError('store.clockGuard', 'needs maxClockOffset, the skew that it tolerates');
+    throw new InputError(
+      fieldAt('store', 'clockGuard'),
+      'needs maxClockOffset, the skew that it tolerates',
+    );
   }
   if (hints?.countTowardW === true && quorum !== 'sloppy') {
     const why = 'a hint is in the place of a replica only where the quorum is sloppy';
-    throw new InputError('store.hints.countTowardW', why);
+    throw new InputError(fieldAt('store', 'hints', 'countTowardW'), why);
   }
 }

@@ -1,18 +1,19 @@
 /** Checks of values that come from code or from files. */
 
 import { type Address, isClient, nodeName } from '../node/address';
+import { type ErrorLocation, fieldAt, withDetail } from './field-location';
 import { choiceOf, InputError } from './input-error';
 import type { FieldsOf, Shape } from './shape';
 
 /** @throws InputError for what is no whole number from `min` to `max` */
-export function whole(place: string, value: number, min: number, max: number): void {
+export function whole(place: ErrorLocation, value: number, min: number, max: number): void {
   if (Number.isInteger(value) && value >= min && value <= max) return;
   throw new InputError(place, `cannot be ${value}: a whole number from ${min} to ${max}`);
 }
 
 /** @throws InputError for addresses of which there are none: nodes are 1 to `last` */
-export function requireNodes(place: string, nodes: readonly Address[], last: number): void {
-  for (const node of nodes) whole(`${place}: node`, node, 1, last);
+export function requireNodes(place: ErrorLocation, nodes: readonly Address[], last: number): void {
+  for (const node of nodes) whole(withDetail(place, 'node'), node, 1, last);
 }
 
 /** Whom a fault can name. */
@@ -38,7 +39,11 @@ export function whyNoHost(address: Address, { nodes, clients }: Hosts): string |
 }
 
 /** @throws InputError for addresses of which there are neither nodes nor clients */
-export function requireHosts(place: string, addresses: readonly Address[], hosts: Hosts): void {
+export function requireHosts(
+  place: ErrorLocation,
+  addresses: readonly Address[],
+  hosts: Hosts,
+): void {
   for (const address of addresses) {
     const why = whyNoHost(address, hosts);
     if (why !== undefined) throw new InputError(place, why);
@@ -46,30 +51,30 @@ export function requireHosts(place: string, addresses: readonly Address[], hosts
 }
 
 /** @throws InputError for what is no number from `min` to `max` */
-export function between(place: string, value: number, min: number, max: number): void {
+export function between(place: ErrorLocation, value: number, min: number, max: number): void {
   // JavaScript lets text through, which compares like a number.
   if (typeof value === 'number' && value >= min && value <= max) return;
   throw new InputError(place, `cannot be ${value}: a number from ${min} to ${max}`);
 }
 
 /** @throws InputError for a word that is none of those allowed */
-export function oneOf(place: string, word: string, allowed: readonly string[]): void {
+export function oneOf(place: ErrorLocation, word: string, allowed: readonly string[]): void {
   if (allowed.includes(word)) return;
   throw new InputError(place, `cannot be ${JSON.stringify(word)}: ${choiceOf(allowed)}`);
 }
 
 /** @throws InputError for what is neither true nor false: JavaScript lets `'no'` through, which counts as true */
-export function flag(place: string, value: boolean): void {
+export function flag(place: ErrorLocation, value: boolean): void {
   if (typeof value !== 'boolean') throw new InputError(place, 'is true or false');
 }
 
 /** @throws InputError for a field that does not fit; what has no shape is let through, as JavaScript does */
 export function requireFields<T extends object>(
-  place: string,
+  place: ErrorLocation,
   value: T,
   fields: FieldsOf<T>,
 ): void {
   for (const [name, shape] of Object.entries<Shape>(fields)) {
-    shape((value as Readonly<Record<string, unknown>>)[name], `${place}.${name}`);
+    shape((value as Readonly<Record<string, unknown>>)[name], fieldAt(place, name));
   }
 }

@@ -1,6 +1,7 @@
 /** How a scenario says what its ring is like. */
 
 import { COURSE_RING, type RingSettings, TOKENS } from '../node/ring/ring-settings';
+import { fieldAt } from './field-location';
 import { oneOf } from './require';
 
 export const COURSE_REPLICAS = 3;
@@ -48,8 +49,8 @@ export interface NamedRing extends RingSettings {
 export function ringSettings(given: GivenRing = 'auto'): NamedRing {
   if (typeof given === 'string') return { ...COURSE_RING, policy: given };
   const { epochCheck = 'off', ...choices } = given;
-  oneOf('ring.epochCheck', epochCheck, ['on', 'off']);
-  oneOf('ring.preset', choices.preset ?? 'course', RING_PRESETS);
+  oneOf(fieldAt('ring', 'epochCheck'), epochCheck, ['on', 'off']);
+  oneOf(fieldAt('ring', 'preset'), choices.preset ?? 'course', RING_PRESETS);
   const isNaive = choices.preset === 'dstore';
   const hash = choices.hash ?? (isNaive ? 'murmur3' : 'course');
   return {

@@ -4,10 +4,11 @@
  */
 
 import type { Address } from '../node/address';
+import { type ErrorLocation, fieldAt } from './field-location';
 import { choiceOf, InputError } from './input-error';
 
 /** @throws InputError for a value that does not fit, undefined where there is none */
-export type Shape = (value: unknown, place: string) => void;
+export type Shape = (value: unknown, place: ErrorLocation) => void;
 /** One that fits a T: to the compiler a shape of something else is another thing. */
 export type ShapeOf<T> = Shape & { readonly of?: (value: T) => T };
 /** A shape for every field of a T. */
@@ -69,7 +70,7 @@ export function optional<T>(shape: ShapeOf<T>): ShapeOf<T | undefined> {
 export function list<T>(shape: ShapeOf<T>): ShapeOf<readonly T[]> {
   return (value, place) => {
     if (!Array.isArray(value)) return refuse(place, value, 'a list');
-    for (const [i, each] of value.entries()) shape(each, `${place}[${i}]`);
+    for (const [i, each] of value.entries()) shape(each, fieldAt(place, i));
   };
 }
 
@@ -104,14 +105,18 @@ export function object<T>(fields: FieldsOf<NoInfer<T>>): ShapeOf<T> {
 }
 
 /** Whichever shape a value asks for. */
-export function chosen(choose: (value: unknown, place: string) => Shape): Shape {
+export function chosen(choose: (value: unknown, place: ErrorLocation) => Shape): Shape {
   return (value, place) => {
     choose(value, place)(value, place);
   };
 }
 
 /** What stands in a table under the only one of its names that a value has as a field. */
-export function onlyOf<T>(choices: Readonly<Record<string, T>>, value: unknown, place: string): T {
+export function onlyOf<T>(
+  choices: Readonly<Record<string, T>>,
+  value: unknown,
+  place: ErrorLocation,
+): T {
   const given = asObject(value, place);
   const [name, ...more] = Object.keys(choices).filter((each) => Object.hasOwn(given, each));
   if (name !== undefined && more.length === 0) return choices[name]!;
@@ -124,25 +129,25 @@ export function wordOf<T>(
   choices: Readonly<Record<string, T>>,
   field: string,
   value: unknown,
-  place: string,
+  place: ErrorLocation,
 ): T {
   const word = asObject(value, place)[field];
   oneOf(...Object.keys(choices))(word, child(place, field));
   return choices[word as string]!;
 }
 
-function asObject(value: unknown, place: string): Readonly<Record<string, unknown>> {
+function asObject(value: unknown, place: ErrorLocation): Readonly<Record<string, unknown>> {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
     return value as Readonly<Record<string, unknown>>;
   }
   return refuse(place, value, 'an object');
 }
 
-function child(place: string, name: string): string {
-  return `${place}.${name.slice(0, SHOWN_MAX)}`;
+function child(place: ErrorLocation, name: string): ErrorLocation {
+  return fieldAt(place, name.slice(0, SHOWN_MAX));
 }
 
-function refuse(place: string, value: unknown, allowed: string): never {
+function refuse(place: ErrorLocation, value: unknown, allowed: string): never {
   if (value === undefined) throw new InputError(place, `is missing: ${allowed}`);
   throw new InputError(place, `cannot be ${shown(value)}: ${allowed}`);
 }

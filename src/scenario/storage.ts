@@ -6,6 +6,7 @@ import {
   type MemoryOptions,
   type StorageOptions,
 } from '../node/storage/storage-options';
+import { fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { oneOf, requireFields } from './require';
 import type { Scenario } from './scenario';
@@ -19,7 +20,10 @@ export function storageOptions(given: GivenStorage | undefined): StorageOptions 
   if (given?.kind !== 'log') return given;
   for (const name of ['batchTicks', 'batchRecords'] as const) {
     if (given[name] === undefined || given.fsync === 'batch') continue;
-    throw new InputError(`storage.${name}`, "belongs to fsync: 'batch', which gathers changes");
+    throw new InputError(
+      fieldAt('storage', name),
+      "belongs to fsync: 'batch', which gathers changes",
+    );
   }
   return { ...LOG_DEFAULTS, ...given };
 }
@@ -27,12 +31,15 @@ export function storageOptions(given: GivenStorage | undefined): StorageOptions 
 /** @throws InputError for settings that cannot be: which, and the rule that they break */
 export function requireStorage({ storage, store }: Scenario['cluster']): void {
   if (storage === undefined) return;
-  oneOf('storage.kind', storage.kind, ['memory', 'log']);
+  oneOf(fieldAt('storage', 'kind'), storage.kind, ['memory', 'log']);
   if (store === undefined) throw new InputError('storage', 'needs a store, whose records it keeps');
   if (storage.kind !== 'log') return;
   requireFields('storage', storage, log);
   const { fsync, batchTicks } = storage;
   if (fsync !== 'batch' || batchTicks < store.operationTimeoutTicks) return;
   const limit = `an operation ends after ${store.operationTimeoutTicks} ticks`;
-  throw new InputError('storage.batchTicks', `cannot be ${batchTicks}: ${limit}, before the sync`);
+  throw new InputError(
+    fieldAt('storage', 'batchTicks'),
+    `cannot be ${batchTicks}: ${limit}, before the sync`,
+  );
 }

@@ -1,6 +1,6 @@
 /** What is wrong with a scenario as code builds it, at the place where a file says it. */
 
-import { type InputError, ItemError } from '../input-error';
+import type { InputError } from '../input-error';
 import { fileWord } from '../membership';
 import type { Path, Problem } from './document';
 
@@ -40,18 +40,14 @@ const WORDS: Readonly<Record<string, string>> = {
   batchTicks: 'batchTime',
 };
 
-/** @param error whose place is in words of code: `store.readQuorum`, `faults, crash at 5s: at` */
-export function problemInFile(error: InputError): Problem {
-  const { place, problem, message } = error;
-  const [words = ''] = /^[a-zA-Z.]*/.exec(place)!;
-  const [part = '', ...inner] = words.split('.');
-  const ofTheCluster = OF_THE_CLUSTER.includes(part) ? ['cluster', part] : undefined;
-  const path = PARTS[part] ?? ofTheCluster;
+/** Maps an error about a field of a `Scenario` to the corresponding key of a scenario file. */
+export function problemInFile({ location, problem, message }: InputError): Problem {
+  const [root, ...inner] = location.path;
+  const section = String(root);
+  const path =
+    PARTS[section] ?? (OF_THE_CLUSTER.includes(section) ? ['cluster', section] : undefined);
   if (path === undefined) return { path: [], text: message };
-  if (error instanceof ItemError) {
-    return { path: [...path, ...inner, error.index], text: error.inItem };
-  }
-  const rest = place.slice(words.length).replace(/^[,:] /, '');
-  const inFile = inner.map((word) => WORDS[word] ?? fileWord(word));
-  return { path: [...path, ...inFile], text: rest === '' ? problem : `${rest}: ${problem}` };
+  const keys = inner.map((key) => (typeof key === 'number' ? key : (WORDS[key] ?? fileWord(key))));
+  const { detail } = location;
+  return { path: [...path, ...keys], text: detail === '' ? problem : `${detail}: ${problem}` };
 }
