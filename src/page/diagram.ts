@@ -4,6 +4,7 @@ import { minIndex } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { nodeName } from '../node/address';
 import type { Scenario } from '../scenario/scenario';
+import { momentInWords } from '../scenario/time-words';
 import { type Columns, placeAfter, underWay } from './columns';
 import { tickInWords } from './in-words';
 import type { Lit } from './lit';
@@ -94,6 +95,7 @@ export class Diagram {
     const lines = new Map(rows.map((host, i) => [host, AXIS + (i + 0.5) * row]));
     const x = scaleLinear([window.from, window.to], [LABELS, pen.width]);
     this.spots = [];
+    this.describe(window);
     this.drawAxis(pen, x);
     this.drawHosts(pen, lines, window, x);
     const { context } = pen;
@@ -133,6 +135,12 @@ export class Diagram {
     const distances = this.spots.map(({ from, to }) => distanceTo([x, y], from, to));
     const nearest = minIndex(distances);
     return (distances[nearest] ?? REACH) < REACH ? this.spots[nearest]!.event : undefined;
+  }
+
+  /** Tells screen readers which time range is visible. */
+  private describe({ from, to }: Window): void {
+    const format = (tick: number) => momentInWords(Math.floor(tick), this.scenario.tickMicros);
+    this.canvas.ariaLabel = `Message diagram from ${format(from)} to ${format(to)}. Use the arrow keys to step through its events.`;
   }
 
   private windowOf({ middle, length }: Stretch): Window {
@@ -228,7 +236,7 @@ export class Diagram {
       arrives || to - from > 8
         ? ([to, bottom] as const)
         : ([from + 8, top + (bottom - top) * 0.4] as const);
-    context.strokeStyle = colour(lit ? 'accent' : arrives ? 'message' : 'bad');
+    context.strokeStyle = colour(arrives ? (lit ? 'accent' : 'message') : 'bad');
     context.fillStyle = context.strokeStyle;
     context.lineWidth = lit ? 2 : 1;
     context.beginPath();

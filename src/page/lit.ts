@@ -12,9 +12,14 @@ export interface Lit {
 const EFFECTS_MAX = 200;
 
 /** What a timer does later came of the one that set it only at a stretch, and would go on to the end of the run. */
-export function litBy({ cause, kind, kinds }: Columns, event: number): Lit {
+export function litBy(
+  { cause, end, kind, kinds }: Columns,
+  event: number,
+  messages: readonly number[] = [],
+): Lit {
   const causes = new Set<number>();
   for (let i = cause[event]!; i >= 0; i = cause[i]!) causes.add(i);
+  for (const sent of messages) causes.add(sent).add(Math.max(sent, end[sent]!));
   const timer = kinds.indexOf('timer');
   const effects = new Set<number>();
   for (let i = event + 1; i < cause.length && effects.size < EFFECTS_MAX; i++) {

@@ -83,10 +83,10 @@ export class Player {
   }
 
   /** Goes to the moment of an event, and tells of it. */
-  choose(moment: number, length = this.length): void {
+  choose(moment: number, length = this.length, middle = moment): void {
     this.play(false);
     this.length = this.possible(length);
-    this.show(moment, true);
+    this.show(moment, true, middle);
   }
 
   /** @param factor by which more ticks are to be seen */

@@ -6,6 +6,7 @@ import { ClusterState } from './cluster-state';
 import { placeAfter } from './columns';
 import { Diagram, EVENTS_MAX, HOSTS_MAX } from './diagram';
 import { element, link, part } from './elements';
+import { fitRange } from './fit-range';
 import { type Lit, litBy } from './lit';
 import { nodeRows, showNodes } from './node-table';
 import { type Follower, LEAST_TICKS, type Player, type Stretch } from './player';
@@ -16,6 +17,7 @@ import { showKeys } from './key-table';
 import type { KeysShown } from './key-holdings';
 import { StateView } from './state-view';
 import type {
+  FailureCause,
   KeysAsked,
   NodeStateShown,
   StateAsked,
@@ -117,9 +119,10 @@ export class RunView implements Follower {
     // Of many hosts the diagram has a part, and so of their events.
     const events = EVENTS_SHOWN * Math.max(1, columns.hosts.length / HOSTS_MAX);
     this.player.begin([this], (this.durationTicks * events) / columns.at.length);
-    const failed = checks.find(({ event, result }) => event !== undefined && result === 'short');
+    // Unexpected failures are sorted before expected ones.
+    const failed = checks.find(({ cause }) => cause !== undefined);
     if (failed === undefined) this.player.goTo(moment);
-    else this.jump(failed.event!);
+    else this.jump(failed.event!, failed.cause);
   }
 
   show(moment: number, seen: Stretch, isChosen: boolean): void {
@@ -197,20 +200,22 @@ export class RunView implements Follower {
   }
 
   private showChecks(): void {
-    const rows = this.outcome.checks.map(({ name, result, isExpectedToFail, text, event }) => {
-      const jump = () => {
-        this.jump(event!);
-      };
-      const named = event === undefined ? element('span', 'name', name) : link(name, jump);
-      named.classList.add('name');
-      const labels = isExpectedToFail === true ? EXPECTED_FAILURE_RESULTS : RESULTS;
-      return element(
-        'li',
-        '',
-        element('span', result, labels[result]),
-        element('span', '', named, ` ${text}`),
-      );
-    });
+    const rows = this.outcome.checks.map(
+      ({ name, result, isExpectedToFail, text, event, cause }) => {
+        const jump = () => {
+          this.jump(event!, cause);
+        };
+        const named = event === undefined ? element('span', 'name', name) : link(name, jump);
+        named.classList.add('name');
+        const labels = isExpectedToFail === true ? EXPECTED_FAILURE_RESULTS : RESULTS;
+        return element(
+          'li',
+          '',
+          element('span', result, labels[result]),
+          element('span', '', named, ` ${text}`),
+        );
+      },
+    );
     part(this.view, 'checks').replaceChildren(...rows);
   }
 
@@ -296,18 +301,23 @@ export class RunView implements Follower {
     this.player.choose(this.outcome.columns.at[event]!);
   }
 
-  /** Chooses an event from afar: the diagram shows it with what led to it. */
-  private jump(event: number): void {
+  /** Selects an event and zooms to its nearest causes, or to the whole cause of a failure. */
+  private jump(event: number, cause: FailureCause | undefined): void {
     const { columns } = this.outcome;
     const { causes } = litBy(columns, event);
     const first = [...causes].slice(0, CAUSES_SHOWN).at(-1) ?? event;
     const moment = columns.at[event]!;
-    this.player.choose(moment, 3 * (moment - columns.at[first]!));
+    const from = Math.min(columns.at[first]!, cause?.from ?? moment);
+    const limits = { ticks: this.lengthMax, events: EVENTS_MAX };
+    const { middle, length } = fitRange(columns.at, [from, moment], limits);
+    this.player.choose(moment, length, middle);
   }
 
   private tellOf(event: number): void {
     if (event === this.lit?.event) return;
-    this.lit = litBy(this.outcome.columns, event);
+    const { checks, columns } = this.outcome;
+    const failed = checks.find((check) => check.event === event && check.cause !== undefined);
+    this.lit = litBy(columns, event, failed?.cause?.messages);
     this.ask({ tell: event, effects: this.lit.effects });
   }
 

@@ -27,6 +27,19 @@ export interface ShownCheck {
   readonly text: string;
   /** The place of an event that shows it, where one does. */
   readonly event?: number | undefined;
+  /** Present if the check failed at `event`, whether or not that was expected. */
+  readonly cause?: FailureCause | undefined;
+}
+
+/**
+ * What the explanation of a failure draws. This goes beyond the event's causal chain: a stale read
+ * is explained by a write that did not reach it.
+ */
+export interface FailureCause {
+  /** The earliest tick in the explanation. */
+  readonly from: number;
+  /** Indexes of the `sent` events of the messages in the explanation. */
+  readonly messages: readonly number[];
 }
 
 /** What a run came to, and all that happened in it. */

@@ -2,6 +2,7 @@
 
 import { chainSteps } from '../analysis/explain/chain-words';
 import { explainEvent } from '../analysis/explain/explain-event';
+import type { Told } from '../analysis/explain/explained';
 import { whatHappened } from '../analysis/explain/words';
 import { Application } from '../experiment/application';
 import { Judge, type Judgement } from '../experiment/judge';
@@ -16,7 +17,14 @@ import { columnsOf } from './columns';
 import { faultBands } from './fault-bands';
 import { KeyHoldings } from './key-holdings';
 import { NodeStates } from './node-states';
-import type { FromSimulator, Outcome, ShownCheck, ShownRun, ToSimulator } from './shown-run';
+import type {
+  FailureCause,
+  FromSimulator,
+  Outcome,
+  ShownCheck,
+  ShownRun,
+  ToSimulator,
+} from './shown-run';
 
 /** Events that a page keeps: some 300 bytes each. */
 const KEPT_MAX = 3_000_000;
@@ -97,8 +105,9 @@ function checksOf({ grade, expected = [] }: Judgement): ShownCheck[] {
     const { check: name, reason, evidence } = verdict;
     const [first] = evidence;
     const event = first === undefined || first > history.length ? undefined : first - 1;
+    const cause = verdict.verdict === 'fail' && event !== undefined ? findCause(event) : undefined;
     const came = result === 'fail' ? 'short' : result === 'pass' ? 'good' : 'unknown';
-    return { name, result: came, isExpectedToFail: isToFail, text: reason, event };
+    return { name, result: came, isExpectedToFail: isToFail, text: reason, event, cause };
   });
   return [...tests, ...checks].sort((a, b) => ORDER.indexOf(a.result) - ORDER.indexOf(b.result));
 }
@@ -132,14 +141,29 @@ function tell(place: number, effects: readonly number[]): void {
   page.postMessage({ story });
 }
 
-/** What the command `explain` prints of the event: its passes see what was kept, not another run. */
 function explain(place: number): void {
+  page.postMessage({ explained: place, lines: explainFromHistory(place)?.lines ?? [] });
+}
+
+function findCause(place: number): FailureCause {
+  const marks = explainFromHistory(place)?.picture?.marks ?? [];
+  const times = marks.map(({ time, message }) => message?.sentAt ?? time);
+  const from = times.reduce((first, time) => Math.min(first, time), history.at(place)!.time);
+  const messages = marks.flatMap(({ message }) => (message === undefined ? [] : message.id - 1));
+  return { from, messages };
+}
+
+/** Explains an event as the `explain` command does, but reads the history instead of rerunning. */
+function explainFromHistory(place: number): Told | undefined {
   const passes = explainEvent(run!.scenario, place + 1);
   let pass = passes.next();
   while (pass.done !== true) {
-    for (const sink of pass.value.sinks) history.show(sink);
+    const { sinks, isEnough } = pass.value;
+    for (let from = 0; from < history.length && !isEnough(); from += SLICE_EVENTS) {
+      const to = Math.min(history.length, from + SLICE_EVENTS);
+      for (const sink of sinks) history.show(sink, from, to);
+    }
     pass = passes.next(run!);
   }
-  const lines = 'lines' in pass.value ? pass.value.lines : [];
-  page.postMessage({ explained: place, lines });
+  return 'lines' in pass.value ? pass.value : undefined;
 }

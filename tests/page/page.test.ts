@@ -42,6 +42,21 @@ describeInBrowser('in a browser the page of a run', () => {
     expect(stdout).toContain((await full.textContent())!);
   });
 
+  test.each(['expect', 'expectFailure'])(
+    'opens a failure under %s zoomed to its whole cause',
+    async (key) => {
+      a.here.write('x.yaml', readFileSync(STALE, 'utf8').replace('expect:', `${key}:`));
+      await open('x.yaml');
+      const label = await tab.page.getByLabel(/^Message diagram from/).getAttribute('aria-label');
+      const [from, to] = label!.match(/[\d.]+(?= s)/g)!.map(Number);
+      // The missed write starts at 10 s, and the stale read ends at 10.072 s.
+      expect(from).toBeGreaterThan(9.9);
+      expect(from).toBeLessThan(10);
+      expect(to).toBeGreaterThan(10.072);
+      expect(to).toBeLessThan(10.2);
+    },
+  );
+
   test('labels checks under expectFailure by whether they failed', async () => {
     const scenario = readFileSync(STALE, 'utf8').replace('expect:', 'expectFailure:');
     a.here.write('x.yaml', `${scenario}  - viewsAgree\n`);
