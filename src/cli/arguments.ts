@@ -1,4 +1,4 @@
-/** The commands, and what is said of arguments that fit none. */
+/** Lists the commands, parses the arguments with yargs and reports usage errors. */
 
 import { existsSync } from 'node:fs';
 import yargs from 'yargs';
@@ -9,12 +9,13 @@ import { cluster } from './cluster-command';
 import { compare } from './compare-command';
 import { conformance } from './conformance-command';
 import { completionOf } from './completion-command';
-import { type Declarations, declarationsOf } from './declared-flags';
+import { type Declarations, declarationsOf, findFlag } from './declared-flags';
 import { diff } from './diff-command';
 import { explain } from './explain-command';
 import { flagProblem } from './flag-problems';
 import { fork } from './fork-command';
 import { grade } from './grade-command';
+import { type CommandGroup, formatCommandHelp, formatProgramHelp } from './help';
 import { init } from './init-command';
 import { kv } from './kv-command';
 import { load } from './load-command';
@@ -31,70 +32,54 @@ import { schema } from './schema-command';
 import { search } from './search-command';
 import { serve } from './serve-command';
 import { shrink } from './shrink-command';
-import { stdoutColumns } from './terminal';
+import { print } from './terminal';
 import { validate } from './validate-command';
 import { view } from './view-command';
 
-const COMMANDS: readonly Command[] = [
-  run,
-  grade,
-  search,
-  compare,
-  conformance,
-  view,
-  explain,
-  replay,
-  diff,
-  shrink,
-  validate,
-  init,
-  schema,
-  locate,
-  ring,
-  log,
-  serve,
-  cluster,
-  owners,
-  salvage,
-  fork,
-  kv,
-  load,
-  completionOf(() => COMMANDS),
+const GROUPS: readonly CommandGroup[] = [
+  { title: 'Run and grade', commands: [run, grade, log, compare, conformance] },
+  { title: 'Find and explain failures', commands: [search, shrink, explain, view, replay, diff] },
+  { title: 'Scenarios and the ring', commands: [init, validate, schema, ring, locate] },
+  { title: 'Real cluster', commands: [serve, cluster, kv, owners, load, salvage, fork] },
+  { title: 'Shell', commands: [completionOf(() => COMMANDS)] },
 ];
+const COMMANDS: readonly Command[] = GROUPS.flatMap(({ commands }) => commands);
 const NAMES = COMMANDS.map(({ name }) => name);
 
-/** Runs the command that the arguments name; returns its exit code. */
+/** Runs the command named by the arguments and returns its exit code. */
 export async function parseArguments(args: string[]): Promise<number> {
   refuseMisspeltCommand(args[0] ?? '');
+  const named = findCommand(args);
+  if (isHelpRequested(args)) {
+    print(named === undefined ? formatProgramHelp(GROUPS, run) : formatCommandHelp(named));
+    return 0;
+  }
   refuseLateCommand(args);
-  const declared = declarationsIn(args);
+  const declared = declarationsOf(named ?? run);
   let exitCode = 0;
   const parser = yargs(args)
     .scriptName(PROGRAM)
     .parserConfiguration({
       'parse-numbers': false,
       'parse-positional-numbers': false,
-      // `--no-logs` is a flag of its own.
+      // `--no-logs` is a separate flag, not the negation of `--logs`.
       'boolean-negation': false,
     })
-    .usage('A deterministic simulator of a ring-membership cluster and its key-value store.')
     .strictOptions()
     .check((flags) => refuseRepeats(flags, declared))
     .check((flags) => refuseNothing(flags, declared))
     .locale('en')
     .version(VERSION)
-    .help()
-    // The help is written for 80 columns.
-    .wrap(stdoutColumns() < 80 ? stdoutColumns() : null)
+    .help(false)
     .exitProcess(false)
     .fail((message: string | null, error: Error | undefined) => {
-      // yargs gives a null message for errors that a command threw.
+      // yargs passes a null message when a command handler throws.
       if (error !== undefined && message === null) throw error;
       if (error instanceof InputError) throw error;
       throw flagProblem((message ?? String(error)).split('\n').join(' '), declared);
     });
   for (const command of COMMANDS) {
-    // What is left out is `run`.
+    // `$0` makes `run` the default command.
     const names = command === run ? [command.name, '$0'] : [command.name];
     command.addTo(parser, names, (code) => {
       exitCode = code;
@@ -104,44 +89,50 @@ export async function parseArguments(args: string[]): Promise<number> {
   return exitCode;
 }
 
-/** Without a command a word is a scenario's file. */
+/** Without this check, a misspelled command would be treated as a scenario file. */
 function refuseMisspeltCommand(word: string): void {
   const meant = nearestWord(word, NAMES);
   if (meant === undefined || meant === word || existsSync(word)) return;
-  throw new InputError(word, `neither a command nor a file; did you mean ${meant}?`);
+  throw new InputError(word, `no such command or file; did you mean ${meant}?`);
 }
 
-/** A command after a file would be taken for a file, too. */
+/** Without this check, a command that follows a file name would be treated as another file. */
 function refuseLateCommand([first = '', second = '']: readonly string[]): void {
   if (first.startsWith('-') || NAMES.includes(first) || !NAMES.includes(second)) return;
   if (existsSync(second)) return;
-  throw new InputError(second, `a command comes first: ${commandOn(second, first)}`);
+  throw new InputError(second, `the command must come first: ${commandOn(second, first)}`);
 }
 
-/** What the command that is meant takes. */
-function declarationsIn(args: readonly string[]): Declarations {
+function findCommand(args: readonly string[]): Command | undefined {
   const name = args.find((word) => NAMES.includes(word));
-  return declarationsOf(COMMANDS.find((known) => known.name === name) ?? run);
+  return COMMANDS.find((known) => known.name === name);
 }
 
-/** Words that may be several. */
+/** True for `--help` anywhere before `--`, and for `help [COMMAND]` and `COMMAND help`. */
+function isHelpRequested(args: readonly string[]): boolean {
+  const [first = '', second] = args;
+  if ((NAMES.includes(first) ? second : first) === 'help') return true;
+  return args.find((word) => word === '--help' || word === '--') === '--help';
+}
+
+/** Positional arguments that yargs parses as arrays. */
 const LISTS = ['change', 'files', 'keys', 'runs', '_', '--'];
 
-/** A flag given twice would reach a command as a list, and `--out.x` as an object. */
+/** yargs would pass a repeated flag to the command as an array, and `--out.x` as an object. */
 function refuseRepeats(flags: Record<string, unknown>, declared: Declarations): true {
   for (const [flag, value] of Object.entries(flags)) {
     if (typeof value !== 'object') continue;
-    const known = declared.flags.find(({ name }) => name === flag);
+    const known = findFlag(declared, flag);
     if (known?.isRepeatable === true) continue;
-    // The words of one command may have the name of another's flag.
+    // A positional argument of one command may have the same name as a flag of another.
     if (known === undefined && LISTS.includes(flag)) continue;
-    const problem = Array.isArray(value) ? 'given twice, give it once' : 'has no parts after a dot';
-    throw new InputError(`--${flag}`, problem);
+    const problem = Array.isArray(value) ? 'given more than once' : 'does not support dot notation';
+    throw new InputError(`--${known?.name ?? flag}`, problem);
   }
   return true;
 }
 
-/** As `--out "$FOLDER"` gives where there is no such variable. */
+/** Rejects empty values, such as `--out "$DIR"` when the variable is unset. */
 function refuseNothing(flags: Record<string, unknown>, declared: Declarations): true {
   const empty = declared.flags.find(({ name }) => flags[name] === '');
   if (empty !== undefined) throw new InputError(`--${empty.name}`, 'needs a value');

@@ -1,4 +1,4 @@
-/** What a command of the command line is, and the arguments that several have. */
+/** Defines a CLI command, and the arguments that several commands share. */
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { PARTS } from '../scenario/conf';
@@ -6,23 +6,23 @@ import { InputError } from '../scenario/input-error';
 import { PROGRAM } from './program-name';
 
 interface Definition<Flags> {
-  /** Its name, and its words as yargs reads them: `grade [files..]`. */
   readonly name: string;
+  /** The positional arguments in yargs syntax, such as `[files..]`. */
   readonly words: string;
   readonly describe: string;
-  /** Declares its flags and two examples. */
+  /** Declares the positional arguments, the flags and at least two examples. */
   readonly flags: (flags: Argv) => Argv<Flags>;
   /** Returns the exit code. */
   readonly run: (flags: ArgumentsCamelCase<Flags>) => number | Promise<number>;
 }
 
-/** A command whose flags' types are its own business. */
+/** A command with the type of its flags erased, so that all commands fit in one list. */
 export interface Command {
   readonly name: string;
   readonly words: string;
   readonly describe: string;
   readonly flags: (flags: Argv) => unknown;
-  /** Lets a parser start it under these names; `onEnd` is given the exit code. */
+  /** Registers the command under `names`. `onEnd` receives its exit code. */
   readonly addTo: (parser: Argv, names: string[], onEnd: (exitCode: number) => void) => void;
 }
 
@@ -39,17 +39,19 @@ export function command<Flags>(definition: Definition<Flags>): Command {
   };
 }
 
-/** The words of a command: those before `--`, and those after it. */
+/** Returns the positional arguments before and after `--`. */
 export function wordsOf(
   words: readonly string[] = [],
   rest: readonly (string | number)[],
   name: string,
 ): readonly string[] {
-  // What follows `--` is left over; the name of the command is not.
+  // yargs puts the command name in `rest`, followed by the arguments after `--`.
   return [...words, ...rest.map(String).filter((word, i) => i > 0 || word !== name)];
 }
 
-/** Checked here and not by yargs, so that a misspelt flag is reported before a missing file. */
+/**
+ * Checked here rather than by yargs, so that a misspelled flag is reported before a missing file.
+ */
 export function requireWords(
   words: readonly string[],
   what: string,
@@ -59,30 +61,33 @@ export function requireWords(
   throw new InputError(PROGRAM, `no ${what} given; see --help, or try ${example}`);
 }
 
-/** @throws InputError for words after a command that takes none */
+/** @throws InputError if the command was given a positional argument */
 export function requireNoWords(rest: readonly (string | number)[], name: string): void {
   const [word] = wordsOf([], rest, name);
   if (word === undefined) return;
-  throw new InputError(word, `${name} takes flags alone; see ${PROGRAM} ${name} --help`);
+  throw new InputError(
+    word,
+    `${name} takes no positional arguments; see ${PROGRAM} ${name} --help`,
+  );
 }
 
-/** What commands that run scenarios take. */
+/** Declares the arguments shared by commands that run scenarios. */
 export function withScenarios(flags: Argv) {
   return flags
     .positional('files', {
       type: 'string',
       array: true,
-      describe: 'Scenario files',
+      describe: 'Scenario files to run',
     } as const)
     .option('part', {
       choices: PARTS,
       requiresArg: true,
-      describe: 'Which part of a file to run',
+      describe: 'Part of the course to run a .conf file as; by default, inferred from its keys',
     } as const)
     .option('json', {
       type: 'boolean',
       default: false,
-      describe: 'Print one JSON document',
+      describe: 'Print the result as one JSON document',
     } as const);
 }
 

@@ -27,7 +27,7 @@ import { threadsFor } from './threads';
 export const compare = command({
   name: 'compare',
   words: '[files..]',
-  describe: 'Measure a scenario under several settings',
+  describe: 'Compare metrics of a scenario under different settings',
   flags: compareFlags,
   run: compareCommand,
 });
@@ -43,39 +43,52 @@ function compareFlags(flags: Argv) {
     .positional('files', {
       type: 'string',
       array: true,
-      describe: 'A scenario file in YAML',
+      describe: 'YAML scenario file',
     } as const)
     .option('vary', {
       type: 'string',
       array: true,
       requiresArg: true,
       nargs: 1,
-      describe: 'A setting of the file and its values',
+      describe:
+        'Setting to vary and its values, as PATH=VALUE,VALUE; every combination of values is run',
     } as const)
     .option('seeds', {
       type: 'string',
       requiresArg: true,
       default: SEEDS,
-      describe: 'Seeds for each, such as 50 or 1..50',
+      describe: 'Seeds to run for each combination: a count such as 50, or a range such as 1..50',
     } as const)
     .option('workers', {
       type: 'string',
       requiresArg: true,
-      describe: 'Threads (default: one per processor)',
+      alias: 'jobs',
+      describe: 'Number of worker threads (default: one per CPU)',
     } as const)
     .option('page', {
       type: 'string',
       requiresArg: true,
-      describe: 'Also show it in this page, as charts',
+      alias: 'html',
+      describe: 'Also write charts of the results to this HTML file',
     } as const)
-    .option('csv', { type: 'boolean', conflicts: 'json', describe: 'Print CSV' } as const)
+    .option('csv', {
+      type: 'boolean',
+      conflicts: 'json',
+      describe: 'Print the results as CSV',
+    } as const)
     .option('json', {
       type: 'boolean',
-      describe: 'Print one JSON document',
+      describe: 'Print the results as one JSON document',
     } as const)
-    .example('$0 compare x.yaml --vary network.loss=1%,5%', 'One setting')
-    .example('$0 compare x.yaml --vary cluster.membership.fail=3s,5s', 'Another')
-    .example('$0 compare x.yaml --vary cluster.nodes=5,10 --seeds 50', 'More seeds');
+    .example('$0 compare x.yaml --vary network.loss=1%,5%', 'Compare two message loss rates')
+    .example(
+      '$0 compare x.yaml --vary cluster.membership.fail=3s,5s',
+      'Compare two failure detection timeouts',
+    )
+    .example(
+      '$0 compare x.yaml --vary cluster.nodes=5,10 --seeds 50',
+      'Compare two cluster sizes with 50 seeds each',
+    );
 }
 
 type Flags = ReturnType<typeof compareFlags> extends Argv<infer F> ? F : never;

@@ -1,4 +1,4 @@
-/** `completion`: a script by which a shell completes our commands. */
+/** `completion`: prints a shell completion script. */
 
 import type { Argv } from 'yargs';
 import { type Command, command, requireWords, wordsOf } from './command';
@@ -6,12 +6,12 @@ import { COMPLETED_SHELLS, completionScript } from './completion-script';
 import { InputError } from '../scenario/input-error';
 import { PROGRAM } from './program-name';
 
-/** @param commands all there are, this one too, the one that may be left out first */
+/** @param commands returns all commands, including this one, with the default command first */
 export function completionOf(commands: () => readonly Command[]): Command {
   return command({
     name: 'completion',
     words: '[shell]',
-    describe: 'Print completions for bash or zsh',
+    describe: 'Print a completion script for bash or zsh',
     flags: completionFlags,
     run: ({ shell, _: rest }) => {
       const given = shell === undefined ? [] : [shell];
@@ -19,7 +19,7 @@ export function completionOf(commands: () => readonly Command[]): Command {
       const [name, ...more] = requireWords(wordsOf(given, rest, 'completion'), 'shell', example);
       const known = COMPLETED_SHELLS.find((each) => each === name);
       if (known === undefined || more.length > 0) {
-        throw new InputError(PROGRAM, `completions are for bash or zsh: ${example}`);
+        throw new InputError(PROGRAM, `completion takes one shell, bash or zsh: ${example}`);
       }
       process.stdout.write(completionScript(known, commands()));
       return 0;
@@ -29,7 +29,10 @@ export function completionOf(commands: () => readonly Command[]): Command {
 
 function completionFlags(flags: Argv) {
   return flags
-    .positional('shell', { choices: COMPLETED_SHELLS, describe: 'Whose script' } as const)
-    .example('source <($0 completion bash)', 'For this bash')
-    .example('$0 completion zsh >> ~/.zshrc', 'For every zsh to come');
+    .positional('shell', {
+      choices: COMPLETED_SHELLS,
+      describe: 'Shell to generate the script for',
+    } as const)
+    .example('source <($0 completion bash)', 'Enable completion in the current bash session')
+    .example('$0 completion zsh >> ~/.zshrc', 'Enable completion in all future zsh sessions');
 }

@@ -1,32 +1,34 @@
-/** Scripts by which bash and zsh complete our commands, made from the commands' declarations. */
+/** Generates bash and zsh completion scripts from the commands' declarations. */
 
 import { shellWord } from './shell';
 import type { Command } from './command';
-import { declarationsOf, type Declared } from './declared-flags';
+import { declarationsOf, type Declared, flagNames } from './declared-flags';
 
 export const COMPLETED_SHELLS = ['bash', 'zsh'] as const;
 export type CompletedShell = (typeof COMPLETED_SHELLS)[number];
 
-/** Which files a flag or a word of this name takes; besides them, folders. */
+/**
+ * The file pattern to complete for each flag or positional argument. Directories are offered too.
+ */
 const FILES: ReadonlyMap<string, string> = new Map([
-  // .conf, .yaml and .yml, in a pattern that no shell needs an option for.
+  // Matches .conf, .yaml and .yml without needing extended globbing.
   ['files', '*.[cy]*[fl]'],
   ['scenario', '*.[cy]*[fl]'],
   ['log', '*dbg.log'],
-  // A saved run is a folder or its run.json; `explain` and `view` take scenarios, too.
-  ['kept', '*.[cjy]*[fln]'],
+  // A saved run is a directory or its run.json; `explain` and `view` also accept scenarios.
+  ['run', '*.[cjy]*[fln]'],
   ['runs', '*.[cjy]*[fln]'],
   ['protocol', '*js'],
   ['svg', '*.svg'],
   ['page', '*.html'],
 ]);
-/** What takes folders alone. */
-const FOLDERS: ReadonlySet<string> = new Set(['data-dir', 'folder', 'out', 'program', 'save']);
+/** Flags and positional arguments that accept only directories. */
+const FOLDERS: ReadonlySet<string> = new Set(['data-dir', 'directory', 'out', 'program', 'save']);
 
-/** Names that the program goes by; whatever path leads to them. */
+/** The program names to register. Shells match them regardless of the path. */
 const PROGRAMS = 'Application ringsim';
 
-/** @param commands the first is the one that may be left out */
+/** @param commands the first one is the default command */
 export function completionScript(shell: CompletedShell, commands: readonly Command[]): string {
   return shell === 'bash' ? bashScript(commands) : zshScript(commands);
 }
@@ -37,11 +39,11 @@ function quoted(text: string): string {
 
 function bashScript(commands: readonly Command[]): string {
   const names = commands.map(({ name }) => name);
-  return `# Completion of ringsim's commands for bash: source it in ~/.bashrc
+  return `# ringsim completion for bash: source it in ~/.bashrc
 _ringsim() {
   local word=\${COMP_WORDS[COMP_CWORD]} before=\${COMP_WORDS[COMP_CWORD - 1]}
   local command=${names[0]!} flags= words= files= folders= found
-  # --flag=value comes as three words.
+  # bash splits --flag=value into three words.
   if [[ $word == = ]]; then
     word=
   elif [[ $before == = ]]; then
@@ -74,14 +76,19 @@ complete -o filenames -F _ringsim ${PROGRAMS}
 `;
 }
 
-/** What may follow each flag of a command that takes a value, and what anything else. */
+/** One `case` branch for each flag that takes a value, and one for any other position. */
 function bashCases(command: Command): string[] {
   const { flags, words } = declarationsOf(command);
   const values = flags.filter(({ takesValue }) => takesValue);
-  const names = flags.map(({ name }) => `--${name}`).join(' ');
+  const names = flags
+    .flatMap(flagNames)
+    .map((name) => `--${name}`)
+    .join(' ');
   const rest = [`flags=${quoted(names)}`, ...words.map(bashValues)].join(' ');
   return [
-    ...values.map((flag) => `    ${command.name}:--${flag.name}) ${bashValues(flag)} ;;`),
+    ...values.flatMap((flag) =>
+      flagNames(flag).map((name) => `    ${command.name}:--${name}) ${bashValues(flag)} ;;`),
+    ),
     `    ${command.name}:*) ${rest} ;;`,
   ];
 }
@@ -96,7 +103,7 @@ function bashValues({ name, choices }: Declared): string {
 function zshScript(commands: readonly Command[]): string {
   const names = commands.map(({ name }) => name);
   const described = commands.map(({ name, describe }) => quoted(`${name}:${describe}`));
-  return `# Completion of ringsim's commands for zsh: source it in ~/.zshrc, after compinit
+  return `# ringsim completion for zsh: source it in ~/.zshrc, after compinit
 _ringsim() {
   local command=${names[0]!} ret=1
   local -a commands=(
@@ -125,10 +132,12 @@ compdef _ringsim ${PROGRAMS}
 function zshCase(command: Command): string {
   const { flags, words } = declarationsOf(command);
   const specs = [
-    ...flags.map((flag) => {
+    ...flags.flatMap((flag) => {
       const about = flag.describe.replace(/[\\[\]]/g, '\\$&');
       const value = `:${flag.name}:${zshValues(flag)}`;
-      return flag.takesValue ? `--${flag.name}=[${about}]${value}` : `--${flag.name}[${about}]`;
+      return flagNames(flag).map((name) =>
+        flag.takesValue ? `--${name}=[${about}]${value}` : `--${name}[${about}]`,
+      );
     }),
     ...words.map((word) => `*:${word.name}:${zshValues(word)}`),
   ];
@@ -140,6 +149,6 @@ function zshValues({ name, choices }: Declared): string {
   if (choices.length > 0) return `(${choices.join(' ')})`;
   const files = FILES.get(name);
   if (files !== undefined) return `_files -g "${files}"`;
-  // A blank: there is something to type, and nothing to choose from.
+  // A space tells zsh that a value is required but that there are no candidates.
   return FOLDERS.has(name) ? '_files -/' : ' ';
 }

@@ -22,7 +22,7 @@ import { breathe, colours, printLine, Progress } from './terminal';
 export const conformance = command({
   name: 'conformance',
   words: '[name]',
-  describe: 'Check a membership protocol',
+  describe: 'Run the conformance suite on a membership protocol',
   flags: conformanceFlags,
   run: conformanceCommand,
 });
@@ -31,21 +31,31 @@ const SEEDS = '5';
 
 function conformanceFlags(flags: Argv) {
   return withProtocolFlag(flags)
-    .positional('name', { type: 'string', describe: 'The protocol' } as const)
+    .positional('name', {
+      type: 'string',
+      describe: 'Name of the protocol to test (default: the one exported by --protocol)',
+    } as const)
     .option('seeds', {
       type: 'string',
       requiresArg: true,
       default: SEEDS,
-      describe: 'Seeds for each case, such as 50 or 1..50',
+      describe: 'Seeds to run for each test case: a count such as 50, or a range such as 1..50',
     } as const)
-    .option('case', { type: 'string', requiresArg: true, describe: 'One case only' } as const)
+    .option('case', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Name of the only test case to run (default: all cases)',
+    } as const)
     .option('json', {
       type: 'boolean',
       default: false,
-      describe: 'Print one JSON document',
+      describe: 'Print the results as one JSON document',
     } as const)
-    .example('$0 conformance swim', 'A built-in protocol')
-    .example('$0 conformance --protocol ./mine.js --seeds 20', 'Your own');
+    .example('$0 conformance swim', 'Test the built-in SWIM protocol')
+    .example(
+      '$0 conformance --protocol ./mine.js --seeds 20',
+      'Test your own protocol with 20 seeds per case',
+    );
 }
 
 type Flags = ReturnType<typeof conformanceFlags> extends Argv<infer F> ? F : never;

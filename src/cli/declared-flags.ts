@@ -1,56 +1,78 @@
-/** What a command takes, read off its own declarations. */
+/** Reads a command's flags, positional arguments and examples from its yargs declarations. */
 
 import type { Argv, Options } from 'yargs';
 import type { Command } from './command';
 
-/** A flag, or a word of a command. */
+/** A flag or a positional argument. */
 export interface Declared {
   readonly name: string;
+  /** Other long names of the flag, without the dashes. */
+  readonly aliases: readonly string[];
   readonly describe: string;
   readonly takesValue: boolean;
-  /** What it may be, where it is one of a few. */
+  /** The allowed values; empty if any value is allowed. */
   readonly choices: readonly string[];
-  /** Whether it may be given several times. */
+  /** The default as shown in the help; empty for a boolean flag or if there is no default. */
+  readonly defaultValue: string;
+  readonly isRequired: boolean;
   readonly isRepeatable: boolean;
 }
 
 export interface Declarations {
   readonly flags: readonly Declared[];
   readonly words: readonly Declared[];
+  /** In a command, `$0` stands for the program's name. */
+  readonly examples: readonly (readonly [command: string, description: string])[];
 }
 
-/** What every command takes besides. */
+/** Flags that every command accepts. */
 const COMMON: readonly Declared[] = [
-  { name: 'help', describe: 'Show help', takesValue: false, choices: [], isRepeatable: false },
-  {
-    name: 'version',
-    describe: 'Show version number',
-    takesValue: false,
-    choices: [],
-    isRepeatable: false,
-  },
+  declared('help', { type: 'boolean', describe: 'Show this help' }),
+  declared('version', { type: 'boolean', describe: 'Show the version number' }),
 ];
 
 export function declarationsOf({ flags: declare }: Command): Declarations {
   const flags: Declared[] = [];
   const words: Declared[] = [];
-  // Whatever is called on it answers with itself, as a parser does.
+  const examples: [string, string][] = [];
+  // Stands in for the yargs builder: every method returns the recorder, so that calls can be chained.
   const recorder: object = new Proxy(
     {},
     {
-      get: (_, method) => (name: string, options: Options) => {
-        if (method === 'option') flags.push(declared(name, options));
-        if (method === 'positional') words.push(declared(name, options));
+      get: (_, method) => (first: string, second: unknown) => {
+        if (method === 'option') flags.push(declared(first, second as Options));
+        if (method === 'positional') words.push(declared(first, second as Options));
+        if (method === 'example') examples.push([first, second as string]);
         return recorder;
       },
     },
   );
   declare(recorder as Argv);
-  return { flags: [...flags, ...COMMON], words };
+  return { flags: [...flags, ...COMMON], words, examples };
+}
+
+/** The flag's name followed by its aliases. */
+export function flagNames({ name, aliases }: Declared): string[] {
+  return [name, ...aliases];
+}
+
+/** Finds a flag by its name or an alias, including the camelCase forms that yargs adds. */
+export function findFlag({ flags }: Declarations, key: string): Declared | undefined {
+  const name = key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  return flags.find((flag) => flagNames(flag).includes(name));
 }
 
 function declared(name: string, options: Options): Declared {
-  const { describe = '', type, choices = [], array: isRepeatable = false } = options;
+  const { alias = [], describe = '', type, choices = [], array = false } = options;
   const takesValue = type !== 'boolean';
-  return { name, describe, takesValue, choices: choices.map(String), isRepeatable };
+  return {
+    name,
+    aliases: [alias].flat(),
+    describe,
+    takesValue,
+    choices: choices.map(String),
+    defaultValue: takesValue ? String(options.default ?? '') : '',
+    isRequired: options.demandOption === true,
+    isRepeatable: array,
+  };
 }

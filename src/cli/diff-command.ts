@@ -24,16 +24,16 @@ import { printLine, printProse } from './terminal';
 export const diff = command({
   name: 'diff',
   words: '[runs..]',
-  describe: 'Where two saved runs differ, and why',
+  describe: 'Show where and why two saved runs diverge',
   flags: (flags: Argv) =>
     flags
       .positional('runs', {
         type: 'string',
         array: true,
-        describe: 'Two folders of run --save',
+        describe: 'Two directories written by run --save',
       } as const)
-      .example('$0 diff kept edited', 'What a step of the plan brings about')
-      .example('$0 diff seed-1 seed-2', 'Where two seeds differ'),
+      .example('$0 diff saved edited', 'Show the effect of editing the fault plan of a saved run')
+      .example('$0 diff seed-1 seed-2', 'Show where runs with two different seeds diverge'),
   run: ({ runs: words, _: rest }) => {
     const example = `${PROGRAM} diff one other`;
     const [a, b, ...more] = requireWords(wordsOf(words, rest, 'diff'), 'run', example);

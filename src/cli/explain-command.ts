@@ -26,40 +26,43 @@ import { printLine, printProse } from './terminal';
 
 export const explain = command({
   name: 'explain',
-  words: '[kept]',
-  describe: 'How a run came to an event or a verdict',
+  words: '[run]',
+  describe: 'Explain the cause of an event or a failed check',
   flags: (flags: Argv) =>
     withProtocolFlag(flags)
-      .positional('kept', {
+      .positional('run', {
         type: 'string',
-        describe: 'A folder of run --save, or a scenario',
+        describe: 'Directory written by run --save, or a scenario file',
       } as const)
       .option('event', {
         type: 'string',
         requiresArg: true,
         conflicts: 'check',
-        describe: 'The id of an event',
+        describe: 'ID of the event to explain',
       } as const)
       .option('check', {
         type: 'string',
         requiresArg: true,
-        describe: 'The name of a check',
+        describe: 'Name of the check to explain',
       } as const)
       .option('seed', {
         type: 'string',
         requiresArg: true,
-        describe: `Of a scenario (default ${DEFAULT_SEED})`,
+        describe: `Random seed to run a scenario file with (default: ${DEFAULT_SEED})`,
       } as const)
       .option('svg', {
         type: 'string',
         requiresArg: true,
-        describe: 'Also draw it, into this file',
+        describe: 'Also write a diagram of the explanation to this SVG file',
       } as const)
-      .example('$0 explain kept --event 4396', 'Of a saved run')
-      .example('$0 explain testcases/read.conf --check viewsAgree', 'Of a scenario'),
-  run: async ({ kept: word, _: rest, event, check, seed, protocol, svg }) => {
+      .example('$0 explain saved --event 4396', 'Explain an event of a saved run')
+      .example(
+        '$0 explain testcases/read.conf --check viewsAgree',
+        'Run a scenario and explain the result of a check',
+      ),
+  run: async ({ run: word, _: rest, event, check, seed, protocol, svg }) => {
     const given = wordsOf(word === undefined ? [] : [word], rest, 'explain');
-    const example = `${PROGRAM} explain kept --event 4396`;
+    const example = `${PROGRAM} explain saved --event 4396`;
     const [file, ...more] = requireWords(given, 'run', example);
     if (more.length > 0) throw new InputError(PROGRAM, 'explain takes one run at a time');
     const protocols = await protocolsFrom(protocol);

@@ -1,19 +1,17 @@
-/** What yargs finds wrong with flags, in the form of our other messages. */
+/** Converts yargs' usage errors to the `location: problem` format of all other errors. */
 
 import { InputError } from '../scenario/input-error';
 import { nearestWord } from '../scenario/nearest-word';
-import type { Declarations } from './declared-flags';
+import { type Declarations, findFlag, flagNames } from './declared-flags';
 import { PROGRAM } from './program-name';
 
-const UNKNOWN = /^Unknown argument: (.+)$/;
+/** yargs reports an unknown `--a-b` twice, as `a-b, aB`. */
+const UNKNOWN = /^Unknown arguments?: ([^,]+)/;
 const WITHOUT_VALUE = /^Not enough arguments following: (.+)$/;
 const EXCLUSIVE = /^Arguments (.+) and (.+) are mutually exclusive$/;
 const NO_CHOICE = /^Invalid values:\s+Argument: (.+?), Given: (.+), Choices: (.+)$/;
 
-/**
- * @param problem what yargs says, on one line
- * @param declared what the command takes
- */
+/** @param problem yargs' error message, on one line */
 export function flagProblem(problem: string, declared: Declarations): InputError {
   const withoutValue = WITHOUT_VALUE.exec(problem);
   if (withoutValue !== null) return new InputError(`--${withoutValue[1]}`, 'needs a value');
@@ -24,19 +22,19 @@ export function flagProblem(problem: string, declared: Declarations): InputError
   const noChoice = NO_CHOICE.exec(problem);
   if (noChoice !== null) {
     const [, name = '', given, choices = ''] = noChoice;
-    const place = declared.flags.some((flag) => flag.name === name) ? `--${name}` : name;
-    return new InputError(place, `cannot be ${given}: ${choices.replaceAll('"', '')}`);
+    const place = findFlag(declared, name) === undefined ? name : `--${name}`;
+    return new InputError(
+      place,
+      `invalid value ${given}: expected one of ${choices.replaceAll('"', '')}`,
+    );
   }
-  const hint = nearestFlag(problem, declared) ?? '--help lists what is allowed';
+  const hint = nearestFlag(problem, declared) ?? '--help lists the options';
   return new InputError(PROGRAM, `${problem}; ${hint}`);
 }
 
 function nearestFlag(problem: string, { flags }: Declarations): string | undefined {
   const unknown = UNKNOWN.exec(problem)?.[1];
   if (unknown === undefined) return undefined;
-  const meant = nearestWord(
-    unknown,
-    flags.map(({ name }) => name),
-  );
+  const meant = nearestWord(unknown, flags.flatMap(flagNames));
   return meant === undefined ? undefined : `did you mean --${meant}?`;
 }

@@ -19,7 +19,7 @@ import { colours, printLine } from './terminal';
 export const grade = command({
   name: 'grade',
   words: '[files..]',
-  describe: "Give the course's points to seeds or logs",
+  describe: "Grade scenarios, logs or a program by the course's rubric",
   flags: gradeFlags,
   run: (flags) => {
     const { log, program, runs, scenario, part, json, csv } = flags;
@@ -49,38 +49,40 @@ function gradeFlags(flags: Argv) {
     .option('seeds', {
       type: 'string',
       requiresArg: true,
-      describe: 'Which seeds: 100 for 1..100, the default',
+      describe: `Seeds to grade: a count such as 50, or a range such as 1..50 (default: ${DEFAULT_SEEDS})`,
     } as const)
     .option('log', {
       type: 'string',
       requiresArg: true,
-      describe: 'A dbg.log, or one folder per student',
+      describe:
+        'Grade an existing dbg.log, or a directory with one subdirectory of logs per student',
     } as const)
     .option('scenario', {
       type: 'string',
       requiresArg: true,
-      describe: 'Scenario of --log (default: detected)',
+      describe:
+        'Scenario file that produced the logs given to --log (default: detected from each log)',
     } as const)
     .option('program', {
       type: 'string',
       requiresArg: true,
-      describe: 'Build and run a program of the course',
+      describe: 'Build, run and grade the course submission whose Makefile is in this directory',
     } as const)
     .option('runs', {
       type: 'string',
       requiresArg: true,
-      describe: 'How often --program runs (default 20)',
+      describe: 'Number of times that --program runs each scenario (default: 20)',
     } as const)
     .option('csv', {
       type: 'boolean',
       default: false,
-      describe: 'Print the table of --log as CSV',
+      describe: 'Print the grades from --log as CSV',
     } as const)
-    .example('$0 grade testcases/*.conf', 'All, 100 seeds')
-    .example('$0 grade testcases/read.conf --seeds 5..9', 'Five seeds')
-    .example('$0 grade --log dbg.log', 'Any log')
-    .example('$0 grade --log class --csv', 'Those of a class')
-    .example('$0 grade --program mp1', 'Your program, 20 times');
+    .example('$0 grade testcases/*.conf', 'Grade all course scenarios with 100 seeds each')
+    .example('$0 grade testcases/read.conf --seeds 5..9', 'Grade one scenario with seeds 5 to 9')
+    .example('$0 grade --log dbg.log', 'Grade a log written by any implementation')
+    .example('$0 grade --log class --csv', 'Grade the logs of a whole class and print CSV')
+    .example('$0 grade --program mp1', 'Build the program in mp1 and grade 20 runs of it');
 }
 
 const DEFAULT_SEEDS = '100';

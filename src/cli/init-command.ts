@@ -16,10 +16,10 @@ const SCHEMA = 'scenario.schema.json';
 
 export const init = command({
   name: 'init',
-  words: '[folder]',
-  describe: 'Write a scenario and a jest test of it',
+  words: '[directory]',
+  describe: 'Create a starter scenario and a Jest test',
   flags: initFlags,
-  run: async ({ folder: word, _: rest }) => {
+  run: async ({ directory: word, _: rest }) => {
     const given = wordsOf(word === undefined ? [] : [word], rest, 'init');
     const [folder = '.', ...more] = given;
     if (more.length > 0) throw new InputError(PROGRAM, 'init takes one folder at a time');
@@ -45,9 +45,12 @@ export const init = command({
 
 function initFlags(flags: Argv) {
   return flags
-    .positional('folder', { type: 'string', describe: 'Where (default: here)' } as const)
-    .example('$0 init', 'Here')
-    .example('$0 init tests/partition', 'In a folder of its own');
+    .positional('directory', {
+      type: 'string',
+      describe: 'Directory to create the files in (default: the current directory)',
+    } as const)
+    .example('$0 init', 'Create the files in the current directory')
+    .example('$0 init tests/partition', 'Create the files in a new directory');
 }
 
 const SCENARIO_TEXT = `# yaml-language-server: $schema=./${SCHEMA}

@@ -22,7 +22,7 @@ import { printLine } from './terminal';
 export const locate = command({
   name: 'locate',
   words: '[keys..]',
-  describe: 'Show which nodes keep a key',
+  describe: 'Show which nodes store a key',
   flags: locateFlags,
   run: ({ keys: words, _: rest, scenario, json }) => {
     const example = `${PROGRAM} locate user:7`;
@@ -38,20 +38,23 @@ export const locate = command({
 
 function locateFlags(flags: Argv) {
   return flags
-    .positional('keys', { type: 'string', array: true, describe: 'Keys, any text' } as const)
+    .positional('keys', { type: 'string', array: true, describe: 'Keys to look up' } as const)
     .option('scenario', {
       type: 'string',
       requiresArg: true,
-      describe: "Whose cluster (default: the course's ten nodes)",
+      describe: "Scenario file that defines the cluster (default: the course's ten-node cluster)",
     } as const)
     .option('json', {
       type: 'boolean',
       default: false,
-      describe: 'Print a JSON array',
+      describe: 'Print the results as a JSON array',
     } as const)
-    .example('$0 locate user:7 007', 'Two keys')
-    .example('$0 locate x --scenario testcases/read.conf', 'In its cluster')
-    .example('$0 locate -- -x', 'A dash first');
+    .example('$0 locate user:7 007', 'Show the replicas of two keys')
+    .example(
+      '$0 locate x --scenario testcases/read.conf',
+      'Look up a key in the cluster of a scenario',
+    )
+    .example('$0 locate -- -x', 'Look up a key that starts with a dash');
 }
 
 interface Cluster {

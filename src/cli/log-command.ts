@@ -14,7 +14,7 @@ import { breathe, fit, isRead, nodeColours, printLine } from './terminal';
 export const log = command({
   name: 'log',
   words: '[log]',
-  describe: 'Read a dbg.log: aligned, and filtered',
+  describe: 'Pretty-print and filter a dbg.log',
   flags: logFlags,
   run: ({ log: word, _: rest, ...flags }) => {
     const given = wordsOf(word === undefined ? [] : [word], rest, 'log');
@@ -27,32 +27,43 @@ export const log = command({
 
 function logFlags(flags: Argv) {
   return flags
-    .positional('log', { type: 'string', describe: 'A dbg.log, or its folder' } as const)
+    .positional('log', {
+      type: 'string',
+      describe: 'Path of a dbg.log, or of the directory that contains it',
+    } as const)
     .option('node', {
       type: 'string',
       requiresArg: true,
-      describe: 'What this node logged: n3, 3:0 or 3.0.0.0:0',
+      describe: 'Show only lines logged by this node, written as n3, 3:0 or 3.0.0.0:0',
     } as const)
     .option('key', {
       type: 'string',
       requiresArg: true,
-      describe: 'Lines that name this key',
+      describe: 'Show only lines that mention this key',
     } as const)
-    .option('from', { type: 'string', requiresArg: true, describe: 'The first tick' } as const)
-    .option('to', { type: 'string', requiresArg: true, describe: 'The last tick' } as const)
+    .option('from', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'First tick to show (default: the start of the log)',
+    } as const)
+    .option('to', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Last tick to show (default: the end of the log)',
+    } as const)
     .option('grep', {
       type: 'string',
       requiresArg: true,
-      describe: 'Lines with this text, in capitals or not',
+      describe: 'Show only lines that contain this text, ignoring case',
     } as const)
     .option('all', {
       type: 'boolean',
       default: false,
-      describe: 'Show each join and removal',
+      describe: 'Show every join and removal line instead of summarizing them',
     } as const)
-    .example('$0 log dbg.log --from 150 --to 180', 'Some ticks')
-    .example('$0 log logs --node n3 --all', 'All that n3 logged')
-    .example('$0 log dbg.log --grep fail', 'What failed');
+    .example('$0 log dbg.log --from 150 --to 180', 'Show ticks 150 to 180')
+    .example('$0 log logs --node n3 --all', 'Show everything that n3 logged in logs/dbg.log')
+    .example('$0 log dbg.log --grep fail', 'Show lines that mention a failure');
 }
 
 interface Wishes {

@@ -18,7 +18,7 @@ export function withProtocolFlag<T>(flags: Argv<T>) {
   return flags.option('protocol', {
     type: 'string',
     requiresArg: true,
-    describe: 'A module with your own protocol',
+    describe: 'JavaScript module that exports a custom membership protocol',
   } as const);
 }
 

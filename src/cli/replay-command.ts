@@ -32,16 +32,22 @@ const NAMED_MAX = 5;
 
 export const replay = command({
   name: 'replay',
-  words: '[kept]',
-  describe: 'Repeat a saved run: is it the same?',
+  words: '[run]',
+  describe: 'Rerun a saved run and verify that it is identical',
   flags: (flags: Argv) =>
     withProtocolFlag(flags)
-      .positional('kept', { type: 'string', describe: 'A folder of run --save' } as const)
-      .example('$0 replay kept', 'Exit code 4: not the same run')
-      .example('$0 replay kept/run.json', 'The same; edit its plan before, if you like'),
-  run: async ({ kept: word, _: rest, protocol }) => {
+      .positional('run', {
+        type: 'string',
+        describe: 'Directory written by run --save, or the run.json in it',
+      } as const)
+      .example('$0 replay saved', 'Replay a saved run; exits with code 4 if it diverges')
+      .example(
+        '$0 replay saved/run.json',
+        'Replay after editing the fault plan in run.json, to see which check results change',
+      ),
+  run: async ({ run: word, _: rest, protocol }) => {
     const given = wordsOf(word === undefined ? [] : [word], rest, 'replay');
-    const [kept, ...more] = requireWords(given, 'run', `${PROGRAM} replay kept`);
+    const [kept, ...more] = requireWords(given, 'run', `${PROGRAM} replay saved`);
     if (more.length > 0) throw new InputError(PROGRAM, 'replay runs one saved run at a time');
     return replayCommand(readKeptRun(kept!, await protocolsFrom(protocol)), protocol);
   },

@@ -32,7 +32,7 @@ const PLACES_MAX = 10_000;
 export const ring = command({
   name: 'ring',
   words: '[scenario]',
-  describe: "Show a ring's load, what changes move",
+  describe: 'Show token ranges, load and the effect of a join or leave',
   flags: ringFlags,
   run: ({ scenario, join, leave, keys, json, page }) => {
     const [file] = requireWords(
@@ -61,35 +61,43 @@ export const ring = command({
 
 function ringFlags(flags: Argv) {
   return flags
-    .positional('scenario', { type: 'string', describe: 'A scenario file' } as const)
+    .positional('scenario', {
+      type: 'string',
+      describe: 'Scenario file that defines the ring',
+    } as const)
     .option('join', {
       type: 'string',
       requiresArg: true,
-      describe: 'What moves when this node joins (default: the next)',
+      describe:
+        'Show how much data moves when this node joins (default: the next unused node, unless --leave is given)',
     } as const)
     .option('leave', {
       type: 'string',
       requiresArg: true,
-      describe: 'What moves when this node leaves',
+      describe: 'Show how much data moves when this node leaves',
     } as const)
     .option('keys', {
       type: 'string',
       default: '10000',
       requiresArg: true,
-      describe: 'Of how many keys moves are counted',
+      describe: 'Number of sample keys used to count how many keys move',
     } as const)
     .option('page', {
       type: 'string',
       requiresArg: true,
-      describe: 'Also draw it, in this page',
+      alias: 'html',
+      describe: 'Also write a diagram of the ring to this HTML file',
     } as const)
     .option('json', {
       type: 'boolean',
       default: false,
-      describe: 'Print one JSON document',
+      describe: 'Print the result as one JSON document',
     } as const)
-    .example('$0 ring testcases/create.conf', "The course's ring")
-    .example('$0 ring testcases/minority.yaml --leave n2', 'What n2 leaves');
+    .example('$0 ring testcases/create.conf', "Show the ring of the course's ten-node cluster")
+    .example(
+      '$0 ring testcases/minority.yaml --leave n2',
+      'Show how much data moves when n2 leaves',
+    );
 }
 
 function ringIn(file: string): FoundRing {

@@ -40,7 +40,7 @@ import { breathe, colours, fit, print, printLine, Progress } from './terminal';
 export const run = command({
   name: 'run',
   words: '[files..]',
-  describe: 'Run scenarios, write their logs',
+  describe: 'Run scenarios and write their logs',
   flags: runFlags,
   run: async (flags) =>
     runCommand({
@@ -72,56 +72,59 @@ function runFlags(flags: Argv) {
       type: 'string',
       requiresArg: true,
       conflicts: 'seeds',
-      describe: `Random seed: any text (default ${DEFAULT_SEED})`,
+      describe: `Random seed, which can be any text; the same seed repeats the same run (default: ${DEFAULT_SEED})`,
     } as const)
     .option('seeds', {
       type: 'string',
       requiresArg: true,
-      describe: 'Run many seeds, 1..200, without logs',
+      describe: 'Run every seed in a range, such as 1..200, and print totals; no logs are written',
     } as const)
     .option('out', {
       type: 'string',
       requiresArg: true,
       conflicts: 'seeds',
-      describe: 'Where logs go (default: here)',
+      describe: 'Directory for the log files (default: the current directory)',
     } as const)
     .option('save', {
       type: 'string',
       requiresArg: true,
       conflicts: ['seeds', 'out'],
-      describe: 'Keep the run in this folder',
+      describe:
+        'Save the run in this directory, for use with replay, explain, diff, shrink and view',
     } as const)
     .option('no-logs', {
       type: 'boolean',
       conflicts: ['out', 'save'],
-      describe: 'Write no logs',
+      describe: 'Do not write log files',
     } as const)
     .option('events', {
       type: 'string',
       requiresArg: true,
       conflicts: 'seeds',
-      describe: 'Write the events to this file',
+      describe: 'Write the events to this file, one JSON object per line',
     } as const)
     .option('level', {
       choices: LEVELS,
       requiresArg: true,
-      describe: 'Which events',
+      describe: 'Level of detail of the events written by --events or --save; outcomes by default',
     } as const)
     .option('max-log', {
       type: 'string',
       requiresArg: true,
-      describe: `How many events (default ${MAX_LOG})`,
+      alias: 'max-events',
+      describe: `Maximum number of events written by --events or --save (default: ${MAX_LOG})`,
     } as const)
     .option('page', {
       type: 'string',
       requiresArg: true,
-      describe: 'Write a page that shows the run',
+      alias: 'html',
+      describe: 'Write an interactive viewer of the run to this HTML file',
     } as const)
-    .option('quiet', { type: 'boolean', default: false, describe: 'Print the verdict only' })
-    .example('$0 testcases/create.conf', 'Run one')
-    .example('$0 run testcases/read.conf --seed 7', 'Another seed')
-    .example('$0 testcases/*.conf --seeds 1..200', 'Many seeds')
-    .example('$0 testcases/read.conf --save kept', 'Keep it, to explain and replay');
+    .option('quiet', { type: 'boolean', default: false, describe: 'Print only the verdict' })
+    .example('$0 testcases/create.conf', 'Run a scenario')
+    .example('$0 run testcases/read.conf --seed 7', 'Run a scenario with a different seed')
+    .example('$0 testcases/*.conf --seeds 1..200', 'Run several scenarios with 200 seeds each')
+    .example('$0 testcases/read.conf --save saved', 'Save the run, to explain or replay it later');
 }
 
 interface KeepingFlags {

@@ -22,6 +22,9 @@ export const schema = command({
 
 function schemaFlags(flags: Argv) {
   return flags
-    .example('$0 schema > scenario.schema.json', 'For an editor')
-    .example('$0 schema | grep x-range', 'What is allowed');
+    .example(
+      '$0 schema > scenario.schema.json',
+      'Save the schema for completion and validation in an editor',
+    )
+    .example('$0 schema | grep x-range', 'List the allowed ranges of values');
 }

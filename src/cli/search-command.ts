@@ -31,7 +31,7 @@ import { wholeFlag } from './whole-flag';
 export const search = command({
   name: 'search',
   words: '[files..]',
-  describe: 'Search many seeds for failures',
+  describe: 'Run many seeds to find failures',
   flags: searchFlags,
   run: searchCommand,
 });
@@ -46,55 +46,61 @@ function searchFlags(flags: Argv) {
     .positional('files', {
       type: 'string',
       array: true,
-      describe: 'A scenario, or what shards found',
+      describe: 'YAML scenario file or, with --merge, the result files of the shards',
     } as const)
     .option('seeds', {
       type: 'string',
       requiresArg: true,
-      describe: `Seeds, 10000 or 1..10000 (default ${SEEDS})`,
+      describe: `Seeds to run: a count such as 10000, or a range such as 1..10000 (default: ${SEEDS})`,
     } as const)
     .option('jobs', {
       type: 'string',
       requiresArg: true,
-      describe: 'Runs at once (default: one per processor)',
+      describe: 'Number of runs to execute in parallel (default: one per CPU)',
     } as const)
     .option('faults', {
       type: 'boolean',
-      describe: 'Each seed draws faults, to be survived',
+      describe:
+        "Add generated faults to each run, limited to those that the cluster's settings should tolerate",
     } as const)
     .option('beyond', {
       type: 'boolean',
-      describe: '... and more than the settings promise',
+      describe:
+        "Like --faults, but also generate faults that the cluster's settings cannot tolerate",
     } as const)
     .option('shard', {
       type: 'string',
       requiresArg: true,
-      describe: 'Run one part of the seeds, such as 3/10',
+      describe: 'Run only one shard of the seeds; 3/10 is the third of ten shards',
     } as const)
     .option('out', {
       type: 'string',
       requiresArg: true,
-      describe: 'Keep what is found: a folder, or a .json',
+      describe:
+        'Save the results to this .json file, or to this directory along with a shrunk scenario for each failure',
     } as const)
     .option('resume', {
       type: 'string',
       requiresArg: true,
       conflicts: [...OF_SEARCH, 'shard', 'out', 'merge'],
-      describe: 'Go on with the search of this file',
+      describe: 'Resume an interrupted search from the file or directory written by --out',
     } as const)
     .option('merge', {
       type: 'boolean',
       conflicts: [...OF_SEARCH, 'shard', 'out', 'jobs'],
-      describe: 'Report what several shards found as one',
+      describe: 'Combine the result files of several shards into one report',
     } as const)
     .option('json', {
       type: 'boolean',
       default: false,
-      describe: 'Print one JSON document',
+      describe: 'Print the results as one JSON document',
     } as const)
-    .example('$0 search testcases/loss.yaml --seeds 10000', 'Many seeds')
-    .example('$0 search x.yaml --shard 3/10 --out 3.json', 'A part of them')
-    .example('$0 search --merge *.json', 'What all found');
+    .example('$0 search testcases/loss.yaml --seeds 10000', 'Search 10,000 seeds for failures')
+    .example(
+      '$0 search x.yaml --shard 3/10 --out 3.json',
+      'Run the third of ten shards and save its results',
+    )
+    .example('$0 search --merge *.json', 'Report the combined results of all shards');
 }
 
 type Flags = ReturnType<typeof searchFlags> extends Argv<infer F> ? F : never;

@@ -31,30 +31,33 @@ const RUN_MAX_MS = 30_000;
 
 export const shrink = command({
   name: 'shrink',
-  words: '[kept]',
-  describe: 'Cut a failing run down to the least',
+  words: '[run]',
+  describe: 'Reduce a failing run to a minimal scenario',
   flags: (flags: Argv) =>
     withProtocolFlag(flags)
-      .positional('kept', {
+      .positional('run', {
         type: 'string',
-        describe: 'A folder of run --save, or a scenario',
+        describe: 'Directory written by run --save, or a YAML scenario file',
       } as const)
       .option('seed', {
         type: 'string',
         requiresArg: true,
-        describe: `Of a scenario (default ${DEFAULT_SEED})`,
+        describe: `Random seed to run a scenario file with (default: ${DEFAULT_SEED})`,
       } as const)
       .option('out', {
         type: 'string',
         requiresArg: true,
         default: FOLDER,
-        describe: 'Where what comes out goes',
+        describe: 'Directory for the shrunk scenario, its explanation and a regression test',
       } as const)
-      .example('$0 shrink kept', 'A saved run')
-      .example('$0 shrink testcases/twins/minority.yaml --seed 7', 'A scenario'),
-  run: async ({ kept: word, _: rest, seed, out, protocol }) => {
+      .example('$0 shrink saved', 'Shrink a saved run')
+      .example(
+        '$0 shrink testcases/twins/minority.yaml --seed 7',
+        'Shrink a scenario that fails with seed 7',
+      ),
+  run: async ({ run: word, _: rest, seed, out, protocol }) => {
     const words = wordsOf(word === undefined ? [] : [word], rest, 'shrink');
-    const [file, ...more] = requireWords(words, 'run', `${PROGRAM} shrink kept`);
+    const [file, ...more] = requireWords(words, 'run', `${PROGRAM} shrink saved`);
     if (more.length > 0) throw new InputError(PROGRAM, 'shrink takes one run at a time');
     const protocols = await protocolsFrom(protocol);
     const given = isKeptRun(file!) ? keptStory : storyOf;

@@ -15,7 +15,7 @@ const BAD_INPUT = 2;
 export const validate = command({
   name: 'validate',
   words: '[files..]',
-  describe: 'Check scenarios without running them',
+  describe: 'Check scenario files without running them',
   flags: validateFlags,
   run: async (flags) =>
     validateFiles(
@@ -30,10 +30,10 @@ function validateFlags(flags: Argv) {
     .positional('files', {
       type: 'string',
       array: true,
-      describe: 'Scenario files',
+      describe: 'Scenario files to validate',
     } as const)
-    .example('$0 validate testcases/minority.yaml', 'Check one')
-    .example('$0 validate testcases/*', 'Check all');
+    .example('$0 validate testcases/minority.yaml', 'Validate one scenario')
+    .example('$0 validate testcases/*', 'Validate all files in a directory');
 }
 
 /** Returns the exit code: 0 where every file is a scenario, else 2. */

@@ -20,7 +20,7 @@ import { printLine, printProse } from './terminal';
 export const view = command({
   name: 'view',
   words: '[runs..]',
-  describe: 'See runs and write scenarios in a browser',
+  describe: 'Open a run or the scenario editor in a browser',
   flags: viewFlags,
   run: ({ runs, _: rest, seed, out, noOpen }) => {
     const given = wordsOf(runs, rest, 'view');
@@ -36,28 +36,29 @@ function viewFlags(flags: Argv) {
     .positional('runs', {
       type: 'string',
       array: true,
-      describe: 'A scenario file, or a folder of run --save',
+      describe:
+        'One or two scenario files or directories written by run --save; omit to open the scenario editor',
     } as const)
     .option('seed', {
       type: 'string',
       requiresArg: true,
-      describe: `Of a scenario (default ${DEFAULT_SEED})`,
+      describe: `Random seed to run a scenario file with (default: ${DEFAULT_SEED})`,
     } as const)
     .option('out', {
       type: 'string',
       requiresArg: true,
-      describe: 'The page (default: NAME.run.html)',
+      describe: 'HTML file to write (default: NAME.run.html, or playground.html for the editor)',
     } as const)
     .option('no-open', {
       type: 'boolean',
       default: false,
-      describe: 'Open no browser',
+      describe: 'Write the HTML file without opening a browser',
     } as const)
-    .example('$0 view testcases/minority.yaml', 'Make it and open it')
-    .example('$0 view testcases/read.conf --seed 7', 'Another seed')
-    .example('$0 view kept', 'A saved run')
-    .example('$0 view kept other', 'Two, from where they part')
-    .example('$0 view', 'Write scenarios there');
+    .example('$0 view testcases/minority.yaml', 'Open a run of a scenario in the viewer')
+    .example('$0 view testcases/read.conf --seed 7', 'View a run with a different seed')
+    .example('$0 view saved', 'View a saved run')
+    .example('$0 view saved other', 'View two runs side by side, from where they diverge')
+    .example('$0 view', 'Open the playground to write and run scenarios');
 }
 
 interface GivenRun {
