@@ -18,6 +18,7 @@ import { protocolFlag, protocolsFrom, withProtocolFlag } from './protocol-module
 import { flagOf } from './scenario-file';
 import { readSeeds } from './seeds';
 import { breathe, colours, printLine, Progress } from './terminal';
+import { RESULT_LABELS } from './verdict-line';
 
 export const conformance = command({
   name: 'conformance',
@@ -173,7 +174,7 @@ function sumOf({ name, what }: Case, runs: number, failing: readonly Failing[]):
 
 function printCase({ name, what, result, runs, failing }: Summed): void {
   const [first] = failing;
-  const head = `${result.padEnd(7)} ${name}: ${what}`;
+  const head = `${RESULT_LABELS[result].padEnd(9)} ${name}: ${what}`;
   if (first === undefined) {
     printLine(onOneLine(head));
     return;

@@ -14,6 +14,7 @@ import { FingerprintTrail } from '../analysis/explain/fingerprint-trail';
 import { replayScenario } from '../history/replay-scenario';
 import { titleOf } from '../analysis/summary/run-summary';
 import { InputError, onOneLine } from '../scenario/input-error';
+import { momentInWords } from '../scenario/time-words';
 import { command, requireWords, wordsOf } from './command';
 import { drive, type Story } from './drive';
 import { PROGRAM } from './program-name';
@@ -71,8 +72,9 @@ async function diffCommand(a: string, b: string): Promise<number> {
   };
   const checks = differingVerdicts(judged.a.finished, judged.b.finished);
   for (const line of comparison(title, id, sides, consequences, checks)) printLine(line);
-  const at = sides.a.event ?? sides.b.event;
-  printLine(`They differ from event ${id} on, in tick ${at?.time ?? 0}. ${again}`);
+  const side = sides.a.event === undefined ? 'b' : 'a';
+  const time = momentInWords(sides[side].event?.time ?? 0, stories[side].scenario.tickMicros);
+  printLine(`The runs diverge at event ${id} (${time}). ${again}`);
   return 0;
 }
 

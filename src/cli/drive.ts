@@ -18,6 +18,25 @@ export interface Story {
   readonly seed: string;
 }
 
+/** A progress bar for one run. Shows simulated milliseconds, or ticks if ticks have no length. */
+export class RunProgress extends Progress {
+  private readonly unitsPerTick: number;
+
+  constructor({ durationTicks, tickMicros }: Scenario, isWanted: boolean) {
+    const unitsPerTick = tickMicros === undefined ? 1 : tickMicros / 1000;
+    super(
+      Math.ceil(durationTicks * unitsPerTick),
+      tickMicros === undefined ? 'ticks' : 'ms',
+      isWanted,
+    );
+    this.unitsPerTick = unitsPerTick;
+  }
+
+  override update(tick: number): Promise<void> {
+    return super.update(Math.floor(tick * this.unitsPerTick));
+  }
+}
+
 /**
  * Runs a scenario to its end, or until somebody has seen enough.
  * @param sinks who watches; or a function that makes them, given the application
@@ -30,7 +49,7 @@ export async function drive(
   const application = await beginRun(scenario, seed);
   const watching = typeof sinks === 'function' ? sinks(application) : sinks;
   for (const sink of watching) application.simulation.subscribe(sink);
-  const progress = new Progress(scenario.durationTicks, 'ticks', true);
+  const progress = new RunProgress(scenario, true);
   try {
     while (!(await advance(application, SLICE_EVENTS)) && !isEnough()) {
       await progress.update(application.now);

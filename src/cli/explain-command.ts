@@ -23,6 +23,7 @@ import { EVENTS_FILE, isKeptRun, type KeptRun, readKeptRun } from './run-file';
 import { commandOn, flagOf, readScenarios } from './scenario-file';
 import { DEFAULT_SEED, readSeed } from './seeds';
 import { printLine, printProse } from './terminal';
+import { formatVerdictLine } from './verdict-line';
 
 export const explain = command({
   name: 'explain',
@@ -173,7 +174,7 @@ async function printCheck(asked: Asked, name: string): Promise<void> {
   printTitle(name, file, story);
   for (const [i, { verdict, lines }] of found.entries()) {
     if (lines.length > 0) printAll(['', ...lines, '']);
-    const said = `${name}: ${verdict.verdict}: ${verdict.reason}`;
+    const said = formatVerdictLine(verdict, story.scenario);
     if (i < found.length - 1) {
       printProse(onOneLine(`${said}.`));
       continue;

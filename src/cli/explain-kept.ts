@@ -11,6 +11,7 @@ import { hintOf } from '../scenario/nearest-word';
 import { drive } from './drive';
 import { VERSION } from './program-name';
 import { EVENTS_FILE, type KeptRun, LineFile } from './run-file';
+import { formatVerdictLine } from './verdict-line';
 
 /** Whether running it again tells what happened then. One that was edited is another run by intention. */
 export async function isRepeatable(saved: SavedRun): Promise<boolean> {
@@ -52,8 +53,7 @@ export function keptCheckInLines(kept: KeptRun, name: string): string[] {
     const names = [...new Set(all.map(({ check }) => check))];
     throw new InputError('--check', `there is no ${JSON.stringify(name)}, ${hintOf(name, names)}`);
   }
-  const { verdict, reason, evidence } = found;
-  const [first] = evidence;
+  const [first] = found.evidence;
   const shown = first === undefined ? [] : ['', ...keptEventInLines(kept, first)];
-  return [`${name}: ${verdict}: ${reason}.`, ...shown];
+  return [`${formatVerdictLine(found, kept.saved.scenario)}.`, ...shown];
 }

@@ -25,6 +25,7 @@ import { protocolFlag, protocolsFrom, withProtocolFlag } from './protocol-module
 import { EVENTS_FILE, type KeptRun, LineFile, readKeptRun } from './run-file';
 import { commandOn } from './scenario-file';
 import { colours, printLine } from './terminal';
+import { formatCheckResult } from './verdict-line';
 
 const NOT_DETERMINISTIC = 4;
 /** Steps and verdicts that are named; the rest are counted. */
@@ -113,12 +114,13 @@ function verdictsOf({ verdicts, expected }: Judged): Map<string, Verdict> {
 }
 
 /** What the checks come to now where that is something else. */
-function printChangedVerdicts(before: Judged, now: Judged): void {
+function printChangedVerdicts(before: SavedRun, now: Judged): void {
   const old = verdictsOf(before);
-  const changed = [...verdictsOf(now)].flatMap(([asked, { check, verdict, reason }]) => {
+  const changed = [...verdictsOf(now)].flatMap(([asked, verdict]) => {
     const was = old.get(asked);
-    if (was === undefined || was.verdict === verdict) return [];
-    return [`${check}: ${verdict}, was ${was.verdict}: ${reason}`];
+    if (was === undefined || was.verdict === verdict.verdict) return [];
+    const label = (each: Verdict) => formatCheckResult(each, before.scenario);
+    return [`${verdict.check}: ${label(verdict)} (previously ${label(was)}): ${verdict.reason}`];
   });
   for (const line of changed.slice(0, NAMED_MAX)) printLine(onOneLine(line));
   if (changed.length === 0) printLine('Every check has the same result as before.');

@@ -17,7 +17,7 @@ import type { Scenario } from '../scenario/scenario';
 import { advance } from './advance';
 import { beginRun } from './begin-run';
 import { command, scenarioFiles, withScenarios } from './command';
-import { SLICE_EVENTS } from './drive';
+import { RunProgress, SLICE_EVENTS } from './drive';
 import { jsonText } from './json';
 import { exitCodeOf, Judge, type Judgement, toExplain } from '../experiment/judge';
 import type { OutputFiles } from './output-files';
@@ -35,7 +35,7 @@ import {
 } from './scenario-file';
 import { DEFAULT_SEED, readSeed, readSeeds } from './seeds';
 import { sweep } from './sweep';
-import { breathe, colours, fit, print, printLine, Progress } from './terminal';
+import { breathe, colours, fit, print, printLine } from './terminal';
 
 export const run = command({
   name: 'run',
@@ -288,7 +288,7 @@ async function record(
   const folds = [operations, ...measuring.sinks, ...counted];
   const sinks = [...judge.sinks, ...folds, output, ...keeper.sinks];
   const application = await beginRun(scenario, seed, sinks);
-  const progress = new Progress(scenario.durationTicks, 'ticks', isShown);
+  const progress = new RunProgress(scenario, isShown);
   try {
     for (let isDone = false; !isDone;) {
       isDone = await advance(application, SLICE_EVENTS);

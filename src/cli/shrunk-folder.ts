@@ -13,6 +13,7 @@ import { explainedPicture } from './pictures/explained-picture';
 import { protocolFlag } from './protocol-module';
 import { NO_LOGS } from './run-folder';
 import { replayCommand } from './scenario-file';
+import { formatVerdictLine } from './verdict-line';
 
 const SCENARIO = 'shrunk.yaml';
 const EXPLANATION = 'shrunk.txt';
@@ -74,7 +75,7 @@ async function explained(
   const found = await runPasses(story, explainCheck(story.scenario, check));
   if ('names' in found) return [];
   const told = found.flatMap(({ verdict, lines }) => {
-    const said = onOneLine(`${check}: ${verdict.verdict}: ${verdict.reason}.`);
+    const said = onOneLine(`${formatVerdictLine(verdict, story.scenario)}.`);
     return ['', ...lines, ...(lines.length > 0 ? [''] : []), said];
   });
   const picture = found.map((each) => each.picture).find((each) => each !== undefined);
