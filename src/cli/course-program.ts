@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { InputError, InputErrors } from '../scenario/input-error';
 import { copyFolder } from './copy-folder';
 import { beforeEnding } from './ending';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 import { type Ended, type Limits, runGroup } from './process-group';
 
 /** A run takes a tenth of a second, and its log a megabyte at most. */

@@ -9,7 +9,7 @@ import { csvText } from './csv';
 import { type GradedLog, gradeLog } from './graded-log';
 import { jsonText } from './json';
 import { LETTERS, reasonsFor } from './lost-points';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 import { PROGRAM } from './program-name';
 import { flagOf, type NamedScenario, readCourseScenarios } from './scenario-file';
 import { type Column, tableText } from './table';

@@ -13,7 +13,7 @@ import {
 import type { LogEntry } from '../course/dbg-log';
 import { DbgLogReader, type LineCount } from '../course/read-dbg-log';
 import { InputError } from '../scenario/input-error';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 import type { NamedScenario } from './scenario-file';
 
 const LOG_BYTES_MAX = 2 ** 32;

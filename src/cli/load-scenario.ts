@@ -16,8 +16,8 @@ import { InputError } from '../scenario/input-error';
 import { nearestWord } from '../scenario/nearest-word';
 import type { CourseScenario, Scenario } from '../scenario/scenario';
 import { protocolsWith, type UsersProtocol } from '../scenario/users-protocol';
-import { reasonOf } from './output-files';
-import { DEFAULT_SEED } from './seeds';
+import { reasonOf } from './system-error';
+import { DEFAULT_SEED } from './default-seed';
 import { placeOf } from './shipped';
 
 /** Windows has no such flag, and no such files. */

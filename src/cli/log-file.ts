@@ -3,7 +3,7 @@
 import { createReadStream, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../scenario/input-error';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 
 const CHUNK_BYTES = 1 << 16;
 

@@ -18,6 +18,7 @@ import {
 import { basename, dirname, join, normalize, resolve } from 'node:path';
 import { InputError } from '../scenario/input-error';
 import { beforeEnding } from './ending';
+import { reasonOf, requireUtf8Name } from './system-error';
 import { removeLeftovers, temporaryPath } from './temporary-files';
 
 /** Text kept back until there is this much of it. */
@@ -155,7 +156,7 @@ function isFolder(path: string): boolean {
 function requireReplaceable(name: string, path: string): void {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) {
-    requireText(name);
+    requireUtf8Name(name);
     return;
   }
   if (stats.isDirectory()) throw new Error(`${name} is a folder`);
@@ -179,38 +180,8 @@ function isWritable(path: string, mode: number): boolean {
 function makeFolder(folder: string): void {
   if (isFolder(folder)) return;
   if (dirname(folder) !== folder) makeFolder(dirname(folder));
-  requireText(basename(folder));
+  requireUtf8Name(basename(folder));
   mkdirSync(folder);
 }
 
-/** What Node.js makes of bytes that are not UTF-8: the name that was meant is lost. */
-const NO_TEXT = '\ufffd';
-const NOT_UTF8 = 'a name in the path is not UTF-8 text: rename it';
-
-function requireText(name: string): void {
-  if (name.includes(NO_TEXT)) throw new Error(NOT_UTF8);
-}
-
-const REASONS: Readonly<Record<string, string>> = {
-  ENOENT: 'no such file or folder',
-  EACCES: 'permission denied',
-  EPERM: 'permission denied',
-  EISDIR: 'it is a folder',
-  ENOTDIR: 'part of the path is not a folder',
-  EEXIST: 'a file of that name is in the way',
-  EROFS: 'the file system is read-only',
-  ENOSPC: 'the disk is full',
-  EFBIG: 'the file is larger than allowed',
-  EMFILE: 'too many files are open',
-};
-
-/**
- * Why the system refused, in words.
- * @param named the path that was asked for, where the error does not have it
- */
-export function reasonOf(error: unknown, named = ''): string {
-  const { code = '', path = named } = error as NodeJS.ErrnoException;
-  if (code === '' && error instanceof Error) return error.message;
-  if (code === 'ENOENT' && path.includes(NO_TEXT)) return NOT_UTF8;
-  return REASONS[code] ?? code;
-}
+export { reasonOf };

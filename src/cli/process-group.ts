@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { InputError } from '../scenario/input-error';
 import { beforeEnding } from './ending';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 
 export interface Limits {
   readonly seconds: number;

@@ -6,9 +6,6 @@ import { thisShell } from './this-shell';
 
 declare const RINGSIM_VERSION: string | undefined;
 
-/** False in tests, which run no bundle. */
-export const IS_BUNDLE = typeof RINGSIM_VERSION === 'string';
-
 /** The version of the program; in tests none. */
 export const VERSION = typeof RINGSIM_VERSION === 'string' ? RINGSIM_VERSION : '0.0.0';
 

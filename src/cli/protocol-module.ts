@@ -9,7 +9,7 @@ import { InputError } from '../scenario/input-error';
 import { knownProtocol } from '../scenario/users-protocol';
 import { thrownInWords } from './advance';
 import { loadAnew } from './load-anew';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 import { flagOf } from './scenario-file';
 import { signalsIn, withinTime } from './time-limit';
 

@@ -6,7 +6,7 @@ import { readSavedRun, RUN_BYTES_MAX, type SavedRun } from '../history/saved-run
 import { PROTOCOLS, type Protocols } from '../node/membership/protocols';
 import { InputError } from '../scenario/input-error';
 import { textOf, Utf8Converter } from '../scenario/text-encoding';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 
 export const RUN_FILE = 'run.json';
 export const EVENTS_FILE = 'events.ndjson';

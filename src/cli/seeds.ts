@@ -2,7 +2,8 @@
 
 import { InputError } from '../scenario/input-error';
 
-export const DEFAULT_SEED = '1';
+export { DEFAULT_SEED } from './default-seed';
+
 const SEEDS_MAX = 1_000_000;
 const SEED_LENGTH_MAX = 200;
 

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { IS_BUNDLE } from './program-name';
+import { IS_BUNDLE } from './bundle';
 
 /** The package's own folder: above `dist` or, in tests, above `src/cli`. */
 export const PACKAGE = resolve(__dirname, IS_BUNDLE ? '..' : '../..');

@@ -4,7 +4,7 @@ import { type Dirent, opendirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { namedIn } from '../course/grade/recognise';
 import { InputError } from '../scenario/input-error';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 
 /** Students in a class, and files and folders that a student has. */
 const ENTRIES_MAX = 10_000;

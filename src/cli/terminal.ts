@@ -2,7 +2,7 @@
 
 import { wrapped } from '../analysis/explain/wrapped';
 import { fitted } from './fitted';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 import { roughly, TimeLeft } from './time-left';
 
 /** How good and bad news look. */

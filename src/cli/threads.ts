@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
-import { IS_BUNDLE } from './program-name';
+import { IS_BUNDLE } from './bundle';
 import { breathe } from './terminal';
 import { WasStopped } from './time-limit';
 

@@ -1,0 +1,5 @@
+/** Defined by the bundler. */
+declare const RINGSIM_VERSION: string | undefined;
+
+/** True when running from a bundle in `dist`; false when running from source, as tests do. */
+export const IS_BUNDLE = typeof RINGSIM_VERSION === 'string';
