@@ -14,6 +14,7 @@ import {
   type Part,
   type Served,
 } from './operation-story';
+import { eventTimeOf, timeOf } from './times';
 import { quoted } from './words';
 import type { Told } from './write-versions';
 
@@ -22,12 +23,14 @@ export function reasonOfAttempt(
   attempt: Attempt,
   outcome: Outcome,
   story: OperationStory,
-  { scenario }: Context,
+  context: Context,
 ): string {
+  const { scenario } = context;
   const { parts, time } = attempt;
   const needed = neededBy(attempt, story, scenario);
   const quorum = needed.count;
-  if (parts.length === 0) return `its ring had fewer than the ${quorum} replicas that it needs`;
+  if (parts.length === 0)
+    return `The coordinator's ring had too few replicas for a quorum of ${quorum}.`;
   const isRead = story.of.operation === 'read';
   const served = (part: Part) => story.served.get(part.request.to);
   const answered = parts.filter((part) => hasAnswered(part, attempt));
@@ -46,44 +49,44 @@ export function reasonOfAttempt(
     return isKept(part) ? `${part.request.to} (as a hint)` : part.request.to;
   };
   const names = (some: readonly Part[]) => listed(some.map(name));
-  if (outcome === 'ok') {
-    const did = isRead ? 'had answered' : 'had acknowledged it';
-    return `${names(good)} ${did}, and it needs ${quorum}`;
-  }
+  if (outcome === 'ok') return `The quorum of ${quorum} was met by ${names(good)}.`;
   if (outcome === 'fail') {
-    if (isRead) return `${names(good)} had answered, and no value is there`;
-    return `${parts.length > 1 ? `all ${parts.length} ` : ''}answered fail: ${listed(why)}`;
+    if (isRead) return `${names(good)} replied, and the key was not found.`;
+    const replicas = parts.length > 1 ? `All ${parts.length} replicas` : 'The replica';
+    return `${replicas} rejected it (${listed(why)}).`;
   }
-  const what = isRead ? ['reply', 'replies'] : ['acknowledgement', 'acknowledgements'];
-  const needs = `it needs ${quorum} ${what[quorum === 1 ? 0 : 1]!}${needed.more}`;
-  const others = refused.length === 0 ? '' : `, ${refused.length} refused (${listed(why)})`;
+  const what = isRead ? ['reply', 'replies'] : ['acknowledgment', 'acknowledgments'];
+  const needs = `It needed ${quorum} ${what[quorum === 1 ? 0 : 1]!}${needed.more}`;
+  const others = refused.length === 0 ? '' : `; ${refused.length} rejected it (${listed(why)})`;
   const asHints =
-    uncounted.length === 0 ? '' : `, ${uncounted.length} kept it as a hint, which does not count`;
+    uncounted.length === 0
+      ? ''
+      : `; ${uncounted.length} stored a hint, which does not count toward the quorum`;
   const halves = halvesInWords(
     needed,
     good.map(({ request }) => request.to),
   );
-  const had = `${good.length} had answered${halves}${asHints}${others}`;
-  return `${needs}, but of ${names(parts)}, asked at tick ${time}, ${had}`;
+  const contacted = `The coordinator contacted ${names(parts)} at ${timeOf(time, context)}`;
+  return `${needs} but received ${good.length}${halves}. ${contacted}${asHints}${others}.`;
 }
 
 /** Why a replica did not do its part. */
 export function refusal(served: Served | undefined): string {
   switch (served?.reason) {
     case undefined:
-      return 'uses another ring';
+      return 'ring epoch mismatch';
     case 'full':
       return 'disk full';
     case 'out of memory':
       return 'out of memory';
     case 'stale':
-      return 'has a newer version';
+      return 'a newer version exists';
     case 'clock ahead':
-      return 'its clock is too far behind the version';
+      return "timestamp too far ahead of the replica's clock";
     case 'exists':
-      return 'exists already';
+      return 'key already exists';
     default:
-      return 'no such key';
+      return 'key not found';
   }
 }
 
@@ -93,72 +96,79 @@ export function partInWords(
   attempt: Attempt,
   story: OperationStory,
   context: Context,
+  note?: string,
 ): string {
   const { request, reply } = part;
   const { to } = request;
-  if (request.fate !== 'arrived') return `${to}: the request ${fateInWords(request, context)}.`;
-  const came = `the request came at tick ${request.fateAt}`;
+  const label = note === undefined ? to : `${to} (${note})`;
+  if (request.fate !== 'arrived') return `${label}: the request ${fateInWords(request, context)}.`;
+  const received = `${label}: received the request at ${timeOf(request.fateAt, context)}`;
   const served = story.served.get(to);
   const hint = story.hintAt(part);
   if (served === undefined && hint === undefined && reply === undefined) {
-    return `${to}: ${came}, and nothing came of it. ${stateInWords(to, context, attempt.time)}`;
+    return `${received} but did not process it. ${stateInWords(to, context, attempt.time)}`;
   }
-  const kept =
-    hint === undefined ? '' : `; kept as a hint for ${hint.home} from tick ${hint.time} on`;
-  const done = served === undefined ? kept : `; ${servedInWords(to, served, story)}`;
+  const hinted =
+    hint === undefined
+      ? ''
+      : ` and held a hint for ${hint.home} (stored at ${timeOf(hint.time, context)})`;
+  const result =
+    served === undefined ? hinted : ` and ${servedInWords(request, served, story, context)}`;
   if (reply === undefined)
-    return `${to}: ${came}${done}; no reply was sent to ${attempt.coordinator}.`;
-  if (reply.fate !== 'arrived') {
-    return `${to}: ${came}${done}; its reply ${fateInWords(reply, context)}.`;
-  }
-  const late = hasAnswered(part, attempt) ? '' : ', after the end';
-  return `${to}: ${came}${done}; its reply came at tick ${reply.fateAt}${late}.`;
+    return `${received}${result}; it sent no reply to ${attempt.coordinator}.`;
+  const isLate = reply.fate === 'arrived' && !hasAnswered(part, attempt);
+  const late = isLate ? ', after the attempt had ended' : '';
+  return `${received}${result}; its reply ${fateInWords(reply, context)}${late}.`;
 }
 
-function servedInWords(node: string, served: Served, story: OperationStory): string {
+function servedInWords(
+  request: Part['request'],
+  served: Served,
+  story: OperationStory,
+  context: Context,
+): string {
   const { outcome, value, time } = served;
+  const when = time === request.fateAt ? '' : ` at ${timeOf(time, context)}`;
   if (story.of.operation === 'read') {
-    return outcome === 'ok'
-      ? `it had ${quoted(value)} at tick ${time}`
-      : `it had no value at tick ${time}`;
+    return `found ${outcome === 'ok' ? quoted(value) : 'no value'}${when}`;
   }
-  if (outcome !== 'ok') return `refused at tick ${time} (${refusal(served)})`;
-  const instead = story.keptInstead(node);
+  if (outcome !== 'ok') return `rejected it${when} (${refusal(served)})`;
+  const instead = story.keptInstead(request.to);
   return instead === undefined
-    ? `stored at tick ${time}`
-    : `at tick ${time} it kept ${newerInWords(instead)}`;
+    ? `applied it${when}`
+    : `ignored it${when} in favor of ${newerInWords(instead)}`;
 }
 
 /** `"first", whose timestamp (26000) is higher`: what a write did not replace. */
 export function newerInWords({ operation, value, version, request }: Told): string {
-  const what = operation === 'delete' ? `the delete of request ${request}` : quoted(value);
-  return `${what}, whose timestamp (${version.timestamp}) is higher`;
+  const what = operation === 'delete' ? `a delete (request ${request})` : quoted(value);
+  return `${what}, which has a higher timestamp (${version.timestamp})`;
 }
 
 /** All of an attempt in one line: `n4 answered; of the requests, 2 cut off (step "split")`. */
 export function attemptInWords(attempt: Attempt, context: Context): string {
-  const { coordinator, time, id, end, parts } = attempt;
+  const { coordinator, time, end, parts } = attempt;
   const ended =
     end === undefined
-      ? `never ended. ${stateInWords(coordinator, context, time)}`
-      : `ended ${end.outcome} at tick ${end.time} (event ${end.id}).`;
+      ? `never finished. ${stateInWords(coordinator, context, time)}`
+      : `finished with outcome ${end.outcome} at ${eventTimeOf(end, context)}.`;
   const replies = parts.flatMap(({ reply }) => reply ?? []);
   const requests = parts.map(({ request }) => request);
-  const asked = `${requests.length === 1 ? 'Its request: ' : `Of ${requests.length} requests, `}${fatesInWords(requests, context)}`;
-  const answered =
-    replies.length === 0 ? '' : `; of ${replies.length} replies, ${fatesInWords(replies, context)}`;
-  const told = parts.length === 0 ? '' : ` ${asked}${answered}.`;
-  return `${coordinator} began to coordinate it at tick ${time} (event ${id}), ${ended}${told}`;
+  const answered = replies.length === 0 ? '' : ` Replies: ${fatesInWords(replies, context)}.`;
+  const messages =
+    parts.length === 0 ? '' : ` Replica requests: ${fatesInWords(requests, context)}.${answered}`;
+  return `${coordinator} began coordinating at ${eventTimeOf(attempt, context)} and ${ended}${messages}`;
 }
 
 /** What belongs into a diagram of an operation. */
 export function marksOfStory(story: OperationStory, context: Context): Mark[] {
   const { attempts, served, messages } = story;
   const all = [...messages.all.values()];
-  const [did, not] = story.of.operation === 'read' ? ['had it', 'had none'] : ['stored', 'refused'];
+  const [did, not] =
+    story.of.operation === 'read' ? ['found', 'not found'] : ['applied', 'rejected'];
   return [
     ...attempts.flatMap(({ coordinator: node, time, end }): Mark[] => [
-      { time, node, text: 'asked', weight: 3 },
+      { time, node, text: 'request', weight: 3 },
       ...(end === undefined
         ? []
         : [{ time: end.time, node, text: end.outcome, weight: 3 } as const]),

@@ -8,6 +8,7 @@ import type { Awaited, Explainer, Part, Context } from './explained';
 import { hintsPart } from './hint-words';
 import type { KeptHints } from './kept-hints';
 import { type Asking, type Attempt, OperationStory } from './operation-story';
+import { eventTimeOf, timeOf } from './times';
 import { operationOf } from './words';
 
 /** Attempts that are told: the first, and so many of the last. */
@@ -33,11 +34,11 @@ export class AwaitedAnswer implements Explainer {
     const last = attempts.at(-1);
     const replicas = last?.parts.map(({ request }) => request.to) ?? [];
     return {
-      why: `because ${this.reason(last, context)}`,
+      why: this.reason(last, context),
       parts: [
         this.attemptsInWords(context),
         ...(last === undefined ? [] : [this.lastOf(last, context)]),
-        hintsPart(story.hints()),
+        hintsPart(story.hints(), context),
       ],
       marks: [
         { time: event.time, node: event.node, text: `=${event.outcome}`, weight: 4 },
@@ -55,19 +56,19 @@ export class AwaitedAnswer implements Explainer {
     const { outcome } = this.event;
     const asking = this.story.askings.at(-1);
     if (asking !== undefined && asking.request.fate !== 'arrived') {
-      return `its request to ${asking.request.to} ${fateInWords(asking.request, context)}`;
+      return `The client's request to ${asking.request.to} ${fateInWords(asking.request, context)}.`;
     }
-    if (last === undefined) return 'no node coordinated it';
+    if (last === undefined) return 'No node coordinated the operation.';
     const answer = asking?.answer;
     if (outcome === 'unknown' && answer !== undefined && answer.fate !== 'arrived') {
-      return `the answer of ${answer.from} ${fateInWords(answer, context)}`;
+      return `The response from ${answer.from} ${fateInWords(answer, context)}.`;
     }
-    if (last.end === undefined) return `${last.coordinator} never answered it`;
+    if (last.end === undefined) return `Coordinator ${last.coordinator} never responded.`;
     const reason = reasonOfAttempt(last, last.end.outcome, this.story, context);
     if (last.end.outcome === outcome) return reason;
     return last.end.outcome === 'fail'
-      ? `${reason}, but an earlier attempt may have been carried out`
-      : 'no node answered it in time';
+      ? `${reason} However, an earlier attempt may have taken effect.`
+      : 'The client timed out waiting for a response.';
   }
 
   private attemptsInWords(context: Context): Part {
@@ -77,41 +78,49 @@ export class AwaitedAnswer implements Explainer {
       askings.length === 0
         ? attempts.map((attempt) => attemptInWords(attempt, context))
         : askings.map((asking) => this.askingInWords(asking, context));
-    const told = ways.map((way, i) => `attempt ${i + 1}: ${way}`);
+    const told = ways.map((way, i) => `Attempt ${i + 1}: ${way}`);
     const between = told.length - 1 - LAST_TOLD;
     const shown =
-      between <= 0 ? told : [told[0]!, `... ${between} attempts ...`, ...told.slice(-LAST_TOLD)];
+      between <= 0
+        ? told
+        : [
+            told[0]!,
+            `... ${between} attempt${between === 1 ? '' : 's'} omitted`,
+            ...told.slice(-LAST_TOLD),
+          ];
     const began =
       asked === undefined
         ? []
         : [
-            `client ${event.client} asked for ${operationOf(event)} at tick ${asked.time} (event ${asked.id}).`,
+            `Client ${event.client} issued the ${operationOf(event)} at ${eventTimeOf(asked, context)}.`,
           ];
-    return { title: 'What it was waiting for:', lines: [...began, ...shown] };
+    return { title: 'Attempts:', lines: [...began, ...shown] };
   }
 
   private askingInWords({ request, answer }: Asking, context: Context): string {
     const { to, sentAt, fate, fateAt } = request;
     if (fate !== 'arrived') {
-      return `asked ${to} at tick ${sentAt}: the request ${fateInWords(request, context)}.`;
+      return `the request sent to ${to} at ${timeOf(sentAt, context)} ${fateInWords(request, context)}.`;
     }
     const attempt = this.story.attempts.find(({ coordinator, time }) => {
       return coordinator === to && time === fateAt;
     });
     const took =
       attempt === undefined
-        ? `${to} had it already at tick ${fateAt}.`
+        ? `${to} received a duplicate of the request at ${timeOf(fateAt, context)}.`
         : attemptInWords(attempt, context);
     if (answer === undefined || answer.fate === 'arrived') return took;
-    return `${took} Its answer ${fateInWords(answer, context)}.`;
+    return `${took} The response to the client ${fateInWords(answer, context)}.`;
   }
 
   private lastOf(last: Attempt, context: Context): Part {
     const count = this.story.attempts.length;
-    const goOn = last.end === undefined ? [] : [`--event ${last.end.id} goes on from there.`];
+    const goOn =
+      last.end === undefined ? [] : [`Use --event ${last.end.id} for the coordinator's side.`];
     const lines = last.parts.map((part) => partInWords(part, last, this.story, context));
     return {
-      title: count === 1 ? 'Of each replica:' : `Attempt ${count}, the last:`,
+      title:
+        count === 1 ? 'Replica responses:' : `Replica responses in the last attempt (${count}):`,
       lines: [...lines, ...goOn],
     };
   }

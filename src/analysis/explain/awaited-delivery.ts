@@ -9,6 +9,7 @@ import { endInWords, hintSign } from './hint-words';
 import type { KeptHint } from './kept-hints';
 import { FollowedMessages } from './messages';
 import { stateInWords } from './node-state';
+import { durationOf, eventTimeOf, timeOf } from './times';
 import { operationOf, quoted } from './words';
 import type { Told } from './write-versions';
 
@@ -38,19 +39,19 @@ export class AwaitedDelivery implements Explainer {
 
   awaited(context: Context): Awaited {
     const { hint, event } = this;
-    const { node, home, time, id } = hint;
+    const { node, home, time } = hint;
     const all = [...this.copies.all.values()];
     const isOver = event.kind !== 'hinted';
-    const since = isOver ? [`${node} kept it at tick ${time} (event ${id}).`] : [];
+    const since = isOver ? [`${node} stored the hint at ${eventTimeOf(hint, context)}.`] : [];
     return {
       why: this.reason(context),
       parts: [
         {
-          title: 'The hint:',
+          title: 'Hinted handoff:',
           lines: [
             ...this.writeInWords(),
             ...since,
-            ...(isOver ? [this.copiesInWords(context)] : [`${node} ${endInWords(hint)}.`]),
+            ...(isOver ? [this.copiesInWords(context)] : [`${node} ${endInWords(hint, context)}.`]),
           ],
         },
       ],
@@ -66,28 +67,28 @@ export class AwaitedDelivery implements Explainer {
   private reason({ scenario }: Context): string {
     const { home, time, version } = this.hint;
     const { graceTicks = Infinity } = scenario.cluster.store ?? {};
-    if (this.event.kind === 'hintDelivered') return `because ${home} said that it has it`;
+    if (this.event.kind === 'hintDelivered') return `${home} acknowledged the write.`;
     if (this.event.kind !== 'hintExpired') return '';
-    if (version.timestamp + graceTicks > this.event.time) return `because ${home} left the ring`;
-    return `because hints are kept for as long as tombstones, ${graceTicks} ticks from the write on, and ${home} had not said since tick ${time} that it has it`;
+    if (version.timestamp + graceTicks > this.event.time) return `${home} had left the ring.`;
+    return `Hints expire with the tombstone grace period, ${durationOf(graceTicks, scenario)} after the write, and ${home} had not acknowledged this one since it was stored at ${timeOf(time, scenario)}.`;
   }
 
   private writeInWords(): string[] {
     const { write } = this;
     if (write === undefined) return [];
-    const value = write.operation === 'delete' ? '' : ` to ${quoted(write.value)}`;
-    const client = write.client === 0 ? '' : ` of client ${write.client}`;
-    return [`It is of the ${operationOf(write)}${client}${value}.`];
+    const value = write.operation === 'delete' ? '' : ` with value ${quoted(write.value)}`;
+    const owner = write.client === 0 ? 'the' : `client ${write.client}'s`;
+    return [`The hint carries ${owner} ${operationOf(write)}${value}.`];
   }
 
   private copiesInWords(context: Context): string {
     const { node, home, time } = this.hint;
     const all = [...this.copies.all.values()];
     if (all.length === 0) {
-      const rule = 'a hint is given to whom its keeper believes to be there';
-      return `${node} sent ${home} no copy in that time: ${rule}. ${stateInWords(home, context, time)}`;
+      const rule = 'hints are sent only to nodes that are believed to be up';
+      return `${node} never tried to deliver it: ${rule}. ${stateInWords(home, context, time)}`;
     }
     const copies = all.length === 1 ? 'a copy' : `${all.length} copies`;
-    return `${node} sent ${home} ${copies} since then: ${fatesInWords(all, context)}.`;
+    return `${node} then sent ${copies} to ${home}: ${fatesInWords(all, context)}.`;
   }
 }

@@ -24,12 +24,9 @@ export class AwaitedMessage implements Explainer {
     const reason = message === undefined ? '' : reasonOf(message, context);
     const isAbsent = message?.fate === 'nobody there';
     return {
-      why:
-        isAbsent || reason === ''
-          ? ''
-          : `because ${reason}${message?.fate === 'cut' ? ' cuts it off' : ''}`,
+      why: isAbsent || reason === '' ? '' : `Cause: ${reason}.`,
       parts: isAbsent
-        ? [{ title: 'The receiver:', lines: [stateInWords(to, context, message.sentAt)] }]
+        ? [{ title: 'The receiver was down:', lines: [stateInWords(to, context, message.sentAt)] }]
         : [],
       marks: [...marksOf(all, { arrived: 3, failed: 4 }), ...blameOf(all, context)],
       nodes: [node, to],

@@ -18,6 +18,7 @@ import { blameOf, fatesInWords, marksOf } from './fates';
 import { type FollowedMessage, FollowedMessages } from './messages';
 import type { NewsWords } from './news-words';
 import { lastOfLife, stateInWords } from './node-state';
+import { timeOf } from './times';
 import { inWords } from './words';
 
 /** What an observer notices of a member, with its sign in a diagram; its last word in the matter. */
@@ -72,30 +73,30 @@ export class News {
     const ofMember = all.filter(({ from }) => from === member);
     const toMember = all.filter(({ to }) => to === member);
     const direct = toObserver.filter(({ from }) => from === member);
-    const span = `since tick ${since}`;
+    const span = `since ${timeOf(since, context)}`;
     const said = (some: readonly FollowedMessage[], what: string) =>
       sentence(some.length, what, fatesInWords(some, context));
     const { isFirstHand, isRefuted, limits } = this.words;
-    const noticed = this.noticed.map((event) => `${inWords(event, context.plan)}.`);
+    const noticed = this.noticed.map((event) => `${inWords(event, context)}.`);
     const lines = [
       stateInWords(member, context, since),
       stateInWords(observer, context, since),
-      ...(isRefuted ? [`${said(toMember, `sent to ${member} ${span}`)}.`] : []),
+      ...(isRefuted ? [`${said(toMember, `to ${member} ${span}`)}.`] : []),
       ...(isFirstHand
         ? []
         : [
-            `${said(toObserver, `sent to ${observer} ${span}`)}${this.newsless(toObserver)}.`,
-            `${said(ofMember, `sent by ${member} ${span}`)}.`,
+            `${said(toObserver, `to ${observer} ${span}`)}.${this.newsless(toObserver)}`,
+            `${said(ofMember, `by ${member} ${span}`)}.`,
           ]),
-      `${said(direct, `sent by ${member} to ${observer} itself${isFirstHand ? ` ${span}` : ''}`)}.`,
+      `${said(direct, `directly from ${member} to ${observer}${isFirstHand ? ` ${span}` : ''}`)}.`,
       ...noticed,
       ...(limits === '' ? [] : [limits]),
       ...(this.messages.leftOut > 0
-        ? [`${this.messages.leftOut} more messages are not counted.`]
+        ? [`${this.messages.leftOut} further messages were not tracked.`]
         : []),
     ];
     return {
-      parts: [{ title: 'What it was waiting for:', lines }],
+      parts: [{ title: 'Failure detection:', lines }],
       marks: [
         ...marksOfNotices(this.noticed),
         ...marksOfNews(all, direct, context),
@@ -122,7 +123,9 @@ export class News {
 
   private newsless(messages: readonly FollowedMessage[]): string {
     if (!messages.some(({ fate }) => fate === 'arrived')) return '';
-    return this.words.isRefuted ? ', and none refuted it' : `, without news of ${this.member}`;
+    return this.words.isRefuted
+      ? ' None carried a refutation.'
+      : ` None carried a newer heartbeat for ${this.member}.`;
   }
 
   private onNotice(event: EventView): void {
@@ -152,7 +155,8 @@ export class AwaitedNews implements Explainer {
 
   awaited(context: Context): Awaited {
     const { since } = this.news;
-    const why = `because it had heard nothing new of ${this.event.member} since tick ${since}`;
+    const { node, member } = this.event;
+    const why = `${node} had seen no new heartbeat from ${member} since ${timeOf(since, context)}.`;
     return { why, ...this.news.told(context) };
   }
 }
@@ -180,8 +184,8 @@ function marksOfNotices(noticed: readonly SimulationEvent[]): Mark[] {
 }
 
 function sentence(count: number, what: string, fates: string): string {
-  if (count === 0) return `No message was ${what}`;
-  return `Of ${count} message${count === 1 ? '' : 's'} ${what}, ${fates}`;
+  if (count === 0) return `No messages were sent ${what}`;
+  return `${count} message${count === 1 ? ' was' : 's were'} sent ${what}: ${fates}`;
 }
 
 /** Those who sent the most, first. */

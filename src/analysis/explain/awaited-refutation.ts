@@ -11,6 +11,7 @@ import type { Awaited, Explainer, Mark, Part, Context } from './explained';
 import { marksOf } from './fates';
 import type { NewsWords } from './news-words';
 import { type Accusation, Suspicions } from './suspicions';
+import { durationOf } from './times';
 import { inWords } from './words';
 
 export class AwaitedRefutation implements Explainer {
@@ -52,7 +53,9 @@ export class AwaitedRefutation implements Explainer {
     const { member } = this.event;
     const own = teller === undefined;
     return {
-      why: own ? `because ${member} did not answer its probe` : `because ${teller} told it so`,
+      why: own
+        ? `${member} did not answer its probe in time.`
+        : `It learned of the suspicion from ${teller}.`,
       parts: partsOf(own ? suspicions.own : suspicions.first, own, member, context),
       ...drawn(own ? suspicions.own : suspicions.first),
     };
@@ -71,11 +74,11 @@ export class AwaitedRefutation implements Explainer {
       ...told.parts.flatMap((part) => part.lines),
     ];
     const ticks = event.time - (own?.event.time ?? event.time);
-    const inTime = `because it heard no refutation in the ${ticks} ticks for which it suspected it`;
+    const inTime = `No refutation reached ${event.node} during the ${durationOf(ticks, context)} that it suspected ${event.member}.`;
     return {
-      why: teller === undefined ? inTime : `because ${teller} told it so`,
+      why: teller === undefined ? inTime : `It learned of the removal from ${teller}.`,
       parts: [
-        { title: 'What it was waiting for:', lines },
+        { title: 'Failure detection:', lines },
         ...partsOf(accusation, accusation === own, event.member, context),
       ],
       marks: [...drawing.marks, ...told.marks.filter(({ weight }) => weight > 1)],
@@ -83,23 +86,26 @@ export class AwaitedRefutation implements Explainer {
     };
   }
 
-  private suspicionInWords(own: Accusation | undefined, { plan }: Context): string[] {
-    if (own === undefined) return [`${this.event.node} had not suspected it before.`];
+  private suspicionInWords(own: Accusation | undefined, context: Context): string[] {
+    if (own === undefined)
+      return [`${this.event.node} had not suspected ${this.event.member} before.`];
     const how =
-      own.teller === undefined ? 'after a probe of its own' : `because ${own.teller} told it so`;
-    return [`${inWords(own.event, plan)}, ${how}.`];
+      own.teller === undefined
+        ? 'after its own probe failed'
+        : `based on gossip from ${own.teller}`;
+    return [`${inWords(own.event, context)}, ${how}.`];
   }
 
-  private removalInWords({ plan }: Context): string[] {
+  private removalInWords(context: Context): string[] {
     const { firstRemoval } = this.suspicions;
     if (firstRemoval === undefined) return [];
-    return [`${inWords(firstRemoval, plan)}, the first node to remove it.`];
+    return [`${inWords(firstRemoval, context)} and was the first node to do so.`];
   }
 
-  private refutationsInWords(own: Accusation | undefined, { plan }: Context): string[] {
+  private refutationsInWords(own: Accusation | undefined, context: Context): string[] {
     const { refutations } = this.suspicions;
     if (refutations.length > 0) {
-      return refutations.map((event) => `${inWords(event, plan)}, which had refuted it.`);
+      return refutations.map((event) => `${inWords(event, context)}, after a refutation.`);
     }
     return own === undefined
       ? []
@@ -119,9 +125,9 @@ export function partsOf(
   const found = isOwn
     ? []
     : [
-        `${inWords(event, context.plan)}, after a probe of its own; no suspicion still in force is older.`,
+        `${inWords(event, context)}, after its own probe failed. This is the oldest unrefuted suspicion.`,
       ];
-  const title = isOwn ? 'The probe:' : 'The node that found out by itself:';
+  const title = isOwn ? 'Failed probe:' : 'Origin of the suspicion:';
   return [{ title, lines: [...found, ...probe.lines(member, context)] }];
 }
 

@@ -33,20 +33,17 @@ export class AwaitedReplies implements Explainer {
     const parts = attempt?.parts ?? [];
     const others = story.attempts.filter((other) => other !== attempt);
     return {
-      why:
-        attempt === undefined
-          ? ''
-          : `because ${reasonOfAttempt(attempt, event.outcome, story, context)}`,
+      why: attempt === undefined ? '' : reasonOfAttempt(attempt, event.outcome, story, context),
       parts: [
         {
-          title: 'What it was waiting for:',
+          title: 'Replica responses:',
           lines: parts.map((part) => partInWords(part, attempt!, story, context)),
         },
         {
-          title: 'Its other coordinators:',
+          title: 'Other attempts:',
           lines: others.map((other) => attemptInWords(other, context)),
         },
-        hintsPart(story.hints()),
+        hintsPart(story.hints(), context),
       ],
       marks: marksOfStory(story, context),
       nodes: [event.node, ...parts.map(({ request }) => request.to)],

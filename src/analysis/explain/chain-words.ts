@@ -1,7 +1,7 @@
 /** A chain of causes in words: what says the same again and again is said once. */
 
-import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
+import { type TimedPlan, timeOf } from './times';
 import { byStep, whatHappened } from './words';
 
 /** Lines that are shown nearest to the event, and of the beginning. */
@@ -17,8 +17,6 @@ export interface ChainStep {
   readonly count: number;
 }
 
-type Plan = Pick<RunRecord['plan'], 'faults'>;
-
 /**
  * @param chain ids, the event first
  * @param causes the events by id, where they were kept
@@ -26,11 +24,11 @@ type Plan = Pick<RunRecord['plan'], 'faults'>;
 export function chainInWords(
   chain: readonly number[],
   causes: ReadonlyMap<number, SimulationEvent>,
-  plan: Plan,
+  plan: TimedPlan,
 ): string[] {
   const events = chain.map((id) => causes.get(id)).filter((event) => event !== undefined);
   const steps = chainSteps(events, plan).map(({ event, text, count }) => {
-    return { text: place(event) + text, count };
+    return { text: place(event, plan) + text, count };
   });
   const unknown = chain.length - events.length;
   const shown = steps.length <= NEAREST + FIRST + 1 && unknown === 0;
@@ -40,12 +38,12 @@ export function chainInWords(
   const ends = [...nearest, ...first];
   const told = ends.reduce((sum, { count }) => sum + count, 0);
   const texts = ends.map(({ text }) => text);
-  texts.splice(nearest.length, 0, `... and ${chain.length - told} causes between`);
+  texts.splice(nearest.length, 0, `... ${chain.length - told} events omitted`);
   return texts;
 }
 
 /** @param events each the cause of the one before it */
-export function chainSteps(events: readonly SimulationEvent[], plan: Plan): ChainStep[] {
+export function chainSteps(events: readonly SimulationEvent[], plan: TimedPlan): ChainStep[] {
   const steps: ChainStep[] = [];
   for (let i = 0; i < events.length;) {
     const step =
@@ -60,19 +58,23 @@ export function chainSteps(events: readonly SimulationEvent[], plan: Plan): Chai
 function messageStep(
   events: readonly SimulationEvent[],
   i: number,
-  plan: Plan,
+  plan: TimedPlan,
 ): ChainStep | undefined {
   const event = events[i]!;
   const sent = events[i + 1];
   if (sent?.kind !== 'sent' || event.kind === 'sent') return undefined;
-  return { event, text: `${whatHappened(event, plan)}, sent at tick ${sent.time}`, count: 2 };
+  return {
+    event,
+    text: `${whatHappened(event, plan)}, sent at ${timeOf(sent.time, plan)}`,
+    count: 2,
+  };
 }
 
 /** A timer that each time set itself anew. */
 function timerStep(
   events: readonly SimulationEvent[],
   i: number,
-  plan: Plan,
+  plan: TimedPlan,
 ): ChainStep | undefined {
   const event = events[i]!;
   if (event.kind !== 'timer') return undefined;
@@ -82,20 +84,17 @@ function timerStep(
     if (cause.kind !== 'timer' || cause.node !== event.node || cause.timer !== event.timer) break;
   }
   const count = end - i;
-  const since =
-    count === 1
-      ? ''
-      : `, as ${count === 2 ? 'once' : `${count - 1} times`} before, from tick ${events[end - 1]!.time} on`;
+  const since = count === 1 ? '' : ` (${count} times since ${timeOf(events[end - 1]!.time, plan)})`;
   return { event, text: `${whatHappened(event, plan)}${since}`, count };
 }
 
-function plainStep(event: SimulationEvent, plan: Plan): ChainStep {
+function plainStep(event: SimulationEvent, plan: TimedPlan): ChainStep {
   return { event, text: `${whatHappened(event, plan)}${byStep(event, plan)}`, count: 1 };
 }
 
-const TICK_WIDTH = 7;
-const ID_WIDTH = 9;
+const TIME_WIDTH = 10;
+const ID_WIDTH = 6;
 
-function place({ time, id }: SimulationEvent): string {
-  return `tick ${String(time).padEnd(TICK_WIDTH)} event ${String(id).padEnd(ID_WIDTH)} `;
+function place({ time, id }: SimulationEvent, plan: TimedPlan): string {
+  return `${timeOf(time, plan).padEnd(TIME_WIDTH)} event ${String(id).padEnd(ID_WIDTH)} `;
 }

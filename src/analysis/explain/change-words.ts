@@ -4,20 +4,22 @@ import type { ResolvedFault, Target } from '../../scenario/fault-plan';
 import { nodeName } from '../../node/address';
 import type { Delay } from '../../simulation/delay';
 import type { LinkSettings } from '../../simulation/links';
+import { ticksInWords } from '../../scenario/time-words';
 import { filterInWords } from '../../simulation/message-filter';
 import { listed } from './listed';
 import { nodesIn } from './steps';
 
 /** `n1 to n3 loses 30 %`; empty for a step that changes none of these. */
-export function changeInWords(step: ResolvedFault): string {
+export function changeInWords(step: ResolvedFault, tickMicros?: number): string {
+  const duration: DurationFormatter = (ticks) => ticksInWords(ticks, tickMicros);
   if ('partition' in step) return partitionInWords(step.partition, step.oneWay === true);
   if ('link' in step) {
     const { link, from, to } = step;
-    return `${endInWords(from)} to ${endInWords(to)} ${linkInWords(link)}${filterInWords(step, listed)}`;
+    return `${linkInWords(link, duration)} from ${endInWords(from)} to ${endInWords(to)}${filterInWords(step, listed)}`;
   }
-  if ('heal' in step) return `step ${JSON.stringify(step.heal)} is undone`;
-  if ('clock' in step) return `the clock of ${endInWords(step.clock)} ${clockInWords(step)}`;
-  if ('disk' in step) return `the disk of ${endInWords(step.disk)} ${diskInWords(step)}`;
+  if ('heal' in step) return `step ${JSON.stringify(step.heal)} healed`;
+  if ('clock' in step) return `clock on ${endInWords(step.clock)} ${clockInWords(step, duration)}`;
+  if ('disk' in step) return `disk on ${endInWords(step.disk)} ${diskInWords(step, duration)}`;
   if ('backup' in step) return `backup of ${endInWords(step.backup)} taken`;
   if ('restore' in step) return `${endInWords(step.restore)} restored from backup`;
   if ('clone' in step) return `clone of ${endInWords(step.clone)} started`;
@@ -25,85 +27,86 @@ export function changeInWords(step: ResolvedFault): string {
   return '';
 }
 
+type DurationFormatter = (ticks: number) => string;
+
 function partitionInWords(groups: readonly Target[], oneWay: boolean): string {
   const sides = groups.map((group) => nodesIn(group).map(nodeName).join(' '));
-  if (!oneWay) return `${sides.join(' | ')} are cut off from each other`;
-  return `${sides[0] ?? ''} cannot send to ${sides.slice(1).join(' ')}`;
+  if (!oneWay) return `network partition ${sides.join(' | ')}`;
+  return `one-way partition from ${sides[0] ?? ''} to ${sides.slice(1).join(' ')}`;
 }
 
 function endInWords(target: Target | undefined): string {
-  if (target === undefined) return 'every node';
+  if (target === undefined) return 'all nodes';
   const nodes = nodesIn(target);
   return nodes.length === 0 ? 'no node' : listed(nodes.map(nodeName));
 }
 
-function linkInWords({
-  cut,
-  hold,
-  loss,
-  delay,
-  duplicate,
-  reorder,
-  capacity,
-}: Partial<LinkSettings>): string {
+function linkInWords(link: Partial<LinkSettings>, duration: DurationFormatter): string {
+  const { cut, hold, loss, delay, duplicate, reorder, capacity } = link;
   return listed([
-    ...(cut === undefined ? [] : [cut ? 'is cut' : 'is not cut']),
-    ...(hold === undefined ? [] : [hold ? 'is held' : 'is not held']),
-    ...(loss === undefined ? [] : [`loses ${percent(loss)}`]),
-    ...(delay === undefined ? [] : [`takes ${delayInWords(delay)}`]),
-    ...(duplicate === undefined ? [] : [`doubles ${percent(duplicate)}`]),
-    ...(reorder === undefined ? [] : [`reorders ${percent(reorder)}`]),
-    ...(capacity === undefined ? [] : [`has room for ${capacity} at once`]),
+    ...(cut === undefined ? [] : [cut ? 'link cut' : 'link restored']),
+    ...(hold === undefined ? [] : [hold ? 'messages held' : 'messages released']),
+    ...(loss === undefined ? [] : [`${percent(loss)} loss`]),
+    ...(delay === undefined ? [] : [delayInWords(delay, duration)]),
+    ...(duplicate === undefined ? [] : [`${percent(duplicate)} duplication`]),
+    ...(reorder === undefined ? [] : [`${percent(reorder)} reordering`]),
+    ...(capacity === undefined ? [] : [`in-flight limit of ${capacity}`]),
   ]);
 }
 
-function delayInWords(delay: Delay): string {
+function delayInWords(delay: Delay, duration: DurationFormatter): string {
   switch (delay.distribution) {
     case 'constant':
-      return ticks(delay.ticks);
+      return `latency of ${duration(delay.ticks)}`;
     case 'uniform':
-      return `${delay.minTicks} to ${ticks(delay.maxTicks)}`;
+      return `latency of ${duration(delay.minTicks)} to ${duration(delay.maxTicks)}`;
     case 'exponential':
-      return `${delay.floorTicks} ticks or more, ${delay.meanTicks} on average`;
+      return `latency of at least ${duration(delay.floorTicks)} (mean ${duration(delay.meanTicks)})`;
     case 'tail': {
       const { minTicks, maxTicks, slowShare, slowTicks } = delay;
-      return `${minTicks} to ${ticks(maxTicks)}, ${percent(slowShare)} of it ${slowTicks}`;
+      return `latency of ${duration(minTicks)} to ${duration(maxTicks)} (${duration(slowTicks)} for ${percent(slowShare)} of messages)`;
     }
   }
 }
 
-function clockInWords({ driftPpm, stepTicks }: Extract<ResolvedFault, { clock: Target }>): string {
+function clockInWords(
+  { driftPpm, stepTicks }: Extract<ResolvedFault, { clock: Target }>,
+  duration: DurationFormatter,
+): string {
   const drift =
     driftPpm === undefined
       ? []
       : [
           driftPpm === 0
-            ? 'runs true'
+            ? 'has no drift'
             : `runs ${percent(Math.abs(driftPpm) / 1e6)} ${driftPpm > 0 ? 'fast' : 'slow'}`,
         ];
   const step =
     stepTicks === undefined
       ? []
-      : [`was set ${ticks(Math.abs(stepTicks))} ${stepTicks < 0 ? 'back' : 'ahead'}`];
+      : [`was set ${duration(Math.abs(stepTicks))} ${stepTicks < 0 ? 'back' : 'ahead'}`];
   return listed([...drift, ...step]);
 }
 
-function diskInWords(step: Extract<ResolvedFault, { disk: Target }>): string {
+function diskInWords(
+  step: Extract<ResolvedFault, { disk: Target }>,
+  duration: DurationFormatter,
+): string {
   const { slowTicks, slowSyncTicks, fails, full, rot } = step;
   return listed([
-    ...(slowTicks === undefined ? [] : [`takes ${ticks(slowTicks)} longer`]),
-    ...(slowSyncTicks === undefined ? [] : [`takes ${ticks(slowSyncTicks)} longer to sync`]),
-    ...(fails === undefined ? [] : [fails.length === 0 ? 'works' : `fails to ${listed(fails)}`]),
+    ...(slowTicks === undefined ? [] : [`has ${duration(slowTicks)} of extra latency`]),
+    ...(slowSyncTicks === undefined
+      ? []
+      : [`has ${duration(slowSyncTicks)} of extra fsync latency`]),
+    ...(fails === undefined
+      ? []
+      : [fails.length === 0 ? 'no longer fails' : `fails to ${listed(fails)}`]),
     ...(full === undefined ? [] : [full ? 'is full' : 'is not full']),
-    ...(rot === undefined ? [] : [`has a flipped bit in its ${rot}`]),
+    ...(rot === undefined ? [] : [`has a flipped bit in its ${rot === 'log' ? 'WAL' : rot}`]),
   ]);
 }
 
 /** `30 %`, to six digits. */
 export function percent(share: number): string {
-  return `${Number((100 * share).toPrecision(6))} %`;
-}
-
-function ticks(count: number): string {
-  return `${count} tick${count === 1 ? '' : 's'}`;
+  return `${Number((100 * share).toPrecision(6))}%`;
 }

@@ -1,9 +1,9 @@
 /** Where two runs part and what came of it, in a screenful. */
 
-import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
 import { onOneLine } from '../../scenario/input-error';
 import type { Consequences, Side } from './consequences';
+import { type TimedPlan, timeOf } from './times';
 import { byStep, whatHappened } from './words';
 import { clipped, wrapped } from './wrapped';
 
@@ -18,7 +18,7 @@ export interface SideSeen {
   readonly event: SimulationEvent | undefined;
   /** Its causes in words, the nearest first. */
   readonly chain: readonly string[];
-  readonly plan: Pick<RunRecord['plan'], 'faults'>;
+  readonly plan: TimedPlan;
 }
 
 /** Lines under a title, of which as many are shown as there is room for. */
@@ -43,22 +43,24 @@ export function comparison(
   const head = [
     ...shortened(title),
     '',
-    `The first event that differs is number ${id}:`,
+    `The runs diverge at event ${id}:`,
     happened('A', a),
     happened('B', b),
-    ...(isAlike(a, b) ? ['  (with other content, or another cause)'] : []),
+    ...(isAlike(a, b) ? ['  (the events differ in their payload or their cause)'] : []),
   ];
-  const counts = consequences.counts().map(([kind, x, y]) => `${kind} ${x} and ${y}`);
+  const counts = consequences.counts().map(([kind, x, y]) => `${kind} ${x} vs ${y}`);
   const middle = [
-    ...(counts.length === 0 ? [] : shortened(`From there on, A and B: ${counts.join(', ')}`)),
+    ...(counts.length === 0
+      ? []
+      : shortened(`Event counts from there on, A vs B: ${counts.join(', ')}`)),
     ...(consequences.leftOut > 0 ? [`${consequences.leftOut} outcomes were not compared.`] : []),
   ];
   const only = [
-    { title: 'Only in A, or there more often:', lines: onlyIn('a', sides, consequences) },
-    { title: 'Only in B, or there more often:', lines: onlyIn('b', sides, consequences) },
+    { title: 'Only in A, or more often in A:', lines: onlyIn('a', sides, consequences) },
+    { title: 'Only in B, or more often in B:', lines: onlyIn('b', sides, consequences) },
   ].filter(({ lines }) => lines.length > 0);
   const isNothing = counts.length === 0 && only.length === 0;
-  if (isNothing) middle.push('Both came to the same outcomes.');
+  if (isNothing) middle.push('Both runs had the same outcomes.');
   const before = causesOf(a, b);
   const lists = [...before, ...only, ...verdictsOf(checks)];
   const fixed = head.length + middle.length + lists.length + 2;
@@ -73,17 +75,16 @@ export function comparison(
   ];
 }
 
-/** The list of checks that came out differently, if there is any. */
 function verdictsOf(checks: readonly string[]): List[] {
   if (checks.length === 0) return [];
   const lines = checks.map((line) => clipped(onOneLine(`  ${line}`), ''));
-  return [{ title: 'Checks that come out differently:', lines }];
+  return [{ title: 'Checks with different results:', lines }];
 }
 
 function happened(name: string, { event, plan }: SideSeen): string {
-  if (event === undefined) return `  ${name}: the run was over`;
+  if (event === undefined) return `  ${name}: the run had ended`;
   const what = `  ${name}: ${whatHappened(event, plan)}`;
-  return clipped(onOneLine(what), ` at tick ${event.time}${byStep(event, plan)}`);
+  return clipped(onOneLine(what), ` at ${timeOf(event.time, plan)}${byStep(event, plan)}`);
 }
 
 /** The same in words, whatever it is that differs. */
@@ -94,11 +95,11 @@ function isAlike(a: SideSeen, b: SideSeen): boolean {
 
 function causesOf(a: SideSeen, b: SideSeen): List[] {
   const list = (title: string, { chain }: SideSeen): List => {
-    const lines = chain.length === 0 ? ['none: the scenario itself'] : chain;
+    const lines = chain.length === 0 ? ['none: scheduled by the scenario'] : chain;
     return { title, lines: lines.map((line) => clipped(onOneLine(`  ${line}`), '')) };
   };
-  if (a.chain.join() === b.chain.join()) return [list('Its causes, the same in both:', a)];
-  return [list('Its causes in A:', a), list('Its causes in B:', b)];
+  if (a.chain.join() === b.chain.join()) return [list('Causal chain in both runs:', a)];
+  return [list('Causal chain in A:', a), list('Causal chain in B:', b)];
 }
 
 function onlyIn(
@@ -108,7 +109,7 @@ function onlyIn(
 ): string[] {
   const { plan } = sides[side];
   return consequences.only(side).map((event) => {
-    const end = ` at tick ${event.time} (event ${event.id}${byStep(event, plan)})`;
+    const end = ` at ${timeOf(event.time, plan)} (event ${event.id}${byStep(event, plan)})`;
     return clipped(onOneLine(`  ${whatHappened(event, plan)}`), onOneLine(end));
   });
 }

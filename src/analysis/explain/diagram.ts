@@ -2,46 +2,52 @@
 
 import { cropped } from './cropped';
 import type { Drawing, Mark } from './explained';
+import { timeOf } from './times';
 import { WIDTH } from './wrapped';
 
 /** Lines that a diagram has at most. */
 const LINES_MAX = 25;
 const CELL_MAX = 14;
-const TICK_WIDTH = 8;
+const TIME_WIDTH_MIN = 8;
 
 /** What the signs mean, by their first character. */
 const SIGNS: Readonly<Record<string, string>> = {
-  '<': '<3 came from n3',
+  '<': '<3 received from n3',
   '>': '>3 sent to n3',
-  x: 'x3 to n3, lost',
-  '/': '/3 to n3, cut off',
-  '!': '!3 to n3, dropped',
+  x: 'x3 message to n3 lost',
+  '/': '/3 message to n3 blocked',
+  '!': '!3 message to n3 dropped',
   '-': '-3 removed n3',
-  '?': '?3 suspects n3',
+  '?': '?3 suspected n3',
   '+': '+3 added n3',
-  '=': '=ok what the client was told',
+  '=': '=ok result returned to the client',
   '~': '~3 hint for n3',
-  '*': '* timer',
+  '*': '* timer fired',
 };
 /** Ends a cell that had no room for all. */
 const MORE = ' ..';
 
-export function diagram({ nodes, marks, stateAt }: Drawing): string[] {
+export function diagram(drawing: Drawing): string[] {
+  const { nodes, marks, stateAt, tickMicros } = drawing;
   const {
     nodes: columns,
     marks: shown,
     ticks: chosen,
   } = cropped({ nodes, marks }, (all) => LINES_MAX - 1 - legendOf(all, true, all.length).length);
-  const width = Math.min(CELL_MAX, Math.floor((WIDTH - TICK_WIDTH) / columns.length));
+  const isTimed = tickMicros !== undefined;
+  const labels = chosen.map((tick) => (isTimed ? timeOf(tick, drawing) : String(tick)));
+  const timeWidth = Math.max(TIME_WIDTH_MIN, ...labels.map((label) => label.length + 2));
+  const width = Math.min(CELL_MAX, Math.floor((WIDTH - timeWidth) / columns.length));
   const cells = (tick: number) =>
     columns.map((node) => {
       const here = shown.filter((mark) => mark.time === tick && mark.node === node);
       return here.length === 0 ? stateAt(node, tick) : cellOf(here, width - 1);
     });
-  const rows = chosen.map((tick) => ({ tick, cells: cells(tick) }));
-  const lines = [{ tick: 'tick', cells: columns }, ...rows].map(({ tick, cells }) => {
+  const rows = chosen.map((tick, i) => ({ label: labels[i]!, cells: cells(tick) }));
+  const header = { label: isTimed ? 'time' : 'tick', cells: columns };
+  const lines = [header, ...rows].map(({ label, cells }) => {
     const padded = cells.map((cell) => cell.padEnd(width)).join('');
-    return `${String(tick).padEnd(TICK_WIDTH)}${padded}`.trimEnd();
+    return `${label.padEnd(timeWidth)}${padded}`.trimEnd();
   });
   const drawn = shown.filter(({ time }) => chosen.includes(time));
   const isCut = rows.some((row) => row.cells.some((cell) => cell.endsWith(MORE)));
@@ -67,8 +73,8 @@ function legendOf(marks: readonly Mark[], isCut: boolean, leftOut: number): stri
   const used = Object.keys(SIGNS).filter((sign) => marks.some(({ text }) => text.startsWith(sign)));
   const parts = [
     ...used.map((sign) => SIGNS[sign]!),
-    ...(isCut ? ['.. and more'] : []),
-    ...(leftOut > 0 ? [`${leftOut} ticks left out`] : []),
+    ...(isCut ? ['.. more events'] : []),
+    ...(leftOut > 0 ? [`${leftOut} row${leftOut === 1 ? '' : 's'} omitted`] : []),
   ];
   const lines: string[] = [];
   for (const part of parts) {

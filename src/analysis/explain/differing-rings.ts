@@ -6,6 +6,7 @@ import type { Mark, Part, Context } from './explained';
 import { listed } from './listed';
 import type { Attempt } from './operation-story';
 import { RingsOfNodes } from './rings-of-nodes';
+import { eventTimeOf, timeOf } from './times';
 
 /** An operation, `read`, with how it was asked for. */
 export type Asked = readonly [operation: string, attempt: Attempt];
@@ -22,7 +23,7 @@ export class DifferingRings {
     const lines = areOfOtherRings(asked, context)
       ? asked.map(([operation, attempt]) => this.askedInWords(operation, attempt, context))
       : [];
-    return { title: 'The rings that coordinators used:', lines };
+    return { title: 'The coordinators used different rings:', lines };
   }
 
   /** When the coordinators of such operations came to go by their rings. */
@@ -38,12 +39,13 @@ export class DifferingRings {
 
   private askedInWords(operation: string, attempt: Attempt, { scenario }: Context): string {
     const { coordinator, time } = attempt;
-    const asked = `${coordinator} asked ${listed(askedIn(attempt))} for the ${operation} at tick ${time}`;
-    if (scenario.cluster.ring.policy === 'auto') return `${asked}, by the ring of its own view.`;
+    const asked = `${coordinator} sent the ${operation} to ${listed(askedIn(attempt))} at ${timeOf(time, scenario)}`;
+    if (scenario.cluster.ring.policy === 'auto')
+      return `${asked}, using the ring derived from its own membership view.`;
     const change = this.changeBefore(attempt);
-    if (change === undefined) return `${asked}, by the initial ring.`;
-    const since = `in use since tick ${change.time} (event ${change.id})`;
-    return `${asked}, by epoch ${change.epoch} of the ring, ${since}: ${ownersInWords(change)}.`;
+    if (change === undefined) return `${asked}, using the initial ring.`;
+    const adopted = `which it adopted at ${eventTimeOf(change, scenario)}`;
+    return `${asked}, using ring epoch ${change.epoch}, ${adopted}. That ring has ${ownersInWords(change)}.`;
   }
 
   /** Undefined if it used the initial ring, or that of its view. */
@@ -62,8 +64,8 @@ function askedIn({ parts }: Attempt): string[] {
 }
 
 function ownersInWords({ added, taken, moving }: RingChangedEvent): string {
-  const more = added.length === 0 ? '' : ` and ${listed(added)}`;
-  const less = taken.length === 0 ? '' : ` without ${listed(taken)}`;
+  const more = added.length === 0 ? '' : ` plus ${listed(added)}`;
+  const less = taken.length === 0 ? '' : ` minus ${listed(taken)}`;
   const [first] = moving;
   const under = first === undefined ? '' : `; ${first} is being added or removed`;
   return `the initial owners${less}${more}${under}`;

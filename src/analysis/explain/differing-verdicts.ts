@@ -6,9 +6,9 @@ import type { Verdict } from '../../history/verdict';
 type Finished = ReturnType<RunChecks['finish']>;
 
 const WORDS: Readonly<Record<Verdict['verdict'], string>> = {
-  pass: 'holds',
-  fail: 'fails',
-  unknown: 'is open',
+  pass: 'passed',
+  fail: 'failed',
+  unknown: 'was undecided',
 };
 
 /** A line for each: `viewsAgree holds in A, fails in B: n3 does not see n4`. */
@@ -25,7 +25,7 @@ export function differingVerdicts(a: Finished, b: Finished): string[] {
 }
 
 function wordOf(verdict: Verdict | undefined): string {
-  return verdict === undefined ? 'is not asked' : WORDS[verdict.verdict];
+  return verdict === undefined ? 'was not run' : WORDS[verdict.verdict];
 }
 
 /** Those of the scenario and, where it names none such, those of every run; of one check the n-th under `check n`. */

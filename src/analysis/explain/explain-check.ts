@@ -96,8 +96,7 @@ function* toldOf(
   ];
   if (others.length === 0) return { ...found, lines };
   const which = others.length === 1 ? 'event' : 'events';
-  const each = others.length === 1 ? 'it' : 'each';
-  const said = `See also ${which} ${others.join(', ')} (--event explains ${each}).`;
+  const said = `Related ${which}: ${others.join(', ')}. Use --event ID for details.`;
   return { ...found, lines: [...lines, '', ...wrapped(said)] };
 }
 
@@ -112,9 +111,9 @@ function* originLines(scenario: Scenario, read: number | undefined): Passes<read
   if (read === undefined) return [];
   const { event } = yield* firstPass(scenario, read, []);
   if (event === undefined) return [];
-  const origins = new Origins(event as Ended);
+  const origins = new Origins(event as Ended, scenario);
   yield { sinks: [origins], isEnough: () => origins.isOver };
-  return ['', 'Where they got it from:', ...origins.lines().flatMap(wrapped)];
+  return ['', 'Where each replica got its value:', ...origins.lines().flatMap(wrapped)];
 }
 
 function* unanswered(scenario: Scenario, options: CheckOptions['availability']): Passes<Told> {
@@ -122,7 +121,7 @@ function* unanswered(scenario: Scenario, options: CheckOptions['availability']):
   yield { sinks: [operations.sink], isEnough: () => false };
   const [first] = operations.first;
   const told = yield* eventTold(scenario, first?.id);
-  const all = operations.lines().map(onOneLine).flatMap(wrapped);
+  const all = operations.lines(scenario).map(onOneLine).flatMap(wrapped);
   return { ...told, lines: [...told.lines, '', ...all] };
 }
 
@@ -180,7 +179,7 @@ function* stillInView(
   const explainer = new StillInView(
     ancestry.event as LifeEvent,
     nodeName(observer),
-    newsWordsOf(scenario.cluster.membership),
+    newsWordsOf(scenario),
   );
   return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, events);
 }

@@ -1,10 +1,10 @@
 /** The parts of an explanation. */
 
-import type { RunRecord } from '../../history/run';
 import type { Scenario } from '../../scenario/scenario';
 import type { EventTrace, Watcher } from './event-trace';
 import type { ActiveChanges } from './active-changes';
 import type { FollowedMessage } from './messages';
+import type { TickLength, TimedPlan } from './times';
 
 /** An entry of the diagram. */
 export interface Mark {
@@ -20,7 +20,7 @@ export interface Mark {
 }
 
 /** What a space-time diagram is drawn of. */
-export interface Drawing {
+export interface Drawing extends TickLength {
   /** The most telling first. */
   readonly nodes: readonly string[];
   readonly marks: readonly Mark[];
@@ -61,10 +61,8 @@ export interface Awaited {
 }
 
 /** What is known of the run when an explanation is put into words. */
-export interface Context {
+export interface Context extends TimedPlan {
   readonly scenario: Scenario;
-  /** As resolved up to the event. */
-  readonly plan: RunRecord['plan'];
   readonly trace: EventTrace;
   readonly changes: ActiveChanges;
 }

@@ -39,16 +39,17 @@ export function roundsToKeep({ cluster }: Scenario): number {
  * @param kept hints of the key that the event is about, where there may be any
  */
 export function explainerFor(
-  { cluster }: Scenario,
+  scenario: Scenario,
   ancestry: Ancestry,
   kept: KeptHints | undefined,
 ): Explainer {
+  const { cluster } = scenario;
   const event = ancestry.event!;
   switch (event.kind) {
     case 'removed':
     case 'suspected': {
       const { membership } = cluster;
-      const words = newsWordsOf(membership);
+      const words = newsWordsOf(scenario);
       if (hasProbes(membership)) return new AwaitedRefutation(event, words);
       if (words.isFirstHand) return new AwaitedNews(event, 0, words);
       if (asHeartbeat(membership) === undefined) return NO_EXPLAINER;

@@ -14,7 +14,8 @@ import { hintSign } from './hint-words';
 import { columnAt, LIFE_SIGNS, livesOf } from './node-state';
 import { ActiveChanges } from './active-changes';
 import { named } from './steps';
-import { inWords } from './words';
+import { timeOf } from './times';
+import { formatHeadline } from './words';
 import { wrapped } from './wrapped';
 
 const CHANGES_SHOWN = 5;
@@ -43,16 +44,16 @@ export class Explanation {
   told(plan: RunRecord['plan']): Told {
     const { event, trace, scenario } = this;
     const changes = new ActiveChanges(plan, trace.changes);
-    const context: Context = { scenario, plan, trace, changes };
+    const { tickMicros } = scenario;
+    const context: Context = { scenario, faults: plan.faults, tickMicros, trace, changes };
     const awaited = this.explainer.awaited(context);
     const nodes = this.nodesOf(awaited);
-    const why = awaited.why === '' ? '' : `, ${awaited.why}`;
-    const title = `${inWords(event, plan)}${why}.`;
+    const title = `${formatHeadline(event, context)} ${awaited.why}`.trimEnd();
     const parts: Part[] = [
-      { title: 'Faults in force at that time:', lines: this.standingInWords(context, nodes) },
+      { title: 'Active faults:', lines: this.standingInWords(context, nodes) },
       {
-        title: 'Its causes, latest first:',
-        lines: chainInWords(trace.chain, trace.causes, plan),
+        title: 'Causal chain, latest first:',
+        lines: chainInWords(trace.chain, trace.causes, context),
       },
     ];
     const prose = [title, ...[...awaited.parts, ...parts].flatMap(titled)];
@@ -80,17 +81,20 @@ export class Explanation {
   }
 
   /** Changes in force that touch the nodes concerned; of many, the latest. */
-  private standingInWords({ changes }: Context, nodes: readonly string[]): string[] {
+  private standingInWords(context: Context, nodes: readonly string[]): string[] {
     const { event } = this;
+    const { changes, tickMicros } = context;
     const addresses = nodes.map((node) => parseAddress(node)!);
     const own = event.kind === 'changed' ? event.step : '';
     const all = changes.touching(event.id, addresses).filter(({ id }) => id !== own);
     const shown = all.slice(-CHANGES_SHOWN).map((step) => {
       const { id, time } = changes.changeOf(step)!;
-      return `${changeInWords(step)}: ${named(step)}, since tick ${time} (event ${id})`;
+      return `${changeInWords(step, tickMicros)}, since ${timeOf(time, context)} (event ${id}, ${named(step)})`;
     });
     const more = all.length - shown.length;
-    return more > 0 ? [`${more} more before`, ...shown] : shown;
+    return more > 0
+      ? [`... ${more} earlier fault${more === 1 ? '' : 's'} omitted`, ...shown]
+      : shown;
   }
 
   private drawingOf(awaited: Awaited, nodes: readonly string[], context: Context): Drawing {
@@ -108,7 +112,8 @@ export class Explanation {
       .filter(({ time }) => time >= first)
       .flatMap((event) => markOf(event, 3, this.trace.causes));
     const marks = [...ofCauses, ...ofLives, ...awaited.marks];
-    return { nodes, marks, stateAt: (node, time) => columnAt(node, context, time) };
+    const stateAt = (node: string, time: number) => columnAt(node, context, time);
+    return { nodes, marks, stateAt, tickMicros: context.tickMicros };
   }
 }
 
@@ -135,8 +140,8 @@ const SIGNS: Readonly<Record<string, string>> = {
   stored: 'disk',
   diskFailed: 'disk fails',
   storageNewer: 'too new',
-  invoked: 'asked',
-  command: 'asked',
+  invoked: 'request',
+  command: 'request',
   copied: 'copy',
   removed: '-',
   left: '-',
@@ -151,9 +156,9 @@ const SIGNS: Readonly<Record<string, string>> = {
   clockSkewed: 'skewed',
   clockRecovered: 'clock ok',
   memoryFull: 'OOM',
-  replyForgotten: 'forgot',
-  hintDelivered: 'taken',
-  hintExpired: 'over',
+  replyForgotten: 'evicted',
+  hintDelivered: 'delivered',
+  hintExpired: 'expired',
   repairing: 'repair',
   purged: 'purged',
   synced: 'compared',

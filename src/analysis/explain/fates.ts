@@ -7,6 +7,7 @@ import { listed } from './listed';
 import type { FollowedMessage } from './messages';
 import { lastOfLife, livesOf, stateInWords } from './node-state';
 import { named } from './steps';
+import { timeOf } from './times';
 import { byStep, whatHappened } from './words';
 
 /** `was lost at tick 83 (step "link at 5s": n1 to n3 loses 30 %)`; of one that did not arrive. */
@@ -16,17 +17,17 @@ export function fateInWords(message: FollowedMessage, context: Context): string 
   const because = why === '' ? '' : ` (${why})`;
   switch (fate) {
     case 'arrived':
-      return `arrived at tick ${fateAt}`;
+      return `arrived at ${timeOf(fateAt, context)}`;
     case 'under way':
       return `was still in flight${because}`;
     case 'lost':
-      return `was lost at tick ${sentAt}${because}`;
+      return `was lost at ${timeOf(sentAt, context)}${because}`;
     case 'cut':
-      return `was cut off at tick ${sentAt}${because}`;
+      return `was blocked at ${timeOf(sentAt, context)}${because}`;
     case 'nobody there':
-      return `was dropped at tick ${fateAt}: ${stateInWords(to, context, sentAt).slice(0, -1)}`;
+      return `was dropped at ${timeOf(fateAt, context)} because ${stateInWords(to, context, sentAt).slice(0, -1)}`;
     default:
-      return `was dropped at tick ${fateAt} (${why})`;
+      return `was dropped at ${timeOf(fateAt, context)} (${why})`;
   }
 }
 
@@ -50,7 +51,7 @@ export function fatesInWords(messages: readonly FollowedMessage[], context: Cont
 
 const FATE_WORDS: Readonly<Record<string, string>> = {
   lost: 'lost',
-  cut: 'cut off',
+  cut: 'blocked',
   arrived: 'arrived',
   'under way': 'still in flight',
 };
@@ -72,46 +73,46 @@ export function reasonOf(message: FollowedMessage, context: Context): string {
       return reasonOfLoss(message, context, deciding('loss'));
     case 'cut': {
       const cut = deciding('cut');
-      return cut === undefined ? '' : named(cut.step);
+      return cut === undefined ? '' : `link cut by ${named(cut.step)}`;
     }
     case 'link full': {
       const room = deciding('capacity');
       const at = room?.rule.capacity ?? scenario.network.linkCapacity ?? Infinity;
       const by = room === undefined ? 'the network' : named(room.step);
-      return `its link is full: ${by} has room for ${at} at once on a link`;
+      return `link full: ${by} sets an in-flight limit of ${at} per link`;
     }
     case 'network full':
-      return `the network has room for ${scenario.network.maxInFlight} messages at once`;
+      return `network full: the in-flight limit is ${scenario.network.maxInFlight}`;
     case 'too large':
-      return `it has more than ${scenario.network.maxMessageBytes} bytes`;
+      return `larger than the limit of ${scenario.network.maxMessageBytes} bytes`;
     case 'mailbox full':
-      return `its mailbox is full: ${message.to} is paused`;
+      return `${message.to} was paused and its mailbox was full`;
     case 'nobody there': {
       const before = livesOf(message.to, context).filter(({ time }) => time <= message.fateAt);
       const end = before.at(-1);
-      if (end === undefined) return `${message.to} was not there`;
-      return `${whatHappened(end, context.plan)}${byStep(end, context.plan)}`;
+      if (end === undefined) return `${message.to} was not running`;
+      return `${whatHappened(end, context)}${byStep(end, context)}`;
     }
     case 'unknown kind':
-      return `${message.to} does not know this kind of message`;
+      return `${message.to} does not support this message type`;
   }
 }
 
 function reasonOfLoss(
   { from, to, sentAt, order }: FollowedMessage,
-  { plan, scenario }: Context,
+  { faults, scenario }: Context,
   deciding: ReturnType<Context['changes']['ofLink']>,
 ): string {
   const isIt = (end: number, name: string) => end === parseAddress(name);
-  const step = plan.faults.find((fault) => {
+  const step = faults.find((fault) => {
     if (!('lose' in fault) || fault.at !== sentAt) return false;
     const { lose } = fault;
     return isIt(lose.from, from) && isIt(lose.to, to) && lose.order === order;
   });
-  if (step !== undefined) return `${named(step)} names it`;
+  if (step !== undefined) return `targeted by ${named(step)}`;
   const share = deciding?.rule.loss ?? scenario.network.loss?.probability ?? 0;
-  const who = deciding === undefined ? 'the network' : named(deciding.step);
-  return `${who} loses ${percent(share)}`;
+  if (deciding === undefined) return `${percent(share)} network loss`;
+  return `${percent(share)} loss set by ${named(deciding.step)}`;
 }
 
 /** What stands before the receiver of a message that did not arrive; `!` where it was dropped. */

@@ -2,33 +2,38 @@
 
 import type { Mark, Part, Context } from './explained';
 import type { HintEnd, KeptHint } from './kept-hints';
+import { eventTimeOf } from './times';
 
 /**
  * Who kept a write and what became of that.
  * @param read the end of a read after which it came too late, if it is about one
  */
-export function hintsPart(hints: readonly KeptHint[], read?: { readonly id: number }): Part {
+export function hintsPart(
+  hints: readonly KeptHint[],
+  context: Context,
+  read?: { readonly id: number },
+): Part {
   const lines = hints.map((hint) => {
-    const { node, home, time, id } = hint;
+    const { node, home } = hint;
     const isLate = read !== undefined && (hint.end?.id ?? 0) > read.id;
     const late = isLate ? ', after the read' : '';
-    const kept = `${node} kept the write as a hint for ${home} at tick ${time} (event ${id})`;
-    return `${kept}, and ${endInWords(hint)}${late}.`;
+    const stored = `${node} stored a hint for ${home} at ${eventTimeOf(hint, context)}`;
+    return `${stored} and ${endInWords(hint, context)}${late}.`;
   });
-  return { title: 'Hints for this write:', lines };
+  return { title: 'Hinted handoff:', lines };
 }
 
 /** `delivered it at tick 83 (event 281)`, after the name of its keeper. */
-export function endInWords({ end }: KeptHint): string {
+export function endInWords({ end }: KeptHint, context: Context): string {
   if (end === undefined) return 'had not delivered it by the end of the run';
-  return `${ENDS[end.how]} at tick ${end.time} (event ${end.id})`;
+  return `${ENDS[end.how]} at ${eventTimeOf(end, context)}`;
 }
 
 const ENDS: Readonly<Record<HintEnd['how'], string>> = {
   delivered: 'delivered it',
   expired: 'discarded it undelivered',
-  replaced: 'replaced it with a newer one',
-  lost: 'had lost it with all its data when it restarted',
+  replaced: 'replaced it with a newer hint',
+  lost: 'lost it by restarting with an empty disk',
 };
 
 /** What happened to hints up to the event at which the pass ends. */
@@ -48,4 +53,4 @@ export function hintSign(home: string): string {
   return `~${home.slice(1)}`;
 }
 
-const END_SIGNS = { delivered: 'taken', expired: 'over', replaced: 'newer' };
+const END_SIGNS = { delivered: 'delivered', expired: 'expired', replaced: 'replaced' };

@@ -7,23 +7,26 @@ import type { SimulationEvent } from '../../history/event';
 import type { EventLevel } from '../../history/history';
 import type { RunRecord } from '../../history/run';
 import { chainInWords } from './chain-words';
-import { inWords } from './words';
+import type { TickLength } from './times';
+import { formatHeadline } from './words';
 
-export interface KeptHistory {
+export interface KeptHistory extends TickLength {
   readonly events: Iterable<SimulationEvent>;
   readonly level: EventLevel;
   readonly plan: RunRecord['plan'];
 }
 
 /** The lines about an event by its id. */
-export function explainKept({ events, level, plan }: KeptHistory, id: number): string[] {
+export function explainKept(history: KeptHistory, id: number): string[] {
+  const { events, level, tickMicros } = history;
+  const plan = { faults: history.plan.faults, tickMicros };
   const byId = new Map<number, SimulationEvent>();
   for (const event of events) {
     byId.set(event.id, event);
     if (event.id >= id) break;
   }
   const event = byId.get(id);
-  if (event === undefined) return [`Event ${id} was not kept. ${whatIsKept(level)}`];
+  if (event === undefined) return [`Event ${id} is not in the saved log. ${whatIsKept(level)}`];
   const chain = [event];
   let cause = byId.get(event.cause);
   while (cause !== undefined) {
@@ -35,11 +38,13 @@ export function explainKept({ events, level, plan }: KeptHistory, id: number): s
   const missing =
     first.cause === 0
       ? []
-      : [`Event ${first.cause}, which led to it, was not kept. ${whatIsKept(level)}`];
+      : [
+          `The preceding cause, event ${first.cause}, is not in the saved log. ${whatIsKept(level)}`,
+        ];
   return [
-    `${inWords(event, plan)}.`,
+    formatHeadline(event, plan),
     '',
-    'Its causes, latest first:',
+    'Causal chain, latest first:',
     ...chainInWords(ids, byId, plan).map((line) => `  ${line}`),
     ...missing,
   ];
@@ -47,6 +52,6 @@ export function explainKept({ events, level, plan }: KeptHistory, id: number): s
 
 function whatIsKept(level: EventLevel): string {
   return level === 'messages'
-    ? 'What is missing was beyond --max-log.'
-    : `Of this run the events of level ${level} were kept; --save with --level messages keeps all.`;
+    ? 'The log was truncated at the --max-log limit.'
+    : `This run was saved at level ${level}; use --save with --level messages to save every event.`;
 }

@@ -5,13 +5,8 @@ import type { StorageEvent } from '../../node/storage/storage-events';
 import type { Version } from '../../node/store/record';
 import type { StoreEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
+import type { Moment } from './times';
 import { WriteVersions } from './write-versions';
-
-/** When something happened. */
-export interface Moment {
-  readonly id: number;
-  readonly time: number;
-}
 
 /** What a node has, or that it has nothing. */
 export interface Holding extends Moment {
@@ -49,13 +44,13 @@ export class KeyHolders implements EventSink {
     const { node, b: storage } = event;
     const before = this.storages.get(node) ?? storage;
     this.storages.set(node, storage);
-    if (before !== storage) this.lose(event, 'what it had stored was destroyed');
+    if (before !== storage) this.lose(event, 'restarted with an empty disk');
   }
 
   private onTold(event: EventView, told: StoreEvent | StorageEvent): void {
     if (told.kind === 'recovered') {
       // What it still has is told by the `recalled` events that follow.
-      this.lose(event, 'its storage no longer had it after recovery');
+      this.lose(event, 'lost the key during recovery');
     } else if ('key' in told && told.key === this.key) this.onKey(event, told);
   }
 
@@ -79,10 +74,10 @@ export class KeyHolders implements EventSink {
         this.hold(event, told.version);
         return;
       case 'handedOff':
-        this.lose(event, 'it deleted it, no longer being an owner');
+        this.lose(event, 'dropped the key after a handoff');
         return;
       case 'purged':
-        this.lose(event, 'it purged the tombstone');
+        this.lose(event, 'purged the tombstone');
     }
   }
 

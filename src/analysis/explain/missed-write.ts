@@ -8,6 +8,7 @@ import { fateInWords } from './fates';
 import type { KeptHints } from './kept-hints';
 import { listed } from './listed';
 import { type Attempt, type Followed, OperationStory } from './operation-story';
+import { eventTimeOf, timeOf } from './times';
 
 /** A copy of the key that came to a replica. */
 interface Copy {
@@ -67,8 +68,9 @@ export class MissedWrite {
   whoTook(title: string, context: Context): Part {
     const { story, taken } = this;
     const lines = story.attempts.flatMap((attempt) => {
-      const through = attempt === taken ? '' : `(an earlier attempt, at tick ${attempt.time}) `;
-      return attempt.parts.map((part) => `${through}${partInWords(part, attempt, story, context)}`);
+      const note =
+        attempt === taken ? undefined : `earlier attempt at ${timeOf(attempt.time, context)}`;
+      return attempt.parts.map((part) => partInWords(part, attempt, story, context, note));
     });
     return { title, lines };
   }
@@ -78,19 +80,19 @@ export class MissedWrite {
    * @param before the id of the event by which it had not; copies that came later do not count
    */
   whyNot(node: string, before: number, context: Context): string {
-    return `${this.ofRequest(node, context)}; ${this.copyInWords(node, before)}.`;
+    return `${this.ofRequest(node, context)}. ${this.copyInWords(node, before, context)}.`;
   }
 
   /** How a node that had stored it came to forget it before an event; undefined where it did not. */
-  forgotten(node: string, before: number): string | undefined {
+  forgotten(node: string, before: number, context: Context): string | undefined {
     const purge = this.purges.findLast((one) => one.node === node && one.id < before);
     if (purge === undefined) return undefined;
     const copy = this.copies.find((one) => one.node === node && one.id > purge.id);
     const back =
       copy === undefined || copy.id > before
         ? ''
-        : `; then an older copy of ${copy.from} came at tick ${copy.time} (event ${copy.id})`;
-    return `purged the tombstone at tick ${purge.time} (event ${purge.id}), when its grace was over${back}`;
+        : `. It then received an older copy from ${copy.from} at ${eventTimeOf(copy, context)}`;
+    return `purged the tombstone at ${eventTimeOf(purge, context)}, when the grace period expired${back}`;
   }
 
   private ofRequest(node: string, context: Context): string {
@@ -100,28 +102,29 @@ export class MissedWrite {
     if (own.length === 0) {
       const keeper = this.story.hints().find(({ home }) => home === node);
       if (keeper !== undefined) {
-        return `${node} was not asked for it, but ${keeper.node} in its place`;
+        return `${node} was not sent the write, which went to fallback node ${keeper.node} instead`;
       }
       const asked = listed([...new Set(requests.map(({ to }) => to))]);
-      return `${node} was not asked for it: by the coordinator's ring the replicas were ${asked}`;
+      return `${node} was not sent the write, because the coordinator's ring placed the key on ${asked}`;
     }
     const did = served.get(node);
-    if (did?.outcome === 'ok') return `${node} stored it at tick ${did.time}, after the read`;
-    if (did !== undefined) return `${node} refused it (${refusal(did)})`;
+    if (did?.outcome === 'ok')
+      return `${node} applied the write at ${timeOf(did.time, context)}, after the read`;
+    if (did !== undefined) return `${node} rejected the write (${refusal(did)})`;
     const missed = own.find(({ fate }) => fate !== 'arrived');
     return missed === undefined
-      ? `${node} was asked for it, and had not stored it yet`
-      : `${node} did not get it: the request ${fateInWords(missed, context)}`;
+      ? `${node} had received the write but not yet applied it`
+      : `${node} had not received the write: the request ${fateInWords(missed, context)}`;
   }
 
-  private copyInWords(node: string, before: number): string {
+  private copyInWords(node: string, before: number, context: Context): string {
     const begun = this.story.asked?.id ?? this.story.attempts[0]?.id ?? 0;
     const copy = this.copies.findLast(
       (one) => one.node === node && one.id < before && one.id > begun,
     );
     return copy === undefined
-      ? 'no copy of it had come from another replica'
-      : `a copy of ${copy.from} had come at tick ${copy.time} (event ${copy.id})`;
+      ? `No other replica had repaired ${node}`
+      : `${node} had received a copy of the key from ${copy.from} at ${eventTimeOf(copy, context)}`;
   }
 }
 

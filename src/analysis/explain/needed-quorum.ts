@@ -25,7 +25,7 @@ export function neededBy(
   if (ring.pending === 'slot') return { count: own, more: '', slots: pending };
   if (ring.pending === 'none' || pending.length === 0) return { count: own, more: '', slots: [] };
   const coming = listed(pending.map((each) => each.pending));
-  const more = ` (${own}, and 1 for each pending replica: ${coming})`;
+  const more = ` (${own}, plus 1 for each pending replica: ${coming})`;
   return { count: own + pending.length, more, slots: [] };
 }
 

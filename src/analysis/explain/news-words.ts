@@ -2,6 +2,8 @@
 
 import type { MembershipOptions } from '../../node/membership/parameters';
 import { asHeartbeat, type KnownMembership, protocolOf } from '../../node/membership/protocols';
+import type { Scenario } from '../../scenario/scenario';
+import { durationOf } from './times';
 
 export interface NewsWords {
   /** The kinds of messages that can bring it. */
@@ -14,7 +16,8 @@ export interface NewsWords {
   readonly limits: string;
 }
 
-export function newsWordsOf(membership: MembershipOptions): NewsWords {
+export function newsWordsOf(scenario: Scenario): NewsWords {
+  const { membership } = scenario.cluster;
   const heartbeat = asHeartbeat(membership);
   if (heartbeat !== undefined) {
     const { failTicks, removeTicks } = heartbeat;
@@ -22,7 +25,7 @@ export function newsWordsOf(membership: MembershipOptions): NewsWords {
       carriers: ['gossip', 'joinReply', 'joinRequest'],
       isFirstHand: false,
       isRefuted: false,
-      limits: `A member is suspected ${failTicks} ticks after the last news of it, and removed after ${removeTicks}.`,
+      limits: `A member is suspected after ${durationOf(failTicks, scenario)} without a new heartbeat and removed after ${durationOf(removeTicks, scenario)}.`,
     };
   }
   const known = membership as KnownMembership;
@@ -32,7 +35,7 @@ export function newsWordsOf(membership: MembershipOptions): NewsWords {
       carriers: ['beat'],
       isFirstHand: true,
       isRefuted: false,
-      limits: `A member is suspected once its silence reaches phi ${threshold} by its usual intervals, and removed ${removeTicks} ticks later.`,
+      limits: `A member is suspected when its phi value reaches ${threshold} and removed ${durationOf(removeTicks, scenario)} later.`,
     };
   }
   const carriers = protocolOf(membership)

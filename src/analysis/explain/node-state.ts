@@ -4,6 +4,7 @@ import type { EventKind, SimulationEvent } from '../../history/event';
 import { parseAddress } from '../../node/address';
 import type { Mark, Context } from './explained';
 import { stepOf } from './steps';
+import { timeOf } from './times';
 import { inWords } from './words';
 
 const UP: readonly EventKind[] = ['started', 'clientStarted'];
@@ -16,8 +17,8 @@ export function stateInWords(node: string, context: Context, since: number): str
   const before = lives.filter(({ time }) => time < since).at(-1);
   const told = [...(before === undefined || isUp(before) ? [] : [before]), ...recent];
   if (told.length === 0 && lives.length === 0) return `${node} had not started.`;
-  if (told.length === 0) return `${node} was up all the time since tick ${since}.`;
-  return `${told.map((event) => inWords(event, context.plan)).join('; ')}.`;
+  if (told.length === 0) return `${node} stayed up from ${timeOf(since, context)} onward.`;
+  return `${told.map((event) => inWords(event, context)).join('; ')}.`;
 }
 
 /** Whether a node was up, was paused or was down in a tick: `|`, `:` or nothing. */
@@ -35,7 +36,7 @@ export function columnAt(node: string, context: Context, time: number): string {
 /** The last thing that a step did to a node's life, for a diagram in which it is always shown. */
 export function lastOfLife(node: string, context: Context): Mark[] {
   const event = livesOf(node, context).at(-1);
-  if (event === undefined || stepOf(event, context.plan) === undefined) return [];
+  if (event === undefined || stepOf(event, context) === undefined) return [];
   return [{ time: event.time, node, text: LIFE_SIGNS[event.kind] ?? '', weight: 4 }];
 }
 

@@ -48,7 +48,6 @@ export interface Part {
   reply: FollowedMessage | undefined;
 }
 
-/** How an attempt ended. */
 export interface End {
   readonly id: number;
   readonly time: number;

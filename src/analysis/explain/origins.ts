@@ -5,11 +5,7 @@ import type { Version } from '../../node/store/record';
 import type { StoreEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
 import type { Ended } from './stale-read';
-
-interface Moment {
-  readonly id: number;
-  readonly time: number;
-}
+import { eventTimeOf, type Moment, type TickLength } from './times';
 
 type Told =
   StoreEvent | { readonly kind: 'recalled'; readonly key: string; readonly version: Version };
@@ -23,8 +19,10 @@ export class Origins implements EventSink {
   private readonly heard: string[] = [];
   private over = false;
 
-  /** @param read that ended */
-  constructor(private readonly read: Ended) {}
+  constructor(
+    private readonly read: Ended,
+    private readonly tickLength: TickLength,
+  ) {}
 
   on(event: EventView): void {
     const node = nodeName(event.node);
@@ -39,29 +37,25 @@ export class Origins implements EventSink {
     return this.over;
   }
 
-  /** A line for each replica that told the read something. */
   lines(): string[] {
     return this.heard;
   }
 
   private onTold(node: string, { id, time }: EventView, told: Told): void {
     if (!('key' in told) || told.key !== this.read.key) return;
-    const when = momentInWords({ id, time });
+    const when = eventTimeOf({ id, time }, this.tickLength);
     if (told.kind === 'recalled') {
       const down = this.downs.get(node);
-      const after = down === undefined ? '' : `, after it had gone down at ${momentInWords(down)}`;
-      this.origins.set(node, `read it back from its disk at ${when}${after}`);
+      const after =
+        down === undefined ? '' : `, after going down at ${eventTimeOf(down, this.tickLength)}`;
+      this.origins.set(node, `recovered it from disk at ${when}${after}`);
     } else if (told.kind === 'copied') {
-      this.origins.set(node, `was sent it by ${nodeName(told.from)} at ${when}`);
+      this.origins.set(node, `received a copy from ${nodeName(told.from)} at ${when}`);
     } else if (told.kind === 'served') {
       if (told.operation !== 'read') this.origins.set(node, `stored it at ${when}`);
       else if (told.client === this.read.client && told.request === this.read.request) {
-        this.heard.push(`  ${node} ${this.origins.get(node) ?? 'had nothing'}.`);
+        this.heard.push(`  ${node} ${this.origins.get(node) ?? 'had no value'}.`);
       }
     }
   }
-}
-
-function momentInWords({ id, time }: Moment): string {
-  return `tick ${time} (event ${id})`;
 }

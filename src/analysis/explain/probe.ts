@@ -11,6 +11,7 @@ import type { Context } from './explained';
 import { fateInWords } from './fates';
 import { listed } from './listed';
 import { type FollowedMessage, FollowedMessages } from './messages';
+import { timeOf } from './times';
 
 /** A message, the one that it brought about when it arrived, and so on. */
 type Trail = FollowedMessage[];
@@ -61,14 +62,15 @@ export class Probe {
     const [ping] = direct;
     if (ping === undefined) return [];
     const observer = nodeName(this.observer);
-    const pinged = `${observer} pinged ${member} at tick ${ping.sentAt}`;
+    const pinged = `${observer} pinged ${member} at ${timeOf(ping.sentAt, context)}`;
     const lines = [`${pinged} (event ${ping.id}): ${trailInWords(direct, member, context)}.`];
-    if (helped.length === 0) return [...lines, `${observer} had no helpers to ask.`];
+    if (helped.length === 0)
+      return [...lines, `${observer} had no other nodes to use for indirect pings.`];
     const requests = helped.map(([request]) => request!);
     const names = listed(requests.map(({ to }) => to));
     return [
       ...lines,
-      `At tick ${requests[0]!.sentAt} it asked ${names} to ping ${member}:`,
+      `At ${timeOf(requests[0]!.sentAt, context)}, ${observer} asked ${names} to ping ${member} on its behalf:`,
       ...helped.map((trail) => `  ${trail[0]!.to}: ${trailInWords(trail, member, context)}.`),
     ];
   }
@@ -100,12 +102,12 @@ export class Probe {
 function trailInWords(trail: Trail, member: string, context: Context): string {
   const told = trail.map((message, i) => {
     const { type, from } = message;
-    const whose = from === member ? `the ack of ${member}` : 'its own ack';
+    const whose = from === member ? `${member}'s ack` : 'the forwarded ack';
     const ping = i === 0 ? 'the ping' : 'its ping';
     const what = type === 'pingRequest' ? 'the request' : type === 'ping' ? ping : whose;
     return `${what} ${fateInWords(message, context)}`;
   });
   const last = trail.at(-1)!;
   const isSilent = last.fate === 'arrived' && last.type !== 'ack';
-  return told.join('; ') + (isSilent ? ', and nothing came of it' : '');
+  return told.join('; ') + (isSilent ? ' but was not answered' : '');
 }

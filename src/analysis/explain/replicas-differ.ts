@@ -13,6 +13,7 @@ import type { KeptHints } from './kept-hints';
 import type { Holding, KeyHolders } from './key-holders';
 import { listed } from './listed';
 import { MissedWrite } from './missed-write';
+import { eventTimeOf, timeOf } from './times';
 import { operationOf, quoted } from './words';
 import type { Write } from './write-versions';
 
@@ -61,9 +62,9 @@ export class ReplicasDiffer implements Explainer {
     return {
       why: this.reason(behind, context),
       parts: [
-        { title: this.title(), lines: this.held().map((one) => this.inWords(one)) },
-        missed.whoTook(`Who took the newest ${operation}:`, context),
-        hintsPart(missed.story.hints()),
+        { title: this.title(), lines: this.held().map((one) => this.inWords(one, context)) },
+        missed.whoTook(`Write path of the newest ${operation}:`, context),
+        hintsPart(missed.story.hints(), context),
         this.missingPart(behind, context),
       ],
       marks: [...this.endMarks(context), ...marksOfStory(missed.story, context)],
@@ -74,16 +75,16 @@ export class ReplicasDiffer implements Explainer {
   private reason(behind: readonly string[], { scenario }: Context): string {
     const { key, strays } = this.placing;
     const name = quoted(key);
-    const older = behind.length === 0 ? [] : [`${listed(behind)} did not have that`];
+    const older = behind.length === 0 ? [] : [`${listed(behind)} did not have this version`];
     const kept =
-      strays.length === 0 ? [] : [`${listed(strays)} kept ${name}, though not a replica of it`];
-    return `and at the end, tick ${scenario.durationTicks}, ${[...older, ...kept].join('; ')}`;
+      strays.length === 0 ? [] : [`${listed(strays)} still held ${name} without owning it`];
+    return `When the run ended at ${timeOf(scenario.durationTicks, scenario)}, ${[...older, ...kept].join(', and ')}.`;
   }
 
   private title(): string {
     const { key, keys } = this.placing;
-    const first = keys === 1 ? '' : `, the first of ${keys} keys that differ`;
-    return `What each has of ${quoted(key)}${first}:`;
+    const first = keys === 1 ? '' : ` (the first of ${keys} divergent keys)`;
+    return `Final state of ${quoted(key)}${first}:`;
   }
 
   private versionOf(node: string): Version | undefined {
@@ -103,17 +104,20 @@ export class ReplicasDiffer implements Explainer {
     return order.map((node) => [node, this.holders.holdings.get(node)]);
   }
 
-  private inWords([node, holding]: readonly [string, Holding | undefined]): string {
+  private inWords(
+    [node, holding]: readonly [string, Holding | undefined],
+    context: Context,
+  ): string {
     const heard = this.holders.heard.get(node);
     const last =
       heard === undefined
-        ? 'it never heard of the key'
-        : `it last heard of the key at tick ${heard.time} (event ${heard.id})`;
-    if (holding === undefined) return `${node}: nothing; ${last}.`;
-    const { version, how, time, id } = holding;
-    const since = `tick ${time} (event ${id})`;
-    if (version === undefined) return `${node}: nothing: ${how}, at ${since}; ${last}.`;
-    return `${node}: ${this.valueOf(version)}, ${this.nameOf(version)}, since ${since}; ${last}.`;
+        ? 'It never saw the key'
+        : `It last saw the key at ${eventTimeOf(heard, context)}`;
+    if (holding === undefined) return `${node}: no value. ${last}.`;
+    const { version, how } = holding;
+    const when = eventTimeOf(holding, context);
+    if (version === undefined) return `${node}: no value; it ${how} at ${when}. ${last}.`;
+    return `${node}: ${this.valueOf(version)}, ${this.nameOf(version)}, stored at ${when}. ${last}.`;
   }
 
   /** `version 30000`, and of those that were stamped in one tick what tells them apart. */
@@ -125,15 +129,15 @@ export class ReplicasDiffer implements Explainer {
       return compareTimes(version, of) === 0;
     });
     const time = logical === undefined ? `${timestamp}` : `${timestamp}+${logical}`;
-    return `version ${time}${isTie ? ` of storage ${storageId}` : ''}`;
+    return `version ${time}${isTie ? ` (storage ID ${storageId})` : ''}`;
   }
 
   /** `"new", of update "k" (request 2)`. */
   private valueOf(version: Version): string {
     const told = this.holders.writes.of(version)?.told;
-    if (told === undefined) return 'a value of which nobody told';
-    const what = told.operation === 'delete' ? 'deleted' : quoted(told.value);
-    return `${what}, by ${operationOf(told)}`;
+    if (told === undefined) return 'a value of unknown origin';
+    const what = told.operation === 'delete' ? 'a tombstone' : quoted(told.value);
+    return `${what} from the ${operationOf(told)}`;
   }
 
   /** Why each that is behind is. */
@@ -141,17 +145,18 @@ export class ReplicasDiffer implements Explainer {
     const { missed } = this;
     const lines = behind.map((node) => {
       const had = this.had.get(node);
-      if (had !== undefined) return this.lostInWords(node, had);
+      if (had !== undefined) return this.lostInWords(node, had, context);
       return missed.whyNot(node, Infinity, context);
     });
-    return { title: 'Why these do not have it:', lines };
+    return { title: 'Why the replicas diverged:', lines };
   }
 
   /** A node that had it has something else now, or nothing. */
-  private lostInWords(node: string, since: number): string {
-    const { version, time, id, how } = this.holders.holdings.get(node)!;
-    const now = version === undefined ? how : `it stored ${this.valueOf(version)}`;
-    return `${node} had it at tick ${since}, but ${now}, at tick ${time} (event ${id}).`;
+  private lostInWords(node: string, since: number, context: Context): string {
+    const holding = this.holders.holdings.get(node)!;
+    const { version, how } = holding;
+    const change = version === undefined ? how : `overwrote it with ${this.valueOf(version)}`;
+    return `${node} had the newest version at ${timeOf(since, context)} but ${change} at ${eventTimeOf(holding, context)}.`;
   }
 
   /** What each has, in the last row. */
@@ -160,7 +165,7 @@ export class ReplicasDiffer implements Explainer {
       const version = holding?.version;
       const told = version === undefined ? undefined : this.holders.writes.of(version)?.told;
       const value = told?.operation === 'delete' ? 'deleted' : quoted(told?.value ?? '?');
-      const text = version === undefined ? 'nothing' : value;
+      const text = version === undefined ? 'no value' : value;
       return { time: scenario.durationTicks, node, text, weight: 4 };
     });
   }

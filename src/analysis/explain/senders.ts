@@ -22,10 +22,11 @@ export class Senders implements EventSink {
   }
 
   lines(): string[] {
-    if (this.count === 0) return ['No message was sent.'];
+    if (this.count === 0) return ['No messages were sent.'];
     return [
-      `Of ${this.count} messages, ${this.most(this.byType)}.`,
-      `${this.most(this.byNode)}, by their senders.`,
+      `Messages sent: ${this.count}.`,
+      `By type: ${this.most(this.byType)}.`,
+      `By sender: ${this.most(this.byNode)}.`,
     ];
   }
 
@@ -34,7 +35,7 @@ export class Senders implements EventSink {
     const first = sorted.slice(0, NAMED_MAX).map(([what, count]) => {
       return `${what} ${count} (${percent(Math.round((1000 * count) / this.count) / 1000)})`;
     });
-    return listed([...first, ...(sorted.length > NAMED_MAX ? ['others the rest'] : [])]);
+    return listed([...first, ...(sorted.length > NAMED_MAX ? ['others'] : [])]);
   }
 }
 

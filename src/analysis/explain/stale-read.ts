@@ -13,6 +13,7 @@ import type { KeptHints } from './kept-hints';
 import { MissedWrite } from './missed-write';
 import { livesOf, stateInWords } from './node-state';
 import { type Attempt, hasAnswered, OperationStory } from './operation-story';
+import { eventTimeOf, timeOf } from './times';
 import { operationOf, quoted } from './words';
 
 /** When a replica stored a write. */
@@ -53,11 +54,11 @@ export class StaleRead implements Explainer {
     const used = this.usedAttempt();
     const asked = this.askedBoth(used);
     return {
-      why: this.reason(used),
+      why: this.reason(used, context),
       parts: [
         this.readPart(used, context),
-        write.whoTook(`Who took the newer ${newer.operation}:`, context),
-        hintsPart(write.story.hints(), this.event),
+        write.whoTook(`Write path of the newer ${newer.operation}:`, context),
+        hintsPart(write.story.hints(), context, this.event),
         this.missingPart(used, context),
         this.rings.part(asked, context),
       ],
@@ -75,16 +76,16 @@ export class StaleRead implements Explainer {
     };
   }
 
-  private reason(used: Attempt | undefined): string {
+  private reason(used: Attempt | undefined, context: Context): string {
     const { newer, write } = this;
     const who = newer.kind === 'answered' ? `client ${newer.client}` : newer.node;
-    const value = newer.operation === 'delete' ? '' : ` to ${quoted(newer.value)}`;
+    const value = newer.operation === 'delete' ? '' : ` with value ${quoted(newer.value)}`;
     const what = `${who}'s ${operationOf(newer)}${value}`;
-    const when = `acknowledged at tick ${newer.time} (event ${newer.id})`;
+    const when = `was acknowledged at ${eventTimeOf(newer, context)}`;
     const heard = this.heardBy(used);
     const [instead] = heard.map((node) => write.story.keptInstead(node));
-    if (instead === undefined) return `because it did not see that ${what} had been ${when}`;
-    return `because ${what}, ${when}, did not replace ${newerInWords(instead)}`;
+    if (instead === undefined) return `The read is stale: it missed ${what}, which ${when}.`;
+    return `The read is stale: ${what} ${when} but lost to ${newerInWords(instead)}.`;
   }
 
   /** The replicas whose answers the read used. */
@@ -110,15 +111,15 @@ export class StaleRead implements Explainer {
   }
 
   private readPart(used: Attempt | undefined, context: Context): Part {
-    if (used === undefined) return { title: 'What the read used:', lines: [] };
+    if (used === undefined) return { title: 'Read path:', lines: [] };
     const order = [...used.parts].sort(
       (a, b) => Number(hasAnswered(b, used)) - Number(hasAnswered(a, used)),
     );
     return {
-      title: `What the read was told, through ${used.coordinator} from tick ${used.time} on:`,
+      title: `Read path (coordinator ${used.coordinator}, started at ${timeOf(used.time, context)}):`,
       lines: order.map((part) => {
-        const isUsed = hasAnswered(part, used) ? '' : '(not used) ';
-        return `${isUsed}${partInWords(part, used, this.read, context)}`;
+        const note = hasAnswered(part, used) ? undefined : 'not used';
+        return partInWords(part, used, this.read, context, note);
       }),
     };
   }
@@ -134,14 +135,14 @@ export class StaleRead implements Explainer {
       if (hadIt) return this.lostAgain(node, stored, readAt, context);
       return [this.write.whyNot(node, readAt, context)];
     });
-    return { title: 'Why these did not have it:', lines };
+    return { title: `Why the read missed the ${this.newer.operation}:`, lines };
   }
 
   /** What happened to a node that had stored it, where that may have cost it what it had. */
   private lostAgain(node: string, stored: Stored, before: number, context: Context): string[] {
-    const had = `${node} had stored it at tick ${stored.time}`;
-    const forgotten = this.write.forgotten(node, before);
-    if (forgotten !== undefined) return [`${had}, and ${forgotten}.`];
+    const had = `${node} applied it at ${timeOf(stored.time, context)}`;
+    const forgotten = this.write.forgotten(node, before, context);
+    if (forgotten !== undefined) return [`${had} but ${forgotten}.`];
     const ended = livesOf(node, context).some(({ time }) => time >= stored.time);
     return ended ? [`${had}. ${stateInWords(node, context, stored.time)}`] : [];
   }

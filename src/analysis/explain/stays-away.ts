@@ -11,6 +11,7 @@ import { blameOf, fatesInWords, marksOf } from './fates';
 import { type FollowedMessage, FollowedMessages } from './messages';
 import { lastOfLife } from './node-state';
 import { named } from './steps';
+import { eventTimeOf, timeOf } from './times';
 
 export class StaysAway implements Explainer {
   /** The last time that the observer took it out. */
@@ -52,26 +53,27 @@ export class StaysAway implements Explainer {
       later.filter((message) => message.from === from && message.to === to);
     const heard = between(member, observer);
     const asked = between(observer, member);
-    const { durationTicks } = context.scenario;
-    const because = `${turn}${this.reason(heard, asked, context)}`;
+    const end = timeOf(context.scenario.durationTicks, context);
     return {
-      why: `and ${observer} does not have ${member} in its view at the end, tick ${durationTicks}, because ${because}`,
+      why: `When the run ended at ${end}, ${member} was missing from ${observer}'s view. ${turn}${this.reason(heard, asked, context)}.`,
       parts: [
         {
-          title: `What they sent since tick ${since}:`,
+          title: `Messages since ${timeOf(since, context)}:`,
           lines: [
-            sentence(`${member} sent ${observer}`, heard, context),
-            sentence(`${observer} sent ${member}`, asked, context),
+            sentence(`${member} to ${observer}`, heard, context),
+            sentence(`${observer} to ${member}`, asked, context),
             ...(heard.length > 0
               ? []
               : [
                   sentence(
-                    `${member} sent others`,
+                    `${member} to any node`,
                     later.filter(({ from }) => from === member),
                     context,
                   ),
                 ]),
-            ...(event.kind === 'removed' ? [`--event ${event.id} explains the removal.`] : []),
+            ...(event.kind === 'removed'
+              ? [`Use --event ${event.id} to explain the removal.`]
+              : []),
           ],
         },
       ],
@@ -101,12 +103,13 @@ export class StaysAway implements Explainer {
   }
 
   /** From when on they could have found each other: the event, or the end of what kept them apart then. */
-  private turnIn({ changes }: Context): { readonly turn: string; readonly since: number } {
+  private turnIn(context: Context): { readonly turn: string; readonly since: number } {
     const { event } = this;
+    const { changes } = context;
     const step = this.cutAt(event.id, changes);
     const healed = step && changes.healOf(step);
     if (healed === undefined || healed.time < event.time) return { turn: '', since: event.time };
-    const turn = `${named(step!)}, which had cut them off, was over at tick ${healed.time}, and since then `;
+    const turn = `After the partition (${named(step!)}) healed at ${timeOf(healed.time, context)}, `;
     return { turn, since: healed.time };
   }
 
@@ -120,28 +123,30 @@ export class StaysAway implements Explainer {
   private reason(
     heard: readonly FollowedMessage[],
     asked: readonly FollowedMessage[],
-    { changes }: Context,
+    context: Context,
   ): string {
     const { observer, member, removal, incarnation } = this;
-    const cut = this.cutAt(Infinity, changes);
-    if (cut !== undefined) return `${member} is still cut off from it (${named(cut)})`;
+    const cut = this.cutAt(Infinity, context.changes);
+    if (cut !== undefined)
+      return `${member} was still partitioned from ${observer} (${named(cut)})`;
     const isHeard = heard.some(({ fate }) => fate === 'arrived');
     const isAsked = asked.some(({ fate }) => fate === 'arrived');
-    if (heard.length + asked.length === 0) return 'neither asked the other';
-    if (!isHeard) return `nothing that ${member} sent it arrived`;
-    if (removal === undefined) return `it heard of ${member} and did not take it in`;
-    if (!isAsked)
-      return `${member} did not hear that it was removed: nothing came from ${observer}`;
-    const { time, id } = removal;
-    const old = `${observer} had removed at tick ${time} (event ${id})`;
+    if (heard.length + asked.length === 0)
+      return `${observer} and ${member} never tried to contact each other`;
+    if (!isHeard) return `${observer} received no messages from ${member}`;
+    if (removal === undefined) return `${observer} heard from ${member} but did not add it`;
+    if (!isAsked) {
+      return `${member} never learned of its removal, because it received no messages from ${observer}`;
+    }
+    const removed = `${observer} had removed at ${eventTimeOf(removal, context)}`;
     return incarnation > removal.incarnation
-      ? `it did not take it back, which ${old}`
-      : `${member} is there under incarnation ${incarnation}, which ${old}: only a newer one comes back`;
+      ? `${member}, which ${removed}, was not readmitted despite its higher incarnation`
+      : `${member} was still using incarnation ${incarnation}, which ${removed}. A removed member can rejoin only with a higher incarnation`;
   }
 }
 
 function sentence(what: string, messages: readonly FollowedMessage[], context: Context): string {
   const { length } = messages;
-  if (length === 0) return `${what} nothing.`;
-  return `${what} ${length} message${length === 1 ? '' : 's'}: ${fatesInWords(messages, context)}.`;
+  if (length === 0) return `${what}: none sent.`;
+  return `${what}: ${length} sent, ${fatesInWords(messages, context)}.`;
 }

@@ -8,6 +8,7 @@ import { partsOf } from './awaited-refutation';
 import type { Awaited, Explainer, Context } from './explained';
 import type { NewsWords } from './news-words';
 import { Suspicions } from './suspicions';
+import { timeOf } from './times';
 import { inWords } from './words';
 
 export class StillInView implements Explainer {
@@ -35,14 +36,14 @@ export class StillInView implements Explainer {
   awaited(context: Context): Awaited {
     const { observer, event, news } = this;
     const noticed = news.noticed.at(-1);
-    const { durationTicks } = context.scenario;
-    const words = noticed === undefined ? '' : `: ${inWords(noticed, context.plan)}`;
+    const end = timeOf(context.scenario.durationTicks, context);
+    const words = noticed === undefined ? '' : `: ${inWords(noticed, context)}`;
     const what =
       noticed === undefined
-        ? `had not gone without news of it for long enough to suspect it`
+        ? `${observer}'s failure detector had not yet timed out`
         : noticed.kind === 'suspected'
-          ? `had suspected it, and not waited for long enough to remove it${words}`
-          : `had news of it after that${words}`;
+          ? `The removal timeout had not yet expired${words}`
+          : `${observer} saw a sign of life after the failure${words}`;
     const told = news.told(context);
     const first = this.suspicions?.firstAccuser;
     return {
@@ -51,7 +52,7 @@ export class StillInView implements Explainer {
         ...told.parts,
         ...partsOf(first, first?.event.node === observer, event.node, context),
       ],
-      why: `and ${observer} still has ${event.node} in its view at the end, tick ${durationTicks}, because it ${what}`,
+      why: `When the run ended at ${end}, ${event.node} was still in ${observer}'s view. ${what}.`,
     };
   }
 }

@@ -5,6 +5,7 @@ import type { EventView } from '../../node/events';
 import type { CheckOptions } from '../../scenario/shapes';
 import { Availability } from '../checks/availability';
 import { listed } from './listed';
+import { type TickLength, timeOf } from './times';
 import { operationOf } from './words';
 
 /** The first that are named. */
@@ -25,16 +26,16 @@ export class Unanswered {
   }
 
   /** How many there were and where, and the next of them. */
-  lines(): string[] {
+  lines(tickLength: TickLength): string[] {
     const where = [...this.byNode].sort(([, a], [, b]) => b - a);
     const nodes = where.slice(0, NAMED_MAX).map(([node, count]) => `${count} at ${node}`);
-    const more = where.length > NAMED_MAX ? ['the rest at others'] : [];
+    const more = where.length > NAMED_MAX ? ['the rest at other nodes'] : [];
     const next = this.first.slice(1).map((event) => {
-      return `  ${operationOf(event)} of client ${event.client} at tick ${event.time}: --event ${event.id}`;
+      return `  client ${event.client}'s ${operationOf(event)} at ${timeOf(event.time, tickLength)}: --event ${event.id}`;
     });
     return [
       `${this.count} operation${this.count === 1 ? ' was' : 's were'} not answered: ${listed([...nodes, ...more])}.`,
-      ...(next.length === 0 ? [] : ['The next of them:', ...next]),
+      ...(next.length === 0 ? [] : ['Next unanswered operations:', ...next]),
     ];
   }
 

@@ -1,28 +1,35 @@
 /** Events in words. */
 
-import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
+import type { DropReason } from '../../node/events';
 import type { DiskOperation } from '../../node/host';
 import { changeInWords } from './change-words';
 import { listed } from './listed';
 import { named, stepOf } from './steps';
-
-type Plan = Pick<RunRecord['plan'], 'faults'>;
+import { durationOf, type TimedPlan, timeOf } from './times';
 
 /** `n5 crashed at tick 83 (event 281, step "crash")`. */
-export function inWords(event: SimulationEvent, plan: Plan): string {
-  const { time, id } = event;
-  return `${whatHappened(event, plan)} at tick ${time} (event ${id}${byStep(event, plan)})`;
+export function inWords(event: SimulationEvent, plan: TimedPlan): string {
+  return `${whatHappened(event, plan)} at ${formatOrigin(event, plan)}`;
+}
+
+/** Formats the first sentence of an explanation: `At 8.3 s (event 281), n5 removed n6.` */
+export function formatHeadline(event: SimulationEvent, plan: TimedPlan): string {
+  return `At ${formatOrigin(event, plan)}, ${whatHappened(event, plan)}.`;
+}
+
+function formatOrigin(event: SimulationEvent, plan: TimedPlan): string {
+  return `${timeOf(event.time, plan)} (event ${event.id}${byStep(event, plan)})`;
 }
 
 /** `, step "crash"` for what a step did to a node's life, else nothing. */
-export function byStep(event: SimulationEvent, plan: Plan): string {
+export function byStep(event: SimulationEvent, plan: TimedPlan): string {
   const step = stepOf(event, plan);
   return step === undefined ? '' : `, ${named(step)}`;
 }
 
 /** `n5 removed n6`. */
-export function whatHappened(event: SimulationEvent, { faults }: Plan): string {
+export function whatHappened(event: SimulationEvent, plan: TimedPlan): string {
   const who = event.node ?? 'the scenario';
   switch (event.kind) {
     case 'clientStarted':
@@ -38,9 +45,9 @@ export function whatHappened(event: SimulationEvent, { faults }: Plan): string {
     case 'resumed':
       return `${who} resumed`;
     case 'changed':
-      return changed(event, faults);
+      return changed(event, plan);
     case 'note':
-      return `${who} wrote ${quoted(event.text)} to the log`;
+      return `${who} logged ${quoted(event.text)}`;
     case 'timer':
       return `${who}'s timer ${quoted(event.timer)} fired`;
     case 'stored':
@@ -51,11 +58,13 @@ export function whatHappened(event: SimulationEvent, { faults }: Plan): string {
     case 'dropped':
       return messageInWords(event);
     case 'groupStarted':
-      return `${who} started a group`;
+      return `${who} started a new group`;
     case 'joinTried':
-      return `${who} asked to join through ${event.introducer}`;
+      return `${who} tried to join through ${event.introducer}`;
     case 'knewAll':
-      return `${who} started in a converged group of ${event.members}`;
+      return `${who} started in a converged group of ${event.members} nodes`;
+    case 'clockSkewed':
+      return `${who} detected that its clock was ${durationOf(event.ticks, plan)} ${event.direction}`;
     default:
       return ofMembersAndOperations(event, who);
   }
@@ -63,11 +72,11 @@ export function whatHappened(event: SimulationEvent, { faults }: Plan): string {
 
 function changed(
   { step: id, text }: Extract<SimulationEvent, { readonly kind: 'changed' }>,
-  faults: Plan['faults'],
+  { faults, tickMicros }: TimedPlan,
 ): string {
   const step = faults.find((fault) => fault.id === id);
-  const words = step === undefined ? text : changeInWords(step);
-  return `${named({ id })}: ${words}`;
+  const description = step === undefined ? text : changeInWords(step, tickMicros);
+  return `${named({ id })} took effect (${description})`;
 }
 
 function messageInWords(
@@ -75,61 +84,81 @@ function messageInWords(
 ): string {
   switch (event.kind) {
     case 'sent':
-      return `${event.node} sent ${event.to} ${withArticle(event.type)} (${event.bytes} bytes)`;
+      return `${event.node} sent ${event.type} to ${event.to} (${event.bytes} bytes)`;
     case 'delivered':
-      return `${event.node} received ${withArticle(event.type)} of ${event.from}`;
+      return `${event.node} received ${event.type} from ${event.from}`;
     case 'lost':
-      return `the ${event.type} of ${event.node} to ${event.to} was lost`;
+      return `the ${event.type} message from ${event.node} to ${event.to} was lost`;
     case 'dropped':
-      return `the ${event.type} of ${event.node} to ${event.to} was dropped (${event.reason})`;
+      return `the ${event.type} message from ${event.node} to ${event.to} was dropped (${DROP_LABELS[event.reason] ?? event.reason})`;
   }
 }
 
-function withArticle(noun: string): string {
-  return `${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}`;
-}
+/** Display text for the stored drop reasons that are not self-explanatory. */
+const DROP_LABELS: Readonly<Partial<Record<DropReason, string>>> = {
+  'nobody there': 'receiver down',
+  'unknown kind': 'unknown message type',
+  cut: 'link cut',
+};
+
+/** Display text for the stored reasons for rejecting a ring change. */
+const RING_REJECTION_LABELS: Readonly<Record<string, string>> = {
+  'a movement is under way': 'another ring change is in progress',
+  'it is on the ring': 'already a ring owner',
+  'it is not on the ring': 'not a ring owner',
+  'too few owners would be left': 'too few owners would remain',
+  'the ring would not fit a message': 'the ring would exceed the message size limit',
+  'it was down for too long': 'the node was down for too long',
+  'it is up': 'the node is up',
+  'it is down and was not named': 'the node is down but was not listed in the command',
+  'it did not agree in time': 'timed out waiting for the node to agree',
+  'too many have come and gone': 'too many past ring changes',
+  'another version was newer': 'superseded by a newer ring version',
+  'its storage is not read back': 'storage recovery has not finished',
+  'its disk is full': 'disk full',
+};
 
 function ofMembersAndOperations(event: SimulationEvent, who: string): string {
   switch (event.kind) {
     case 'joined':
       return `${who} added ${event.member} to its view`;
     case 'returned':
-      return `${who} saw ${event.member} return (incarnation ${event.incarnation})`;
+      return `${who} saw ${event.member} rejoin (incarnation ${event.incarnation})`;
     case 'removed':
       return `${who} removed ${event.member}`;
     case 'left':
-      return `${who} was told that ${event.member} is leaving`;
+      return `${who} learned that ${event.member} is leaving`;
     case 'suspected':
       return `${who} suspected ${event.member}`;
     case 'aliveAgain':
       return `${who} cleared its suspicion of ${event.member}`;
     case 'asked':
-      return `client ${event.client} asked for ${operationOf(event)}`;
+      return `client ${event.client} issued the ${operationOf(event)}`;
     case 'answered':
-      return `client ${event.client}'s ${operationOf(event)} ended ${event.outcome}${foundBy(event)}`;
+      return `client ${event.client}'s ${operationOf(event)} ${foundBy(event)}`;
     case 'command':
       if ('move' in event) {
         const { move, member, replaced } = event;
-        if (move === 'forceRemove')
-          return `${who} was told to force-remove ${listed(event.members!)}`;
-        if (move === 'replaceOwner') return `${who} was told to replace ${replaced} by ${member}`;
-        return `${who} was told to ${move === 'addOwner' ? 'add' : 'remove'} ${member}`;
+        const prefix = `${who} received a command to`;
+        if (move === 'forceRemove') return `${prefix} force-remove ${listed(event.members!)}`;
+        if (move === 'replaceOwner') return `${prefix} replace ${replaced} with ${member}`;
+        return `${prefix} ${move === 'addOwner' ? 'add' : 'remove'} ${member}`;
       }
-      return `${who} was asked for ${operationOf(event)}`;
+      return `${who} was asked to run the ${operationOf(event)}`;
     case 'ringChanged': {
       const [moving, ...waiting] = listOf(event.moving);
-      const more = moving === undefined ? '' : `, which adds or removes ${moving}`;
-      const then = waiting.length === 0 ? '' : `, and then ${listed(waiting)}`;
-      return `${who} switched to epoch ${event.epoch} of the ring${more}${then}`;
+      const next = waiting.length === 0 ? '' : `, then ${listed(waiting)}`;
+      const change = moving === undefined ? '' : ` (adding or removing ${moving}${next})`;
+      return `${who} switched to ring epoch ${event.epoch}${change}`;
     }
     case 'moveRefused':
-      return `${who} refused to move ${event.member}: ${event.reason}`;
+      return `${who} rejected the ring change for ${event.member} (${RING_REJECTION_LABELS[event.reason] ?? event.reason})`;
     case 'invoked':
-      return `${who} began to coordinate ${operationOf(event)}`;
+      return `${who} began coordinating the ${operationOf(event)}`;
     case 'served':
-      return `${who} carried out ${operationOf(event)}: ${event.outcome}${foundBy(event)}`;
+      return `${who} executed the ${operationOf(event)}, which ${foundBy(event)}`;
     case 'completed':
-      return `${who} ended ${operationOf(event)}: ${event.outcome}${foundBy(event)}${replacedBy(event)}`;
+      return `${who}'s ${operationOf(event)} ${foundBy(event)}${replacedBy(event)}`;
     default:
       return ofCopies(event, who);
   }
@@ -138,55 +167,53 @@ function ofMembersAndOperations(event: SimulationEvent, who: string): string {
 function ofCopies(event: SimulationEvent, who: string): string {
   switch (event.kind) {
     case 'copied':
-      return `${who} stored a copy of ${quoted(event.key)} of ${event.from}`;
+      return `${who} stored a copy of ${quoted(event.key)} from ${event.from}`;
     case 'handedOff':
-      return `${who} deleted ${quoted(event.key)}, which it no longer owns`;
-    case 'clockSkewed':
-      return `${who} found its clock ${event.ticks} ticks ${event.direction}`;
+      return `${who} dropped ${quoted(event.key)} after handing it off to its new owners`;
     case 'clockRecovered':
-      return `${who} trusted its clock again`;
+      return `${who}'s clock was back in sync`;
     case 'memoryFull':
       return `${who} reached its memory limit`;
     case 'replyForgotten':
-      return `${who} forgot its reply to request ${event.request} of client ${event.client}`;
+      return `${who} evicted its cached reply to request ${event.request} from client ${event.client}`;
     case 'hinted':
-      return `${who} kept ${quoted(event.key)} as a hint for ${event.home}`;
+      return `${who} stored ${quoted(event.key)} as a hint for ${event.home}`;
     case 'hintDelivered':
-      return `${who} delivered the hint ${quoted(event.key)} to ${event.home}`;
+      return `${who} delivered its hint for ${quoted(event.key)} to ${event.home}`;
     case 'hintExpired':
-      return `${who} discarded the hint ${quoted(event.key)} for ${event.home}`;
+      return `${who} discarded the hint for ${quoted(event.key)} that it held for ${event.home}`;
     case 'repairing':
-      return `${who} sent ${event.to} the ${quoted(event.key)} that it had read, which is newer`;
+      return `${who} sent a read repair for ${quoted(event.key)} to ${event.to}`;
     case 'purged':
-      return `${who} purged the tombstone of ${quoted(event.key)}`;
+      return `${who} purged the tombstone for ${quoted(event.key)}`;
     case 'synced': {
       const keys = event.differing === 1 ? '1 key differs' : `${event.differing} keys differ`;
-      return `${who} compared its keys with those of ${event.with}: ${keys}`;
+      return `${who} ran anti-entropy with ${event.with} (${keys})`;
     }
     case 'startup':
       return `${who}: ${event.text}`;
     case 'peerFailed':
-      return `${who} cannot connect to ${event.address}: ${event.rejection || 'no response'}`;
+      return `${who} could not connect to ${event.address} (${event.rejection || 'no response'})`;
     case 'rebuilt':
       return `${who} rebuilt its data from the other replicas`;
     case 'recovered':
       return `${who} recovered ${event.records} record${event.records === 1 ? '' : 's'}`;
     case 'recalled':
-      return `${who} recovered ${quoted(event.key)}`;
+      return `${who} recovered ${quoted(event.key)} from disk`;
     case 'removing':
-      return `${who} began to delete ${quoted(event.key)}`;
+      return `${who} began deleting ${quoted(event.key)} from disk`;
     case 'tornTail':
-      return `${who} cut ${event.bytes} torn bytes off its log`;
+      return `${who} truncated a torn write of ${event.bytes} bytes from its WAL`;
     case 'storageDamaged':
-      return `${who} found its storage damaged: ${event.file} at byte ${event.offset}`;
+      return `${who} found corruption in ${event.file} at byte ${event.offset}`;
     case 'storageNewer':
-      return `${who} ended: its ${event.file} is in version ${event.version} of the format, which it does not know`;
+      return `${who} exited because its ${event.file} has unsupported format version ${event.version}`;
     case 'diskFailed':
-      return `${who} ended: its disk failed to ${diskWork(event.operation, event.file)}`;
+      return `${who} exited because its disk failed to ${diskWork(event.operation, event.file)}`;
     case 'snapshotBegun':
-      return `${who} began a snapshot`;
+      return `${who} began writing a snapshot`;
     case 'snapshotTaken':
-      return `${who} replaced its log with a snapshot`;
+      return `${who} compacted its WAL into a snapshot`;
     default:
       return `${who}: ${event.kind}`;
   }
@@ -202,7 +229,7 @@ export function operationOf({
   readonly key: string;
   readonly request: number;
 }): string {
-  return `${operation} ${quoted(key)} (request ${request})`;
+  return `${operation} of ${quoted(key)} (request ${request})`;
 }
 
 /** What a read gave. */
@@ -215,7 +242,8 @@ function foundBy({
   readonly outcome: string;
   readonly value: string;
 }): string {
-  return operation === 'read' && outcome === 'ok' ? `, ${quoted(value)}` : '';
+  if (outcome === 'ok') return operation === 'read' ? `returned ${quoted(value)}` : 'succeeded';
+  return outcome === 'fail' ? 'failed' : `ended with outcome ${outcome}`;
 }
 
 /** What a put took the place of. */
@@ -251,7 +279,7 @@ export function quoted(text: string | undefined): string {
 /** `sync its log`. */
 function diskWork(operation: DiskOperation['kind'], file: string): string {
   if (operation === 'fsync' || operation === 'fsyncNames')
-    return `sync ${file || 'the names of files'}`;
-  if (operation === 'readFile' || operation === 'scan') return `read ${file || 'what is stored'}`;
+    return `sync ${file || 'the data directory'}`;
+  if (operation === 'readFile' || operation === 'scan') return `read ${file || 'stored data'}`;
   return `write ${file || 'a record'}`;
 }

@@ -2,13 +2,19 @@
 
 export const WIDTH = 80;
 
+/** Matches text around a space that separates a number from its time unit. */
+const BEFORE_TIME_UNIT = /^\d (s|ms|us)\b/;
+
 /** A line as several, those after the first further in; a word that is too long is broken. */
 export function wrapped(line: string): string[] {
   const indent = `${/^ {0,38}/.exec(line)![0]}  `;
   const lines: string[] = [];
   let last = line;
   while (last.length > WIDTH) {
-    const space = last.lastIndexOf(' ', WIDTH);
+    let space = last.lastIndexOf(' ', WIDTH);
+    if (space > 0 && BEFORE_TIME_UNIT.test(last.slice(space - 1, space + 4))) {
+      space = last.lastIndexOf(' ', space - 1);
+    }
     const isWord = space <= indent.length;
     lines.push(last.slice(0, isWord ? WIDTH : space));
     last = indent + last.slice(isWord ? WIDTH : space + 1);
