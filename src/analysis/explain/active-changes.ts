@@ -1,4 +1,4 @@
-/** Which changes of links, clocks and disks were in force at an event. */
+/** Determines which link, clock and disk faults were active at a given event. */
 
 import type { RunRecord } from '../../history/run';
 import type { ResolvedFault } from '../../scenario/fault-plan';
@@ -6,36 +6,39 @@ import { cutBetween, type LinkRule, type LinkSettings } from '../../simulation/l
 import { type FilteredMessage, filterOf, passes } from '../../simulation/message-filter';
 import { nodesIn } from './steps';
 
-/** When a step made its change: the `changed` event. */
+/** The `changed` event with which a fault step took effect. */
 export interface Change {
   readonly id: number;
   readonly time: number;
 }
 
-/** A step with the rules that it made, if it is about links. */
+/** An active step and its link rules, which are empty unless it is a network fault. */
 interface ActiveStep {
   readonly step: ResolvedFault;
   readonly rules: readonly LinkRule[];
 }
 
 export class ActiveChanges {
-  /** @param changes by the id of the step */
+  /** @param changes when each step took effect, by step id */
   constructor(
     private readonly plan: Pick<RunRecord['plan'], 'faults'>,
     private readonly changes: ReadonlyMap<string, Change>,
   ) {}
 
-  /** When a step changed something; undefined where it did not, or not yet. */
+  /** Returns when a step took effect, or undefined if it had not by the end of the pass. */
   changeOf(step: ResolvedFault): Change | undefined {
     return this.changes.get(step.id);
   }
 
-  /** The steps whose changes were in force just before an event, in the order in which they came. */
+  /** Returns the steps that were active just before an event, in plan order. */
   before(event: number): ResolvedFault[] {
     return this.activeAt(event).map(({ step }) => step);
   }
 
-  /** Of these the ones that touch some nodes: a link of which both ends are among them. */
+  /**
+   * Returns the active steps that affect the given nodes. A link fault must have both ends among
+   * them, unless there is only one node.
+   */
   touching(event: number, nodes: readonly number[]): ResolvedFault[] {
     const isAmong = (address: number) => nodes.includes(address);
     const isEnd = (end: LinkRule['from']) => end === 'all' || end.some(isAmong);
@@ -46,7 +49,7 @@ export class ActiveChanges {
       .map(({ step }) => step);
   }
 
-  /** The step that decided a setting of a link for a message: of several the last wins. */
+  /** Returns the step that determined a link setting for a message. The last matching step wins. */
   ofLink(
     setting: keyof LinkSettings,
     link: { readonly from: number; readonly to: number } & Partial<FilteredMessage>,
@@ -63,7 +66,7 @@ export class ActiveChanges {
     return deciding.at(-1);
   }
 
-  /** When a change of links was undone; undefined where it never was. */
+  /** Returns when a network fault was healed, or undefined if it never was. */
   healOf(step: ResolvedFault): Change | undefined {
     const heal = this.plan.faults.find((later) => 'heal' in later && isEndedBy(step, later));
     return heal && this.changeOf(heal);
@@ -90,18 +93,18 @@ function rulesOf(step: ResolvedFault): LinkRule[] {
   return [{ ...step.link, from: end(step.from), to: end(step.to), ...filterOf(step) }];
 }
 
-/** The nodes whose clock or disk a step changed. */
+/** Returns the nodes whose clock or disk a step changed. */
 function machinesOf(step: ResolvedFault): readonly number[] {
   if ('clock' in step) return nodesIn(step.clock);
   return 'disk' in step ? nodesIn(step.disk) : [];
 }
 
-/** What of a disk holds until a step says otherwise. */
+/** Disk settings that persist until a later step overrides them. */
 const DISK_SETTINGS = ['slowTicks', 'slowSyncTicks', 'fails', 'full'] as const;
 
 function isEndedBy(earlier: ResolvedFault, step: ResolvedFault): boolean {
   if ('heal' in step) return earlier.id === step.heal || earlier.id.startsWith(`${step.heal} #`);
-  // What is wrong with a disk is over when all of it was set anew, on all of its nodes.
+  // A disk fault ends when a later step overrides all of its settings on all of its nodes.
   if (!('disk' in step) || !('disk' in earlier)) return false;
   const isAnew =
     DISK_SETTINGS.every((name) => earlier[name] === undefined || step[name] !== undefined) &&

@@ -1,32 +1,32 @@
 /**
- * The first pass, for one event: keeps only the cause of every event before it, and when each node
- * last checked its members.
+ * The sink for the first pass. To bound memory use, it records only each event's cause and the
+ * times of each node's recent gossip rounds.
  */
 
 import { type SimulationEvent, eventOf } from '../../history/event';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/events';
 
-/** An event of a higher number is not explained: four bytes are kept for each before it. */
+/** Highest event id that can be explained. Each earlier event costs four bytes of memory. */
 export const EXPLAINED_MAX = 100_000_000;
 const PAGE = 1 << 16;
-/** The timer of a node's own rounds of gossip. */
+/** Name of the timer that drives a node's gossip rounds. */
 const PERIOD = 'period';
 
 export class Ancestry implements EventSink {
   readonly kinds = EVENT_LEVELS.messages;
-  /** The event itself, once it has happened. */
+  /** The target event, once it has occurred. */
   event: SimulationEvent | undefined;
-  /** How many events there were so far. */
+  /** Number of events seen so far. */
   count = 0;
   private readonly pages: Int32Array[] = [];
-  /** The last rounds of each node. */
+  /** Ticks of each node's most recent gossip rounds. */
   private readonly rounds = new Map<number, number[]>();
   private roundsOfNode: readonly number[] = [];
 
   /**
-   * @param id of the event, 1 to EXPLAINED_MAX
-   * @param roundsKept rounds that are kept of each node
+   * @param id id of the target event, from 1 to `EXPLAINED_MAX`
+   * @param roundsKept number of past gossip rounds to retain per node
    */
   constructor(
     private readonly id: number,
@@ -46,14 +46,17 @@ export class Ancestry implements EventSink {
     this.rounds.clear();
   }
 
-  /** The ids of the event and of its causes, the first of them all at the end. */
+  /** Returns the ids of the event and its causes, latest first. */
   chain(): number[] {
     const ids: number[] = [];
     for (let id = this.id; id > 0; id = this.causeOf(id)) ids.push(id);
     return ids;
   }
 
-  /** The tick of the round so many rounds before the node's present one; where it is too young, its first. */
+  /**
+   * Returns the tick of the gossip round `rounds` before the current round of the event's node, or
+   * of its first round if it has had fewer.
+   */
   roundBefore(rounds: number): number {
     const ticks = this.roundsOfNode;
     return ticks[Math.max(0, ticks.length - 1 - rounds)] ?? 0;

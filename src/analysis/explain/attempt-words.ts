@@ -1,4 +1,4 @@
-/** An attempt of an operation in words: what each replica was asked, did and answered, and why it ended so. */
+/** Describes one attempt at an operation: its outcome, and each replica's request and reply. */
 
 import type { Outcome } from '../../node/store/store-events';
 import type { Mark, Context } from './explained';
@@ -18,7 +18,7 @@ import { eventTimeOf, timeOf } from './times';
 import { quoted } from './words';
 import type { Told } from './write-versions';
 
-/** Why an attempt came to its outcome, after a `because`. */
+/** Explains an attempt's outcome in complete sentences. */
 export function reasonOfAttempt(
   attempt: Attempt,
   outcome: Outcome,
@@ -34,7 +34,7 @@ export function reasonOfAttempt(
   const isRead = story.of.operation === 'read';
   const served = (part: Part) => story.served.get(part.request.to);
   const answered = parts.filter((part) => hasAnswered(part, attempt));
-  // A replica with another ring refuses without having done its part.
+  // A replica on a different ring epoch rejects the request without recording a `served` event.
   const isOfRing = (part: Part) =>
     served(part) === undefined && attempt.end?.reason === 'wrong epoch';
   const refused = answered.filter((part) => {
@@ -70,7 +70,7 @@ export function reasonOfAttempt(
   return `${needs} but received ${good.length}${halves}. ${contacted}${asHints}${others}.`;
 }
 
-/** Why a replica did not do its part. */
+/** Gives the reason why a replica rejected a request. */
 export function refusal(served: Served | undefined): string {
   switch (served?.reason) {
     case undefined:
@@ -90,7 +90,10 @@ export function refusal(served: Served | undefined): string {
   }
 }
 
-/** What became of the request to one replica, and of its reply. */
+/**
+ * Describes the request to one replica and its reply.
+ * @param note a remark to show in parentheses after the replica's name
+ */
 export function partInWords(
   part: Part,
   attempt: Attempt,
@@ -139,13 +142,16 @@ function servedInWords(
     : `ignored it${when} in favor of ${newerInWords(instead)}`;
 }
 
-/** `"first", whose timestamp (26000) is higher`: what a write did not replace. */
+/**
+ * Describes the write that won under last-write-wins: `"first", which has a higher timestamp
+ * (26000)`.
+ */
 export function newerInWords({ operation, value, version, request }: Told): string {
   const what = operation === 'delete' ? `a delete (request ${request})` : quoted(value);
   return `${what}, which has a higher timestamp (${version.timestamp})`;
 }
 
-/** All of an attempt in one line: `n4 answered; of the requests, 2 cut off (step "split")`. */
+/** Summarizes an attempt in one line: its start, its outcome and the fates of its messages. */
 export function attemptInWords(attempt: Attempt, context: Context): string {
   const { coordinator, time, end, parts } = attempt;
   const ended =
@@ -160,7 +166,7 @@ export function attemptInWords(attempt: Attempt, context: Context): string {
   return `${coordinator} began coordinating at ${eventTimeOf(attempt, context)} and ${ended}${messages}`;
 }
 
-/** What belongs into a diagram of an operation. */
+/** Returns the diagram marks for an operation. */
 export function marksOfStory(story: OperationStory, context: Context): Mark[] {
   const { attempts, served, messages } = story;
   const all = [...messages.all.values()];

@@ -1,4 +1,4 @@
-/** What became of a client's operation, attempt by attempt, from its beginning to its end. */
+/** Explains the result that a client received, attempt by attempt. */
 
 import type { AnsweredEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
@@ -11,7 +11,7 @@ import { type Asking, type Attempt, OperationStory } from './operation-story';
 import { eventTimeOf, timeOf } from './times';
 import { operationOf } from './words';
 
-/** Attempts that are told: the first, and so many of the last. */
+/** Number of final attempts shown in addition to the first. */
 const LAST_TOLD = 4;
 
 export class AwaitedAnswer implements Explainer {

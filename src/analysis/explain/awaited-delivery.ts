@@ -1,4 +1,4 @@
-/** Of a hint: whose write it is, what its keeper sent the replica that it is for, and what became of it. */
+/** Explains a hint: which write it carries, the attempts to deliver it and how it ended. */
 
 import { type HintedEvent, type HintEndedEvent, typeOf } from '../../history/event';
 import { parseAddress } from '../../node/address';
@@ -18,7 +18,7 @@ export class AwaitedDelivery implements Explainer {
   private readonly keeper: number;
   private readonly replica: number;
 
-  /** @param write what the hint is of, where somebody told its version */
+  /** @param write the write that the hint carries, if known */
   constructor(
     private readonly event: HintedEvent | HintEndedEvent,
     private readonly hint: KeptHint,

@@ -1,4 +1,4 @@
-/** Why one message did not arrive. */
+/** Explains why a message was lost or dropped. */
 
 import type { DroppedEvent, LostEvent } from '../../history/event';
 import type { EventView } from '../../node/events';

@@ -1,7 +1,6 @@
 /**
- * Why a member was suspected or removed: for too long the observer had no news of it. Where news comes
- * by way of any other node, as in gossip, whatever was sent to the observer could have brought it, and
- * what arrived did not.
+ * Explains why a heartbeat-based failure detector suspected or removed a member. With gossip, any
+ * message to the observer could have carried a newer heartbeat, so all of them are reported.
  */
 
 import {
@@ -21,28 +20,31 @@ import { lastOfLife, stateInWords } from './node-state';
 import { timeOf } from './times';
 import { inWords } from './words';
 
-/** What an observer notices of a member, with its sign in a diagram; its last word in the matter. */
+/** Diagram symbols for the changes in a member's status at the observer. */
 const NOTICES: Readonly<Record<string, string>> = {
   suspected: '?',
   aliveAgain: '+',
   joined: '+',
   returned: '+',
 };
-/** These begin a silence where news is first-hand. */
+/** With direct heartbeats, these events restart the silent period. */
 const ENTRANCES = ['joined', 'returned'];
 const NOTICES_KEPT = 3;
 
-/** What was sent to an observer of a member, and by the member, from a tick on. */
+/** Tracks the messages that could have shown an observer that a member was alive. */
 export class News {
-  /** The latest that the observer noticed of the member, the last of it last. */
+  /** The most recent changes in the member's status at the observer, oldest first. */
   readonly noticed: SimulationEvent[] = [];
-  /** The tick from which on there was none. */
+  /** The tick at which the silent period began. */
   since: number;
   private messages = new FollowedMessages();
   private readonly observerAddress: number;
   private readonly memberAddress: number;
 
-  /** @param from the tick from which on nothing had come; where news is first-hand, at the least */
+  /**
+   * @param from the start of the silent period; with direct heartbeats, each arrival moves it
+   * forward
+   */
   constructor(
     readonly observer: string,
     readonly member: string,
@@ -65,7 +67,7 @@ export class News {
     } else if (node === this.observerAddress && kind in NOTICES) this.onNotice(event);
   }
 
-  /** What became of it all. */
+  /** Reports what happened to the tracked messages. */
   told(context: Context): Omit<Awaited, 'why'> {
     const { since, observer, member } = this;
     const all = [...this.messages.all.values()];
@@ -115,7 +117,7 @@ export class News {
     return a === observerAddress || node === memberAddress || (isRefuted && a === memberAddress);
   }
 
-  /** There was news: what was sent before is of no interest. */
+  /** Restarts the silent period and discards the messages tracked so far. */
   private beginAt(time: number): void {
     this.since = time;
     this.messages = new FollowedMessages();
@@ -140,7 +142,7 @@ export class News {
 export class AwaitedNews implements Explainer {
   private readonly news: News;
 
-  /** @param since as that of News */
+  /** @param since the tick at which the silent period began, at the earliest */
   constructor(
     private readonly event: SuspicionEvent | MemberEvent,
     since: number,
@@ -161,7 +163,7 @@ export class AwaitedNews implements Explainer {
   }
 }
 
-/** What arrived without news is routine; what the member itself could not say to the observer decided. */
+/** Marks messages, giving the most weight to undelivered ones from the member to the observer. */
 function marksOfNews(
   all: readonly FollowedMessage[],
   direct: readonly FollowedMessage[],
@@ -188,7 +190,7 @@ function sentence(count: number, what: string, fates: string): string {
   return `${count} message${count === 1 ? ' was' : 's were'} sent ${what}: ${fates}`;
 }
 
-/** Those who sent the most, first. */
+/** Returns the senders of these messages, most frequent first. */
 function sendersOf(messages: readonly FollowedMessage[]): string[] {
   const counts = new Map<string, number>();
   for (const { from } of messages) counts.set(from, (counts.get(from) ?? 0) + 1);

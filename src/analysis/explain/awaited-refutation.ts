@@ -1,6 +1,6 @@
 /**
- * Why a member was suspected or removed where members are probed: which pings and acks got lost, who
- * came to suspect it by that, who told the observer, and what became of all that could have refuted it.
+ * Explains why a SWIM-style failure detector suspected or removed a member: which probe failed, how
+ * the suspicion reached the observer, and why no refutation arrived in time.
  */
 
 import type { MemberEvent, SuspicionEvent } from '../../history/event';
@@ -16,9 +16,9 @@ import { inWords } from './words';
 
 export class AwaitedRefutation implements Explainer {
   private readonly suspicions: Suspicions;
-  /** Since the observer suspects the member; undefined while it does not. */
+  /** Tracks messages since the observer began suspecting the member; undefined if it does not. */
   private news: News | undefined;
-  /** Who told the observer what it did. */
+  /** The sender of the message that triggered the event; undefined if a timer triggered it. */
   private teller: NodeName | undefined;
 
   constructor(
@@ -113,7 +113,7 @@ export class AwaitedRefutation implements Explainer {
   }
 }
 
-/** How somebody came to suspect a member by a probe. */
+/** Builds the section about the failed probe that started a suspicion. */
 export function partsOf(
   accusation: Accusation | undefined,
   isOwn: boolean,
@@ -131,7 +131,7 @@ export function partsOf(
   return [{ title, lines: [...found, ...probe.lines(member, context)] }];
 }
 
-/** The probe in a diagram, and whose it was. */
+/** Returns the diagram marks and the nodes of the failed probe. */
 function drawn(accusation: Accusation | undefined): Pick<Awaited, 'marks' | 'nodes'> {
   if (accusation?.probe === undefined) return { marks: [], nodes: [] };
   const { event, probe } = accusation;

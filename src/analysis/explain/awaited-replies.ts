@@ -1,4 +1,6 @@
-/** Why a coordinator ended an operation as it did: what it asked of each replica, and what came back. */
+/**
+ * Explains the outcome of an operation at its coordinator from the replicas' requests and replies.
+ */
 
 import type { OutcomeEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
@@ -12,8 +14,8 @@ export class AwaitedReplies implements Explainer {
   private readonly story: OperationStory;
 
   /**
-   * @param event a `completed` one
-   * @param kept hints of its key, where there may be any
+   * @param event a `completed` event
+   * @param kept hints for the operation's key, if hinted handoff is enabled
    */
   constructor(
     private readonly event: OutcomeEvent,
@@ -28,7 +30,7 @@ export class AwaitedReplies implements Explainer {
 
   awaited(context: Context): Awaited {
     const { story, event } = this;
-    // Of several times that somebody took it on, this is the one that ended here.
+    // The operation may have had several attempts; find the one that this event completed.
     const attempt = story.attempts.findLast(({ end }) => end?.id === event.id);
     const parts = attempt?.parts ?? [];
     const others = story.attempts.filter((other) => other !== attempt);

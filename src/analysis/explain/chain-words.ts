@@ -1,25 +1,25 @@
-/** A chain of causes in words: what says the same again and again is said once. */
+/** Formats a causal chain, merging related and repeated events into single lines. */
 
 import type { SimulationEvent } from '../../history/event';
 import { type TimedPlan, timeOf } from './times';
 import { byStep, whatHappened } from './words';
 
-/** Lines that are shown nearest to the event, and of the beginning. */
+/** Number of lines shown from the latest and the earliest end of a long chain. */
 const NEAREST = 10;
 const FIRST = 2;
 
-/** What is said of one event, or of several that belong together. */
+/** One line of a causal chain, covering one event or several related events. */
 export interface ChainStep {
-  /** The latest of them. */
+  /** The latest of the covered events. */
   readonly event: SimulationEvent;
   readonly text: string;
-  /** How many causes it stands for. */
+  /** Number of events covered. */
   readonly count: number;
 }
 
 /**
- * @param chain ids, the event first
- * @param causes the events by id, where they were kept
+ * @param chain event ids, latest first
+ * @param causes the events by id; those in the middle of a long chain may be absent
  */
 export function chainInWords(
   chain: readonly number[],
@@ -42,7 +42,7 @@ export function chainInWords(
   return texts;
 }
 
-/** @param events each the cause of the one before it */
+/** @param events the causal chain, latest first */
 export function chainSteps(events: readonly SimulationEvent[], plan: TimedPlan): ChainStep[] {
   const steps: ChainStep[] = [];
   for (let i = 0; i < events.length;) {
@@ -54,7 +54,7 @@ export function chainSteps(events: readonly SimulationEvent[], plan: TimedPlan):
   return steps;
 }
 
-/** A message that arrived, with its sending. */
+/** Merges a message's delivery, loss or drop with the event that sent it. */
 function messageStep(
   events: readonly SimulationEvent[],
   i: number,
@@ -70,7 +70,7 @@ function messageStep(
   };
 }
 
-/** A timer that each time set itself anew. */
+/** Merges consecutive firings of a periodic timer. */
 function timerStep(
   events: readonly SimulationEvent[],
   i: number,

@@ -1,4 +1,4 @@
-/** What a step changed about links, clocks and disks, in words. */
+/** Describes the network, clock, disk and backup faults that a step applies. */
 
 import type { ResolvedFault, Target } from '../../scenario/fault-plan';
 import { nodeName } from '../../node/address';
@@ -9,7 +9,10 @@ import { filterInWords } from '../../simulation/message-filter';
 import { listed } from './listed';
 import { nodesIn } from './steps';
 
-/** `n1 to n3 loses 30 %`; empty for a step that changes none of these. */
+/**
+ * Describes a fault step, for example `30% loss from n1 to n3`. Returns an empty string for other
+ * kinds of step, such as crashes. Durations are in ticks unless `tickMicros` is given.
+ */
 export function changeInWords(step: ResolvedFault, tickMicros?: number): string {
   const duration: DurationFormatter = (ticks) => ticksInWords(ticks, tickMicros);
   if ('partition' in step) return partitionInWords(step.partition, step.oneWay === true);
@@ -106,7 +109,7 @@ function diskInWords(
   ]);
 }
 
-/** `30 %`, to six digits. */
+/** Formats a fraction as a percentage with up to six significant digits: `30%`. */
 export function percent(share: number): string {
   return `${Number((100 * share).toPrecision(6))}%`;
 }

@@ -1,4 +1,4 @@
-/** Where two runs part and what came of it, in a screenful. */
+/** Summarizes on one screen where two runs diverge and how their outcomes differ. */
 
 import type { SimulationEvent } from '../../history/event';
 import { onOneLine } from '../../scenario/input-error';
@@ -7,30 +7,30 @@ import { type TimedPlan, timeOf } from './times';
 import { byStep, whatHappened } from './words';
 import { clipped, wrapped } from './wrapped';
 
-/** Lines of a screen, less the last, which says how to see it again. */
+/** Height of a 24-line terminal, minus one line for the closing replay command. */
 const LINES_MAX = 23;
-/** Lines of what is of unknown length: titles, counts. */
+/** Maximum number of lines for wrapped text of unbounded length, such as the title. */
 const WRAPPED_MAX = 3;
 
-/** What a side did at the event at which they part, and why. */
+/** One run's event at the point of divergence, with its causes. */
 export interface SideSeen {
-  /** Undefined where the run was over. */
+  /** Undefined if this run had already ended. */
   readonly event: SimulationEvent | undefined;
-  /** Its causes in words, the nearest first. */
+  /** The formatted causal chain, latest first. */
   readonly chain: readonly string[];
   readonly plan: TimedPlan;
 }
 
-/** Lines under a title, of which as many are shown as there is room for. */
+/** A titled list that is truncated to fit the screen. */
 interface List {
   readonly title: string;
   readonly lines: readonly string[];
 }
 
 /**
- * @param title which runs are compared
- * @param id the event at which they part
- * @param checks a line for each that came out differently
+ * @param title names the two runs
+ * @param id id of the first event that differs
+ * @param checks one line per check whose verdict differs
  */
 export function comparison(
   title: string,
@@ -87,7 +87,7 @@ function happened(name: string, { event, plan }: SideSeen): string {
   return clipped(onOneLine(what), ` at ${timeOf(event.time, plan)}${byStep(event, plan)}`);
 }
 
-/** The same in words, whatever it is that differs. */
+/** True if the two events have the same description, although they differ. */
 function isAlike(a: SideSeen, b: SideSeen): boolean {
   if (a.event === undefined || b.event === undefined) return false;
   return happened('', a) === happened('', b);
@@ -114,14 +114,16 @@ function onlyIn(
   });
 }
 
-/** At most a few lines, the last of them cut where there were more. */
+/** Wraps a line and truncates the result to `WRAPPED_MAX` lines. */
 function shortened(line: string): string[] {
   const lines = wrapped(onOneLine(line));
   if (lines.length <= WRAPPED_MAX) return lines;
   return [...lines.slice(0, WRAPPED_MAX - 1), clipped(`${lines[WRAPPED_MAX - 1]!} ...`, '')];
 }
 
-/** Lists with their titles, the shorter shown whole before the longer; what is left out is counted. */
+/**
+ * Shares `room` lines evenly among the lists. A truncated list ends with a count of omitted lines.
+ */
 function inRoom(lists: readonly List[], room: number): string[][] {
   const shares = lists.map(() => 0);
   for (let left = room; left > 0;) {

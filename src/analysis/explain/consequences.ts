@@ -1,17 +1,17 @@
-/** What two runs did differently after they parted: outcomes that only one of them had. */
+/** Finds the outcome events that differ between two runs after they diverge. */
 
 import { type SimulationEvent, eventOf } from '../../history/event';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/events';
 import { canonical } from '../../history/canonical';
 
-/** Different outcomes that are told apart; of more, only the kinds are counted. */
+/** Maximum number of distinct outcomes compared. Further outcomes are only counted by kind. */
 const OUTCOMES_MAX = 200_000;
 
-/** One of the two. */
+/** Identifies one of the two compared runs. */
 export type Side = 'a' | 'b';
 
-/** Events that are the same but for their ids and times. */
+/** A group of events that are equal except for their id, time and cause. */
 interface Alike {
   readonly first: SimulationEvent;
   readonly times: Record<Side, number>;
@@ -20,10 +20,13 @@ interface Alike {
 export class Consequences {
   private readonly alike = new Map<string, Alike>();
   private readonly kinds = new Map<string, Record<Side, number>>();
-  /** Events beyond those that are told apart. */
+  /** Number of events not compared because the limit was reached. */
   leftOut = 0;
 
-  /** What has to watch a side, from the event on at which they part. Sides are run one after the other. */
+  /**
+   * Returns the sink for one run, which ignores events before id `from`. Replay the runs one at a
+   * time.
+   */
   sinkFor(side: Side, from: number): EventSink {
     const kinds = EVENT_LEVELS.outcomes.filter((kind) => kind !== 'note');
     return {
@@ -34,14 +37,14 @@ export class Consequences {
     };
   }
 
-  /** What happened on one side, or there more often, oldest first. */
+  /** Returns the events that occurred only in this run, or more often in it, oldest first. */
   only(side: Side): SimulationEvent[] {
     const other = side === 'a' ? 'b' : 'a';
     const found = [...this.alike.values()].filter(({ times }) => times[side] > times[other]);
     return found.map(({ first }) => first).sort((x, y) => x.time - y.time || x.id - y.id);
   }
 
-  /** Kinds of which the sides had different numbers, with both. */
+  /** Returns the event kinds whose counts differ between the runs, with both counts. */
   counts(): (readonly [kind: string, a: number, b: number])[] {
     return [...this.kinds]
       .filter(([, { a, b }]) => a !== b)

@@ -1,20 +1,20 @@
-/** What of a space-time diagram has room: the nodes and the ticks that matter most. */
+/** Selects the most relevant nodes and ticks of a space-time diagram to fit the available space. */
 
 import type { Drawing, Mark } from './explained';
 
-/** Rows up to which those of routine fill a diagram. */
+/** Rows with only routine marks are added until the diagram has this many rows. */
 const ROUTINE_ROWS = 12;
 const NODES_MAX = 8;
 
 export interface Cropped {
-  /** By their numbers. */
+  /** Sorted by node number. */
   readonly nodes: readonly string[];
-  /** All marks of these nodes, each once. */
+  /** All marks on these nodes, without duplicates. */
   readonly marks: readonly Mark[];
   readonly ticks: readonly number[];
 }
 
-/** @param rowsFor how many ticks have room where these marks are in the diagram */
+/** @param rowsFor returns the number of rows available for a diagram with the given marks */
 export function cropped(
   { nodes, marks }: Pick<Drawing, 'nodes' | 'marks'>,
   rowsFor: (marks: readonly Mark[]) => number,
@@ -24,7 +24,7 @@ export function cropped(
   return { nodes: columns, marks: shown, ticks: chosenTicks(shown, rowsFor(shown)) };
 }
 
-/** What several say of the same moment, with the greatest of their weights. */
+/** Removes duplicate marks, keeping the one with the highest weight. */
 function onceEach(marks: readonly Mark[]): Mark[] {
   const once = new Map<string, Mark>();
   for (const mark of marks) {
@@ -35,14 +35,14 @@ function onceEach(marks: readonly Mark[]): Mark[] {
   return [...once.values()];
 }
 
-/** The weightiest ticks, of the same weight the latest. */
+/** Selects the ticks with the highest weights, preferring later ticks on a tie. */
 function chosenTicks(marks: readonly Mark[], rows: number): number[] {
   const weights = new Map<number, number>();
   for (const { time, weight } of marks) {
     weights.set(time, Math.max(weights.get(time) ?? 0, weight));
   }
   const telling = [...weights.values()].filter((weight) => weight > 1).length;
-  // Routine shows the rhythm, and has no need of a screen for that.
+  // A few routine rows are enough to show the normal traffic pattern.
   const shown = Math.min(rows, Math.max(telling, ROUTINE_ROWS));
   return [...weights]
     .sort(([time, weight], [otherTime, otherWeight]) => otherWeight - weight || otherTime - time)

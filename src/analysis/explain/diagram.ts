@@ -1,16 +1,16 @@
-/** A space-time diagram in plain text: a column a node, a row a tick, cropped to what matters. */
+/** Renders a space-time diagram as plain text, with one column per node and one row per tick. */
 
 import { cropped } from './cropped';
 import type { Drawing, Mark } from './explained';
 import { timeOf } from './times';
 import { WIDTH } from './wrapped';
 
-/** Lines that a diagram has at most. */
+/** Maximum height of a diagram, including its header and legend. */
 const LINES_MAX = 25;
 const CELL_MAX = 14;
 const TIME_WIDTH_MIN = 8;
 
-/** What the signs mean, by their first character. */
+/** Legend entries, keyed by the first character of a mark. */
 const SIGNS: Readonly<Record<string, string>> = {
   '<': '<3 received from n3',
   '>': '>3 sent to n3',
@@ -24,7 +24,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   '~': '~3 hint for n3',
   '*': '* timer fired',
 };
-/** Ends a cell that had no room for all. */
+/** Suffix of a truncated cell. */
 const MORE = ' ..';
 
 export function diagram(drawing: Drawing): string[] {
@@ -55,7 +55,7 @@ export function diagram(drawing: Drawing): string[] {
   return [...lines, ...legendOf(drawn, isCut, leftOut)];
 }
 
-/** The weightiest first, so that what has no room is the least. */
+/** Orders marks by descending weight, so that truncation drops the least important ones. */
 function cellOf(marks: readonly Mark[], width: number): string {
   const texts = [...marks].sort((a, b) => b.weight - a.weight).map(({ text }) => text);
   const whole = texts.join(' ');

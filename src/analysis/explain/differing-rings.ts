@@ -1,4 +1,4 @@
-/** By whose rings a write and a later read asked their replicas, where those were not the same. */
+/** Explains a write and a later read whose coordinators chose replicas from different rings. */
 
 import type { RingChangedEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
@@ -8,7 +8,7 @@ import type { Attempt } from './operation-story';
 import { RingsOfNodes } from './rings-of-nodes';
 import { eventTimeOf, timeOf } from './times';
 
-/** An operation, `read`, with how it was asked for. */
+/** An operation name, such as `read`, and one of its attempts. */
 export type Asked = readonly [operation: string, attempt: Attempt];
 
 export class DifferingRings {
@@ -18,7 +18,10 @@ export class DifferingRings {
     this.rings.on(event);
   }
 
-  /** Nothing where both asked the same replicas, or others stood in for some. */
+  /**
+   * The section is empty if both used the same replicas, or if sloppy quorums can explain the
+   * difference.
+   */
   part(asked: readonly Asked[], context: Context): Part {
     const lines = areOfOtherRings(asked, context)
       ? asked.map(([operation, attempt]) => this.askedInWords(operation, attempt, context))
@@ -26,7 +29,7 @@ export class DifferingRings {
     return { title: 'The coordinators used different rings:', lines };
   }
 
-  /** When the coordinators of such operations came to go by their rings. */
+  /** Marks when each coordinator switched to the ring that it used. */
   marks(asked: readonly Asked[], context: Context): Mark[] {
     if (!areOfOtherRings(asked, context)) return [];
     return asked.flatMap(([, attempt]): Mark[] => {
@@ -48,7 +51,7 @@ export class DifferingRings {
     return `${asked}, using ring epoch ${change.epoch}, ${adopted}. That ring has ${ownersInWords(change)}.`;
   }
 
-  /** Undefined if it used the initial ring, or that of its view. */
+  /** Returns undefined if the coordinator used the initial ring or one derived from its view. */
   private changeBefore({ coordinator, id }: Attempt): RingChangedEvent | undefined {
     return this.rings.before(coordinator, id);
   }

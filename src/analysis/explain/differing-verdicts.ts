@@ -1,4 +1,4 @@
-/** Checks that come to something else in one of two runs than in the other. */
+/** Finds the checks whose verdicts differ between two runs. */
 
 import type { RunChecks } from '../checks/run-checks';
 import type { Verdict } from '../../history/verdict';
@@ -11,7 +11,7 @@ const WORDS: Readonly<Record<Verdict['verdict'], string>> = {
   unknown: 'was undecided',
 };
 
-/** A line for each: `viewsAgree holds in A, fails in B: n3 does not see n4`. */
+/** Returns one line per difference: `viewsAgree passed in A, failed in B: <reason>`. */
 export function differingVerdicts(a: Finished, b: Finished): string[] {
   const [ofA, ofB] = [byName(a), byName(b)];
   return [...new Set([...ofA.keys(), ...ofB.keys()])].flatMap((name) => {
@@ -28,7 +28,10 @@ function wordOf(verdict: Verdict | undefined): string {
   return verdict === undefined ? 'was not run' : WORDS[verdict.verdict];
 }
 
-/** Those of the scenario and, where it names none such, those of every run; of one check the n-th under `check n`. */
+/**
+ * Indexes the scenario's verdicts, plus those of the default checks that it does not list. The nth
+ * verdict of a check has the key `<check> <n>`.
+ */
 function byName({ verdicts, expected }: Finished): Map<string, Verdict> {
   const own = expected.map(({ verdict }) => verdict);
   const common = verdicts.filter(({ check }) => !own.some((one) => one.check === check));

@@ -1,4 +1,7 @@
-/** The second pass, for one event: its causes, and what it was waiting for. */
+/**
+ * The sink for the second pass. It collects the causal chain, node lifecycle events and fault
+ * times, and forwards events to the explainer.
+ */
 
 import { type EventKind, eventOf, type SimulationEvent } from '../../history/event';
 import { EVENT_LEVELS } from '../../history/history';
@@ -7,13 +10,16 @@ import type { EventSink, EventView } from '../../node/events';
 import { SendOrder } from '../../simulation/send-order';
 import type { Change } from './active-changes';
 
-/** Is told of every event up to the one that is explained. */
+/** Receives every event of the second pass. */
 export interface Watcher {
-  /** @param sendOrder of a message that is sent: its number on its link in its tick, from 0 */
+  /**
+   * @param sendOrder for a `sent` event, returns the message's 0-based index on its link in that
+   * tick
+   */
   on(event: EventView, sendOrder: () => number): void;
 }
 
-/** Causes that are kept: so many before the event, and so many from the beginning. */
+/** Number of causes retained from the latest and the earliest end of a long chain. */
 const NEAREST = 400;
 const FIRST = 20;
 const LIVES_KEPT = 4;
@@ -29,9 +35,9 @@ const LIFE: readonly EventKind[] = [
 
 export class EventTrace implements EventSink {
   readonly kinds = EVENT_LEVELS.messages;
-  /** Causes by id, those in the middle of a long chain left out. */
+  /** Events of the causal chain by id, omitting the middle of a long chain. */
   readonly causes = new Map<number, SimulationEvent>();
-  /** When each step changed links, clocks or disks, by its id. */
+  /** When each link, clock or disk fault took effect, by step id. */
   readonly changes = new Map<string, Change>();
   private readonly lives = new Map<Address, SimulationEvent[]>();
   private readonly wanted: ReadonlySet<number>;
@@ -39,8 +45,8 @@ export class EventTrace implements EventSink {
   private readonly sendOrder = () => this.order.ofLast();
 
   /**
-   * @param chain the ids of the event and its causes, the event first
-   * @param last the event at which the pass ends: the event itself, or a later one
+   * @param chain ids of the event and its causes, latest first
+   * @param last id of the event that ends the pass: the event being explained, or a later one
    */
   constructor(
     readonly chain: readonly number[],
@@ -54,7 +60,7 @@ export class EventTrace implements EventSink {
     this.wanted = new Set(kept);
   }
 
-  /** True once the last event has happened. */
+  /** True once the pass has reached event `last`. */
   isComplete = false;
 
   on(event: EventView): void {
@@ -69,14 +75,14 @@ export class EventTrace implements EventSink {
       this.lives.set(node, lives);
     } else if (kind === 'changed') {
       const { step } = event.data as { readonly step: string };
-      // One that changed several nodes came with the first of them.
+      // A step that affects several nodes records one event per node; keep the first.
       if (!this.changes.has(step)) this.changes.set(step, { id, time });
     }
     this.watcher.on(event, this.sendOrder);
     this.isComplete = id === this.last;
   }
 
-  /** The latest events of a node's life, the last of them last. */
+  /** Returns a node's most recent lifecycle events, oldest first. */
   livesOf(node: Address): readonly SimulationEvent[] {
     return this.lives.get(node) ?? [];
   }

@@ -1,4 +1,4 @@
-/** How a run came to the verdict of a check: the first event that it rests on, or a count. */
+/** Explains the verdict of a check, usually by explaining the first event in its evidence. */
 
 import { RunChecks } from '../checks/run-checks';
 import type { Verdict } from '../../history/verdict';
@@ -21,7 +21,7 @@ import { StillInView } from './still-in-view';
 import { Unanswered } from './unanswered';
 import { wrapped } from './wrapped';
 
-/** A verdict with what is to be said of it. */
+/** A verdict together with its explanation. */
 export interface ExplainedVerdict extends Told {
   readonly verdict: Verdict;
 }
@@ -29,9 +29,10 @@ export interface ExplainedVerdict extends Told {
 const NOTHING: Told = { lines: [] };
 
 /**
- * The verdicts of a name that fail or are open, each explained, in turn; or the one that passes.
- * @param about of views: the node that is to be explained, where it is not to be the first
- * @returns where there is no check of the name, the names that there are
+ * Explains every failed or undecided verdict of the named check. If all passed, returns the first
+ * verdict with no explanation.
+ * @param about for membership checks, the node to explain; by default, the first affected node
+ * @returns the explained verdicts, or the available check names if no check has this name
  */
 export function* explainCheck(
   scenario: Scenario,
@@ -106,7 +107,7 @@ function* eventTold(scenario: Scenario, id: number | undefined): Passes<Told> {
   return 'lines' in found ? found : NOTHING;
 }
 
-/** How those whom a read heard came to have what they told. */
+/** Describes how each replica that served a read obtained the value it returned. */
 function* originLines(scenario: Scenario, read: number | undefined): Passes<readonly string[]> {
   if (read === undefined) return [];
   const { event } = yield* firstPass(scenario, read, []);
@@ -125,7 +126,7 @@ function* unanswered(scenario: Scenario, options: CheckOptions['availability']):
   return { ...told, lines: [...told.lines, '', ...all] };
 }
 
-/** A node that is up and not in somebody's view, and the event since which that is so. */
+/** A live member that is missing from an observer's view. `since` is an event id. */
 interface Away {
   readonly observer: Address;
   readonly member: Address;
@@ -133,8 +134,8 @@ interface Away {
 }
 
 /**
- * The first of those whom somebody lacks to the end; undefined where nobody lacks anybody.
- * @param about only this one, where it is given
+ * Finds the first live member that is missing from some node's view at the end of the run.
+ * @param about if given, only this member is considered
  */
 function firstAway(views: Views, about: Address | undefined): Away | undefined {
   const up = views.up();
@@ -147,7 +148,7 @@ function firstAway(views: Views, about: Address | undefined): Away | undefined {
   return undefined;
 }
 
-/** @param events so many there are in the run: the pass goes on to its end */
+/** @param events total number of events in the run, so that the pass runs to the end */
 function* staysAway(
   scenario: Scenario,
   { observer, member, since }: Away,
@@ -159,7 +160,9 @@ function* staysAway(
   return yield* explainWith(scenario, event, ancestry, explainer, events);
 }
 
-/** The first who has a node in view to the end that failed by this event. */
+/**
+ * Finds the first node whose final view still contains the node that went down in event `failure`.
+ */
 function observerOf(views: Views, failure: number | undefined): Address | undefined {
   for (const [node, { failedAt, changedBy }] of views.lives) {
     if (failedAt === undefined || changedBy !== failure) continue;
@@ -168,7 +171,7 @@ function observerOf(views: Views, failure: number | undefined): Address | undefi
   return undefined;
 }
 
-/** @param events so many there are in the run: the pass goes on to its end */
+/** @param events total number of events in the run, so that the pass runs to the end */
 function* stillInView(
   scenario: Scenario,
   failure: number,

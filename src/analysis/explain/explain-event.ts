@@ -1,4 +1,7 @@
-/** The passes over a run that explain one of its events. The caller runs the scenario for each. */
+/**
+ * Explains one event by replaying the run several times. The generators here yield one request per
+ * replay, and the caller runs the scenario.
+ */
 
 import type { RunRecord } from '../../history/run';
 import { earlyExpiryTicks } from '../checks/early-expiry';
@@ -13,16 +16,16 @@ import { KeptHints } from './kept-hints';
 import { explainerFor, roundsToKeep } from './explainers';
 import { type Ended, StaleRead } from './stale-read';
 
-/** One run of the scenario, watched by sinks until they have seen enough. */
+/** A request to replay the scenario with these sinks attached until `isEnough` returns true. */
 export interface Pass {
   readonly sinks: readonly EventSink[];
   readonly isEnough: () => boolean;
 }
 
-/** Yields passes, receives the run so far after each, and returns what it found. */
+/** A generator that yields replay requests, receives each replay's record and returns a result. */
 export type Passes<T> = Generator<Pass, T, RunRecord>;
 
-/** What is told of an event; where there is no such event, the number of events. */
+/** Explains the event with this id. If there is no such event, returns the run's event count. */
 export function* explainEvent(
   scenario: Scenario,
   id: number,
@@ -32,7 +35,7 @@ export function* explainEvent(
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };
   const stale = ledger.staleReads.find((read) => read.event === id);
-  // A value that nobody ever wrote is ruled out by nothing.
+  // `ruledOutBy` is 0 if the value was never written, so there is no newer write to explain.
   const newer = stale === undefined || stale.ruledOutBy === 0 ? undefined : stale.ruledOutBy;
   const kept = 'key' in event ? yield* keptHints(scenario, event.key) : undefined;
   const explainer =
@@ -42,7 +45,7 @@ export function* explainEvent(
   return yield* explainWith(scenario, event, ancestry, explainer);
 }
 
-/** The hints of a key, where any are kept. */
+/** Collects the hints stored for a key. Returns undefined if hinted handoff is disabled. */
 export function* keptHints(scenario: Scenario, key: string): Passes<KeptHints | undefined> {
   if (scenario.cluster.store?.hints === undefined) return undefined;
   const kept = new KeptHints(key);
@@ -50,7 +53,7 @@ export function* keptHints(scenario: Scenario, key: string): Passes<KeptHints | 
   return kept;
 }
 
-/** What is told with a given explainer. */
+/** Runs the second pass with the given explainer and renders the explanation. */
 export function* explainWith(
   scenario: Scenario,
   event: SimulationEvent,
@@ -64,7 +67,7 @@ export function* explainWith(
   return explanation.told(plan);
 }
 
-/** The first pass: finds an event with its causes. */
+/** Runs the first pass, which finds an event and the ids of its causes. */
 export function* firstPass(
   scenario: Scenario,
   id: number,

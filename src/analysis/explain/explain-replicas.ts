@@ -1,4 +1,4 @@
-/** The looks that explain why replicas do not agree. */
+/** The passes that explain a failed `replicasAgree` check. */
 
 import { Folds } from '../checks/folds';
 import { differingKeys } from '../checks/replicas-agree';
@@ -12,8 +12,9 @@ import { type Placing, ReplicasDiffer } from './replicas-differ';
 import type { Write } from './write-versions';
 
 /**
- * The first key whose replicas differ; undefined where nobody told of what they have.
- * @param events so many there are in the run
+ * Explains the first key whose replicas diverge. Returns undefined if there is no such key, or if
+ * no event records the write of its newest version.
+ * @param events total number of events in the run
  */
 export function* explainReplicas(scenario: Scenario, events: number): Passes<Told | undefined> {
   const { cluster } = scenario;
@@ -42,7 +43,7 @@ export function* explainReplicas(scenario: Scenario, events: number): Passes<Tol
   return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, events);
 }
 
-/** The write of the newest version that any of them has. */
+/** Finds the write that produced the newest version held by any of these nodes. */
 function newestOf({ replicas, strays }: Placing, holders: KeyHolders): Write | undefined {
   const versions = [...replicas, ...strays].flatMap((node) => {
     return holders.holdings.get(node)?.version ?? [];

@@ -1,4 +1,4 @@
-/** The parts of an explanation. */
+/** Types shared by the explainers and the code that renders their output. */
 
 import type { Scenario } from '../../scenario/scenario';
 import type { EventTrace, Watcher } from './event-trace';
@@ -6,68 +6,70 @@ import type { ActiveChanges } from './active-changes';
 import type { FollowedMessage } from './messages';
 import type { TickLength, TimedPlan } from './times';
 
-/** An entry of the diagram. */
+/** One entry in a space-time diagram. */
 export interface Mark {
   readonly time: number;
-  /** `n5`. */
+  /** Node name, such as `n5`. */
   readonly node: string;
-  /** Short: `x5`. */
+  /** Short label, such as `x5`. */
   readonly text: string;
-  /** How much it matters: 4 is always shown, 3 tells the story, 2 decided it, 1 is routine. */
+  /**
+   * Priority when the diagram is cropped: 4 always shown, 3 key event, 2 contributing, 1 routine.
+   */
   readonly weight: 1 | 2 | 3 | 4;
-  /** The message that it stands for, if it does. */
+  /** The message that this mark represents, if any. */
   readonly message?: Pick<FollowedMessage, 'id' | 'from' | 'to' | 'sentAt' | 'fate' | 'fateAt'>;
 }
 
-/** What a space-time diagram is drawn of. */
+/** The input for rendering a space-time diagram. */
 export interface Drawing extends TickLength {
-  /** The most telling first. */
+  /** Node names, most relevant first. */
   readonly nodes: readonly string[];
   readonly marks: readonly Mark[];
-  /** What stands for a node where nothing happens: `|` for up, `:` for paused, nothing for down. */
+  /** The symbol for an idle node at a given tick: `|` if up, `:` if paused, empty if down. */
   readonly stateAt: (node: string, time: number) => string;
 }
 
-/** Lines that belong together. */
+/** A titled section of an explanation. Sections without lines are not printed. */
 export interface Part {
   readonly title: string;
   readonly lines: readonly string[];
 }
 
-/** What is told of an event. */
+/** The rendered explanation of an event. */
 export interface Told {
-  /** In 80 columns, with the diagram. */
+  /** The text and the diagram, wrapped to 80 columns. */
   readonly lines: readonly string[];
-  /** Undefined where there is nothing to draw. */
+  /** Undefined if the explanation involves no nodes. */
   readonly picture?: Picture;
 }
 
-/** What a picture of an event has. */
+/** The content of the SVG version of an explanation. */
 export interface Picture extends Drawing {
-  /** What happened, and why. */
+  /** The headline: what happened and why. */
   readonly title: string;
   readonly parts: readonly Part[];
 }
 
-/** What an event was waiting for, and what became of that. */
+/** An explainer's analysis of an event. */
 export interface Awaited {
-  /** Why it came to the event, `because ...`; empty where that is not known. */
+  /** The root cause as one or more complete sentences, or empty if it is unknown. */
   readonly why: string;
-  /** What became of all that was awaited. */
+  /** Sections that give the supporting evidence. */
   readonly parts: readonly Part[];
   readonly marks: readonly Mark[];
-  /** The nodes that matter, the most telling first. */
+  /** The nodes involved, most relevant first. */
   readonly nodes: readonly string[];
 }
 
-/** What is known of the run when an explanation is put into words. */
+/** The facts about a run that explainers need to format their findings. */
 export interface Context extends TimedPlan {
   readonly scenario: Scenario;
   readonly trace: EventTrace;
   readonly changes: ActiveChanges;
 }
 
-/** Follows what an event was waiting for during the second pass, and explains what became of it. */
+/** Observes a replay of the run, then reports why one particular event happened. */
 export interface Explainer extends Watcher {
   awaited(context: Context): Awaited;
 }

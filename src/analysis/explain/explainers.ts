@@ -1,4 +1,4 @@
-/** The explainer for each kind of event. */
+/** Selects the explainer for each kind of event. */
 
 import { asHeartbeat } from '../../node/membership/protocols';
 import type { Scenario } from '../../scenario/scenario';
@@ -16,27 +16,27 @@ import { hasProbes, newsWordsOf } from './news-words';
 const ROUNDS_MAX = 10_000;
 const NOTHING: Awaited = { why: '', parts: [], marks: [], nodes: [] };
 
-/** For an event that was waiting for nothing. */
+/** Used for events whose causal chain is the whole explanation. */
 export const NO_EXPLAINER: Explainer = { on: () => undefined, awaited: () => NOTHING };
 
-/** Rounds of a node without news until it suspects and removes a member. */
+/** Returns the number of silent gossip rounds after which a member is suspected and removed. */
 function roundsOf({ membership }: Scenario['cluster']): { suspect: number; remove: number } {
   const heartbeat = asHeartbeat(membership);
-  // Others have no rounds of which each could have brought news.
+  // Only heartbeat gossip measures its timeouts in rounds.
   if (heartbeat === undefined) return { suspect: 0, remove: 0 };
   const { failTicks, removeTicks, periodTicks } = heartbeat;
   const rounds = (ticks: number) => Math.min(ROUNDS_MAX, Math.ceil(ticks / periodTicks));
   return { suspect: rounds(failTicks), remove: rounds(removeTicks) };
 }
 
-/** How many rounds of each node the first pass must keep. */
+/** Returns how many gossip rounds per node the first pass must retain. */
 export function roundsToKeep({ cluster }: Scenario): number {
   return roundsOf(cluster).remove;
 }
 
 /**
- * @param ancestry after the first pass, with the event found
- * @param kept hints of the key that the event is about, where there may be any
+ * @param ancestry the result of a first pass that found the event
+ * @param kept hints for the event's key, if hinted handoff is enabled
  */
 export function explainerFor(
   scenario: Scenario,

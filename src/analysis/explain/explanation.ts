@@ -1,4 +1,6 @@
-/** How it came to an event: backward through its causes, and forward from what it was waiting for. */
+/**
+ * Combines an event's causal chain, the active faults and an explainer's findings into a report.
+ */
 
 import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
@@ -19,16 +21,16 @@ import { formatHeadline } from './words';
 import { wrapped } from './wrapped';
 
 const CHANGES_SHOWN = 5;
-/** Causes that are in the diagram. */
+/** Maximum number of causal chain events drawn in the diagram. */
 const DRAWN_MAX = 40;
 
-/** The second pass, and what is made of it. */
+/** Collects the trace of an event during the second pass and renders the explanation. */
 export class Explanation {
   readonly trace: EventTrace;
 
   /**
-   * @param chain the ids of the event and its causes, the event first
-   * @param last the event at which the pass ends: the event itself, unless given
+   * @param chain ids of the event and its causes, latest first
+   * @param last id of the event that ends the pass; by default, the event being explained
    */
   constructor(
     private readonly scenario: Scenario,
@@ -40,7 +42,7 @@ export class Explanation {
     this.trace = new EventTrace(chain, explainer, last);
   }
 
-  /** @param plan as it was resolved until the event happened */
+  /** @param plan the fault plan as resolved up to the end of the pass */
   told(plan: RunRecord['plan']): Told {
     const { event, trace, scenario } = this;
     const changes = new ActiveChanges(plan, trace.changes);
@@ -63,7 +65,7 @@ export class Explanation {
     return { lines: [...text, '', ...diagram(drawing)], picture: { title, parts, ...drawing } };
   }
 
-  /** The nodes that matter, the most telling first. */
+  /** Returns the nodes involved, most relevant first. */
   private nodesOf(awaited: Awaited): string[] {
     const own = this.event.node === undefined ? [] : [this.event.node];
     return [
@@ -71,7 +73,7 @@ export class Explanation {
     ];
   }
 
-  /** The latest causes, the event itself first. */
+  /** Returns the most recent part of the causal chain, starting with the event itself. */
   private drawn(): SimulationEvent[] {
     const { chain, causes } = this.trace;
     return chain
@@ -80,7 +82,7 @@ export class Explanation {
       .filter((event) => event !== undefined);
   }
 
-  /** Changes in force that touch the nodes concerned; of many, the latest. */
+  /** Describes the most recent active faults that affect the given nodes. */
   private standingInWords(context: Context, nodes: readonly string[]): string[] {
     const { event } = this;
     const { changes, tickMicros } = context;
@@ -99,7 +101,7 @@ export class Explanation {
 
   private drawingOf(awaited: Awaited, nodes: readonly string[], context: Context): Drawing {
     const causes = this.drawn();
-    // Causes go back to the start of a node; what was awaited, to where it matters.
+    // The causal chain can reach back to a node's start, so begin at the explainer's first mark.
     const recent = awaited.marks.filter(({ weight }) => weight < 4);
     const times = (recent.length > 0 ? recent : causes).map(({ time }) => time);
     const first = times.reduce((least, time) => Math.min(least, time), Infinity);
@@ -121,13 +123,13 @@ function titled({ title, lines }: Part): string[] {
   return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
 }
 
-/** A timer that set itself anew is drawn once. */
+/** Detects consecutive firings of a periodic timer, which are drawn only once. */
 function isRepeated(event: SimulationEvent, after: SimulationEvent | undefined): boolean {
   if (event.kind !== 'timer' || after?.kind !== 'timer') return false;
   return event.node === after.node && event.timer === after.timer;
 }
 
-/** Messages and outcomes that were awaited are in the diagram already. */
+/** Detects message and operation events, which the explainer's own marks already cover. */
 function isNoted({ kind }: SimulationEvent, { marks }: Awaited): boolean {
   return marks.length > 0 && NOTED.includes(kind);
 }
@@ -164,7 +166,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   synced: 'compared',
 };
 
-/** @param causes by their ids */
+/** @param causes the events of the causal chain, by id */
 function markOf(
   event: SimulationEvent,
   weight: Mark['weight'],

@@ -1,4 +1,4 @@
-/** What became of messages and why: the step of the plan, the rule or the limit that decided it. */
+/** Describes what happened to messages and which fault step, network setting or limit caused it. */
 
 import { parseAddress } from '../../node/address';
 import { percent } from './change-words';
@@ -10,7 +10,7 @@ import { named } from './steps';
 import { timeOf } from './times';
 import { byStep, whatHappened } from './words';
 
-/** `was lost at tick 83 (step "link at 5s": n1 to n3 loses 30 %)`; of one that did not arrive. */
+/** Describes a message's fate as a verb phrase: `was lost at 8.3 s (1% network loss)`. */
 export function fateInWords(message: FollowedMessage, context: Context): string {
   const { fate, sentAt, fateAt, to } = message;
   const why = reasonOf(message, context);
@@ -31,7 +31,7 @@ export function fateInWords(message: FollowedMessage, context: Context): string 
   }
 }
 
-/** `26 cut off (step "split"), 1 lost (the network loses 1 %) and 8 arrived`; what failed, first. */
+/** Counts messages by fate, failures first: `1 lost (1% network loss) and 8 arrived`. */
 export function fatesInWords(messages: readonly FollowedMessage[], context: Context): string {
   const groups = new Map<string, { readonly isWhole: boolean; count: number }>();
   for (const message of messages) {
@@ -56,7 +56,9 @@ const FATE_WORDS: Readonly<Record<string, string>> = {
   'under way': 'still in flight',
 };
 
-/** Who or what decided it: a step, the network's settings, a limit; empty where nothing is to be said. */
+/**
+ * Names the step, network setting or limit that caused a message's fate. Empty if there is none.
+ */
 export function reasonOf(message: FollowedMessage, context: Context): string {
   const { changes, scenario } = context;
   const deciding = (setting: 'cut' | 'loss' | 'capacity' | 'hold') => {
@@ -115,10 +117,10 @@ function reasonOfLoss(
   return `${percent(share)} loss set by ${named(deciding.step)}`;
 }
 
-/** What stands before the receiver of a message that did not arrive; `!` where it was dropped. */
+/** Diagram symbols for undelivered messages. Any other fate is a drop, shown as `!`. */
 const SIGNS: Readonly<Record<string, string>> = { 'under way': '>', lost: 'x', cut: '/' };
 
-/** At the sender what did not get through, at the receiver what did; and what was to blame. */
+/** Marks delivered messages at the receiver and undelivered messages at the sender. */
 export function marksOf(
   messages: readonly FollowedMessage[],
   weights: { readonly arrived: Mark['weight']; readonly failed: Mark['weight'] },
@@ -133,7 +135,10 @@ export function marksOf(
   });
 }
 
-/** The cut that took the last of these messages, and the end of who was not there for one: always shown. */
+/**
+ * Marks the faults that stopped these messages: the most recent link cut, and the last lifecycle
+ * event of each receiver that was down. These marks are always shown.
+ */
 export function blameOf(messages: readonly FollowedMessage[], context: Context): Mark[] {
   const cut = messages.filter(({ fate }) => fate === 'cut').at(-1);
   const absent = messages.filter(({ fate }) => fate === 'nobody there').map(({ to }) => to);

@@ -1,24 +1,24 @@
-/** The first event at which two runs differ, found within an interval that check points gave. */
+/** Finds the first event at which two runs differ, within an interval between two checkpoints. */
 
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/events';
 import type { Fingerprint } from '../../node/fingerprint';
 
-/** Events of an interval that are compared; check points are never further apart. */
+/** Maximum number of events compared. Checkpoints are never further apart than this. */
 const COMPARED_MAX = 20_000_000;
 const PAGE = 1 << 16;
 
-/** Keeps the fingerprint after each event of an interval, eight bytes each. */
+/** Records the run's fingerprint after each event of an interval, using eight bytes per event. */
 export class FingerprintTrail implements EventSink {
   readonly kinds = EVENT_LEVELS.messages;
-  /** How many events there were. */
+  /** Number of events seen so far. */
   count = 0;
   private readonly pages: Uint32Array[] = [];
 
   /**
-   * @param fingerprint of the run that is watched
-   * @param after the interval begins after so many events ...
-   * @param upTo ... and ends with this one
+   * @param fingerprint the running fingerprint of the observed run
+   * @param after id of the last event before the interval
+   * @param upTo id of the last event in the interval
    */
   constructor(
     private readonly fingerprint: Fingerprint,
@@ -37,7 +37,7 @@ export class FingerprintTrail implements EventSink {
     page[place + 1] = parseInt(hex.slice(8), 16);
   }
 
-  /** The first event of the interval that is not the same in both; that one may have is one. */
+  /** Returns the id of the first event in the interval that differs or that only one run has. */
   firstDifference(other: FingerprintTrail): number {
     for (let id = this.after + 1; id <= this.upTo; id++) {
       if (id > this.count || id > other.count) return id;

@@ -1,12 +1,12 @@
-/** Writes that were kept for replicas that did not take them, in words and in a diagram. */
+/** Describes hinted handoff in text and in diagram marks. */
 
 import type { Mark, Part, Context } from './explained';
 import type { HintEnd, KeptHint } from './kept-hints';
 import { eventTimeOf } from './times';
 
 /**
- * Who kept a write and what became of that.
- * @param read the end of a read after which it came too late, if it is about one
+ * Builds the section that lists which nodes stored hints for a write and what happened to them.
+ * @param read the stale read being explained, if any; hints that ended after it are flagged
  */
 export function hintsPart(
   hints: readonly KeptHint[],
@@ -23,7 +23,7 @@ export function hintsPart(
   return { title: 'Hinted handoff:', lines };
 }
 
-/** `delivered it at tick 83 (event 281)`, after the name of its keeper. */
+/** Describes how a hint ended as a verb phrase: `delivered it at 8.3 s (event 281)`. */
 export function endInWords({ end }: KeptHint, context: Context): string {
   if (end === undefined) return 'had not delivered it by the end of the run';
   return `${ENDS[end.how]} at ${eventTimeOf(end, context)}`;
@@ -36,19 +36,19 @@ const ENDS: Readonly<Record<HintEnd['how'], string>> = {
   lost: 'lost it by restarting with an empty disk',
 };
 
-/** What happened to hints up to the event at which the pass ends. */
+/** Marks the hint events that occurred before the end of the pass. */
 export function marksOfHints(hints: readonly KeptHint[], context: Context): Mark[] {
   const marks = hints.flatMap(({ id, time, node, home, end }) => {
     const text = hintSign(home);
     const kept = { id, time, node, text, weight: 3 as const };
-    // Where one was lost, that its keeper started again is shown.
+    // A lost hint needs no end mark, because the diagram already shows its holder's restart.
     if (end === undefined || end.how === 'lost') return [kept];
     return [kept, { ...kept, id: end.id, time: end.time, text: `${text} ${END_SIGNS[end.how]}` }];
   });
   return marks.filter(({ id }) => id <= context.trace.last);
 }
 
-/** `~3`: a hint for n3. */
+/** Returns the diagram label of a hint: `~3` for a hint destined for n3. */
 export function hintSign(home: string): string {
   return `~${home.slice(1)}`;
 }

@@ -1,6 +1,6 @@
 /**
- * What a kept history tells of an event, where the run goes otherwise today or cannot be run again: the event, what
- * brought it about as far as that was kept, and what is missing.
+ * Explains an event from a saved event log alone, for runs that this version cannot reproduce. The
+ * explanation covers as much of the causal chain as was saved.
  */
 
 import type { SimulationEvent } from '../../history/event';
@@ -16,7 +16,7 @@ export interface KeptHistory extends TickLength {
   readonly plan: RunRecord['plan'];
 }
 
-/** The lines about an event by its id. */
+/** Returns the lines that explain the event with this id. */
 export function explainKept(history: KeptHistory, id: number): string[] {
   const { events, level, tickMicros } = history;
   const plan = { faults: history.plan.faults, tickMicros };

@@ -1,6 +1,6 @@
 /**
- * Who kept writes of a key for replicas that did not take them, and what became of that: a fold over
- * all of a run, for a hint outlives the operation that it is of.
+ * Tracks the hints stored for one key. It needs a pass over the whole run, because a hint outlives
+ * the operation that created it.
  */
 
 import { nodeName } from '../../node/address';
@@ -10,22 +10,22 @@ import type { RequestId } from '../../node/store/store-messages';
 import type { EventSink, EventView } from '../../node/events';
 import { type Told, WriteVersions } from './write-versions';
 
-/** How a hint came to its end: `lost` with all that its keeper had stored. */
+/** How a hint ended. `lost` means that its holder restarted with an empty disk. */
 export interface HintEnd {
   readonly how: 'delivered' | 'expired' | 'replaced' | 'lost';
   readonly id: number;
   readonly time: number;
 }
 
-/** A write that one node keeps for another. */
+/** A write that `node` holds for delivery to the replica `home`. */
 export interface KeptHint {
-  /** Of its `hinted` event. */
+  /** Id of the `hinted` event. */
   readonly id: number;
   readonly time: number;
   readonly node: string;
   readonly home: string;
   readonly version: Version;
-  /** Undefined for one that is kept to the end of the run. */
+  /** Undefined if the hint is still pending at the end of the run. */
   end: HintEnd | undefined;
 }
 
@@ -35,7 +35,7 @@ export class KeptHints implements EventSink {
   readonly kinds = ['started', 'hinted', 'hintDelivered', 'hintExpired', 'served', 'completed'];
   readonly all: KeptHint[] = [];
   private readonly byEvent = new Map<number, KeptHint>();
-  /** Those that are still kept, by keeper and replica. */
+  /** Pending hints, keyed by holder and target replica. */
   private readonly open = new Map<string, KeptHint>();
   private readonly writes = new WriteVersions();
   private readonly storages = new Map<number, number>();
@@ -53,23 +53,23 @@ export class KeptHints implements EventSink {
     else this.onHint(event, told);
   }
 
-  /** The hint that an event is about. */
+  /** Returns the hint that the event with this id refers to. */
   of(event: number): KeptHint | undefined {
     return this.byEvent.get(event);
   }
 
-  /** The write that a hint is of; undefined where nobody told its version. */
+  /** Returns the write that a hint carries, or undefined if no event reported its version. */
   writeOf({ version }: KeptHint): Told | undefined {
     return this.writes.of(version)?.told;
   }
 
-  /** Whether a hint may be of an operation: it is, or nobody knows whose it is. */
+  /** True if the hint belongs to this operation, or if its write is unknown. */
   mayBeOf(hint: KeptHint, { client, request }: RequestId): boolean {
     const write = this.writeOf(hint);
     return write === undefined || (write.client === client && write.request === request);
   }
 
-  /** What a node kept when an event happened. */
+  /** Returns the hint that a node held at the time of an event. */
   keptAt(node: string, event: number): KeptHint | undefined {
     return this.all.find((hint) => {
       return hint.node === node && hint.id < event && (hint.end?.id ?? Infinity) > event;
@@ -95,7 +95,7 @@ export class KeptHints implements EventSink {
     }
     const { version } = told;
     if (before !== undefined && compareVersions(before.version, version) === 0) {
-      // Asked anew by another attempt.
+      // A retry of the same write stored the same hint again.
       this.byEvent.set(id, before);
       return;
     }

@@ -1,4 +1,4 @@
-/** What every node has of a key at the end of a run, and since when: a fold over its events. */
+/** Tracks which version of a key each node holds at the end of a run, and since when. */
 
 import { nodeName } from '../../node/address';
 import type { StorageEvent } from '../../node/storage/storage-events';
@@ -8,11 +8,11 @@ import type { EventSink, EventView } from '../../node/events';
 import type { Moment } from './times';
 import { WriteVersions } from './write-versions';
 
-/** What a node has, or that it has nothing. */
+/** A node's current version of the key, with the event that last changed it. */
 export interface Holding extends Moment {
   readonly node: string;
   readonly version: Version | undefined;
-  /** How it came to have nothing; empty where it has something. */
+  /** How the node lost the key, as a verb phrase. Empty if it still holds a version. */
   readonly how: string;
 }
 
@@ -29,7 +29,7 @@ export class KeyHolders implements EventSink {
   ];
   readonly writes = new WriteVersions();
   readonly holdings = new Map<string, Holding>();
-  /** When each node was last asked for the key or sent a copy of it. */
+  /** When each node last served a request for the key or stored a copy of it. */
   readonly heard = new Map<string, Moment>();
   private readonly storages = new Map<number, number>();
 
@@ -49,7 +49,7 @@ export class KeyHolders implements EventSink {
 
   private onTold(event: EventView, told: StoreEvent | StorageEvent): void {
     if (told.kind === 'recovered') {
-      // What it still has is told by the `recalled` events that follow.
+      // The `recalled` events that follow restore the keys that survived.
       this.lose(event, 'lost the key during recovery');
     } else if ('key' in told && told.key === this.key) this.onKey(event, told);
   }

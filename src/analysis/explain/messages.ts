@@ -1,34 +1,34 @@
-/** What became of some messages of a run. */
+/** Tracks selected messages from sending to delivery, loss or drop. */
 
 import { typeOf } from '../../history/event';
 import type { NodeName } from '../../node/address';
 import { nodeName } from '../../node/address';
 import { DROP_REASONS, type DropReason, type EventView } from '../../node/events';
 
-/** One message, as far as the run has come. */
+/** A tracked message and its state at the current point of the replay. */
 export interface FollowedMessage {
-  /** Of its `sent` event. */
+  /** Id of the `sent` event. */
   readonly id: number;
   readonly from: NodeName;
   readonly to: NodeName;
   readonly type: string;
   readonly sentAt: number;
-  /** Its number among those of its link and tick, from 0. */
+  /** 0-based index among the messages sent on the same link in the same tick. */
   readonly order: number;
   fate: 'under way' | 'arrived' | 'lost' | DropReason;
-  /** The tick in which that was decided, and the event that says so. */
+  /** Tick and id of the event that determined `fate`. */
   fateAt: number;
   fateId: number;
 }
 
-/** Messages that are followed; more are counted. */
+/** Maximum number of messages tracked. Further messages are only counted. */
 const FOLLOWED_MAX = 20_000;
 
 export class FollowedMessages {
   readonly all = new Map<number, FollowedMessage>();
   leftOut = 0;
 
-  /** From its `sent` event on; undefined where there is no more room. */
+  /** Starts tracking the message of a `sent` event. Returns undefined if the limit is reached. */
   follow(event: EventView, order: number): FollowedMessage | undefined {
     const { id, node, a, time } = event;
     if (this.all.size >= FOLLOWED_MAX) {
@@ -50,10 +50,10 @@ export class FollowedMessages {
     return message;
   }
 
-  /** Takes note of a `delivered`, `lost` or `dropped`; returns the message if it is followed. */
+  /** Records a `delivered`, `lost` or `dropped` event. Returns the message if it was updated. */
   decide({ kind, id, cause, b, time }: EventView): FollowedMessage | undefined {
     const message = this.all.get(cause);
-    // A second copy changes nothing.
+    // Ignore duplicates of a message that has already arrived.
     if (message === undefined || message.fate === 'arrived') return undefined;
     message.fate =
       kind === 'delivered' ? 'arrived' : kind === 'lost' ? 'lost' : (DROP_REASONS[b] ?? 'lost');

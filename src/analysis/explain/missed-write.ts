@@ -1,4 +1,4 @@
-/** Why replicas had not heard of a write: who took it, and what became of it on the way to the others. */
+/** Traces a write to explain why some replicas did not have it. */
 
 import { nodeName } from '../../node/address';
 import type { EventView } from '../../node/events';
@@ -10,7 +10,7 @@ import { listed } from './listed';
 import { type Attempt, type Followed, OperationStory } from './operation-story';
 import { eventTimeOf, timeOf } from './times';
 
-/** A copy of the key that came to a replica. */
+/** A copy of the key that a node received from another node. */
 interface Copy {
   readonly id: number;
   readonly time: number;
@@ -18,10 +18,10 @@ interface Copy {
   readonly from: string;
 }
 
-/** A tombstone that a replica forgot when its grace was over. */
+/** A tombstone purge at the end of the grace period. */
 type Purge = Omit<Copy, 'from'>;
 
-/** Copies, and purges, that are kept; the last of them count. */
+/** Number of most recent copies, and of purges, to retain. */
 const KEPT = 1000;
 
 export class MissedWrite {
@@ -29,10 +29,7 @@ export class MissedWrite {
   private readonly copies: Copy[] = [];
   private readonly purges: Purge[] = [];
 
-  /**
-   * @param key of the write
-   * @param kept hints of the key, where there may be any
-   */
+  /** @param kept hints for the key, if hinted handoff is enabled */
   constructor(
     of: Followed,
     private readonly key: string,
@@ -52,19 +49,19 @@ export class MissedWrite {
     else keep(this.copies, { id, time, node, from: nodeName(from) });
   }
 
-  /** The last that took it on. */
+  /** The write's final attempt. */
   get taken(): Attempt | undefined {
     return this.story.attempts.at(-1);
   }
 
-  /** The nodes that took part in it in the end. */
+  /** Returns the coordinator and the replicas of the final attempt. */
   nodes(): string[] {
     const { taken } = this;
     if (taken === undefined) return [];
     return [taken.coordinator, ...taken.parts.map(({ request }) => request.to)];
   }
 
-  /** What each that was asked for it did. */
+  /** Builds the section that shows how each contacted replica handled the write. */
   whoTook(title: string, context: Context): Part {
     const { story, taken } = this;
     const lines = story.attempts.flatMap((attempt) => {
@@ -76,14 +73,14 @@ export class MissedWrite {
   }
 
   /**
-   * Why a node that did not store it, or stored it later, had not heard of it.
-   * @param before the id of the event by which it had not; copies that came later do not count
+   * Explains why a node did not have the write at a given event.
+   * @param before id of that event; copies received later are ignored
    */
   whyNot(node: string, before: number, context: Context): string {
     return `${this.ofRequest(node, context)}. ${this.copyInWords(node, before, context)}.`;
   }
 
-  /** How a node that had stored it came to forget it before an event; undefined where it did not. */
+  /** Describes a node's purge of the key's tombstone before the given event, if there was one. */
   forgotten(node: string, before: number, context: Context): string | undefined {
     const purge = this.purges.findLast((one) => one.node === node && one.id < before);
     if (purge === undefined) return undefined;

@@ -1,4 +1,6 @@
-/** How many answers an attempt needed and which of them counted, while a range of the ring moved or not. */
+/**
+ * Computes the quorum that an attempt needed, allowing for pending replicas during a ring change.
+ */
 
 import type { Scenario } from '../../scenario/scenario';
 import { listed } from './listed';
@@ -7,9 +9,11 @@ import type { Pending } from './rings-of-nodes';
 
 export interface NeededQuorum {
   readonly count: number;
-  /** Why that is more than R or W; empty where it is not. */
+  /** A remark explaining why `count` exceeds R or W; empty if it does not. */
   readonly more: string;
-  /** Pairs of replicas of which both have to answer to count as one. */
+  /**
+   * Pairs of a pending replica and the replica it replaces. Both must reply to count as one vote.
+   */
   readonly slots: readonly Pending[];
 }
 
@@ -29,7 +33,7 @@ export function neededBy(
   return { count: own + pending.length, more, slots: [] };
 }
 
-/** Whose answers count for nothing until another has come: `, of which n1 counts ...`. */
+/** Describes replies that did not count because the other replica of their pair had not replied. */
 export function halvesInWords({ slots }: NeededQuorum, answered: readonly string[]): string {
   const halves = slots.flatMap(({ pending, replaced }) => {
     if (answered.includes(pending) === answered.includes(replaced)) return [];

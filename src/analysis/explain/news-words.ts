@@ -1,4 +1,4 @@
-/** What is news of a member in each protocol: which messages bring it, and how long none may come. */
+/** Describes how each membership protocol learns that a member is alive. */
 
 import type { MembershipOptions } from '../../node/membership/parameters';
 import { asHeartbeat, type KnownMembership, protocolOf } from '../../node/membership/protocols';
@@ -6,13 +6,13 @@ import type { Scenario } from '../../scenario/scenario';
 import { durationOf } from './times';
 
 export interface NewsWords {
-  /** The kinds of messages that can bring it. */
+  /** Message types that can show that a member is alive. */
   readonly carriers: readonly string[];
-  /** Whether the member alone can say that it lives, each of its messages being news. */
+  /** True if only the member's own messages count, and each of them proves that it is alive. */
   readonly isFirstHand: boolean;
-  /** Whether what is sent to the member matters, because it has to hear that it is suspected. */
+  /** True if a member must learn that it is suspected in order to refute the suspicion. */
   readonly isRefuted: boolean;
-  /** When a member is suspected and removed; empty where the causes tell. */
+  /** A sentence giving the protocol's timeouts, or empty if the causal chain shows them. */
   readonly limits: string;
 }
 
@@ -44,7 +44,7 @@ export function newsWordsOf(scenario: Scenario): NewsWords {
   return { carriers, isFirstHand: false, isRefuted: hasProbes(membership), limits: '' };
 }
 
-/** Whether members are probed, and have to refute that they failed. */
+/** True for SWIM-style protocols, which probe members and let them refute suspicions. */
 export function hasProbes({ protocol }: MembershipOptions): boolean {
   return protocol === 'swim' || protocol === 'lifeguard';
 }

@@ -1,4 +1,4 @@
-/** What a node did all the while: up, down, paused, and by which step of the plan. */
+/** Describes whether a node was up, down or paused, and which fault step caused that. */
 
 import type { EventKind, SimulationEvent } from '../../history/event';
 import { parseAddress } from '../../node/address';
@@ -10,7 +10,7 @@ import { inWords } from './words';
 const UP: readonly EventKind[] = ['started', 'clientStarted'];
 const DOWN: readonly EventKind[] = ['crashed', 'stopped', 'clientCrashed'];
 
-/** A sentence about a node from a tick on. */
+/** Describes a node's lifecycle from tick `since` onward in one sentence. */
 export function stateInWords(node: string, context: Context, since: number): string {
   const lives = livesOf(node, context);
   const recent = lives.filter(({ time }) => time >= since);
@@ -21,26 +21,26 @@ export function stateInWords(node: string, context: Context, since: number): str
   return `${told.map((event) => inWords(event, context)).join('; ')}.`;
 }
 
-/** Whether a node was up, was paused or was down in a tick: `|`, `:` or nothing. */
+/** Returns the diagram symbol for a node at a tick: `|` if up, `:` if paused, empty if down. */
 export function columnAt(node: string, context: Context, time: number): string {
   const lives = livesOf(node, context);
   const before = lives.filter((event) => event.time <= time).at(-1)?.kind;
   if (before !== undefined && DOWN.includes(before)) return '';
   if (before === 'paused') return ':';
   if (before !== undefined) return '|';
-  // Before the first that is known, it was what that one ended.
+  // Infer the state before the earliest retained lifecycle event from that event's kind.
   const next = lives[0]?.kind;
   return next === undefined || UP.includes(next) ? '' : next === 'resumed' ? ':' : '|';
 }
 
-/** The last thing that a step did to a node's life, for a diagram in which it is always shown. */
+/** Marks a node's last lifecycle event if a fault step caused it. The mark is always shown. */
 export function lastOfLife(node: string, context: Context): Mark[] {
   const event = livesOf(node, context).at(-1);
   if (event === undefined || stepOf(event, context) === undefined) return [];
   return [{ time: event.time, node, text: LIFE_SIGNS[event.kind] ?? '', weight: 4 }];
 }
 
-/** What stands in a diagram for the events of a node's life. */
+/** Diagram labels for node lifecycle events. */
 export const LIFE_SIGNS: Readonly<Record<string, string>> = {
   started: 'START',
   clientStarted: 'START',

@@ -1,4 +1,6 @@
-/** Follows one operation of a client: each attempt, its requests, what replicas did, their replies. */
+/**
+ * Traces one client operation: its attempts, the replica requests, their results and the replies.
+ */
 
 import { type EventView } from '../../node/events';
 import { typeOf } from '../../history/event';
@@ -17,32 +19,32 @@ import { type FollowedMessage, FollowedMessages } from './messages';
 import { RingsOfNodes } from './rings-of-nodes';
 import { type Told, WriteVersions } from './write-versions';
 
-/** Which operation. */
+/** Identifies the operation to trace. */
 export interface Followed extends RequestId {
   readonly operation: OperationName;
   readonly key: string;
 }
 
-/** What a replica did, once for all attempts. */
+/** The result of executing the operation on one replica, shared by all attempts. */
 export interface Served {
   readonly id: number;
   readonly time: number;
   readonly outcome: Outcome;
-  /** What it found, or stored. */
+  /** The value read or stored. */
   readonly value: string;
-  /** Why it refused. */
+  /** The reason for a rejection. */
   readonly reason: Reason;
-  /** What it had for the key then. */
+  /** The replica's version of the key at that time. */
   readonly version: Version;
 }
 
-/** What a client sent to a coordinator, and what it was told. */
+/** A client's request to a coordinator, and the response. */
 export interface Asking {
   readonly request: FollowedMessage;
   answer: FollowedMessage | undefined;
 }
 
-/** What was asked of one replica in one attempt. */
+/** A coordinator's request to one replica in one attempt, and the reply. */
 export interface Part {
   readonly request: FollowedMessage;
   reply: FollowedMessage | undefined;
@@ -55,48 +57,56 @@ export interface End {
   readonly reason: Reason;
 }
 
-/** One time that a coordinator took the operation on. */
+/** One attempt by a coordinator to execute the operation. */
 export interface Attempt {
   readonly coordinator: string;
-  /** Of the `invoked` event. */
+  /** Id of the `invoked` event. */
   readonly id: number;
   readonly time: number;
-  /** Replicas that have to answer, where its client said so. */
+  /** The quorum size requested by the client, if it overrode the default. */
   readonly quorum: number | undefined;
-  /** What the coordinator was handling when it sent its requests. */
+  /** Id of the event that the coordinator was handling when it sent the replica requests. */
   readonly cause: number;
   readonly parts: Part[];
-  /** Of the `completed` event; undefined while there is none. */
+  /** Taken from the `completed` event; undefined until the attempt completes. */
   end: End | undefined;
 }
 
 export class OperationStory {
   readonly attempts: Attempt[] = [];
-  /** None where the client coordinates by itself, or the operation is a script's. */
+  /** Empty for scripted operations and for clients that act as their own coordinator. */
   readonly askings: Asking[] = [];
-  /** By replica. */
+  /** Results by replica name. */
   readonly served = new Map<string, Served>();
-  /** When the client began. */
+  /** The event in which the client issued the operation. */
   asked: { readonly id: number; readonly time: number; readonly node: string } | undefined;
   readonly messages = new FollowedMessages();
   readonly rings = new RingsOfNodes();
   private readonly writes = new WriteVersions();
-  /** What each reply is to: of one request there may be several, and the first to arrive counts. */
+  /**
+   * Maps a reply's message id to its request. If there are several replies, the first to arrive
+   * counts.
+   */
   private readonly replies = new Map<number, Part>();
-  /** What the client was handling when it sent its requests. */
+  /** Ids of the events that can cause the client to send a request for this operation. */
   private readonly askedFor = new Set<number>();
-  /** What coordinators were handling when the operation ended for them, or came again. */
+  /**
+   * Ids of the events that can cause a coordinator to respond: a completion or a repeated request.
+   */
   private readonly ends = new Set<number>();
-  /** Requests that arrived and what replicas were handling when they did their part. */
+  /** Ids of the events that can cause a replica to reply: a request's arrival or its execution. */
   private readonly causes = new Set<number>();
 
-  /** @param kept hints of its key, where there may be any */
+  /** @param kept hints for the operation's key, if hinted handoff is enabled */
   constructor(
     readonly of: Followed,
     private readonly kept: KeptHints | undefined,
   ) {}
 
-  /** The hints that were kept of it, to the end of the run: by those it was asked of, and by coordinators. */
+  /**
+   * Returns the hints that coordinators and contacted nodes stored for this write during the whole
+   * run.
+   */
   hints(): KeptHint[] {
     const { attempts, kept, of } = this;
     if (of.operation === 'read') return [];
@@ -107,14 +117,20 @@ export class OperationStory {
     return all.filter((hint) => keepers.includes(hint.node) && kept!.mayBeOf(hint, of));
   }
 
-  /** What a node that is no replica of the key, but was asked, kept: of a read, what it could have told. */
+  /**
+   * Returns the hint held by a fallback node that received this request in place of a replica. For
+   * a read, this is the hint that the node could have returned.
+   */
   hintAt({ request: { to, fate, fateId } }: Part): KeptHint | undefined {
     if (fate !== 'arrived' || this.served.has(to)) return undefined;
     if (this.of.operation === 'read') return this.kept?.keptAt(to, fateId);
     return this.hints().find(({ node, end }) => node === to && (end?.id ?? Infinity) > fateId);
   }
 
-  /** The write that a replica kept instead of this one, which was older; undefined where it took this one. */
+  /**
+   * Returns the newer write that a replica kept instead of this one, or undefined if it applied
+   * this one.
+   */
   keptInstead(node: string): Told | undefined {
     const { of, served, writes } = this;
     const did = served.get(node);
@@ -128,7 +144,7 @@ export class OperationStory {
     this.rings.on(event);
     switch (event.kind) {
       case 'timer':
-        // The client asks again.
+        // The client's retry timer fired.
         if (event.data === ASK_AGAIN.name && event.a === this.of.request) this.onAskAgain(event);
         return;
       case 'sent':
@@ -227,7 +243,7 @@ export class OperationStory {
   }
 }
 
-/** True where a replica's reply was there when the attempt ended. */
+/** True if the replica's reply arrived before the attempt completed. */
 export function hasAnswered({ reply }: Part, { end }: Attempt): boolean {
   if (reply?.fate !== 'arrived') return false;
   return end === undefined || reply.fateId < end.id;

@@ -1,4 +1,6 @@
-/** Where the replicas that a read heard had from what they told, whether anybody ever wrote it or not. */
+/**
+ * Traces where each replica that served a read got its value, even if no client wrote that value.
+ */
 
 import { nodeName } from '../../node/address';
 import type { Version } from '../../node/store/record';
@@ -12,10 +14,10 @@ type Told =
 
 export class Origins implements EventSink {
   readonly kinds = ['crashed', 'stopped', 'served', 'copied', 'recalled'];
-  /** How each node came to have what it has of the key. */
+  /** How each node obtained its current value of the key. */
   private readonly origins = new Map<string, string>();
   private readonly downs = new Map<string, Moment>();
-  /** What those told whom the read heard. */
+  /** One output line per replica that served the read. */
   private readonly heard: string[] = [];
   private over = false;
 
@@ -32,7 +34,7 @@ export class Origins implements EventSink {
     } else if (!this.over) this.onTold(node, event, event.data as Told);
   }
 
-  /** True once the read has ended. */
+  /** True once the replay has passed the end of the read. */
   get isOver(): boolean {
     return this.over;
   }

@@ -1,7 +1,6 @@
 /**
- * One probe of a member, with all that was sent for its sake: a ping and, when its ack did not come in
- * time, requests to helpers, who ping the member too and pass its ack on. Which message belongs to
- * which is known by the causes alone.
+ * Traces one SWIM probe: the direct ping and, if its ack is late, the indirect pings through helper
+ * nodes. Messages are matched to the probe by their causes alone.
  */
 
 import { typeOf } from '../../history/event';
@@ -13,23 +12,25 @@ import { listed } from './listed';
 import { type FollowedMessage, FollowedMessages } from './messages';
 import { timeOf } from './times';
 
-/** A message, the one that it brought about when it arrived, and so on. */
+/** A sequence of messages, each sent in response to the previous one. */
 type Trail = FollowedMessage[];
 
 export class Probe {
-  /** The ping and its ack; then for each helper the request, its ping, the ack, and that passed on. */
+  /**
+   * The direct ping and ack first, then for each helper its request, ping, ack and forwarded ack.
+   */
   private readonly trails: Trail[] = [];
-  /** Whether an ack came back, by way of a helper or not. */
+  /** True once a direct or forwarded ack has reached the observer. */
   isAnswered = false;
   private readonly messages = new FollowedMessages();
-  /** Of the timer that asks helpers. */
+  /** Id of the timer event that starts the indirect pings. */
   private helpId = 0;
-  /** The trails of the messages that arrived, by the event that says so. */
+  /** The trail of each delivered message, by the id of its `delivered` event. */
   private readonly arrivals = new Map<number, Trail>();
 
   /**
-   * @param observer whose probe it is
-   * @param root the id of the timer that began it
+   * @param observer the probing node
+   * @param root id of the timer event that started the probe
    */
   constructor(
     readonly observer: Address,
@@ -56,7 +57,7 @@ export class Probe {
     }
   }
 
-  /** What became of it, a line for each way. */
+  /** Describes the direct ping and each indirect ping on a line of its own. */
   lines(member: string, context: Context): string[] {
     const [direct = [], ...helped] = this.trails;
     const [ping] = direct;
@@ -98,7 +99,9 @@ export class Probe {
   }
 }
 
-/** `the request arrived at tick 83; its ping was lost at tick 84 (the network loses 1 %)`. */
+/**
+ * Describes a trail: `the request arrived at 83 ms; its ping was lost at 83 ms (1% network loss)`.
+ */
 function trailInWords(trail: Trail, member: string, context: Context): string {
   const told = trail.map((message, i) => {
     const { type, from } = message;

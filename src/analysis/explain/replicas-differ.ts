@@ -1,6 +1,6 @@
 /**
- * Why the replicas of a key are not alike at the end of a run: what each has of it, and why those that
- * are behind had not heard of the newest write.
+ * Explains why the replicas of a key diverge at the end of a run: the version each one holds, and
+ * why the stale ones lack the newest write.
  */
 
 import { nodeName } from '../../node/address';
@@ -17,25 +17,25 @@ import { eventTimeOf, timeOf } from './times';
 import { operationOf, quoted } from './words';
 import type { Write } from './write-versions';
 
-/** Who is to have a key, and who has it. */
+/** Where a key should be stored, and where else it is stored. */
 export interface Placing {
   readonly key: string;
-  /** The replicas that are up. */
+  /** The key's replicas that are up. */
   readonly replicas: readonly string[];
-  /** Nodes that are up and have it, though they are not its replicas. */
+  /** Live nodes that hold the key but are not its replicas. */
   readonly strays: readonly string[];
-  /** How many keys there are whose replicas differ. */
+  /** Total number of keys whose replicas diverge. */
   readonly keys: number;
 }
 
 export class ReplicasDiffer implements Explainer {
   private readonly missed: MissedWrite;
-  /** When each node last stored the newest version. */
+  /** The tick at which each node last stored the newest version. */
   private readonly had = new Map<string, number>();
 
   /**
-   * @param newest the write of the newest version that any of them has
-   * @param kept hints of the key, where there may be any
+   * @param newest the write that produced the newest version held by any node
+   * @param kept hints for the key, if hinted handoff is enabled
    */
   constructor(
     private readonly newest: Write,
@@ -96,7 +96,7 @@ export class ReplicasDiffer implements Explainer {
     return version === undefined || compareVersions(version, this.newest.told.version) < 0;
   }
 
-  /** What each replica and each stray has, those with the newest first. */
+  /** Returns the state of each node that holds or should hold the key, up-to-date nodes first. */
   private held(): (readonly [node: string, holding: Holding | undefined])[] {
     const { replicas, strays } = this.placing;
     const nodes = [...replicas, ...strays];
@@ -120,7 +120,7 @@ export class ReplicasDiffer implements Explainer {
     return `${node}: ${this.valueOf(version)}, ${this.nameOf(version)}, stored at ${when}. ${last}.`;
   }
 
-  /** `version 30000`, and of those that were stamped in one tick what tells them apart. */
+  /** Formats a version as `version 30000`, adding the storage id if that breaks a timestamp tie. */
   private nameOf(of: Version): string {
     const { timestamp, logical, storageId } = of;
     const isTie = this.held().some(([, holding]) => {
@@ -132,7 +132,7 @@ export class ReplicasDiffer implements Explainer {
     return `version ${time}${isTie ? ` (storage ID ${storageId})` : ''}`;
   }
 
-  /** `"new", of update "k" (request 2)`. */
+  /** Describes a version's value and origin: `"new" from the update of "k" (request 2)`. */
   private valueOf(version: Version): string {
     const told = this.holders.writes.of(version)?.told;
     if (told === undefined) return 'a value of unknown origin';
@@ -140,7 +140,7 @@ export class ReplicasDiffer implements Explainer {
     return `${what} from the ${operationOf(told)}`;
   }
 
-  /** Why each that is behind is. */
+  /** Explains why each stale replica lacks the newest version. */
   private missingPart(behind: readonly string[], context: Context): Part {
     const { missed } = this;
     const lines = behind.map((node) => {
@@ -151,7 +151,7 @@ export class ReplicasDiffer implements Explainer {
     return { title: 'Why the replicas diverged:', lines };
   }
 
-  /** A node that had it has something else now, or nothing. */
+  /** Describes a node that stored the newest version and later overwrote or lost it. */
   private lostInWords(node: string, since: number, context: Context): string {
     const holding = this.holders.holdings.get(node)!;
     const { version, how } = holding;
@@ -159,7 +159,7 @@ export class ReplicasDiffer implements Explainer {
     return `${node} had the newest version at ${timeOf(since, context)} but ${change} at ${eventTimeOf(holding, context)}.`;
   }
 
-  /** What each has, in the last row. */
+  /** Marks each node's final value in the last row of the diagram. */
   private endMarks({ scenario }: Context): Mark[] {
     return this.held().map(([node, holding]) => {
       const version = holding?.version;

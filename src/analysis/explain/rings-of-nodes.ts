@@ -1,4 +1,4 @@
-/** Which version of the operator's ring each node went by, and when it came to. */
+/** Tracks which version of the operator-managed ring each node used over time. */
 
 import { eventOf, type RingChangedEvent } from '../../history/event';
 import { nodeName, parseAddress } from '../../node/address';
@@ -9,14 +9,14 @@ import type { TokenRing } from '../../node/ring/token-ring';
 import { ringPlan, type Scenario } from '../../scenario/scenario';
 import type { EventView } from '../../node/events';
 
-/** A node that is to be a replica, and the present one whose place it takes. */
+/** A pending replica and the current replica that it replaces. */
 export interface Pending {
   readonly pending: string;
   readonly replaced: string;
 }
 
 export class RingsOfNodes {
-  /** The versions that each node came to go by, in order. */
+  /** Each node's ring changes, oldest first. */
   private readonly changes = new Map<string, RingChangedEvent[]>();
 
   on(event: EventView): void {
@@ -27,12 +27,15 @@ export class RingsOfNodes {
     else changes.push(changed);
   }
 
-  /** By what a node went when an event happened; undefined for the ring of the start, or that of its view. */
+  /**
+   * Returns a node's last ring change before an event. Undefined means that it used the initial
+   * ring or one derived from its membership view.
+   */
   before(node: string, event: number): RingChangedEvent | undefined {
     return this.changes.get(node)?.findLast((change) => change.id < event);
   }
 
-  /** Of a key: who was to take whose place by then, as a node saw it. */
+  /** Returns a key's pending replicas according to the ring that a node used at an event. */
   pendingAt(node: string, event: number, key: string, { cluster }: Scenario): Pending[] {
     const change = this.before(node, event);
     const { space, owners = [] } = ringPlan(cluster);

@@ -1,4 +1,4 @@
-/** Who sent how much of what: a fold over a run's events, for what failed messageLoad. */
+/** Counts sent messages by type and by sender, to explain a failed `messageLoad` check. */
 
 import { typeOf } from '../../history/event';
 import { nodeName } from '../../node/address';
@@ -6,7 +6,7 @@ import type { EventSink, EventView } from '../../node/events';
 import { percent } from './change-words';
 import { listed } from './listed';
 
-/** Of kinds and of nodes. */
+/** Maximum number of message types, and of senders, listed individually. */
 const NAMED_MAX = 5;
 
 export class Senders implements EventSink {

@@ -1,6 +1,6 @@
 /**
- * How a read came to give what a newer write or delete rules out: what the replicas that it used had,
- * who took the newer one, and what became of that on the way to the others.
+ * Explains a stale read: what each replica returned, which replicas applied the newer write or
+ * delete, and why the replicas that answered the read did not have it.
  */
 
 import type { AnsweredEvent, OutcomeEvent } from '../../history/event';
@@ -16,12 +16,15 @@ import { type Attempt, hasAnswered, OperationStory } from './operation-story';
 import { eventTimeOf, timeOf } from './times';
 import { operationOf, quoted } from './words';
 
-/** When a replica stored a write. */
+/** When a replica applied a write. */
 interface Stored {
   readonly time: number;
 }
 
-/** The end of an operation, for its client or for the coordinator of a scripted one. */
+/**
+ * The event that ends an operation: the client's response, or the completion of a scripted
+ * operation.
+ */
 export type Ended = AnsweredEvent | OutcomeEvent;
 
 export class StaleRead implements Explainer {
@@ -30,9 +33,9 @@ export class StaleRead implements Explainer {
   private readonly rings = new DifferingRings();
 
   /**
-   * @param event the end of the read
-   * @param newer the end of what rules its value out
-   * @param kept hints of its key, where there may be any
+   * @param event the end of the stale read
+   * @param newer the end of the write or delete that the read should have seen
+   * @param kept hints for the key, if hinted handoff is enabled
    */
   constructor(
     private readonly event: Ended,
@@ -88,19 +91,19 @@ export class StaleRead implements Explainer {
     return `The read is stale: ${what} ${when} but lost to ${newerInWords(instead)}.`;
   }
 
-  /** The replicas whose answers the read used. */
+  /** Returns the replicas whose replies the read used. */
   private heardBy(used: Attempt | undefined): string[] {
     const answered = used?.parts.filter((part) => hasAnswered(part, used)) ?? [];
     return answered.map(({ request }) => request.to);
   }
 
-  /** The attempt whose end the client was told. */
+  /** Returns the attempt whose result was returned to the client. */
   private usedAttempt(): Attempt | undefined {
     const { attempts } = this.read;
     return attempts.findLast(({ end }) => end?.outcome === this.event.outcome) ?? attempts.at(-1);
   }
 
-  /** What asked the replicas of the write and of the read. */
+  /** Returns the final attempts of the write and the read, or nothing if either is missing. */
   private askedBoth(used: Attempt | undefined): Asked[] {
     const { taken } = this.write;
     if (taken === undefined || used === undefined) return [];
@@ -124,13 +127,13 @@ export class StaleRead implements Explainer {
     };
   }
 
-  /** Why each replica that the read used did not have it. */
+  /** Explains, for each replica that the read used, why it did not have the newer write. */
   private missingPart(used: Attempt | undefined, context: Context): Part {
     const lines = this.heardBy(used).flatMap((node) => {
       const readAt = this.read.served.get(node)?.id ?? Infinity;
       const stored = this.write.story.served.get(node);
       const hadIt = stored?.outcome === 'ok' && stored.id < readAt;
-      // That it kept something newer is said already.
+      // The write path section already reports that this replica kept a newer value.
       if (hadIt && this.write.story.keptInstead(node) !== undefined) return [];
       if (hadIt) return this.lostAgain(node, stored, readAt, context);
       return [this.write.whyNot(node, readAt, context)];
@@ -138,7 +141,10 @@ export class StaleRead implements Explainer {
     return { title: `Why the read missed the ${this.newer.operation}:`, lines };
   }
 
-  /** What happened to a node that had stored it, where that may have cost it what it had. */
+  /**
+   * Explains how a replica may have lost a write that it had applied: a tombstone purge or a
+   * restart.
+   */
   private lostAgain(node: string, stored: Stored, before: number, context: Context): string[] {
     const had = `${node} applied it at ${timeOf(stored.time, context)}`;
     const forgotten = this.write.forgotten(node, before, context);

@@ -1,6 +1,6 @@
 /**
- * Why a node that is up is not in somebody's view to the end: what the two heard of each other since the
- * observer removed it or, where one of them started after that, since then.
+ * Explains why a live member is missing from an observer's final view. It traces the messages
+ * between the two since the removal, or since a later restart of either node.
  */
 
 import { eventOf, type LifeEvent, type MemberEvent } from '../../history/event';
@@ -14,16 +14,16 @@ import { named } from './steps';
 import { eventTimeOf, timeOf } from './times';
 
 export class StaysAway implements Explainer {
-  /** The last time that the observer took it out. */
+  /** The observer's last removal of the member, unless it has added the member again since. */
   private removal: MemberEvent | undefined;
-  /** The incarnation under which it started last. */
+  /** The incarnation with which the member last started. */
   private incarnation = 0;
-  /** What the member sent, and what the observer sent it. */
+  /** Messages sent by the member, and messages from the observer to the member. */
   private readonly messages = new FollowedMessages();
   private readonly observerAddress: number;
   private readonly memberAddress: number;
 
-  /** @param event the removal, or the later start of one of the two */
+  /** @param event the removal, or a later start of either node */
   constructor(
     private readonly event: MemberEvent | LifeEvent,
     private readonly observer: NodeName,
@@ -102,7 +102,10 @@ export class StaysAway implements Explainer {
     }
   }
 
-  /** From when on they could have found each other: the event, or the end of what kept them apart then. */
+  /**
+   * Finds when the two could first have reconnected: at the event, or when the partition between
+   * them healed. `turn` is an introductory phrase for the second case.
+   */
   private turnIn(context: Context): { readonly turn: string; readonly since: number } {
     const { event } = this;
     const { changes } = context;
@@ -113,7 +116,7 @@ export class StaysAway implements Explainer {
     return { turn, since: healed.time };
   }
 
-  /** The step that kept the member's messages from the observer when an event happened. */
+  /** Returns the step that blocked messages from the member to the observer at an event. */
   private cutAt(event: number, changes: Context['changes']) {
     const link = { from: this.memberAddress, to: this.observerAddress };
     const cut = changes.ofLink('cut', link, event);

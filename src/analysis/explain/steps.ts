@@ -1,4 +1,4 @@
-/** Which step of the plan brought an event of a node's life about. */
+/** Finds the fault step that caused a node lifecycle event. */
 
 import type { RunRecord } from '../../history/run';
 import type { ResolvedFault, Target } from '../../scenario/fault-plan';
@@ -13,7 +13,7 @@ const ACTION_OF: Readonly<Partial<Record<EventKind, string>>> = {
   resumed: 'resume',
 };
 
-/** Undefined for what no step did: a node that starts because the run begins. */
+/** Returns undefined if no step caused the event, as for a node's initial start. */
 export function stepOf(
   { kind, time, node }: SimulationEvent,
   { faults }: Pick<RunRecord['plan'], 'faults'>,
@@ -27,12 +27,12 @@ export function stepOf(
   });
 }
 
-/** The nodes of a target of a resolved step; all of these are named. */
+/** Returns the addresses of a resolved target, which always lists its nodes explicitly. */
 export function nodesIn(target: Target): readonly number[] {
   return 'nodes' in target ? target.nodes : [];
 }
 
-/** `step "crash at 12s"`. */
+/** Formats a reference to a step: `step "crash at 12s"`. */
 export function named({ id }: { readonly id: string }): string {
   return `step ${JSON.stringify(id)}`;
 }

@@ -1,4 +1,4 @@
-/** Why a node that failed is in somebody's view to the end: what the observer heard of it since then. */
+/** Explains why a failed node is still in an observer's view at the end of the run. */
 
 import type { LifeEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
@@ -13,10 +13,10 @@ import { inWords } from './words';
 
 export class StillInView implements Explainer {
   private readonly news: News;
-  /** Where members are probed. */
+  /** Defined only for SWIM-style protocols. */
   private readonly suspicions: Suspicions | undefined;
 
-  /** @param event the failure of the member */
+  /** @param event the event in which the member went down */
   constructor(
     private readonly event: LifeEvent,
     private readonly observer: string,

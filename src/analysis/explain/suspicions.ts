@@ -1,6 +1,6 @@
 /**
- * Who came to suspect a member, to remove it and to hear of it again, where members are probed: by a
- * probe of its own that nobody answered, or because another node told it so.
+ * Tracks how suspicions, removals and refutations of one member spread under a SWIM-style protocol.
+ * A node suspects a member either after its own probe fails or because of gossip.
  */
 
 import {
@@ -13,30 +13,30 @@ import { type Address, type NodeName, nodeName } from '../../node/address';
 import type { EventView } from '../../node/events';
 import { Probe } from './probe';
 
-/** A node came to suspect the member. */
+/** One node's suspicion of the member, and its source. */
 export interface Accusation {
   readonly event: SuspicionEvent;
-  /** Its own that was not answered; undefined where another node told it. */
+  /** The node's own failed probe; undefined if the suspicion came from gossip. */
   readonly probe: Probe | undefined;
-  /** Who told it; undefined where nobody did. */
+  /** The node that gossiped the suspicion, if any. */
   readonly teller: NodeName | undefined;
 }
 
 const REFUTATIONS_KEPT = 3;
 
 export class Suspicions {
-  /** How the observer came to suspect it, while it does. */
+  /** The observer's current suspicion of the member, if any. */
   own: Accusation | undefined;
-  /** Who suspected it by a probe when the observer came to, the earliest. */
+  /** The oldest probe-based suspicion at the time the observer began suspecting the member. */
   first: Accusation | undefined;
-  /** Others who heard of it again since then, the first of them. */
+  /** The first few events since then in which other nodes learned that the member is alive. */
   readonly refutations: SimulationEvent[] = [];
-  /** Those who suspect it by a probe of their own, and those who waited in vain: the earliest first. */
+  /** Probe-based suspicions, and removals after a suspicion timeout, by node and oldest first. */
   private readonly accusers = new Map<Address, Accusation>();
   private readonly removals = new Map<Address, MemberEvent>();
-  /** Probes of the member that were not answered yet, by whose they are. */
+  /** Unanswered probes of the member, by probing node. */
   private readonly probes = new Map<Address, Probe>();
-  /** What is being handled: a timer, or a message of somebody. */
+  /** The timer or message currently being handled. */
   private handled: { readonly id: number; readonly timer?: string; readonly from?: NodeName } = {
     id: 0,
   };
@@ -46,17 +46,17 @@ export class Suspicions {
     private readonly member: Address,
   ) {}
 
-  /** Who sent what the observer is handling; undefined for a timer. */
+  /** The sender of the message being handled; undefined while a timer is being handled. */
   get teller(): NodeName | undefined {
     return this.handled.from;
   }
 
-  /** The first who removed it of those who still do not have it in view. */
+  /** The earliest removal by a node that has not readmitted the member. */
   get firstRemoval(): MemberEvent | undefined {
     return [...this.removals.values()][0];
   }
 
-  /** The first who suspects it by a probe, and still does or has removed it. */
+  /** The earliest probe-based suspicion that has not been cleared. */
   get firstAccuser(): Accusation | undefined {
     return [...this.accusers.values()][0];
   }
@@ -108,7 +108,7 @@ export class Suspicions {
     this.refutations.length = 0;
   }
 
-  /** A node thinks no longer that the member failed, or is not up itself. */
+  /** Clears a node's suspicion and removal, because it saw the member alive or went down itself. */
   private forget(node: Address): void {
     this.accusers.delete(node);
     this.removals.delete(node);

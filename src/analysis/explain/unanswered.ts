@@ -1,4 +1,4 @@
-/** Which of the operations that `availability` counts were not answered. */
+/** Collects the unanswered operations behind a failed `availability` check. */
 
 import { type AnsweredEvent, eventOf, type OutcomeEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
@@ -8,13 +8,13 @@ import { listed } from './listed';
 import { type TickLength, timeOf } from './times';
 import { operationOf } from './words';
 
-/** The first that are named. */
+/** Maximum number of operations, and of nodes, listed individually. */
 const NAMED_MAX = 4;
 
 export class Unanswered {
-  /** What has to watch the run. */
+  /** The sink to attach to the replay. */
   readonly sink: Availability;
-  /** The first of them. */
+  /** The earliest unanswered operations. */
   readonly first: (AnsweredEvent | OutcomeEvent)[] = [];
   private count = 0;
   private readonly byNode = new Map<string, number>();
@@ -25,7 +25,10 @@ export class Unanswered {
     });
   }
 
-  /** How many there were and where, and the next of them. */
+  /**
+   * Reports the count per node, then lists the earliest operations except the first, which the
+   * caller explains in full.
+   */
   lines(tickLength: TickLength): string[] {
     const where = [...this.byNode].sort(([, a], [, b]) => b - a);
     const nodes = where.slice(0, NAMED_MAX).map(([node, count]) => `${count} at ${node}`);

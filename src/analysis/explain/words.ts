@@ -1,4 +1,4 @@
-/** Events in words. */
+/** One-line descriptions of simulation events. */
 
 import type { SimulationEvent } from '../../history/event';
 import type { DropReason } from '../../node/events';
@@ -8,7 +8,7 @@ import { listed } from './listed';
 import { named, stepOf } from './steps';
 import { durationOf, type TimedPlan, timeOf } from './times';
 
-/** `n5 crashed at tick 83 (event 281, step "crash")`. */
+/** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */
 export function inWords(event: SimulationEvent, plan: TimedPlan): string {
   return `${whatHappened(event, plan)} at ${formatOrigin(event, plan)}`;
 }
@@ -22,13 +22,13 @@ function formatOrigin(event: SimulationEvent, plan: TimedPlan): string {
   return `${timeOf(event.time, plan)} (event ${event.id}${byStep(event, plan)})`;
 }
 
-/** `, step "crash"` for what a step did to a node's life, else nothing. */
+/** Returns a suffix such as `, step "crash"` if a fault step caused this lifecycle event. */
 export function byStep(event: SimulationEvent, plan: TimedPlan): string {
   const step = stepOf(event, plan);
   return step === undefined ? '' : `, ${named(step)}`;
 }
 
-/** `n5 removed n6`. */
+/** Describes an event without its time or id: `n5 removed n6`. */
 export function whatHappened(event: SimulationEvent, plan: TimedPlan): string {
   const who = event.node ?? 'the scenario';
   switch (event.kind) {
@@ -219,7 +219,7 @@ function ofCopies(event: SimulationEvent, who: string): string {
   }
 }
 
-/** `read "k1" (request 7)`. */
+/** Names an operation: `read of "k1" (request 7)`. */
 export function operationOf({
   operation,
   key,
@@ -232,7 +232,7 @@ export function operationOf({
   return `${operation} of ${quoted(key)} (request ${request})`;
 }
 
-/** What a read gave. */
+/** Describes an operation's result as a verb phrase: `returned "v0"`, `succeeded`, `failed`. */
 function foundBy({
   operation,
   outcome,
@@ -246,26 +246,26 @@ function foundBy({
   return outcome === 'fail' ? 'failed' : `ended with outcome ${outcome}`;
 }
 
-/** What a put took the place of. */
+/** Describes the previous value that a put overwrote, if any. */
 function replacedBy({ replaced }: { readonly replaced?: readonly string[] }): string {
   const values = listOf(replaced);
   return values.map((value) => `, replacing ${quoted(value)}`).join('');
 }
 
-/** A list of an event, which in a file that somebody edited may be something else, or not there. */
+/** Reads a list field defensively: in a hand-edited event file it may be missing or malformed. */
 function listOf(value: unknown): readonly string[] {
   return Array.isArray(value) ? (value as string[]) : [];
 }
 
-/** Ten or more of one character as JSON has it. */
+/** Matches a run of ten or more identical characters in a JSON string, including escapes. */
 const REPEATED = /(\\u[0-9a-f]{4}|\\.|[^\\])\1{9,}/g;
 const QUOTED_MAX = 200;
 const QUOTED_START = 100;
 const QUOTED_END = 40;
 
 /**
- * Text in quotes; of one character many times in a row, and of what is long, not all is told. Of an event
- * from a file that somebody edited it may be no text, or not there.
+ * Quotes a string, abbreviating long values and runs of one character. Accepts undefined because a
+ * field may be missing from a hand-edited event file.
  */
 export function quoted(text: string | undefined): string {
   if (text === undefined) return 'undefined';
@@ -276,7 +276,7 @@ export function quoted(text: string | undefined): string {
   return `${told.slice(0, QUOTED_START)}... (${told.length} characters) ...${told.slice(-QUOTED_END)}`;
 }
 
-/** `sync its log`. */
+/** Describes a disk operation as a verb phrase, such as `write a record`. */
 function diskWork(operation: DiskOperation['kind'], file: string): string {
   if (operation === 'fsync' || operation === 'fsyncNames')
     return `sync ${file || 'the data directory'}`;

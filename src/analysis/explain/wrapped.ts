@@ -1,11 +1,14 @@
-/** Prose in lines of at most 80 columns. */
+/** Word wrapping and truncation for 80-column output. */
 
 export const WIDTH = 80;
 
 /** Matches text around a space that separates a number from its time unit. */
 const BEFORE_TIME_UNIT = /^\d (s|ms|us)\b/;
 
-/** A line as several, those after the first further in; a word that is too long is broken. */
+/**
+ * Wraps a line with a hanging indent. Splits words that do not fit on a line, and keeps a number
+ * together with its time unit.
+ */
 export function wrapped(line: string): string[] {
   const indent = `${/^ {0,38}/.exec(line)![0]}  `;
   const lines: string[] = [];
@@ -22,7 +25,9 @@ export function wrapped(line: string): string[] {
   return [...lines, last];
 }
 
-/** A line of which the middle is left out where it is too long: the end has what names it. */
+/**
+ * Joins `what` and `end` on one line, truncating `what` if necessary so that `end` stays visible.
+ */
 export function clipped(what: string, end: string): string {
   const room = WIDTH - end.length;
   return what.length <= room ? `${what}${end}` : `${what.slice(0, Math.max(0, room - 3))}...${end}`;

@@ -1,12 +1,12 @@
-/** Whose version is whose: the writes of a key, as coordinators and replicas told of them. */
+/** Maps each version of a key to the write that produced it. */
 
 import type { Version } from '../../node/store/record';
 import type { CompletedEvent, ServedEvent } from '../../node/store/store-events';
 
-/** What a coordinator or a replica told of a write. */
+/** An event in which a coordinator or a replica reports the result of an operation. */
 export type Told = CompletedEvent | ServedEvent;
 
-/** A write, with the event that told of it: its end, where that was told. */
+/** A write and the event that reported it, preferably the coordinator's `completed` event. */
 export interface Write {
   readonly id: number;
   readonly told: Told;
@@ -19,12 +19,12 @@ export class WriteVersions {
     if (told.operation === 'read' || told.version.timestamp === 0) return;
     const version = nameOf(told.version);
     const known = this.writes.get(version);
-    // A replica may tell a newer version, which it has found; a coordinator tells what was written.
+    // Prefer the coordinator's event: a replica may report a newer version that it already held.
     const isBetter = told.kind === 'completed' && known?.told.kind === 'served';
     if (known === undefined || isBetter) this.writes.set(version, { id, told });
   }
 
-  /** Undefined where nobody told the version. */
+  /** Returns undefined if no event reported this version. */
   of(version: Version): Write | undefined {
     return this.writes.get(nameOf(version));
   }
