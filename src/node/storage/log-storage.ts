@@ -7,6 +7,7 @@
 
 import type { DiskResult, DiskToken, FileOperation, Host, TimerId, TimerKind } from '../host';
 import { HashTrie } from '../hash-trie';
+import { invariant } from '../invariant';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
 import { COMMIT_BYTES, DiskBudget } from './disk-budget';
 import { DiskSteps } from './disk-steps';
@@ -255,7 +256,9 @@ export class LogStorage implements Storage {
   }
 
   private onWritten(changes: readonly Change[], entries: readonly LogEntry[], bytes: number): void {
+    invariant(entries[0]?.number === this.number + 1, 'WAL sequence numbers have no gaps');
     for (const change of changes) this.apply(change);
+    invariant(this.budget.liveBytes >= 0, 'the size of the live records is not negative');
     this.number += entries.length;
     this.changes += entries.length;
     this.logBytes += bytes;
@@ -291,6 +294,7 @@ export class LogStorage implements Storage {
 
   /** Has another log begin, and a snapshot of all up to then take the place of the old one. */
   private takeSnapshot(): void {
+    invariant(!this.budget.isCompacting, 'only one compaction runs at a time');
     this.record({ kind: 'snapshotBegun', records: this.records.size });
     this.isBusy = true;
     this.budget.snapshotProgress = 0;

@@ -6,6 +6,7 @@
 
 import type { Address } from '../address';
 import type { Host, TimerId, TimerKind } from '../host';
+import { invariant } from '../invariant';
 import type { RingVersion } from '../ring/ring-version';
 import { ByRequest } from './by-request';
 import { FullReplicas } from './full-replicas';
@@ -213,6 +214,7 @@ export class Coordinator {
     // To a node that was held up answers may come before its timer: whoever gave one may have lost its disk since.
     if (this.host.monotonicNow() > progress.endsAt) return;
     progress.answers.push({ from, reply });
+    invariant(progress.answers.length <= quorum.targets.length, 'each target counts at most once');
     this.retain(progress, reply.found[0]?.value.length ?? 0);
     for (const { version } of reply.found) this.clock.observe(version);
     const counts = isRead(operation) ? reply.reason !== 'wrong epoch' : reply.ok;
@@ -371,6 +373,11 @@ export class Coordinator {
     reason = reasonOf(progress, outcome),
   ): void {
     const { operation, asker, answers, repair } = progress;
+    invariant(progress.outcome === undefined, 'an operation completes only once');
+    invariant(
+      outcome !== 'ok' || progress.done.length >= progress.quorum.required,
+      'a successful operation has a quorum',
+    );
     progress.outcome = outcome;
     const found = isRead(operation)
       ? (repair?.record ?? newestFound(answers))
@@ -407,6 +414,7 @@ export class Coordinator {
     if (askingOthers !== undefined) this.host.cancel(askingOthers);
     this.byNumber.delete(number);
     this.bytes -= progress.bytes;
+    invariant(this.byNumber.size > 0 || this.bytes === 0, 'an idle coordinator retains no bytes');
     if (progress.repair !== undefined) this.repairs.delete(progress);
     if (!this.isMended(progress)) return;
     const record = newestFound(answers);

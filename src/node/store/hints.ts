@@ -12,6 +12,7 @@
 import type { Address } from '../address';
 import { HashTrie } from '../hash-trie';
 import type { Host, TimerId, TimerKind } from '../host';
+import { invariant } from '../invariant';
 import { BURST_BYTES } from './exchange';
 import { isPastGrace, type LifetimeOptions } from './lifetimes';
 import { allowance, type MemoryOptions, recordBytes } from './memory-budget';
@@ -315,6 +316,7 @@ export class Hints {
     const { records } = this.hints.get(home)!;
     records.delete(key);
     if (records.size === 0) this.hints.delete(home);
+    invariant(this.hints.size > 0 || this.bytes === 0, 'an empty hint store uses no bytes');
   }
 
   private wait(): void {

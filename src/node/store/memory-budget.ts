@@ -4,6 +4,7 @@
  */
 
 import type { Host } from '../host';
+import { invariant } from '../invariant';
 import type { StoredRecord } from './record';
 
 export interface MemoryOptions {
@@ -70,6 +71,7 @@ export class MemoryBudget {
   /** @param bytes negative to release memory */
   add(bytes: number): void {
     this.usedBytes += bytes;
+    invariant(this.usedBytes >= 0, 'a replica releases no more memory than it reserved');
   }
 
   admitsWrite(growth: number): boolean {

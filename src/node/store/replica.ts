@@ -9,6 +9,7 @@
 import type { Address } from '../address';
 import type { Host, TimerKind } from '../host';
 import { HashTrie } from '../hash-trie';
+import { invariant } from '../invariant';
 import type { Storage, StorageToken } from '../storage/storage';
 import { ByRequest } from './by-request';
 import { type LifetimeOptions, Lifetimes } from './lifetimes';
@@ -384,7 +385,8 @@ export class Replica {
 
   /** Who has asked for a request that waits no more. */
   private endWaiting(request: ReplicaRequest): Address[] {
-    const askers = this.waiting.get(request)!;
+    const askers = this.waiting.get(request);
+    invariant(askers !== undefined, 'a write in flight has a waiting coordinator');
     this.waiting.delete(request);
     return askers;
   }
@@ -442,6 +444,7 @@ export class Replica {
     this.memory.add(recordBytes(key, record) - recordBytes(key, before));
     if (before?.expiresAt !== undefined) this.expiringKeys--;
     if (record?.expiresAt !== undefined) this.expiringKeys++;
+    invariant(this.expiringKeys >= 0, 'the count of keys with a TTL is not negative');
     if (record === undefined) this.records.delete(key);
     else this.records.set(key, record);
   }

@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../address';
+import { invariant } from '../invariant';
 import { type Arc, mergeArcs } from '../ring/arcs';
 import type { Stream, Streams } from './streams';
 
@@ -53,6 +54,7 @@ export function streamGroup(
   let whole = 0;
   const onSource = (isWhole: boolean) => {
     answered++;
+    invariant(answered <= sources.length, 'each stream completes at most once');
     if (isWhole) whole++;
     if (isDone || (whole < needed && answered < sources.length)) return;
     isDone = true;

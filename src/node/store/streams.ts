@@ -7,6 +7,7 @@
 
 import type { Address } from '../address';
 import type { Host, TimerId, TimerKind } from '../host';
+import { invariant } from '../invariant';
 import { type Arc, arcsWithout, mergeArcs } from '../ring/arcs';
 import { bytesOfEntries, listedArcs, type ListedState, sumOfKeys } from './key-lists';
 import { compareVersions, type Version } from './record';
@@ -116,6 +117,7 @@ export class Streams {
   onRing(): void {
     this.unsettled++;
     this.state.replica.afterWrites(() => {
+      invariant(this.unsettled > 0, 'each ring change finishes draining its writes only once');
       if (--this.unsettled === 0) this.answerEarly();
     });
   }
