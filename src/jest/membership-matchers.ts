@@ -7,6 +7,8 @@ import { Views } from '../analysis/checks/views';
 import { nodeName } from '../node/address';
 import {
   addressOf,
+  formatRunDuration,
+  formatRunTime,
   names,
   type Observed,
   observed,
@@ -52,7 +54,7 @@ function joinedByEachOther(run: Observed, observers: Observers): Finding {
   const bad = findings.filter(({ pass }) => !pass);
   return {
     pass: findings.length > 0 && findings.every(({ pass }) => pass),
-    expected: `every node that started to have joined every other${inTicks(observers.within)}`,
+    expected: `every node that started to have joined every other${inTicks(observers.within, run)}`,
     received:
       bad.length === 0 ? ['they did'] : bad.slice(0, 3).flatMap((finding) => finding.received),
   };
@@ -76,10 +78,12 @@ function joined(run: Observed, node: string, { by, within }: Observers, isNot: b
   const missing = asked.filter((other) => !joinedAt.has(other));
   return {
     pass: startedAt !== undefined && pass,
-    expected: `${who} to have ${name} as joined${inTicks(within)}`,
+    expected: `${who} to have ${name} as joined${inTicks(within, run)}`,
     received: [
-      startedAt === undefined ? `${name} never started` : `${name} started at tick ${startedAt}`,
-      joinedAt.size === 0 ? 'joined by nobody' : `joined by ${withTicks(joinedAt)}`,
+      startedAt === undefined
+        ? `${name} never started`
+        : `${name} started at ${formatRunTime(startedAt, run)}`,
+      joinedAt.size === 0 ? 'joined by nobody' : `joined by ${withTicks(joinedAt, run)}`,
       ...(missing.length === 0 ? [] : [`not joined by ${names(missing)}`]),
     ],
   };
@@ -110,12 +114,14 @@ export function toHaveRemoved(
   const late = [...removedAt].filter(([other]) => all.has(other) && !inTime(other));
   const finding = {
     pass,
-    expected: `${who} to have removed ${name}${inTicks(within)}`,
+    expected: `${who} to have removed ${name}${inTicks(within, run)}`,
     received: [
-      failedAt === undefined ? `${name} did not fail` : `${name} failed at tick ${failedAt}`,
-      removedAt.size === 0 ? 'removed by nobody' : `removed by ${withTicks(removedAt)}`,
+      failedAt === undefined
+        ? `${name} did not fail`
+        : `${name} failed at ${formatRunTime(failedAt, run)}`,
+      removedAt.size === 0 ? 'removed by nobody' : `removed by ${withTicks(removedAt, run)}`,
       ...(missing.length === 0 ? [] : [`not removed by ${names(missing)}`]),
-      ...(late.length === 0 ? [] : [`too late: ${withTicks(late)}`]),
+      ...(late.length === 0 ? [] : [`too late: ${withTicks(late, run)}`]),
     ],
     toExplain: () => {
       if (this.isNot !== true && missing.length > 0) {
@@ -137,7 +143,7 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
     .slice(0, 5)
     .map(
       ({ time, observer, member }) =>
-        `${nodeName(observer)} removed ${nodeName(member)}, which was up, at tick ${time}`,
+        `${nodeName(observer)} removed ${nodeName(member)}, which was up, at ${formatRunTime(time, run)}`,
     );
   const more = falseRemovalCount > 5 ? [`and ${falseRemovalCount - 5} more`] : [];
   return result(this, run, 'toHaveFalseRemovals', [], {
@@ -148,6 +154,6 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
   });
 }
 
-function inTicks(within: number | undefined): string {
-  return within === undefined ? '' : ` within ${within} ticks`;
+function inTicks(within: number | undefined, run: Observed): string {
+  return within === undefined ? '' : ` within ${formatRunDuration(within, run)}`;
 }

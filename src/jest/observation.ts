@@ -3,6 +3,7 @@
 import type { Observation } from '../experiment/run';
 import { type Address, nodeName, parseAddress } from '../node/address';
 import type { Scenario } from '../scenario/scenario';
+import { momentInWords, ticksInWords } from '../scenario/time-words';
 
 /** A run, finished or under way. */
 export interface Observed extends Observation {
@@ -51,7 +52,17 @@ export function requireNumber(value: number | undefined, name: string, min: numb
 
 /** `read, seed 7, tick 700`: which run it is. */
 export function whichRun({ scenario, seed, now }: Observed): string {
-  return `${scenario.name}, seed ${seed}, tick ${now}`;
+  return `${scenario.name}, seed ${seed}, ${momentInWords(now, scenario.tickMicros)}`;
+}
+
+/** Formats a point in time in the run's unit: `10.072 s` or `tick 150`. */
+export function formatRunTime(tick: number, { scenario }: Observed): string {
+  return momentInWords(tick, scenario.tickMicros);
+}
+
+/** Formats a duration in the run's unit: `250 ms` or `20 ticks`. */
+export function formatRunDuration(ticks: number, { scenario }: Observed): string {
+  return ticksInWords(ticks, scenario.tickMicros);
 }
 
 /** `n1, n2, n3 and 7 more`. */

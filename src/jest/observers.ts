@@ -1,7 +1,7 @@
 /** Which nodes a matcher asks: its `by`. */
 
 import { type Address, nodeName } from '../node/address';
-import { addressOf, names, type Observed } from './observation';
+import { addressOf, formatRunTime, names, type Observed } from './observation';
 
 /** `all` nodes that could know, `any` one of them, or one or several by name. */
 export type By = string | readonly string[];
@@ -36,9 +36,11 @@ export function ask(
 }
 
 /** `n1 (171), n2 (172)`: nodes and the ticks in which they did something. */
-export function withTicks(ticks: Iterable<readonly [Address, number]>): string {
+export function withTicks(ticks: Iterable<readonly [Address, number]>, run: Observed): string {
   const all = [...ticks].sort(([a], [b]) => a - b);
-  const first = all.slice(0, 5).map(([node, tick]) => `${nodeName(node)} (${tick})`);
+  const first = all
+    .slice(0, 5)
+    .map(([node, tick]) => `${nodeName(node)} (${formatRunTime(tick, run)})`);
   const more = all.length > 5 ? ` and ${all.length - 5} more` : '';
   return `${first.join(', ')}${more}`;
 }

@@ -6,7 +6,15 @@ import type { ClientOperation } from '../history/operation';
 import type { OperationHandle } from '../experiment/simulation';
 import type { Outcome } from '../node/store/store-events';
 import { ringPlan } from '../scenario/scenario';
-import { names, type Observed, observed, requireNumber, requireOptions } from './observation';
+import {
+  formatRunDuration,
+  formatRunTime,
+  names,
+  type Observed,
+  observed,
+  requireNumber,
+  requireOptions,
+} from './observation';
 import { isEmpty, result } from './result';
 
 /** How many nodes are to hold a key, and for how long one of them may not. */
@@ -41,7 +49,8 @@ export function toReplicate(
   const shortNow = state?.shortSince === undefined ? 0 : run.now - state.shortSince;
   const longest = Math.max(state?.longestShort ?? 0, shortNow);
   const isInTime = within === undefined || longest <= within;
-  const limit = within === undefined ? '' : `, never fewer for more than ${within} ticks`;
+  const limit =
+    within === undefined ? '' : `, never fewer for more than ${formatRunDuration(within, run)}`;
   return result(this, run, 'toReplicate', [key, isEmpty(replication) ? undefined : replication], {
     pass: isWritten && lacking.length === 0 && isInTime,
     expected: `${wanted} copies of ${JSON.stringify(key)}, on its nodes${limit}`,
@@ -49,7 +58,7 @@ export function toReplicate(
       ? [
           `${holders.length} copies${holders.length === 0 ? '' : `, at ${names(holders)}`}`,
           ...(lacking.length === 0 ? [] : [`lacking at ${names(lacking)}`]),
-          `lacking somewhere for ${longest} ticks at the longest`,
+          `lacking somewhere for ${formatRunDuration(longest, run)} at the longest`,
         ]
       : ['no acknowledged value of it'],
     toExplain: () => (isWritten && this.isNot !== true ? state.writtenBy : undefined),
@@ -96,7 +105,7 @@ export function toHaveOutcome(
   return result(this, run, 'toHaveOutcome', [id, outcome], {
     pass,
     expected: `${id} to come to ${this.utils.stringify(outcome)}`,
-    received: [found === undefined ? 'not begun yet' : described(found)],
+    received: [found === undefined ? 'not begun yet' : described(found, run)],
     toExplain: () => (found === undefined ? undefined : endOf(found, run)),
   });
 }
@@ -117,11 +126,12 @@ function endOf({ client = 0, request }: ClientOperation, { events }: Observed): 
   return ends.find((end) => end.client === client && end.request === request)?.id;
 }
 
-function described(found: ClientOperation): string {
+function described(found: ClientOperation, run: Observed): string {
   const { operation, key, value, coordinator, outcome, invokedAt, completedAt } = found;
   const what = `${operation} of ${JSON.stringify(key)} through ${coordinator ?? 'a node that was down'}`;
-  const end = completedAt === undefined ? 'never ended' : `ended at tick ${completedAt}`;
-  return `${outcome}: ${what} at tick ${invokedAt}, ${end}, value ${JSON.stringify(value)}`;
+  const end =
+    completedAt === undefined ? 'never ended' : `ended at ${formatRunTime(completedAt, run)}`;
+  return `${outcome}: ${what} at ${formatRunTime(invokedAt, run)}, ${end}, value ${JSON.stringify(value)}`;
 }
 
 function unknownOperation(id: string, { operations }: Observed): string {

@@ -60,7 +60,9 @@ export function mountComparison(place: HTMLElement, runs: readonly ShownRun[]): 
       }
     };
     const inWords = momentInWords(Math.floor(first), tickMicros);
-    parting.replaceChildren(link(`They part at event ${figure(event + 1)}, ${inWords}.`, goThere));
+    parting.replaceChildren(
+      link(`They part at event ${figure(event + 1)}, at ${inWords}.`, goThere),
+    );
     goThere();
   }
 }

@@ -51,6 +51,7 @@ const EXPECTED_FAILURE_RESULTS: typeof RESULTS = {
 export class RunView implements Follower {
   readonly durationTicks: number;
   readonly lengthMax: number;
+  private readonly tickMicros: number | undefined;
   private moment = 0;
   private lit: Lit | undefined;
   private seen: Stretch = { middle: 0, length: 1 };
@@ -95,6 +96,7 @@ export class RunView implements Follower {
     const diagram = part(view, 'diagram') as HTMLCanvasElement;
     this.diagram = new Diagram(diagram, columns, run.scenario);
     this.durationTicks = durationTicks;
+    this.tickMicros = run.scenario.tickMicros;
     this.lengthMax = durationTicks * Math.min(1, EVENTS_MAX / columns.at.length);
     const lengths = [LEAST_TICKS, this.lengthMax] as const;
     this.diagramZoom = new TimeZoom(diagram, durationTicks, lengths, (seen) => {
@@ -146,7 +148,7 @@ export class RunView implements Follower {
   /** What the simulator says of the chosen event. */
   tell(story: Story): void {
     if (story.event !== this.lit?.event) return;
-    showStory(this.view, story, this.outcome.columns, {
+    showStory(this.view, story, this.outcome.columns, this.tickMicros, {
       choose: (event) => {
         this.choose(event);
       },

@@ -1,5 +1,6 @@
 /** An event in words, with its causes and what came of it: each leads to its own. */
 
+import { momentInWords } from '../scenario/time-words';
 import { element, link, part } from './elements';
 import type { Columns } from './columns';
 import type { Story, ToldEvent } from './shown-run';
@@ -16,15 +17,17 @@ export interface StoryActions {
 export function showStory(
   view: HTMLElement,
   { event, text, causes, effects }: Story,
-  columns: Columns,
+  { at }: Columns,
+  tickMicros: number | undefined,
   { choose, explain }: StoryActions,
 ): void {
+  const timeOf = (index: number) => momentInWords(Math.floor(at[index]!), tickMicros);
   part(view, 'event').textContent = `${text}.`;
-  const id = element('p', 'tick', `tick ${tickOf(columns, event)}, event ${event + 1}`);
+  const id = element('p', 'tick', `${timeOf(event)}, event ${event + 1}`);
   const listOf = (name: string, events: readonly ToldEvent[]) => {
     if (events.length === 0) return [];
     const rows = events.map((told) => {
-      const tick = element('span', 'tick', String(tickOf(columns, told.event)));
+      const tick = element('span', 'tick', timeOf(told.event));
       return element(
         'li',
         '',
@@ -61,8 +64,4 @@ export function showStory(
 
 export function showExplained(view: HTMLElement, lines: readonly string[]): void {
   part(view, 'story').querySelector('pre')!.textContent = lines.join('\n');
-}
-
-function tickOf({ at }: Columns, event: number): number {
-  return Math.floor(at[event]!);
 }
