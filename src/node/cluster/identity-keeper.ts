@@ -1,5 +1,6 @@
 /** Holds a node's identity and peer table, and saves each change. */
 
+import { invariant } from '../invariant';
 import type { Identity } from './identity';
 import { PeerTable } from './peer-table';
 import type { Session } from './session';
@@ -36,6 +37,7 @@ export class IdentityKeeper {
   }
 
   beginBoot(boot: number, then: () => void): void {
+    invariant(!this.hasBooted, 'a session begins at most one boot');
     const { id, settings } = this.session;
     const history = [...this.identity.history, { boot, session: id, checkpoint: 0 }].slice(
       -HISTORY_MAX,

@@ -11,6 +11,7 @@
 
 import type { Address } from '../address';
 import type { Host, TimerKind } from '../host';
+import { invariant } from '../invariant';
 import type { Message } from '../message';
 import { CONTACT } from './contact';
 import { fanOutFor } from './fan-out';
@@ -283,6 +284,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   private acceptReturn(row: number, incarnation: number, heartbeat: number): void {
     const { table } = this;
     const member = table.address[row]!;
+    invariant(incarnation > table.incarnation[row]!, 'a member returns with a higher incarnation');
     const wasSuspected = table.stateOf(row) === SUSPECTED;
     this.setHeard(row, incarnation, heartbeat);
     if (wasSuspected) this.tellAliveAgain(member);
@@ -326,6 +328,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
 
   private remove(row: number): void {
     const member = this.table.address[row]!;
+    invariant(this.viewSize > 1, 'the view always contains this node');
     this.table.setState(row, REMOVED);
     this.viewSize--;
     this.record({ kind: 'removed', member, incarnation: this.table.incarnation[row]! });

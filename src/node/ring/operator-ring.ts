@@ -22,6 +22,7 @@
 
 import { type Address, nodeName } from '../address';
 import type { Host, TimerKind } from '../host';
+import { invariant } from '../invariant';
 import type { Message } from '../message';
 import type { RingFacts } from './diagnosis';
 import { HealthReports } from './health-reports';
@@ -346,7 +347,10 @@ export class OperatorRing implements RingPolicy {
     const { epoch, coordinator, boot } = proposed?.state ?? {};
     if (epoch === state.epoch && coordinator === state.coordinator && boot === state.boot) {
       this.refuse(proposed!.refused);
-      if (proposed!.isCommand) this.commands.shift();
+      if (proposed!.isCommand) {
+        invariant(this.commands.length > 0, 'a command stays queued until it is decided');
+        this.commands.shift();
+      }
     }
     this.proposeNext();
   }

@@ -6,6 +6,7 @@
  */
 
 import type { Address } from '../address';
+import { invariant } from '../invariant';
 
 /** Numbers a proposal. No two are the same: a proposer that starts again does so in another boot. */
 export interface Ballot {
@@ -76,7 +77,9 @@ export class Proposer<Value> {
     readonly value: Value,
     private readonly acceptors: readonly Address[],
     private readonly quorum = Math.floor(acceptors.length / 2) + 1,
-  ) {}
+  ) {
+    invariant(2 * quorum > acceptors.length, 'any two Paxos quorums intersect');
+  }
 
   /** Who has not answered in the present phase. */
   get awaited(): readonly Address[] {

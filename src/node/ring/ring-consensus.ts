@@ -12,12 +12,14 @@
 
 import type { Address } from '../address';
 import type { Host } from '../host';
+import { invariant } from '../invariant';
 import { type Arc, mergeArcs } from './arcs';
 import { instanceOf } from './forced-change';
 import {
   afterAccept,
   afterPrepare,
   type Ballot,
+  compareBallots,
   isSameVote,
   NO_VOTE,
   Proposer,
@@ -44,13 +46,17 @@ export interface ConsensusOptions {
 }
 
 export class RingConsensus {
+  /**
+   * Acceptor state for instance `newest.epoch + 1`. Within an instance `promised` never decreases,
+   * and a vote is durable before any proposer learns of it.
+   */
   private vote: Vote<RingState> = NO_VOTE;
   /** False where it may have voted before and has forgotten how. */
   private isVoter = true;
   /** Owners that have said so of themselves. */
   private readonly forgetful = new Set<Address>();
   private proposer: Proposer<RingState> | undefined;
-  /** The nodes that `proposer` removes by force; undefined for an ordinary proposal. */
+  /** The nodes that `proposer` removes by force. Defined only while `proposer` is a forced one. */
   private forcing: readonly Address[] | undefined;
   /** Whether any ballot of this node's proposal reached phase 2, from where another proposer may complete it. */
   hasSentAccept = false;
@@ -111,6 +117,7 @@ export class RingConsensus {
    * state in one boot, so that its name tells it from all others.
    */
   propose(value: RingState): void {
+    invariant(value.epoch === this.newest.epoch + 1, 'a proposal is for the next ring epoch');
     if (this.proposer === undefined) this.begin(value);
   }
 
@@ -120,6 +127,10 @@ export class RingConsensus {
 
   /** Replaces this node's proposal with one that all participants except `members` must accept. */
   force(value: RingState, members: readonly Address[]): void {
+    invariant(
+      instanceOf(value) === this.newest.epoch + 1,
+      'a forced state is proposed in the next Paxos instance',
+    );
     this.withdraw();
     this.forcing = members;
     this.round = Math.max(this.round, this.vote.promised.round);
@@ -258,6 +269,10 @@ export class RingConsensus {
 
   /** @param then tells it to whoever asked, once it is stored */
   private cast(vote: Vote<RingState>, then: () => void): void {
+    invariant(
+      compareBallots(vote.promised, this.vote.promised) >= 0,
+      'the promised ballot never decreases',
+    );
     if (!isSameVote(vote, this.vote)) {
       this.vote = vote;
       this.store(then);

@@ -6,6 +6,7 @@
  */
 
 import type { Address } from '../../address';
+import { invariant } from '../../invariant';
 import { lifeOf } from '../incarnations';
 import type { Gossip } from './gossip';
 import { ALIVE, DEAD, isIncluded, LEFT, SUSPECT } from './members';
@@ -73,6 +74,7 @@ export class MemberStates {
     members.set(index, ALIVE, incarnation);
     if (before === SUSPECT) this.endSuspicion(member);
     if (before === DEAD) {
+      invariant(this.deadCount > 0, 'deadCount includes every dead member');
       this.deadCount--;
       this.gossip.onReturn(index);
     }

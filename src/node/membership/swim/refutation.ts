@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../../address';
+import { invariant } from '../../invariant';
 import { INCARNATION_MAX } from '../incarnations';
 import type { Gossip } from './gossip';
 import { ALIVE, DEAD, SUSPECT, updateOf } from './members';
@@ -25,6 +26,7 @@ export function refute(node: SwimNode, gossip: Gossip, from: Address, said: Upda
   // Its own words.
   if (state === ALIVE && incarnation === own) return;
 
+  invariant(members.stateAt(selfIndex) === ALIVE, 'a node always considers itself alive');
   members.set(selfIndex, ALIVE, Math.min(INCARNATION_MAX, incarnation + 1));
   node.onRefuted();
   gossip.add(selfIndex, updateOf(members, selfIndex, 0));

@@ -5,6 +5,7 @@
 
 import type { Address } from '../../address';
 import type { TimerId, TimerKind } from '../../host';
+import { invariant } from '../../invariant';
 import { DEAD } from './members';
 import { leastSuspicionTicks, Suspicion } from './refutation-time';
 import type { SwimNode } from './swim-node';
@@ -70,6 +71,7 @@ export class SuspicionTimer {
   /** A suspect has refuted, or was removed. */
   end(suspect: Address): void {
     const at = this.suspects.indexOf(suspect);
+    invariant(at >= 0, 'every suspected member has a deadline');
     this.suspects.splice(at, 1);
     this.deadlines.splice(at, 1);
     this.confirmable?.delete(suspect);
