@@ -1,4 +1,4 @@
-/** One run: a scenario and a seed in, a Run out, with every event shown to whoever subscribed. */
+/** Builds and drives one run of a scenario, and publishes its events to the sinks. */
 
 import type { IdleStep } from './faults/idle';
 import { FaultInjector } from './faults/injector';
@@ -25,20 +25,20 @@ import { Deployment } from './production/deployment';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 
-/** The tick at which the course's first node says that it is still there. */
+/** The tick at which the course's first node logs `@@time`. */
 const SIGN_OF_LIFE_TICK = 500;
 
-/** What changes nothing of what happens in a run. */
+/** Performance options. They do not affect the events of a run. */
 export interface ApplicationOptions {
-  /** Whether nodes share what all of them know of the members: they do unless given. */
+  /** Whether nodes share memory for their common membership state; true by default. */
   readonly sharedViews?: boolean;
-  /** False where no run is held against this one: it is quicker, and its fingerprint says nothing. */
+  /** False skips the fingerprint, which is faster; true by default. */
   readonly isCompared?: boolean;
 }
 
 export class Application {
   readonly simulation: Kernel;
-  /** Where the scenario runs a protocol of a user: whose it is, and what it is at. */
+  /** Present with a user's protocol: its module and its latest handler call, for error messages. */
   readonly users: { readonly origin: string; readonly handled: LastHandled } | undefined;
   /** Present under the production preset. */
   readonly deployment: Deployment | undefined;
@@ -72,7 +72,7 @@ export class Application {
           : (this.deployment?.createProgram(host) ?? new Node(host, nodeOptions, views)),
     };
     const { nodes, nodeOrder } = cluster;
-    // Ours are known to leave messages as they are.
+    // Built-in protocols are known not to mutate messages.
     const checkMessages = users !== undefined;
     this.simulation = new Kernel({
       seed,
@@ -116,43 +116,42 @@ export class Application {
     }
   }
 
-  /** The tick that is being run. */
   get now(): number {
     return this.simulation.now;
   }
 
-  /** Goes on for about `maxEvents` events; returns true when the run is complete. */
+  /** Processes about `maxEvents` events. Returns true when the run is complete. */
   advance(maxEvents = Infinity): boolean {
     return this.simulation.advance(this.scenario.durationTicks - 1, maxEvents);
   }
 
-  /** Lets everything before a tick happen. */
+  /** Processes all events before `tick`. */
   advanceTo(tick: number): void {
     this.simulation.advance(tick - 1);
   }
 
-  /** Adds a fault to the plan, at a tick that was not run yet. */
+  /** The step's tick must not have been processed yet. */
   addFault(step: FaultStep): void {
     this.faults.add(step);
   }
 
-  /** Adds a client's operation to the plan, at a tick that was not run yet. */
+  /** The step's tick must not have been processed yet. */
   addOperation(step: OperationStep): void {
     this.script.add(step);
   }
 
-  /** The steps of the plan that did nothing so far. */
+  /** The plan steps that have had no effect so far. */
   idleSteps(): IdleStep[] {
     return this.faults.idleSteps();
   }
 
-  /** What was sent so far of each kind of message, encoded. */
+  /** Message counts and encoded bytes so far, by message kind. */
   sentByKind(): { readonly kind: string; readonly sent: number; readonly bytes: number }[] {
     const { net } = this.simulation;
     return this.messages.kinds().map(({ name, number }) => ({ kind: name, ...net.sentOf(number) }));
   }
 
-  /** The run so far, as a value. */
+  /** A record of the run so far. */
   run(): RunRecord {
     const { commandsDropped, log, net } = this.simulation;
     return {
@@ -187,7 +186,7 @@ export class Application {
     return protocolOf(cluster.membership).views?.(converged, this.options.sharedViews ?? true);
   }
 
-  /** The course's order: within a tick, the highest node first. */
+  /** Within a tick, the highest node starts first, as in the course. */
   private queueStarts(): void {
     const { simulation, scenario } = this;
     const { nodes, store } = scenario.cluster;
@@ -199,7 +198,7 @@ export class Application {
     });
     for (const node of startingNodes(scenario.cluster).reverse()) {
       simulation.at(startTick(scenario, node), 'application', () => {
-        // A step of the plan may have started it before.
+        // A plan step may already have started the node.
         if (!simulation.isUp(node)) simulation.start(node);
       });
     }
@@ -209,7 +208,7 @@ export class Application {
   }
 }
 
-/** Undefined for a run of membership alone. */
+/** Undefined if the scenario has no store. */
 function clientSettingOf(
   { cluster, workload }: Scenario,
   ring: RingOptions,
@@ -225,7 +224,6 @@ function clientSettingOf(
   };
 }
 
-/** Runs a scenario to its end. */
 export function runScenario(
   scenario: Scenario,
   seed: string,

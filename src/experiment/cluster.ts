@@ -1,4 +1,4 @@
-/** Scenarios of one cluster, built in code: in ticks, or in real time as scenario files are. */
+/** Builds scenarios in code, with times in ticks or in scenario-file units. */
 
 import type { Protocols } from '../node/membership/protocols';
 import { cluster as clusterInTicks, type ClusterOptions } from '../scenario/cluster';
@@ -8,18 +8,18 @@ import type { Scenario } from '../scenario/scenario';
 import { protocolsWith, type UsersProtocol } from '../scenario/users-protocol';
 import { INSTEAD, MARKS, type ScenarioWords, type TimedOptions } from '../scenario/timed-words';
 
-/** How a scenario is built. */
+/** Options for building a scenario. */
 export interface BuildOptions {
-  /** What draws from ranges, such as `1ms..20ms`: that of the run, or `'1'` unless given. */
+  /** Seed that picks values from ranges such as `1ms..20ms`. Use the run's seed. Default: `'1'`. */
   readonly seed?: string;
-  /** Membership protocols of your own, which the scenario may name. */
+  /** Custom membership protocols that the scenario can select by name. */
   readonly protocols?: readonly UsersProtocol<never>[];
 }
 
-/** None of these fields. */
+/** An object type that forbids the given keys. */
 export type Without<K extends string> = Readonly<Partial<Record<K, never>>>;
 
-/** Options that mean the same in ticks and in words. */
+/** Options that are the same in the tick-based and scenario-file forms. */
 const COMMON = ['name', 'nodes', 'ring'] as const;
 
 type Common = (typeof COMMON)[number];
@@ -27,7 +27,7 @@ type InWords = Exclude<keyof ScenarioWords, Common>;
 type InTicks = Exclude<keyof ClusterOptions, Common>;
 
 /**
- * A scenario of one cluster.
+ * Builds a scenario.
  *
  * ```ts
  * cluster({ nodes: 10, store: true, durationTicks: 300 });
@@ -36,13 +36,15 @@ type InTicks = Exclude<keyof ClusterOptions, Common>;
  *   .at('12s').crash({ replica: 'primary', of: 'user:7', restartAfter: '20s' });
  * ```
  *
- * Options count in ticks, and what is not given is as in the course's runs. With `duration`, `tick`,
- * `replication`, `order` or `preset` they are the words of a scenario file (what stands there under `cluster`
- * beside the others), the file's defaults hold, and the scenario equals that of the file. `at`, `every`
- * and `when` add steps in those words; on `cluster({ nodes: 5 })`, of which no more than `name`, `nodes`
- * and `ring` was said, they make it such a scenario, of 60s. Steps of a scenario in ticks are `faults`.
+ * By default, times are in ticks and omitted options take the course's values. If you pass
+ * `duration`, `tick`, `replication`, `order` or `preset`, the options use the keys and defaults of
+ * a scenario file instead, with the keys of its `cluster` section at the top level.
  *
- * @throws InputError for a value that is not allowed: which, and what is
+ * `at`, `every` and `when` add steps in scenario-file form. They also work on a scenario that sets
+ * only `name`, `nodes` and `ring`, which then lasts 60 s. In a tick-based scenario, list the steps
+ * in `faults`.
+ *
+ * @throws InputError naming the invalid option and its allowed values
  */
 export function cluster(
   options:
@@ -51,9 +53,9 @@ export function cluster(
   building?: BuildOptions,
 ): FluentScenario;
 /**
- * A scenario whose options are in ticks. Its steps are `faults`.
+ * Builds a scenario with times in ticks. List its steps in `faults`.
  *
- * @throws InputError for a value that is not allowed: which, and what is
+ * @throws InputError naming the invalid option and its allowed values
  */
 export function cluster(
   options: ClusterOptions & Without<Exclude<InWords, InTicks>>,
@@ -63,8 +65,8 @@ export function cluster(
   options: ClusterOptions | TimedOptions,
   { seed = '1', protocols: users }: BuildOptions = {},
 ): FluentScenario {
-  // JavaScript lets a number through, and `7` would not be `'7'`.
-  if (typeof seed !== 'string') throw new InputError('seed', "needs text, such as '7'");
+  // JavaScript callers may pass a number, and `7` is a different seed from `'7'`.
+  if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
   const protocols = protocolsWith(users);
   if (isTimed(options)) return timedScenario(options, seed, protocols);
   const scenario = clusterInTicks(options, protocols);
@@ -78,15 +80,18 @@ export function cluster(
   return withHidden(scenario, steps);
 }
 
-/** The words are read by what reads scenario files, and only where there are some. */
+/** Loads the scenario-file reader on demand. */
 function timedScenario(options: object, seed: string, protocols: Protocols): FluentScenario {
   const timed =
-    // eslint-disable-next-line no-restricted-globals, @typescript-eslint/no-require-imports -- an import would load the libraries for everybody
+    // eslint-disable-next-line no-restricted-globals, @typescript-eslint/no-require-imports -- a static import would always load yaml and zod
     require('../scenario/yaml/timed-scenario') as typeof import('../scenario/yaml/timed-scenario');
   return timed.timedScenario(options, seed, protocols);
 }
 
-/** What options are, where they mean the same in ticks and in words; they may change later. */
+/**
+ * Copies the options now, as the caller may change them. The returned function throws if any is
+ * tick-based.
+ */
 function commonOf(options: ClusterOptions): () => object {
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
   const others = given
@@ -96,9 +101,8 @@ function commonOf(options: ClusterOptions): () => object {
     if (others.length === 0) return Object.fromEntries(given);
     throw new InputErrors(
       others.map((key) => {
-        const instead =
-          INSTEAD.get(key) ?? '`duration`, too, and all in the words of scenario files';
-        return `${key}: counts in ticks, which steps that are added do not: give ${instead}`;
+        const instead = INSTEAD.get(key) ?? '`duration` and scenario-file keys';
+        return `${key}: tick-based options cannot be combined with at, every or when; use ${instead} instead`;
       }),
     );
   };

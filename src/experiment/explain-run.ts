@@ -1,4 +1,4 @@
-/** Explains a finished or unfinished run by running it again. */
+/** Explains a finished or unfinished run by replaying it. */
 
 import { Application } from './application';
 import type { RunRecord } from '../history/run';
@@ -8,18 +8,18 @@ import { explainCheck } from '../analysis/explain/explain-check';
 import { explainEvent, type Passes } from '../analysis/explain/explain-event';
 import { replayScenario } from '../history/replay-scenario';
 
-/** A check, and of views the node that is to be explained, where it is not to be the first. */
 export interface CheckToExplain {
   readonly expectation: Expectation;
+  /** For membership checks, the node to explain; by default, the first offender. */
   readonly about?: Address;
 }
 
-/** Events between two checks whether a pass has seen enough. */
+/** Number of events between tests of whether a pass can stop early. */
 const SLICE_EVENTS = 10_000;
 
 /**
- * The lines that explain an event of a run by its id, or what a check comes to.
- * @param now the first tick that was not run
+ * Explains an event, given by its id, or the verdict of a check.
+ * @param now the first tick that has not been run
  */
 export function explainRun(
   run: RunRecord,
@@ -29,7 +29,9 @@ export function explainRun(
   const replayed = { ...replayScenario(run), durationTicks: now };
   if (typeof what === 'number') {
     const found = runPasses(run.seed, replayed, explainEvent(replayed, what));
-    return 'lines' in found ? found.lines : [`There is no event ${what}: it has ${found.events}.`];
+    return 'lines' in found
+      ? found.lines
+      : [`There is no event ${what}; the run has ${found.events} events.`];
   }
   const { expectation, about } = what;
   const scenario = { ...replayed, expect: [expectation], expectFailure: [] };
@@ -37,7 +39,7 @@ export function explainRun(
   return 'names' in found ? [] : found.flatMap(({ lines }) => lines);
 }
 
-/** Runs a scenario once for each pass. */
+/** Replays the scenario once per pass. */
 function runPasses<T>(seed: string, scenario: RunRecord['scenario'], passes: Passes<T>): T {
   let pass = passes.next();
   while (pass.done !== true) {

@@ -1,4 +1,4 @@
-/** What a node was handling last, in words: for when its protocol goes wrong. */
+/** Tracks the latest handler call, for the error message when a user's protocol fails. */
 
 import { nodeName } from '../node/address';
 import type { Catalogue } from '../node/message';
@@ -7,13 +7,13 @@ import type { EventSink, EventView } from '../node/events';
 export class LastHandled implements EventSink {
   readonly kinds = ['started', 'delivered', 'timer', 'stored', 'command'];
   private readonly types: ReadonlyMap<number, string>;
-  private last = 'nothing was handled yet';
+  private last = 'no handler has run yet';
 
   constructor(messages: Catalogue) {
     this.types = new Map(messages.kinds().map(({ name, number }) => [number, name]));
   }
 
-  /** `event 45: n3 was sent a beat by n2, tick 12`. */
+  /** For example, `event 45: n3 received beat from n2, tick 12`. */
   get inWords(): string {
     return this.last;
   }
@@ -31,9 +31,7 @@ export class LastHandled implements EventSink {
       case 'started':
         return `started, boot ${a}`;
       default:
-        return kind === 'stored'
-          ? 'received a result of its disk'
-          : 'received a request of a client';
+        return kind === 'stored' ? 'received a disk result' : 'received a client request';
     }
   }
 }

@@ -1,11 +1,11 @@
-/** Running scenarios from code. */
+/** Library entry points for running scenarios. */
 
 import type { Scenario } from '../scenario/scenario';
 import type { Run } from './run';
 import { Simulation, type SimulationOptions } from './simulation';
 
 /**
- * A simulation at tick 0, to be stepped and steered.
+ * Creates a simulation at tick 0 that you can advance step by step.
  *
  * ```ts
  * const sim = simulation(cluster({ nodes: 10, store: true }), { seed: '7' });
@@ -16,7 +16,7 @@ import { Simulation, type SimulationOptions } from './simulation';
  * ```
  *
  * @param scenario from `loadScenario`, `readConf` or `cluster`
- * @throws InputError for a seed that is no text
+ * @throws InputError if the seed is not a string
  */
 export function simulation(scenario: Scenario, options: SimulationOptions = {}): Simulation {
   return new Simulation(scenario, options);

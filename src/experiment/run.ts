@@ -1,4 +1,4 @@
-/** A run with its history: what `finish` and `runScenario` give. */
+/** The result of `finish` and `runScenario`. */
 
 import type { RunRecord as RunRecord } from '../history/run';
 import type { Expected } from '../history/verdict';
@@ -10,39 +10,39 @@ import { DBG_LOG_HEAD, DbgLog, dbgLogLine, isStatistic } from '../course/dbg-log
 import type { History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 
-/** What can be asserted of a run, be it finished or under way. */
+/** The state that matchers can inspect, in a finished run or a simulation in progress. */
 export interface Observation {
-  /** The events that were kept. */
+  /** The recorded events. */
   readonly events: History;
-  /** Clients' operations, in the order in which they were asked for. */
+  /** Client operations, in invocation order. */
   readonly operations: readonly ClientOperation[];
-  /** The steps of the fault plan that have done nothing so far, and why. */
+  /** Fault steps that have had no effect so far, with the reasons. */
   readonly idleSteps: readonly IdleStep[];
-  /** The first tick that was not run yet. */
+  /** The first tick that has not been run. */
   readonly now: number;
-  /** The run so far as a plain value, without its history. */
+  /** Returns the run so far as plain data, without its events. */
   record(): RunRecord;
 }
 
-/** A finished run. The same scenario, seed and steps give an equal one, on every machine. */
+/** A finished run. The same scenario, seed and steps produce an equal run on every machine. */
 export class Run implements Observation {
-  /** Clients' operations, in the order in which they were asked for. */
+  /** Client operations, in invocation order. */
   readonly operations: readonly ClientOperation[];
 
   /** @internal */
   constructor(
     private readonly plain: RunRecord,
-    /** The events that were kept. */
+    /** The recorded events. */
     readonly events: History,
-    /** What the checks of the library came to. */
+    /** Verdicts of the checks that apply to every run. */
     readonly verdicts: readonly Verdict[],
-    /** What came of the scenario's own expectations. */
+    /** Results of the scenario's expectations. */
     readonly expected: readonly Expected[],
-    /** The course's points; undefined for a scenario that is not of the course. */
+    /** The course grade; undefined for other scenarios. */
     readonly grade: Grade | undefined,
-    /** How fast failures were noticed, what was taken for one, and what was sent. */
+    /** Failure detection times, false alarms and message load. */
     readonly measures: Measures,
-    /** The steps of the fault plan that did nothing, and why: such a run tells nothing of these faults. */
+    /** Fault steps that had no effect, with the reasons. The run did not test these faults. */
     readonly idleSteps: readonly IdleStep[],
   ) {
     this.operations = operationsOf(plain, events);
@@ -53,27 +53,29 @@ export class Run implements Observation {
     return this.plain.scenario;
   }
 
-  /** What all chance was drawn from. */
+  /** The random seed. */
   get seed(): string {
     return this.plain.seed;
   }
 
-  /** What happened when and to whom, draws and rules resolved. */
+  /** The resolved plan: every fault and operation with its actual tick and nodes. */
   get plan(): RunRecord['plan'] {
     return this.plain.plan;
   }
 
-  /** How many events there were, and what became of the messages. */
+  /** Event and message counts. */
   get counts(): RunRecord['counts'] {
     return this.plain.counts;
   }
 
-  /** 16 hexadecimal digits over every event: two runs with the same one were the same run. */
+  /**
+   * A digest of all events, as 16 hexadecimal digits. Runs with the same fingerprint are identical.
+   */
   get fingerprint(): string {
     return this.plain.fingerprint;
   }
 
-  /** The fingerprint after so many events, at most 128 of them: where two runs part lies between. */
+  /** Up to 128 intermediate fingerprints, used to find where two runs diverge. */
   get checkPoints(): RunRecord['checkPoints'] {
     return this.plain.checkPoints;
   }
@@ -87,7 +89,7 @@ export class Run implements Observation {
     return this.plain;
   }
 
-  /** The text of the course's dbg.log, of the events that were kept. */
+  /** Returns the course's dbg.log for the recorded events. */
   dbgLog(): string {
     let text = DBG_LOG_HEAD;
     const log = new DbgLog(this.scenario, (entry) => {
@@ -97,7 +99,7 @@ export class Run implements Observation {
     return text;
   }
 
-  /** The run without its history, as a plain value for a file. */
+  /** Returns the run as JSON data, without its events. */
   toJSON(): RunRecord & { readonly verdicts: readonly Verdict[] } {
     return { ...this.plain, verdicts: this.verdicts };
   }

@@ -1,5 +1,3 @@
-/** A simulation that is stepped and steered from code. */
-
 import { Application } from './application';
 import type { RunRecord as RunRecord } from '../history/run';
 import { RunChecks } from '../analysis/checks/run-checks';
@@ -19,42 +17,44 @@ import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import { type Observation, Run } from './run';
 
-/** How a scenario is run. */
+/** Options for running a scenario. */
 export interface SimulationOptions {
-  /** What all chance is drawn from: any text, `'1'` unless given. `'007'` and `'7'` differ. */
+  /** The random seed: any string, so `'007'` and `'7'` differ. Default: `'1'`. */
   readonly seed?: string;
-  /** Which events are kept: `outcomes` unless given. What happens does not depend on it. */
+  /** Which events to record. This does not affect the run. Default: `outcomes`. */
   readonly events?: EventLevel;
 }
 
-/** An operation that was asked for in code; what became of it is in the run's `operations`. */
+/** Refers to an operation submitted from code. Its outcome appears in the run's `operations`. */
 export interface OperationHandle {
   /** The `id` of the operation in the run. */
   readonly id: string;
 }
 
-/** A scenario under way: it stands before tick `now`, and what is asked of it happens in that tick. */
+/**
+ * A scenario in progress. It is paused before tick `now`, and requests take effect in that tick.
+ */
 export class Simulation implements Observation {
   readonly scenario: Scenario;
   readonly seed: string;
-  /** The events that were kept so far. */
+  /** The events recorded so far. */
   readonly events: History;
   private readonly application: Application;
   private readonly checks: RunChecks;
   private readonly measuring: Measuring;
   private readonly grader: Grader | undefined;
   private readonly takenIds: ReadonlySet<string>;
-  /** Operations so far, and those of the script, that say their own R or W. */
+  /** Operations that override R or W, including scripted ones. */
   private readonly ownQuorums: OwnQuorum[];
-  /** Nodes that were asked to fail in this tick. */
+  /** Nodes scheduled to crash in the current tick. */
   private readonly crashedNow = new Set<Address>();
   private tick = 0;
   private steps = 0;
 
   /** @internal Use `simulation`. */
   constructor(scenario: Scenario, { seed = '1', events = 'outcomes' }: SimulationOptions) {
-    // JavaScript lets a number through, and `7` would not be `'7'`.
-    if (typeof seed !== 'string') throw new InputError('seed', "needs text, such as '7'");
+    // JavaScript callers may pass a number, and `7` is a different seed from `'7'`.
+    if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
     this.scenario = scenario;
     this.seed = seed;
     this.events = new History(events);
@@ -77,31 +77,31 @@ export class Simulation implements Observation {
     this.takenIds = new Set([...operations, ...faults].map(({ id }) => id));
   }
 
-  /** The tick that is run next, from 0; all before it have been run. */
+  /** The next tick to run, starting at 0. */
   get now(): number {
     return this.tick;
   }
 
-  /** Clients' operations so far, in the order in which they were asked for. */
+  /** Client operations so far, in invocation order. */
   get operations(): readonly ClientOperation[] {
     return operationsOf(this.application.run(), this.events);
   }
 
-  /** The steps of the fault plan that have done nothing so far, and why. */
+  /** Fault steps that have had no effect so far, with the reasons. */
   get idleSteps(): readonly IdleStep[] {
     return this.application.idleSteps();
   }
 
   /**
-   * Runs every tick before `tick`, so that what is asked for next happens in that tick.
+   * Runs all ticks before `tick`, so that the next request takes effect in that tick.
    * @param tick from `now` to the scenario's `durationTicks`
-   * @throws InputError for any other
+   * @throws InputError if the tick is out of range
    */
   runUntil(tick: number): this {
     const { durationTicks } = this.scenario;
     if (!(Number.isInteger(tick) && tick >= this.tick && tick <= durationTicks)) {
-      const allowed = `a whole number from ${this.tick} (now) to ${durationTicks} (the end)`;
-      throw new InputError('runUntil', `cannot be ${tick}: ${allowed}`);
+      const allowed = `an integer from ${this.tick} (now) to ${durationTicks} (the end)`;
+      throw new InputError('runUntil', `the tick must be ${allowed}, not ${tick}`);
     }
     this.application.advanceTo(tick);
     if (tick > this.tick) this.crashedNow.clear();
@@ -110,9 +110,9 @@ export class Simulation implements Observation {
   }
 
   /**
-   * One of the nodes.
-   * @param name `n3`, or as in the course's files `3:0` or `3.0.0.0:0`
-   * @throws InputError where there is none of this name
+   * Returns a node by name.
+   * @param name `n3`, or the course's forms `3:0` and `3.0.0.0:0`
+   * @throws InputError if there is no such node
    */
   node(name: string): SimulatedNode {
     return new SimulatedNode(this.addressOf(name), this.scenario, this.application, (step) =>
@@ -121,9 +121,8 @@ export class Simulation implements Observation {
   }
 
   /**
-   * Takes a node down in this tick, without a word: after what it does in the tick, before what
-   * clients do.
-   * @throws InputError where there is no such node, it is down, or the run is over
+   * Crashes a node in the current tick, after its handlers and before any client operations.
+   * @throws InputError if the node does not exist or is down, or the run has ended
    */
   crash(name: string): void {
     const node = this.addressOf(name);
@@ -140,7 +139,7 @@ export class Simulation implements Observation {
     return this.application.run();
   }
 
-  /** Runs what is left of the scenario. */
+  /** Runs the rest of the scenario. */
   finish(): Run {
     this.runUntil(this.scenario.durationTicks);
     const record = this.application.run();
@@ -171,30 +170,33 @@ export class Simulation implements Observation {
 
   private requireTime(what: string): void {
     if (this.tick < this.scenario.durationTicks) return;
-    throw new InputError(what, `the run is over: it has ${this.tick} ticks`);
+    throw new InputError(what, `the run ended after ${this.tick} ticks`);
   }
 
   private addressOf(name: string): Address {
     const { nodes } = this.scenario.cluster;
     const address = parseAddress(name);
     if (address !== undefined && address <= nodes) return address;
-    throw new InputError('node', `there is no ${JSON.stringify(name)}: n1 to n${nodes}`);
+    throw new InputError('node', `unknown node ${JSON.stringify(name)}; use n1 to n${nodes}`);
   }
 }
 
-/** What an operation may say of its own, in the place of the store's settings. */
+/** Per-operation overrides of the store's settings. */
 export interface OperationSettings {
-  /** Replicas that have to answer it, 1 to N, in the place of R or W. */
+  /** Number of replicas that must respond, from 1 to N. Overrides R or W. */
   readonly quorum?: number;
-  /** Of create, update and put: ticks, 1 or more, after which the value is gone; it stays unless given. */
+  /**
+   * Time to live in ticks (at least 1), for create, update and put. By default, values do not
+   * expire.
+   */
   readonly ttlTicks?: number;
 }
 
 type Step = Omit<OperationStep, 'announce'>;
 
-/** A node of a simulation: what clients ask of it, and what it knows. */
+/** A handle for sending operations to a simulated node and inspecting its state. */
 export class SimulatedNode {
-  /** `n3`. */
+  /** The node's name, such as `n3`. */
   readonly name: NodeName;
 
   /** @internal */
@@ -207,45 +209,49 @@ export class SimulatedNode {
     this.name = nodeName(address);
   }
 
-  /** True from its start until it fails. */
+  /** Whether the node is running. */
   get isUp(): boolean {
     return this.application.simulation.isUp(this.address);
   }
 
   /**
-   * Has a client create a key through this node, in this tick; fails where it exists. It is no lock: of two at
-   * one time the second may end `unknown` and replace the first.
+   * Creates a key through this node in the current tick. Fails if the key exists. This is not a
+   * lock: of two concurrent creates, the second may end `unknown` and overwrite the first.
    */
   create(key: string, value: string, settings?: OperationSettings): OperationHandle {
     return this.operate('create', key, value, settings);
   }
 
-  /** Has a client read a key through this node, in this tick. */
+  /** Reads a key through this node in the current tick. */
   read(key: string, settings?: OperationSettings): OperationHandle {
     return this.operate('read', key, '', settings);
   }
 
-  /** Has a client give an existing key a new value through this node, in this tick. */
+  /** Updates an existing key through this node in the current tick. */
   update(key: string, value: string, settings?: OperationSettings): OperationHandle {
     return this.operate('update', key, value, settings);
   }
 
-  /** Has a client give a key a value through this node, in this tick, whether it has one or not. */
+  /** Creates or overwrites a key through this node in the current tick. */
   put(key: string, value: string, settings?: OperationSettings): OperationHandle {
     return this.operate('put', key, value, settings);
   }
 
-  /** Has a client delete a key through this node, in this tick. */
+  /** Deletes a key through this node in the current tick. */
   delete(key: string, settings?: OperationSettings): OperationHandle {
     return this.operate('delete', key, '', settings);
   }
 
-  /** What an operator wants to know: members, owners, a change that is under way; undefined while it is down. */
+  /**
+   * Returns the node's members, ring owners and pending ring changes; undefined while it is down.
+   */
   status(): NodeStatus | undefined {
     return this.application.simulation.status(this.address) as NodeStatus | undefined;
   }
 
-  /** Its state as plain data (members, ring, store); undefined while it is down. */
+  /**
+   * Returns the node's membership, ring and store state as plain data; undefined while it is down.
+   */
   inspect(): unknown {
     return this.application.simulation.inspect(this.address);
   }
@@ -258,13 +264,13 @@ export class SimulatedNode {
   ): OperationHandle {
     const { cluster } = this.scenario;
     if (cluster.store === undefined) {
-      throw new InputError(operation, 'the scenario has no store: store: true gives it one');
+      throw new InputError(operation, 'the scenario has no store; set store: true');
     }
     if (!this.isUp) throw new InputError(operation, `${this.name} is down`);
-    // JavaScript lets other words through.
+    // JavaScript callers may pass unknown options.
     const [other] = Object.keys(others);
     if (other !== undefined) {
-      throw new InputError(operation, `has no ${shortened(other)}: quorum and ttlTicks`);
+      throw new InputError(operation, `unknown option ${shortened(other)}; use quorum or ttlTicks`);
     }
     const own = {
       ...(quorum === undefined ? {} : { quorum }),

@@ -1,4 +1,4 @@
-/** A scenario in which stands what happened in its run, instead of the rules and draws by which it did. */
+/** Replaces a scenario's rules and random choices with the concrete steps of one run. */
 
 import type { EventSink, EventView } from '../node/events';
 import { isClient } from '../node/address';
@@ -9,10 +9,13 @@ import { actionOf, type FaultStep, type ResolvedFault } from '../scenario/fault-
 import type { Scenario } from '../scenario/scenario';
 import type { OperationStep } from '../scenario/script';
 
-/** What a step says of its end, which in a plan that was resolved is a step of its own. */
+/** Fields that end a fault. A resolved plan has a separate step for each end. */
 const ENDS = ['for', 'restartAfter', 'wipe'];
 
-/** Each time that a fault struck is a step, at its tick, on the nodes that it struck, and ends as it did. */
+/**
+ * Turns each occurrence of a fault into a step with a fixed tick, fixed nodes and its original
+ * duration.
+ */
 export function asHappened(run: RunRecord): Scenario {
   const { faults: rules } = run.scenario;
   const names = new Set(rules.map(({ id }) => id));
@@ -33,7 +36,7 @@ function withEnd({ rule, ...step }: ResolvedFault): FaultStep {
   return { ...step, ...Object.fromEntries(ends) };
 }
 
-/** Collects what clients asked of coordinators, as operations of a script. */
+/** Collects the requests that coordinators received from clients, as scripted operations. */
 export class AskedByClients implements EventSink {
   readonly kinds = ['invoked'];
   readonly operations: OperationStep[] = [];

@@ -1,16 +1,16 @@
-/** What clients ask for, as a seed draws it. They ask no more often, so that a run takes no longer. */
+/** Varies the client workload by seed. The request rate stays the same, so runs take no longer. */
 
 import type { ClientsOptions } from '../scenario/clients';
 import type { Scenario } from '../scenario/scenario';
 import type { RandomRoot } from '../simulation/random';
 import { oneOf } from './scales';
 
-/** Checks of reads still have some to judge. */
+/** Leaves enough reads for the read checks. */
 const FEW_READS = 0.1;
 
 /**
- * The scenario with the keys and the shares of operations that the seed draws. On few keys operations get in
- * each other's way; on many, what went wrong with one is not written over before it shows.
+ * Picks a key count and an operation mix. With few keys, operations contend. With many, a corrupted
+ * key is not overwritten before a check sees it.
  */
 export function withDrawnClients(scenario: Scenario, random: RandomRoot): Scenario {
   const { workload } = scenario;
@@ -25,7 +25,7 @@ export function withDrawnClients(scenario: Scenario, random: RandomRoot): Scenar
   return { ...scenario, workload: { ...workload, clients } };
 }
 
-/** Deletes, and what brings keys back, in the place of most reads; only where clients delete anyway. */
+/** Replaces most reads with deletes and writes, if the workload has deletes at all. */
 function mostlyWrites(mix: ClientsOptions['mix']): ClientsOptions['mix'] {
   if (mix.delete === 0 || mix.read <= FEW_READS) return mix;
   return (mix.put ?? 0) > 0

@@ -1,4 +1,4 @@
-/** Which kinds of fault exist in a run, how often they come, and for how long they stay. */
+/** Chooses the fault kinds of a run, their frequency and their duration. */
 
 import type { FaultStep } from '../scenario/fault-plan';
 import type { RandomRoot, Stream } from '../simulation/random';
@@ -7,29 +7,30 @@ import { INCIDENT_KINDS } from './incident-kinds';
 import { anyScale, oneOf } from './scales';
 import type { Harm } from './survived';
 
-/** Of each kind of fault there are no more in a run. */
+/** Maximum number of faults of one kind in a run. */
 const FAULTS_MAX = 200;
-/** A fault may have a beginning, a middle and an end. */
+/** Leaves room for a fault with a start, a middle and an end step. */
 const TICKS_MIN = 3;
 /**
- * How likely a run has a kind of fault: without a focus, with that of the kind, and with another. A run without some
- * kinds gets to states that those would prevent.
+ * Probability that a fault kind is enabled: in a run without a focus, with the kind's focus, and
+ * with a different focus. Omitting some kinds reaches states that they would prevent (swarm
+ * testing).
  */
 const CHANCES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 
 interface Times {
-  /** No timed fault begins earlier. */
+  /** No timed fault starts before this tick. */
   readonly firstTick: number;
-  /** All that is drawn is undone by then. */
+  /** Every timed fault has ended by this tick. */
   readonly lastTick: number;
-  /** Faults come a few times as often or as seldom, and are over sooner or later than that. */
+  /** The time scale around which fault intervals and durations are generated. */
   readonly usualTicks: number;
 }
 
 /**
- * Faults of some kinds. Each kind, and each fault, has a stream of its own: a longer run has the same ones and more
- * after them, and what one kind does changes no other.
- * @param prefix of the names of all steps
+ * Generates a fault plan. Each kind and each fault has its own random stream, so a longer run
+ * extends the same plan, and enabling one kind does not affect another.
+ * @param prefix prepended to every step id
  */
 export function drawnFaults(
   random: RandomRoot,
@@ -60,7 +61,7 @@ export function drawnFaults(
   return [...drawn, ...blackout(random, prefix, struck, harms, times)];
 }
 
-/** None in a quarter of all runs, nor where the cluster has too little of what it is about. */
+/** A quarter of the runs have no focus, as do runs whose focus does not apply to the cluster. */
 function drawnFocus(draw: Stream, struck: Struck, harms: ReadonlySet<Harm>): Focus | undefined {
   const focus = oneOf(draw, [undefined, ...FOCUSES]);
   const applies = {
@@ -71,7 +72,7 @@ function drawnFocus(draw: Stream, struck: Struck, harms: ReadonlySet<Harm>): Foc
   return focus !== undefined && applies[focus] ? focus : undefined;
 }
 
-/** Now and then, for a moment or for long, and some at the same time. */
+/** Faults at random intervals, of widely varying duration. They may overlap. */
 function* scatteredSpans(draw: Stream, usualTicks: number): Generator<Omit<Span, 'id'>> {
   const betweenTicks = anyScale(draw, Math.ceil(usualTicks / 4), 2 * usualTicks);
   for (let at = 0; ;) {
@@ -80,7 +81,7 @@ function* scatteredSpans(draw: Stream, usualTicks: number): Generator<Omit<Span,
   }
 }
 
-/** Each soon after the one before is over, and long enough for something to happen meanwhile. */
+/** Back-to-back faults, each long enough for the cluster to react. */
 function* spansInARow(draw: Stream, usualTicks: number): Generator<Omit<Span, 'id'>> {
   const shortest = TICKS_MIN + Math.floor(usualTicks / 8);
   for (let at = 0; ;) {
@@ -92,8 +93,8 @@ function* spansInARow(draw: Stream, usualTicks: number): Generator<Omit<Span, 'i
 }
 
 /**
- * After all that, in half of the runs, the power fails everywhere at once: what is wrong with stored files shows only
- * when they are read back.
+ * In half of the runs, all nodes lose power at the end, because damage to stored files shows only
+ * during recovery.
  */
 function blackout(
   random: RandomRoot,

@@ -1,4 +1,4 @@
-/** A scenario in which a seed has drawn what goes wrong. */
+/** Builds the scenario that `search --faults` runs for a seed. */
 
 import { antiEntropyCycleTicks, mergeTicksOf, settleTicksOf } from '../analysis/checks/settle';
 import { protocolOf } from '../node/membership/protocols';
@@ -21,23 +21,23 @@ import { withoutMending } from './without-mending';
 import { HARMS, isPromise, isSafe, type Survived, survivedBy } from './survived';
 
 export interface DrawOptions {
-  /** Whether more may go wrong than the settings promise to survive. */
+  /** Whether to generate more faults than the settings are guaranteed to tolerate. */
   readonly beyond?: boolean;
 }
 
-/** In larger clusters only so many nodes are struck, so that each step stays short. */
+/** Maximum number of nodes that faults target, to keep steps small in large clusters. */
 const STRUCK_MAX = 500;
-/** So many keys of the clients are enough to choose from. */
+/** Maximum number of workload keys that faults target. */
 const KEYS_MAX = 20;
 const BOOTSTRAP_TICKS = 2000;
 const TIMEOUTS = 20;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
-/** What may go wrong where nothing has to be survived. */
+/** Allows every fault. */
 const ANYTHING: Survived = { harms: new Set(HARMS), lostDisks: Infinity };
 
 /**
- * The scenario with faults and small limits that the seed draws. In the end all that was drawn has healed, and time
- * is left for the cluster to come to rest.
+ * Adds generated faults and reduced limits to a scenario, and extends it so that the cluster can
+ * converge after the last fault has healed.
  */
 export function drawnScenario(
   scenario: Scenario,
@@ -55,7 +55,7 @@ export function drawnScenario(
     prefixFor(scenario.faults),
     struckOf(limited, random, lostDisks),
     harms,
-    // Clients go on for a while, and see what has become of their writes.
+    // Clients keep running after the faults, so they observe the fate of their writes.
     {
       firstTick: firstTickOf(scenario, random),
       lastTick: Math.floor(scenario.durationTicks * 0.75),
@@ -82,7 +82,7 @@ function firstTickOf({ cluster }: Scenario, random: RandomRoot): number {
     : BOOTSTRAP_TICKS;
 }
 
-/** Tombstones are to be kept for longer than clocks are apart. */
+/** The tombstone grace period must exceed the clock skew. */
 function withLongerGrace(
   cluster: Scenario['cluster'],
   faults: readonly FaultStep[],
@@ -97,24 +97,24 @@ function withLongerGrace(
   return { ...cluster, store: { ...store, graceTicks } };
 }
 
-/** A message there and the answer, with what is stored in between. */
+/** A request and its response, including the disk write in between. */
 function roundTripTicksOf({ cluster: { storage }, network, disk }: Scenario): number {
   const gathered = storage?.kind === 'log' && storage.fsync === 'batch' ? storage.batchTicks : 0;
   const stored = disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
   return 2 * Math.ceil(typicalTicks(network.delay)) + stored;
 }
 
-/** Within so long most faults are noticed, or their operations given up. */
+/** The time within which most faults are detected, or the affected operations time out. */
 function usualTicksOf({ cluster }: Scenario): number {
   const { membership, nodes, store } = cluster;
   const noticeTicks = protocolOf(membership).noticeTicks(membership, nodes);
   return Math.min(noticeTicks, TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity));
 }
 
-/** So long may it take until it is plain that a cluster never comes to rest. */
+/** The time after which a cluster that has not converged counts as stuck. */
 function restTicksOf(scenario: Scenario): number {
   const settleTicks = settleTicksOf(scenario);
-  // For half of it nodes may still be removed by mistake, because of what was before.
+  // Earlier faults can still cause false removals during the extra half.
   return Math.ceil(1.5 * settleTicks) + mergeTicksOf(scenario) + antiEntropyCycleTicks(scenario);
 }
 
@@ -145,7 +145,7 @@ function struckOf(scenario: Scenario, random: RandomRoot, lostDisks: number): St
   };
 }
 
-/** What is to hold: what the scenario expects, but for how well it does, and what its settings promise. */
+/** The scenario's own checks, except performance checks, plus those that its settings guarantee. */
 function checksOf(scenario: Scenario): Expectation[] {
   const { cluster, expect } = scenario;
   const own = expect
@@ -157,7 +157,7 @@ function checksOf(scenario: Scenario): Expectation[] {
   return [...goals, ...new Map(all.map((each) => [each.check, each])).values()];
 }
 
-/** Begins no name of the scenario's own steps, which may have been drawn before. */
+/** A prefix that no existing step id has. The scenario may itself come from an earlier search. */
 function prefixFor(faults: readonly FaultStep[]): string {
   let prefix = 'drawn ';
   while (faults.some(({ id }) => id.startsWith(prefix))) prefix = `re${prefix}`;

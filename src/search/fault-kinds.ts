@@ -1,4 +1,4 @@
-/** The kinds of fault that a search draws, and what one of them is made of. */
+/** The fault kinds that a search generates, and the plan steps of each. */
 
 import type { Address } from '../node/address';
 import { storeMessages } from '../node/store/store-messages';
@@ -10,13 +10,13 @@ import { clockJump } from './clock-jump';
 import { anyScale, oneOf, someOf } from './scales';
 import type { Harm } from './survived';
 
-/** What there is to strike. */
+/** The parts of a scenario that faults can target. */
 export interface Struck {
   readonly nodes: readonly Address[];
   readonly clients: readonly Address[];
-  /** Those that may lose what they have stored. */
+  /** Nodes that may lose their data. */
   readonly losers: readonly Address[];
-  /** Some that clients ask for. */
+  /** A sample of the workload's keys. */
   readonly keys: readonly string[];
   readonly hasLog: boolean;
   readonly survivesClockJumps: boolean;
@@ -25,39 +25,43 @@ export interface Struck {
    * address stops and waits for an operator.
    */
   readonly incidents?: 'restores' | 'addresses' | undefined;
-  /** Whether owners can come and go by command and still leave each key its replicas. */
+  /** Whether an owner can be removed while every key keeps N replicas. */
   readonly hasSpareOwners: boolean;
-  /** A disk that is slow takes so much longer, and a clock that is wrong is so far off. */
+  /** Upper bound for disk slowdowns, message delays and clock steps. */
   readonly shortTicks: number;
 }
 
-/** When one fault begins, and for how long it is there. */
+/** The start tick and duration of one fault. */
 export interface Span {
   readonly id: string;
   readonly at: number;
   readonly ticks: number;
 }
 
-/** What a run may put to the test above all: disks that refuse, ranges that move, messages out of their order. */
+/**
+ * Areas that a run can concentrate on: failing disks, moving token ranges and reordered messages.
+ */
 export const FOCUSES = ['disks', 'ranges', 'order'] as const;
 export type Focus = (typeof FOCUSES)[number];
 
 export interface FaultKind {
-  /** In runs with one of these it is there more likely, and nearly all the time. */
+  /**
+   * In runs with one of these focuses, the fault is more likely and is active almost continuously.
+   */
   readonly focuses?: readonly Focus[];
-  /** What it does to a store: it is drawn where the settings promise to survive that. */
+  /** The fault is generated only if the settings tolerate this class. */
   readonly harm?: Harm;
-  /** Where there is something for it to strike; everywhere unless given. */
+  /** Whether the fault applies to the cluster; true by default. */
   readonly isFor?: (struck: Struck) => boolean;
-  /** All that it does is undone when its span is over. */
+  /** The steps must undo the fault by the end of the span. */
   readonly steps: (draw: Stream, span: Span, struck: Struck) => readonly FaultStep[];
 }
 
-/** A fault that comes and goes does so no more often within its span. */
+/** Maximum number of on/off cycles of an intermittent fault. */
 const TURNS_MAX = 16;
 const STORE_MESSAGES = storeMessages.kinds().map(({ name }) => name);
 const SHARES = [0.05, 0.3, 0.9] as const;
-/** What is in the middle of something, and is struck there. */
+/** Events that mark work in progress, which a triggered fault interrupts. */
 const MOMENTS = [
   'started',
   'suspected',
@@ -145,7 +149,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       { id, at, link: { hold: true }, ...links(draw, nodes), for: ticks },
     ],
   },
-  // All else goes on meanwhile, so that they come to a store that is far ahead of them.
+  // Other traffic continues, so the held messages reach a store that has moved far ahead.
   'some messages held': {
     focuses: ['order'],
     harm: 'late',
@@ -155,7 +159,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       return [{ id, at, link: { hold: true }, ...links(draw, nodes), messages, for: ticks }];
     },
   },
-  // Nobody takes that replica for down, and so nobody brings it up to date when it is back.
+  // The replica is never marked down, so no rejoin triggers its repair.
   'missed writes': {
     focuses: ['ranges'],
     harm: 'apart',
@@ -212,7 +216,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  // Slow as well, so that more is waiting for it when it turns out not to fit.
+  // The disk is also slow, so more writes are queued when it reports that it is full.
   'full disk in the middle': {
     focuses: ['disks'],
     isFor: ({ hasLog }) => hasLog,
@@ -231,7 +235,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  // Of what is written together, or one after the other, some fits and some does not.
+  // Only some writes of a batch or sequence succeed.
   'nearly full disk': {
     focuses: ['disks'],
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
@@ -254,7 +258,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  // What a boot makes of the files that the last one left shows only to the next, before a snapshot replaces them.
+  // Mistakes in recovery show only at the following boot, and only until a snapshot replaces the
+  // files.
   'crash loop': {
     harm: 'apart',
     isFor: ({ hasLog }) => hasLog,
@@ -289,7 +294,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       return crashes(draw, span, { crash: some(draw, nodes), unsynced });
     },
   },
-  // What did not fit is taken back, and that has to be safe, too.
+  // A failed append is rolled back, and the rollback must be crash-safe too.
   'power failure on a full disk': {
     focuses: ['disks'],
     harm: 'disks',
@@ -333,7 +338,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  // What it had comes from several others, of which one is behind.
+  // The dead owner's ranges are streamed from several replicas, one of which is behind.
   'dead owner removed': {
     focuses: ['ranges'],
     harm: 'moves',
@@ -373,13 +378,13 @@ function one(draw: Stream, nodes: readonly Address[]): Target {
   return { nodes: [oneOf(draw, nodes)] };
 }
 
-/** One of them as often as several. */
+/** Targets a single node half of the time, and otherwise a random subset. */
 export function some(draw: Stream, nodes: readonly Address[]): Target {
   const count = draw.below(2) === 0 ? 1 : draw.whole(1, nodes.length);
   return { nodes: someOf(draw, nodes, count) };
 }
 
-/** Nodes go down and, in half of all cases, again soon after they are back. */
+/** Crashes nodes, and half of the time crashes them again soon after they restart. */
 function crashes(
   draw: Stream,
   { id, at, ticks }: Span,
@@ -399,13 +404,13 @@ function missedWrites({ id, at, ticks }: Span, to: Target): FaultStep {
   return { id, at, link: { loss: 1 }, to, messages: ['replicaRequest', 'copy'], for: ticks };
 }
 
-/** All links, or those of one node in one direction. */
+/** Selects all links, or the inbound or outbound links of one node. */
 function links(draw: Stream, nodes: readonly Address[]): { from?: Target; to?: Target } {
   const node = one(draw, nodes);
   return oneOf(draw, [{}, { from: node }, { to: node }]);
 }
 
-/** What strikes a node when it has just begun, or noticed, something. */
+/** A step that fires shortly after a node records one of the trigger events. */
 function inTheMiddle(draw: Stream, { id }: Span, node: Address, action: Action): FaultStep {
   const when: EventPattern = { kind: oneOf(draw, MOMENTS), node };
   return { id, when, after: anyScale(draw, 1, 20), times: draw.whole(1, 3), ...action };

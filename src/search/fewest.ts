@@ -1,7 +1,7 @@
 /**
- * The fewest of some items that still do, by delta debugging: what is left out is all of them at first, then halves,
- * in the end single ones, until none of those can go. Each list that it yields is shorter than the last that did, and
- * it is to be told whether that one does, too.
+ * Finds a 1-minimal sublist by delta debugging: tries to remove all items, then halves, and finally
+ * single items. Yields each candidate; the caller passes back whether it still reproduces the
+ * failure.
  */
 export function* fewest<T>(items: readonly T[]): Generator<readonly T[], readonly T[], boolean> {
   let kept = items;
@@ -13,14 +13,17 @@ export function* fewest<T>(items: readonly T[]): Generator<readonly T[], readonl
       if (yield rest) kept = rest;
       else from += size;
     }
-    // One may be needed only for the sake of another that is gone by now.
+    // Repeat after a removal: an item may have been needed only by one that is now gone.
     if (size === 1 && kept.length === before) break;
     size = Math.max(1, Math.min(Math.ceil(size / 2), kept.length));
   }
   return kept;
 }
 
-/** The least whole number that does, between one that is too small and one that does, by halving what is between. */
+/**
+ * Binary search for the smallest integer that reproduces the failure. Yields candidates like
+ * `minimize`.
+ */
 export function* least(tooSmall: number, does: number): Generator<number, number, boolean> {
   let [low, high] = [tooSmall, does];
   while (high - low > 1) {

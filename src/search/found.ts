@@ -1,4 +1,7 @@
-/** What a search found: sums over seeds that follow each other, the same however they were split up. */
+/**
+ * Search results. They are sums over consecutive seeds, so they do not depend on how the seeds were
+ * split.
+ */
 
 import type { Judgement } from '../experiment/judge';
 import { nodeName } from '../node/address';
@@ -6,39 +9,38 @@ import type { Expectation } from '../scenario/expectation';
 import type { EventPattern } from '../scenario/fault-plan';
 import { type Failure, failureOf } from './failure';
 
-/** What is to happen now and then, and in how many runs it did. */
+/** A `sometimes` expectation, and the number of runs that reached its event. */
 export interface Goal {
   readonly goal: string;
   readonly runs: number;
 }
 
-/** What came of one seed. */
 export interface Outcome {
-  /** Undefined where it did not fail. */
+  /** Undefined if the run did not fail. */
   readonly failure: Failure | undefined;
-  /** Whether nothing is wrong, and not all could be told. */
+  /** Whether no check failed but at least one was undecided. */
   readonly isUnknown: boolean;
   readonly goals: readonly Goal[];
 }
 
-/** Runs that failed alike. */
+/** Runs that failed the same check for the same reason. */
 export interface FailedAlike extends Failure {
   readonly runs: number;
-  /** The first of their seeds. */
+  /** The lowest seed in the group. */
   readonly seed: number;
 }
 
 export interface Found {
   readonly runs: number;
   readonly unknown: number;
-  /** In the order of their first seeds. */
+  /** Ordered by first seed. */
   readonly failures: readonly FailedAlike[];
   readonly goals: readonly Goal[];
 }
 
 export const NOTHING_FOUND: Found = { runs: 0, unknown: 0, failures: [], goals: [] };
 
-/** @param asked the checks that have to tell something: all unless given */
+/** @param asked the checks whose undecided verdict makes the run undecided; all by default */
 export function outcomeOf(judgement: Judgement, asked?: readonly Expectation[]): Outcome {
   const goals = (judgement.expected ?? []).flatMap(({ expectation, verdict }): Goal[] => {
     if (expectation.check !== 'sometimes') return [];
@@ -50,14 +52,14 @@ export function outcomeOf(judgement: Judgement, asked?: readonly Expectation[]):
   return { failure: failureOf(judgement), isUnknown, goals };
 }
 
-/** `removed on n3 of n4`. */
+/** For example, `removed on n3 of n4`. */
 function goalInWords({ kind, node, member, key }: EventPattern): string {
   const on = node === undefined ? '' : ` on ${nodeName(node)}`;
   const of = member === undefined ? '' : ` of ${nodeName(member)}`;
   return `${kind}${on}${of}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
 }
 
-/** Adds up what comes of one seed after the other. */
+/** Accumulates results in seed order. */
 export class Finding {
   private runs = 0;
   private unknown = 0;
@@ -73,7 +75,7 @@ export class Finding {
     this.addAll({ runs: 1, unknown: isUnknown ? 1 : 0, failures, goals });
   }
 
-  /** What was found with seeds that come later. */
+  /** Adds the results of later seeds. */
   addAll({ runs, unknown, failures, goals }: Found): void {
     this.runs += runs;
     this.unknown += unknown;

@@ -1,4 +1,4 @@
-/** The checks that hold, whatever goes wrong, with a store whose settings are safe. */
+/** The checks that a store with safe settings must pass under any tolerated faults. */
 
 import type { Expectation } from '../scenario/expectation';
 import { type Scenario, startingNodes } from '../scenario/scenario';
@@ -19,9 +19,9 @@ export function promisedChecks({ cluster, workload }: Scenario): Expectation[] {
   if (hasFullQuorums) checks.push('writesReachQuorum', 'quorumsKeepAcknowledged');
   if (clients !== undefined && clients.mix.delete > 0) checks.push('deletesStayDeleted');
   if (storage?.kind === 'log') checks.push('storageKeepsAcknowledged');
-  // A replica that missed the last write of a key hears of it from another.
+  // Only anti-entropy is certain to repair a replica that missed the last write of a key.
   if (store.antiEntropy !== undefined) checks.push('replicasAgree', 'replicated');
-  // Two reads have to meet, so that what one has repaired the next one hears of.
+  // Read quorums must intersect, so that a read sees the repair made by the previous one.
   const readsMeet = 2 * store.readQuorum > store.replicas;
   if (store.readRepair === 'blocking' && readsMeet) checks.push('readsAreMonotone');
   if (clients?.stamp === 'client') checks.push('oneVersionPerRequest');

@@ -1,4 +1,4 @@
-/** What a search found, as it is kept in a file: one part of its seeds, or all of them. */
+/** The file format of a saved search, which covers one shard or all seeds. */
 
 import { canonical } from '../history/canonical';
 import { parsedJson, requireFormat } from '../history/format';
@@ -9,34 +9,34 @@ import { type FailedAlike, Finding, type Found, type Goal } from './found';
 const FORMAT = 'ringsim search';
 const VERSION = 1;
 
-/** Seeds that follow each other, both included. */
+/** Both bounds are inclusive. */
 export interface SeedRange {
   readonly first: number;
   readonly last: number;
 }
 
-/** Which faults each seed draws: as many as the settings promise to survive, or more. */
+/** Whether seeds generate no faults, only tolerated faults, or faults beyond the guarantees. */
 export type DrawnFaults = 'none' | 'survivable' | 'beyond';
 
-/** What is searched. */
+/** The parameters that identify a search. */
 export interface Search {
-  /** The version of ringsim that runs it. */
+  /** The ringsim version. */
   readonly ringsim: string;
   readonly file: string;
-  /** Of the file's bytes. */
+  /** Digest of the scenario file. */
   readonly digest: string;
-  /** A module with a protocol that it may name. */
+  /** Path of the `--protocol` module. */
   readonly protocol?: string | undefined;
   readonly faults: DrawnFaults;
-  /** All its seeds, whoever runs them. */
+  /** The seeds of all shards together. */
   readonly seeds: SeedRange;
 }
 
 export interface SavedSearch {
   readonly search: Search;
-  /** The seeds that were to be run here. */
+  /** The seeds of this shard. */
   readonly part: SeedRange;
-  /** With the first of them: an interrupted search has run fewer. */
+  /** Covers a prefix of `part` if the search was interrupted. */
   readonly found: Found;
 }
 
@@ -45,7 +45,6 @@ interface SearchFile extends SavedSearch {
   readonly version: typeof VERSION;
 }
 
-/** What the file holds. */
 export function searchFile(saved: SavedSearch): SearchFile {
   return { format: FORMAT, version: VERSION, ...saved };
 }
@@ -71,10 +70,7 @@ const searchShape = object<SearchFile>({
   }),
 });
 
-/**
- * Reads what `searchFile` made back from JSON.
- * @throws InputError for anything else: the place in the file, and what is allowed
- */
+/** @throws InputError if the JSON is not a valid saved search */
 export function readSearch(place: string, json: string): SavedSearch {
   const value = parsedJson(place, json);
   requireFormat(place, value, FORMAT, VERSION);
@@ -82,7 +78,7 @@ export function readSearch(place: string, json: string): SavedSearch {
   const { search, part, found } = value as SearchFile;
   const isWithin = part.first >= search.seeds.first && part.last <= search.seeds.last;
   if (!isWithin || found.runs > countOf(part)) {
-    throw new InputError(place, 'its seeds make no sense together: it was edited');
+    throw new InputError(place, 'the seed ranges are inconsistent; was the file edited?');
   }
   return { search, part, found };
 }
@@ -91,7 +87,7 @@ export function countOf({ first, last }: SeedRange): number {
   return last - first + 1;
 }
 
-/** The parts of one search as a whole, with the seeds that none of them has run. */
+/** The combined results of several shards, and the seeds that none of them ran. */
 export interface Merged {
   readonly search: Search;
   readonly found: Found;
@@ -99,9 +95,9 @@ export interface Merged {
 }
 
 /**
- * Puts together what parts of a search have found, in whichever order they come.
- * @param parts one or more, by their files
- * @throws InputError where they are of several searches, or one is there twice
+ * Merges shards, given in any order.
+ * @param parts at least one shard, by file name
+ * @throws InputError if the shards overlap or belong to different searches
  */
 export function merged(parts: ReadonlyMap<string, SavedSearch>): Merged {
   const sorted = [...parts].sort(([, a], [, b]) => a.part.first - b.part.first);
@@ -115,9 +111,10 @@ export function merged(parts: ReadonlyMap<string, SavedSearch>): Merged {
   };
   for (const [file, { search: other, part, found }] of sorted) {
     if (whatIs(other) !== whatIs(search)) {
-      throw new InputError(file, `of another search than ${firstFile}`);
+      throw new InputError(file, `belongs to a different search than ${firstFile}`);
     }
-    if (part.first < next) throw new InputError(file, 'has seeds that another of the files has');
+    if (part.first < next)
+      throw new InputError(file, 'its seeds overlap with another file; list each shard once');
     skipTo(part.first);
     finding.addAll(found);
     next += found.runs;
@@ -127,7 +124,7 @@ export function merged(parts: ReadonlyMap<string, SavedSearch>): Merged {
   return { search, found: finding.found(), missing };
 }
 
-/** Machines may have the same file in different places. */
+/** Ignores paths, which may differ between machines. */
 function whatIs({ file: _, protocol: __, ...search }: Search): string {
   return canonical(search);
 }

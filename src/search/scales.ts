@@ -1,8 +1,11 @@
-/** Draws that are as often small as large. */
+/** Random choices for fault generation. */
 
 import type { Stream } from '../simulation/random';
 
-/** A whole number from `low`, 1 or more, to `high`: each doubling in between is as likely as any other. */
+/**
+ * An integer from `low` (at least 1) to `high`, in which every power-of-two interval is equally
+ * likely.
+ */
 export function anyScale(draw: Stream, low: number, high: number): number {
   const doublings = [];
   for (let least = low; least <= high; least *= 2) doublings.push(least);
@@ -10,12 +13,11 @@ export function anyScale(draw: Stream, low: number, high: number): number {
   return draw.whole(least, Math.min(2 * least - 1, high));
 }
 
-/** One of them, each as likely. */
 export function oneOf<T>(draw: Stream, choices: readonly T[]): T {
   return choices[draw.below(choices.length)]!;
 }
 
-/** So many of them at most, in random order, and never the same one twice. */
+/** Up to `count` distinct choices, in random order. */
 export function someOf<T>(draw: Stream, choices: readonly T[], count: number): T[] {
   const left = [...choices];
   return Array.from(

@@ -1,4 +1,4 @@
-/** The settings of a scenario that need not be said, in the words of files. */
+/** Removes unnecessary settings from a scenario, working on its scenario-file representation. */
 
 import { PROTOCOLS, usersProtocolOf } from '../node/membership/protocols';
 import { InputErrors } from '../scenario/input-error';
@@ -11,17 +11,17 @@ import { fewest } from './fewest';
 type Path = readonly string[];
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Of a step or an operation: what only says more of it. The others say what it does. */
+/** Optional keys of a step or operation, which shrinking may remove without changing its action. */
 const OF_ITEMS = ['id', 'announce', 'quorum', 'ttl'];
-/** Of the same, what may be so anyway. */
+/** Keys of a step or operation that often have their default value. */
 const OFTEN_USUAL = ['id', 'value', 'from', 'to', 'after', 'times'];
 
-/** The text of a file that reads as this scenario, without what is so anyway. */
+/** The scenario as YAML, without settings that equal their defaults. */
 export function briefText(scenario: Scenario): string {
   return textOfWords(briefWords(scenario));
 }
 
-/** What of a scenario is not as it would be if nothing were said, and the scenario that leaves some of it unsaid. */
+/** The paths of the non-default settings, and a function that resets all but some of them. */
 export function settingsOf(scenario: Scenario) {
   const words = briefWords(scenario);
   const said = pathsIn(words).filter(isSetting);
@@ -32,12 +32,15 @@ export function settingsOf(scenario: Scenario) {
 function isSetting(path: Path): boolean {
   const [part, key] = path;
   if (part === 'faults' || key === 'operations') return OF_ITEMS.includes(path.at(-1)!);
-  // There are fewer keys than by default where fewer will do.
+  // Resetting `keys` would undo the shrinking of the key count.
   if (key === undefined || key === 'keys') return false;
   return ['cluster', 'network', 'disk', 'workload'].includes(part!);
 }
 
-/** Asking of each key would take long: not of those that every file has, nor of what steps and checks say. */
+/**
+ * Testing every key would be slow, so this skips required keys and the arguments of steps and
+ * checks.
+ */
 function isMaybeUsual(path: Path): boolean {
   const [part = '', key = ''] = path;
   const item = part === 'faults' ? path.slice(2) : key === 'operations' ? path.slice(3) : undefined;
@@ -68,7 +71,7 @@ function briefWords(scenario: Scenario): object {
   }
 }
 
-/** @throws InputErrors where they make no scenario */
+/** @throws InputErrors if the input is not a valid scenario */
 function read(words: object, { name, cluster: { membership } }: Scenario): Scenario {
   const users = usersProtocolOf(membership);
   const protocols =
@@ -80,7 +83,7 @@ function read(words: object, { name, cluster: { membership } }: Scenario): Scena
   );
 }
 
-/** Of every key of every map: those of a map come after its own. */
+/** The path of every map key, parents before children. */
 function pathsIn(value: unknown, path: Path = []): Path[] {
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, field]) => {
@@ -89,7 +92,7 @@ function pathsIn(value: unknown, path: Path = []): Path[] {
   });
 }
 
-/** A copy without those of the paths that are not kept. */
+/** A copy without the `paths` that are missing from `kept`. */
 function withoutPaths(words: object, paths: readonly Path[], kept: readonly Path[]): object {
   const staying = new Set(kept);
   const gone = new Set(paths.filter((path) => !staying.has(path)).map((path) => path.join('\n')));
@@ -104,7 +107,7 @@ function withoutPaths(words: object, paths: readonly Path[], kept: readonly Path
   return copy(words, '') as object;
 }
 
-/** One node of a target stands without a list around it; nodes of which no more is said, without a map. */
+/** Uses the short forms of a target: `n1` for `[n1]`, and `[n1, n2]` for `{ nodes: [n1, n2] }`. */
 function inShort(fields: readonly (readonly [string, unknown])[]): unknown {
   const short = fields.map(([key, field]) => {
     const isOne = key === 'nodes' && Array.isArray(field) && field.length === 1;

@@ -1,4 +1,6 @@
-/** Cuts a failure down to the least that makes it: fewer steps, operations and nodes, a shorter run, rounder times. */
+/**
+ * Shrinks a failing scenario: fewer steps, operations and nodes, a shorter run and rounder times.
+ */
 
 import type { ClientsOptions } from '../scenario/clients';
 import { InputError } from '../scenario/input-error';
@@ -13,9 +15,10 @@ import { runOf, Trials, type Trying } from './trials';
 import { withNodes } from './without-nodes';
 
 /**
- * Yields, after each run that it tries, the smallest scenario so far that fails alike on this seed. Of the last no step,
- * operation or node can be left out. What it yields has the failing check alone, and expects it to fail. Nothing comes
- * where the scenario does not fail so.
+ * After each trial run, yields the smallest scenario so far that reproduces the failure with this
+ * seed. No step, operation or node can be removed from the last one. Each result has only the
+ * failing check, under `expectFailure`. Yields nothing if the original does not reproduce the
+ * failure.
  */
 export function* shrink(
   scenario: Scenario,
@@ -30,7 +33,7 @@ export function* shrink(
   }
 }
 
-/** The same with no other check than the one that fails, whether or not that was expected. */
+/** Keeps only the failing check, whether it came from `expect` or `expectFailure`. */
 function failingAlone(scenario: Scenario, seed: string, failure: Failure): Scenario | undefined {
   const { check, reason } = failure;
   const named = [...scenario.expect, ...scenario.expectFailure].filter(
@@ -52,7 +55,7 @@ function* cutDown(trials: Trials): Trying<void> {
   if (run !== undefined) yield* trials.take(() => asHappened(run));
   yield* fewerSteps(trials);
   yield* asOperations(trials);
-  // What each pass left is not looked at again by the same.
+  // Repeat until no pass makes progress, skipping any pass whose input has not changed.
   const left = new Map<(typeof PASSES)[number], Scenario>();
   while (PASSES.some((pass) => left.get(pass) !== trials.smallest)) {
     for (const pass of PASSES) {
@@ -62,7 +65,7 @@ function* cutDown(trials: Trials): Trying<void> {
   }
 }
 
-/** Those that make runs faster come first. */
+/** Passes that make runs faster come first. */
 const PASSES = [
   fewerSteps,
   fewerClients,
@@ -73,7 +76,7 @@ const PASSES = [
   shorter,
 ];
 
-/** Whole seconds, or tens of the course's ticks. */
+/** Shortens the run in whole seconds, or in tens of ticks for course scenarios. */
 function* shorter(trials: Trials): Trying<void> {
   const whole = trials.smallest;
   const { durationTicks, tickMicros } = whole;
@@ -90,8 +93,8 @@ function* fewerSteps(trials: Trials): Trying<void> {
 }
 
 /**
- * What clients did, as operations that are asked of the same nodes at the same times: all of it or, where something
- * else goes wrong first then, all of it on one key.
+ * Replaces the clients with scripted operations at the same nodes and times. If that changes the
+ * failure, tries the operations of each key alone.
  */
 function* asOperations(trials: Trials): Trying<void> {
   const whole = trials.smallest;
@@ -108,7 +111,7 @@ function* asOperations(trials: Trials): Trying<void> {
   }
 }
 
-/** For what only clients bring about, such as by asking again. */
+/** For failures that need real clients, such as those caused by retries. */
 function* fewerClients(trials: Trials): Trying<void> {
   const whole = trials.smallest;
   const { workload } = whole;
@@ -124,7 +127,8 @@ function* fewerClients(trials: Trials): Trying<void> {
   );
   const slower = () =>
     withClients(({ intervalTicks }) => {
-      if (intervalTicks > whole.durationTicks) throw new InputError('clients', 'ask for nothing');
+      if (intervalTicks > whole.durationTicks)
+        throw new InputError('clients', 'would send no requests');
       return { intervalTicks: 2 * Math.ceil(intervalTicks) };
     });
   while (yield* trials.take(slower));

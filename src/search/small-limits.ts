@@ -1,4 +1,4 @@
-/** Settings that are drawn small, so that what is rare with the usual ones happens all the time. */
+/** Reduces timeouts and limits at random, so that normally rare code paths run often. */
 
 import { type MembershipOptions, parameterOf } from '../node/membership/parameters';
 import { protocolOf } from '../node/membership/protocols';
@@ -7,43 +7,40 @@ import type { Scenario } from '../scenario/scenario';
 import type { RandomRoot } from '../simulation/random';
 import { anyScale } from './scales';
 
-/** As it is, or as many times the ticks until a message is answered. */
+/** An absolute value, or a multiple of the round-trip time. */
 type Size = number | { readonly roundTrips: number };
 
 interface Limit {
   readonly field: readonly string[];
   readonly least: Size;
-  /** Unless given, as much as the scenario has. */
+  /** Defaults to the scenario's value. */
   readonly most?: number;
 }
 
-/** None of them is drawn larger than the scenario has it. */
+/** A generated value never exceeds the scenario's. Each comment names the case that it provokes. */
 const LIMITS: readonly Limit[] = [
-  // Snapshots, and crashes amid them: a short run has few changes.
+  // Compaction, and crashes during it, even in a short run.
   { field: ['cluster', 'storage', 'snapshotEvery'], least: 2, most: 60 },
-  // Operations that end without an answer.
+  // Operations that time out.
   { field: ['cluster', 'store', 'operationTimeoutTicks'], least: { roundTrips: 2 } },
-  // Copies and hints that come twice.
+  // Duplicate copies and hints.
   { field: ['cluster', 'store', 'offerRetryTicks'], least: { roundTrips: 1 } },
-  // Tombstones that are forgotten amid writes.
+  // Tombstones purged during writes.
   { field: ['cluster', 'store', 'graceTicks'], least: { roundTrips: 2 } },
-  // Comparisons of replicas amid writes.
+  // Anti-entropy during writes.
   { field: ['cluster', 'store', 'antiEntropy', 'everyTicks'], least: { roundTrips: 20 } },
-  // Replicas for which nobody keeps hints any more.
+  // Replicas that are down for longer than the hint window.
   { field: ['cluster', 'store', 'hints', 'windowTicks'], least: { roundTrips: 1 } },
-  // Suspects that have little time to refute.
+  // Suspects with little time to refute.
   { field: ['cluster', 'membership', 'awarenessMax'], least: 1 },
   { field: ['cluster', 'membership', 'suspicionMaxTimeoutMult'], least: 1 },
-  // Owners of very unequal parts of the ring.
+  // A very unbalanced ring.
   { field: ['cluster', 'ring', 'tokens'], least: 1 },
-  // Lists that need several messages.
+  // Lists split across several messages.
   { field: ['network', 'maxMessageBytes'], least: 1500 },
 ];
 
-/**
- * The scenario with settings that the seed draws, in half of all runs each.
- * @param roundTripTicks so long takes a message there and the answer
- */
+/** Reduces each limit in half of the runs. */
 export function withSmallLimits(
   scenario: Scenario,
   random: RandomRoot,
@@ -64,8 +61,8 @@ export function withSmallLimits(
 }
 
 /**
- * All times of the membership protocol divided by one number, so that nodes still have the time to answer, and the
- * cluster notices soon what has become of it: a run goes on until it has to be at rest.
+ * Scales down all membership intervals by one factor, as far as the round-trip time allows. The
+ * cluster then converges sooner, which shortens the run.
  */
 function withFastMembership(scenario: Scenario, roundTripTicks: number): Scenario {
   const { membership } = scenario.cluster;
@@ -78,14 +75,14 @@ function withFastMembership(scenario: Scenario, roundTripTicks: number): Scenari
     const ticks = kind === 'time' ? Number(parameterOf(membership, name)) : 0;
     return ticks === 0 ? [] : [[name, Math.ceil(ticks / faster)]];
   });
-  // Only Serf's nodes ask those that they removed, and seldom.
+  // Only Serf-style healing contacts removed nodes, and its default interval is long.
   const heal =
     parameterOf(membership, 'heal') === true ? { healIntervalTicks: 10 * roundTripTicks } : {};
   const fast = { ...membership, ...Object.fromEntries(times), ...heal } as MembershipOptions;
   return { ...scenario, cluster: { ...scenario.cluster, membership: fast } };
 }
 
-/** Files that take a moment to sync, so that power fails while something is being written. */
+/** Slows down fsync, so that power failures interrupt writes. */
 function withSlowDisks(scenario: Scenario, random: RandomRoot, mostTicks: number): Scenario {
   const { disk, cluster } = scenario;
   const draw = random.stream('search: disk');

@@ -1,28 +1,28 @@
-/** What a scenario's settings promise to survive: docs/limits.md has the conditions in words. */
+/** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
 import { type Expectation, needsStore } from '../scenario/expectation';
 import { type Scenario, startingNodes } from '../scenario/scenario';
 
-/** What a fault may do to a store, beside making it slow. */
+/** Classes of faults that can affect correctness, not just speed. */
 export type Harm =
-  /** Nodes are down, or do not hear each other. */
+  /** Crashes, partitions and message loss. */
   | 'apart'
-  /** Requests arrive when whoever sent them has long given up. */
+  /** Requests that arrive long after their sender timed out. */
   | 'late'
-  /** Wall clocks differ. */
+  /** Clock skew. */
   | 'clocks'
-  /** The power fails, or a disk does. */
+  /** Power and disk failures. */
   | 'disks'
-  /** Owners come to the ring and go. */
+  /** Ring changes. */
   | 'moves';
 
 export interface Survived {
   readonly harms: ReadonlySet<Harm>;
-  /** So many nodes may lose what they have stored. */
+  /** Number of nodes that may lose their data. */
   readonly lostDisks: number;
 }
 
-/** Checks of how well a cluster does, which no settings promise whatever goes wrong. */
+/** Performance checks, which no settings can guarantee under faults. */
 const MEASURED: readonly Expectation['check'][] = [
   'noFalseRemovals',
   'availability',
@@ -33,21 +33,23 @@ const MEASURED: readonly Expectation['check'][] = [
   'outcome',
 ];
 
-/** What needs replicas that compare what they have: one that missed a write may never hear of it otherwise. */
+/**
+ * Checks that need anti-entropy; without it, a replica may never receive a write that it missed.
+ */
 const OF_REPLICAS: readonly Expectation['check'][] = ['replicated', 'replicasAgree'];
 
-/** Whether what a scenario expects can hold whatever goes wrong. */
+/** Whether an expectation can be guaranteed under faults. */
 export function isPromise({ check }: Expectation, { cluster }: Scenario): boolean {
   if (OF_REPLICAS.includes(check)) return cluster.store?.antiEntropy !== undefined;
   return !MEASURED.includes(check);
 }
 
-/** Whether no acknowledged write is lost, whatever happens to nodes, messages, clocks and power. */
+/** Whether acknowledged writes survive all node, network, clock and power faults. */
 export function isSafe(scenario: Scenario): boolean {
   return HARMS.every((harm) => harm === 'moves' || SURVIVES[harm](scenario));
 }
 
-/** What may be done to a scenario so that all that it expects is still promised. */
+/** The faults under which the scenario's expectations are still guaranteed. */
 export function survivedBy(scenario: Scenario): Survived {
   const { cluster, expect } = scenario;
   const expectsNothing = !expect.some(
@@ -56,7 +58,7 @@ export function survivedBy(scenario: Scenario): Survived {
   const nodes = startingNodes(cluster).length;
   if (expectsNothing && !isSafe(scenario)) return { harms: new Set(HARMS), lostDisks: nodes };
   const harms = new Set(HARMS.filter((harm) => SURVIVES[harm](scenario)));
-  // Most owners have to remember how they voted on the ring.
+  // A majority of the owners must keep their Paxos votes.
   const voters = Math.floor((nodes - 1) / 2);
   const lostDisks = Math.min((cluster.store?.writeQuorum ?? 1) - 1, voters);
   return { harms, lostDisks: harms.has('apart') && !losesData(scenario) ? lostDisks : 0 };
@@ -83,13 +85,16 @@ const SURVIVES: Readonly<Record<Harm, (scenario: Scenario) => boolean>> = {
 };
 export const HARMS = Object.keys(SURVIVES) as Harm[];
 
-/** Whether no attempt of a write is another write, which could undo what came after the first. */
+/**
+ * Whether every attempt of a write has the same version, so that a retry cannot overwrite a later
+ * write.
+ */
 function isStampedOnce({ workload }: Scenario): boolean {
   const clients = 'clients' in workload ? workload.clients : undefined;
   return clients === undefined || clients.stamp === 'client' || clients.retries === 0;
 }
 
-/** Whether the scenario itself has nodes lose what they have stored. */
+/** Whether the scenario's own faults already destroy data. */
 function losesData({ faults }: Scenario): boolean {
   return faults.some((step) => ('wipe' in step && step.wipe) || 'rot' in step || 'restore' in step);
 }

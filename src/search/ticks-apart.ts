@@ -1,9 +1,7 @@
-/** How far faults put wall clocks apart. */
-
 /**
- * At most so many ticks, if all that they do is to the same two clocks. A grace of tombstones has to be longer, for it
- * goes by the clock of each replica.
- * @param durationTicks of the run
+ * Upper bound, in ticks, of the clock skew that a fault plan causes; it assumes that all steps and
+ * drifts add up. The tombstone grace period must be longer, because each replica measures it by its
+ * own clock.
  */
 export function ticksApart(faults: readonly object[], durationTicks: number): number {
   return faults.reduce((ticks, fault) => {

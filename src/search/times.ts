@@ -1,16 +1,16 @@
-/** The times of a scenario: cut off at an end, and made round. */
+/** Truncates a scenario and rounds its times. */
 
 import type { FaultStep } from '../scenario/fault-plan';
 import type { Scenario } from '../scenario/scenario';
 
-/** Round lengths of time, in microseconds; where a tick is the course's, in ticks. */
+/** Rounding units in microseconds, and in ticks for course scenarios. */
 const GRAINS = [10_000_000, 5_000_000, 1_000_000, 100_000, 10_000, 1000];
 const GRAINS_OF_COURSE = [100, 50, 10, 5];
 
-/** How long what a step does lasts. */
+/** Fields that hold the duration of a fault. */
 const ENDS = ['for', 'restartAfter'];
 
-/** Round numbers of ticks, the roundest first. */
+/** Rounding units in ticks, largest first. */
 export function grainsOf({ tickMicros }: Scenario): readonly number[] {
   if (tickMicros === undefined) return GRAINS_OF_COURSE;
   return GRAINS.map((micros) => micros / tickMicros).filter(
@@ -18,7 +18,7 @@ export function grainsOf({ tickMicros }: Scenario): readonly number[] {
   );
 }
 
-/** The same, over after so many ticks: what comes later is left out. */
+/** Ends the scenario after `durationTicks`, and drops later steps. */
 export function endingAt(scenario: Scenario, durationTicks: number): Scenario {
   const lastTick = durationTicks - 1;
   const inTime = <T extends { readonly at: number }>(steps: readonly T[]) =>
@@ -47,7 +47,7 @@ export function endingAt(scenario: Scenario, durationTicks: number): Scenario {
   };
 }
 
-/** The same without what is said of ends that come after the run. */
+/** Drops fault durations that reach past the end of the run. */
 export function withoutLateEnds(scenario: Scenario): Scenario {
   const faults = scenario.faults.map((step) => {
     if (!('at' in step)) return step;
@@ -66,7 +66,7 @@ function cutOff<T extends object>(span: T, lastTick: number): T {
   return last <= lastTick ? span : { ...span, lastTick };
 }
 
-/** A time of a step: in which list, which step, and its field. */
+/** Locates a time field of a fault step or operation. */
 export interface TimePlace {
   readonly list: 'faults' | 'operations';
   readonly index: number;
@@ -75,7 +75,7 @@ export interface TimePlace {
 
 const TIMES = ['at', ...ENDS];
 
-/** The times that are longer than a grain and no multiple of it. */
+/** The times that exceed the rounding unit and are not a multiple of it. */
 export function unevenTimes(scenario: Scenario, grain: number): readonly TimePlace[] {
   const of = (list: TimePlace['list'], steps: readonly object[]) =>
     steps.flatMap((step, index) =>
@@ -90,7 +90,7 @@ export function unevenTimes(scenario: Scenario, grain: number): readonly TimePla
   ];
 }
 
-/** Each of these times at the nearest multiple of a grain. */
+/** Rounds the given times to the nearest multiple of the unit. */
 export function withRoundTimes(
   scenario: Scenario,
   places: readonly TimePlace[],

@@ -1,4 +1,4 @@
-/** Scenarios that are tried while a failure is cut down: the smallest so far that fails alike is kept. */
+/** Runs shrink candidates, and keeps the smallest one that reproduces the failure. */
 
 import { Judge, type Judgement } from '../experiment/judge';
 import { runScenario } from '../experiment/application';
@@ -12,23 +12,22 @@ import type { Scenario } from '../scenario/scenario';
 import { crashOf, type Failure, failureOf } from './failure';
 import { promisesLess, trivialCauses } from './trivial-causes';
 
-/** Runs at most: hundreds are enough for nearly all. */
+/** Budget of trial runs. Most failures need only hundreds. */
 const RUNS_MAX = 3000;
 
-/** Yields the smallest scenario so far after each run, so that whoever asks can show or end it. */
+/** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
 export type Trying<T> = Generator<Scenario, T, void>;
 
 export class Trials {
-  /** The smallest scenario so far that fails alike ... */
   smallest: Scenario;
-  /** ... and what its run came to; undefined where it threw. */
+  /** The run of `smallest`; undefined if it threw. */
   run: RunRecord | undefined;
   private runs = 0;
-  /** Digests of scenarios that do not fail alike. */
+  /** Digests of candidates that did not reproduce the failure. */
   private readonly others = new Set<string>();
   private readonly causesMax: number;
 
-  /** @param scenario one that fails so */
+  /** @param scenario must reproduce the failure */
   constructor(
     scenario: Scenario,
     readonly seed: string,
@@ -39,7 +38,7 @@ export class Trials {
     this.causesMax = this.trivialCauses(this.run);
   }
 
-  /** Takes a scenario for the smallest if it fails alike; one that makes no sense does not. */
+  /** Accepts a candidate if it is valid and reproduces the failure. */
   *take(make: () => Scenario): Trying<boolean> {
     if (this.runs === RUNS_MAX) return false;
     const scenario = sensible(make);
@@ -56,7 +55,7 @@ export class Trials {
     return isAlike;
   }
 
-  /** Takes the smallest that a search comes to, which asks of each whether it does. */
+  /** Drives a minimizing generator, testing each candidate that it yields. */
   *search<T>(search: Generator<T, T, boolean>, make: (found: T) => Scenario): Trying<void> {
     let asked = search.next();
     while (asked.done !== true) {
@@ -70,7 +69,7 @@ export class Trials {
   }
 }
 
-/** What a scenario comes to with a seed: one that throws is a failure, too. */
+/** Runs and checks a scenario. An exception counts as a failure. */
 export function runOf(
   scenario: Scenario,
   seed: string,
@@ -90,7 +89,7 @@ export function runOf(
   }
 }
 
-/** What a scenario fails by with a seed: a check that is expected to fail counts, too, and points do not. */
+/** The first failed check, including those under `expectFailure`. Course points are ignored. */
 export function failureIn(scenario: Scenario, seed: string): Failure | undefined {
   const { expect, expectFailure } = scenario;
   const all = [...expect, ...expectFailure];

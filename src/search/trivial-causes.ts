@@ -1,6 +1,6 @@
 /**
- * What makes a check fail whatever the nodes do. While a failure is cut down there is not to be more of it, or what is
- * left would be another failure of the same name.
+ * Detects changes that make a check fail regardless of the protocol, such as a partition that never
+ * heals. Shrinking must not add these, or it would end with a different failure of the same check.
  */
 
 import type { Address } from '../node/address';
@@ -13,7 +13,10 @@ import type { Target } from '../scenario/target';
 import { promisedChecks } from './promised-checks';
 import { survivedBy } from './survived';
 
-/** Whether a scenario promises to survive less than another that failed by the same check, or that check no more. */
+/**
+ * Whether a candidate tolerates fewer faults than the original, or no longer guarantees the failing
+ * check.
+ */
 export function promisesLess(scenario: Scenario, than: Scenario): boolean {
   if (!than.expect.some(({ check }) => needsStore(check))) return false;
   const { workload } = than;
@@ -30,13 +33,13 @@ export function promisesLess(scenario: Scenario, than: Scenario): boolean {
 
 type Plan = RunRecord['plan'];
 
-/** Checks of a cluster at rest, which it is only once what went wrong has ended. */
+/** Convergence checks, which can pass only after all faults have ended. */
 const AT_REST = ['viewsAgree', 'failedRemoved', 'replicated', 'replicasAgree'];
 
-/** How much of it there is in a plan. */
+/** Counts the trivial causes of a check's failure in a plan. */
 export function trivialCauses(check: string, { faults, operations }: Plan): number {
   if (AT_REST.includes(check)) return openTroubles(faults);
-  // No operation finds a key that nobody writes.
+  // An operation on a key that was never written always fails.
   return check === 'outcome' ? onUnwrittenKeys(operations) : 0;
 }
 
@@ -48,7 +51,9 @@ function onUnwrittenKeys(operations: readonly ResolvedOperation[]): number {
   }).length;
 }
 
-/** What is still wrong at the end: nodes down or paused, links changed, disks failing. */
+/**
+ * Counts the faults still active at the end: crashed or paused nodes, link rules and disk faults.
+ */
 function openTroubles(faults: readonly ResolvedFault[]): number {
   const open = new Set<string>();
   const note = (what: string, isOpen: boolean) => {
@@ -77,7 +82,7 @@ function openTroubles(faults: readonly ResolvedFault[]): number {
   return open.size;
 }
 
-/** Whom a step came to: what it names is resolved. */
+/** In a resolved plan, every target is a list of nodes. */
 function addressesOf(target: Target): readonly Address[] {
   return 'nodes' in target ? target.nodes : [];
 }

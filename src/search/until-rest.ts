@@ -1,6 +1,7 @@
 /**
- * A run whose faults were drawn goes on for as long as a cluster may take to come to rest, which is several times as long
- * as nearly all take. It may end sooner: once all that it expects holds, and holds still when tombstones are forgotten.
+ * A run with generated faults is long enough for worst-case convergence, and most converge much
+ * sooner. So a search ends a run once all checks pass, and still pass after tombstones have been
+ * purged.
  */
 
 import { antiEntropyCycleTicks } from '../analysis/checks/settle';
@@ -8,13 +9,10 @@ import { Application } from '../experiment/application';
 import { Judge, type Judgement } from '../experiment/judge';
 import type { Scenario } from '../scenario/scenario';
 
-/** In so many retries what was lost of an exchange is made up for. */
+/** Number of retry intervals allowed for an exchange to recover from lost messages. */
 const RETRIES = 10;
 
-/**
- * What a run comes to.
- * @param lastTick after which neither clients nor faults do anything
- */
+/** @param lastTick the tick at which clients and timed faults stop */
 export function judgedAtRest(scenario: Scenario, seed: string, lastTick: number): Judgement {
   const judge = new Judge(scenario);
   const application = new Application(scenario, seed, judge.sinks, { isCompared: false });

@@ -1,17 +1,19 @@
 /**
- * Replicas mend each other so soon that nothing may come of a copy that was lost. What quorums promise holds without
- * that, and shows there whether it does.
+ * Repair can hide a lost copy before any check sees it. Quorum guarantees must hold without repair,
+ * so some runs disable it.
  */
 
 import type { Scenario } from '../scenario/scenario';
 import type { RandomRoot } from '../simulation/random';
 import { isSafe } from './survived';
 
-/** A scenario whose settings are safe, in a third of all runs without anything that mends replicas later. */
+/**
+ * Disables hinted handoff, anti-entropy and read repair in a third of the runs with safe settings.
+ */
 export function withoutMending(scenario: Scenario, random: RandomRoot): Scenario {
   const { cluster } = scenario;
   const isDrawn = random.stream('search: mending').below(3) === 0;
   if (cluster.store === undefined || !isSafe(scenario) || !isDrawn) return scenario;
-  const { hints: _hints, antiEntropy: _comparisons, readRepair: _repair, ...store } = cluster.store;
+  const { hints: _hints, antiEntropy: _antiEntropy, readRepair: _repair, ...store } = cluster.store;
   return { ...scenario, cluster: { ...cluster, store } };
 }

@@ -1,10 +1,10 @@
-/** A scenario with fewer nodes, the others renamed so that they are n1 and on again. */
+/** Removes nodes from a scenario, and renumbers the rest from n1. */
 
 import { type Address, isClient } from '../node/address';
 import { InputError } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
 
-/** Fields of a scenario that hold an address, or a list of them. */
+/** Scenario fields that hold an address or a list of addresses. */
 const OF_NODES = [
   'nodes',
   'from',
@@ -22,8 +22,8 @@ const OF_NODES = [
 ];
 
 /**
- * @param kept the nodes that stay, in rising order
- * @throws InputError where something needs one of the others, or the store more replicas than there are nodes
+ * @param kept the remaining nodes, in ascending order
+ * @throws InputError if a step needs a removed node, or fewer than N nodes remain
  */
 export function withNodes(scenario: Scenario, kept: readonly Address[]): Scenario {
   const { cluster, workload, faults, expect, expectFailure } = scenario;
@@ -53,7 +53,7 @@ export function withNodes(scenario: Scenario, kept: readonly Address[]): Scenari
 
 type Names = ReadonlyMap<Address, Address>;
 
-/** The same with other addresses; from lists those are left out that are gone. */
+/** Maps addresses recursively, and drops removed nodes from lists. */
 function renamed<T>(value: T, names: Names): T {
   if (Array.isArray(value)) return value.map((each: unknown) => renamed(each, names)) as T;
   if (typeof value !== 'object' || value === null) return value;
@@ -67,12 +67,13 @@ function newAddresses(field: unknown, names: Names): unknown {
   const nameOf = (address: Address) => (isClient(address) ? address : names.get(address));
   if (typeof field === 'number') {
     const name = nameOf(field);
-    if (name === undefined) throw new InputError('nodes', 'one that is needed');
+    if (name === undefined) throw new InputError('nodes', 'a required node was removed');
     return name;
   }
   // A target.
   if (!Array.isArray(field)) return renamed(field, names);
   const left = (field as Address[]).map(nameOf).filter((name) => name !== undefined);
-  if (left.length === 0 && field.length > 0) throw new InputError('nodes', 'all that are needed');
+  if (left.length === 0 && field.length > 0)
+    throw new InputError('nodes', 'all nodes of a target were removed');
   return left;
 }

@@ -1,26 +1,29 @@
-/** Whose program is running, and what it handles: the cause of all that it does. */
+/**
+ * Tracks the running node and the event it is handling, which is the cause of every event that it
+ * emits.
+ */
 
 import type { Address } from '../node/address';
 import type { EventLog } from '../node/events';
 import type { SentMessages } from './sent-messages';
 
-/** A node's program threw; `cause` is what it threw. */
+/** Wraps an exception thrown by a node's program, which is available as `cause`. */
 export class ProgramError extends Error {
   override readonly name = 'ProgramError';
 }
 
-/** Thrown to leave a program's code: the node has ended itself. */
+/** Thrown by `Host.abort` to unwind the program's stack. */
 export class Aborted extends Error {
   override readonly name = 'Aborted';
 }
 
 export class AtWork {
-  /** 0 for none. */
+  /** 0 when no node is running. */
   private node: Address = 0;
 
   /**
-   * @param sent what was sent, where messages are checked
-   * @param takeDown takes down a node that has ended itself
+   * @param sent present if messages are checked for mutation
+   * @param takeDown stops a node that has aborted
    */
   constructor(
     private readonly log: EventLog,
@@ -28,7 +31,6 @@ export class AtWork {
     private readonly takeDown: (node: Address) => void,
   ) {}
 
-  /** Makes an event the cause of what a node is about to do. */
   enter(node: Address, event: number): void {
     this.log.cause = event;
     this.node = node;
@@ -40,7 +42,7 @@ export class AtWork {
     this.node = 0;
   }
 
-  /** For what a node is made to do from outside, be that within a slice or between two. */
+  /** Calls into a node from outside the event loop, during or between calls of `advance`. */
   run(node: Address, event: number, act: () => void): void {
     const before = this.log.cause;
     this.enter(node, event);
@@ -52,13 +54,13 @@ export class AtWork {
     this.exit(before);
   }
 
-  /** Takes down the node at work if it has ended itself; throws whatever else was thrown. */
+  /** Stops the running node if it aborted, and rethrows any other error. */
   endIfAborted(error: unknown): void {
     if (!(error instanceof Aborted)) throw this.errorOf(error);
     this.takeDown(this.node);
   }
 
-  /** What was thrown, with the node, if it was one at work, and the event that it handled. */
+  /** Adds the running node and its current event to an error. */
   errorOf(error: unknown): unknown {
     if (this.node === 0) return error;
     const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);

@@ -1,20 +1,23 @@
-/** How long a message is under way: distributions, computed alike on every platform. */
+/** Message latency distributions, computed identically on every platform. */
 
-/** In whole ticks, 1 or more; so are all numbers here that are not said to be otherwise. */
+/** A message latency distribution. Unless noted, values are whole ticks and at least 1. */
 export type Delay =
   | { readonly distribution: 'constant'; readonly ticks: number }
-  /** Every whole number of ticks from the least to the most is as likely. */
+  /** Uniform over the integers from `minTicks` to `maxTicks`. */
   | { readonly distribution: 'uniform'; readonly minTicks: number; readonly maxTicks: number }
   /**
-   * Never less than the floor; beyond it exponential in whole ticks (that is, geometric), so that
-   * the mean of all is `meanTicks`, which is the floor or more and need not be whole.
+   * `floorTicks` plus a geometric (discrete exponential) delay. `meanTicks` is the overall mean; it
+   * is at least the floor and may be fractional.
    */
   | {
       readonly distribution: 'exponential';
       readonly floorTicks: number;
       readonly meanTicks: number;
     }
-  /** Uniform for most; a share of them uniform from `maxTicks` to `slowTicks` (a slow tail). */
+  /**
+   * Uniform, except for a slow tail: `slowShare` of the messages take from `maxTicks` to
+   * `slowTicks`.
+   */
   | {
       readonly distribution: 'tail';
       readonly minTicks: number;
@@ -24,15 +27,12 @@ export type Delay =
       readonly slowTicks: number;
     };
 
-/** One more than the largest draw. */
+/** Random numbers lie in [0, 2^32). */
 const DRAWS = 0x1_0000_0000;
-/** Up to this mean it is quicker to try one power after the other. */
+/** Up to this mean, a linear search over powers is faster than repeated squaring. */
 const SMALL_MEAN = 32;
 
-/**
- * The delay that belongs to a draw.
- * @param draw a whole number, uniform in 0..2^32-1
- */
+/** Maps a uniform 32-bit unsigned integer to a delay. */
 export function delayOf(delay: Delay, draw: number): number {
   switch (delay.distribution) {
     case 'constant':
@@ -40,7 +40,7 @@ export function delayOf(delay: Delay, draw: number): number {
     case 'uniform':
       return uniform(delay.minTicks, delay.maxTicks, draw / DRAWS);
     case 'exponential':
-      // The draw's middle, since q^k is never 0.
+      // Adding 0.5 avoids a probability of 0, which q^k never reaches.
       return delay.floorTicks + geometric(delay.meanTicks - delay.floorTicks, (draw + 0.5) / DRAWS);
     case 'tail': {
       const { minTicks, maxTicks, slowShare, slowTicks } = delay;
@@ -52,13 +52,12 @@ export function delayOf(delay: Delay, draw: number): number {
   }
 }
 
-/** What no delay is below. */
 export function leastTicks(delay: Delay): number {
   if (delay.distribution === 'constant') return delay.ticks;
   return delay.distribution === 'exponential' ? delay.floorTicks : delay.minTicks;
 }
 
-/** What hardly any delay exceeds: the longest, or for an exponential, which has none, 5 means. */
+/** A practical upper bound: the maximum, or five times the mean for the unbounded exponential. */
 export function typicalTicks(delay: Delay): number {
   switch (delay.distribution) {
     case 'constant':
@@ -72,14 +71,14 @@ export function typicalTicks(delay: Delay): number {
   }
 }
 
-/** @param share 0 included, 1 not */
+/** @param share in [0, 1) */
 function uniform(min: number, max: number, share: number): number {
   return min + Math.floor(share * (max - min + 1));
 }
 
 /**
- * The whole number k for which q^k >= share > q^(k+1), where q is chosen for the mean: by
- * multiplication only, which is exact everywhere, as logarithms are not.
+ * Inverts the geometric distribution: returns k with q^k >= share > q^(k+1). Uses only
+ * multiplication, because logarithms differ between JavaScript engines.
  */
 function geometric(mean: number, share: number): number {
   const q = mean / (1 + mean);
@@ -98,7 +97,7 @@ function exponentBySquares(q: number, share: number): number {
   let count = 0;
   let product = 1;
   for (; squarings >= 0; squarings--) {
-    // Squared anew each time: to keep the powers in a list takes longer.
+    // Recomputing the power is faster than storing the powers in an array.
     const power = squared(q, squarings);
     count *= 2;
     if (product * power < share) continue;

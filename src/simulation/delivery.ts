@@ -1,6 +1,6 @@
 /**
- * What becomes of a message at its receiver's end: the program there handles it. Where none is up, or another boot
- * than it was sent to, it is dropped.
+ * Delivers a message to its receiver, or drops it if the receiver is down or has restarted since
+ * the send.
  */
 
 import type { Address } from '../node/address';
@@ -10,7 +10,7 @@ import type { SentMessages } from './sent-messages';
 import type { World } from './simulated-host';
 
 export class Delivery {
-  /** @param sent what was sent, where messages are checked */
+  /** @param sent present if messages are checked for mutation */
   constructor(
     private readonly world: World,
     private readonly atWork: AtWork,
@@ -28,7 +28,7 @@ export class Delivery {
     const { net, programs, boots } = this.world;
     const slot = this.world.slotOf(to);
     const program = programs[slot];
-    // Mail for a node that had never been up yet is of no earlier boot: it waits, as in the course.
+    // As in the course, a message sent before the node's first start can reach its first boot.
     const isStale = boot !== 0 && boots[slot] !== boot;
     if (program === undefined || isStale) {
       net.purge(from, to, type, sentId, 'nobody there');

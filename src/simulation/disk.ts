@@ -1,18 +1,18 @@
 /**
- * A node's storage: records by key, or files. An operation takes effect at the moment it is
- * acknowledged; one that a crash overtakes never happened. A record is then durable; what is written
- * to a file once that is synced. What is stored outlives the node's boots until wiped.
+ * A simulated disk that stores either keyed records or files. An operation takes effect when it
+ * completes, so a crash cancels pending operations. Records are durable on completion, and file
+ * writes after an fsync. Data survives restarts until the disk is wiped.
  */
 
 import { type ByteRange, type Draws, Files, type Unsynced } from './files';
 
-/** What is asked of records, ... */
+/** An operation on keyed records. */
 export type RecordOperation =
   | { readonly kind: 'write'; readonly key: string; readonly value: unknown }
   | { readonly kind: 'remove'; readonly key: string }
   | { readonly kind: 'scan' };
 
-/** ... and of files. */
+/** An operation on files. */
 export type FileOperation =
   | Writing
   | { readonly kind: 'writeAgain'; readonly file: string; readonly bytes: Uint8Array }
@@ -39,21 +39,24 @@ export type StorageResult =
     }
   | { readonly ok: false; readonly reason: 'full' | 'failed' };
 
-/** What a disk may fail to do. */
 export const DISK_ERRORS = ['write', 'sync', 'read'] as const;
 /**
- * What a disk may fail to do: to `write`, so that only a part is written; to `sync`, so that what was written since
- * the last sync is never safe, whatever a later one says; to `read`.
+ * A disk operation that can be made to fail. A failed `write` stores only part of the data. After a
+ * failed `sync`, the data written since the previous sync never becomes durable, even if a later
+ * sync succeeds.
  */
 export type DiskError = (typeof DISK_ERRORS)[number];
 
-/** The storage of each node. */
+/** Disk settings, applied to every node. */
 export interface DiskOptions {
-  /** Ticks from submission to acknowledgement; 0 is memory: within the tick, after its mail. */
+  /**
+   * Ticks from submission to completion. With 0, operations complete in the same tick, after
+   * message deliveries.
+   */
   readonly latencyTicks: number;
-  /** Ticks that an fsync takes on top of that; 0 unless given. */
+  /** Additional ticks for an fsync. Default: 0. */
   readonly fsyncTicks?: number;
-  /** Records it holds; a write of one more fails. Files have no such limit. */
+  /** Capacity in records; further writes fail. Does not apply to files. */
   readonly maxRecords: number;
 }
 
@@ -68,13 +71,13 @@ const FULL: StorageResult = { ok: false, reason: 'full' };
 const FAILED: StorageResult = { ok: false, reason: 'failed' };
 
 export class SimulatedDisk {
-  /** Ticks that every operation takes on top of the latency: 0 or more. */
+  /** Extra latency of every operation, in ticks. */
   slowTicks = 0;
-  /** Ticks that every sync takes on top of that: 0 or more. */
+  /** Extra latency of every sync, in ticks, on top of `slowTicks`. */
   slowSyncTicks = 0;
-  /** True while nothing more fits, however few records there are: of what is written to a file a beginning does. */
+  /** While true, record writes fail and file writes store only a prefix. */
   isFull = false;
-  /** What it fails to do now. */
+  /** The operations that currently fail. */
   errors: readonly DiskError[] = [];
   private records = new Map<string, unknown>();
   private files = new Files();
@@ -83,31 +86,30 @@ export class SimulatedDisk {
   constructor(
     private readonly node: number,
     private readonly options: DiskOptions,
-    /** How much is written of what is cut short. */
+    /** Picks the length of partial writes. */
     private readonly draws: Draws = { below: () => 0 },
   ) {}
 
-  /** Ticks from submission to acknowledgement, but for an fsync. */
+  /** Ticks from submission to completion, excluding fsync time. */
   get latencyTicks(): number {
     return this.options.latencyTicks + this.slowTicks;
   }
 
-  /** Ticks from the submission of an operation to its acknowledgement. */
   ticksFor({ kind }: StorageOperation): number {
     const isSync = kind === 'fsync' || kind === 'fsyncNames';
     const syncTicks = (this.options.fsyncTicks ?? 0) + this.slowSyncTicks;
     return this.latencyTicks + (isSync ? syncTicks : 0);
   }
 
-  /** Different for every node and after every wipe. */
+  /** Unique to the node, and changes with every wipe. */
   get storageId(): number {
     return storageIdOf(this.node, this.wipes);
   }
 
-  /** Operations so far. */
+  /** Number of completed operations. */
   performed = 0;
 
-  /** Carries out an operation whose time of acknowledgement has come. */
+  /** Applies an operation at its completion time. */
   perform(operation: StorageOperation): StorageResult {
     this.performed++;
     switch (operation.kind) {
@@ -127,12 +129,12 @@ export class SimulatedDisk {
     }
   }
 
-  /** What was acknowledged and not synced is lost, or all but a drawn beginning of it. */
+  /** Discards unsynced writes, or all but a random prefix of them. */
   losePower(unsynced: Unsynced, draws: Draws): void {
     this.files.losePower(unsynced, draws);
   }
 
-  /** Turns a drawn bit of a file, as `Files.rot` does. */
+  /** Flips a random bit; see `Files.rot`. */
   rot(file: string, range: readonly [number, number], draws: Draws): number | undefined {
     return this.files.rot(file, range, draws);
   }
@@ -215,7 +217,6 @@ export class SimulatedDisk {
   }
 }
 
-/** What names a node's storage after so many wipes. */
 export function storageIdOf(node: number, wipes: number): number {
   return node * 0x1_0000 + wipes;
 }

@@ -1,11 +1,10 @@
 /**
- * The emulated network: messages from node to node with delay, loss, duplication, reordering,
- * limits and rules for some links. It does not know what it carries; a parcel is a reference with a
- * size, a digest and a type number.
+ * The emulated network: delay, loss, duplication, reordering, capacity limits and per-link rules.
+ * Payloads are opaque; a parcel is a reference with a size, a digest and a type number.
  *
- * What becomes of a message is decided at its sending: limits first, then whether the plan names it
- * as lost, whether its link is cut, whether chance loses it, whether its link is full, and whether
- * it is held. What is under way arrives, whatever happens to its link meanwhile.
+ * A message's fate is decided when it is sent, in this order: global limits, losses named in the
+ * plan, cut links, random loss, link capacity, held links. A message in flight arrives regardless
+ * of later changes to its link.
  */
 
 import type { Delay } from './delay';
@@ -19,39 +18,39 @@ import { isDrawn, MessageDraws } from './message-draws';
 import type { RandomRoot } from './random';
 import { SendOrder } from './send-order';
 
-/** What the network does to messages. */
+/** Network settings for all links. */
 export interface NetworkOptions {
-  /** How long each message is under way. Where that varies, messages of one link overtake. */
+  /** Message latency. A variable latency reorders messages on a link. */
   readonly delay: Delay;
-  /** Sends from the first to the last tick, both included, are lost with the probability, 0..1. */
+  /** Loses messages with a probability from 0 to 1, between two ticks (inclusive). */
   readonly loss?: {
     readonly probability: number;
     readonly firstTick: number;
     readonly lastTick: number;
   };
   /**
-   * Share of the messages that arrive twice, 0..1. The second copy has a delay of its own, and is
-   * made only where there is room for it.
+   * Fraction of messages delivered twice, from 0 to 1. The duplicate has its own delay, and is
+   * skipped if a limit is reached.
    */
   readonly duplicate?: number;
-  /** Share of the messages that wait for a second delay, so that later ones overtake, 0..1. */
+  /** Fraction of messages delayed twice so that later ones overtake them, from 0 to 1. */
   readonly reorder?: number;
-  /** Messages under way at once on one directed link; one more, the newest, is dropped. */
+  /** Maximum messages in flight on one directed link. Further messages are dropped. */
   readonly linkCapacity?: number;
-  /** A larger message is dropped. */
+  /** Larger messages are dropped. */
   readonly maxMessageBytes: number;
-  /** Messages under way at once, those that are held included; one more is dropped. */
+  /** Maximum messages in flight on all links, including held ones. Further messages are dropped. */
   readonly maxInFlight: number;
 }
 
-/** A message as the network sees it. It is read while it is being sent, and not kept. */
+/** A message with its network metadata. Valid only during `send`, because the object is reused. */
 export interface Parcel extends FilteredMessage {
   readonly content: unknown;
-  /** What it counts as. */
+  /** The size reported in statistics. */
   readonly bytes: number;
-  /** What the limit is held against, where that is not the same. */
+  /** The size compared with `maxMessageBytes`, if it differs from `bytes`. */
   readonly encodedBytes?: number;
-  /** Whether it is cut into parts where it is larger; they arrive together, or not at all. */
+  /** Whether an oversized message is fragmented. Its fragments arrive together or not at all. */
   readonly isDivisible?: boolean;
   readonly type: number;
   readonly digestLow: number;
@@ -59,29 +58,29 @@ export interface Parcel extends FilteredMessage {
 }
 
 /**
- * What the whole network saw. `sent` and `duplicated` together are what was delivered, lost,
- * dropped or is under way, save that a message of an unknown kind is both delivered and dropped.
+ * Network totals. `sent` plus `duplicated` equals the messages delivered, lost, dropped or in
+ * flight, except that a message of an unknown kind counts as both delivered and dropped.
  */
 export interface NetworkCounts {
   sent: number;
-  /** Second copies. */
+  /** Extra copies created by duplication. */
   duplicated: number;
   delivered: number;
-  /** By chance, or because the plan named them. */
+  /** Lost at random or by a `lose` step. */
   lost: number;
-  /** Of all that were sent, encoded. */
+  /** Total encoded size of all sent messages. */
   bytes: number;
-  /** By a limit or a cut, or for want of somebody to take them. */
+  /** Dropped by a limit or a partition, or because the receiver was down. */
   readonly dropped: Record<DropReason, number>;
 }
 
 const TYPES = 256;
 
-/** What the simulation, which has the clock and the nodes, does for its network. */
+/** The services that the kernel provides to the network. */
 export interface Transport {
-  /** The boot of a node that mail sent now is for. */
+  /** The node's current boot, to which a message sent now is addressed. */
   bootOf(node: number): number;
-  /** Queues a parcel's content for arrival in so many ticks. */
+  /** Schedules a delivery after `ticks`. */
   carry(
     from: number,
     to: number,
@@ -91,11 +90,11 @@ export interface Transport {
     sentId: number,
     ticks: number,
   ): void;
-  /** Shows every one that was carried and neither arrived nor was purged yet, in no order. */
+  /** Visits every scheduled, undelivered message, in no particular order. */
   eachCarried(visit: (from: number, to: number) => void): void;
 }
 
-/** A message that waits for its link to be released. */
+/** A message waiting on a held link. */
 interface HeldMessage {
   readonly from: number;
   readonly to: number;
@@ -124,26 +123,29 @@ export class EmulNet {
     },
   };
   private inFlight = 0;
-  /** What all nodes sent of each type. */
+  /** Totals by message type. */
   private readonly sentOfType = new Float64Array(TYPES);
   private readonly bytesOfType = new Float64Array(TYPES);
   private readonly order = new SendOrder();
   private readonly draws: MessageDraws;
   private readonly rules = new LinkRules();
-  /** Links without rules: outside the ticks of `options.loss`, and within them. */
+  /** Default link settings outside and inside the `options.loss` window. */
   private readonly calm: LinkSettings;
   private readonly lossy: LinkSettings;
-  /** The delay of calm links where nothing else can happen on them: the hot path; or else 0. */
+  /**
+   * Fast path: the constant delay if default links have no randomness or capacity limit; otherwise
+   * 0.
+   */
   private readonly calmTicks: number;
-  /** The messages that are to be lost, by tick: sender, receiver and order. */
+  /** Messages that the plan loses, by tick. */
   private readonly named = new Map<number, Set<string>>();
   private held: HeldMessage[] = [];
-  /** Kept from the first capacity on. */
+  /** Tracked only once some link has a capacity. */
   private load: LinkLoad | undefined;
 
   /**
-   * @param nodes so many have links; they are numbered from 1
-   * @param hasLinks whether another address has links, too
+   * @param nodes the number of nodes, whose addresses start at 1
+   * @param hasLinks whether any other address, such as a client's, exists
    */
   constructor(
     private readonly options: NetworkOptions,
@@ -162,27 +164,27 @@ export class EmulNet {
     this.calmTicks = isPlain && delay.distribution === 'constant' ? delay.ticks : 0;
   }
 
-  /** Changes what holds on some links from now on; throws if there is a rule of the name. */
+  /** Throws if a rule with this name exists. */
   addRule(name: string, rule: LinkRule): void {
     this.rules.add(name, rule);
     if (rule.capacity !== undefined) this.load ??= this.countLoad();
     if (rule.hold !== undefined) this.releaseHeld();
   }
 
-  /** Ends a rule, which releases what it alone held; throws if there is none of the name. */
+  /** Releases the messages that no other rule holds. Throws if no rule has this name. */
   removeRule(name: string): void {
     const { hold } = this.rules.remove(name);
     if (hold !== undefined) this.releaseHeld();
   }
 
-  /** Whether a message was sent on the links of a rule that stands, since it does. */
+  /** Whether an active rule has matched any message. */
   hasMet(name: string): boolean {
     return this.rules.hasMet(name);
   }
 
   /**
-   * The order-th message (from 0) that `from` sends to `to` in tick `time` is lost, whatever the
-   * link's rules; it must not have been sent yet. Throws for a tick that is over.
+   * Loses one future message, regardless of link rules: number `order` (from 0) among those that
+   * `from` sends to `to` in tick `time`. Throws if that tick has passed.
    */
   lose(from: number, to: number, time: number, order: number): void {
     if (time < this.log.time) {
@@ -192,12 +194,12 @@ export class EmulNet {
     this.named.set(time, inTick.add(nameOf(from, to, order)));
   }
 
-  /** True once a message that `lose` was asked for was sent, and lost. */
+  /** Whether a message named in `lose` has been sent and lost. */
   isLost(from: number, to: number, time: number, order: number): boolean {
     return this.named.get(time)?.has(nameOf(from, to, order)) === false;
   }
 
-  /** Takes a parcel from a node. What becomes of it is decided here and now, but for the dead. */
+  /** Decides the message's fate now. Only a receiver that is down can still drop it on arrival. */
   send(from: number, to: number, parcel: Parcel): void {
     const { bytes, type, content } = parcel;
     const sentId = this.log.emit(
@@ -215,7 +217,8 @@ export class EmulNet {
     this.sentOfType[type]!++;
     this.bytesOfType[type]! += bytes;
     const exists = (to >= 1 && to <= this.nodes) || this.hasLinks(to);
-    // Refused messages count too: whether the network is full must not change another one's draws.
+    // Count dropped messages too, so that a full network does not change other messages' random
+    // choices.
     if (exists) this.order.add(from, to, this.log.time);
     if (this.partsOf(parcel) > 1 && parcel.isDivisible !== true)
       this.drop('too large', from, to, type, sentId);
@@ -225,7 +228,7 @@ export class EmulNet {
     else this.accept(from, to, parcel, sentId);
   }
 
-  /** A parcel has come to its receiver's end; returns the id of its arrival. */
+  /** Records a delivery, and returns its event id. */
   arrive(from: number, to: number, type: number, sentId: number): number {
     this.leave(from, to);
     this.counts.delivered++;
@@ -233,7 +236,7 @@ export class EmulNet {
     return this.log.emit(KERNEL_EVENTS.delivered, to, from, sentId, type, undefined, 0, 0);
   }
 
-  /** A parcel that came to its receiver's end, and that nobody took, is counted. */
+  /** Records that a message reached its destination but could not be delivered. */
   purge(
     from: number,
     to: number,
@@ -245,17 +248,16 @@ export class EmulNet {
     this.drop(reason, from, to, type, sentId);
   }
 
-  /** Counts a message that had arrived and that its receiver did not know. */
+  /** Records a delivered message whose kind the receiver did not recognize. */
   dropUnknown(from: number, to: number, type: number, sentId: number): void {
     this.drop('unknown kind', from, to, type, sentId);
   }
 
-  /** What all nodes sent of one type. */
   sentOf(type: number): { readonly sent: number; readonly bytes: number } {
     return { sent: this.sentOfType[type]!, bytes: this.bytesOfType[type]! };
   }
 
-  /** Decides about a message that the network as a whole has room for. */
+  /** Applies the link's settings to a message that passed the global limits. */
   private accept(from: number, to: number, parcel: Parcel, sentId: number): void {
     const { time } = this.log;
     const { type, content } = parcel;
@@ -283,7 +285,7 @@ export class EmulNet {
     }
   }
 
-  /** Sends a message that has been let in on its way, and a second copy where that is drawn. */
+  /** Schedules the delivery of an accepted message, and of its duplicate if it has one. */
   private depart(
     link: LinkSettings,
     from: number,
@@ -305,7 +307,7 @@ export class EmulNet {
     transport.carry(from, to, boot, type, content, sentId, copyTicks);
   }
 
-  /** Lets go, in order of sending, what is no longer held by any rule. */
+  /** Releases, in send order, the messages that no rule holds any more. */
   private releaseHeld(): void {
     const waiting = this.held;
     this.held = [];
@@ -343,7 +345,7 @@ export class EmulNet {
     this.load?.remove(from, to);
   }
 
-  /** The load of all links, of what was sent before anybody needed to know. */
+  /** Counts the messages already in flight when load tracking starts. */
   private countLoad(): LinkLoad {
     const load = new LinkLoad();
     this.transport.eachCarried((from, to) => {
@@ -379,7 +381,7 @@ export class EmulNet {
   }
 }
 
-/** Names a message among those of its tick. */
+/** Identifies a message within its tick. */
 function nameOf(from: number, to: number, order: number): string {
   return `${from} ${to} ${order}`;
 }

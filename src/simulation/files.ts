@@ -1,15 +1,19 @@
 /**
- * The files of a machine, as POSIX promises them: what is written is read back at once, and survives
- * the death of the process, but is on the disk only once the file was synced; and so are names of
- * files, once those were. A loss of power takes what is not on the disk, or all but a beginning of it.
+ * A simulated file system with POSIX durability. Writes are visible at once and survive a process
+ * crash, but are durable only after an fsync of the file. Creates, renames and unlinks need an
+ * fsync of the directory. A power failure discards everything that is not durable, or all but a
+ * prefix of it.
  */
 
-/** Draws whole numbers, uniform in 0..bound-1. */
+/** A source of uniform integers in [0, bound). */
 export interface Draws {
   below(bound: number): number;
 }
 
-/** What a loss of power takes of what was not synced: all of it or, `torn`, all but a drawn beginning. */
+/**
+ * The effect of a power failure on unsynced writes: all are `lost`, or they are `torn` at a random
+ * point.
+ */
 export type Unsynced = 'lost' | 'torn';
 
 export interface ByteRange {
@@ -19,27 +23,30 @@ export interface ByteRange {
 
 type Names = ReadonlyMap<string, SimulatedFile>;
 
-/** Bytes of a file that wait for a sync; with more, all of them go to the disk unasked. */
+/** A file with more unsynced bytes than this is flushed automatically, as by the OS. */
 const UNSYNCED_BYTES_MAX = 4_194_304;
-/** Changes of names that do; with more, the first goes to the disk. */
+/** With more unsynced directory changes than this, the oldest is flushed. */
 const UNSYNCED_NAMES_MAX = 64;
 
 export class Files {
-  /** Every state of the names that may be on the disk: the first is, the last is what is seen. */
+  /**
+   * Directory states that a power failure could leave. The first is durable, and the last is
+   * visible.
+   */
   private states: Names[] = [new Map()];
 
   append(name: string, bytes: Uint8Array): void {
     this.fileToWrite(name).append(bytes);
   }
 
-  /** Gives a file this content, and makes one where there is none. */
+  /** Replaces a file's content, creating the file if needed. */
   write(name: string, bytes: Uint8Array): void {
     const file = this.fileToWrite(name);
     file.truncate(0);
     file.append(bytes);
   }
 
-  /** What a file holds; undefined where there is none. */
+  /** Returns undefined if the file does not exist. */
   read(name: string, range?: ByteRange): Uint8Array | undefined {
     return this.file(name)?.read(range);
   }
@@ -57,22 +64,24 @@ export class Files {
     this.file(name)?.sync();
   }
 
-  /** What was written and not synced is seen, and never comes to the disk, whatever later syncs say. */
+  /** Unsynced data stays readable but never becomes durable, even if a later sync succeeds. */
   failToSync(name: string): void {
     this.file(name)?.failToSync();
   }
 
-  /** Writes once more what is seen: a later sync takes it to the disk, though one before has failed to. */
+  /**
+   * Rewrites the visible content, so that the next sync persists data that an earlier sync failed
+   * to.
+   */
   writeAgain(name: string): void {
     this.file(name)?.writeAgain();
   }
 
-  /** Cuts a file down to a size. */
   truncate(name: string, size: number): void {
     this.file(name)?.truncate(size);
   }
 
-  /** One file takes the place of another at once: nobody ever sees both or none. */
+  /** Atomically replaces the target. */
   rename(from: string, to: string): void {
     const file = this.file(from);
     if (file === undefined) return;
@@ -86,12 +95,12 @@ export class Files {
     this.changeNames((names) => names.delete(name));
   }
 
-  /** Has all names on the disk as they are now: an fsync of the directory. */
+  /** An fsync of the directory. */
   syncNames(): void {
     this.states = [this.names];
   }
 
-  /** Names and contents are lost apart from each other: each keeps a beginning of its own. */
+  /** The directory and each file are torn independently. */
   losePower(unsynced: Unsynced, draws: Draws): void {
     const kept = unsynced === 'torn' ? draws.below(this.states.length) : 0;
     const names = this.states[kept]!;
@@ -100,8 +109,8 @@ export class Files {
   }
 
   /**
-   * Turns one bit of what a file has on the disk, drawn from a range of bytes, both ends included.
-   * Returns the offset of its byte; undefined where the file has none there.
+   * Flips a random durable bit within an inclusive byte range. Returns the byte's offset, or
+   * undefined if the file has no durable data in the range.
    */
   rot(name: string, range: readonly [number, number], draws: Draws): number | undefined {
     return this.file(name)?.rot(range, draws);
@@ -131,18 +140,18 @@ export class Files {
   }
 }
 
-/** Bytes to add, or a size to cut down to. */
+/** Bytes to append, or a size to truncate to. */
 type Change = Uint8Array | number;
 
 const NO_BYTES = new Uint8Array(0);
 
 class SimulatedFile {
-  /** What is on the disk, in a buffer that has room for more. */
+  /** The durable content is the first `size` bytes. */
   private disk = NO_BYTES;
   private size = 0;
-  /** What is not there yet, in the order in which it was written. */
+  /** Unsynced changes, in order. */
   private changes: Change[] = [];
-  /** Those of them that the disk has failed to take: it will have zeros in their place. */
+  /** Changes whose sync failed. They become zeros on disk. */
   private readonly failed = new Set<Change>();
   private weight = 0;
 
@@ -190,7 +199,7 @@ class SimulatedFile {
     const { weight } = this;
     const changes = this.takeChanges();
     if (unsynced === 'lost') return;
-    // A beginning of the changes, to the byte.
+    // Keep a random prefix of the changes, at byte granularity.
     let left = draws.below(weight + 1);
     for (const change of changes) {
       if (left < weightOf(change)) {
@@ -211,7 +220,9 @@ class SimulatedFile {
     return offset;
   }
 
-  /** Of what was being added some bytes are there; the file may have grown before they came: zeros. */
+  /**
+   * Keeps a prefix of an append. The file size may already have been extended, which leaves zeros.
+   */
   private tear(bytes: Uint8Array, there: number, draws: Draws): void {
     this.add(bytes.subarray(0, there));
     if (draws.below(2) === 1) this.add(new Uint8Array(bytes.length - there));
@@ -253,7 +264,7 @@ class SimulatedFile {
   }
 }
 
-/** What a change counts for: a file is torn at any byte, and cut down at once. */
+/** An append can be torn at any byte, whereas a truncation is atomic. */
 function weightOf(change: Change): number {
   return typeof change === 'number' ? 1 : change.length;
 }

@@ -1,6 +1,6 @@
 /**
- * The world: nodes on a virtual clock, a network and disks. It knows no protocol; it calls the
- * programs of its nodes when something is due for them, and records what happens.
+ * The simulation kernel: runs nodes on a virtual clock with a network and disks. It knows no
+ * protocol. It dispatches due events to the nodes' programs, and records them.
  */
 
 import { type Address, clientNumber, isClient } from '../node/address';
@@ -30,42 +30,41 @@ export interface KernelOptions {
   readonly network: NetworkOptions;
   readonly disk: DiskOptions;
   readonly program: ProgramEntry;
-  /** How many nodes there are, numbered from 1. None runs until it is started. */
+  /** Number of nodes. Addresses start at 1, and no node runs until it is started. */
   readonly nodes: number;
   /**
-   * How many clients there are beside `c0`: they run programs and have links, and are not listed by
-   * `upNodes`. There are none, nor `c0`, unless given.
+   * Number of clients in addition to `c0`. Clients run programs and have links, but `upNodes` omits
+   * them. If undefined, not even `c0` exists.
    */
   readonly clients?: number;
   /**
-   * The order of nodes within a lane: `arrival`, first come first served, or the course's
-   * `falling`, the highest node first.
+   * The order of nodes within a lane: first come, first served, or the course's highest node first.
    */
   readonly nodeOrder: 'arrival' | 'falling';
-  /** Compare each message with its state at sending when it arrives: slow, for tests. */
+  /** Verifies on delivery that a message has not been mutated since it was sent. Slow. */
   readonly checkMessages?: boolean;
-  /** False where no run is held against this one: it is quicker, and its fingerprint says nothing. */
+  /** False skips the fingerprint, which is faster. */
   readonly isCompared?: boolean;
 }
 
-/** Of what goes into no fingerprint. */
+/** Used when the fingerprint is off. */
 const NO_DIGEST = new Digest();
-/** What waits for a node that is paused; more mail is dropped. */
+/** Maximum entries queued for a paused node. Further messages are dropped. */
 const DEFERRED_MAX = 10_000;
-/** Commands that wait for a node that is paused; more, the newest, are dropped. */
+/** Maximum client commands queued for a paused node. Further commands are dropped. */
 const DEFERRED_COMMANDS_MAX = 10_000;
 
-/** More events than this within one tick is taken for a loop without end. */
+/** More events than this in one tick are treated as an infinite loop. */
 const EVENTS_PER_TICK_MAX = 50_000_000;
 
 export class Kernel {
   readonly log: EventLog;
   readonly net: EmulNet;
   readonly random: RandomRoot;
-  /** Commands that found no room at a node that was paused. */
+  /** Commands dropped because a paused node's queue was full. */
   commandsDropped = 0;
   private readonly scheduler: Scheduler;
-  /** By address; none for a node that nobody has asked anything of yet. */
+  /** Indexed by slot, and created on first use. */
   private readonly hosts: (SimulatedHost | undefined)[];
   private readonly world: World;
   private readonly atWork: AtWork;
@@ -122,7 +121,7 @@ export class Kernel {
     return this.programOf(node) !== undefined;
   }
 
-  /** The nodes that are up, in rising order. */
+  /** Live nodes, in ascending order. */
   upNodes(): Address[] {
     const up: Address[] = [];
     const { programs } = this.world;
@@ -136,7 +135,7 @@ export class Kernel {
     this.log.subscribe(sink);
   }
 
-  /** Boots a node that is down, for the first time or again; throws if it is up. */
+  /** Boots a node. Throws if it is already up. */
   start(node: Address): void {
     const host = this.host(node);
     if (host.program !== undefined) throw new Error(`node ${node} is up already`);
@@ -149,9 +148,9 @@ export class Kernel {
   }
 
   /**
-   * Takes a node down without a word; throws if it is down.
-   * @param unsynced what becomes of files that were written and not synced: they are `kept` where only
-   * the process died, and not where the power was lost
+   * Stops a node abruptly. Throws if it is down.
+   * @param unsynced the fate of unsynced file writes: `kept` for a process crash, otherwise a power
+   * failure
    */
   crash(node: Address, unsynced: Unsynced | 'kept' = 'kept'): void {
     const host = this.host(node);
@@ -162,7 +161,7 @@ export class Kernel {
     host.machine.storage.losePower(unsynced, draws);
   }
 
-  /** Has a node say goodbye and takes it down; throws if it is down or paused. */
+  /** Stops a node gracefully, letting it announce its departure. Throws if it is down or paused. */
   leave(node: Address): void {
     const host = this.host(node);
     const { program } = host;
@@ -171,11 +170,11 @@ export class Kernel {
     this.atWork.run(node, this.log.cause, () => {
       program.leave();
     });
-    // It may have ended itself.
+    // The handler may have aborted.
     if (host.program !== undefined) this.takeDown(host, KERNEL_EVENTS.stopped);
   }
 
-  /** Pauses a node: what comes due for it waits. Throws if it is down or paused already. */
+  /** Defers a node's events until it resumes. Throws if it is down or already paused. */
   pause(node: Address): void {
     const host = this.host(node);
     if (host.program === undefined) throw new Error(`node ${node} is down`);
@@ -184,7 +183,10 @@ export class Kernel {
     this.log.emit(KERNEL_EVENTS.paused, node, host.boot, 0, 0, undefined, 0, 0);
   }
 
-  /** Has a node go on: what waited comes now, each in its lane, in the order in which it came due. */
+  /**
+   * Runs a paused node's deferred events in this tick, each in its lane and in their original
+   * order.
+   */
   resume(node: Address): void {
     const host = this.host(node);
     if (host.deferred === undefined) throw new Error(`node ${node} is not paused`);
@@ -192,7 +194,7 @@ export class Kernel {
     host.resume();
   }
 
-  /** Whether anything waits for a node that is paused. */
+  /** Whether a paused node has deferred events. */
   hasWaiting(node: Address): boolean {
     return (this.host(node).deferred?.length ?? 0) > 0;
   }
@@ -201,13 +203,13 @@ export class Kernel {
     return this.host(node).deferred !== undefined;
   }
 
-  /** A node's clocks and storage, for faults to change; record it with `changed`. */
+  /** Exposes a node's clock and disk to fault injection. Record any change with `changed`. */
   machineOf(node: Address): { readonly clock: NodeClock; readonly disk: SimulatedDisk } {
     const { clock, storage } = this.host(node).machine;
     return { clock, disk: storage };
   }
 
-  /** Records that a step of the plan changed something about the world; `node` may be 0. */
+  /** Records a change made by a plan step. `node` is 0 for changes to the network. */
   changed(node: Address, step: string, text: string): void {
     this.digest.reset();
     this.digest.addText(step);
@@ -216,17 +218,14 @@ export class Kernel {
     this.log.emit(KERNEL_EVENTS.changed, node, 0, 0, 0, { step, text }, low, high);
   }
 
-  /** Destroys what a node has stored; it comes back with a new storageId. The node must be down. */
+  /** Erases a node's disk and gives it a new storage id. The node must be down. */
   wipe(node: Address): void {
     const host = this.host(node);
     if (host.program !== undefined) throw new Error(`node ${node} is up: crash it first`);
     host.machine.storage.wipe();
   }
 
-  /**
-   * Turns a bit of a node's file, drawn from a range of bytes, both ends included. Returns the offset
-   * of its byte; undefined where the file has none there, on the disk.
-   */
+  /** Flips a random bit of a node's file; see `Files.rot`. */
   rot(node: Address, file: string, range: readonly [number, number]): number | undefined {
     const { machine } = this.host(node);
     const draws = this.random.stream(`bit rot, node ${node}, ${machine.rots}`);
@@ -236,8 +235,8 @@ export class Kernel {
   }
 
   /**
-   * Hands a client's request to a node; throws if it is down. For one that is paused it waits;
-   * where 10,000 do already it is dropped, and counted in `commandsDropped`.
+   * Passes a client request to a node. Throws if the node is down. A paused node queues the
+   * request, or drops it if the queue is full.
    */
   command(node: Address, command: Message): void {
     const host = this.host(node);
@@ -258,7 +257,7 @@ export class Kernel {
     });
   }
 
-  /** Records a line of the application's own; `node` may be 0. */
+  /** Records a line of application output. `node` may be 0. */
   note(node: Address, text: string): void {
     this.digest.reset();
     this.digest.addText(text);
@@ -266,24 +265,24 @@ export class Kernel {
     this.log.emit(KERNEL_EVENTS.note, node, 0, 0, 0, { text }, low, high);
   }
 
-  /** Has `action` called at `time`, among the faults of that tick or after everything else in it. */
+  /** Schedules an action in the faults lane of a tick, or in its final lane. */
   at(time: number, lane: 'faults' | 'application', action: () => void): void {
     this.scheduler.schedule(time, LANE[lane], 0, ENTRY.action, 0, 0, 0, 0, 0, action);
   }
 
-  /** The state of a node that is up, as plain data; undefined for one that is down. */
+  /** A node's state as plain data; undefined if it is down. */
   inspect(node: Address): unknown {
     return this.programOf(node)?.inspect();
   }
 
-  /** What an operator wants to know of a node that is up; undefined for one that is down, or has none. */
+  /** A node's operator status; undefined if it is down or its program reports none. */
   status(node: Address): unknown {
     return this.programOf(node)?.status?.();
   }
 
   /**
-   * Lets everything up to tick `limit`, included, happen, and leaves the clock there; or stops
-   * after about `maxEvents`. Returns true if the limit was reached. The leak guard is up inside.
+   * Processes events up to and including tick `limit`, with the leak guard on, or stops after about
+   * `maxEvents`. Returns true if it reached the limit.
    */
   advance(limit: number, maxEvents = Infinity): boolean {
     if (!Number.isSafeInteger(limit)) throw new RangeError(`cannot advance to tick ${limit}`);
@@ -361,7 +360,7 @@ export class Kernel {
     }
   }
 
-  /** Keeps what came due for a node that is paused; mail beyond the limit is dropped. */
+  /** Queues an entry for a paused node. Messages beyond the limit are dropped. */
   private defer(
     host: SimulatedHost,
     what: number,
@@ -403,7 +402,6 @@ export class Kernel {
     }
   }
 
-  /** What the network needs of the clock and the nodes. */
   private transport(): Transport {
     const { scheduler } = this;
     return {
@@ -501,7 +499,6 @@ export class Kernel {
   }
 }
 
-/** The lane in which an entry of this kind comes due. */
 function laneOf(what: number, ref: unknown): number {
   if (what === ENTRY.delivery) return LANE.deliveries;
   if (what === ENTRY.disk) return LANE.disk;

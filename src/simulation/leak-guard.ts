@@ -1,14 +1,13 @@
 /**
- * While a slice of the simulation runs, whatever would let the machine in (its clock, chance,
- * timers, promises, locale, or arithmetic that engines approximate differently) throws and names
- * its caller. Lint forbids the same; this also covers users' own protocols and libraries.
+ * While the simulation runs, nondeterministic globals throw an error that names their caller: the
+ * real clock, randomness, timers, promises, locale functions and engine-dependent math. The linter
+ * forbids these too, but cannot see users' protocols and their libraries.
  *
- * Not covered: `await` and promises that a module had hold of before, functions saved in a variable
- * before the guard went up, `process.env` and `process.pid`, and locale-dependent methods of arrays
- * and big integers.
+ * Not covered: `await`, promises and functions that a module saved before the guard was installed,
+ * `process.env`, `process.pid`, and the locale methods of arrays and big integers.
  */
 
-/** Thrown by a guarded global; the message names the global and who called it. */
+/** Thrown by a guarded global. The message names the global and its caller. */
 export class LeakError extends Error {
   override readonly name = 'LeakError';
 }
@@ -38,7 +37,7 @@ const APPROXIMATED = [
   'tanh',
 ];
 
-/** Globals that are objects: to touch them at all throws. */
+/** Global objects, for which any access throws. */
 const OBJECTS = ['crypto', 'Intl', 'performance'];
 const CALLS = [
   'Date',
@@ -60,18 +59,18 @@ interface Saved {
   readonly own: PropertyDescriptor | undefined;
 }
 
-/** Runs `slice` with the guard up; it is down again however the slice ends. */
+/** Runs `slice` with the guard installed, and always removes the guard afterwards. */
 export function withLeakGuard<T>(slice: () => T): T {
   const saved: Saved[] = [];
   const forbidAll = (owner: object, ownerName: string, names: readonly string[]) => {
     for (const name of names) saved.push(forbid(owner, name, ownerName + name));
   };
   try {
-    // First, for whoever has hold of Date already.
+    // Patch the real `Date` first, for code that already holds a reference to it.
     forbidAll(Date, 'Date.', ['now']);
     forbidAll(globalThis, '', [...CALLS, ...OBJECTS]);
     forbidAll(Math, 'Math.', ['random', ...APPROXIMATED]);
-    // A browser has none.
+    // Browsers have no `process`.
     if ('process' in globalThis) forbidAll(process, 'process.', MACHINE);
     forbidAll(String.prototype, 'String.prototype.', LOCALE);
     forbidAll(Number.prototype, 'Number.prototype.', ['toLocaleString']);
@@ -94,7 +93,7 @@ function forbid(owner: object, name: string, shown: string): Saved {
   return { owner, name, own };
 }
 
-/** What hangs on a function refuses too, as `Date.now` and `Promise.all` do. */
+/** Also guards static methods, such as `Date.now` and `Promise.all`. */
 function refuseStatics(refuse: () => never, original: object, shown: string): void {
   for (const key of Object.getOwnPropertyNames(original)) {
     if (typeof Reflect.get(original, key) !== 'function') continue;
@@ -104,7 +103,7 @@ function refuseStatics(refuse: () => never, original: object, shown: string): vo
 }
 
 function refusal(shown: string): () => never {
-  // A function, not an arrow, so that `new` reaches it too.
+  // Not an arrow function, so that it also works with `new`.
   const refuse = function (): never {
     throw new LeakError(`${shown} was used inside the simulation${caller(refuse)}`);
   };

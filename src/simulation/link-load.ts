@@ -1,4 +1,4 @@
-/** How many messages are under way on each directed link; links without any take no room. */
+/** Counts messages in flight per directed link. Idle links use no memory. */
 
 import { LINK_SPAN } from './links';
 
@@ -13,7 +13,6 @@ export class LinkLoad {
     this.counts.set(from * LINK_SPAN + to, this.of(from, to) + 1);
   }
 
-  /** Undoes one `add`. */
   remove(from: number, to: number): void {
     const left = this.of(from, to) - 1;
     if (left === 0) this.counts.delete(from * LINK_SPAN + to);

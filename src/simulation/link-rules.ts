@@ -1,40 +1,43 @@
 /**
- * The rules that stand, and what they make of a link. Nothing is kept for a link. A rule costs nothing
- * while a later one about the same links changes the same, nor what is sent by others than its senders.
+ * The active link rules. No state is stored per link. A send skips rules that a later rule shadows,
+ * and rules for other senders.
  */
 
 import type { LinkRule, LinkSettings } from './links';
 import { type FilteredMessage, filterOf, type MessageFilter, passes } from './message-filter';
 
 interface StandingRule {
-  /** The later a rule came, the higher. */
+  /** Later rules have higher numbers. */
   readonly order: number;
   readonly from: ReadonlySet<number> | 'all';
   readonly to: ReadonlySet<number> | 'all';
   readonly filter: MessageFilter;
   readonly changes: Partial<LinkSettings>;
-  /** What rules have in common of which only the latest matters: their messages, and what they change. */
+  /**
+   * Identifies the links, filter and fields. Among rules with the same subject, only the latest
+   * applies.
+   */
   readonly subject: string;
-  /** Those before and after it of the same subject. */
+  /** Neighbors in the list of rules with the same subject. */
   earlier: StandingRule | undefined;
   later: StandingRule | undefined;
-  /** The settings that it changed last, and into what: mostly they are the same again. */
+  /** Caches the latest input and result, which usually repeat. */
   last: { readonly settings: LinkSettings; readonly changed: LinkSettings } | undefined;
 }
 
-/** A rule about so many senders stands in a list for each of them; one about more, among those for all. */
+/** A rule with at most this many senders is indexed by sender. Others go in a shared list. */
 const OWN_SENDERS_MAX = 100;
 const NONE: readonly StandingRule[] = [];
 
 export class LinkRules {
   private readonly rules = new Map<string, StandingRule>();
   private readonly latest = new Map<string, StandingRule>();
-  /** The latest of each subject, in their order: those about a few senders, and the others. */
+  /** The latest rule of each subject, sorted by `order`: by sender, and in the shared list. */
   private readonly ofSender = new Map<number, StandingRule[]>();
   private readonly ofMany: StandingRule[] = [];
   private count = 0;
 
-  /** Throws if there is one of the name. */
+  /** Throws if a rule with this name exists. */
   add(name: string, changes: LinkRule): void {
     if (this.rules.has(name)) throw new Error(`there is a link rule ${name} already`);
     const { from, to } = changes;
@@ -60,7 +63,7 @@ export class LinkRules {
     this.putIn(rule);
   }
 
-  /** Returns what the rule changed; throws if there is none of the name. */
+  /** Returns the rule's changes. Throws if no rule has this name. */
   remove(name: string): Partial<LinkSettings> {
     const rule = this.rules.get(name);
     if (rule === undefined) throw new Error(`there is no link rule ${name}`);
@@ -76,12 +79,12 @@ export class LinkRules {
     return changes;
   }
 
-  /** Whether a rule that stands has changed anything for a message yet. */
+  /** Whether an active rule has matched any message. */
   hasMet(name: string): boolean {
     return this.rules.get(name)?.last !== undefined;
   }
 
-  /** What holds for a message on a link that would have these settings without rules. */
+  /** Applies the matching rules to a link's default settings. */
   applyTo(
     settings: LinkSettings,
     from: number,
@@ -121,7 +124,7 @@ export class LinkRules {
   }
 }
 
-/** Where a rule is in a list, or would be. */
+/** Binary search for the rule's index or insertion point. */
 function placeOf({ order }: StandingRule, list: readonly StandingRule[]): number {
   let low = 0;
   let high = list.length;
@@ -153,7 +156,7 @@ function changedBy(rule: StandingRule, settings: LinkSettings): LinkSettings {
   return changed;
 }
 
-/** Spelled out: one shape of object for all. */
+/** Lists every field, so that all results share one hidden class. */
 function changedSettings(settings: LinkSettings, changes: Partial<LinkSettings>): LinkSettings {
   return {
     delay: changes.delay ?? settings.delay,

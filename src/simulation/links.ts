@@ -1,47 +1,44 @@
-/** What messages meet on a directed link: the network's settings, changed by rules. */
+/** The settings of a directed link, and the rules that override them. */
 
 import type { Delay } from './delay';
 import type { MessageFilter } from './message-filter';
 
-/** A link as a number is from * LINK_SPAN + to; nodes are numbered below it. */
+/** A link's key is from * LINK_SPAN + to. All addresses are below this value. */
 export const LINK_SPAN = 0x400_0000;
 
-/** What holds on a directed link. */
+/** The behavior of a directed link. */
 export interface LinkSettings {
-  /** How long each message is under way. */
+  /** Message latency. */
   readonly delay: Delay;
-  /** Share of the messages that are lost, 0..1. */
+  /** Fraction of messages lost, from 0 to 1. */
   readonly loss: number;
-  /** Share of the messages that arrive twice, 0..1. */
+  /** Fraction of messages delivered twice, from 0 to 1. */
   readonly duplicate: number;
-  /** Share of the messages that wait for a second delay on top, 0..1. */
+  /** Fraction of messages delayed twice, from 0 to 1. */
   readonly reorder: number;
-  /** Messages under way at once, 1 or more; one more is dropped. Infinity for no limit. */
+  /** Maximum messages in flight, or Infinity. Further messages are dropped. */
   readonly capacity: number;
-  /** Nothing that is sent gets through; what is under way still arrives. */
+  /** Drops all new messages. Messages already in flight still arrive. */
   readonly cut: boolean;
   /**
-   * What is sent waits, in order, until no rule holds the link. It leaves under the settings of
-   * that time, even where the link is cut by then, for a cut is decided at sending.
+   * Queues messages in order until no rule holds the link. They are then delayed by the current
+   * settings, and arrive even if the link has been cut in the meantime.
    */
   readonly hold: boolean;
 }
 
 /**
- * What is different on some links while the rule is there. A later rule wins over an earlier one,
- * field by field. A node's mail to itself goes over a link as any other.
+ * Overrides the settings of some links. Later rules take precedence, field by field. Rules also
+ * apply to a node's messages to itself.
  */
 export interface LinkRule extends Partial<LinkSettings>, MessageFilter {
-  /** The senders whose links it is about, by address. */
   readonly from: readonly number[] | 'all';
-  /** The receivers. */
   readonly to: readonly number[] | 'all';
 }
 
 /**
- * The rules of a partition between groups of nodes that have none in common; nodes of no group go
- * on as they were. Symmetric: no group reaches another. One way: what the first group sends to the
- * others does not get through; all else does, the others' messages to the first included.
+ * The rules for a partition between disjoint groups. Nodes outside all groups are unaffected. A
+ * one-way partition drops only the messages from the first group to the others.
  */
 export function cutBetween(groups: readonly (readonly number[])[], oneWay: boolean): LinkRule[] {
   const senders = oneWay ? groups.slice(0, 1) : groups;

@@ -1,19 +1,19 @@
 /**
- * Prefetches what the next few events will read, and changes nothing. These reads do not depend on each
- * other, so their cache misses overlap, where those of events would come one after the other. At a
- * million nodes that saves nearly half the time.
+ * Prefetches the memory that the next few events will read. The reads are independent, so their
+ * cache misses overlap instead of occurring one after another. This matters in clusters of about a
+ * million nodes.
  */
 
 import type { Scheduler } from './scheduler';
 import type { SimulatedHost, World } from './simulated-host';
 
-/** As many cache misses as a processor has in flight at once. */
+/** Roughly the number of outstanding cache misses that a CPU supports. */
 const EVENTS = 16;
-/** With fewer entries pending than this, whatever they are about is in the cache anyway. */
+/** With fewer pending entries, the working set already fits in the cache. */
 const PENDING_MIN = 5_000;
 
 export class LookAhead {
-  /** Depends on all reads, so that none is optimised away. */
+  /** Accumulates all reads, so that the compiler cannot eliminate them. */
   seen = 0;
   private readonly entries = new Int32Array(EVENTS);
   private untilNext = 0;
@@ -24,7 +24,7 @@ export class LookAhead {
     private readonly hosts: readonly (SimulatedHost | undefined)[],
   ) {}
 
-  /** To be called before each event. */
+  /** Call before each event. */
   step(): void {
     if (--this.untilNext > 0 || this.scheduler.pending < PENDING_MIN) return;
     this.untilNext = EVENTS;
@@ -35,7 +35,7 @@ export class LookAhead {
     for (let i = 0; i < count; i++) {
       const entry = entries[i]!;
       const node = scheduler.node(entry);
-      // The type of an object is told by its first word.
+      // `typeof` loads the object's first word.
       if (typeof scheduler.refOf(entry) === 'object') seen++;
       if (typeof programs[node] === 'object') seen++;
       if (hosts[node]?.self === node) seen += boots[node]!;

@@ -1,11 +1,14 @@
-/** What most nodes of a large cluster never need, made when it is: clocks, storage, pauses. */
+/**
+ * A node's clock, disk and pause state. Created on demand, because most nodes of a large cluster
+ * never use them.
+ */
 
 import type { Disk, DiskOperation, TimerId } from '../node/host';
 import { type DiskOptions, SimulatedDisk } from './disk';
 import type { Draws } from './files';
 import { NodeClock } from './node-clock';
 
-/** What came due for a node that is paused. */
+/** A scheduler entry that became due while its node was paused. */
 export interface Deferred {
   readonly what: number;
   readonly lane: number;
@@ -14,28 +17,28 @@ export interface Deferred {
   readonly data: number;
   readonly cause: number;
   readonly ref: unknown;
-  /** The name that it had in the queue. */
+  /** The entry's original scheduler handle. */
   readonly handle: number;
 }
 
 export class Machine {
   readonly clock = new NodeClock();
   readonly storage: SimulatedDisk;
-  /** How the node's programs reach it. */
+  /** The interface that programs use to reach `storage`. */
   readonly disk: Disk;
   diskTokens = 0;
-  /** When the latest disk operation is due: none overtakes another. */
+  /** Completion time of the latest disk operation. Operations complete in order. */
   diskBusyUntil = 0;
-  /** How often a bit of its files was turned. */
+  /** Number of bits flipped so far. */
   rots = 0;
-  /** What waits for the node to resume; undefined while it is not paused. */
+  /** Entries waiting for the node to resume; undefined unless it is paused. */
   deferred: Deferred[] | undefined;
-  /** How many of them are commands. */
+  /** Number of client commands in `deferred`. */
   deferredCommands = 0;
-  /** Timers that waited while the node was paused: the names that its program and the queue know. */
+  /** Maps the program's id of a timer rescheduled after a pause to its new handle. */
   readonly renamed = new Map<TimerId, TimerId>();
 
-  /** @param draws where the disk cuts short what it writes */
+  /** @param draws picks the length of partial writes */
   constructor(
     node: number,
     options: DiskOptions,
@@ -46,7 +49,7 @@ export class Machine {
     this.disk = { submit };
   }
 
-  /** Nothing that an earlier boot awaited is known to the next. */
+  /** Forgets the previous boot's pending disk operations and timers. */
   reboot(): void {
     this.diskTokens = 0;
     this.diskBusyUntil = 0;

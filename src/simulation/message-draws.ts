@@ -1,7 +1,7 @@
 /**
- * Every decision by chance about a message. Each has draws of its own name, keyed by sender,
- * receiver, tick of sending and order among the messages of that link and tick, with nothing
- * remembered: no message, link, rule or node changes what is drawn for another.
+ * All random decisions about a message. Each is a stateless hash of the sender, receiver, tick and
+ * sequence number on that link in that tick. Adding a message, rule or node therefore does not
+ * change the fate of other messages.
  */
 
 import { type Delay, delayOf } from './delay';
@@ -25,7 +25,7 @@ export class MessageDraws {
     this.duplicateDelay = random.keyed('duplicate delay');
   }
 
-  /** @param parts that it is cut into: with one of them it is lost */
+  /** @param parts the number of fragments; losing any one loses the message */
   isLost(
     { loss }: LinkSettings,
     from: number,
@@ -41,7 +41,7 @@ export class MessageDraws {
     return link.duplicate > 0 && this.duplicate.chance(link.duplicate, from, to, time, order);
   }
 
-  /** How many ticks the message itself takes: two delays where it is reordered. */
+  /** The message's latency, which is the sum of two delays if it is reordered. */
   ticks(link: LinkSettings, from: number, to: number, time: number, order: number): number {
     const ticks = ticksOf(link.delay, this.delay, from, to, time, order);
     if (link.reorder === 0 || !this.reorder.chance(link.reorder, from, to, time, order)) {
@@ -50,13 +50,13 @@ export class MessageDraws {
     return ticks + ticksOf(link.delay, this.reorderDelay, from, to, time, order);
   }
 
-  /** How many ticks its second copy takes. */
+  /** The latency of the duplicate. */
   copyTicks(link: LinkSettings, from: number, to: number, time: number, order: number): number {
     return ticksOf(link.delay, this.duplicateDelay, from, to, time, order);
   }
 }
 
-/** Whether anything about a message on the link is drawn, and so its order counts. */
+/** Whether the link makes any random decision, and so needs message sequence numbers. */
 export function isDrawn({ delay, loss, duplicate, reorder }: LinkSettings): boolean {
   return delay.distribution !== 'constant' || loss > 0 || duplicate > 0 || reorder > 0;
 }
@@ -76,7 +76,7 @@ function ticksOf(
   time: number,
   order: number,
 ): number {
-  // A constant is spared its draw, which is the hot path.
+  // Fast path: a constant delay needs no random number.
   if (delay.distribution === 'constant') return delay.ticks;
   return delayOf(delay, draw.of(from, to, time, order));
 }

@@ -1,32 +1,32 @@
 /**
- * Which messages of its links a change is about. A criterion is a key of `link` steps and stands here: the
- * network, the injector and `explain` name none.
+ * Selects the messages that a link rule applies to. New criteria belong here, so that the network,
+ * the injector and `explain` need not know them.
  */
 
-/** All that is given holds. */
+/** A message must match every criterion that is set. */
 export interface MessageFilter {
-  /** The kinds of message that it is about; all unless given. */
+  /** The message kinds to match. Default: all. */
   readonly messages?: readonly string[];
 }
 
-/** What a filter can ask of a message. */
+/** The message properties that a filter can test. */
 export interface FilteredMessage {
   readonly kind: string;
 }
 
-/** The filter alone, of a step or a rule that says more. */
+/** Extracts the filter fields from a step or rule. */
 export function filterOf({ messages }: MessageFilter): MessageFilter {
   return messages === undefined ? {} : { messages };
 }
 
-/** Of a message that nobody sent yet nothing is known: it passes where all do. */
+/** A message of unknown kind matches only a filter that accepts everything. */
 export function passes({ kind }: Partial<FilteredMessage>, { messages }: MessageFilter): boolean {
   return messages === undefined || (kind !== undefined && messages.includes(kind));
 }
 
 /**
- * ` for ping and ack`; empty where all pass.
- * @param listed makes an enumeration
+ * Returns text such as ` for ping and ack`, or an empty string if every message matches.
+ * @param listed formats a list
  */
 export function filterInWords(
   { messages }: MessageFilter,

@@ -1,5 +1,5 @@
 /**
- * Stands in for `crypto` where seedrandom is bundled: it would seed itself from the machine's
- * entropy where it is given no seed, which a run never wants, and loading it takes milliseconds.
+ * Replaces `crypto` in the bundles. seedrandom loads it only to seed itself from system entropy,
+ * which a run never does, and loading it takes milliseconds.
  */
 export {};

@@ -1,17 +1,17 @@
-/** A node's two clocks, which may run fast or slow; its wall clock may step, too. */
+/** A node's monotonic and wall clocks. Both can drift, and the wall clock can also step. */
 
 const MILLION = 1_000_000;
 
 export class NodeClock {
-  /** Parts in a million by which both clocks run fast: above -1,000,000. */
+  /** Drift of both clocks in parts per million; greater than -1,000,000. */
   private driftPpm = 0;
-  /** What the monotonic clock showed, in millionths of a tick, when the drift changed last. */
+  /** The monotonic reading, in millionths of a tick, when the drift last changed. */
   private shown = 0;
   private shownAt = 0;
-  /** By how many ticks the wall clock is ahead of the monotonic one. */
+  /** Offset of the wall clock from the monotonic clock, in ticks. */
   private ahead = 0;
 
-  /** Ticks, never fewer than before. */
+  /** Never decreases. */
   monotonic(now: number): number {
     if (this.driftPpm === 0 && this.shown === this.shownAt * MILLION) return now;
     return Math.floor(this.millionths(now) / MILLION);
@@ -21,19 +21,19 @@ export class NodeClock {
     return this.monotonic(now) + this.ahead;
   }
 
-  /** The wall clock jumps by so many ticks, forwards or back. */
+  /** Steps the wall clock forward, or backward if `ticks` is negative. */
   step(ticks: number): void {
     this.ahead += ticks;
   }
 
-  /** From now on both clocks run fast (above 0) or slow by so many parts in a million. */
+  /** Sets the drift from now on. Positive values make the clocks run fast. */
   drift(ppm: number, now: number): void {
     this.shown = this.millionths(now);
     this.shownAt = now;
     this.driftPpm = ppm;
   }
 
-  /** How many ticks of the simulation a node waits that wants to wait for `delay` of its own. */
+  /** Converts a delay on this node's clock to simulation ticks. */
   wait(delay: number): number {
     if (this.driftPpm === 0) return delay;
     return Math.ceil((delay * MILLION) / (MILLION + this.driftPpm));

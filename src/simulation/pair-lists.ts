@@ -1,31 +1,30 @@
 /**
- * Many queues, first in, first out, of pairs of 32-bit numbers, all in one array: a list is a chain
- * of chunks of as many pairs as two cache lines hold. To go through a list is to read memory in
- * order, whatever it leads to, so that the processor fetches what the next pairs name while it is
- * at work on this one; that is what chains of single entries forbid.
+ * Many FIFO queues of 32-bit pairs, stored in one array. Each queue is a chain of chunks of two
+ * cache lines. Unlike a linked list of single entries, a traversal reads memory sequentially, so
+ * the CPU can prefetch the data that later pairs refer to.
  */
 
-/** Bound once: in a jest sandbox every look-up of a global is slow. */
+/** Cached because global lookups are slow in a jest sandbox. */
 const { clz32, min } = Math;
 
 const NONE = -1;
-/** The first word of a chunk is the chunk that follows; its second is unused. */
+/** A chunk's first word points to the next chunk, and its second word is unused. */
 const CHUNK_WORDS = 32;
 const FIRST_PAIR = 2;
-/** What is known of a list: its first and last chunk, and where in them it begins and ends. */
+/** A list header holds its first and last chunk, and the start and end offsets. */
 const LIST_WORDS = 4;
 const [HEAD, BEGIN, TAIL, END] = [0, 1, 2, 3] as const;
 
 export class PairLists {
-  /** The second number of the pair that `shift` took out. */
+  /** The second number of the pair that `shift` last removed. */
   second = 0;
   private readonly lists: Int32Array;
-  /** A bit for each list that is not empty. */
+  /** One bit per nonempty list. */
   private readonly filled: Int32Array;
   private chunks = new Int32Array(CHUNK_WORDS * 64);
-  /** Where the first chunk begins that was never used; those before it are in lists or free. */
+  /** Offset of the first chunk that has never been allocated. */
   private untouched = 0;
-  /** Chunks that were used are free in a chain. */
+  /** Head of the free list of chunks. */
   private free = NONE;
 
   constructor(count: number) {
@@ -33,7 +32,7 @@ export class PairLists {
     this.filled = new Int32Array(Math.ceil(count / 32));
   }
 
-  /** The first list from one on and before `end` that is not empty; `end` for none. */
+  /** The first nonempty list in [from, end), or `end` if there is none. */
   firstFilled(from: number, end: number): number {
     for (let list = from; list < end; list = (list | 31) + 1) {
       const bits = this.filled[list >>> 5]! >> (list & 31);
@@ -42,7 +41,7 @@ export class PairLists {
     return end;
   }
 
-  /** The second number of the pair that `shift` would take out of a list that is not empty. */
+  /** The second number of the first pair. The list must not be empty. */
   nextSecond(list: number): number {
     return this.chunks[this.lists[list * LIST_WORDS + BEGIN]! + 1]!;
   }
@@ -69,7 +68,7 @@ export class PairLists {
     lists[at + END] = end + 2;
   }
 
-  /** Takes the first pair of a list out and returns its first number, 0 or more; -1 for none. */
+  /** Removes the first pair and returns its first number, or -1 if the list is empty. */
   shift(list: number): number {
     const { lists, chunks } = this;
     const at = list * LIST_WORDS;
@@ -91,7 +90,7 @@ export class PairLists {
     return chunks[begin]!;
   }
 
-  /** Copies the first numbers of the next pairs of a list, and takes none out; returns how many. */
+  /** Copies the first numbers of the leading pairs without removing them, and returns the count. */
   peek(list: number, into: Int32Array): number {
     const { lists, chunks } = this;
     const at = list * LIST_WORDS;

@@ -1,4 +1,4 @@
-/** Makes parcels of messages: sized and digested once for all nodes they are sent to in a row. */
+/** Wraps messages in parcels. Consecutive sends of one message reuse its size and digest. */
 
 import { Digest } from '../node/fields';
 import type { Catalogue, Message } from '../node/message';
@@ -10,7 +10,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 export class ParcelMaker {
   private readonly digest = new Digest();
   private readonly isDigested: boolean;
-  /** One for all: the network keeps nothing of it but what is in it. */
+  /** Reused for every message; the network does not retain it. */
   private readonly parcel: Mutable<Parcel> = {
     kind: '',
     isDivisible: false,
@@ -23,8 +23,8 @@ export class ParcelMaker {
   };
 
   /**
-   * @param isCompared whether anybody needs digests
-   * @param sent is told of each message, where messages are checked at arrival
+   * @param hasFingerprint whether the run needs message digests
+   * @param sent present if messages are checked for mutation
    */
   constructor(
     private readonly messages: Catalogue,
@@ -35,7 +35,7 @@ export class ParcelMaker {
     this.isDigested = isCompared || sent !== undefined;
   }
 
-  /** The parcel of a message, until the next call. */
+  /** The result is valid until the next call. */
   of(message: Message): Parcel {
     const { parcel, digest } = this;
     if (parcel.content === message) return parcel;

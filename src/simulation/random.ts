@@ -1,12 +1,12 @@
 /**
- * Chance. The seed, a string, is expanded by seedrandom into a 128-bit root; every stream and
- * every keyed draw is a hash of (root, name) and a counter or key, so that no draw depends on how
- * many others were made. Integer arithmetic only: every platform computes the same.
+ * Deterministic randomness. seedrandom expands the seed string into a 128-bit root. Every random
+ * number is a hash of the root, a stream name and a counter or key, so streams do not affect each
+ * other. Only integer arithmetic is used, so all platforms agree.
  */
 
 import seedrandom from 'seedrandom';
 
-/** Bound once: in a jest sandbox every look-up of a global is slow. */
+/** Cached because global lookups are slow in a jest sandbox. */
 const { imul } = Math;
 
 /** One round of a 32-bit mixer with low bias (Wellons, "hash prospector", lowbias32). */
@@ -25,17 +25,17 @@ export class RandomRoot {
     this.words = [expand.int32(), expand.int32(), expand.int32(), expand.int32()];
   }
 
-  /** The stream of that name: an endless sequence of its own. */
+  /** An independent sequence of random numbers for this name. */
   stream(name: string): Stream {
     return new Stream(...this.keys(name));
   }
 
-  /** The draws of that name: one number for each key, in any order, with nothing remembered. */
+  /** A stateless function from keys to random numbers for this name. */
   keyed(name: string): KeyedDraw {
     return new KeyedDraw(...this.keys(name));
   }
 
-  /** What a stream, or keyed draws, of that name are made of. */
+  /** Derives the two hash keys for a name. */
   keys(name: string): [number, number] {
     let [a, b] = [this.words[0], this.words[1]];
     for (let i = 0; i < name.length; i++) {
@@ -48,8 +48,8 @@ export class RandomRoot {
 }
 
 /**
- * ARC4 repeats its key and takes the low byte of each character, so that `1` and `11` would be the
- * same seed: the length and every code unit in four digits make one key of each seed.
+ * ARC4 repeats its key and uses only the low byte of each character, so `1` and `11` would be the
+ * same seed. A length prefix and four hex digits per code unit give each seed a distinct key.
  */
 function spelledOut(seed: string): string {
   const units = Array.from({ length: seed.length }, (_, i) =>
@@ -66,7 +66,7 @@ export class Stream {
     private readonly key1: number,
   ) {}
 
-  /** A whole number, uniform in 0..2^32-1. */
+  /** A uniform integer in [0, 2^32). */
   next(): number {
     const low = this.drawn | 0;
     const high = (this.drawn / 0x1_0000_0000) | 0;
@@ -74,17 +74,17 @@ export class Stream {
     return round((round(low ^ this.key0) + this.key1 + high) | 0) >>> 0;
   }
 
-  /** A whole number, uniform in 0..bound-1; bound is a whole number from 1 to 2^32. */
+  /** A uniform integer in [0, bound). `bound` is an integer from 1 to 2^32. */
   below(bound: number): number {
     return Math.floor((this.next() * bound) / 0x1_0000_0000);
   }
 
-  /** A whole number, uniform in low..high. */
+  /** A uniform integer in [low, high]. */
   whole(low: number, high: number): number {
     return low + this.below(high - low + 1);
   }
 
-  /** Any number, uniform from low up to high, which it never is. */
+  /** A uniform real number in [low, high). */
   between(low: number, high: number): number {
     return low + (high - low) * (this.next() / 0x1_0000_0000);
   }
@@ -96,17 +96,17 @@ export class KeyedDraw {
     private readonly key1: number,
   ) {}
 
-  /** The number that belongs to this key, uniform in 0..2^32-1. */
+  /** The random number for this key, uniform in [0, 2^32). */
   of(a: number, b: number, time: number, order: number): number {
     let x = round(a ^ this.key0);
-    // What is added is cut to 32 bits first, or the sum is one of doubles.
+    // Truncate the operands to 32 bits, or the addition would use floating point.
     x = round((x + (b | 0)) | 0);
     x = round((x ^ time) | 0);
     x = round((x + ((time / 0x1_0000_0000) | 0)) | 0);
     return round(((x ^ order) + (this.key1 | 0)) | 0) >>> 0;
   }
 
-  /** True for a share `probability` (0..1) of all keys. */
+  /** True for a fraction `probability` of all keys. */
   chance(probability: number, a: number, b: number, time: number, order: number): boolean {
     return this.of(a, b, time, order) < probability * 0x1_0000_0000;
   }

@@ -1,24 +1,24 @@
 /**
- * The virtual clock and its queue: a hierarchical timing wheel (Varghese and Lauck, 1987) over
- * typed arrays. Entries come out by time, then lane, then rank, then in the order they went in.
+ * The virtual clock and event queue: a hierarchical timing wheel (Varghese and Lauck, 1987) on
+ * typed arrays. Entries are ordered by time, lane, rank and insertion order.
  *
- * The wheel has four levels of 256 slots. An entry stands at the level of the highest byte in
- * which its time differs from the clock, and moves down when the clock enters its slot. Because
- * that level depends on time and clock alone, all entries of one tick are always in one list, in
- * the order they came. Entries beyond the wheel's window of 2^31 ticks wait in a heap.
+ * The wheel has four levels of 256 slots. An entry's level is the highest byte in which its time
+ * differs from the clock, and it cascades down when the clock enters its slot. The level depends
+ * only on the time and the clock, so all entries of one tick are always in one list, in insertion
+ * order. Entries beyond the wheel's window of 2^31 ticks wait in a heap.
  *
- * Entries of the ticks that are near have left the wheel: they stand in a list for each tick and bucket (lane and
- * rank), in the order in which they come out. With few buckets these lists take the place of the lowest level, so that
- * most entries never move; with many, only the tick that has come is near.
+ * Entries for near ticks are kept outside the wheel, in one list per tick and bucket (lane and
+ * rank). With few buckets these lists replace the lowest level, so most entries never cascade. With
+ * many buckets, only the current tick is near.
  *
- * With a million entries nearly each look at one is a cache miss. So what an entry carries is one
- * record, and the lists hold its time beside its number: a record is written when it is queued and
- * not looked at again before its tick has come.
+ * With a million entries, almost every access is a cache miss. So each payload is one contiguous
+ * record, and the lists store the entry's time next to its index. A record is not read between
+ * being queued and becoming near.
  */
 
 import { PairLists } from './pair-lists';
 
-/** Ticks per window. Windows are aligned: the clock is always inside the wheel's window. */
+/** Ticks per window. Windows are aligned, and the clock is always inside the current one. */
 const WINDOW = 0x8000_0000;
 const LEVELS = 4;
 const SLOTS = 256;
@@ -27,52 +27,52 @@ const FEW_BUCKETS = 8;
 const CAPACITY_MAX = 0x400_0000;
 const GENERATION_MAX = 0x3ff_ffff;
 const NONE = -1;
-/** Cancelled entries are swept out of the lists when there are more than this and than queued ones. */
+/** Cancelled entries are swept when they outnumber both this value and the queued entries. */
 const SWEEP_FROM = 1024;
 
-/** A record, in words of 32 bits; the first four are two numbers of 64. */
+/** Record size in 32-bit words. The first four words hold two 64-bit floats. */
 const RECORD_WORDS = 10;
 const RECORD_DOUBLES = RECORD_WORDS / 2;
 const [DATA, CAUSE] = [0, 1] as const;
 const [NODE, X, Y, WHAT, BUCKET, GENERATION] = [4, 5, 6, 7, 8, 9] as const;
 
-/** Names a queued entry for `cancel`. */
+/** Identifies a queued entry for `cancel`. */
 export type Handle = number;
 
 export interface Order {
-  /** Lanes of a tick, first to last. */
+  /** Number of lanes per tick. */
   readonly lanes: number;
-  /** Ranks within a lane, first to last. */
+  /** Number of ranks per lane. */
   readonly ranks: number;
 }
 
 export class Scheduler {
   /** The clock, in ticks. */
   now = 0;
-  /** Entries queued. */
+  /** Number of queued entries. */
   pending = 0;
 
   private words = new Int32Array(0);
   private doubles = new Float64Array(0);
   private readonly refs: unknown[] = [];
   private capacity = 0;
-  /** Entries from this one on were never used; the others are queued, cancelled or free. */
+  /** Index of the first entry that has never been allocated. */
   private untouched = 0;
-  /** The first `freed` of these are free. */
+  /** A stack of free entries, with `freed` elements. */
   private free = new Int32Array(0);
   private freed = 0;
-  /** Entries that were cancelled and are still in a list, or in the heap. */
+  /** Number of cancelled entries still in a list or the heap. */
   private cancelled = 0;
 
   private windowStart = 0;
-  /** A list for each bucket of each near tick, and behind them one for each slot. */
+  /** One list per bucket of each near tick, followed by one per wheel slot. */
   private readonly lists: PairLists;
   private readonly overflow = new OverflowHeap();
   private readonly buckets: number;
-  /** So many ticks are near. They are aligned, as windows are. */
+  /** Size of the aligned range of near ticks. */
   private readonly nearTicks: number;
   private readonly nearLists: number;
-  /** No list before this one holds an entry. */
+  /** Invariant: all lists before this one are empty. */
   private firstList = 0;
 
   constructor(private readonly order: Order) {
@@ -84,8 +84,8 @@ export class Scheduler {
   }
 
   /**
-   * Queues an entry; throws for a time before now or not a safe integer. What it carries is the
-   * caller's: `node`, `x` and `y` have 32 bits, `what` 8.
+   * Queues an entry. Throws if `time` is in the past or not a safe integer. The payload is opaque:
+   * `node`, `x` and `y` hold 32 bits, and `tag` holds 8.
    */
   schedule(
     time: number,
@@ -100,7 +100,7 @@ export class Scheduler {
     ref: unknown,
   ): Handle {
     if (!(time >= this.now) || !Number.isSafeInteger(time)) {
-      throw new RangeError(`cannot schedule at ${time}: the clock stands at ${this.now}`);
+      throw new RangeError(`cannot schedule at tick ${time}: the current tick is ${this.now}`);
     }
     const entry = this.newEntry();
     const { words, doubles } = this;
@@ -120,7 +120,7 @@ export class Scheduler {
     return generation * CAPACITY_MAX + entry;
   }
 
-  // What an entry carries, from `take` until the next call of `schedule`.
+  // Payload accessors, valid from `take` until the next call of `schedule`.
 
   what(entry: number): number {
     return this.words[entry * RECORD_WORDS + WHAT]!;
@@ -150,14 +150,14 @@ export class Scheduler {
     return this.refs[entry];
   }
 
-  /** Gives the reference of an entry that came out, and forgets it. */
+  /** Returns a dequeued entry's reference, and clears it for garbage collection. */
   takeRef(entry: number): unknown {
     const ref = this.refs[entry];
     this.refs[entry] = undefined;
     return ref;
   }
 
-  /** The name that an entry had while it was queued, for one that `take` has just given. */
+  /** The handle that the entry just returned by `take` had while it was queued. */
   handleOfTaken(entry: number): Handle {
     return ((this.generation(entry) - 1) & GENERATION_MAX) * CAPACITY_MAX + entry;
   }
@@ -169,21 +169,21 @@ export class Scheduler {
     return isQueued(generation) && handle === generation * CAPACITY_MAX + entry;
   }
 
-  /** Takes an entry out; false if it came out already. */
+  /** Returns false if the entry is no longer queued. */
   cancel(handle: Handle): boolean {
     if (!this.has(handle)) return false;
     const entry = entryOf(handle);
     this.endGeneration(entry);
     this.refs[entry] = undefined;
-    // Its place is free when its list comes to it.
+    // The entry is freed lazily, when its list reaches it.
     this.cancelled++;
     if (this.cancelled > SWEEP_FROM && this.cancelled > this.pending) this.sweep();
     return true;
   }
 
   /**
-   * Moves the clock to the next entry at or before `limit` and takes it out; what it carries may be
-   * read until the next call of `schedule`. Returns -1, the clock at `limit`, when there is none.
+   * Dequeues the next entry due at or before `limit`, and advances the clock to it. If there is
+   * none, advances the clock to `limit` and returns -1.
    */
   take(limit: number): number {
     const { lists, nearLists } = this;
@@ -208,24 +208,27 @@ export class Scheduler {
     }
   }
 
-  /** Lists what comes next in this tick and lane, as far as there is room; returns how many. */
+  /** Fills `entries` with the next entries of the current tick and lane, and returns the count. */
   comingUp(entries: Int32Array): number {
     return this.firstList === this.nearLists ? 0 : this.lists.peek(this.firstList, entries);
   }
 
-  /** Every entry that is queued, in no order; for looking at what they carry. */
+  /** All queued entries, in no particular order. */
   *queued(): Generator<number> {
     for (let entry = 0; entry < this.untouched; entry++) {
       if (isQueued(this.generation(entry))) yield entry;
     }
   }
 
-  /** Moves the clock towards the next entry, where none is near; false if that lies beyond the limit. */
+  /**
+   * With no near entries left, advances the clock toward the next entry. Returns false if that is
+   * past the limit.
+   */
   private moveClock(limit: number): boolean {
     if (limit <= this.now) return false;
     const low = this.now - this.windowStart;
     for (let level = 0; level < LEVELS; level++) {
-      const passed = low >>> (8 * level); // slots of this level, in the whole window
+      const passed = low >>> (8 * level); // index of the clock's slot at this level, within the window
       const first = this.nearLists + level * SLOTS;
       const slot = this.lists.firstFilled(first + (passed & 255) + 1, first + SLOTS) - first;
       if (slot === SLOTS) continue;
@@ -241,7 +244,10 @@ export class Scheduler {
     return true;
   }
 
-  /** Nothing is due up to the limit; true if the limit's window must be searched first. */
+  /**
+   * Advances the clock toward the limit when nothing is due. Returns true if it entered a new
+   * window.
+   */
   private stopAt(limit: number): boolean {
     if (limit >= this.windowStart + WINDOW) {
       this.enterWindow(limit - (limit % WINDOW));
@@ -251,7 +257,10 @@ export class Scheduler {
     return false;
   }
 
-  /** Entries of the new window leave the heap at once, so that later ones queue behind them. */
+  /**
+   * Moves the new window's entries out of the heap at once, so that later insertions queue behind
+   * them.
+   */
   private enterWindow(start: number): void {
     this.windowStart = start;
     this.now = start;
@@ -262,7 +271,7 @@ export class Scheduler {
     }
   }
 
-  /** Places every entry of a list anew, in order; each moves at least one level down. */
+  /** Reinserts a slot's entries in order. Each moves down at least one level. */
   private empty(list: number): void {
     const { lists } = this;
     for (let entry = lists.shift(list); entry !== NONE; entry = lists.shift(list)) {
@@ -275,7 +284,7 @@ export class Scheduler {
     else this.placeInWindow(time - this.windowStart, entry);
   }
 
-  /** @param low the entry's time, from the window's start */
+  /** @param low the entry's time relative to the window start */
   private placeInWindow(low: number, entry: number): void {
     const list = this.listFor(low, entry);
     if (list < this.firstList) this.firstList = list;
@@ -297,7 +306,7 @@ export class Scheduler {
     return this.words[entry * RECORD_WORDS + GENERATION]!;
   }
 
-  /** From here on the entry is not queued, and its handle names nothing. */
+  /** Marks the entry as dequeued, which invalidates its handle. */
   private endGeneration(entry: number): void {
     const word = entry * RECORD_WORDS + GENERATION;
     this.words[word] = (this.words[word]! + 1) & GENERATION_MAX;
@@ -310,7 +319,7 @@ export class Scheduler {
     return this.untouched++;
   }
 
-  /** For an entry that its list no longer holds. */
+  /** The entry must already have been removed from its list. */
   private freeIfCancelled(entry: number): boolean {
     if (isQueued(this.generation(entry))) return false;
     this.free[this.freed++] = entry;
@@ -318,7 +327,7 @@ export class Scheduler {
     return true;
   }
 
-  /** Frees whatever was cancelled, so that it never takes more room than what is queued. */
+  /** Frees all cancelled entries, which bounds their memory by that of the queued ones. */
   private sweep(): void {
     const { lists } = this;
     const end = this.nearLists + LEVELS * SLOTS;
@@ -350,8 +359,8 @@ export class Scheduler {
 }
 
 /**
- * The number as a whole one of 32 bits, if it is one: what is read from an array of doubles would else stay a double
- * wherever it is kept, in objects of its own.
+ * Converts to a 32-bit integer where possible. Otherwise V8 would keep a value read from a
+ * Float64Array as a heap-allocated double.
  */
 function asSmall(value: number): number {
   const small = value | 0;
@@ -362,17 +371,17 @@ function entryOf(handle: Handle): number {
   return handle & (CAPACITY_MAX - 1);
 }
 
-/** An entry's generation rises when it is queued and when it comes out: odd while it is queued. */
+/** The generation increases on both enqueue and dequeue, so it is odd while the entry is queued. */
 function isQueued(generation: number): boolean {
   return (generation & 1) === 1;
 }
 
-/** A binary heap by (time, order of arrival), for the few entries beyond the wheel's window. */
+/** A binary heap ordered by time and insertion order, for entries beyond the wheel's window. */
 class OverflowHeap {
   private readonly items: { time: number; sequence: number; entry: number }[] = [];
   private sequence = 0;
 
-  /** Infinity where the heap is empty. */
+  /** Infinity if the heap is empty. */
   firstTime(): number {
     return this.items[0]?.time ?? Infinity;
   }
@@ -392,7 +401,6 @@ class OverflowHeap {
     return entry;
   }
 
-  /** Takes out what `keep` is false for. */
   keepOnly(keep: (entry: number) => boolean): void {
     const items = this.items.filter(({ entry }) => keep(entry));
     this.items.length = 0;

@@ -1,31 +1,30 @@
 /**
- * Numbers the messages of one link within one tick, 0, 1, 2, ...: with link and tick, the key of
- * every decision about a message. Sends are listed, and counted only when somebody asks for a
- * number, so that a run without draws pays for a list alone. Each tick begins anew: nothing stands
- * behind the draws.
+ * Assigns sequence numbers to the messages of one link within one tick. The number is part of the
+ * key for every random decision about a message. Sends are only appended to a list, and counted on
+ * demand, so runs without random decisions pay very little.
  */
 
 import { LINK_SPAN } from './links';
 
 const SLOTS = 4096;
-/** So few messages of a tick are gone through for each number. */
+/** Up to this many messages in a tick, a linear scan is faster than the hash table. */
 const FEW = 8;
 
 export class SendOrder {
   private time = -1;
-  /** The links of this tick's messages, in order of sending; beyond `listed` they are older. */
+  /** The link of each message sent in this tick. Elements from `listed` on are stale. */
   private readonly list: number[] = [];
   private listed = 0;
-  /** So many of the list have been counted; `last` is the number of the last of them. */
+  /** Number of list elements already counted, and the sequence number of the last one. */
   private counted = 0;
   private last = 0;
-  /** The slots that are in use: the first `used`. */
+  /** The first `used` elements are the occupied hash slots. */
   private readonly slots: number[] = [];
   private used = 0;
   private links = new Float64Array(SLOTS);
   private counts = new Int32Array(SLOTS);
 
-  /** Lists a message from one node to another, both 1 or more. Time never goes back. */
+  /** Addresses must be at least 1, and `time` must not decrease. */
   add(from: number, to: number, time: number): void {
     if (time !== this.time) {
       this.time = time;
@@ -35,7 +34,7 @@ export class SendOrder {
     this.list[this.listed++] = from * LINK_SPAN + to;
   }
 
-  /** The number of the message that was added last. */
+  /** The sequence number of the message added last. */
   ofLast(): number {
     if (this.listed <= FEW) return this.ofLastOfFew();
     if (this.counted === 0) {
@@ -57,7 +56,7 @@ export class SendOrder {
     return number;
   }
 
-  /** Open addressing; a slot is free where its count is 0. */
+  /** Open addressing. A slot with a count of 0 is free. */
   private find(link: number): number {
     const mask = this.links.length - 1;
     const from = Math.floor(link / LINK_SPAN);

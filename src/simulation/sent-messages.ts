@@ -1,6 +1,6 @@
 /**
- * Where messages are checked: what they were when they were sent, for none may change after that.
- * They cannot be frozen, because typed arrays cannot.
+ * Detects messages that are mutated after being sent, by comparing digests. Freezing them is not an
+ * option, because typed arrays cannot be frozen.
  */
 
 import { Digest } from '../node/fields';
@@ -12,24 +12,24 @@ export class SentMessages {
     { readonly low: number; readonly high: number }
   >();
   private readonly digest = new Digest();
-  /** What the node at work was given, or has sent. */
+  /** Messages that the running handler has received or sent. */
   private held: Message[] = [];
 
   constructor(private readonly messages: Catalogue) {}
 
-  /** A message is being sent, for the first time or again. */
+  /** Records a send. The digest from the first send is the reference. */
   note(message: Message, low: number, high: number): void {
     if (!this.digests.has(message)) this.digests.set(message, { low, high });
     this.held.push(message);
   }
 
-  /** A message is given to a node; throws if it is not what it was. */
+  /** Records a delivery. Throws if the message has changed. */
   give(message: Message): void {
     this.requireUnchanged(message);
     this.held.push(message);
   }
 
-  /** The node at work is done; throws if it changed a message. */
+  /** Call when a handler returns. Throws if it changed a message. */
   release(): void {
     const { held } = this;
     if (held.length === 0) return;

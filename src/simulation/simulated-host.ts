@@ -1,7 +1,7 @@
 /**
- * What a simulated node sees: `node/host.ts` on the virtual clock, the emulated network and a
- * simulated disk. One host a node; each boot runs a new program on it, and whatever an earlier
- * boot was waiting for is fenced off.
+ * Implements `Host` on the virtual clock, the emulated network and a simulated disk. Each node has
+ * one host. Every boot runs a new program on it, and pending events of earlier boots are fenced
+ * off.
  */
 
 import type { Address } from '../node/address';
@@ -26,7 +26,7 @@ import type { ParcelMaker } from './parcel-maker';
 import { type RandomRoot, Stream } from './random';
 import type { Scheduler } from './scheduler';
 
-/** A tick's lanes, first to last. */
+/** The phases of a tick, in execution order. */
 export const LANES = [
   'deliveries',
   'disk',
@@ -44,19 +44,19 @@ export const LANE = {
   application: 5,
 } as const;
 
-/** What a queued entry is. */
+/** Tags of scheduler entries. */
 export const ENTRY = { delivery: 1, timer: 2, disk: 3, action: 4 } as const;
 
-/** A kind of node: how to make its program, and what it says and records. */
+/** Describes a node program: its factory, messages and events. */
 export interface ProgramEntry {
   readonly messages: Catalogue;
   readonly events: Catalogue;
   create(host: Host): Program;
-  /** How many bytes a message counts as, where that is not the length of its encoding. */
+  /** The size to report for a message, if it differs from the encoded size. */
   readonly bytesOf?: ((message: Message) => number | undefined) | undefined;
 }
 
-/** What all hosts of a simulation share. */
+/** State shared by all hosts of a simulation. */
 export interface World {
   readonly scheduler: Scheduler;
   readonly net: EmulNet;
@@ -67,21 +67,20 @@ export interface World {
   readonly parcels: ParcelMaker;
   readonly eventDigest: Digest;
   readonly maxMessageBytes: number;
-  /** By slot: the boot, 0 for a node that was never up. */
+  /** Boot number by slot; 0 if the node has never started. */
   readonly boots: Int32Array;
   /** By slot: the running program, undefined while the node is down. */
   readonly programs: (Program | undefined)[];
-  /** The nodes that are paused. */
   readonly paused: Set<Address>;
-  /** Where a node or a client stands in lists: nodes by their address, clients after them. */
+  /** An address's index in per-host arrays. Nodes use their address, and clients follow. */
   slotOf(address: Address): number;
   /** The rank of a node within a lane. */
   rankOf(node: Address): number;
 }
 
 /**
- * There may be a million of them, so each is one object: its own stream of chance as well, and what
- * not every node needs is made when it is needed.
+ * A run may have a million hosts, so each is a single object that doubles as its random stream.
+ * Optional state is created on demand.
  */
 export class SimulatedHost extends Stream implements Host {
   private machineIfAny: Machine | undefined;
@@ -125,7 +124,7 @@ export class SimulatedHost extends Stream implements Host {
     return this.machine.disk;
   }
 
-  /** What waits for the node to resume; undefined while it is not paused. */
+  /** Entries waiting for the node to resume; undefined unless it is paused. */
   get deferred(): Deferred[] | undefined {
     return this.machineIfAny?.deferred;
   }
@@ -181,7 +180,6 @@ export class SimulatedHost extends Stream implements Host {
     throw new Aborted();
   }
 
-  /** Pauses the node. */
   pause(): void {
     const { machine } = this;
     this.world.paused.add(this.self);
@@ -193,7 +191,7 @@ export class SimulatedHost extends Stream implements Host {
     }
   }
 
-  /** Goes on: queues what waited, for now, each in its lane, in the order in which it came due. */
+  /** Reschedules the deferred entries for the current tick, in their lanes and original order. */
   resume(): void {
     const { scheduler } = this.world;
     const { machine } = this;
@@ -220,7 +218,7 @@ export class SimulatedHost extends Stream implements Host {
     log.emit(kind.number, this.self, 0, 0, 0, event, low, high);
   }
 
-  /** Begins the next boot: from here on nothing that an earlier one awaited arrives. */
+  /** Starts the next boot. Events addressed to earlier boots are no longer delivered. */
   startProgram(): Program {
     this.world.boots[this.slot]!++;
     this.machineIfAny?.reboot();
@@ -229,7 +227,7 @@ export class SimulatedHost extends Stream implements Host {
     return program;
   }
 
-  /** Takes the node down; returns what waited for it to go on. */
+  /** Stops the node, and returns any entries deferred by a pause. */
   stopProgram(): readonly Deferred[] {
     const { deferred = [] } = this;
     this.world.programs[this.slot] = undefined;
@@ -238,9 +236,8 @@ export class SimulatedHost extends Stream implements Host {
     return deferred;
   }
 
-  /** Carries out a disk operation that is due. */
   completeDisk(operation: StorageOperation): DiskResult {
-    // The bridge between the rooms: what a program wrote comes back as it was written.
+    // The simulated disk treats values as opaque, and returns them as the program wrote them.
     return this.machine.storage.perform(operation) as DiskResult;
   }
 

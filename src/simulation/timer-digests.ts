@@ -1,14 +1,14 @@
-/** The digests of timers that fire: their names, which are few, are digested once each. */
+/** Computes the digests of timer events, caching the digest of each timer name. */
 
 import { Digest } from '../node/fields';
 
 export class TimerDigests {
   private readonly ofNames = new Map<string, Digest>();
-  /** The name that was asked for last: mostly it is again. */
+  /** The most recent name, which usually repeats. */
   private latest: { readonly name: string; readonly digest: Digest } | undefined;
   private readonly digest = new Digest();
 
-  /** Of a timer's name and number; to be read before the next call. */
+  /** The result is valid until the next call. */
   of(name: string, data: number): Digest {
     const { digest } = this;
     if (this.latest?.name !== name) this.latest = { name, digest: this.ofName(name) };

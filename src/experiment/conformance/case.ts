@@ -1,40 +1,40 @@
-/** One case of the conformance suite: what happens to a cluster, whatever its protocol. */
+/** A conformance case: a fault schedule that applies to any membership protocol. */
 
 import type { NodeWord } from '../../scenario/value-words';
 import type { StepWords } from '../../scenario/timed-words';
 import type { NetworkWords } from '../../scenario/words';
 
-/** A protocol's own measure of time, in milliseconds, by which the cases are timed. */
+/** Durations in milliseconds, derived from the protocol's declared guarantees. */
 export interface Pace {
-  /** Every member has noticed by then that one failed. */
+  /** Time within which every member detects a failure. */
   readonly notice: number;
-  /** Whatever happened, views agree again by then. */
+  /** Time within which views converge after any fault. */
   readonly settle: number;
-  /** Too short for anybody to be removed. */
+  /** An outage too short to cause a removal. */
   readonly blink: number;
 }
 
 export interface Case {
   readonly name: string;
-  /** What it shows that a protocol can stand. */
+  /** The behavior under test, shown to the user. */
   readonly what: string;
-  /** Five unless given. */
+  /** Five by default. */
   readonly nodes?: number;
   readonly introducers?: readonly NodeWord[];
   readonly later?: readonly NodeWord[];
   readonly network?: NetworkWords;
   readonly faults: (pace: Pace) => readonly StepWords[];
-  /** When, in milliseconds, the last thing goes wrong or right. */
+  /** Time of the last fault or recovery, in milliseconds. */
   readonly last: (pace: Pace) => number;
-  /** Whether anybody may be removed who is up: nobody, somebody has to be, or as it comes. */
+  /** Whether removals of live nodes are forbidden, required or allowed. */
   readonly removals: 'none' | 'some' | 'any';
-  /** What a protocol has to promise for nobody to be removed, which not every one does. */
+  /** `removals: 'none'` applies only to protocols that declare this optional guarantee. */
   readonly promise?: 'patience' | 'loss';
-  /** Nobody suspects this node. */
+  /** A node that must never be suspected. */
   readonly unsuspected?: number;
 }
 
-/** A time as scenario files have it. */
+/** Formats a duration for a scenario file. */
 export function ms(milliseconds: number): `${number}ms` {
   return `${Math.ceil(milliseconds)}ms`;
 }

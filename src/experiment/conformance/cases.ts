@@ -1,11 +1,11 @@
-/** The cases of the conformance suite, all of which every membership protocol has to stand. */
+/** The conformance cases that every membership protocol must pass. */
 
 import { type Case, ms } from './case';
 
 const OTHERS = ['n1', 'n2', 'n4', 'n5'] as const;
 const NEWCOMERS = ['n4', 'n5', 'n6', 'n7', 'n8'] as const;
 
-/** Groups have formed after `notice`; most cases begin then. */
+/** The cluster has formed after `notice`, so most cases start their faults then. */
 export const CASES: readonly Case[] = [
   {
     name: 'join',
@@ -21,7 +21,7 @@ export const CASES: readonly Case[] = [
   },
   {
     name: 'introducers',
-    what: 'any of several introducers will do',
+    what: 'a node joins through any live introducer',
     removals: 'none',
     nodes: 6,
     introducers: ['n1', 'n2', 'n3'],
@@ -89,7 +89,7 @@ export const CASES: readonly Case[] = [
     what: 'newcomers do not keep a crashed node in the views',
     removals: 'none',
     nodes: 8,
-    // Each asks all that are up, the latest newcomers among them.
+    // Each new node contacts all live introducers, including earlier new nodes.
     introducers: ['n1', 'n4', 'n5', 'n6', 'n7', 'n8'],
     later: NEWCOMERS,
     faults: ({ notice }) => [
@@ -149,7 +149,7 @@ export const CASES: readonly Case[] = [
   {
     name: 'pause-short',
     what: 'a short pause removes nobody',
-    removals: 'none',
+    what: 'a short pause causes no removal',
     promise: 'patience',
     faults: ({ notice, blink }) => [{ at: ms(notice), pause: { nodes: 'n3', for: ms(blink) } }],
     last: ({ notice, blink }) => notice + blink,
@@ -163,7 +163,7 @@ export const CASES: readonly Case[] = [
   },
   {
     name: 'partition-short',
-    what: 'a short partition removes nobody',
+    what: 'a short partition causes no removal',
     removals: 'none',
     promise: 'patience',
     faults: ({ notice, blink }) => [
@@ -200,7 +200,7 @@ export const CASES: readonly Case[] = [
   },
   {
     name: 'one-way',
-    what: 'a node hears everyone, but is not heard for long',
+    what: 'a long one-way partition heals',
     removals: 'any',
     faults: ({ notice }) => [
       {
@@ -224,20 +224,20 @@ export const CASES: readonly Case[] = [
   },
   {
     name: 'loss',
-    what: '10 % of all messages are lost',
+    what: '10% of messages are lost',
     removals: 'none',
     promise: 'loss',
     network: { loss: '10%' },
     faults: ({ notice }) => [
       { at: ms(notice), crash: 'n5' },
-      // The loss ends, so that everybody can be of one mind.
+      // End the loss so that views can converge.
       { at: ms(3 * notice), link: { loss: '0%' } },
     ],
     last: ({ notice }) => 3 * notice,
   },
   {
     name: 'chaos',
-    what: '30 % lost, 20 % duplicated, 20 % reordered, then quiet',
+    what: 'views converge after loss, duplication and reordering',
     removals: 'any',
     faults: ({ notice }) => [
       {

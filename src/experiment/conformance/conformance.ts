@@ -1,4 +1,4 @@
-/** Runs the cases of the conformance suite with a protocol. */
+/** Builds and checks the conformance cases for a protocol. */
 
 import type { RunRecord } from '../../history/run';
 import { Expectations } from '../../analysis/checks/expectations';
@@ -14,24 +14,20 @@ import { type Case, ms, type Pace } from './case';
 import { NewerIncarnations, presentLives, Unsuspected } from './life-checks';
 
 const NODES = 5;
-/** The share of messages that is lost in the case of that name. */
+/** The message loss rate of the `loss` case. */
 const LOSS = 0.1;
-/** Of the time to notice a failure: shorter than anybody takes to remove somebody. */
+/** Divides the detection time to get an outage that no protocol treats as a failure. */
 const BLINKS_TO_NOTICE = 30;
-/** After all has to have settled. */
+/** Extra run time after the convergence deadline. */
 const MARGIN_MS = 1000;
 
-/** What came of a case with a seed. */
 export interface CaseResult {
   readonly result: 'pass' | 'fail' | 'unknown';
-  /** What did not hold. */
+  /** The checks that did not pass. */
   readonly unmet: readonly Verdict[];
 }
 
-/**
- * The scenario of a case, made as if from a file.
- * @param protocol the name of one of the protocols
- */
+/** @param protocol the name of a protocol in `protocols` */
 export function scenarioOfCase(
   conformanceCase: Case,
   protocol: string,
@@ -55,7 +51,7 @@ export function scenarioOfCase(
   return { ...scenario, ...expected(conformanceCase, promised, scenario) };
 }
 
-/** Which of the promises that a protocol need not make it makes. */
+/** The optional guarantees that a protocol declares. */
 type Promised = Readonly<Record<NonNullable<Case['promise']>, boolean>>;
 
 function paceOf(scenario: Scenario): { readonly promised: Promised; readonly pace: Pace } {
@@ -78,7 +74,7 @@ function expected(
   promised: Promised,
   { faults }: Scenario,
 ): Pick<Scenario, 'expect' | 'expectFailure'> {
-  // Where nobody goes there is nobody to remove.
+  // `failedRemoved` would be undecided if no node crashed or left.
   const isLeft = faults.some((step) => 'crash' in step || 'leave' in step);
   const removed: readonly Expectation[] = isLeft ? [{ check: 'failedRemoved' }] : [];
   const always: readonly Expectation[] = [{ check: 'viewsAgree' }, ...removed];
@@ -90,7 +86,7 @@ function expected(
   };
 }
 
-/** Looks on at a case's run, and says what came of it. */
+/** Observes the run of a case and evaluates its checks. */
 export class CaseJudge {
   readonly sinks: readonly EventSink[];
   private readonly expectations: Expectations;

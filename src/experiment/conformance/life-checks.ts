@@ -1,4 +1,4 @@
-/** What holds of every protocol's events besides what the checks of scenarios say. */
+/** Membership checks that only the conformance suite uses. */
 
 import { against, pass, type Verdict } from '../../history/verdict';
 import type { Views } from '../../analysis/checks/views';
@@ -10,7 +10,7 @@ interface MemberData {
   readonly incarnation: number;
 }
 
-/** Nobody takes a member in again but under a newer incarnation than the last it knew. */
+/** A node may re-add a member only with a higher incarnation than it last knew. */
 export class NewerIncarnations implements EventSink {
   readonly kinds = ['started', 'joined', 'returned'];
   /** By observer and member. */
@@ -28,7 +28,7 @@ export class NewerIncarnations implements EventSink {
     const before = known.get(member);
     known.set(member, incarnation);
     if (before === undefined || incarnation > before) return;
-    const what = `${nodeName(member)} again at incarnation ${incarnation}, though it had known ${before}`;
+    const what = `${nodeName(member)} again at incarnation ${incarnation}, although it had already seen incarnation ${before}`;
     this.problems.push(`${nodeName(node)} added ${what}`);
     this.evidence.push(id);
   }
@@ -41,7 +41,7 @@ export class NewerIncarnations implements EventSink {
   }
 }
 
-/** A node that is not to be suspected by anybody. */
+/** Checks that a given node is never suspected. */
 export class Unsuspected implements EventSink {
   readonly kinds = ['suspected'];
   private readonly evidence: number[] = [];
@@ -55,13 +55,13 @@ export class Unsuspected implements EventSink {
   verdict(): Verdict {
     const who = nodeName(this.subject);
     const count = this.evidence.length;
-    if (count === 0) return pass('unsuspected', `nobody suspected ${who}`);
+    if (count === 0) return pass('unsuspected', `no node suspected ${who}`);
     const often = count === 1 ? 'once' : `${count} times`;
     return against('unsuspected', 'fail', [`${who} was suspected ${often}`], this.evidence);
   }
 }
 
-/** In the end all know of all that they were restarted: their present lives, not earlier ones. */
+/** Checks that every live node ends up knowing the current boot of each restarted member. */
 export function presentLives(views: Views): Verdict {
   const problems: string[] = [];
   const evidence: number[] = [];
@@ -71,10 +71,10 @@ export function presentLives(views: Views): Verdict {
       const life = views.lives.get(member);
       if (life === undefined || life.failedAt !== undefined) continue;
       if (since >= life.startedAt || startedAt >= life.startedAt) continue;
-      problems.push(`${nodeName(observer)} never heard that ${nodeName(member)} was restarted`);
+      problems.push(`${nodeName(observer)} never learned that ${nodeName(member)} restarted`);
       evidence.push(life.changedBy);
     }
   }
   if (problems.length > 0) return against('presentLives', 'fail', problems, evidence);
-  return pass('presentLives', 'every node knows of every restart');
+  return pass('presentLives', 'every node learned of every restart');
 }

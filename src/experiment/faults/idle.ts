@@ -1,8 +1,8 @@
-/** Why a step of the plan did nothing. */
+/** Determines why a plan step had no effect. */
 
 import type { Action, Target } from '../../scenario/fault-plan';
 
-/** Why a step did nothing in a run, in words. */
+/** The reason why a step had no effect. */
 export type IdleReason =
   | 'it never came to it'
   | 'no node to act on'
@@ -12,15 +12,15 @@ export type IdleReason =
   | 'nothing was due meanwhile'
   | 'no disk operation followed';
 
-/** A step of the plan that did nothing in a run. */
+/** A plan step that had no effect in a run. */
 export interface IdleStep {
   readonly id: string;
   readonly why: IdleReason;
 }
 
 /**
- * Why an action did nothing; undefined where it did something.
- * @param action with the nodes that it came to; undefined where there was nothing to heal
+ * Returns undefined if the action had an effect.
+ * @param action the resolved action; undefined for a heal with nothing to heal
  */
 export function whyIdle(action: Action | undefined): IdleReason | undefined {
   if (action === undefined) return 'nothing to heal';
@@ -30,8 +30,8 @@ export function whyIdle(action: Action | undefined): IdleReason | undefined {
 }
 
 /**
- * Why an action that changed something for a while does nothing unless something meets it; undefined for
- * one whose effect is there at once.
+ * The reason to report if nothing encounters a temporary change. Undefined for an action with an
+ * immediate effect.
  */
 export function whyUnmet(action: Action): IdleReason | undefined {
   if ('partition' in action || 'link' in action) return 'no message was sent over its links';
@@ -48,7 +48,7 @@ function isOfNodes(action: Action): boolean {
   return !Object.values(action).some(isNobody);
 }
 
-/** True for a target that came to no node. */
+/** Whether the field is a target that resolved to no nodes. */
 function isNobody(field: unknown): boolean {
   const { nodes } = Object(field) as Partial<Extract<Target, { readonly nodes: unknown }>>;
   return nodes?.length === 0;

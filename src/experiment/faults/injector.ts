@@ -1,4 +1,4 @@
-/** Applies a fault plan to a simulation, and keeps what each step came to. */
+/** Applies a fault plan to a simulation, and records how each step was resolved. */
 
 import { type Address, nodeName } from '../../node/address';
 import { NewestRing, type RingPlan } from '../../node/ring/newest-ring';
@@ -29,7 +29,6 @@ import {
 } from '../../scenario/fault-plan';
 import { nodesOf } from './targets';
 
-/** What the injector must know of the cluster. */
 export interface Cluster {
   readonly nodes: number;
   readonly introducers: readonly Address[];
@@ -40,29 +39,29 @@ export interface Cluster {
 
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
 
-/** An action of one kind: `Of<'crash'>`. */
+/** The action type with a given key, such as `ActionOf<'crash'>`. */
 type Of<K extends string> = Extract<Action, Readonly<Record<K, unknown>>>;
 
-/** A step at the tick in which it happens. */
+/** One execution of a step. */
 interface Occurrence {
-  /** The step's own name or, where it happens often, `name #2`. */
+  /** The step id, or `id #2` for a repeating step. */
   readonly id: string;
   readonly at: number;
-  /** As it stands in the plan. */
+  /** The step as written in the plan. */
   readonly step: FaultStep;
-  /** With what was drawn for this time. */
+  /** The step with values picked from its ranges. */
   readonly drawn: FaultStep;
 }
 
-/** What a step has changed for a while, and whether anything has met that by now. */
+/** A temporary change, and whether any message, timer or disk operation has encountered it. */
 interface Change {
   readonly step: FaultStep;
   readonly hasMet: () => boolean;
 }
 
-/** How a node comes back whose disk has failed. */
+/** How a node restarts after a disk failure stops it. */
 interface Restarts {
-  /** Of the step that has the disk fail. */
+  /** Id of the step that made the disk fail. */
   readonly id: string;
   readonly restartAfter: number | undefined;
   count: number;
@@ -74,15 +73,14 @@ export class FaultInjector {
   private readonly coordinators = new Map<string, Address>();
   private readonly changes = new LinkChanges();
   private readonly pauses = new Pauses();
-  /** By node, what follows when its disk fails. */
   private readonly restarts = new Map<Address, Restarts>();
   private readonly ring: NewestRing;
-  /** The steps of the plan that did nothing so far. */
+  /** Plan steps that have had no effect so far. */
   private readonly idle = new Map<FaultStep, IdleReason>();
-  /** Changes that nothing had met when they were last looked at, by pause, link rule or disk. */
+  /** Changes that nothing had encountered at the last poll, by pause, link rule or disk. */
   private readonly unmet = new Map<string, Change>();
 
-  /** Queues every step; each draws from a stream named for it, so that none disturbs another. */
+  /** Schedules the plan. Each step has its own random stream, so steps do not affect each other. */
   constructor(
     private readonly simulation: Kernel,
     private readonly cluster: Cluster,
@@ -106,13 +104,13 @@ export class FaultInjector {
     for (const step of plan) this.add(step);
   }
 
-  /** Queues one more step of the plan, for now or later. */
+  /** Schedules another step, for the current tick or later. */
   add(step: FaultStep): void {
     this.idle.set(step, 'it never came to it');
     this.queue(step);
   }
 
-  /** The steps of the plan that did nothing so far; of what they brought nothing is said. */
+  /** Plan steps that have had no effect so far. Derived steps, such as heals, are not reported. */
   idleSteps(): IdleStep[] {
     for (const id of [...this.unmet.keys()]) this.lookAt(id);
     const steps = [...this.idle].filter(([step]) => !this.isMessageLost(step));
@@ -137,7 +135,7 @@ export class FaultInjector {
     } else this.simulation.subscribe(this.trigger(step));
   }
 
-  /** Waits for the events of a step that an event sets off. */
+  /** Returns the sink that fires an event-triggered step. */
   private trigger(step: Extract<FaultStep, { readonly when: unknown }>): EventSink {
     const { id, when, times } = step;
     let seen = 0;
@@ -150,7 +148,7 @@ export class FaultInjector {
     return { kinds: [when.kind], on };
   }
 
-  /** What the step says this time. */
+  /** Picks a value from each of the step's ranges. */
   private drawn<S extends FaultStep>(step: S): S {
     const { id, ranges } = step;
     return ranges === undefined ? step : withNumbers(step, ranges, (range) => this.draw(id, range));
@@ -164,7 +162,7 @@ export class FaultInjector {
 
   private schedule(occurrence: Occurrence): void {
     const { at, step } = occurrence;
-    // Messages of that very tick are sent before its faults come.
+    // Register the loss now, because a tick's messages are sent before its faults run.
     if ('lose' in step) this.simulation.net.lose(step.lose.from, step.lose.to, at, step.lose.order);
     this.simulation.at(at, 'faults', () => {
       this.apply(occurrence);
@@ -182,14 +180,14 @@ export class FaultInjector {
     this.resolved.push({ id, at, ...action, ...told, rule: actionOf(drawn) });
   }
 
-  /** A step that did something once is not idle, whatever its other occurrences come to. */
+  /** A step is no longer idle once any occurrence has had an effect. */
   private account(step: FaultStep, action: Action | undefined): void {
     const why = 'lose' in step ? 'no such message' : (whyIdle(action) ?? whyUnmet(action!));
     if (why === undefined) this.idle.delete(step);
     else if (this.idle.has(step)) this.idle.set(step, why);
   }
 
-  /** Notes a change that does something once it is met. */
+  /** Watches a change that has an effect only if something encounters it. */
   private noteChange(id: string, { step }: Occurrence, hasMet: () => boolean): void {
     if (this.idle.has(step)) this.unmet.set(id, { step, hasMet });
   }
@@ -201,7 +199,7 @@ export class FaultInjector {
     this.unmet.delete(id);
   }
 
-  /** Does what a step says and returns what that came to. */
+  /** Executes a step, and returns its action with the targets resolved. */
   private carryOut(step: FaultStep, occurrence: Occurrence): Action | undefined {
     if (isIncident(step)) return this.incident(step, occurrence);
     if ('crash' in step) return this.crash(step, occurrence);
@@ -266,7 +264,7 @@ export class FaultInjector {
       this.queue({ id: `${id} restart`, at: at + restartAfter, start: { nodes }, ...wiped });
       return { crash: { nodes }, ...lost };
     }
-    // Whoever starts them finds an empty disk.
+    // A later start step finds an empty disk.
     if (wipe === true) for (const node of nodes) this.simulation.wipe(node);
     return { crash: { nodes }, ...wiped, ...lost };
   }
@@ -314,7 +312,7 @@ export class FaultInjector {
   private partition(step: Of<'partition'> & FaultStep, occurrence: Occurrence): Action {
     const { oneWay = false } = step;
     const taken = new Set<Address>();
-    // A node that two groups claim is in the first of them.
+    // A node that matches two groups belongs to the first.
     const groups = step.partition.map((target) => {
       const group = this.nodesOf(target, step.id).filter((node) => !taken.has(node));
       for (const node of group) taken.add(node);
@@ -405,7 +403,7 @@ export class FaultInjector {
       ...(rot === undefined ? {} : { rot }),
       ...(bytes === undefined ? {} : { bytes }),
     };
-    // Where a file has no such bytes, nothing turns over.
+    // No bit is flipped if the file does not contain the byte range.
     const turned = (node: Address) => this.simulation.rot(node, rot!, bytes ?? ALL_BYTES);
     const offsets = new Map(rot === undefined ? [] : named.map((node) => [node, turned(node)]));
     const others = [slowTicks, slowSyncTicks, fails, full];
@@ -434,7 +432,7 @@ export class FaultInjector {
     this.queue({ id, at: time + restarts.restartAfter, start: { nodes: [node] } });
   }
 
-  /** Tells an owner of the ring who is to come or to go; returns whom, if there is one. */
+  /** Sends a ring command to a live owner, and returns that owner if there is one. */
   private move(
     step: Of<'addOwner'> | Of<'removeOwner'> | Of<'forceRemove'>,
     command: RingCommand | ForceCommand,
@@ -479,7 +477,6 @@ export class FaultInjector {
   }
 }
 
-/** What the operator says by a step. */
 function commandOf(step: Of<'addOwner'> | Of<'removeOwner'>, member: Address): RingCommand {
   if ('removeOwner' in step) return { kind: 'removeOwner', member };
   const { replaces: replaced } = step;

@@ -1,12 +1,12 @@
-/** The changes of links that stand, by the names under which a step may heal them. */
+/** Active link rules, indexed by the names that a heal step can use. */
 
 import { healingNames } from '../../scenario/step-names';
 
 export class LinkChanges {
-  /** Of each name the link rules that it ends, by the id of the occurrence that made them. */
+  /** Heal name to occurrence id to link rules. */
   private readonly healedBy = new Map<string, Map<string, readonly string[]>>();
 
-  /** @param id of the occurrence: `cut`, or `cut #2`, which `cut` heals, too */
+  /** @param id the occurrence id, such as `cut #2`, which the name `cut` also heals */
   add(id: string, rules: readonly string[]): void {
     for (const name of healingNames(id)) {
       const changes = this.healedBy.get(name) ?? new Map<string, readonly string[]>();
@@ -14,7 +14,7 @@ export class LinkChanges {
     }
   }
 
-  /** Ends all changes of a name; returns their rules in the order in which they came. */
+  /** Ends all changes with this name, and returns their rules in the order they were added. */
   end(name: string): string[] {
     const ended = [...(this.healedBy.get(name) ?? [])];
     for (const [id] of ended) {

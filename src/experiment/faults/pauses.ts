@@ -1,20 +1,20 @@
-/** Which pauses hold which nodes. A node that several of them hold goes on when the last has ended. */
+/** Tracks overlapping pauses. A node resumes when its last pause ends. */
 
 import type { Address } from '../../node/address';
 
 const END = ' resume';
 
-/** The name of the step that ends a pause after its `for`. */
+/** The id of the step that ends a pause with a `for` duration. */
 export function endOf(pause: string): string {
   return `${pause}${END}`;
 }
 
 export class Pauses {
-  /** The pauses that hold a node, by name; none for a node that is not paused. */
+  /** The ids of the active pauses of each paused node. */
   private readonly holding = new Map<Address, Set<string>>();
   private readonly names = new Set<string>();
 
-  /** Begins a pause of these nodes; returns those that were not paused before. */
+  /** Returns the nodes that were not already paused. */
   begin(pause: string, nodes: readonly Address[]): Address[] {
     this.names.add(pause);
     const fresh = nodes.filter((node) => !this.holding.has(node));
@@ -24,24 +24,23 @@ export class Pauses {
     return fresh;
   }
 
-  /** The one pause that a step ends, by the step's name; undefined for a step that ends all. */
+  /** The pause that a resume step ends; undefined if the step ends all pauses. */
   endedBy(step: string): string | undefined {
     const pause = step.endsWith(END) ? step.slice(0, -END.length) : undefined;
     return pause !== undefined && this.names.has(pause) ? pause : undefined;
   }
 
-  /** The pauses that hold a node. */
   of(node: Address): Iterable<string> {
     return this.holding.get(node) ?? [];
   }
 
-  /** True where this pause holds the node; or any, where none is given. */
+  /** Whether the given pause, or any pause if undefined, applies to the node. */
   holds(node: Address, pause: string | undefined): boolean {
     const all = this.holding.get(node);
     return all !== undefined && (pause === undefined || all.has(pause));
   }
 
-  /** Ends this pause, or all, of nodes that it holds; returns those that go on. */
+  /** Ends the given pause, or all pauses if undefined. Returns the nodes that resume. */
   end(nodes: readonly Address[], pause: string | undefined): Address[] {
     return nodes.filter((node) => {
       const all = this.holding.get(node);
@@ -51,7 +50,7 @@ export class Pauses {
     });
   }
 
-  /** A node that went down is held by nothing. */
+  /** A crash ends all pauses of a node. */
   forget(node: Address): void {
     this.holding.delete(node);
   }

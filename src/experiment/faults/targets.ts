@@ -1,4 +1,4 @@
-/** Which nodes the target of a fault comes to. */
+/** Resolves the target of a fault to nodes. */
 
 import type { Address } from '../../node/address';
 import { positionOfNode, RING_SIZE } from '../../node/ring/course-hash';
@@ -6,22 +6,20 @@ import type { TokenRing } from '../../node/ring/token-ring';
 import type { Stream } from '../../simulation/random';
 import { REPLICA_RANKS, type Target } from '../../scenario/fault-plan';
 
-/** What a target may depend on. */
 export interface Circumstances {
-  /** How many nodes there are. */
+  /** Cluster size. */
   readonly nodes: number;
-  /** The nodes that are up, in rising order. */
+  /** Live nodes, in ascending order. */
   readonly up: readonly Address[];
   readonly introducers: readonly Address[];
-  /** Who owns what: of the nodes that are up or, on the operator's ring, whoever is. */
+  /** The ring of live nodes, or the operator's ring, which may include nodes that are down. */
   readonly ring: () => TokenRing;
-  /** Whoever took on the latest operation on a key. */
+  /** The coordinator of the latest operation on each key. */
   readonly coordinators: ReadonlyMap<string, Address>;
-  /** For what is drawn. */
   readonly stream: () => Stream;
 }
 
-/** The nodes that a target comes to, up or not, none twice; fewer than asked for where there are fewer. */
+/** Returns distinct nodes, which may be down, and may be fewer than the target requests. */
 export function nodesOf(target: Target, given: Circumstances): Address[] {
   const { up } = given;
   const replicasOf = (key: string) => {
@@ -54,12 +52,10 @@ function only(index: number): [number, number] {
   return [index, index + 1];
 }
 
-/** Slots from one to the other, clockwise. */
 function clockwise(from: number, to: number): number {
   return (to - from + RING_SIZE) % RING_SIZE;
 }
 
-/** So many of the nodes, in the order in which they are drawn. */
 function drawn(nodes: readonly Address[], count: number, { stream }: Circumstances): Address[] {
   const left = [...nodes];
   const draws = stream();

@@ -1,4 +1,4 @@
-/** What runs on the hosts of clients: who they ask, by the scenario's coordinator. */
+/** Creates the program of a client host, according to the scenario's coordinator role. */
 
 import { type Address, clientNumber } from '../../node/address';
 import { LoneCoordinator, type LoneCoordinatorOptions } from '../../node/client/lone-coordinator';
@@ -9,9 +9,9 @@ import { type ClientsOptions, COORDINATOR, type CoordinatorRole } from '../../sc
 export interface ClientSetting {
   readonly coordinator: CoordinatorRole;
   readonly lone: LoneCoordinatorOptions;
-  /** The nodes that clients are told of. */
+  /** The nodes that clients may contact. */
   readonly nodes: readonly Address[];
-  /** Undefined where all operations are a script's. */
+  /** Undefined if all operations are scripted. */
   readonly clients: ClientsOptions | undefined;
 }
 
@@ -26,7 +26,7 @@ export function clientProgram(host: Host, setting: ClientSetting): Program {
   const { timeoutTicks, retries, backoffTicks, stamp } = clients;
   return new StoreClient(host, {
     contacts: contacts[coordinator],
-    // Client c begins with node c, from the first again where there are fewer nodes.
+    // Client c starts with node c, wrapping around if there are fewer nodes.
     first: (clientNumber(host.self) - 1) % contacts[coordinator].length,
     timeoutTicks,
     retries,

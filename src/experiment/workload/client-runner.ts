@@ -1,8 +1,7 @@
 /**
- * What uses the clients of a run: it chooses what each asks for and when, and reads what it is told. Every choice
- * (operation, key, gap) is keyed by client and request, so that no choice depends on how an earlier operation went.
- * Whoever is the first to choose a key creates it instead; an update that fails, because its key is gone, is
- * followed by a create of that key.
+ * The workload generator. Each choice (operation, key, delay) is keyed by client and request
+ * number, so it does not depend on earlier outcomes. The first client to pick a key creates it, and
+ * an update that fails because its key is missing is followed by a create.
  */
 
 import { type Address, clientAddress, clientNumber } from '../../node/address';
@@ -18,11 +17,11 @@ import type { ClientsOptions } from '../../scenario/clients';
 const DRAWS = 0x1_0000_0000;
 
 class Client {
-  /** Keys that it is to create again, before anything else. */
+  /** Keys to recreate before any other operation. */
   readonly toCreate: string[] = [];
-  /** The number of its next request. */
+  /** The next request number. */
   request = 1;
-  /** Rises with each start: what was to be asked before it never is. */
+  /** Incremented at each start, which cancels requests scheduled by earlier boots. */
   life = 0;
 
   constructor(readonly number: number) {}
@@ -36,7 +35,7 @@ export class ClientRunner {
   private readonly clients: Client[] = [];
   private readonly draws: Readonly<Record<'operation' | 'key' | 'gap', KeyedDraw>>;
   private readonly keyShares: Float64Array;
-  /** Names of the keys that some client has chosen, by number: each is made once. */
+  /** Key names by index; undefined until a client first picks the key. */
   private readonly keyNames: (string | undefined)[];
 
   constructor(
@@ -74,7 +73,7 @@ export class ClientRunner {
     if (tick > this.options.lastTick) return;
     const { life } = client;
     this.simulation.at(tick, 'application', () => {
-      // Whatever uses a client goes down with it.
+      // The workload stops when its client crashes.
       if (client.life === life && this.simulation.isUp(client.address)) this.begin(client);
     });
   }
@@ -102,7 +101,7 @@ export class ClientRunner {
       request,
       operation,
       key,
-      // Every value is written once, so that a read tells which write it saw.
+      // Values are unique, so a read identifies the write that it saw.
       value: isWrite ? `v${client.number}.${request}` : '',
       options: operationOptions({ ttlTicks: isWrite ? ttlTicks : undefined }),
     };
@@ -117,7 +116,7 @@ export class ClientRunner {
     if (known !== undefined) return { operation: drawn, key: known };
     const key = `k${number + 1}`;
     this.keyNames[number] = key;
-    // A put needs no key to be there.
+    // A put does not require the key to exist.
     return { operation: drawn === 'put' ? 'put' : 'create', key };
   }
 
@@ -129,7 +128,7 @@ export class ClientRunner {
     return share < read + update + put ? 'put' : 'delete';
   }
 
-  /** The number of a key, from 0. */
+  /** Returns a zero-based key index. */
   private drawKey(client: Client, request: number): number {
     const share = drawOf(this.draws.key, client, request) / DRAWS;
     return firstAbove(this.keyShares, share);
@@ -142,12 +141,12 @@ export class ClientRunner {
   }
 }
 
-/** What is drawn for a request: whatever came before it, it is the same. */
+/** The random number for a request, independent of all other requests. */
 function drawOf(draw: KeyedDraw, { number, life }: Client, request: number): number {
   return draw.of(number, request - firstRequestOf(life) + 1, life - 1, 0);
 }
 
-/** For each key, the share of all operations that are on it or on one before it. */
+/** The cumulative distribution over keys. */
 function cumulativeShares({ count, distribution }: ClientsOptions['keys']): Float64Array {
   const shares = new Float64Array(count);
   let sum = 0;
@@ -160,7 +159,9 @@ function cumulativeShares({ count, distribution }: ClientsOptions['keys']): Floa
   return shares;
 }
 
-/** The index of the first of rising numbers that is above one; the last where rounding left none. */
+/**
+ * The index of the first sorted element above `value`, or the last index if rounding leaves none.
+ */
 function firstAbove(rising: Float64Array, value: number): number {
   let low = 0;
   let high = rising.length - 1;

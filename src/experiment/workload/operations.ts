@@ -1,4 +1,4 @@
-/** Runs the operations of a script. */
+/** Runs scripted operations. */
 
 import type { Address } from '../../node/address';
 import { operationOptions } from '../../node/store/operation-options';
@@ -8,23 +8,24 @@ import type { Operation } from '../../node/store/store-messages';
 import type { Kernel } from '../../simulation/kernel';
 import type { OperationStep, ResolvedOperation, Script } from '../../scenario/script';
 
-/** The client of scripted operations, which are handed to their coordinator as by an application on it. */
+/**
+ * The client number of scripted operations. They reach their coordinator directly, not over the
+ * network.
+ */
 const CLIENT = 0;
 
-/** Whom a script's operations are put to, and what that is told. */
 export interface ScriptOptions {
-  /** The coordinator of all that name none; unless given each has one drawn from the nodes that are up. */
+  /** Coordinator for operations that name none. By default, each picks a random live node. */
   readonly coordinator?: Address | undefined;
-  /** Whether it is told what was seen before, so that a hybrid clock stamps above that. */
+  /** Whether requests carry the latest timestamp seen, so that a hybrid clock stamps above it. */
   readonly tellsSeen: boolean;
 }
 
 export class ScriptRunner {
   readonly resolved: ResolvedOperation[] = [];
-  /** The time of the newest version that an operation ended with. */
+  /** The newest timestamp in any completed operation. */
   private seen: StampTime = NO_VERSION;
 
-  /** Queues every step. */
   constructor(
     private readonly simulation: Kernel,
     { announcements, operations }: Script,
@@ -46,7 +47,7 @@ export class ScriptRunner {
     for (const step of operations) this.add(step);
   }
 
-  /** Queues one more step, for now or later. */
+  /** Schedules another step, for the current tick or later. */
   add(step: OperationStep): void {
     this.simulation.at(step.at, 'application', () => {
       this.run(step);
