@@ -1,4 +1,4 @@
-# A node of a real cluster; compose.yaml starts three.
+# Image for one cluster node; compose.yaml starts three.
 FROM node:24 AS build
 WORKDIR /ringsim
 COPY package.json package-lock.json Makefile ./

@@ -1,10 +1,13 @@
-# Three nodes in containers. docs/cluster.md says how to make the two secrets first.
+# A three-node cluster. Create the two secrets first:
+#   mkdir secrets
+#   openssl rand -hex 32 > secrets/password
+#   openssl rand -hex 32 > secrets/secret
 name: ringsim
 
 x-node: &node
   build: .
   image: ringsim
-  # Passes signals on from the first moment, so that `stop` ends a node cleanly.
+  # The init process forwards signals even during startup, so `stop` always ends a node cleanly.
   init: true
   restart: unless-stopped
   secrets: [password, secret]

@@ -1,4 +1,4 @@
-/** `cluster`: several nodes on this machine, each a process of its own that runs `serve`. */
+/** `cluster`: runs a local cluster, with one `serve` process per node. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -22,7 +22,8 @@ export const cluster = command({
   flags: clusterFlags,
   run: async ({ nodes: given, port, dataDir, _: rest }) => {
     const [word, ...more] = wordsOf([given], rest, 'cluster');
-    if (more.length > 0) throw new InputError(PROGRAM, 'cluster takes one number of nodes');
+    if (more.length > 0)
+      throw new InputError(PROGRAM, 'cluster takes one argument, the number of nodes');
     const count = wholeFlag('nodes', word!, 1, NODES_MAX);
     const first = wholeFlag('--port', port, 1, PORT_MAX + 1 - count);
     const plan = await plannedNodes(dataDir, count, first);
@@ -33,8 +34,8 @@ export const cluster = command({
     );
     const areStopped = await new ClusterRun(plan, await nodeColours()).untilEnd();
     const again = [PROGRAM, 'cluster', count, flagOf('port', port), flagOf('data-dir', dataDir)];
-    const end = areStopped ? 'All stopped' : 'No node runs any more';
-    printLine(`${end}. To go on with their data: ${again.join(' ')}`);
+    const end = areStopped ? 'All nodes stopped' : 'All nodes have exited';
+    printLine(`${end}. To restart them with their data: ${again.join(' ')}`);
     return areStopped ? 0 : 1;
   },
 });
@@ -43,20 +44,20 @@ function nodesInWords(count: number): string {
   return count === 1 ? '1 node' : `${count} nodes`;
 }
 
-/** Of three copies, or as many as there are nodes, two have to answer. */
+/** Assumes the default settings: up to three replicas, and a quorum of two. */
 function promiseOf(count: number): string {
-  if (count === 1) return 'It has the only copy.';
-  return count === 2 ? 'Both are needed.' : 'One may be down.';
+  if (count === 1) return 'Data is not replicated.';
+  return count === 2 ? 'Both nodes must stay up.' : 'The cluster tolerates one node failure.';
 }
 
-/** @throws InputError for a port that another program listens on */
+/** @throws InputError if the port is unavailable */
 async function requireFree(port: number): Promise<void> {
   const server = createServer().listen(port, HOST);
   try {
     await once(server, 'listening');
   } catch (error) {
     const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-    const problem = isTaken ? 'another program listens there' : reasonOf(error);
+    const problem = isTaken ? 'address already in use; choose another --port' : reasonOf(error);
     throw new InputError(`${HOST}:${port}`, problem);
   }
   server.close();
@@ -68,20 +69,21 @@ function clusterFlags(flags: Argv) {
     .positional('nodes', {
       type: 'string',
       default: '3',
-      describe: 'How many; more than last time join',
+      describe:
+        'Number of nodes; if it is higher than in the last run, the extra nodes join the cluster',
     } as const)
     .option('port', {
       type: 'string',
       default: '7001',
       requiresArg: true,
-      describe: 'Of the first node; the others follow',
+      describe: 'Port of the first node; later nodes use consecutive ports',
     } as const)
     .option('data-dir', {
       type: 'string',
       default: 'data',
       requiresArg: true,
-      describe: 'Has a folder for each node',
+      describe: 'Directory that holds one data directory per node',
     } as const)
-    .example('$0 cluster', 'Three nodes on ports 7001 to 7003')
-    .example('$0 cluster 5', 'Two more join them');
+    .example('$0 cluster', 'Run three nodes on ports 7001 to 7003')
+    .example('$0 cluster 5', 'Restart that cluster with two more nodes');
 }

@@ -1,11 +1,12 @@
-/** Which nodes `cluster` starts, by what earlier starts have left in its folder. */
+/**
+ * Chooses the ID, port and directory of each node of `cluster`, reusing the data of earlier runs.
+ */
 
 import { join } from 'node:path';
 import { InputError } from '../scenario/input-error';
 
-/** Where all of them listen. */
 export const HOST = 'localhost';
-/** Each is a process of its own. */
+/** Kept low because each node is a separate process. */
 export const NODES_MAX = 20;
 
 export interface PlannedNode {
@@ -17,8 +18,8 @@ export interface PlannedNode {
 }
 
 /**
- * @param first the port of the first node; the others follow
- * @throws InputError where the folder has more nodes
+ * @param first port of the first node; later nodes use consecutive ports
+ * @throws InputError if the directory holds data for more than `count` nodes
  */
 export async function plannedNodes(
   dataDir: string,
@@ -30,8 +31,8 @@ export async function plannedNodes(
   const stored = folders.map(readIdentity);
   const known = stored.findLastIndex((identity) => identity !== undefined) + 1;
   if (count < known) {
-    const why = `${dataDir} has ${known} nodes, which keep each other's copies: start all of them`;
-    throw new InputError('cluster', `cannot be of ${count}: ${why}`);
+    const why = `${dataDir} holds replicated data for ${known} nodes`;
+    throw new InputError('cluster', `${why}; start at least ${known} nodes, not ${count}`);
   }
   const ports = Array.from({ length: count }, (_, i) => first + i);
   return ports.map((port, i) => ({

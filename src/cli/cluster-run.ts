@@ -1,4 +1,4 @@
-/** The nodes of `cluster` while they run: what they say, and their end. */
+/** Supervises the node processes of `cluster`: relays their output and stops them on a signal. */
 
 import type { PlannedNode } from './cluster-plan';
 import { NodeProcess } from './node-process';
@@ -11,13 +11,13 @@ export class ClusterRun {
   private readonly nodes: NodeProcess[] = [];
   private isStopping = false;
 
-  /** @param colour gives what a node says its colour */
+  /** @param colorize applies a node's color to its output prefix */
   constructor(
     private readonly plan: readonly PlannedNode[],
     private readonly colour: (node: number, text: string) => string,
   ) {}
 
-  /** Starts the nodes; resolves once all have ended, with true where a signal asked for that. */
+  /** Starts the nodes and resolves once all have exited, with true if a signal stopped them. */
   async untilEnd(): Promise<boolean> {
     for (const signal of SIGNALS) {
       process.once(signal, () => {
@@ -29,7 +29,7 @@ export class ClusterRun {
     const running = this.nodes.find((node) => node.isRunning);
     if (running !== undefined && !this.isStopping) {
       const { port } = running.planned;
-      printLine(`To talk to them: ${PROGRAM} kv --port ${port}, or redis-cli -p ${port}`);
+      printLine(`To connect: ${PROGRAM} kv --port ${port}, or redis-cli -p ${port}`);
     }
     await Promise.all(this.nodes.map(({ ended }) => ended));
     return this.isStopping;
@@ -43,7 +43,7 @@ export class ClusterRun {
     this.nodes.push(node);
     void node.ended.then((cause) => {
       if (this.isStopping) return;
-      printLine(`${name} ended: ${cause}. To start it again: ${node.command}`);
+      printLine(`${name} exited (${cause}). To restart it: ${node.command}`);
     });
     return node;
   }

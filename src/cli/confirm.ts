@@ -8,7 +8,7 @@ import { printProse } from './terminal';
 export const YES_FLAG = {
   type: 'boolean',
   default: false,
-  describe: 'Skip the confirmation',
+  describe: 'Skip the confirmation prompt',
 } as const;
 
 /**

@@ -1,9 +1,9 @@
 /**
- * Ends this program, as Ctrl-C would, when the one that started it has ended, however that came about. The channel that
- * node opens between the two tells; where there is none, nothing happens.
+ * Sends SIGTERM to this process when its parent exits, even if the parent is killed. This relies on
+ * the IPC channel to the parent, and does nothing if there is none.
  */
 export function endWithParent(): void {
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
-  // It is to keep nobody running.
+  // The IPC channel must not keep this process alive.
   process.channel?.unref();
 }

@@ -28,11 +28,11 @@ export const fork = command({
         type: 'string',
         demandOption: true,
         requiresArg: true,
-        describe: 'New name, the same for all copies',
+        describe: 'Name of the new cluster; use the same name for every copy',
       } as const)
       .option('yes', YES_FLAG)
-      .example('$0 fork --data-dir drill/1 --cluster-name drill', 'Ask first')
-      .example('$0 fork --data-dir drill/2 --cluster-name drill --yes', 'Do not ask'),
+      .example('$0 fork --data-dir drill/1 --cluster-name drill', 'Fork after confirmation')
+      .example('$0 fork --data-dir drill/2 --cluster-name drill --yes', 'Fork without a prompt'),
   run: async ({ dataDir, clusterName, yes, _: rest }) => {
     requireNoWords(rest, 'fork');
     if (!CLUSTER_NAME.test(clusterName)) {

@@ -1,4 +1,4 @@
-/** `kv`: puts, gets and deletes by hand, or from a pipe, at a node of a real cluster. */
+/** `kv`: a command-line client for a real cluster, interactive or reading from a pipe. */
 
 import { createInterface } from 'node:readline';
 import type { Argv } from 'yargs';
@@ -14,7 +14,7 @@ const PROMPT = 'kvstore> ';
 export const kv = command({
   name: 'kv',
   words: '',
-  describe: 'Put, get and delete in a real cluster',
+  describe: 'Put, get and delete keys in a real cluster',
   flags: kvFlags,
   run: async ({ host, port, passwordFile, tlsCa, _: rest }) => {
     requireNoWords(rest, 'kv');
@@ -24,7 +24,7 @@ export const kv = command({
     const { stdin } = process;
     try {
       if (!stdin.isTTY) return await answerAll(session, pipedLines(stdin));
-      printLine(`${host}:${port} answers. help shows what to type.`);
+      printLine(`Connected to ${host}:${port}. Type "help" to list the commands.`);
       await converse(session);
       return 0;
     } finally {
@@ -33,7 +33,7 @@ export const kv = command({
   },
 });
 
-/** Returns the worst of the exit codes. */
+/** Returns the highest exit code of any command. */
 async function answerAll(session: KvSession, lines: AsyncIterable<string>): Promise<number> {
   let worst = 0;
   for await (const line of lines) {
@@ -56,7 +56,7 @@ async function converse(session: KvSession): Promise<void> {
       yield line;
       terminal.prompt();
     }
-    // Whoever ended it without a word left the prompt there.
+    // Ctrl-D leaves the cursor on the prompt line.
     print('\n');
   };
   await answerAll(session, lines());
@@ -69,8 +69,8 @@ function kvFlags(flags: Argv) {
       type: 'string',
       default: '7001',
       requiresArg: true,
-      describe: 'Of the node to talk to',
+      describe: 'Port of the node to connect to',
     } as const)
-    .example('$0 kv', 'Type commands to the node on port 7001')
-    .example("echo 'get a' | $0 kv", 'Have one done');
+    .example('$0 kv', 'Open an interactive session on port 7001')
+    .example("echo 'get a' | $0 kv", 'Run commands from a pipe');
 }

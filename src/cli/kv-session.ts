@@ -1,4 +1,4 @@
-/** What a person types to a store, and what it says. */
+/** Parses and executes the commands of `kv`. */
 
 import { onOneLine, shown } from '../scenario/input-error';
 import { utf8Characters } from '../server/resp/reply';
@@ -7,22 +7,22 @@ import type { Contact } from '../node/cluster/identity';
 
 export interface Said {
   readonly text: string;
-  /** What a program that did this alone would end with. */
+  /** The exit code that `kv` would return for this command alone. */
   readonly exitCode: number;
 }
 
 const FAILED = 1;
 const BAD_INPUT = 2;
 
-/** Has the server carry out a request; returns its reply, undefined where there is no such value. */
+/** Sends a request. Resolves with the reply, or undefined for a null reply. */
 type Ask = (...words: readonly string[]) => Promise<string | undefined>;
 
 interface Command {
   readonly usage: string;
   readonly describe: string;
-  /** What may follow its name, with a group for each word that it takes. */
+  /** Matches the text after the command name, with one capture group per argument. */
   readonly words: RegExp;
-  /** Returns what there is to say; undefined where that is the end. */
+  /** Resolves with the output, or undefined to end the session. */
   readonly run: (ask: Ask, ...words: readonly string[]) => Promise<string | undefined>;
 }
 
@@ -33,7 +33,7 @@ const NOTHING = /^$/;
 const COMMANDS: Readonly<Record<string, Command>> = {
   put: {
     usage: 'put KEY VALUE',
-    describe: 'store a value: all that follows the blank after the key',
+    describe: 'store a value; VALUE is the rest of the line',
     words: /^([^ \t]+)[ \t](.*)$/s,
     run: async (ask, key = '', value = '') => {
       await ask('SET', key, value);
@@ -42,7 +42,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   },
   get: {
     usage: 'get KEY',
-    describe: 'show the value',
+    describe: 'show the value of a key',
     words: ONE_KEY,
     run: async (ask, key = '') => {
       const value = await ask('GET', key);
@@ -51,7 +51,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   },
   delete: {
     usage: 'delete KEY',
-    describe: 'delete the value',
+    describe: 'delete a key',
     words: ONE_KEY,
     run: async (ask, key = '') => ((await ask('DEL', key)) === '0' ? NOT_FOUND : '  OK (deleted)'),
   },
@@ -69,7 +69,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   },
   exit: {
     usage: 'exit',
-    describe: 'end, as Ctrl-D does',
+    describe: 'quit (or press Ctrl-D)',
     words: NOTHING,
     run: () => Promise.resolve(undefined),
   },
@@ -79,7 +79,7 @@ const HELP = Object.values(COMMANDS)
   .map(({ usage, describe }) => `  ${usage.padEnd(15)}${describe}`)
   .join('\n');
 
-/** The members that a node knows to be up, and the owners of the ring that are not. */
+/** Lists the members that are up, followed by the ring owners that are down. */
 function membersIn(info: string): string {
   const namesOf = (field: string) =>
     new RegExp(`^${field}:(.*)\r$`, 'm').exec(info)?.[1]!.split(' ').filter(Boolean) ?? [];
@@ -92,7 +92,7 @@ function membersIn(info: string): string {
   ].join('\n');
 }
 
-/** The server refused, or cannot tell. */
+/** The request failed, or its outcome is unknown. */
 class Refused extends Error {}
 
 export class KvSession {
@@ -102,22 +102,25 @@ export class KvSession {
     private client: RespClient,
   ) {}
 
-  /** Rejects with Disconnected where nobody answers. */
+  /** Rejects with ConnectionError if the node is unreachable. */
   static async begin(server: Contact, access: Access = {}): Promise<KvSession> {
     return new KvSession(server, access, await RespClient.connect(server, access));
   }
 
-  /** Does what a line asks for; undefined where that is the end. */
+  /** Executes one input line. Resolves with undefined if the line ends the session. */
   async answer(line: string): Promise<Said | undefined> {
     const [, name = '', rest = ''] = /^[ \t]*([^ \t]*)[ \t]*(.*)$/s.exec(line)!;
     if (name === '') return { text: '', exitCode: 0 };
     const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
     if (command === undefined) {
       const known = Object.keys(COMMANDS).join(', ');
-      return { text: `  ERROR: ${shown(name)} is none of ${known}`, exitCode: BAD_INPUT };
+      return {
+        text: `  ERROR: unknown command ${shown(name)}; use one of ${known}`,
+        exitCode: BAD_INPUT,
+      };
     }
     const words = command.words.exec(rest);
-    if (words === null) return { text: `  ERROR: type ${command.usage}`, exitCode: BAD_INPUT };
+    if (words === null) return { text: `  ERROR: usage: ${command.usage}`, exitCode: BAD_INPUT };
     try {
       const ask: Ask = (...request) => this.ask(request);
       const text = await command.run(ask, ...words.slice(1));
@@ -139,14 +142,16 @@ export class KvSession {
         this.client = await RespClient.connect(this.server, this.access);
       isSent = true;
       const { isError, bytes } = await this.client.ask(...words.map(utf8Characters));
-      // The code at its beginning is for programs.
+      // Strip the error prefix, such as ERR, which is meant for programs.
       if (isError) throw new Refused(String(bytes).replace(/^[A-Z]+ /, ''));
       return bytes?.toString();
     } catch (error) {
       if (!(error instanceof Disconnected)) throw error;
       const isUnknown = isSent && ['SET', 'DEL'].includes(words[0]!);
-      const outcome = isUnknown ? 'it may or may not have taken effect' : 'nothing was done';
-      throw new Refused(`${error.message}; ${outcome}. The next command connects again.`);
+      const outcome = isUnknown
+        ? 'the command may or may not have taken effect'
+        : 'the command had no effect';
+      throw new Refused(`${error.message}; ${outcome}. The next command will reconnect.`);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** `load`: how fast a real cluster answers. */
+/** `load`: benchmarks a real cluster. */
 
 import type { Argv } from 'yargs';
 import { InputError, onOneLine, shown } from '../scenario/input-error';
@@ -24,7 +24,7 @@ const PROGRESS_MS = 200;
 export const load = command({
   name: 'load',
   words: '',
-  describe: 'Measure how fast a real cluster answers',
+  describe: 'Benchmark a real cluster',
   flags: loadFlags,
   run: async (flags) => {
     requireNoWords(flags._, 'load');
@@ -38,7 +38,7 @@ export const load = command({
     const valueBytes = wholeFlag('--value-size', flags.valueSize, 1, VALUE_BYTES_MAX);
     const seed = readSeed(flags.seed);
     printLine(
-      `${clients} clients, ${operations} operations on ${keys} keys with ${valueBytes} bytes each`,
+      `${clients} clients, ${operations} operations on ${keys} keys, ${valueBytes}-byte values`,
     );
     return report(
       await measured({ servers, access, clients, operations, reads, keys, valueBytes, seed }),
@@ -62,16 +62,16 @@ async function measured(options: Omit<LoadOptions, 'onProgress'>): Promise<LoadR
 function shareOf(word: string): number {
   const share = /^[0-9.]+$/.test(word) ? Number(word) : NaN;
   if (share >= 0 && share <= 1) return share;
-  throw new InputError('--read-ratio', `cannot be ${shown(word)}: a number from 0 to 1`);
+  throw new InputError('--read-ratio', `must be a number from 0 to 1, got ${shown(word)}`);
 }
 
 const COLUMNS: readonly Column[] = [
   { head: '', align: 'left' },
   { head: 'operations', align: 'right' },
-  { head: 'per second', align: 'right' },
-  { head: 'p50, ms', align: 'right' },
-  { head: 'p95, ms', align: 'right' },
-  { head: 'p99, ms', align: 'right' },
+  { head: 'ops/s', align: 'right' },
+  { head: 'p50 (ms)', align: 'right' },
+  { head: 'p95 (ms)', align: 'right' },
+  { head: 'p99 (ms)', align: 'right' },
 ];
 
 function report(result: LoadResult): number {
@@ -83,12 +83,15 @@ function report(result: LoadResult): number {
   const rows = [rowOf('reads', reads), rowOf('writes', writes), rowOf('all', all)];
   printLine(tableText(COLUMNS, rows));
   if (missing > 0)
-    printLine(`${missing} of the reads found no value: nothing had written the key yet.`);
+    printLine(`${missing} reads found no value, because the key had not been written yet.`);
   for (const [reason, count] of failures) printLine(`${count} failed: ${onOneLine(reason)}`);
-  if (notAsked > 0) printLine(`${notAsked} were left over when no node answered any more.`);
-  const pace = `${(all.count / seconds).toFixed(0)} operations a second for ${seconds.toFixed(1)} s`;
+  if (notAsked > 0)
+    printLine(`${notAsked} operations were skipped, because no node was reachable.`);
+  const pace = `${(all.count / seconds).toFixed(0)} ops/s over ${seconds.toFixed(1)} s`;
   const isGood = failures.size === 0 && notAsked === 0;
-  printLine(isGood ? `All succeeded: ${pace}.` : `Not all succeeded: ${pace}.`);
+  printLine(
+    isGood ? `All operations succeeded: ${pace}.` : `Some operations did not succeed: ${pace}.`,
+  );
   return isGood ? 0 : 1;
 }
 
@@ -99,46 +102,46 @@ function loadFlags(flags: Argv) {
       array: true,
       default: ['7001'],
       requiresArg: true,
-      describe: 'Of a node, or of several',
+      describe: 'Port of a node; repeat the flag to spread the clients over several nodes',
     } as const)
     .option('clients', {
       alias: 'threads',
       type: 'string',
       default: '8',
       requiresArg: true,
-      describe: 'Clients at a time',
+      describe: 'Number of concurrent clients, each with its own connection',
     } as const)
     .option('ops', {
       type: 'string',
       default: '10000',
       requiresArg: true,
-      describe: 'Operations of all clients',
+      describe: 'Total number of operations across all clients',
     } as const)
     .option('read-ratio', {
       alias: 'ratio',
       type: 'string',
       default: '0.5',
       requiresArg: true,
-      describe: 'The share of reads, 0 to 1',
+      describe: 'Fraction of operations that are reads, from 0 to 1',
     } as const)
     .option('keys', {
       type: 'string',
       default: '10000',
       requiresArg: true,
-      describe: 'Different keys',
+      describe: 'Number of distinct keys',
     } as const)
     .option('value-size', {
       type: 'string',
       default: '100',
       requiresArg: true,
-      describe: 'Bytes of a value',
+      describe: 'Size of each value in bytes',
     } as const)
     .option('seed', {
       type: 'string',
       default: DEFAULT_SEED,
       requiresArg: true,
-      describe: 'The same one, the same operations',
+      describe: 'Random seed; the same seed repeats the same operations',
     } as const)
-    .example('$0 load --clients 32 --read-ratio 0.9', 'Mostly reads')
-    .example('$0 load --port 7001 --port 7002', 'At two nodes');
+    .example('$0 load --clients 32 --read-ratio 0.9', 'Run 32 clients with 90% reads')
+    .example('$0 load --port 7001 --port 7002', 'Spread the load over two nodes');
 }

@@ -1,4 +1,4 @@
-/** A node of a real cluster in a process of its own, which runs this program's `serve`. */
+/** A child process that runs `serve` for one node. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,17 +11,17 @@ import { PROGRAM } from './program-name';
 import { shellWord } from './shell';
 import { thisShell } from './this-shell';
 
-/** Between two looks at whether it answers. */
+/** Interval between readiness probes. */
 const LOOK_MS = 50;
 
 export class NodeProcess {
-  /** Resolves with what ended it: `exit code 1`, or a signal. */
+  /** Resolves with the cause of the exit, such as `exit code 1` or a signal name. */
   readonly ended: Promise<string>;
   private readonly words: readonly string[];
   private readonly child: ChildProcess;
   isRunning = true;
 
-  /** @param says is told each line that it prints */
+  /** @param onLine receives each line of the child's stdout and stderr */
   constructor(
     readonly planned: PlannedNode,
     says: (line: string) => void,
@@ -31,7 +31,8 @@ export class NodeProcess {
     const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${folder}`];
     this.words = ['serve', ...own, `--bootstrap-expect=${join.length}`, `--join=${contacts}`];
     this.child = spawn(process.execPath, [process.argv[1]!, ...this.words], {
-      // Ctrl-C reaches this program alone, which then ends the nodes. That it was killed they see by the channel.
+      // Detached, so that Ctrl-C reaches only the parent, which then stops the nodes. If the parent
+      // is killed, the nodes detect that through the IPC channel.
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
@@ -41,13 +42,13 @@ export class NodeProcess {
     this.ended = this.end();
   }
 
-  /** What starts it by itself. */
+  /** The shell command that starts this node on its own. */
   get command(): string {
     const shell = thisShell();
     return [PROGRAM, ...this.words.map((word) => shellWord(word, shell))].join(' ');
   }
 
-  /** Resolves once it answers clients, or has ended. */
+  /** Resolves once the node serves clients or has exited. */
   async answers(): Promise<void> {
     while (this.isRunning) {
       try {
@@ -72,7 +73,7 @@ export class NodeProcess {
     }
   }
 
-  /** Has it end as Ctrl-C does. */
+  /** Requests a graceful shutdown. */
   stop(): void {
     this.child.kill('SIGTERM');
   }

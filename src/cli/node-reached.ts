@@ -1,4 +1,4 @@
-/** What commands that talk to running nodes have in common. */
+/** Flags and error handling shared by the commands that connect to a running node. */
 
 import type { Argv } from 'yargs';
 import { InputError } from '../scenario/input-error';
@@ -11,22 +11,22 @@ export function withHost(flags: Argv) {
     type: 'string',
     default: 'localhost',
     requiresArg: true,
-    describe: 'Where the nodes run',
+    describe: 'Hostname or IP address to connect to',
   } as const);
 }
 
-/** What nodes may ask of whoever comes in. */
 export function withAccess<Flags>(flags: Argv<Flags>) {
   return flags
     .option('password-file', {
       type: 'string',
       requiresArg: true,
-      describe: 'Has what clients give to AUTH',
+      describe:
+        'File containing the client password; by default, the password is read from RINGSIM_PASSWORD',
     } as const)
     .option('tls-ca', {
       type: 'string',
       requiresArg: true,
-      describe: 'Who signed its certificate: for TLS',
+      describe: 'PEM file containing the CA certificate used to verify the node; enables TLS',
     } as const);
 }
 
@@ -43,12 +43,15 @@ export function accessOf({
   };
 }
 
-/** Says how to start nodes where there are none. */
+/** Adds a hint on starting a cluster to a "connection refused" error. */
 export async function reached<T>(answered: Promise<T>): Promise<T> {
   try {
     return await answered;
   } catch (error) {
     if (!(error instanceof Disconnected) || error.problem !== NOBODY) throw error;
-    throw new InputError(error.place, `${NOBODY}; to start nodes here: ${PROGRAM} cluster`);
+    throw new InputError(
+      error.place,
+      `${NOBODY}; to start a local cluster, run: ${PROGRAM} cluster`,
+    );
   }
 }

@@ -1,4 +1,4 @@
-/** `owners`: who owns the ring of a real cluster, and its changes. */
+/** `owners`: shows or changes the ring owners of a real cluster. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Argv } from 'yargs';
@@ -16,7 +16,7 @@ import { printLine, printProse, warn } from './terminal';
 import { thisShell } from './this-shell';
 import { wholeFlag } from './whole-flag';
 
-/** Between two looks at how far a change is. */
+/** Interval between polls of a ring change's progress. */
 const LOOK_MS = 200;
 
 const DEFAULT_PORT = '7001';
@@ -27,7 +27,7 @@ const INTERRUPTED = 130;
 
 interface Change {
   readonly usage: string;
-  /** How many nodes it names. */
+  /** The number of node IDs that the subcommand takes. */
   readonly nodes: number | 'one or more';
   /** Whether it may lose data, and so needs confirmation. */
   readonly isForced?: boolean;
@@ -40,23 +40,24 @@ const CHANGES: Readonly<Record<string, Change>> = {
   add: {
     usage: 'add NODE',
     nodes: 1,
-    begins: (id) => `${id} is to be an owner and gets its share of the keys.`,
+    begins: (id) => `Adding ${id} to the ring and streaming its token ranges to it.`,
     isDone: (all, id) => all.includes(id),
-    ends: (id) => `${id} is an owner.`,
+    ends: (id) => `${id} is now an owner.`,
   },
   remove: {
     usage: 'remove NODE',
     nodes: 1,
-    begins: (id) => `${id} is to go for good; the others get what it has.`,
+    begins: (id) => `Removing ${id} from the ring and streaming its data to the other owners.`,
     isDone: (all, id) => !all.includes(id),
-    ends: (id) => `${id} owns nothing any more: stop it; its folder can go.`,
+    ends: (id) => `${id} is no longer an owner. You can stop it and delete its data directory.`,
   },
   replace: {
     usage: 'replace OLD NEW',
     nodes: 2,
-    begins: (old, id) => `${id} is to take the place of ${old} and gets what that has.`,
+    begins: (old, id) => `Replacing ${old} with ${id} and streaming the token ranges to ${id}.`,
     isDone: (all, old, id) => all.includes(id) && !all.includes(old),
-    ends: (old, id) => `${id} is an owner; ${old} is none any more: stop it; its folder can go.`,
+    ends: (old, id) =>
+      `${id} has replaced ${old}. You can stop ${old} and delete its data directory.`,
   },
   'force-remove': {
     usage: 'force-remove NODE...',
@@ -78,7 +79,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
 export const owners = command({
   name: 'owners',
   words: '[change..]',
-  describe: 'Show or change who owns a real cluster',
+  describe: 'Show or change the ring owners of a real cluster',
   flags: ownersFlags,
   run: async ({ change: words, host, port, passwordFile, tlsCa, yes, _: rest }) => {
     const [name, ...ids] = wordsOf(words, rest, 'owners');
@@ -114,11 +115,14 @@ export const owners = command({
 function changeNamed(name: string, ids: readonly string[]): Change {
   const change = Object.hasOwn(CHANGES, name) ? CHANGES[name] : undefined;
   if (change === undefined) {
-    throw new InputError(shown(name), `none of ${Object.keys(CHANGES).join(', ')}`);
+    throw new InputError(
+      shown(name),
+      `unknown subcommand; use one of ${Object.keys(CHANGES).join(', ')}`,
+    );
   }
   if (change.nodes === 'one or more' ? ids.length > 0 : ids.length === change.nodes) return change;
-  if (change.nodes === 0) throw new InputError(name, 'takes no node ids');
-  throw new InputError(name, `needs ids of nodes: ${PROGRAM} owners ${change.usage}`);
+  if (change.nodes === 0) throw new InputError(name, 'takes no node IDs');
+  throw new InputError(name, `wrong number of node IDs; usage: ${PROGRAM} owners ${change.usage}`);
 }
 
 /** The flags that make a suggested command reach the same cluster. */
@@ -152,7 +156,7 @@ function show(status: OwnersStatus, flags: string): void {
   const rows = ids.map((id) => [
     id,
     members.includes(id) ? 'up' : 'down',
-    all.includes(id) ? 'owner' : 'owns nothing',
+    all.includes(id) ? 'owner' : 'not an owner',
   ]);
   printLine(tableText(COLUMNS, rows));
   const down = all.filter((id) => !members.includes(id));
@@ -160,10 +164,10 @@ function show(status: OwnersStatus, flags: string): void {
   if (progress !== undefined) printLine(progress);
   showProblems(status, flags);
   if (progress !== undefined || status.problems.length > 0) return;
-  if (down.length === 0) printLine('All owners are up, and nothing changes.');
+  if (down.length === 0) printLine('All owners are up, and no ring change is in progress.');
   else
     printLine(
-      `Down: ${down.join(' ')}. Places are kept: start again what can be, replace the rest.`,
+      `Down: ${down.join(' ')}. These nodes keep their token ranges; restart or replace them.`,
     );
 }
 
@@ -174,7 +178,7 @@ function showProblems({ problems }: OwnersStatus, flags: string): void {
   }
 }
 
-/** Follows a change that has begun, and returns the exit code. */
+/** Waits for an accepted ring change to finish, and returns the exit code. */
 async function follow(
   ring: RingClient,
   ids: readonly string[],
@@ -183,7 +187,7 @@ async function follow(
 ): Promise<number> {
   if (begins !== undefined) {
     printLine(begins(...ids));
-    printLine('Ctrl-C ends this command, not the change.');
+    printLine('Press Ctrl-C to stop waiting; the ring change will continue.');
   }
   process.once('SIGINT', leave);
   const { owners: all } = await untilOver(ring, ids, flags);
@@ -192,16 +196,20 @@ async function follow(
     printLine(ends(...ids));
     return 0;
   }
-  warn('The change was given up: a new node was down for too long, or somebody took it back.');
+  warn(
+    'The ring change was aborted: a joining node was down for too long, or an operator canceled the change.',
+  );
   return NOT_DONE;
 }
 
 function leave(): never {
-  printLine(`The change goes on. To see how far it is: ${PROGRAM} owners`);
+  printLine(`The ring change continues. To check its progress: ${PROGRAM} owners`);
   process.exit(INTERRUPTED);
 }
 
-/** Tells how far the change is, whenever that is news. */
+/**
+ * Polls until none of the nodes is part of a ring change, printing the progress when it changes.
+ */
 async function untilOver(
   ring: RingClient,
   ids: readonly string[],
@@ -223,7 +231,10 @@ async function untilOver(
     }
   } catch (error) {
     if (!(error instanceof Disconnected)) throw error;
-    throw new InputError(error.place, `${error.problem}; the change goes on: ask another node`);
+    throw new InputError(
+      error.place,
+      `${error.problem}; the ring change continues, so check its progress on another node`,
+    );
   }
 }
 
@@ -232,17 +243,17 @@ function ownersFlags(flags: Argv) {
     .positional('change', {
       type: 'string',
       array: true,
-      describe: Object.values(CHANGES)
+      describe: `Ring change to make: ${Object.values(CHANGES)
         .map(({ usage }) => usage)
-        .join(', '),
+        .join(', ')}. By default, shows the status`,
     } as const)
     .option('port', {
       type: 'string',
       default: DEFAULT_PORT,
       requiresArg: true,
-      describe: 'Of any node of the cluster',
+      describe: 'Port of any node in the cluster',
     } as const)
     .option('yes', YES_FLAG)
-    .example('$0 owners', 'Who owns what, and what changes')
-    .example('$0 owners remove node3', 'Have node3 leave for good');
+    .example('$0 owners', 'Show the owners and any ring change in progress')
+    .example('$0 owners remove node3', 'Remove node3 from the ring permanently');
 }

@@ -1,23 +1,23 @@
-/** Who owns the ring of a real cluster, as a node tells it in answer to RING STATUS. */
+/** Parses and formats the reply to RING STATUS. */
 
 export interface RingProblem {
   readonly problem: string;
   readonly fix: string;
-  /** Completes `fix`, without the program name; may be empty. */
+  /** The command that `fix` refers to, without the program name; may be empty. */
   readonly command: string;
 }
 
 export interface OwnersStatus {
-  /** Who is up. */
+  /** Nodes that are up. */
   readonly members: readonly string[];
   readonly owners: readonly string[];
-  /** What changes, in the words of the node, such as `node4 comes for node2`; first what does now. */
+  /** The current ring change, then the queued ones, in wire format: `node4 comes for node2`. */
   readonly changes: readonly string[];
-  /** Who does not have all yet that it gains by the first change. */
+  /** Nodes that are still receiving data for the current ring change. */
   readonly awaited: readonly string[];
   /** Force-removed owners whose token ranges are being restored. */
   readonly forceRemoving: readonly string[];
-  /** Older nodes report none. */
+  /** Empty if the node runs an older version. */
   readonly problems: readonly RingProblem[];
   /** Whether a problem stops ring changes until a node returns or an operator acts. */
   readonly isBlocked: boolean;
@@ -50,19 +50,26 @@ export function ownersStatusIn(text: string): OwnersStatus {
   };
 }
 
-/** Whether a node is to come, to go, or to be replaced. */
+/** Whether a current or queued ring change adds, removes or replaces the node. */
 export function isChanging({ changes }: OwnersStatus, id: string): boolean {
   return changes.some((change) => change.split(' ').includes(id));
 }
 
-/** How far the change is that is under way; undefined where there is none. */
+/** Describes the progress of the current ring change; undefined if there is none. */
 export function progressInWords(status: OwnersStatus): string | undefined {
   const { changes, awaited, members, forceRemoving } = status;
   const [change, ...next] = changes;
   if (change === undefined) return undefined;
   const who = awaited.map((id) => (members.includes(id) ? id : `${id} (down)`));
-  const waits = who.length === 0 ? 'all have their keys' : `keys are copied to ${who.join(' ')}`;
+  const waits = who.length === 0 ? 'streaming finished' : `streaming keys to ${who.join(' ')}`;
   if (forceRemoving.length > 0) return `Force-removing ${forceRemoving.join(' ')}: ${waits}`;
-  const later = next.length === 0 ? '' : `; then ${next.join(', ')}`;
-  return `${change}: ${waits}${later}`;
+  const later = next.length === 0 ? '' : `; queued: ${next.map(describeChange).join(', ')}`;
+  return `Ring change (${describeChange(change)}): ${waits}${later}`;
+}
+
+/** Translates a change from the wire format: `ID comes`, `ID comes for OLD` or `ID goes`. */
+function describeChange(change: string): string {
+  const [id, verb, , replaced] = change.split(' ');
+  if (replaced !== undefined) return `replace ${replaced} with ${id}`;
+  return `${verb === 'comes' ? 'add' : 'remove'} ${id}`;
 }

@@ -2,12 +2,12 @@ import { isUtf8 } from 'node:buffer';
 import { InputError } from '../scenario/input-error';
 import { IncomingBytes } from '../server/resp/incoming-bytes';
 
-/** Longer than any command with its key and value. */
+/** Large enough for any command with a maximum-size key and value. */
 const LINE_BYTES_MAX = 2_097_152;
 
 /**
- * The lines of what is piped in, with no more of it in memory than one takes.
- * @throws InputError for a line that is too long, or no text
+ * Yields the lines of a stream, buffering only about one line at a time.
+ * @throws InputError if a line is too long or is not valid UTF-8
  */
 export async function* pipedLines(pieces: AsyncIterable<Buffer>): AsyncGenerator<string> {
   const incoming = new IncomingBytes();
@@ -15,13 +15,13 @@ export async function* pipedLines(pieces: AsyncIterable<Buffer>): AsyncGenerator
   const textOf = (bytes: Buffer) => {
     line++;
     if (isUtf8(bytes)) return bytes.toString();
-    throw new InputError(`line ${line}`, 'not UTF-8');
+    throw new InputError(`line ${line}`, 'is not valid UTF-8');
   };
   for await (const piece of pieces) {
     incoming.push(piece);
     for (let bytes; (bytes = incoming.takeLine()) !== undefined;) yield textOf(bytes);
     if (incoming.length > LINE_BYTES_MAX) {
-      throw new InputError(`line ${line + 1}`, `longer than ${LINE_BYTES_MAX} bytes`);
+      throw new InputError(`line ${line + 1}`, `exceeds the limit of ${LINE_BYTES_MAX} bytes`);
     }
   }
   if (incoming.length > 0) yield textOf(incoming.take(incoming.length)!);

@@ -1,4 +1,4 @@
-/** Where something listens, as people write it. */
+/** Parses port and `host:port` flag values. */
 
 import { InputError } from '../scenario/input-error';
 
@@ -7,17 +7,17 @@ export interface Place {
   readonly port: number;
 }
 
-/** @throws InputError for what is no port */
+/** @throws InputError if the text is not a valid port */
 export function portOf(flag: string, text: string): number {
   const port = /^[0-9]{1,5}$/.test(text) ? Number(text) : 0;
   if (port >= 1 && port <= 65_535) return port;
-  throw new InputError(flag, `cannot be ${JSON.stringify(text)}: a number from 1 to 65535`);
+  throw new InputError(flag, `must be a port from 1 to 65535, got ${JSON.stringify(text)}`);
 }
 
-/** `host:port`, with brackets around a host that has colons of its own. */
+/** Parses `host:port`. An IPv6 address must be in brackets, as in `[::1]:7001`. */
 export function placeIn(flag: string, text: string): Place {
   const [, inBrackets, plain, port] = /^(?:\[([^\]]+)\]|([^:]+)):([0-9]+)$/.exec(text) ?? [];
   const host = inBrackets ?? plain;
   if (host !== undefined && port !== undefined) return { host, port: portOf(flag, port) };
-  throw new InputError(flag, `cannot be ${JSON.stringify(text)}: it needs host:port`);
+  throw new InputError(flag, `must be host:port, got ${JSON.stringify(text)}`);
 }

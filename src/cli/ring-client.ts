@@ -1,4 +1,4 @@
-/** Asks a node of a real cluster about its ring, by RING. */
+/** A client for the RING command. */
 
 import { InputError, onOneLine } from '../scenario/input-error';
 import { utf8Characters } from '../server/resp/reply';
@@ -6,7 +6,7 @@ import { type Access, RespClient } from '../server/resp/resp-client';
 import type { Contact } from '../node/cluster/identity';
 import { type OwnersStatus, ownersStatusIn } from './owners-status';
 
-/** Nobody can tell yet whether the ring changes. */
+/** The outcome of a ring change is not known yet. */
 export class Undecided extends InputError {}
 
 export class RingClient {
@@ -19,7 +19,7 @@ export class RingClient {
     this.place = `${host}:${port}`;
   }
 
-  /** Rejects with Disconnected where nobody answers. */
+  /** Rejects with ConnectionError if the node is unreachable. */
   static async connect(server: Contact, access: Access): Promise<RingClient> {
     return new RingClient(server, await RespClient.connect(server, access));
   }
@@ -28,7 +28,10 @@ export class RingClient {
     return ownersStatusIn(await this.ask('STATUS'));
   }
 
-  /** Resolves once the change has begun; rejects with Undecided, or an InputError where it is refused. */
+  /**
+   * Resolves once the owners accept the change. Rejects with UndecidedError if the outcome is
+   * unknown, or with InputError if the change is rejected.
+   */
   async begin(change: string, ...ids: readonly string[]): Promise<void> {
     await this.ask(change, ...ids);
   }

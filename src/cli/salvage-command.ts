@@ -16,7 +16,7 @@ import { printLine, printProse } from './terminal';
 export const salvage = command({
   name: 'salvage',
   words: '',
-  describe: 'Recover a damaged single node',
+  describe: 'Recover the data of a damaged single-node cluster',
   flags: (flags) =>
     flags
       .option('data-dir', {
@@ -26,8 +26,8 @@ export const salvage = command({
         describe: 'Data directory of the stopped node',
       } as const)
       .option('yes', YES_FLAG)
-      .example('$0 salvage --data-dir data/1', 'Report, then ask')
-      .example('$0 salvage --data-dir data/1 --yes', 'Report and recover'),
+      .example('$0 salvage --data-dir data/1', 'Report the damage, then recover after confirmation')
+      .example('$0 salvage --data-dir data/1 --yes', 'Recover without a prompt'),
   run: async ({ dataDir, yes, _: rest }) => {
     requireNoWords(rest, 'salvage');
     await withStoppedNode(dataDir, (identity) => salvageNode(dataDir, identity, yes));
@@ -40,7 +40,7 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
   printLine(`Checking the data of ${identity.id} in ${directory}`);
   const plan = await runDiskTask(directory, diagnose(readdirSync(directory)));
   if (plan.kind === 'intact') {
-    printLine('The node can start as it is. Nothing was changed.');
+    printLine('The node can start without salvage. Nothing was changed.');
     return;
   }
   if (plan.kind === 'newer') {
@@ -63,7 +63,7 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
 
 /** A salvaged replica would count toward read quorums although it has lost acknowledged writes. */
 function requireNoPeers(directory: string, { id, peers }: Identity): void {
-  // A fork has forgotten the addresses of its peers.
+  // Forking clears the addresses of the peers, which leaves their ports at 0.
   if (peers.every(({ hasLeft, port }) => hasLeft === true || port === 0)) return;
   throw new InputErrors([
     `${directory}: ${id} has peers, and salvage is only for a single node.`,

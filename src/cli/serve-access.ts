@@ -1,16 +1,18 @@
-/** Who may come in to a node: what `serve` finds in files and the environment, never among the arguments, which `ps` shows. */
+/**
+ * Reads credentials from files or environment variables. They are never passed as arguments,
+ * because `ps` would show them.
+ */
 
 import { createSecureContext } from 'node:tls';
 import { InputError } from '../scenario/input-error';
 import type { Certificates } from '../server/certificates';
 import { firstBytes } from './load-scenario';
 
-/** Programs of other machines cannot come in there. */
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
 const WORD_BYTES_MAX = 4096;
 const PEM_BYTES_MAX = 1_048_576;
-/** Whoever listens to a greeting can try guesses on it: shorter ones would be found. */
+/** An eavesdropper on a handshake could brute-force a shorter secret offline. */
 const SECRET_MIN = 16;
 
 export interface AccessFlags {
@@ -28,27 +30,32 @@ export interface Access {
   readonly certificates: Certificates | undefined;
 }
 
-/** @throws InputError where a file cannot be read, or other machines could come in unasked */
+/** @throws InputError if a file is unreadable, or a non-loopback host lacks a password or secret */
 export function accessOf(flags: AccessFlags): Access {
   const { host, passwordFile, secretFile } = flags;
   const password = passwordIn(passwordFile);
   const secret = wordIn('--secret-file', secretFile, 'RINGSIM_SECRET');
   if (secret !== undefined && secret.length < SECRET_MIN) {
-    throw new InputError('the secret', `needs ${SECRET_MIN} characters: openssl rand -hex 32`);
+    throw new InputError(
+      'cluster secret',
+      `must have at least ${SECRET_MIN} characters; generate one with: openssl rand -hex 32`,
+    );
   }
   if (!LOOPBACK.includes(host) && (password === undefined || secret === undefined)) {
-    const needed = '--password-file for clients, --secret-file for nodes';
-    throw new InputError(`--host ${host}`, `lets other machines in, and needs ${needed}`);
+    const needed = '--password-file (for clients) and --secret-file (for nodes)';
+    throw new InputError(`--host ${host}`, `accepts remote connections, so it requires ${needed}`);
   }
   return { password, secret, certificates: certificatesOf(flags) };
 }
 
-/** What clients give to AUTH. */
+/** Reads the password that clients send with AUTH. */
 export function passwordIn(file: string | undefined): string | undefined {
   return wordIn('--password-file', file, 'RINGSIM_PASSWORD');
 }
 
-/** The first line of a file, or what the environment says. */
+/**
+ * Reads a single-line value from the file or, if there is no file, from the environment variable.
+ */
 function wordIn(flag: string, file: string | undefined, variable: string): string | undefined {
   const text =
     file === undefined
@@ -58,15 +65,16 @@ function wordIn(flag: string, file: string | undefined, variable: string): strin
   const place = file === undefined ? variable : `${flag} ${file}`;
   const word = text.replace(/\r?\n$/, '');
   if (word === '') throw new InputError(place, 'is empty');
-  if (word.includes('\n')) throw new InputError(place, 'has more than a line');
-  if (text.length > WORD_BYTES_MAX) throw new InputError(place, 'is too long');
+  if (word.includes('\n')) throw new InputError(place, 'must contain only one line');
+  if (text.length > WORD_BYTES_MAX)
+    throw new InputError(place, `is too long; the limit is ${WORD_BYTES_MAX} bytes`);
   return word;
 }
 
 function certificatesOf({ tlsCert, tlsKey, tlsCa }: AccessFlags): Certificates | undefined {
   if (tlsCert === undefined && tlsKey === undefined && tlsCa === undefined) return undefined;
   if (tlsCert === undefined || tlsKey === undefined) {
-    throw new InputError('TLS', 'needs --tls-cert and --tls-key');
+    throw new InputError('TLS', 'requires both --tls-cert and --tls-key');
   }
   const cert = pemIn(tlsCert);
   const key = pemIn(tlsKey);
@@ -85,5 +93,5 @@ function certificatesOf({ tlsCert, tlsKey, tlsCa }: AccessFlags): Certificates |
 export function pemIn(file: string): Buffer {
   const bytes = Buffer.from(firstBytes(file, PEM_BYTES_MAX, 'a file'));
   if (bytes.includes('-----BEGIN ')) return bytes;
-  throw new InputError(file, 'has no certificate or key in PEM');
+  throw new InputError(file, 'does not contain a PEM-encoded certificate or key');
 }

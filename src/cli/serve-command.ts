@@ -1,4 +1,4 @@
-/** `serve`: a node of a real cluster. */
+/** `serve`: runs one node of a real cluster. */
 
 import type { Contact } from '../node/cluster/identity';
 import { InputError } from '../scenario/input-error';
@@ -13,7 +13,7 @@ import { ServeLog } from './serve-log';
 import { shellWord } from './shell';
 import { thisShell } from './this-shell';
 
-/** Every address of the machine: none at which others reach it. */
+/** Wildcard listen addresses, which other nodes cannot connect to. */
 const ANYWHERE = ['0.0.0.0', '::'];
 
 export const serve = command({
@@ -27,7 +27,10 @@ export const serve = command({
       .flatMap((list) => list.split(','))
       .map((text) => placeIn('--join', text));
     if (flags.spare && contacts.length === 0) {
-      throw new InputError('--spare', 'needs --join: who founds a cluster owns it');
+      throw new InputError(
+        '--spare',
+        'requires --join, because the first node of a cluster must be an owner',
+      );
     }
     const advertise = advertised(host, flags.advertise);
     const access = accessOf({ host, ...flags });
@@ -36,8 +39,8 @@ export const serve = command({
     const { RunningNode } = await import('../server/running-node.js');
     const settings = await settingsIn(flags.config);
     const log = new ServeLog(nodeId, flags.log);
-    const found = contacts.length === 0 ? '' : `, joins ${[...join, ...seed].join(' ')}`;
-    log.say('starting', `${nodeId} on ${host}:${port}, data in ${dataDir}${found}`);
+    const found = contacts.length === 0 ? '' : `, joining ${[...join, ...seed].join(' ')}`;
+    log.say('starting', `starting ${nodeId} on ${host}:${port}, data in ${dataDir}${found}`);
     const createMetrics = flags.metricsAddr === undefined ? undefined : await loadMetrics();
     let running: Running | undefined;
     const watching = await watchOn(flags.metricsAddr, () => running);
@@ -60,7 +63,7 @@ export const serve = command({
         },
         waits: (node: string, refusal?: string) => {
           if (refusal === undefined)
-            log.say('unanswered', `${node} does not respond; retrying`, { node });
+            log.say('unanswered', `${node} is not responding; retrying`, { node });
           else log.say('refused', `handshake with ${node} failed: ${refusal}`, { node, refusal });
         },
         ended: (
@@ -84,7 +87,7 @@ export const serve = command({
         const tls = access.certificates === undefined ? '' : ' --tls';
         const password = access.password === undefined ? '' : ' --askpass';
         const client = `redis-cli -p ${port}${tls}${password}`;
-        log.say('started', `${nodeId} takes clients: ${client}. Ctrl-C stops it.`);
+        log.say('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
         if (node.status().store!.isRebuilding && node.active!.keeper.peers.present.length === 0) {
           const salvage = `${PROGRAM} salvage --data-dir ${shellWord(dataDir, thisShell())}`;
           log.say(
@@ -100,7 +103,7 @@ export const serve = command({
   },
 });
 
-/** Ids that end in a number were always accepted, whatever else they contain. */
+/** For backward compatibility, an ID that ends in a number may contain any character. */
 function requireNodeId(id: string): void {
   if (id.length <= 253 && /^[^\s\p{C}]+$|[1-9][0-9]*$/u.test(id)) return;
   throw new InputError(
@@ -124,14 +127,17 @@ function expectedNodes(
       'cannot be combined with --spare, because founding nodes are owners',
     );
   if (text !== '1' && join.length === 0)
-    throw new InputError(flag, 'needs --join with the address of every founding node');
+    throw new InputError(flag, 'requires --join with the address of every founding node');
   return Number(text);
 }
 
 function advertised(host: string, text: string | undefined): Contact | undefined {
   if (text !== undefined) return placeIn('--advertise', text);
   if (!ANYWHERE.includes(host)) return undefined;
-  throw new InputError(`--host ${host}`, 'needs --advertise host:port, where others reach it');
+  throw new InputError(
+    `--host ${host}`,
+    'is a wildcard address; add --advertise host:port so that other nodes can reach this node',
+  );
 }
 
 async function loadMetrics(): Promise<ServeOptions['createMetrics']> {
@@ -139,7 +145,7 @@ async function loadMetrics(): Promise<ServeOptions['createMetrics']> {
   return () => new Metrics();
 }
 
-/** Says how the node is, from before it runs. */
+/** Starts before the node does, so that /healthz can report startup progress. */
 async function watchOn(text: string | undefined, node: () => Running | undefined) {
   if (text === undefined) return undefined;
   const { serveWatch } = await import('../server/watch/watch-server.js');
@@ -149,7 +155,7 @@ async function watchOn(text: string | undefined, node: () => Running | undefined
   return serveWatch(place, {
     trouble: () => {
       const running = node();
-      return running === undefined ? 'it has not started yet' : running.trouble();
+      return running === undefined ? 'starting' : running.trouble();
     },
     metrics: () => node()?.metrics(),
   });
@@ -158,5 +164,5 @@ async function watchOn(text: string | undefined, node: () => Running | undefined
 async function settingsIn(file: string | undefined) {
   const { defaultSettings, readSettings } = await import('../server/settings.js');
   if (file === undefined) return defaultSettings();
-  return readSettings(file, firstBytes(file, yamlReader().YAML_BYTES_MAX, 'settings'));
+  return readSettings(file, firstBytes(file, yamlReader().YAML_BYTES_MAX, 'a config file'));
 }

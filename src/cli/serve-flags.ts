@@ -1,4 +1,4 @@
-/** What `serve` takes. */
+/** The flags of `serve`. */
 
 import type { Argv } from 'yargs';
 import { LOG_FORMS } from './serve-log';
@@ -10,101 +10,111 @@ export function serveFlags(flags: Argv) {
         type: 'string',
         demandOption: true,
         requiresArg: true,
-        describe: 'Unique name, such as the hostname',
+        describe: 'Unique name of this node, such as its hostname',
       } as const)
       .option('port', {
         type: 'string',
         demandOption: true,
         requiresArg: true,
-        describe: 'Where nodes and clients reach it',
+        describe: 'TCP port for both clients and other nodes',
       } as const)
       .option('data-dir', {
         type: 'string',
         demandOption: true,
         requiresArg: true,
-        describe: 'The folder that it stores in',
+        describe: 'Data directory; created if it does not exist',
       } as const)
       .option('join', {
         type: 'string',
         array: true,
         requiresArg: true,
-        describe: 'Cluster nodes: host:port,host:port',
+        describe:
+          'Comma-separated host:port addresses of the nodes to join. Without this flag, a node with no data starts a new cluster',
       } as const)
       .option('seed', {
         type: 'string',
         array: true,
         requiresArg: true,
-        describe: 'The same as --join',
+        describe: 'Alias of --join',
       } as const)
       .option('bootstrap-expect', {
         type: 'string',
         requiresArg: true,
-        describe: 'Number of nodes in a new cluster',
+        describe:
+          'Number of founding nodes to wait for before forming a new cluster; list them all in --join',
       } as const)
       .option('spare', {
         type: 'boolean',
         default: false,
-        describe: 'Join, but own nothing until told to',
+        describe:
+          'Join without owning any token ranges, until "owners add" or "owners replace" assigns some',
       } as const)
       .option('config', {
         type: 'string',
         requiresArg: true,
-        describe: 'Settings of the cluster, in YAML',
+        describe: 'YAML file whose "cluster" section overrides the default (production) settings',
       } as const)
       .option('metrics-addr', {
         alias: 'watch',
         type: 'string',
         requiresArg: true,
-        describe: 'A port for /healthz and /metrics',
+        describe:
+          'Serve /healthz and /metrics over HTTP at this host:port, or at this port on localhost; off by default',
       } as const)
       .option('log', {
         choices: LOG_FORMS,
         default: 'text',
         requiresArg: true,
-        describe: 'How it tells what happens',
+        describe:
+          'Log format: plain text, or one JSON object per line ("words" is an alias of "text")',
       } as const)
-      .example('$0 serve --node-id n1 --port 7001 --data-dir d1', 'Found a cluster')
-      .example('redis-cli -p 7001 set greeting hello', 'Talk to it'),
+      .example('$0 serve --node-id n1 --port 7001 --data-dir d1', 'Start a new cluster')
+      .example('redis-cli -p 7001 set greeting hello', 'Write a key with a Redis client'),
   );
 }
 
-/** Who may come in, and how. */
+/** Adds the flags for addresses, authentication and TLS. */
 function withAccess<Flags>(flags: Argv<Flags>) {
   return flags
     .option('host', {
       type: 'string',
       default: 'localhost',
       requiresArg: true,
-      describe: 'The address that it listens on',
+      describe: 'Address to listen on; a non-loopback address requires a password and a secret',
     } as const)
     .option('advertise', {
       type: 'string',
       requiresArg: true,
-      describe: 'Where other nodes reach it: host:port',
+      describe:
+        'Address (host:port) that other nodes use to reach this node; by default, --host and --port',
     } as const)
     .option('password-file', {
       type: 'string',
       requiresArg: true,
-      describe: 'Has what clients give to AUTH',
+      describe:
+        'File containing the password that clients send with AUTH; by default, the password is read from RINGSIM_PASSWORD',
     } as const)
     .option('secret-file', {
       type: 'string',
       requiresArg: true,
-      describe: 'Has what all nodes know',
+      describe:
+        'File containing the shared cluster secret (at least 16 characters); by default, the secret is read from RINGSIM_SECRET',
     } as const)
     .option('tls-cert', {
       type: 'string',
       requiresArg: true,
-      describe: 'Its certificate: all speak TLS then',
+      describe:
+        "PEM file containing this node's certificate; makes TLS mandatory for clients and other nodes",
     } as const)
     .option('tls-key', {
       type: 'string',
       requiresArg: true,
-      describe: 'The key of the certificate',
+      describe: 'PEM file containing the private key for --tls-cert',
     } as const)
     .option('tls-ca', {
       type: 'string',
       requiresArg: true,
-      describe: 'Who signs certificates of nodes',
+      describe:
+        'PEM file containing the CA certificate used to verify other nodes; by default, their certificates are not verified',
     } as const);
 }

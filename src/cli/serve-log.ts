@@ -1,4 +1,4 @@
-/** What `serve` tells of a node: in plain words, or a line of JSON for each thing that happens. */
+/** The log of `serve`: one line of text or JSON per event. */
 
 import type { StartupEvent } from '../node/cluster/cluster-events';
 import type { RecordedEvent } from '../node/message';
@@ -6,12 +6,13 @@ import { nodeEvents } from '../node/node';
 import type { RingStatus } from '../node/ring/ring-status';
 import { onOneLine } from '../scenario/input-error';
 import type { WithIds } from '../server/node-ids';
+import { describeRefusal } from '../server/ring-advice';
 import { print, printLine } from './terminal';
 
 /** `words` is the former name of `text`. */
 export const LOG_FORMS = ['text', 'json', 'words'] as const;
 
-/** While a disk is full each write is refused: it is said again after so long. */
+/** Rate limit for the "disk is full" message, which every rejected write would otherwise repeat. */
 const FULL_AGAIN_MS = 60_000;
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -24,7 +25,7 @@ export class ServeLog {
     private readonly form: (typeof LOG_FORMS)[number],
   ) {}
 
-  /** @param event names what happened, for programs */
+  /** @param event machine-readable event name, included only in the JSON format */
   say(event: string, text: string, fields: Fields = {}): void {
     const now = new Date();
     if (this.form === 'json') {
@@ -33,7 +34,7 @@ export class ServeLog {
     } else printLine(`${now.toTimeString().slice(0, 8)} ${onOneLine(text)}`);
   }
 
-  /** What the node itself records, where an operator wants to hear of it. */
+  /** Logs a recorded event if it is relevant to operators. */
   sayEvent(
     event: RecordedEvent,
     named: <T>(value: T) => WithIds<T>,
@@ -47,7 +48,7 @@ export class ServeLog {
       if (step !== 'halted') this.say(kind, text, { step });
     }
     const words = WORDS.get(kind);
-    // Most are of single operations.
+    // Most events concern a single operation and are not logged.
     if (words === undefined) return;
     const fields = named(nodeEvents.plain(event));
     const status = ring();
@@ -65,27 +66,27 @@ export class ServeLog {
 
 type Words = (fields: Fields, ring: WithIds<RingStatus> | undefined) => string | undefined;
 
-const isGone: Words = ({ member }) => `${String(member)} is gone`;
+const isGone: Words = ({ member }) => `${String(member)} is down`;
 
-/** By the kinds of events. */
+/** Message formatters by event kind. */
 const WORDS: ReadonlyMap<string, Words> = new Map(
   Object.entries<Words>({
-    joined: ({ member }) => `${String(member)} is there`,
+    joined: ({ member }) => `${String(member)} is up`,
     removed: isGone,
     left: isGone,
     ringChanged: (_, ring) => ring && ringInWords(ring),
     moveRefused: ({ member, reason }) =>
-      `the ring stays as it is: ${String(member)}: ${String(reason)}`,
-    recovered: ({ records }) => `${String(records)} records are stored`,
+      `ring change for ${String(member)} rejected: ${describeRefusal(String(reason))}`,
+    recovered: ({ records }) => `loaded ${String(records)} records from disk`,
     clockSkewed: ({ direction, ticks }) =>
       `clock is ${(Number(ticks) / 1000).toFixed(1)} s ${String(direction)}: rejecting writes until it is corrected`,
     clockRecovered: () => 'clock agrees with the cluster again: accepting writes',
     memoryFull: () => 'memory limit reached: rejecting writes; delete keys or raise the limit',
     rebuilt: () => 'rebuild from peers finished',
     tornTail: ({ bytes }) =>
-      `the last ${String(bytes)} bytes of the log were cut short, and are left out`,
+      `discarded an incomplete write (${String(bytes)} bytes) at the end of the WAL`,
     storageDamaged: ({ file }) => `${String(file)} is damaged and was set aside`,
-    storageNewer: ({ file }) => `${String(file)} was written by a later version`,
+    storageNewer: ({ file }) => `${String(file)} was written by a newer version of ringsim`,
     diskFailed: (fields) => `the disk failed: ${diskError(fields)}`,
   }),
 );
@@ -95,6 +96,7 @@ function diskError({ operation, file, code }: Fields): string {
 }
 
 function ringInWords({ owners, movement }: WithIds<RingStatus>): string {
-  const change = movement === undefined ? '' : `; ${movement.member} ${movement.change}`;
-  return `the ring has ${owners.join(' ')}${change}`;
+  const verb = movement?.change === 'comes' ? 'joining' : 'leaving';
+  const change = movement === undefined ? '' : `; ${movement.member} is ${verb}`;
+  return `ring owners: ${owners.join(' ')}${change}`;
 }

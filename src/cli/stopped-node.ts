@@ -27,5 +27,8 @@ async function requireIdentity(directory: string): Promise<Identity> {
   const { readIdentity } = await import('../server/identity.js');
   const identity = readIdentity(directory);
   if (identity !== undefined) return identity;
-  throw new InputError(directory, 'has no node.json of a cluster member; check --data-dir');
+  throw new InputError(
+    directory,
+    'is not the data directory of a cluster member (no node.json with a cluster identity); check --data-dir',
+  );
 }

@@ -1,14 +1,14 @@
-/** TLS, for clients and among nodes. */
+/** TLS for client and peer connections. */
 
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, createServer, type Server, TLSSocket } from 'node:tls';
 import type { Contact } from '../node/cluster/identity';
 
-/** Texts in PEM. */
+/** All fields are PEM-encoded. */
 export interface Certificates {
   readonly cert: Uint8Array;
   readonly key: Uint8Array;
-  /** Who has to have signed the certificates of nodes; unless given they are not looked at. */
+  /** The CA that must have signed peer certificates. If omitted, they are not verified. */
   readonly ca?: Uint8Array | undefined;
 }
 
@@ -16,14 +16,14 @@ export type { Contact };
 
 const HANDSHAKE_MS = 10_000;
 
-/** Makes TLS of the connections that it is given as `connection`, which is how it needs no port of its own. */
+/** Creates a TLS server that does not listen itself: pass it sockets by emitting `connection`. */
 export function tlsServer(
   { cert, key, ca }: Certificates,
   onSocket: (socket: TLSSocket) => void,
   handshakeTimeout = HANDSHAKE_MS,
 ): Server {
   const pems = { cert: Buffer.from(cert), key: Buffer.from(key), ca: ca && Buffer.from(ca) };
-  // Clients need no certificate: they give a password.
+  // Clients authenticate with a password, so they need no certificate.
   const asked = { requestCert: ca !== undefined, rejectUnauthorized: false };
   const server = createServer({ ...pems, ...asked, handshakeTimeout }, onSocket);
   // Node.js reports a handshake timeout but leaves the connection open.
@@ -47,12 +47,15 @@ export function connectTo({ host, port }: Contact, certificates?: Certificates):
     key: Buffer.from(key),
     ca: ca && Buffer.from(ca),
     rejectUnauthorized: ca !== undefined,
-    // What nodes prove to each other is bound to the connection, which older versions cannot promise.
+    // The handshake proofs are bound to exported keying material, which older TLS versions do not
+    // guarantee to be unique to a connection.
     minVersion: 'TLSv1.3',
   }).setNoDelay(true);
 }
 
-/** Whether the node that has connected has shown a certificate that it has to have. */
+/**
+ * Whether an inbound peer presented a certificate signed by the CA. True if no CA is configured.
+ */
 export function isTrusted(socket: Socket, certificates: Certificates | undefined): boolean {
   if (certificates?.ca === undefined) return true;
   return socket instanceof TLSSocket && socket.authorized;

@@ -73,13 +73,13 @@ export class ClientServices {
     };
   }
 
-  /** Resolves once the requests in flight have been answered. */
+  /** Resolves once the requests in flight have completed. */
   async close(): Promise<void> {
     this.operator.close();
     await this.resp.close();
   }
 
-  /** Drops all connections, for a node that can no longer answer. */
+  /** Drops all connections, for a node that can no longer serve requests. */
   disconnect(): void {
     for (const socket of this.sockets) socket.destroy();
   }

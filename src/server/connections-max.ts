@@ -1,11 +1,14 @@
-/** More clients would gain nothing. */
+/** The default `maxclients` of Redis. */
 const CLIENTS_MAX = 10_000;
-/** So much of what the system allows: strangers may have as much again, and the rest is for files and other nodes. */
+/**
+ * Fraction of the file descriptor limit for clients. Pending connections get the same again, and
+ * the rest is for files and peers.
+ */
 const SHARE = 0.4;
 
 /**
- * How many clients a node takes at a time. Each takes one of the files that the system lets the process have open, and a
- * node that can open none of its own ends itself.
+ * The maximum number of concurrent clients. Each uses a file descriptor, and a node that cannot
+ * open its own files stops.
  */
 export function connectionsMax(): number {
   const report = process.report.getReport() as {

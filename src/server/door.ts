@@ -1,6 +1,6 @@
 /**
- * The one port of a node. Other nodes and clients come in there, over TLS where there are certificates: what begins with
- * the mark of a node is one.
+ * A node's TCP listener, with optional TLS. Peers and clients share one port: a connection that
+ * starts with the magic bytes is a peer, and any other is a client.
  */
 
 import { once } from 'node:events';
@@ -11,25 +11,31 @@ import { type Certificates, type Contact, tlsServer } from './certificates';
 import { NODE_MARK } from './peer-greeting';
 import { Strangers } from './strangers';
 
-/** Whoever connects says within that time who it is. */
+/** Time limit for a new connection to be authenticated as a peer or accepted as a client. */
 const PATIENCE_MS = 60_000;
-/** Who is gone without a word is noticed after some such times. */
+/** Idle time before TCP keep-alive probes start. */
 const KEEP_ALIVE_MS = 60_000;
 
 export interface DoorOptions {
   readonly certificates: Certificates | undefined;
-  /** Connections at a time that have not said yet who they are. */
+  /** Maximum number of connections that are not yet identified as a peer or a client. */
   readonly strangersMax: number;
-  /** Takes a node, past its mark, and calls `onKnown` once that is certain. */
+  /**
+   * Receives a peer connection after its magic bytes. Must call `onAccepted` once the peer is
+   * authenticated.
+   */
   readonly toNodes: (socket: Socket, onKnown: () => void) => void;
-  /** Takes a client, and calls `onKnown` once it is served. */
+  /** Receives a client connection. Must call `onAccepted` when it starts serving the client. */
   readonly toClients: (socket: Socket, onKnown: () => void) => void;
 }
 
 export class Door {
   private readonly strangers: Strangers;
   private readonly tls: TlsServer | undefined;
-  /** Clients that have ended their side still get their answers. */
+  /**
+   * Allows half-open connections, so that a client that has finished sending still gets its
+   * replies.
+   */
   private readonly listener: Server = createServer(
     {
       allowHalfOpen: true,
@@ -56,19 +62,21 @@ export class Door {
       });
   }
 
-  /** @throws InputError where it cannot listen there */
+  /** @throws InputError if the address is unavailable */
   async open({ host, port }: Contact): Promise<void> {
     this.listener.listen(port, host);
     try {
       await once(this.listener, 'listening');
     } catch (error) {
       const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-      const problem = isTaken ? 'another program listens there' : (error as Error).message;
+      const problem = isTaken
+        ? 'address already in use; choose another --port'
+        : (error as Error).message;
       throw new InputError(`${host}:${port}`, problem);
     }
   }
 
-  /** Nobody comes in any more. Resolves once all who did are gone, too. */
+  /** Stops accepting connections, and resolves once all existing ones have closed. */
   async close(): Promise<void> {
     const closed = once(this.listener, 'close');
     this.listener.close();

@@ -1,6 +1,6 @@
 /**
- * A node's disk: the files of a folder. Operations are carried out one after the other, in the order in which they
- * were submitted, and so are their results told.
+ * Implements `Disk` with the files of a directory. Operations run one at a time and complete in
+ * submission order.
  */
 
 import {
@@ -20,13 +20,13 @@ import { join } from 'node:path';
 import { callbackify, promisify } from 'node:util';
 import type { Disk, DiskOperation, DiskResult, DiskToken, FileOperation } from '../node/host';
 
-/** Appends to a file that is there. */
+/** Open flags for appending to a file without creating it. */
 const EXISTING = constants.O_WRONLY | constants.O_APPEND;
 
-/** On the disk, for this user, or in a file that is to grow no further. */
+/** Error codes for a full disk, an exceeded quota and the file size limit. */
 const NO_ROOM: readonly (string | undefined)[] = ['ENOSPC', 'EDQUOT', 'EFBIG'];
 
-/** So that a node is at nothing else for a millisecond only. */
+/** Bytes to write before yielding, which blocks the event loop for about a millisecond at most. */
 const BYTES_AT_A_TIME = 65_536;
 
 interface Content {
@@ -36,7 +36,7 @@ interface Content {
 
 type Done = (error?: NodeJS.ErrnoException | null, content?: Content) => void;
 
-/** What is done to a file without a descriptor of it. */
+/** Operations that use a path instead of a cached file descriptor. */
 type ByName = Exclude<FileOperation, { kind: 'append' | 'fsync' | 'truncate' | 'fsyncNames' }>;
 
 interface Submitted {
@@ -48,14 +48,14 @@ export class FileDisk implements Disk {
   private readonly waiting: Submitted[] = [];
   private isBusy = false;
   private tokens = 0;
-  /** Files that are appended to stay open: a log and a snapshot are written in turn. */
+  /** Appended files stay open, because writes to the WAL and to a snapshot are interleaved. */
   private readonly descriptors = new Map<string, number>();
-  /** Written since others had their turn. */
+  /** Bytes written since the last yield to the event loop. */
   private bytes = 0;
   /** Called when the queue is next empty. */
   private readonly onIdle: (() => void)[] = [];
 
-  /** @param onResult is told what became of each operation, and never before `submit` returns */
+  /** @param onResult receives the result of each operation, always after `submit` has returned */
   constructor(
     private readonly folder: string,
     private readonly onResult: (token: DiskToken, result: DiskResult) => void,
@@ -63,7 +63,7 @@ export class FileDisk implements Disk {
 
   submit(operation: DiskOperation): DiskToken {
     const token = ++this.tokens;
-    // Records as such are for simulations: settings of real nodes have a log.
+    // Record-level operations occur only in simulations; real nodes always use the WAL.
     this.waiting.push({ token, operation: operation as FileOperation });
     if (!this.isBusy) {
       this.isBusy = true;
@@ -138,7 +138,10 @@ export class FileDisk implements Disk {
     }
   }
 
-  /** Goes on at once after little: what much follows, as in a snapshot, waits until others had their turn. */
+  /**
+   * Continues right after a small write, but yields to the event loop during bulk writes such as
+   * snapshots.
+   */
   private soon(bytes: number, then: () => void): void {
     this.bytes += bytes;
     if (this.bytes < BYTES_AT_A_TIME) {
@@ -170,7 +173,10 @@ export class FileDisk implements Disk {
     }
   }
 
-  /** @param flags `a` makes a file where there is none; else nothing need be done then */
+  /**
+   * @param flags `a` creates a missing file; with other flags, a missing file makes the operation a
+   * no-op
+   */
   private withFile(file: string, flags: 'a' | number, done: Done, use: (fd: number) => void): void {
     const known = this.descriptors.get(file);
     if (known !== undefined) {
@@ -204,8 +210,8 @@ export class FileDisk implements Disk {
 }
 
 /**
- * At once: it ends in the system's memory, where it takes less time than to have another thread do it. To wait for the
- * disk is for `fsync`.
+ * Writes synchronously: copying to the page cache is faster than a round trip through the thread
+ * pool. Only `fsync` waits for the disk.
  */
 function writeAll(fd: number, bytes: Uint8Array): void {
   for (let written = 0; written < bytes.length;) written += writeSync(fd, bytes, written);
@@ -248,7 +254,7 @@ async function overwrite(path: string, bytes: Uint8Array, offset: number): Promi
   }
 }
 
-/** The names that have another file afterwards, or none. */
+/** The file names that the operation removes or replaces, which invalidates their descriptors. */
 function namesTaken(operation: ByName): readonly string[] {
   if (operation.kind === 'rename') return [operation.file, operation.to];
   return operation.kind === 'unlink' ? [operation.file] : [];

@@ -40,16 +40,17 @@ const CANNOT_SYNC: readonly (string | undefined)[] = [
 export async function lockFolder(folder: string): Promise<Server> {
   try {
     mkdirSync(folder, { recursive: true });
-    // An empty directory is new even if mkdir, or a start that crashed, created it.
+    // An empty directory may never have been synced, even if an operator or a crashed start created
+    // it.
     if (readdirSync(folder).length === 0) syncAncestors(realpathSync(folder));
     const path = join(folder, LOCK);
     const isShort = Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX;
     const lock = await (isShort ? acquire(path) : acquireByAlias(folder));
     if (lock !== undefined) return lock;
   } catch (error) {
-    throw new InputError(folder, `cannot be a data folder: ${(error as Error).message}`);
+    throw new InputError(folder, `cannot be used as a data directory: ${(error as Error).message}`);
   }
-  throw new InputError(folder, 'another process stores there; stop it first');
+  throw new InputError(folder, 'is locked by another process; stop that process first');
 }
 
 /** A new directory survives a power loss only once its parent is synced. */
@@ -68,7 +69,7 @@ function syncAncestors(directory: string): void {
   syncAncestors(parent);
 }
 
-/** Undefined if another process holds the lock. */
+/** Resolves with undefined if another process holds the lock. */
 async function acquire(path: string): Promise<Server | undefined> {
   const lock = await listenOn(path);
   if (lock !== undefined || (await isAnswered(path))) return lock;
@@ -113,7 +114,7 @@ function shortAlias(directory: string): { path: string; release: () => void } {
   };
 }
 
-/** Undefined where there is such a socket already. */
+/** Resolves with undefined if the socket file already exists. */
 async function listenOn(path: string): Promise<Server | undefined> {
   const server = createServer((socket) => socket.destroy());
   server.listen(path);

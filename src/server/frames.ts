@@ -1,6 +1,9 @@
-/** What nodes say to each other on a connection: frames, each its length and its bytes. */
+/**
+ * Framing for peer connections: each frame is a 32-bit little-endian length followed by the
+ * payload.
+ */
 
-/** A message with the largest value, and more. */
+/** Comfortably larger than a message that carries a maximum-size value. */
 const FRAME_BYTES_MAX = 4 * 1024 * 1024;
 const LENGTH_BYTES = 4;
 
@@ -8,7 +11,7 @@ export function frameOf(bytes: Uint8Array): Buffer {
   return framesOf([bytes]);
 }
 
-/** Frames, one after the other. */
+/** Encodes several frames into one buffer. */
 export function framesOf(contents: readonly Uint8Array[]): Buffer {
   let size = 0;
   for (const bytes of contents) size += LENGTH_BYTES + bytes.length;
@@ -22,19 +25,19 @@ export function framesOf(contents: readonly Uint8Array[]): Buffer {
   return frames;
 }
 
-/** Puts together again what a connection brings in pieces. */
+/** Reassembles frames from the chunks of a byte stream. */
 export class FrameReader {
   private pieces: Buffer[] = [];
   private size = 0;
 
   /**
-   * Calls `onFrame` with each frame that is whole.
-   * @returns false for what is no frame: nothing more can be read then
+   * Calls `onFrame` for each complete frame.
+   * @returns false if a frame exceeds the size limit, in which case the stream is unusable
    */
   read(piece: Buffer, onFrame: (bytes: Buffer) => void): boolean {
     this.pieces.push(piece);
     this.size += piece.length;
-    // What has come of a large frame is put together once, when all of it is there.
+    // Concatenate a large frame only once, after all of it has arrived.
     if (this.size < LENGTH_BYTES || this.size < LENGTH_BYTES + this.lengthOfNext())
       return this.fits();
     let rest = this.pieces.length === 1 ? piece : Buffer.concat(this.pieces);

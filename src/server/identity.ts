@@ -11,7 +11,7 @@ import { identitySchema, legacyIdentitySchema } from './cluster-schemas';
 const FILE = 'node.json';
 const FORMAT = 2;
 
-/** @throws InputError if the file is damaged or was written by a later version */
+/** @throws InputError if the file is damaged or was written by a newer version */
 export function readStoredIdentity(folder: string): StoredIdentity | undefined {
   const path = join(folder, FILE);
   if (!existsSync(path)) return undefined;

@@ -1,7 +1,7 @@
-/** What there is to know of a server: names with values, in sections. */
+/** The content of an INFO reply: fields grouped by section. */
 export type Info = Readonly<Record<string, Readonly<Record<string, string | number>>>>;
 
-/** All sections of several, each with what any of them says; the later ones have the last word. */
+/** Merges section by section. If a field occurs more than once, the last value wins. */
 export function together(...infos: readonly Info[]): Info {
   const names = new Set(infos.flatMap((info) => Object.keys(info)));
   return Object.fromEntries(

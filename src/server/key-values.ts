@@ -1,17 +1,19 @@
-/** What servers for clients need of the store behind them. Each `done` is called once, and never before the call returns. */
+/**
+ * The store interface behind the client protocols. Each `done` callback is called once,
+ * asynchronously.
+ */
 
 import type { KeyPage } from '../node/router/cluster-scan';
 import type { Info } from './info';
 
-/** What became of an operation. */
 export type Answer =
-  /** Of a read: what is there, and when it expires on the wall clock; undefined where it stays. */
+  /** For a read, carries the value and its expiry time (Unix milliseconds), if it has one. */
   | { readonly outcome: 'ok'; readonly value: string; readonly expiresAt?: number | undefined }
-  /** There is nothing under the key, and so nothing to read or to delete. */
+  /** The key to read or delete does not exist. */
   | { readonly outcome: 'missing' }
-  /** It certainly had no effect. */
+  /** The operation definitely had no effect. */
   | { readonly outcome: 'failed'; readonly reason: string }
-  /** It may have taken effect, or may yet. */
+  /** The operation may have taken effect, or may still do so. */
   | { readonly outcome: 'unknown'; readonly reason: string };
 
 /** A scan cursor is a ring token. */
@@ -20,12 +22,13 @@ export const CURSOR_MAX = 0xffff_ffff;
 export type { KeyPage };
 
 /**
- * Keys are text, 1 to 1,024 bytes of UTF-8 that do not begin with U+0000. Values are bytes, given as text with a
- * character below U+0100 for each; 1,048,576 at most. Whoever calls sees to that.
+ * Callers must enforce the limits. A key is 1 to 1,024 bytes of UTF-8 and does not start with
+ * U+0000. A value is up to 1 MiB of binary data, passed as a Latin-1 string (one character per
+ * byte).
  */
 export interface KeyValues {
   read(key: string, done: (answer: Answer) => void): void;
-  /** @param expiresAt until when the value is to stay, in milliseconds of the wall clock; for good unless given */
+  /** @param expiresAt expiry time in Unix milliseconds; undefined if the key never expires */
   put(
     key: string,
     value: string,
@@ -34,13 +37,12 @@ export interface KeyValues {
   ): void;
   remove(key: string, done: (answer: Answer) => void): void;
   /**
-   * So many keys or somewhat more, from a place on; a key that is there all the while is in some page. Undefined where
-   * they cannot be told now.
-   * @param from 0 to CURSOR_MAX
+   * Returns a page of about `count` keys, or undefined if too few nodes respond. A key that exists
+   * for the whole scan appears in at least one page.
+   * @param from cursor, from 0 to CURSOR_MAX
    */
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void;
-  /** How many keys there are, about; undefined where that cannot be told now. */
+  /** Estimates the number of keys; the result is undefined if too few nodes respond. */
   count(done: (keys: number | undefined) => void): void;
-  /** What there is to know of the server. */
   info(): Info;
 }

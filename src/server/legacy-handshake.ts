@@ -9,7 +9,9 @@ import { suffixOf } from '../node/cluster/node-numbers';
 import { legacyHelloSchema, legacyWelcomeSchema } from './cluster-schemas';
 import { Refused } from './peer-greeting';
 
-/** Version 0.2 admits any sender that names the cluster, so only an active node names it. */
+/**
+ * Version 0.2 admits any sender that includes the cluster ID, so only an active node includes it.
+ */
 export function toLegacyHello({ id, host, port, settings, member }: Profile): object {
   const cluster = member?.state === 'active' ? member.cluster : undefined;
   const number = member?.number ?? suffixOf(id);
@@ -22,13 +24,13 @@ export function fromLegacyHello(json: unknown): Greeting {
   return { sender, sentAt: 0, wantsPeers: true, isListed: false };
 }
 
-/** @throws Refused with the reason for the peer, or Error if the peer should simply retry */
+/** @throws HandshakeError with the reason for the peer, or Error if the peer should simply retry */
 export function toLegacyWelcome(peer: Profile, reply: GreetingReply, isAdmitted: boolean): object {
   const { sender, founders, peers, rejection, duplicate } = reply;
   if (sender.member?.state !== 'active') throw new Error('this node is still starting');
   if (rejection !== undefined) throw new Refused(rejection);
   if (duplicate !== undefined || peer.id === sender.id)
-    throw new Refused(`another ${peer.id} is running`);
+    throw new Refused(`another node with the ID ${peer.id} is running`);
   if (founders.length > 1 || peers.some(({ id, number }) => suffixOf(id) !== number)) {
     throw new Refused(`this cluster needs a newer version; upgrade ${peer.id}`);
   }

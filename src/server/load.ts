@@ -1,4 +1,4 @@
-/** Clients that read and write as fast as they are answered, and what they measure. */
+/** A closed-loop load generator: each client sends its next request when the last one completes. */
 
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { RandomRoot, type Stream } from '../simulation/random';
@@ -6,7 +6,7 @@ import type { Reply } from './resp/reply-reader';
 import { type Access, Disconnected, RespClient } from './resp/resp-client';
 import type { Contact } from '../node/cluster/identity';
 
-/** A client's connection; what is asked on it rejects with Disconnected where it goes. */
+/** One client's connection. Requests reject with ConnectionError if it is lost. */
 export interface LoadConnection {
   readonly isConnected: boolean;
   read(key: string): Promise<Reply>;
@@ -15,25 +15,26 @@ export interface LoadConnection {
 }
 
 export interface LoadOptions {
-  /** The clients are spread on them. One that loses its server goes on at the next. */
+  /**
+   * Clients are assigned round-robin. A client that loses its connection moves to the next server.
+   */
   readonly servers: readonly Contact[];
-  /** What Redis's protocol needs to come in. */
   readonly access?: Access | undefined;
   readonly clients: number;
-  /** Of all clients together. */
+  /** Total across all clients. */
   readonly operations: number;
-  /** The share of operations that read: 0 to 1. */
+  /** Fraction of operations that are reads, from 0 to 1. */
   readonly reads: number;
-  /** Each operation takes any of so many. */
+  /** Number of distinct keys; each operation picks one uniformly at random. */
   readonly keys: number;
   readonly valueBytes: number;
-  /** With the same one each client asks for the same in the same order. */
+  /** The same seed gives each client the same sequence of operations. */
   readonly seed: string;
-  /** Is told how many operations have ended. */
+  /** Receives the number of completed operations. */
   readonly onProgress: (operations: number) => void;
 }
 
-/** Of operations that succeeded, in milliseconds; NaN where there were none. */
+/** Latency percentiles of successful operations, in milliseconds; NaN if `count` is 0. */
 export interface Latencies {
   readonly count: number;
   readonly p50: number;
@@ -46,15 +47,15 @@ export interface LoadResult {
   readonly reads: Latencies;
   readonly writes: Latencies;
   readonly all: Latencies;
-  /** Reads of keys that have no value; they succeeded. */
+  /** Reads of nonexistent keys, which count as successful. */
   readonly missing: number;
-  /** How many operations failed, by what was said. */
+  /** Number of failed operations, by error message. */
   readonly failures: ReadonlyMap<string, number>;
-  /** Operations that were left over when no server answered any more. */
+  /** Operations that were not sent because no server was reachable. */
   readonly notAsked: number;
 }
 
-/** Apart from the keys of others. */
+/** Keeps benchmark keys separate from application keys. */
 const KEY_PREFIX = 'load:';
 const NANOSECONDS_A_MILLISECOND = 1_000_000;
 
@@ -72,7 +73,7 @@ async function connect(server: Contact, access?: Access): Promise<LoadConnection
   };
 }
 
-/** @returns rejects with Disconnected where one of the servers does not answer at the beginning */
+/** Rejects with ConnectionError if a client cannot make its initial connection. */
 export async function load(options: LoadOptions): Promise<LoadResult> {
   const { servers, operations, onProgress, access } = options;
   const tally = new Tally(onProgress);
@@ -144,7 +145,7 @@ class LoadClient {
     private readonly random: Stream,
     private readonly value: string,
     private connection: LoadConnection,
-    /** Which of the servers it is connected to. */
+    /** Index of the current server in `options.servers`. */
     private server: number,
   ) {}
 
@@ -184,7 +185,7 @@ class LoadClient {
     }
   }
 
-  /** Tries each server once, the next one first; false where none answers. */
+  /** Tries each server once, starting with the next one. Returns false if none is reachable. */
   private async reconnect(): Promise<boolean> {
     const { servers, access } = this.options;
     for (let left = servers.length; left > 0; left--) {

@@ -1,4 +1,4 @@
-/** A node's host in the real world: the machine's clocks, timers, chance and disk, and connections to the other nodes. */
+/** The `Host` of a real node: system clocks, timers, randomness, files and peer connections. */
 
 import { randomInt } from 'node:crypto';
 import type { ClusterHost, Endpoint } from '../node/cluster/cluster-host';
@@ -12,7 +12,7 @@ import { IdentityWriter } from './identity-writer';
 import type { Credentials } from './outbound-connection';
 import { Peers } from './peers';
 
-/** Node.js fires at once what is to wait for longer. */
+/** The longest delay that `setTimeout` supports; a longer one would fire immediately. */
 const WAIT_MAX_MS = 0x7fff_ffff;
 
 /** Why a node ended its session. */

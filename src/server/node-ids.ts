@@ -1,9 +1,9 @@
-/** The ids that operators gave their nodes, in the place of the names that the nodes have for each other: `node3`, not `n3`. */
+/** Replaces internal node names (`n3`) with the IDs that operators chose (`node3`). */
 
 import { type NodeName, parseAddress } from '../node/address';
 import type { ActiveNode } from '../node/cluster/active-node';
 
-/** The same with other names. */
+/** `T` with every node name widened to a string. */
 export type WithIds<T> = T extends NodeName
   ? string
   : T extends object
@@ -11,10 +11,10 @@ export type WithIds<T> = T extends NodeName
     : T;
 
 const NAME = /^n[0-9]+$/;
-/** In lists blanks part one id from the next. */
+/** Lists of IDs are space-separated, so an ID that contains whitespace is not substituted. */
 const ONE_WORD = /^[^\s\p{C}]{1,253}$/u;
 
-/** @param value plain data; the names in it whose ids are not known stay */
+/** @param value JSON-serializable data; names with no known ID are left unchanged */
 export function withIdsOf<T>(node: ActiveNode | undefined, value: T): WithIds<T> {
   const { identity, peers } = node?.keeper ?? {};
   const named = (_: string, each: unknown): unknown => {

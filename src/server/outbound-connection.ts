@@ -15,7 +15,7 @@ export const GREETING_TAG = 0;
 export const IDLE_TIMEOUT_MS = 60_000;
 /** A connection whose greetings go unanswered for this long is closed, so that the next greeting redials. */
 const REPLY_TIMEOUT_MS = 10_000;
-/** Further frames are dropped: the peer is too slow or has failed. */
+/** Frames beyond this backlog are dropped, because the peer is too slow or has failed. */
 const QUEUED_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface Credentials {
@@ -32,7 +32,7 @@ export class OutboundConnection {
   readonly socket: Socket;
   /** The session at the other end; undefined until the handshake completes. */
   session: number | undefined;
-  /** Version 0.2 replies only once. Its reply stands for as long as the connection is open. */
+  /** Version 0.2 replies only once, so its reply is reused while the connection is open. */
   private legacyReply: GreetingReply | undefined;
   /** Frames for the next write. Greetings have no session, because they are for any node at the address. */
   private queue: { readonly bytes: Uint8Array; readonly session: number | undefined }[] = [];

@@ -1,6 +1,6 @@
 /**
- * What two nodes say of themselves when one connects to the other, before any message. Where the cluster has a secret,
- * each proves between greeting and answer that it knows it.
+ * The handshake that starts a peer connection. The initiator sends a hello, and the acceptor
+ * replies with a welcome. If the cluster has a secret, both sides also prove that they know it.
  */
 
 import type { Socket } from 'node:net';
@@ -9,28 +9,31 @@ import { shortened } from '../scenario/input-error';
 import { FrameReader, frameOf } from './frames';
 import { isNonce, newNonce, type Secret } from './secret';
 
-/** Begins a connection between nodes: no client of Redis begins so. */
+/** The first bytes of a peer connection. No Redis request starts with them. */
 export const NODE_MARK = Buffer.from('\0ringsim');
-/** Whoever is greeted has so long to answer. */
+/** Time limit for the acceptor to complete the handshake. */
 const GREETING_MS = 10_000;
-/** Characters of a reason that another node gives. */
+/** Maximum length of a rejection reason received from a peer. */
 const REASON_MAX = 200;
 
-const OTHER_SECRET = 'it has another secret';
+const OTHER_SECRET = 'the cluster secrets do not match';
 
-/** The other node does not take this one, or this one not the other: the message says why. */
+/** One side rejected the handshake. The message gives the reason. */
 export class Refused extends Error {
   override readonly name = 'Refused';
 }
 
-/** Why two nodes do not talk, where that is for good; undefined for what may be better soon, as a node that is down. */
+/**
+ * Returns the reason for a permanent handshake failure, or undefined for a transient error such as
+ * a peer being down.
+ */
 export function refusalIn(socket: Socket, error: Error): string | undefined {
   if (error instanceof Refused) return error.message;
   if (!(socket instanceof TLSSocket)) return undefined;
-  // It is the code of what is wrong with the certificate, whatever its type says.
+  // Despite its declared type, `authorizationError` holds the code of the certificate error.
   const isOfCertificate =
     String(socket.authorizationError) === (error as NodeJS.ErrnoException).code;
-  return isOfCertificate ? `its certificate is refused: ${error.message}` : undefined;
+  return isOfCertificate ? `the peer's certificate was rejected: ${error.message}` : undefined;
 }
 
 type Said = Readonly<Record<string, unknown>>;
@@ -43,7 +46,7 @@ function bytesOf(said: object): Buffer {
   return Buffer.from(JSON.stringify(said));
 }
 
-/** @throws Error for what is no greeting, and Refused with the reason that the other node gave */
+/** @throws Error if the frame is not JSON, or HandshakeError if it is a rejection from the peer */
 function heard(bytes: Buffer): Said {
   const said = (JSON.parse(bytes.toString()) ?? {}) as Said;
   const { refused } = said;
@@ -53,7 +56,8 @@ function heard(bytes: Buffer): Said {
 
 /**
  * Sends the hello, and calls `onReply` with each frame from the authenticated peer. Invalid input, or an exception from
- * `onReply`, closes the connection. The socket's error is a Refused if there is a reason to report.
+ * `onReply`, closes the connection. The socket's error is a HandshakeError if there is a reason to
+ * report.
  */
 export function greet(
   socket: Socket,
@@ -68,7 +72,8 @@ export function greet(
   const onFrame = (bytes: Buffer) => {
     const said = heard(bytes);
     if (secret !== undefined && nonce === undefined) {
-      if (!isNonce(said['nonce'])) throw new Refused('it has no secret, and this node has one');
+      if (!isNonce(said['nonce']))
+        throw new Refused('this node has a cluster secret, but the peer has none');
       nonce = said['nonce'];
       say(socket, { proof: secret.proof('connects', socket, greeting, nonce) });
       return;
@@ -92,7 +97,7 @@ export function greet(
       socket.destroy(error as Error);
     }
   });
-  // Who cannot be reached is tried again.
+  // The node retries unreachable peers, so closing the socket is enough.
   socket.on('error', () => socket.destroy());
   socket.on('close', () => {
     clearTimeout(patience);
@@ -100,8 +105,8 @@ export function greet(
 }
 
 /**
- * The side of the greeting that is greeted. It proves its secret last: a proof is something to try guesses on, and anybody
- * may connect.
+ * The acceptor's side of the handshake. It sends its proof last, because anyone can connect, and a
+ * proof allows offline guessing of the secret.
  */
 export class Greeted {
   private greeting: Buffer | undefined;
@@ -114,9 +119,9 @@ export class Greeted {
   ) {}
 
   /**
-   * Takes what the other node says.
-   * @returns who it is, once that is proven
-   * @throws Error for what is no greeting, and Refused where there is a reason to tell
+   * Processes one handshake frame from the initiator.
+   * @returns the initiator's hello once it is authenticated, and undefined before that
+   * @throws Error for an invalid frame, or HandshakeError if there is a reason to send to the peer
    */
   take(bytes: Buffer): Said | undefined {
     const { socket, secret, nonce, greeting, hello } = this;
@@ -126,16 +131,16 @@ export class Greeted {
       throw new Refused(OTHER_SECRET);
     }
     const { id } = said;
-    if (typeof id !== 'string') throw new Error('no greeting of a node');
+    if (typeof id !== 'string') throw new Error('invalid hello: missing node ID');
     if (secret === undefined) return said;
-    if (!isNonce(said['nonce'])) throw new Refused(`${shortened(id)} has no secret`);
+    if (!isNonce(said['nonce'])) throw new Refused(`${shortened(id)} has no cluster secret`);
     this.greeting = Buffer.from(bytes);
     this.hello = said;
     say(socket, { nonce });
     return undefined;
   }
 
-  /** Answers the greeting. */
+  /** Completes the handshake by sending the welcome and this side's proof. */
   welcome(welcome: object): void {
     const { socket, secret, nonce, greeting } = this;
     const proof = greeting && secret?.proof('accepts', socket, greeting, nonce);

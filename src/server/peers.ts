@@ -23,7 +23,7 @@ import {
 import { Greeted, Refused, say } from './peer-greeting';
 import { Traffic } from './traffic';
 
-/** Delay before redialling an address that rejected the handshake. */
+/** Delay before redialing an address that rejected the handshake. */
 const REJECTED_MS = 5000;
 /** Limit on the input from an unauthenticated connection. */
 const HANDSHAKE_BYTES_MAX = 16_384;
@@ -94,7 +94,7 @@ export class Peers {
       const parsed: Greeting =
         'greeting' in hello ? greetingSchema.parse(hello['greeting']) : fromLegacyHello(hello);
       if (isTrusted(socket, this.credentials.certificates)) return parsed;
-      throw new Refused(`${parsed.sender.id} has no certificate that the CA signed`);
+      throw new Refused(`${parsed.sender.id} did not present a certificate signed by the CA`);
     });
     if (greeting === undefined) return undefined;
     const { sender } = greeting;

@@ -1,4 +1,7 @@
-/** The text of the ring's diagnosis: causes, fixes, and the warnings before a forced change. */
+/**
+ * Operator messages about the ring: problems, fixes, rejections, and warnings before a forced
+ * change.
+ */
 
 import type { Address } from '../node/address';
 import {
@@ -19,10 +22,23 @@ import {
 } from '../node/ring/ring-state';
 import type { Info } from './info';
 
-/** Formats nodes as their ids, separated by spaces. */
+/** Formats nodes as their IDs, separated by spaces. */
 export type ListIds = (nodes: readonly Address[]) => string;
 
 type Advice = readonly [problem: string, fix: string, command?: string];
+
+/** Display text for the rejection reasons that ring events store. */
+const REFUSAL_TEXTS: Readonly<Record<string, string>> = {
+  'a movement is under way': 'another ring change is in progress; wait for it to finish',
+  'it is on the ring': 'the node is already an owner',
+  'it is not on the ring': 'the node is not an owner',
+  'too few owners would be left': 'too few owners would remain; add another owner first',
+  'the ring would not fit a message': 'the ring state would exceed the maximum message size',
+};
+
+export function describeRefusal(reason: string): string {
+  return REFUSAL_TEXTS[reason] ?? reason.replace(/^it /, 'the node ');
+}
 
 /** The fields that RING STATUS adds to the cluster section of INFO. */
 export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
@@ -51,7 +67,7 @@ function healthOf({ state }: RingFacts, problems: readonly Problem[]): string {
 function adviceFor({ cause, nodes }: Problem, facts: RingFacts, list: ListIds): Advice {
   const ids = list(nodes);
   const first = list(nodes.slice(0, 1));
-  const restart = `Start ${ids} again; if a node is running already, its log says what it waits for. If that is impossible, run:`;
+  const restart = `Restart ${ids}; if a node is already running, its log shows what it is waiting for. If a restart is impossible, run:`;
   const outage = (effect: string): Advice => [
     `Down: ${ids}. ${effect}`,
     restart,
@@ -62,7 +78,7 @@ function adviceFor({ cause, nodes }: Problem, facts: RingFacts, list: ListIds): 
       return outage('The ring cannot change, because no majority of the owners can vote.');
     case 'noQuorum':
       return outage(
-        `${percent(unavailableShare(facts))} of the key space has no quorum, and ring changes that move it cannot finish.`,
+        `${percent(unavailableShare(facts))} of the key space has no quorum, and ring changes that affect those keys cannot finish.`,
       );
     case 'movementStuck':
       return outage(
@@ -79,7 +95,7 @@ function adviceFor({ cause, nodes }: Problem, facts: RingFacts, list: ListIds): 
     case 'ownerDown':
       return [
         `Down: ${ids}. Every key still has a quorum.`,
-        `Start ${ids} again. If that is impossible, start a node NEW with --spare and run:`,
+        `Restart ${ids}. If that is impossible, start a new node with --spare and run this with its ID as NEW:`,
         `owners replace ${first} NEW`,
       ];
     case 'leaverDown':
@@ -132,13 +148,11 @@ export function forceWarnings(
   return [
     `This removes ${ids} from the ring without copying the data stored there. Remaining owners: ${list(remaining)}. No files are deleted.`,
     ...lossWarnings(facts),
-    ...(cancelled.length > 0
-      ? [`Pending ring changes are cancelled for: ${list(cancelled)}.`]
-      : []),
+    ...(cancelled.length > 0 ? [`Pending ring changes are canceled for: ${list(cancelled)}.`] : []),
     ...(remaining.length < replicas
       ? [`Each key will have only ${remaining.length} of ${replicas} replicas. ${ADD_NODES}`]
       : []),
-    `Make sure that ${ids} cannot run. Nodes that are only cut off from this one can keep accepting writes, which will be lost.`,
+    `Make sure that ${ids} cannot run. Nodes that are merely partitioned from this one can keep accepting writes, which will be lost.`,
   ];
 }
 

@@ -1,20 +1,19 @@
-/** What a server for clients needs, for operators, of the ring behind it. */
+/** The ring administration interface behind the RING command. */
 
 import type { Info } from './info';
 
-/** Nodes by their ids. */
+/** Nodes are identified by their IDs. */
 export type OwnerChange =
   | { readonly kind: 'add' | 'remove'; readonly member: string }
-  /** The member takes the place of an owner. */
+  /** `member` takes over the token ranges of `replaced`. */
   | { readonly kind: 'replace'; readonly member: string; readonly replaced: string };
 
-/** What became of it. */
 export type RingOutcome =
-  /** The owners have agreed on it; it ends once all have what they gain by it. */
+  /** The owners have agreed on the change. It finishes when streaming completes. */
   | { readonly outcome: 'begun' }
-  /** Nothing changes. */
+  /** The change was rejected and had no effect. */
   | { readonly outcome: 'refused'; readonly reason: string }
-  /** It may begin yet. */
+  /** The change may still start later. */
   | { readonly outcome: 'unknown'; readonly reason: string };
 
 /** What a forced change would do, or why it would be rejected. */
@@ -23,12 +22,15 @@ export type ForcePlan =
   | Extract<RingOutcome, { readonly outcome: 'refused' }>;
 
 export interface RingControl {
-  /** Who owns the ring, and what changes, as names with values. */
+  /** The fields of the RING STATUS reply. */
   status(): Info[string];
-  /** Has an owner come or go; `done` is called once. */
+  /** Adds, removes or replaces an owner; `done` is called once. */
   change(change: OwnerChange, done: (outcome: RingOutcome) => void): void;
   /** Describes `force` without changing anything. */
   planForce(ids: readonly string[]): ForcePlan;
-  /** Removes dead owners without a majority or, given no ids, only resets lost votes; `done` is called once. */
+  /**
+   * Removes dead owners without a majority or, given no IDs, only resets lost votes; `done` is
+   * called once.
+   */
   force(ids: readonly string[], done: (outcome: RingOutcome) => void): void;
 }

@@ -1,4 +1,4 @@
-/** What operators ask of the ring at a node, who is to come and who is to go, and what becomes of it. */
+/** Validates operators' ring commands, submits them to the node, and reports their outcomes. */
 
 import { type Address, nodeName, type NodeName, parseAddress } from '../node/address';
 import type { RecordedEvent } from '../node/message';
@@ -11,35 +11,35 @@ import type { ForceCommand, RingCommand } from '../node/ring/ring-messages';
 import { participantsOf } from '../node/ring/ring-state';
 import type { RingStatus } from '../node/ring/ring-status';
 import type { Info } from './info';
-import { diagnosisFields, forceWarnings, type ListIds } from './ring-advice';
+import { describeRefusal, diagnosisFields, forceWarnings, type ListIds } from './ring-advice';
 import type { ForcePlan, OwnerChange, RingControl, RingOutcome } from './ring-control';
 
 export interface OperatorAccess {
   status(): NodeStatus;
   facts(): RingFacts;
-  /** What `RING STATUS` tells. */
+  /** The cluster section of INFO, which RING STATUS includes. */
   info(): Info[string];
-  /** The ids of all nodes that are known, this one among them. */
+  /** Maps the ID of every known node, including this one, to its address. */
   ids(): ReadonlyMap<string, Address>;
   command(command: RingCommand | ForceCommand): void;
 }
 
 interface Asked {
   readonly command: RingCommand | ForceCommand;
-  /** The reply to a refusal by the ring; undefined if the refusal concerns another request. */
+  /** Returns the error text for a rejection, or undefined if it concerns another request. */
   readonly rejection: (refused: Refused) => string | undefined;
   readonly isBegun: () => boolean;
   readonly end: (outcome: RingOutcome) => void;
 }
 
-/** Owners that are up decide sooner. */
+/** Ample time for the owners to agree on a change, if they are up. */
 const DECISION_MS = 5_000;
 /** Longer than the ring takes to abandon a forced change, with the default settings. */
 const FORCED_DECISION_MS = 30_000;
 const UNDECIDED =
-  'the owners have not agreed yet; the change begins once they do, unless this node stops first. Run "owners" or RING STATUS for the cause';
+  'the owners have not agreed yet; the change will start once they do, unless this node stops first. Run "owners" or RING STATUS to see the cause';
 
-/** Refusals that only a forced change gets, as text that follows the node's id. */
+/** Rejections specific to forced changes. Each text is printed after the node's ID. */
 const FORCE_REFUSALS: Partial<Record<Refusal, string>> = {
   'it is up':
     'is up; use "owners remove" or "owners replace", or stop it and wait until every owner shows it as down',
@@ -75,7 +75,7 @@ export class RingOperator implements RingControl {
       command: commandOf(change.kind, member, replaced),
       rejection: ({ member: about, reason }) =>
         [member, replaced].includes(about) && !(reason in FORCE_REFUSALS)
-          ? withAdvice(reason)
+          ? describeRefusal(reason)
           : undefined,
       isBegun: () =>
         willOwn(member) === (change.kind !== 'remove') &&
@@ -108,7 +108,7 @@ export class RingOperator implements RingControl {
     });
   }
 
-  /** The node has recorded it. */
+  /** Must be called with every event that the node records. */
   onEvent(event: RecordedEvent): void {
     const ofRing = event as RingEvent;
     if (ofRing.kind === 'ringChanged') this.look();
@@ -121,7 +121,10 @@ export class RingOperator implements RingControl {
 
   close(): void {
     for (const { end } of this.asked)
-      end({ outcome: 'unknown', reason: 'the node stops: ask another one' });
+      end({
+        outcome: 'unknown',
+        reason: 'this node is shutting down; check RING STATUS on another node',
+      });
   }
 
   private submit(timeoutMs: number, request: Asked): void {
@@ -140,7 +143,10 @@ export class RingOperator implements RingControl {
     this.look();
   }
 
-  /** Known ids. An owner that this node has never met goes by its internal name, as in the status. */
+  /**
+   * All known IDs. An owner that this node has never met is listed under its internal name, as in
+   * RING STATUS.
+   */
   private idsWithOwners(): ReadonlyMap<string, Address> {
     const ids = this.node.ids();
     const known = new Set(ids.values());
@@ -163,7 +169,7 @@ export class RingOperator implements RingControl {
 
   private problemOfForce(ids: readonly string[]): string | undefined {
     if ([...this.asked].some(({ command }) => command.kind === 'forceRemove')) {
-      return 'another forced change is being decided; wait for it';
+      return 'another forced change is in progress; wait for it to finish';
     }
     const unknown = unknownAmong(ids, this.idsWithOwners());
     if (unknown !== undefined) return unknown;
@@ -176,16 +182,16 @@ export class RingOperator implements RingControl {
 
   private forceRejection({ member, reason }: Refused): string {
     if (reason === 'too few owners would be left')
-      return 'no owner would be left; restore one from a backup first';
+      return 'no owners would remain; restore one from a backup first';
     return `${this.list([member])} ${FORCE_REFUSALS[reason] ?? 'is not an owner'}`;
   }
 
-  /** Whom it has begun for is told. */
+  /** Completes the pending requests whose change has started. */
   private look(): void {
     for (const { isBegun, end } of this.asked) if (isBegun()) end({ outcome: 'begun' });
   }
 
-  /** What is wrong with a change that the ring itself would not tell, or later. */
+  /** Detects invalid changes up front; the ring would report them late or not at all. */
   private problemOf(change: OwnerChange): string | undefined {
     const ids = this.node.ids();
     const { members, ring } = this.node.status();
@@ -197,15 +203,17 @@ export class RingOperator implements RingControl {
       changesIn(ring!).some(({ member, replaces }) => [member, replaces].includes(nameOf(id)));
     const goes = change.kind === 'replace' ? change.replaced : change.member;
     if (change.kind !== 'add' && !isChanging(goes) && !willBeOwner(ring!, nameOf(goes))) {
-      return `${goes} is no owner`;
+      return `${goes} is not an owner`;
     }
     if (change.kind === 'remove') return undefined;
     const { member } = change;
-    if (!members.includes(nameOf(member))) return `${member} is not up: start it first`;
+    if (!members.includes(nameOf(member))) return `${member} is down; start it first`;
     if (!isChanging(member)) {
-      return willBeOwner(ring!, nameOf(member)) ? `${member} is an owner already` : undefined;
+      return willBeOwner(ring!, nameOf(member)) ? `${member} is already an owner` : undefined;
     }
-    return change.kind === 'add' ? undefined : `${member} comes or goes already: wait for that`;
+    return change.kind === 'add'
+      ? undefined
+      : `${member} is already joining or leaving; wait for that change to finish`;
   }
 }
 
@@ -215,11 +223,7 @@ function unknownAmong(
 ): string | undefined {
   const unknown = named.find((id) => !ids.has(id));
   if (unknown === undefined) return undefined;
-  return `no node ${unknown} is known; there are ${[...ids.keys()].sort().join(' ')}`;
-}
-
-function withAdvice(reason: Refusal): string {
-  return reason === 'too few owners would be left' ? `${reason}: add another one first` : reason;
+  return `unknown node ${unknown}; known nodes: ${[...ids.keys()].sort().join(' ')}`;
 }
 
 function commandOf(
@@ -235,7 +239,7 @@ function changesIn({ movement, next }: RingStatus): RingStatus['next'] {
   return movement === undefined ? next : [movement, ...next];
 }
 
-/** Whether a node is an owner when all changes have ended. */
+/** Whether a node will be an owner once all current and queued changes finish. */
 function willBeOwner(ring: RingStatus, name: NodeName): boolean {
   const last = changesIn(ring).findLast(
     ({ member, replaces }) => member === name || replaces === name,

@@ -55,7 +55,7 @@ export class RunningNode {
     return this.server?.metrics();
   }
 
-  /** The node remains a member of its cluster. */
+  /** Shuts the node down. It remains a member of its cluster. */
   async stop(): Promise<void> {
     this.isStopping = true;
     this.endSession?.();
@@ -108,13 +108,17 @@ function identityFor({ id, folder, settings }: ServeOptions): StoredIdentity | u
   const stored = readStoredIdentity(folder);
   if (stored === undefined) rejectNestedCopy(folder, id);
   if (stored === undefined || !('cluster' in stored)) return stored;
-  if (stored.id !== id) throw new InputError(folder, `has the data of ${stored.id}, not of ${id}`);
+  if (stored.id !== id)
+    throw new InputError(
+      folder,
+      `belongs to node ${stored.id}, not ${id}; check --node-id and --data-dir`,
+    );
   // Early versions had only the defaults, and did not record them.
   const recorded = stored.settings ?? sharedSettings(defaultSettings());
   const difference = differenceOf(
     permanentSettings(sharedSettings(settings)),
     recorded,
-    'its data',
+    'the data directory',
     id,
   );
   if (difference === undefined) return stored;

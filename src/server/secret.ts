@@ -1,13 +1,13 @@
 /**
- * What all nodes of a cluster know and nobody else. Each proves to the other that it knows it: the secret itself is never
- * sent, and no proof is good for another connection.
+ * Challenge-response authentication with the shared cluster secret. The secret is never sent, and a
+ * proof is valid for only one connection.
  */
 
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
-/** Who proves it: neither can be given its own proof back. */
+/** The prover's role is part of the proof, which prevents reflection attacks. */
 type Side = 'connects' | 'accepts';
 
 const NONCE_BYTES = 16;
@@ -25,8 +25,8 @@ export class Secret {
   constructor(private readonly secret: string) {}
 
   /**
-   * @param hello what whoever connects said first, with its nonce
-   * @param nonce of the other
+   * @param hello the initiator's first frame, which includes its nonce
+   * @param nonce the acceptor's nonce
    */
   proof(side: Side, socket: Socket, hello: Uint8Array, nonce: string): string {
     return createHmac('sha256', this.secret)
@@ -42,7 +42,10 @@ export class Secret {
   }
 }
 
-/** Names a TLS connection to its two ends alone: whoever stands between them has another with each. */
+/**
+ * TLS channel binding. A man in the middle has a different value with each end, so it cannot relay
+ * proofs.
+ */
 function sessionOf(socket: Socket): string {
   if (!(socket instanceof TLSSocket)) return '';
   return socket

@@ -28,10 +28,10 @@ export interface ServeOptions {
   readonly version?: string | undefined;
   /** Called once per session. If omitted, the node collects no metrics. */
   readonly createMetrics?: (() => Metrics) | undefined;
-  /** Receives every event. `named` replaces node names in plain data with node ids. */
+  /** Receives every event. `withIds` replaces node names in plain data with node IDs. */
   readonly log: (event: RecordedEvent, named: <T>(value: T) => WithIds<T>) => void;
   /** Called when a peer does not respond while this node joins, or when a handshake is rejected. */
   readonly waits: (address: string, rejection?: string) => void;
-  /** Called when the node has stopped by itself. Without a reason, its disk failed. */
+  /** Called when the node stops on its own. If there is no reason, its disk failed. */
   readonly ended: (reason?: string) => void;
 }

@@ -1,24 +1,27 @@
-/** What scenario files may say of a cluster, and nobody can of a real one. */
+/** Rejects scenario keys and values that are not allowed in the config file of a real node. */
 
 import { isLeaf, type Path, type Problem, type Tree } from '../scenario/yaml/document';
 import { isMap } from '../scenario/yaml/preset';
 
-const COMES_AND_GOES = 'nodes of a real cluster come and go: `serve` starts each';
-const LOSES_DATA = 'loses what was acknowledged: it is there to show that in simulations';
+const COMES_AND_GOES = 'applies only to simulations; start each real node with `serve`';
+const LOSES_DATA = 'this value can lose acknowledged writes, so it is allowed only in simulations';
 
-/** Why each is refused; a value after the path where only that one is. */
+/** If an entry has a value, only that value is rejected; otherwise the key is. */
 const REFUSED: readonly (readonly [path: string, reason: string, value?: string])[] = [
   ['cluster.nodes', COMES_AND_GOES],
   ['cluster.start', COMES_AND_GOES],
   ['cluster.starts', COMES_AND_GOES],
   ['cluster.later', COMES_AND_GOES],
-  ['cluster.coordinator', 'the node that a client asks coordinates'],
-  ['cluster.order', 'nothing orders what happens at the same time in a real cluster'],
-  ['cluster.membership.introducers', '`serve --join` says whom to ask'],
-  ['cluster.ring.policy', 'nodes become owners as they join'],
-  ['cluster.ring.preset', 'give what is to differ, key by key'],
+  [
+    'cluster.coordinator',
+    'applies only to simulations; the node that receives a request coordinates it',
+  ],
+  ['cluster.order', 'applies only to simulations; remove it'],
+  ['cluster.membership.introducers', 'applies only to simulations; use `serve --join`'],
+  ['cluster.ring.policy', 'applies only to simulations; real nodes become owners when they join'],
+  ['cluster.ring.preset', 'applies only to simulations; set the ring keys individually'],
   ['cluster.ring.ties', LOSES_DATA, 'arrival'],
-  ['cluster.storage.kind', 'a node that starts again would have lost all', 'memory'],
+  ['cluster.storage.kind', 'memory storage loses all data on restart; use log', 'memory'],
   ['cluster.storage.checksum', LOSES_DATA, 'false'],
   ['cluster.storage.renameBeforeTruncate', LOSES_DATA, 'false'],
   ['cluster.replication.ties', LOSES_DATA, 'arrival'],
@@ -28,7 +31,7 @@ const REFUSED: readonly (readonly [path: string, reason: string, value?: string]
   ['cluster.replication.hints.countTowardW', LOSES_DATA, 'true'],
 ];
 
-/** What is wrong with a file for a real node, whatever its values are. */
+/** Runs before schema validation, so the tree may have any structure. */
 export function simulatedOnly(tree: Tree): readonly Problem[] {
   const others = isMap(tree) ? Object.keys(tree).filter((key) => key !== 'cluster') : [];
   const ring = at(tree, ['cluster', 'ring']);
@@ -36,10 +39,10 @@ export function simulatedOnly(tree: Tree): readonly Problem[] {
     ...others.map((key) => ({
       path: [key],
       isOfKey: true,
-      text: 'belongs to simulations: a real node has `cluster` only',
+      text: 'is not allowed in a config file; the only top-level key is `cluster`',
     })),
     ...(isLeaf(ring)
-      ? [{ path: ['cluster', 'ring'], text: 'needs a map of what is to differ' }]
+      ? [{ path: ['cluster', 'ring'], text: 'must be a map of the ring settings to override' }]
       : []),
     ...REFUSED.flatMap(([name, text, value]) => {
       const path = name.split('.');

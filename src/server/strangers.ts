@@ -1,4 +1,7 @@
-/** Connections of whom nobody knows yet: so many, for so long. Where there are more, who has been silent longest goes. */
+/**
+ * Limits the number and age of connections that are not yet identified. When full, closes the
+ * oldest.
+ */
 
 import type { Socket } from 'node:net';
 
@@ -8,7 +11,9 @@ interface Stranger {
 }
 
 export class Strangers {
-  /** By where they are from: over TLS the socket that speaks is another than the one that came. */
+  /**
+   * Keyed by remote address and port, because TLS wraps the accepted socket in a different object.
+   */
   private readonly waiting = new Map<string, Stranger>();
 
   constructor(
@@ -30,7 +35,7 @@ export class Strangers {
     });
   }
 
-  /** It has said who it is. */
+  /** Stops tracking a connection that has been identified. */
   known(socket: Socket): void {
     this.forget(nameOf(socket));
   }

@@ -1,13 +1,13 @@
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
-/** Connections of one kind, and the bytes that went over them. */
+/** Counts the open connections of one kind, and the total bytes that they have transferred. */
 export class Traffic {
   private readonly open = new Set<Socket>();
   private receivedBefore = 0;
   private sentBefore = 0;
 
-  /** Counts what is a socket for as long as it is open. */
+  /** Tracks a connection until it closes. Ignores streams that are not sockets. */
   add(socket: Duplex): void {
     if (!(socket instanceof Socket)) return;
     this.open.add(socket);

@@ -2,7 +2,7 @@ import type { Queue } from './queue';
 
 /** Well below what a peer connection buffers before it drops messages. */
 const IN_FLIGHT_BYTES_MAX = 16_777_216;
-/** The least that an operation is charged, which limits their number to 1,024. */
+/** The minimum cost of an operation, which limits the number in flight to 1,024. */
 const OPERATION_BYTES_MIN = 16_384;
 /** The estimate falls from the largest value to the minimum in about 80 small reads. */
 const ESTIMATE_DECAY = 0.95;
@@ -10,11 +10,14 @@ const ESTIMATE_DECAY = 0.95;
 export interface Operation {
   /** The payload size; undefined for a read, whose size is known only afterwards. */
   readonly bytes: number | undefined;
-  /** Must call `release` once, after it has returned. */
+  /** Must call `release` exactly once, and not synchronously. */
   readonly start: (release: () => void) => void;
 }
 
-/** Limits the store operations in flight for all clients of a node. At the limit, connections take turns. */
+/**
+ * Limits the store operations in flight for all clients of a node. At the limit, connections are
+ * served round-robin.
+ */
 export class Admission {
   /** One queue per waiting connection. Empty while `inFlightBytes` is below the limit. */
   private readonly waiting = new Set<Queue<Operation>>();

@@ -4,15 +4,15 @@ interface Expected {
   reply: string | undefined;
 }
 
-/** Requests of one connection that may wait for their answers, or answers to be sent. */
+/** Maximum number of replies per connection that are pending or unsent. */
 export const ANSWERS_MAX = 128;
-/** Answers that wait to be sent take no more, but for the last one of them. */
+/** The queue counts as full once its unsent replies reach this size. */
 const BYTES_MAX = 1_048_576;
 
-/** The answers of one connection, in the order of its requests whatever order they come in. */
+/** Keeps one connection's replies in request order, even if the requests complete out of order. */
 export class AnswerQueue {
   private readonly expected = new Queue<Expected>();
-  /** The size of the replies that wait to be sent. */
+  /** Total size of the unsent replies. */
   bytes = 0;
 
   get isEmpty(): boolean {
@@ -23,7 +23,7 @@ export class AnswerQueue {
     return this.expected.length >= ANSWERS_MAX || this.bytes >= BYTES_MAX;
   }
 
-  /** Returns what takes the answer to the next request. */
+  /** Reserves a slot for the next request, and returns the callback that fills it. */
   expect(): (reply: string) => void {
     const expected: Expected = { reply: undefined };
     this.expected.push(expected);
@@ -38,7 +38,10 @@ export class AnswerQueue {
     this.bytes = 0;
   }
 
-  /** Takes out what can be sent by now: about a megabyte at most, so that a slow client is seen to go on. */
+  /**
+   * Removes the replies that are ready to send, up to about 1 MiB, so that a slow client's progress
+   * shows up as `drain` events.
+   */
   take(): string {
     let text = '';
     while (text.length < BYTES_MAX) {

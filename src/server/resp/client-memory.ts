@@ -5,7 +5,8 @@ export interface Evictable {
 
 /**
  * Limits the memory that all connections hold in requests and replies, like `maxmemory-clients` in Redis. Over the
- * limit, the largest connection is closed. Pausing would not do: half-received requests could wait for each other.
+ * limit, the largest connection is closed. Pausing instead could deadlock on partially received
+ * requests.
  */
 export class ClientMemory {
   /** The sum of `usage`. */
@@ -15,7 +16,7 @@ export class ClientMemory {
 
   constructor(readonly bytesMax: number) {}
 
-  /** Sets a connection's current usage. This may evict it, or others. */
+  /** Sets a connection's current usage. This may evict that connection or others. */
   report(client: Evictable, bytes: number): void {
     this.set(client, bytes);
     while (this.bytes > this.bytesMax) {

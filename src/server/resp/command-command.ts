@@ -1,16 +1,16 @@
-/** COMMAND, by which clients learn what there is. */
+/** The COMMAND command, which lets clients discover the supported commands. */
 
 import { type Call, type Command, CommandError, unknownSubcommand, wordOf } from './command';
 import { array, bulk, integer, map, nothing, type Protocol, set, simple } from './reply';
 
 type Commands = ReadonlyMap<string, Command>;
 
-/** @param commands the table, which is to hold this one, too */
+/** @param commands the command table, to which the caller must add the returned command */
 export function commandCommand(commands: Commands): Command {
   return {
     name: 'command',
     arity: -1,
-    summary: 'Tells of the commands; with COUNT, DOCS or INFO.',
+    summary: 'Returns information about commands; supports COUNT, DOCS and INFO.',
     group: 'server',
     run: ({ words, protocol, answer }: Call) => {
       answer(commandReply(commands, words, protocol));
@@ -40,7 +40,7 @@ function commandReply(commands: Commands, words: readonly Buffer[], protocol: Pr
   }
 }
 
-/** What clients need to find a command's keys. */
+/** Encodes a COMMAND INFO entry, which clients use to locate a command's keys. */
 function shape(command: Command | undefined, protocol: Protocol): string {
   if (command === undefined) return nothing(protocol);
   const { name, arity, isWrite, keys = [0, 0, 0] } = command;

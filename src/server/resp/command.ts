@@ -1,4 +1,4 @@
-/** What a command is, and how it reads its arguments. */
+/** The command interface, and helpers for parsing arguments. */
 
 import { isUtf8 } from 'node:buffer';
 import type { OrderedStore } from './ordered-store';
@@ -7,38 +7,43 @@ import type { Protocol } from './reply';
 import type { ServerFacts } from './server-facts';
 import type { Session } from './session';
 
-/** One request to a command. */
+/** One invocation of a command. */
 export interface Call {
-  /** The command's name in small letters. */
+  /** The command name in lowercase. */
   readonly name: string;
-  /** The name as it came and the arguments, as many as its arity asks for. */
+  /**
+   * The command name as sent, then the arguments. Their number is checked against the arity before
+   * `run`.
+   */
   readonly words: readonly Buffer[];
-  /** In which its reply is to be, whatever the client asks for in the meantime. */
+  /**
+   * The RESP version for the reply, fixed at request time so that a later HELLO cannot change it.
+   */
   readonly protocol: Protocol;
   readonly session: Session;
   readonly store: OrderedStore;
   readonly server: ServerFacts;
-  /** Charges the connection for bytes that the command keeps until it answers. */
+  /** Charges the connection for memory that the command holds until it replies. */
   readonly hold: (bytes: number) => void;
-  /** To be called once. */
+  /** Must be called exactly once. */
   readonly answer: (reply: string) => void;
 }
 
 export interface Command {
-  /** In small letters. */
+  /** Lowercase. */
   readonly name: string;
-  /** How many words a request has with the name; where less than 0, so many or more. */
+  /** Number of arguments, including the command name. As in Redis, -N means at least N. */
   readonly arity: number;
   readonly summary: string;
   readonly group: 'string' | 'generic' | 'connection' | 'server';
   readonly isWrite?: true;
-  /** Where its keys are: the first word, the last (from the end where less than 0) and how far apart. */
+  /** Key positions: first, last (negative counts from the end) and step. */
   readonly keys?: readonly [number, number, number];
-  /** Does it, or throws a CommandError before anything has been done. */
+  /** Executes the command. It may throw a CommandError only before it has had any effect. */
   readonly run: (call: Call) => void;
 }
 
-/** The message is the reply, which begins with its code. */
+/** The message is sent as the error reply, so it must start with an error code such as ERR. */
 export class CommandError extends Error {}
 
 export const SYNTAX_ERROR = 'ERR syntax error';
@@ -48,12 +53,14 @@ const PATTERN_BYTES_MAX = 4096;
 const WHOLE = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
 export function keyOf(word: Buffer): string {
-  if (word.length === 0) throw new CommandError('ERR invalid key: it is empty');
+  if (word.length === 0) throw new CommandError('ERR invalid key: must not be empty');
   if (word.length > KEY_BYTES_MAX) {
-    throw new CommandError(`ERR invalid key: ${word.length} bytes are more than ${KEY_BYTES_MAX}`);
+    throw new CommandError(
+      `ERR invalid key: ${word.length} bytes exceeds the limit of ${KEY_BYTES_MAX}`,
+    );
   }
-  if (word[0] === 0) throw new CommandError('ERR invalid key: it begins with U+0000');
-  if (!isUtf8(word)) throw new CommandError('ERR invalid key: it is not UTF-8');
+  if (word[0] === 0) throw new CommandError('ERR invalid key: must not start with a NUL byte');
+  if (!isUtf8(word)) throw new CommandError('ERR invalid key: must be valid UTF-8');
   return word.toString('utf8');
 }
 
@@ -73,7 +80,7 @@ export function requireShortPatterns(patterns: readonly Buffer[]): void {
   }
 }
 
-/** An option or a subcommand, in small letters. */
+/** Decodes an option or subcommand name to lowercase. */
 export function wordOf(word: Buffer | undefined): string {
   return word?.toString('latin1').toLowerCase() ?? '';
 }
@@ -82,7 +89,7 @@ export function wrongNumber(name: string): string {
   return `ERR wrong number of arguments for '${name}' command`;
 }
 
-/** The error for a subcommand that is not served, with the reason if Redis has it. */
+/** The error for an unsupported subcommand, with a reason if it is a known Redis subcommand. */
 export function unknownSubcommand(command: string, name: string): string {
   return (
     refusalOfCommand(`${command}|${name}`) ??

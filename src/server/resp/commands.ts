@@ -1,4 +1,4 @@
-/** Every command there is, by its name in small letters. */
+/** All supported commands, keyed by lowercase name. */
 
 import type { Command } from './command';
 import { commandCommand } from './command-command';

@@ -1,4 +1,4 @@
-/** Commands about the connection: who the client is, and which protocol it speaks. */
+/** Connection commands: authentication, protocol negotiation and client metadata. */
 
 import {
   type Call,
@@ -19,7 +19,7 @@ const WRONG_PASSWORD = 'WRONGPASS invalid username-password pair or user is disa
 const HELLO_FIRST =
   'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> ' +
   'option can be used to authenticate the client and select the RESP protocol version at the same time';
-/** What is shown in lists, where blanks part one from the next. */
+/** Printable ASCII without spaces, because CLIENT LIST separates its fields with spaces. */
 const NAME = /^[!-~]*$/;
 
 function ping({ words, answer }: Call): void {
@@ -63,7 +63,7 @@ function nameOf(word: Buffer | undefined): string {
   throw new CommandError('ERR Client names cannot contain spaces, newlines or special characters.');
 }
 
-/** HELLO, a protocol, and then AUTH with a user and a password, or SETNAME with a name. */
+/** HELLO [protover [AUTH username password] [SETNAME name]] */
 function hello({ words, session, answer }: Call): void {
   const protocol = words[1] === undefined ? session.protocol : protocolOf(words[1]);
   let { isAuthenticated, name } = session;
@@ -115,7 +115,7 @@ function quit({ session, answer }: Call): void {
   answer(OK);
 }
 
-/** The client as CLIENT INFO and CLIENT LIST show it. */
+/** Formats a client for CLIENT INFO and CLIENT LIST. */
 function clientLine(session: Session): string {
   const facts = {
     id: session.id,
@@ -144,7 +144,7 @@ function isSwitch(word: Buffer | undefined): boolean {
   return ['on', 'off'].includes(wordOf(word));
 }
 
-/** What CLIENT does, by its next word, and how many words it takes in all. */
+/** The subcommands of CLIENT, each with its arity and handler. */
 const CLIENT: Readonly<Record<string, readonly [words: number, reply: (call: Call) => string]>> = {
   id: [2, ({ session }) => integer(session.id)],
   info: [2, ({ session, protocol }) => plainText(clientLine(session), protocol)],
@@ -167,7 +167,7 @@ const CLIENT: Readonly<Record<string, readonly [words: number, reply: (call: Cal
       return OK;
     },
   ],
-  // Nobody is ever evicted, and no key is younger for being read.
+  // Accepted for compatibility; both have no effect.
   'no-evict': [3, switched],
   'no-touch': [3, switched],
 };
@@ -187,42 +187,42 @@ function client(call: Call): void {
 }
 
 export const CONNECTION_COMMANDS: readonly Command[] = [
-  { name: 'ping', arity: -1, summary: 'Answers PONG.', group: 'connection', run: ping },
+  { name: 'ping', arity: -1, summary: 'Returns PONG.', group: 'connection', run: ping },
   { name: 'echo', arity: 2, summary: 'Returns its argument.', group: 'connection', run: echo },
   {
     name: 'auth',
     arity: -2,
-    summary: 'Gives the password.',
+    summary: 'Authenticates the connection.',
     group: 'connection',
     run: auth,
   },
   {
     name: 'hello',
     arity: -1,
-    summary: 'Chooses protocol 2 or 3; with AUTH and SETNAME.',
+    summary: 'Selects RESP2 or RESP3; accepts AUTH and SETNAME.',
     group: 'connection',
     run: hello,
   },
   {
     name: 'client',
     arity: -2,
-    summary: 'Names this connection, and tells of it.',
+    summary: 'Gets or sets information about this connection.',
     group: 'connection',
     run: client,
   },
   {
     name: 'select',
     arity: 2,
-    summary: 'Chooses database 0, the only one.',
+    summary: 'Selects a database; only database 0 exists.',
     group: 'connection',
     run: select,
   },
   {
     name: 'reset',
     arity: 1,
-    summary: 'Makes the connection as new.',
+    summary: 'Resets the connection state.',
     group: 'connection',
     run: reset,
   },
-  { name: 'quit', arity: -1, summary: 'Ends the connection.', group: 'connection', run: quit },
+  { name: 'quit', arity: -1, summary: 'Closes the connection.', group: 'connection', run: quit },
 ];

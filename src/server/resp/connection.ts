@@ -9,11 +9,11 @@ import { serveRequest } from './serve-request';
 import type { ServerFacts } from './server-facts';
 import type { Session } from './session';
 
-/** MSET takes several values of the greatest size. */
+/** Leaves room for an MSET with several maximum-size values. */
 const REQUEST_BYTES_MAX = 16_777_216;
-/** Who did not give the password yet has nothing long to say. */
+/** Unauthenticated clients need only short requests, such as AUTH and HELLO. */
 const STRANGERS_REQUEST_BYTES_MAX = 16_384;
-/** What a line of a web page's request begins with, and no command. */
+/** Detects HTTP requests. As in Redis, this blocks cross-protocol attacks from web pages. */
 const OF_WEB_PAGES = /^(?:post$|host:)/;
 
 /** Serves the requests of one client, as many at once as its limits allow. */
@@ -24,13 +24,16 @@ export class Connection {
   private requestBytes = 0;
   private isEvicted = false;
   private willSend = false;
-  /** The client sends no more. */
+  /** The client has closed its side of the connection. */
   private hasEnded = false;
-  /** No more requests are taken: once the answers are sent, the connection ends. */
+  /** No more requests are read, and the connection closes once the pending replies are sent. */
   private isEnding = false;
   private patience: NodeJS.Timeout | undefined;
 
-  /** @param patienceMs for how long the client may leave a request half sent, or its answers unread */
+  /**
+   * @param timeoutMs how long the client may stall while authenticating, sending a request or
+   * reading replies
+   */
   constructor(
     private readonly socket: Duplex,
     private readonly session: Session,
@@ -56,11 +59,11 @@ export class Connection {
       this.discardBuffers();
       this.reportMemory();
     });
-    // 'close' follows.
+    // A 'close' event always follows, and its handler cleans up.
     socket.on('error', () => undefined);
   }
 
-  /** Takes no more requests, and ends once those that it took are answered. */
+  /** Stops reading requests, and closes the connection after replying to those in flight. */
   end(): void {
     this.isEnding = true;
     this.goOn();
@@ -87,7 +90,7 @@ export class Connection {
     this.memory.report(this, this.requestBytes + (socket.destroyed ? 0 : buffered));
   }
 
-  /** Answers come in bursts: those of one turn of the event loop are sent together. */
+  /** Batches the replies from one turn of the event loop into a single write. */
   private sendSoon(): void {
     if (this.willSend) return;
     this.willSend = true;
@@ -102,7 +105,7 @@ export class Connection {
     this.takeRequests();
   }
 
-  /** Sends what is answered, as far as the client takes it. */
+  /** Writes the replies that are ready, until the socket applies backpressure. */
   private send(): void {
     while (this.socket.writable && !this.socket.writableNeedDrain) {
       const text = this.answers.take();
@@ -111,7 +114,10 @@ export class Connection {
     }
   }
 
-  /** Never sends, so a deep pipeline fills the answer queue and yields to other connections. */
+  /**
+   * Does not send replies, so a deep pipeline fills the reply queue and yields to other
+   * connections.
+   */
   private takeRequests(): void {
     while (!this.isEnding && !this.isFull) {
       const request = this.nextRequest();
@@ -161,7 +167,7 @@ export class Connection {
     if (session.hasQuit) this.isEnding = true;
   }
 
-  /** Reserves the next place in the reply order, and charges `bytes` until the reply is ready. */
+  /** Reserves the next slot in the reply queue, and charges `bytes` until the reply is ready. */
   private expectAnswer(bytes: number): Pick<Call, 'hold' | 'answer'> {
     const enqueue = this.answers.expect();
     let held = bytes;
@@ -188,7 +194,10 @@ export class Connection {
     });
   }
 
-  /** True where we wait for the client: for its password, the rest of a request, or until it takes its answers. */
+  /**
+   * Whether the server is waiting for the client to authenticate, finish a request or read its
+   * replies.
+   */
   private get isClientsTurn(): boolean {
     if (!this.session.isAuthenticated || this.socket.writableNeedDrain) return true;
     return this.isEnding ? this.answers.isEmpty : !this.isFull && this.parser.isWithinRequest;

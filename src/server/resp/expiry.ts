@@ -1,8 +1,8 @@
-/** When values are to expire, as clients say it. */
+/** Parses the expiry arguments of SET, SETEX and PSETEX. */
 
 import { CommandError, integerOf } from './command';
 
-/** Seconds or milliseconds, from now or on the wall clock. */
+/** EX and PX are relative (seconds and milliseconds); EXAT and PXAT are Unix timestamps. */
 export type ExpiryOption = 'ex' | 'px' | 'exat' | 'pxat';
 
 export function isExpiryOption(word: string): word is ExpiryOption {
@@ -10,8 +10,8 @@ export function isExpiryOption(word: string): word is ExpiryOption {
 }
 
 /**
- * Until when a value is to stay, in milliseconds of the wall clock.
- * @param command whose name is in the error
+ * Returns the expiry time in Unix milliseconds.
+ * @param command command name for the error message
  */
 export function expiryOf(option: ExpiryOption, word: Buffer, command: string): number {
   const isInSeconds = option === 'ex' || option === 'exat';

@@ -1,6 +1,6 @@
 /**
- * Whether a text is what a pattern of SCAN's MATCH says: `*`, `?`, `[abc]`, `[^a-c]`, and a backslash before any of them.
- * Only the last star is ever tried again, so that no pattern takes long.
+ * Matches a Redis glob pattern: `*`, `?`, `[abc]`, `[^a-c]` and backslash escapes. Backtracks only
+ * to the last `*`, which avoids exponential run time.
  */
 export function matchesGlob(text: string, pattern: string): boolean {
   let at = 0;
@@ -26,7 +26,7 @@ export function matchesGlob(text: string, pattern: string): boolean {
   return at === pattern.length;
 }
 
-/** Where the pattern goes on after it took a character; undefined where it does not. */
+/** Matches one character. Returns the next pattern index, or undefined on a mismatch. */
 function endOfMatch(pattern: string, at: number, character: string): number | undefined {
   if (pattern[at] === '?') return at + 1;
   if (pattern[at] === '[') return endOfSet(pattern, at + 1, character);
@@ -34,7 +34,9 @@ function endOfMatch(pattern: string, at: number, character: string): number | un
   return pattern[literal] === character ? literal + 1 : undefined;
 }
 
-/** @param start after the bracket that opens; a set that is not closed ends with the pattern */
+/**
+ * @param start index after the opening bracket; an unclosed set extends to the end of the pattern
+ */
 function endOfSet(pattern: string, start: number, character: string): number | undefined {
   const isNegated = pattern[start] === '^';
   let at = isNegated ? start + 1 : start;

@@ -1,4 +1,7 @@
-/** What came in and was not read yet. Chunks are joined only where a line or a string goes from one into the next. */
+/**
+ * A buffer of unread input. Chunks are concatenated only if a line or string spans a chunk
+ * boundary.
+ */
 
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
@@ -7,7 +10,7 @@ const EMPTY: Buffer = Buffer.alloc(0);
 const CHUNK_OVERHEAD_BYTES = 256;
 
 export class IncomingBytes {
-  /** How many bytes are to be read. */
+  /** Number of unread bytes. */
   length = 0;
   private chunk = EMPTY;
   private at = 0;
@@ -23,12 +26,12 @@ export class IncomingBytes {
     this.length += chunk.length;
   }
 
-  /** The next byte, which stays to be read. */
+  /** Returns the next byte without consuming it. */
   peek(): number | undefined {
     return this.has(1) ? this.chunk[this.at] : undefined;
   }
 
-  /** The next so many bytes; undefined while they are not all there. */
+  /** Consumes `count` bytes, or returns undefined if fewer are available. */
   take(count: number): Buffer | undefined {
     if (!this.has(count)) return undefined;
     const bytes = this.chunk.subarray(this.at, this.at + count);
@@ -36,7 +39,7 @@ export class IncomingBytes {
     return bytes;
   }
 
-  /** Drops bytes, at most so many. Returns how many there were. */
+  /** Discards up to `limit` bytes, and returns the number discarded. */
   skip(most: number): number {
     let skipped = 0;
     while (skipped < most && this.has(1)) {
@@ -47,7 +50,10 @@ export class IncomingBytes {
     return skipped;
   }
 
-  /** The next line without its line break; undefined while its end is not there. */
+  /**
+   * Consumes a line and returns it without its terminator, or returns undefined if it is
+   * incomplete.
+   */
   takeLine(): Buffer | undefined {
     const end = this.lineEnd();
     if (end < 0) return undefined;
@@ -66,7 +72,7 @@ export class IncomingBytes {
     this.at = 0;
   }
 
-  /** Where the line's last byte is in the chunk; less than 0 while it is not there. */
+  /** Returns the index of the next line feed in the current chunk, or -1 if none has arrived. */
   private lineEnd(): number {
     if (!this.has(1)) return -1;
     const end = this.chunk.indexOf(LINE_FEED, this.at);
@@ -75,7 +81,9 @@ export class IncomingBytes {
     return this.chunk.indexOf(LINE_FEED, this.at);
   }
 
-  /** True where so many bytes are there; they are in one chunk then. */
+  /**
+   * Whether `count` bytes are available. If so, also makes them contiguous in the current chunk.
+   */
   private has(count: number): boolean {
     if (count > this.length) return false;
     if (this.at === this.chunk.length && this.later.length > 0) {

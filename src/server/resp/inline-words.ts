@@ -1,10 +1,12 @@
-/** Commands as a person types them, a line each: words between blanks, quoted where they hold some. */
+/**
+ * Splits an inline command into whitespace-separated arguments, with the quoting rules of Redis.
+ */
 
 const BLANKS = ' \t\r\n\v\f\0';
 const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 const HEX_BYTE = /^x[0-9a-f]{2}/i;
 
-/** Undefined where quotes do not match. */
+/** Returns undefined if the quotes are unbalanced. */
 export function inlineWords(line: Buffer): Buffer[] | undefined {
   const text = line.toString('latin1');
   const words: Buffer[] = [];
@@ -24,7 +26,7 @@ export function inlineWords(line: Buffer): Buffer[] | undefined {
 
 interface Word {
   readonly text: string;
-  /** Where what follows it begins. */
+  /** Index of the first character after the argument. */
   readonly end: number;
 }
 
@@ -32,7 +34,10 @@ function isBlank(text: string, at: number): boolean {
   return BLANKS.includes(text.charAt(at));
 }
 
-/** Up to a blank. A quote that closes ends the word, too, and a blank has to follow. */
+/**
+ * An argument ends at whitespace or at a closing quote, which must be followed by whitespace or the
+ * end of the line.
+ */
 function wordAt(text: string, start: number): Word | undefined {
   let end = start;
   for (; end < text.length && !isBlank(text, end); end++) {
@@ -45,7 +50,7 @@ function wordAt(text: string, start: number): Word | undefined {
   return { text: text.slice(start, end), end };
 }
 
-/** @param start after the quote that opens */
+/** @param start index after the opening quote */
 function doubleQuoted(text: string, start: number): Word | undefined {
   let word = '';
   for (let at = start; at < text.length; at++) {
@@ -64,7 +69,7 @@ function doubleQuoted(text: string, start: number): Word | undefined {
   return undefined;
 }
 
-/** @param start after the quote that opens */
+/** @param start index after the opening quote */
 function singleQuoted(text: string, start: number): Word | undefined {
   let word = '';
   for (let at = start; at < text.length; at++) {

@@ -1,4 +1,4 @@
-/** Commands on keys, whatever their values. */
+/** Generic key commands: deletion, existence, expiry and scanning. */
 
 import { type Answer, CURSOR_MAX } from '../key-values';
 import {
@@ -16,11 +16,11 @@ import { readProblem, writesProblem } from './outcomes';
 import { array, bulk, error, integer, simple, utf8Characters } from './reply';
 
 const COUNT_DEFAULT = 10;
-/** COUNT is a hint; a page that is larger would keep others waiting. */
+/** COUNT is only a hint, and is capped because a larger page would delay other clients. */
 const COUNT_MAX = 10_000;
 /** Bounds keys per page × pattern bytes, and with it the time to match a page. */
 const MATCH_COST_MAX = 16_384;
-const KEYS_UNKNOWN = error('UNAVAILABLE too few nodes answer to know all keys');
+const KEYS_UNKNOWN = error('UNAVAILABLE too few nodes responded to cover the whole key space');
 const CURSOR = /^[0-9]{1,16}$/;
 
 function remove({ words, store, answer }: Call): void {
@@ -58,7 +58,7 @@ function type({ words, store, answer }: Call): void {
   });
 }
 
-/** @param told the number that says when a value expires, in milliseconds */
+/** @param convert maps the expiry time to the value to report, both in milliseconds */
 function expiryCommand(told: (expiresAt: number) => number, unitMs: number): Command['run'] {
   return ({ words, store, answer }) => {
     store.read(keyOf(words[1]!), (found) => {
@@ -67,7 +67,7 @@ function expiryCommand(told: (expiresAt: number) => number, unitMs: number): Com
   };
 }
 
-/** -2 where there is no value, -1 where it does not expire. */
+/** As in Redis, returns -2 if the key does not exist and -1 if it has no expiry. */
 function expiryNumber(found: Answer, told: (expiresAt: number) => number, unitMs: number): number {
   if (found.outcome !== 'ok') return -2;
   if (found.expiresAt === undefined) return -1;
@@ -130,7 +130,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     name: 'del',
     arity: -2,
-    summary: 'Deletes keys, each by itself.',
+    summary: 'Deletes one or more keys; not atomic.',
     group: 'generic',
     isWrite: true,
     keys: [1, -1, 1],
@@ -139,7 +139,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     name: 'unlink',
     arity: -2,
-    summary: 'Deletes keys, each by itself.',
+    summary: 'Deletes one or more keys, like DEL.',
     group: 'generic',
     isWrite: true,
     keys: [1, -1, 1],
@@ -148,7 +148,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     name: 'exists',
     arity: -2,
-    summary: 'Returns how many of the keys there are.',
+    summary: 'Returns how many of the given keys exist.',
     group: 'generic',
     keys: [1, -1, 1],
     run: exists,
@@ -156,7 +156,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     name: 'type',
     arity: 2,
-    summary: 'Returns the type of a value, which is string.',
+    summary: 'Returns the type of a key: string, or none if it does not exist.',
     group: 'generic',
     keys: [1, 1, 1],
     run: type,
@@ -164,7 +164,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     name: 'ttl',
     arity: 2,
-    summary: 'Returns in how many seconds a key expires.',
+    summary: 'Returns the remaining TTL of a key in seconds.',
     group: 'generic',
     keys: [1, 1, 1],
     run: expiryCommand(fromNow, 1000),
@@ -172,7 +172,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     name: 'pttl',
     arity: 2,
-    summary: 'Returns in how many milliseconds a key expires.',
+    summary: 'Returns the remaining TTL of a key in milliseconds.',
     group: 'generic',
     keys: [1, 1, 1],
     run: expiryCommand(fromNow, 1),
@@ -180,7 +180,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     name: 'expiretime',
     arity: 2,
-    summary: 'Returns when a key expires, in seconds since 1970.',
+    summary: 'Returns the expiry time of a key as a Unix timestamp in seconds.',
     group: 'generic',
     keys: [1, 1, 1],
     run: expiryCommand(onTheClock, 1000),
@@ -188,7 +188,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     name: 'pexpiretime',
     arity: 2,
-    summary: 'Returns when a key expires, in milliseconds since 1970.',
+    summary: 'Returns the expiry time of a key as a Unix timestamp in milliseconds.',
     group: 'generic',
     keys: [1, 1, 1],
     run: expiryCommand(onTheClock, 1),
@@ -196,14 +196,14 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     name: 'scan',
     arity: -2,
-    summary: 'Returns some of the keys, and where the next begin.',
+    summary: 'Returns a page of keys and the cursor for the next page.',
     group: 'generic',
     run: scan,
   },
   {
     name: 'dbsize',
     arity: 1,
-    summary: 'Returns how many keys there are, about.',
+    summary: 'Returns the approximate number of keys.',
     group: 'generic',
     run: dbsize,
   },

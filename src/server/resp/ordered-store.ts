@@ -7,11 +7,12 @@ type Done<Result> = (result: Result) => void;
 /** Limits on the unfinished operations of one connection. */
 const OPERATIONS_MAX = 128;
 const BYTES_MAX = 4_194_304;
-/** A full page of the longest keys. */
+/** Approximate size of a full SCAN page of maximum-length keys. */
 const PAGE_BYTES = 1_048_576;
 
 /**
- * The store as one connection uses it. Operations on one key run in order, and operations on different keys run
+ * One connection's view of the store. Operations on one key run in order, and operations on
+ * different keys run
  * concurrently. `scan` and `count` are barriers. The order holds only if no command starts while `isFull`.
  */
 export class OrderedStore {

@@ -1,4 +1,6 @@
-/** What became of operations, told as it is: done, certainly not done, or nobody can tell. */
+/**
+ * Error replies for store operations. They distinguish a definite failure from an unknown outcome.
+ */
 
 import type { Answer } from '../key-values';
 import { error } from './reply';
@@ -22,13 +24,16 @@ function failureCode(reason: string): string {
   return reason === OUT_OF_MEMORY ? 'OOM' : 'UNAVAILABLE';
 }
 
-/** The reply to a read that gave no answer; undefined where it gave one. */
+/** Returns the error reply for a failed read, or undefined if the read succeeded. */
 export function readProblem(answer: Answer): string | undefined {
   if (answer.outcome === 'ok' || answer.outcome === 'missing') return undefined;
   return error(`UNAVAILABLE the value could not be read: ${explained(answer.reason)}`);
 }
 
-/** The reply to a write that failed or may have; undefined where it took effect. */
+/**
+ * Returns the error reply for a write that failed or has an unknown outcome, or undefined on
+ * success.
+ */
 export function writeProblem(answer: Answer): string | undefined {
   switch (answer.outcome) {
     case 'ok':
@@ -36,7 +41,7 @@ export function writeProblem(answer: Answer): string | undefined {
       return undefined;
     case 'failed':
       return error(
-        `${failureCode(answer.reason)} the write failed, it had no effect: ${explained(answer.reason)}`,
+        `${failureCode(answer.reason)} the write failed and had no effect: ${explained(answer.reason)}`,
       );
     case 'unknown':
       return error(
@@ -46,8 +51,8 @@ export function writeProblem(answer: Answer): string | undefined {
 }
 
 /**
- * The same for several writes, which may end in several ways.
- * @param answers one for each key, in the same order
+ * Like `writeError`, for a multi-key write whose keys may have different outcomes.
+ * @param answers one result per key, in the same order
  */
 export function writesProblem(
   keys: readonly string[],

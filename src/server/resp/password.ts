@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 
-/** A password that is compared in the same time whatever is given, and however much of it is right. */
+/** Compares passwords in constant time. Hashing both sides also hides the password's length. */
 export class Password {
   private readonly digest: Buffer;
 

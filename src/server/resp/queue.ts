@@ -3,7 +3,7 @@ interface Link<Item> {
   next: Link<Item> | undefined;
 }
 
-/** First in, first out, however many there are: an array's own `shift` moves all others. */
+/** A linked-list FIFO queue. `Array.shift` would take linear time on long queues. */
 export class Queue<Item> {
   length = 0;
   private first: Link<Item> | undefined;

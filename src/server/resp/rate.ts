@@ -1,4 +1,4 @@
-/** Counts something, and how much of it there was in the last whole second. */
+/** Counts events, in total and during the last full second. */
 export class Rate {
   total = 0;
   private second = 0;

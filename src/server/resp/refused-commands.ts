@@ -1,16 +1,14 @@
-/** What Redis has and this server does not, and why. */
+/** The Redis commands that this server does not support, with the reason for each. */
 
 const READS_AND_WRITES =
-  'it writes what depends on what is there, and another client may write in between: quorums of replicas cannot ' +
-  'promise that it is one step';
-const ONE_STEP =
-  'several keys are on several replicas, which cannot promise to change them in one step';
-const ONLY_STRINGS = 'values are strings here; lists, hashes, sets and streams are not kept';
-const CHANNELS = 'there are no channels here, only keys';
-const SCRIPTS = `scripts read and write in one step, and ${ONE_STEP}`;
-const ADMINISTRATION = 'the server is not administered by its clients';
+  'it needs an atomic read-modify-write, which quorum replication cannot provide';
+const ONE_STEP = 'keys are stored on different replicas, so multi-key operations cannot be atomic';
+const ONLY_STRINGS = 'only string values are stored, not lists, hashes, sets or streams';
+const CHANNELS = 'this server has no Pub/Sub';
+const SCRIPTS = 'scripts must run atomically, which quorum replication cannot provide';
+const ADMINISTRATION = 'Redis administration commands do not apply to this server';
 
-/** Lower-case names by reason. A subcommand is written `command|subcommand`. */
+/** Lowercase command names, grouped by reason. A subcommand is written `command|subcommand`. */
 const REFUSED: readonly (readonly [string, string])[] = [
   [
     READS_AND_WRITES,
@@ -45,7 +43,7 @@ const REFUSED: readonly (readonly [string, string])[] = [
   ],
   ['it would read every key at once; SCAN reads them in pages', 'keys'],
   [
-    'GET gives the whole value',
+    'use GET to read the whole value',
     'bitcount bitpos bitfield_ro digest dump getbit getrange lcs substr',
   ],
   ['access times and encodings are not tracked; use EXISTS or STRLEN', 'object touch'],
@@ -58,7 +56,7 @@ const REFUSED: readonly (readonly [string, string])[] = [
     'client-side caching is not supported',
     'client|caching client|getredir client|tracking client|trackinginfo',
   ],
-  ['without replies nobody could tell which writes took effect', 'client|reply'],
+  ['without replies, a client cannot know which writes took effect', 'client|reply'],
   [
     'use COMMAND INFO or COMMAND DOCS',
     'client|help command|getkeys command|getkeysandflags command|help command|list config|help',
@@ -70,18 +68,18 @@ const REASONS = new Map(
   REFUSED.flatMap(([reason, names]) => names.split(' ').map((name) => [name, reason] as const)),
 );
 
-/** Why a command is refused; undefined where Redis has none of that name, either. */
+/** Returns the error for an unsupported Redis command, or undefined if the name is not listed. */
 export function refusalOfCommand(name: string): string | undefined {
   const reason = REASONS.get(name);
   return reason === undefined
     ? undefined
-    : `ERR ${name.replace('|', ' ').toUpperCase()} is refused: ${reason}`;
+    : `ERR ${name.replace('|', ' ').toUpperCase()} is not supported: ${reason}`;
 }
 
 const REFUSED_OPTIONS = ['nx', 'xx', 'get', 'keepttl', 'ifeq', 'ifne', 'ifdeq', 'ifdne'];
 
-/** The same of an option of SET. */
+/** Returns the error for an unsupported SET option, or undefined for any other option. */
 export function refusalOfOption(option: string): string | undefined {
   if (!REFUSED_OPTIONS.includes(option)) return undefined;
-  return `ERR SET with ${option.toUpperCase()} is refused: ${READS_AND_WRITES}`;
+  return `ERR SET with ${option.toUpperCase()} is not supported: ${READS_AND_WRITES}`;
 }

@@ -1,11 +1,14 @@
-/** Replies of a server in RESP 2, for clients of ours. Lists are left out: nothing that they ask for is answered with one. */
+/**
+ * An incremental parser for RESP2 replies. It omits arrays, because RespClient's callers never
+ * receive one.
+ */
 
 import { IncomingBytes } from './incoming-bytes';
 import { ProtocolError, VALUE_BYTES_MAX } from './request-parser';
 
 export interface Reply {
   readonly isError: boolean;
-  /** A value, a text or the digits of a number; undefined where there is no such value. */
+  /** The content of a bulk string, simple string, error or integer; undefined for a null reply. */
   readonly bytes: Buffer | undefined;
 }
 
@@ -13,7 +16,7 @@ const LINE_BYTES_MAX = 65_536;
 
 export class ReplyReader {
   private readonly incoming = new IncomingBytes();
-  /** Of the value that is to come; undefined before its length is known. */
+  /** Length of the bulk string being read, once its header has been parsed. */
   private valueBytes: number | undefined;
 
   push(chunk: Buffer): void {
@@ -21,14 +24,14 @@ export class ReplyReader {
   }
 
   /**
-   * The next reply; undefined while it is not all there.
+   * Returns the next reply, or undefined if it is incomplete.
    * @throws ProtocolError
    */
   next(): Reply | undefined {
     if (this.valueBytes !== undefined) return this.takeValue(this.valueBytes);
     const line = this.incoming.takeLine();
     if ((line?.length ?? this.incoming.length) > LINE_BYTES_MAX)
-      throw new ProtocolError('a line without an end');
+      throw new ProtocolError('line too long');
     if (line === undefined) return undefined;
     switch (String.fromCharCode(line[0] ?? 0)) {
       case '+':
@@ -39,21 +42,22 @@ export class ReplyReader {
       case '$':
         return this.beginValue(line.toString('latin1', 1));
       default:
-        throw new ProtocolError('not a reply');
+        throw new ProtocolError('unexpected reply type');
     }
   }
 
   private beginValue(length: string): Reply | undefined {
     if (length === '-1') return { isError: false, bytes: undefined };
-    if (!/^[0-9]+$/.test(length)) throw new ProtocolError('no length of a value');
+    if (!/^[0-9]+$/.test(length)) throw new ProtocolError('invalid bulk length');
     const bytes = Number(length);
-    if (bytes > VALUE_BYTES_MAX) throw new ProtocolError(`a value of ${length} bytes`);
+    if (bytes > VALUE_BYTES_MAX)
+      throw new ProtocolError(`bulk string of ${length} bytes is too large`);
     this.valueBytes = bytes;
     return this.takeValue(bytes);
   }
 
   private takeValue(length: number): Reply | undefined {
-    // A line break comes after it.
+    // Include the trailing CRLF.
     const bytes = this.incoming.take(length + 2);
     if (bytes === undefined) return undefined;
     this.valueBytes = undefined;

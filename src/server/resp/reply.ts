@@ -1,23 +1,23 @@
 /**
- * Replies in the bytes of the protocol, as text with a character below U+0100 for each byte: values are such text, too,
- * and a socket writes it without another copy.
+ * Encodes RESP replies as Latin-1 strings (one character per byte). Values use the same
+ * representation, so a reply can be written to a socket without an extra copy.
  */
 
 export type Protocol = 2 | 3;
 
 export const OK = '+OK\r\n';
 
-/** The UTF-8 of a text, with a character for each byte. */
+/** Encodes text as UTF-8, and returns the bytes as a Latin-1 string. */
 export function utf8Characters(text: string): string {
   return Buffer.from(text, 'utf8').toString('latin1');
 }
 
-/** @param text a word or a few, without line breaks */
+/** @param text must not contain line breaks */
 export function simple(text: string): string {
   return `+${text}\r\n`;
 }
 
-/** @param text a code in capitals, then what happened; line breaks would end it */
+/** @param text an uppercase error code followed by a message; line breaks become spaces */
 export function error(text: string): string {
   return `-${utf8Characters(text.replace(/[\r\n]/g, ' '))}\r\n`;
 }
@@ -34,12 +34,11 @@ export function array(items: readonly string[]): string {
   return `*${items.length}\r\n${items.join('')}`;
 }
 
-/** In the place of a value that is not there. */
 export function nothing(protocol: Protocol): string {
   return protocol === 3 ? '_\r\n' : '$-1\r\n';
 }
 
-/** Names with replies; to protocol 2 a flat list. */
+/** Encodes a map of already encoded values. RESP2 has no maps, so it gets a flat array. */
 export function map(entries: readonly (readonly [string, string])[], protocol: Protocol): string {
   const items = entries.flatMap(([name, reply]) => [bulk(name), reply]);
   return protocol === 3 ? `%${entries.length}\r\n${items.join('')}` : array(items);
@@ -49,7 +48,7 @@ export function set(items: readonly string[], protocol: Protocol): string {
   return protocol === 3 ? `~${items.length}\r\n${items.join('')}` : array(items);
 }
 
-/** Text for people to read. */
+/** Encodes human-readable text: a verbatim string in RESP3, or a bulk string in RESP2. */
 export function plainText(text: string, protocol: Protocol): string {
   const characters = utf8Characters(text);
   return protocol === 3 ? `=${characters.length + 4}\r\ntxt:${characters}\r\n` : bulk(characters);

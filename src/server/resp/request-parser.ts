@@ -1,26 +1,29 @@
-/** Requests from the bytes of a connection: arrays of strings as clients send them, or lines as people type them. */
+/** An incremental parser for RESP requests: arrays of bulk strings, and inline commands. */
 
 import { IncomingBytes } from './incoming-bytes';
 import { inlineWords } from './inline-words';
 
 export interface Request {
-  /** The command's name and its arguments; without those from the one on that was too large. */
+  /** The command name and arguments, cut off at the first one that exceeded a size limit. */
   readonly words: readonly Buffer[];
-  /** Why it cannot be served. It was read to its end, so that the next can be. */
+  /**
+   * Set if the request is too large. It was still consumed in full, so the connection remains
+   * usable.
+   */
   readonly refusal: string | undefined;
 }
 
-/** What came is no request, and nobody can tell where the next one begins. */
+/** Malformed input. The start of the next request cannot be found, so the connection must close. */
 export class ProtocolError extends Error {}
 
 export const VALUE_BYTES_MAX = 1_048_576;
 const LINE_BYTES_MAX = 65_536;
-/** The longest line with a length. */
+/** Maximum size of a length header, such as `$5`. */
 const LENGTH_LINE_BYTES_MAX = 32;
 const WORDS_MAX = 1_048_576;
-/** Strings that are longer than Redis takes are not even skipped. */
+/** The bulk string limit of Redis. A longer string is a protocol error instead of being skipped. */
 const SKIPPED_BYTES_MAX = 536_870_912;
-/** What a word costs besides its bytes. */
+/** Approximate memory overhead per argument. */
 const WORD_OVERHEAD_BYTES = 100;
 
 const ARRAY = 0x2a;
@@ -39,7 +42,7 @@ export class RequestParser {
   private readonly incoming = new IncomingBytes();
   private words: Buffer[] = [];
   private wordsToCome = 0;
-  /** Of the word that comes next, once it is known. */
+  /** Length of the next argument, once its header has been parsed. */
   private wordLength: number | undefined;
   private bytesToSkip = 0;
   private cost = 0;
@@ -54,14 +57,14 @@ export class RequestParser {
     return this.incoming.heldBytes + this.cost;
   }
 
-  /** True where there are bytes of a request that was not returned yet. */
+  /** Whether any input has been received but not yet returned as a request. */
   get isWithinRequest(): boolean {
     return this.incoming.length > 0 || this.wordsToCome > 0;
   }
 
   /**
-   * The next request; undefined while it is not all there.
-   * @param bytesMax of a request; larger ones are skipped and refused
+   * Returns the next request, or undefined if it is incomplete.
+   * @param bytesMax size limit; a larger request is skipped and returned with a `rejection`
    * @throws ProtocolError
    */
   next(bytesMax: number): Request | undefined {
@@ -81,7 +84,7 @@ export class RequestParser {
     }
   }
 
-  /** A line's words: none where it is blank. */
+  /** Parses an inline command. A blank line gives an empty array. */
   private takeInline(): Buffer[] | undefined {
     const line = this.takeLine(LINE_BYTES_MAX, 'too big inline request');
     if (line === undefined) return undefined;
@@ -96,7 +99,7 @@ export class RequestParser {
     return line;
   }
 
-  /** The number in a line, after the byte that says what it is the length of. */
+  /** Parses a length header, ignoring its leading type byte. */
   private takeLength(name: string, most: number): number | undefined {
     const line = this.takeLine(LENGTH_LINE_BYTES_MAX, `invalid ${name}`);
     if (line === undefined) return undefined;
@@ -105,7 +108,7 @@ export class RequestParser {
     return length;
   }
 
-  /** True once all words of the request were taken. */
+  /** Returns true once all arguments of the request have been consumed. */
   private takeWords(bytesMax: number): boolean {
     while (this.wordsToCome > 0) {
       if (this.bytesToSkip > 0) {
@@ -142,16 +145,16 @@ export class RequestParser {
 
   private tooLarge(length: number, bytesMax: number): string | undefined {
     if (length > VALUE_BYTES_MAX) {
-      return `a string of ${length} bytes is larger than ${VALUE_BYTES_MAX}`;
+      return `argument of ${length} bytes exceeds the limit of ${VALUE_BYTES_MAX} bytes`;
     }
     const cost = this.cost + length + WORD_OVERHEAD_BYTES;
-    return cost > bytesMax ? `a request takes more than ${bytesMax} bytes` : undefined;
+    return cost > bytesMax ? `request exceeds the limit of ${bytesMax} bytes` : undefined;
   }
 
-  /** @param word with the line break after it */
+  /** @param word the argument, including its trailing CRLF */
   private keep(word: Buffer, length: number): void {
     if (word[length] !== CARRIAGE_RETURN || word[length + 1] !== LINE_FEED) {
-      throw new ProtocolError('a string is not as long as it says');
+      throw new ProtocolError('bulk string does not match its declared length');
     }
     this.words.push(word.subarray(0, length));
     this.cost += length + WORD_OVERHEAD_BYTES;
@@ -168,7 +171,7 @@ export class RequestParser {
   }
 }
 
-/** Undefined where the bytes from a place on are no digits, or too many. */
+/** Parses the bytes from `start` on as a decimal integer; undefined if they are not one. */
 function wholeNumber(bytes: Buffer, start: number): number | undefined {
   const isNegative = bytes[start] === MINUS;
   let number = 0;

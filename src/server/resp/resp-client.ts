@@ -1,7 +1,6 @@
 /**
- * A client of a node, or of any server that speaks RESP: one connection, one request at a time. It is our own because so
- * little is asked, and because it measures: nearly all of its time for a request is the socket's, and ioredis takes a
- * quarter more.
+ * A minimal RESP client: one connection, one request at a time. The load generator uses it instead
+ * of ioredis, which takes about 25% longer per request and would skew measurements.
  */
 
 import { connect, type Socket } from 'node:net';
@@ -11,24 +10,26 @@ import { type Contact, serverNameOf } from '../certificates';
 import { array, bulk, utf8Characters } from './reply';
 import { type Reply, ReplyReader } from './reply-reader';
 
-/** A node answers within 5 seconds, even if only that it cannot tell. */
+/**
+ * Twice the default operation timeout, after which a node replies even if the outcome is unknown.
+ */
 const ANSWER_MS = 10_000;
 
-export const NOBODY = 'nobody listens there';
+export const NOBODY = 'connection refused';
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: NOBODY,
-  ECONNRESET: 'the connection was lost',
-  EPIPE: 'the connection was lost',
-  ENOTFOUND: 'there is no such host',
+  ECONNRESET: 'connection lost',
+  EPIPE: 'connection lost',
+  ENOTFOUND: 'host not found',
 };
 
 export interface Access {
   readonly password?: string | undefined;
-  /** Who signed the server's certificate, in PEM; without it there is no TLS. */
+  /** PEM-encoded CA certificate for verifying the server. TLS is used only if this is set. */
   readonly ca?: Buffer | undefined;
 }
 
-/** There is no connection, or none any more: whether a request that was under way took effect is unknown. */
+/** The connection failed or was lost. The outcome of a request in flight is unknown. */
 export class Disconnected extends InputError {}
 
 interface Waiting {
@@ -53,10 +54,10 @@ export class RespClient {
     this.socket = socket;
     socket.setTimeout(ANSWER_MS);
     socket.on('timeout', () => {
-      // Between requests there is nothing to wait for.
+      // An idle connection does not time out.
       if (this.waiting !== undefined)
         this.end(
-          `no answer in ${ANSWER_MS / 1000} seconds; if the node is still starting, see its log`,
+          `no reply within ${ANSWER_MS / 1000} seconds; if the node is still starting, check its log`,
         );
     });
     socket.on('data', (chunk) => {
@@ -66,11 +67,11 @@ export class RespClient {
       this.end(REASONS[error.code ?? ''] ?? error.message);
     });
     socket.on('close', () => {
-      this.end('the connection was lost');
+      this.end('connection lost');
     });
   }
 
-  /** Resolves once the server has answered; rejects with Disconnected where it does not, or refuses. */
+  /** Connects and sends PING or AUTH. Rejects with ConnectionError if that fails. */
   static async connect(server: Contact, { password, ca }: Access = {}): Promise<RespClient> {
     const client = new RespClient(server, ca);
     const greeting = password === undefined ? ['PING'] : ['AUTH', utf8Characters(password)];
@@ -85,8 +86,8 @@ export class RespClient {
   }
 
   /**
-   * @param words with a character below U+0100 for each byte
-   * @returns rejects with Disconnected
+   * Sends a command. Rejects with ConnectionError if the connection is lost.
+   * @param words Latin-1 strings (one character per byte)
    */
   ask(...words: readonly string[]): Promise<Reply> {
     return new Promise((resolve, reject) => {
@@ -100,7 +101,7 @@ export class RespClient {
   }
 
   close(): void {
-    this.end('the connection was closed');
+    this.end('connection closed');
   }
 
   private read(chunk: Buffer): void {
@@ -112,7 +113,7 @@ export class RespClient {
       this.waiting = undefined;
       waiting?.resolve(reply);
     } catch (error) {
-      this.end(`what answers there is no reply to a client of Redis: ${(error as Error).message}`);
+      this.end(`the server did not send a valid Redis reply: ${(error as Error).message}`);
     }
   }
 

@@ -16,25 +16,28 @@ import { REDIS_VERSION, type ServerFacts } from './server-facts';
 import { Session } from './session';
 
 export interface RespOptions {
-  /** Everybody may come in unless it is given. */
+  /** If omitted, clients need not authenticate. */
   readonly password?: string | undefined;
-  /** Clients at a time, 10,000 unless given; more are refused. */
+  /** Maximum number of concurrent clients; 10,000 by default. */
   readonly connectionsMax?: number;
-  /** Milliseconds for which a client may leave a request half sent, or its answers unread; a minute unless given. */
+  /**
+   * How long a client may stall while authenticating, sending a request or reading replies; one
+   * minute by default.
+   */
   readonly patienceMs?: number;
   /** Memory for the requests and replies of all clients; an eighth of the heap limit by default. */
   readonly clientBytesMax?: number;
-  /** For operators. */
+  /** Enables the RING command. */
   readonly ring?: RingControl;
 }
 
 const CONNECTIONS_MAX = 10_000;
 const CLIENT_HEAP_SHARE = 1 / 8;
 const PATIENCE_MS = 60_000;
-/** Clients that are gone without a word are noticed after some such times. */
+/** Idle time before TCP keep-alive probes start. */
 const KEEP_ALIVE_MS = 60_000;
 
-/** A store for clients of Redis. */
+/** Serves a key-value store over the Redis protocol (RESP). */
 export class RespServer {
   private readonly connections = new Map<Duplex, Connection>();
   private readonly admission = new Admission();
@@ -42,11 +45,14 @@ export class RespServer {
   private readonly password: Password | undefined;
   private readonly connectionsMax: number;
   private readonly patienceMs: number;
-  /** Of those that are served. */
+  /** Excludes connections rejected at the client limit. */
   readonly traffic = new Traffic();
   private accepted = 0;
   private readonly begunAtMs = Date.now();
-  /** Clients that have ended their side still get their answers. */
+  /**
+   * Allows half-open connections, so that a client that has finished sending still gets its
+   * replies.
+   */
   private readonly listener = createServer(
     {
       allowHalfOpen: true,
@@ -66,7 +72,7 @@ export class RespServer {
     settings: () => ({
       databases: '1',
       maxclients: String(this.connectionsMax),
-      // These are about files of Redis, which are not here.
+      // These refer to Redis's own AOF and RDB files, which this server does not write.
       appendonly: 'no',
       save: '',
     }),
@@ -87,9 +93,9 @@ export class RespServer {
   }
 
   /**
-   * Takes clients that come over TCP.
-   * @param port any that is free where it is 0
-   * @returns where they are to come; rejects where that place is taken
+   * Listens for clients on a TCP port.
+   * @param port 0 picks a free port
+   * @returns the bound address; rejects if the address is in use
    */
   listen(port: number, host: string): Promise<AddressInfo> {
     return new Promise((resolve, reject) => {
@@ -102,8 +108,9 @@ export class RespServer {
   }
 
   /**
-   * Serves one client, however it came: over TLS, say.
-   * @param socket with `allowHalfOpen`, or a client that ends its side loses the answers that are not sent yet
+   * Serves a client on an established connection, such as a TLS socket.
+   * @param socket must have `allowHalfOpen` set, or a client that half-closes loses its unsent
+   * replies
    */
   accept(socket: Duplex): void {
     if (this.connections.size >= this.connectionsMax) {
@@ -129,7 +136,10 @@ export class RespServer {
     });
   }
 
-  /** Takes no more clients or requests; resolves once those that came are answered and all clients are gone. */
+  /**
+   * Stops accepting clients and requests. Resolves once pending replies are sent and all
+   * connections have closed.
+   */
   async close(): Promise<void> {
     const closed = [...this.connections.keys()].map(
       (socket) => new Promise((resolve) => socket.once('close', resolve)),
@@ -163,7 +173,7 @@ export class RespServer {
         mem_clients_normal: this.memory.bytes,
         maxmemory_clients: this.memory.bytesMax,
       },
-      // Clients wait until it is 0.
+      // Clients such as ioredis wait for `loading:0` before they send commands.
       Persistence: { loading: 0 },
       Stats: {
         total_connections_received: this.accepted,

@@ -1,4 +1,4 @@
-/** RING, by which operators see and change who owns the ring. */
+/** The RING command, which shows and changes ring ownership. */
 
 import type { OwnerChange, RingControl, RingOutcome } from '../ring-control';
 import {
@@ -15,7 +15,7 @@ import { linesOf } from './server-commands';
 function ring(call: Call): void {
   const { words, protocol, server, answer } = call;
   const control = server.ring();
-  if (control === undefined) throw new CommandError('ERR there is no ring here');
+  if (control === undefined) throw new CommandError('ERR RING is not available on this server');
   const name = wordOf(words[1]);
   if (name === 'status') {
     if (words.length > 2) throw new CommandError(wrongNumber('ring|status'));
@@ -31,7 +31,7 @@ function ring(call: Call): void {
   });
 }
 
-/** The mode comes before the ids, because "confirm" is a valid node id. */
+/** The mode comes before the IDs, because "confirm" is a valid node ID. */
 function force(name: string, control: RingControl, { words, protocol, answer }: Call): void {
   const mode = wordOf(words[2]);
   const ids = words.slice(3).map((word) => word.toString('utf8'));
@@ -67,7 +67,7 @@ function changeIn(name: string, words: readonly Buffer[]): OwnerChange {
 function replyTo(outcome: RingOutcome): string {
   switch (outcome.outcome) {
     case 'begun':
-      return simple('The change has begun. RING STATUS tells how far it is.');
+      return simple('Ring change started. Use RING STATUS to check its progress.');
     case 'refused':
       return error(`REFUSED ${outcome.reason}`);
     case 'unknown':

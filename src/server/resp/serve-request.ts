@@ -1,4 +1,4 @@
-/** From a request to its command, or to the reason why it has none. */
+/** Checks a request's authentication, transaction state and arity, then runs its command. */
 
 import { type Call, CommandError, wrongNumber } from './command';
 import { COMMANDS } from './commands';
@@ -9,12 +9,12 @@ import { transactionReply } from './transactions';
 const SERVED_TO_ALL = ['auth', 'hello', 'quit'];
 const NO_DATABASE =
   'ERR the last SELECT failed: only database 0 exists; remove the database number from the client URL or send SELECT 0';
-/** So much of a request is in the error that says that nobody knows its command. */
+/** Maximum length of the name, and of the arguments, quoted in an "unknown command" error. */
 const SHOWN_MAX = 128;
 
 /**
- * Has the request answered, now or later.
- * @param refusal why it cannot be served, if its bytes say so
+ * Replies to the request, either immediately or when its command completes.
+ * @param rejection set if the parser rejected the request as too large
  */
 export function serveRequest(call: Call, refusal: string | undefined): void {
   const { name, session, answer } = call;

@@ -1,4 +1,4 @@
-/** Commands about the server. */
+/** INFO, TIME and CONFIG. */
 
 import {
   type Call,
@@ -15,7 +15,7 @@ import { array, bulk, map, plainText, utf8Characters } from './reply';
 
 const EVERY_SECTION = ['all', 'everything', 'default'];
 
-/** INFO, with the names of sections or without. */
+/** INFO [section ...] */
 function info({ words, protocol, server, answer }: Call): void {
   const wanted = words.slice(1).map(wordOf);
   const isWanted = (section: string) =>
@@ -27,7 +27,7 @@ function info({ words, protocol, server, answer }: Call): void {
   answer(plainText(sections.join('\r\n'), protocol));
 }
 
-/** Names with values, a line each. */
+/** Formats fields as `name:value` lines. */
 export function linesOf(facts: Info[string]): string {
   return Object.entries(facts)
     .map(([name, value]) => `${name}:${value}\r\n`)
@@ -39,7 +39,7 @@ function time({ answer }: Call): void {
   answer(array([bulk(String(Math.floor(now / 1000))), bulk(String((now % 1000) * 1000))]));
 }
 
-/** CONFIG GET, with patterns of names. */
+/** CONFIG GET pattern [pattern ...] */
 function config({ words, protocol, server, answer }: Call): void {
   const name = wordOf(words[1]);
   if (name !== 'get') throw new CommandError(unknownSubcommand('config', name));
@@ -56,21 +56,21 @@ export const SERVER_COMMANDS: readonly Command[] = [
   {
     name: 'info',
     arity: -1,
-    summary: 'Tells of the server, in sections.',
+    summary: 'Returns information and statistics about the server.',
     group: 'server',
     run: info,
   },
   {
     name: 'time',
     arity: 1,
-    summary: 'Returns the time: seconds since 1970, and microseconds.',
+    summary: 'Returns the server time as Unix seconds and microseconds.',
     group: 'server',
     run: time,
   },
   {
     name: 'config',
     arity: -2,
-    summary: 'Returns settings, with GET.',
+    summary: 'Returns configuration parameters; only CONFIG GET is supported.',
     group: 'server',
     run: config,
   },

@@ -2,16 +2,18 @@ import type { Info } from '../info';
 import type { RingControl } from '../ring-control';
 import type { Rate } from './rate';
 
-/** What commands tell of the server. */
+/** The server state that commands can access. */
 export interface ServerFacts {
-  /** Of all clients. */
+  /** Counts the requests of all clients. */
   readonly requests: Rate;
   readonly info: () => Info;
-  /** What CONFIG GET gives. */
+  /** The parameters that CONFIG GET reports. */
   readonly settings: () => Readonly<Record<string, string>>;
-  /** For operators; undefined where there is none. */
+  /** Returns undefined if the server does not support the RING command. */
   readonly ring: () => RingControl | undefined;
 }
 
-/** Clients take from it which commands and replies they may expect. */
+/**
+ * The Redis version to advertise. Clients use it to decide which commands and replies to expect.
+ */
 export const REDIS_VERSION = '7.2.0';

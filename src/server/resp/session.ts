@@ -1,23 +1,24 @@
 import type { Password } from './password';
 import type { Protocol } from './reply';
 
-/** What a connection has said of itself. */
+/** The per-connection state that commands read and change. */
 export class Session {
   protocol: Protocol = 2;
   name = '';
   libraryName = '';
   libraryVersion = '';
-  /** From a refused MULTI on, until the client ends its transaction. */
+  /** True from a rejected MULTI until EXEC or DISCARD. */
   isWithinTransaction = false;
   /** Blocks key commands: some clients ignore the error and would use database 0 by mistake. */
   hasFailedSelect = false;
-  /** No more requests are served. */
+  /** Set by QUIT; no further requests are served. */
   hasQuit = false;
   isAuthenticated: boolean;
 
   /**
-   * @param address whom it is with, and `localAddress` who we are there: host and port
-   * @param password undefined where everybody may come in
+   * @param address the client's host:port
+   * @param localAddress the server's host:port
+   * @param password undefined if authentication is disabled
    */
   constructor(
     readonly id: number,
@@ -34,7 +35,7 @@ export class Session {
     return this.name.length + this.libraryName.length + this.libraryVersion.length;
   }
 
-  /** As if the client had just come. */
+  /** Implements the RESET command. */
   reset(): void {
     this.protocol = 2;
     this.name = '';

@@ -1,4 +1,4 @@
-/** Commands that read and write values. */
+/** String commands: GET, SET and their variants. */
 
 import type { Answer } from '../key-values';
 import {
@@ -15,11 +15,11 @@ import { readProblem, writeProblem, writesProblem } from './outcomes';
 import { refusalOfOption } from './refused-commands';
 import { array, bulk, integer, nothing, OK, type Protocol } from './reply';
 
-/** Values that one MGET gives together. */
+/** Limit on the total size of the values in one MGET reply. */
 const ANSWER_BYTES_MAX = 67_108_864;
 const TOO_MUCH: Answer = {
   outcome: 'failed',
-  reason: `the values take more than ${ANSWER_BYTES_MAX} bytes together; ask for fewer at a time`,
+  reason: `the values exceed ${ANSWER_BYTES_MAX} bytes in total; request fewer keys at a time`,
 };
 
 function valueReply(answer: Answer, protocol: Protocol): string {
@@ -67,7 +67,7 @@ function mget({ words, protocol, store, hold, answer }: Call): void {
   );
 }
 
-/** @param expiresAt for good unless given; a value whose time is past is gone at once */
+/** @param expiresAt undefined for no expiry; a time in the past deletes the key */
 function write(call: Call, value: Buffer, expiresAt: number | undefined): void {
   const { words, store, answer } = call;
   const key = keyOf(words[1]!);
@@ -94,7 +94,7 @@ function set(call: Call): void {
   write(call, value!, expiresAt);
 }
 
-/** SETEX or PSETEX: a key, a time and a value. */
+/** Creates the handler for SETEX or PSETEX, which take a key, a TTL and a value. */
 function setWith(option: ExpiryOption): Command['run'] {
   return (call) => {
     const [, , time, value] = call.words;
@@ -128,7 +128,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   {
     name: 'set',
     arity: -3,
-    summary: 'Sets the value of a key; with EX, PX, EXAT or PXAT for a time.',
+    summary: 'Sets the value of a key, with an optional expiry (EX, PX, EXAT or PXAT).',
     group: 'string',
     isWrite: true,
     keys: [1, 1, 1],
@@ -137,7 +137,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   {
     name: 'setex',
     arity: 4,
-    summary: 'Sets the value of a key for so many seconds.',
+    summary: 'Sets the value of a key with a TTL in seconds.',
     group: 'string',
     isWrite: true,
     keys: [1, 1, 1],
@@ -146,7 +146,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   {
     name: 'psetex',
     arity: 4,
-    summary: 'Sets the value of a key for so many milliseconds.',
+    summary: 'Sets the value of a key with a TTL in milliseconds.',
     group: 'string',
     isWrite: true,
     keys: [1, 1, 1],
@@ -163,7 +163,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   {
     name: 'mset',
     arity: -3,
-    summary: 'Sets the values of several keys, each by itself.',
+    summary: 'Sets the values of several keys; not atomic.',
     group: 'string',
     isWrite: true,
     keys: [1, -1, 2],
@@ -172,7 +172,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   {
     name: 'strlen',
     arity: 2,
-    summary: 'Returns how many bytes a value has.',
+    summary: 'Returns the length of a value in bytes.',
     group: 'string',
     keys: [1, 1, 1],
     run: strlen,

@@ -1,19 +1,23 @@
 /**
- * MULTI is refused, and with it all that the client sends for its transaction. Clients send that without waiting for an
- * answer: otherwise half of it would be done.
+ * Rejects MULTI and every command up to the next EXEC or DISCARD. Clients pipeline transactions, so
+ * if only MULTI were rejected, the remaining commands would run non-atomically.
  */
 
 import { error, OK } from './reply';
 import type { Session } from './session';
 
 const REFUSED =
-  'ERR MULTI is refused: several keys are on several replicas, which cannot promise to change them in one step. ' +
-  'Nothing is done until DISCARD or EXEC';
-const WITHIN = 'ERR nothing was done: MULTI was refused; DISCARD or EXEC ends its transaction';
+  'ERR MULTI is not supported: keys are stored on different replicas, so transactions cannot be atomic. ' +
+  'Commands are rejected until DISCARD or EXEC';
+const WITHIN =
+  'ERR command not executed because MULTI was rejected; send DISCARD or EXEC to end the transaction';
 const ABORTED = 'EXECABORT Transaction discarded because of previous errors.';
 const ALWAYS_SERVED = ['quit', 'reset'];
 
-/** The reply to what begins a transaction, belongs to one or ends it; undefined where a command has nothing to do with any. */
+/**
+ * Returns the reply to a command that starts, ends or is part of a transaction, and otherwise
+ * undefined.
+ */
 export function transactionReply(name: string, session: Session): string | undefined {
   const { isWithinTransaction } = session;
   if (name === 'multi') {

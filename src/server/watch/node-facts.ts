@@ -1,4 +1,4 @@
-/** What a node's status says to an operator. */
+/** Derives the health check result and the cluster section of INFO from a node's status. */
 
 import type { ClockStatus } from '../../node/cluster/clock-guard';
 import type { NodeStatus } from '../../node/node';
@@ -6,31 +6,34 @@ import type { RingChange } from '../../node/ring/ring-status';
 import type { Info } from '../info';
 import type { WithIds } from '../node-ids';
 
-/** Why a node does not take part in its cluster now; undefined where it does. @param name as in `n1` */
+/**
+ * Returns the reason why a node is unhealthy, or undefined if it is healthy.
+ * @param name the node's internal name, such as `n1`
+ */
 export function troubleOf(
   name: string,
   { members, ring, store, clock }: NodeStatus,
 ): string | undefined {
-  if (store?.isRecovered !== true) return 'it reads what it has stored';
+  if (store?.isRecovered !== true) return 'replaying the WAL';
   const owners: readonly string[] = ring?.owners ?? [];
-  if (!owners.includes(name)) return 'it is no owner of the ring';
+  if (!owners.includes(name)) return 'not a ring owner';
   if (store.isRebuilding && owners.length === 1 && members.length <= 1) {
-    return 'its data is damaged or missing; if it has no peers, stop it and run salvage';
+    return 'data is damaged or missing; if this node has no peers, stop it and run salvage';
   }
-  if (store.isRebuilding) return 'it lacks what it has lost until the others have brought it';
+  if (store.isRebuilding) return 'rebuilding lost data from other replicas';
   const there = owners.filter((owner) => (members as readonly string[]).includes(owner));
   if (there.length * 2 > owners.length) return clock && clockTrouble(clock);
-  return `it sees ${there.length} of the ${owners.length} owners of the ring`;
+  return `only ${there.length} of ${owners.length} ring owners are reachable`;
 }
 
 function clockTrouble({ state, offsetTicks }: ClockStatus): string | undefined {
   if (state === 'ok') return undefined;
-  if (state === 'unchecked') return 'its clock has not been checked against its peers yet';
+  if (state === 'unchecked') return 'clock has not been checked against peers yet';
   const seconds = (Math.abs(offsetTicks) / 1000).toFixed(1);
-  return `its clock is ${seconds} s ${offsetTicks > 0 ? 'ahead of' : 'behind'} the cluster`;
+  return `clock is ${seconds} s ${offsetTicks > 0 ? 'ahead of' : 'behind'} the cluster`;
 }
 
-/** Who is there, who owns the ring, and what changes, for INFO and RING STATUS. */
+/** The members, owners and ring changes, as fields for INFO and RING STATUS. */
 export function clusterFacts({ members, ring }: WithIds<NodeStatus>): Info[string] {
   const { epoch, owners, movement, next } = ring!;
   return {
@@ -43,6 +46,7 @@ export function clusterFacts({ members, ring }: WithIds<NodeStatus>): Info[strin
   };
 }
 
+/** The `owners` command parses this format, so it must not change. */
 function changeInWords({ member, change, replaces }: WithIds<RingChange>): string {
   return `${member} ${change}${replaces === undefined ? '' : ` for ${replaces}`}`;
 }

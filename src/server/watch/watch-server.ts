@@ -1,31 +1,31 @@
-/** Tells over HTTP how a node is: to whoever keeps it running, and to Prometheus. */
+/** The HTTP server for `/healthz` and `/metrics`. */
 
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { InputError } from '../../scenario/input-error';
 import type { Contact } from '../certificates';
 
-/** More would hurt the node that they look at. */
+/** Keeps monitoring traffic from overloading the node. */
 const CONNECTIONS_MAX = 100;
-/** Whoever asks does so within that time, and takes the answer. */
+/** Time limit for receiving a request, and for an idle socket. */
 const PATIENCE_MS = 10_000;
 
 export interface Watch {
-  /** Why the node does not take part now; undefined where it does. */
+  /** Returns the reason why the node is unhealthy, or undefined if it is healthy. */
   readonly trouble: () => string | undefined;
-  /** For Prometheus; undefined until there is a node. */
+  /** Returns the metrics in the Prometheus text format, or undefined while the node is starting. */
   readonly metrics: () => Promise<string> | undefined;
 }
 
-/** @throws InputError where it cannot listen there */
+/** @throws InputError if the address is unavailable */
 export async function serveWatch({ host, port }: Contact, watch: Watch): Promise<Server> {
   const patience = { requestTimeout: PATIENCE_MS, headersTimeout: PATIENCE_MS };
   const server = createServer(patience, ({ method, url = '' }, response) => {
     if (method !== 'GET' && method !== 'HEAD') {
       response.setHeader('Allow', 'GET, HEAD');
-      // What else it sends is not read.
+      // Close the connection instead of reading the request body.
       response.setHeader('Connection', 'close');
-      say(response, 405, 'only GET and HEAD are served\n');
+      say(response, 405, 'only GET and HEAD are allowed\n');
     } else void answer(response, url.replace(/\?.*$/s, ''), watch);
   });
   server.maxConnections = CONNECTIONS_MAX;
@@ -53,7 +53,7 @@ async function answer(
   if (text !== undefined) {
     say(response, 200, text, 'text/plain; version=0.0.4; charset=utf-8');
   } else if (path === '/metrics') say(response, 503, 'the node has not started yet\n');
-  else say(response, 404, 'there are /healthz and /metrics\n');
+  else say(response, 404, 'not found; use /healthz or /metrics\n');
 }
 
 function say(
