@@ -1,8 +1,8 @@
 /**
- * A coordinator that is no node of the cluster: part of a client that coordinates by itself (a "smart client"), or
- * a server that all clients ask. It is no member, owns nothing and stores nothing. It goes by the operator's
- * ring as it was set up until a replica refuses a request that was made by another ring: then the two compare
- * their versions, and what its client asks for again goes by the newer.
+ * A coordinator outside the cluster: either part of a smart client, or a proxy that all clients
+ * use. It is not a member, owns no ranges and stores nothing. It uses the initial operator-managed
+ * ring until a replica rejects a request with `wrong epoch`. The two then exchange ring versions,
+ * and the client's retry uses the newer one.
  */
 
 import type { Address } from '../address';
@@ -24,7 +24,9 @@ export class LoneCoordinator implements Program {
   private readonly ring: OperatorRing;
   private readonly coordinator: Coordinator;
 
-  /** @param ownAnswer is told the ends of what it was asked for by the client that it is part of */
+  /**
+   * @param onLocalResponse receives the responses for the smart client that embeds this coordinator
+   */
   constructor(
     host: Host,
     { store, ring: { settings, initial } }: LoneCoordinatorOptions,
@@ -33,11 +35,11 @@ export class LoneCoordinator implements Program {
     const { pending, epochCheck } = settings;
     const { replicas, offerRetryTicks: retryTicks } = store;
     const members = () => this.ring.current.owners.map(({ address }) => address);
-    // It has no disk, and starts once.
+    // This coordinator has no disk and never restarts, so ring state need not be persisted.
     const keep: OperatorOptions['keep'] = (_, then) => {
       then(true);
     };
-    // It hears of no failures.
+    // It has no failure detector, so it assumes that all nodes are up.
     const isUp = () => true;
     const options = { initial, pending, replicas, retryTicks, members, isUp, keep };
     this.ring = new OperatorRing(host, options, () => undefined);
@@ -47,7 +49,7 @@ export class LoneCoordinator implements Program {
     this.coordinator = new Coordinator(host, store, rules, clock, {
       ring: () => this.ring.current,
       isUp,
-      // It has no disk to keep them on.
+      // Hints are disabled because there is no disk to store them on.
       hint: undefined,
       refusedBy: (node) => {
         this.ring.compareWith(node);
@@ -76,7 +78,7 @@ export class LoneCoordinator implements Program {
     return true;
   }
 
-  /** @param asker who has the answer */
+  /** @param requester the recipient of the response */
   onOperation(operation: Operation, asker: Address): void {
     this.coordinator.onOperation(operation, asker);
   }

@@ -1,7 +1,7 @@
 /**
- * What a client of the store runs. It knows the nodes that it was told of, not who is up: it asks one, waits,
- * and where no answer comes, or none that tells how the operation ended, it asks another, under the same number.
- * It begins with the same node each time, but leaves out for a while whoever was of no help.
+ * A store client. It has a fixed list of contact nodes and no failure detector. After a timeout or
+ * an inconclusive response, it retries on another node with the same request id. It always starts
+ * with the same node, but temporarily skips nodes that have failed.
  */
 
 import type { Address } from '../address';
@@ -15,37 +15,39 @@ import { timeAfter } from '../store/version-clock';
 import { LoneCoordinator, type LoneCoordinatorOptions } from './lone-coordinator';
 
 export interface ClientOptions {
-  /** Whom it may ask, one at least; itself alone where it coordinates. */
+  /** The nodes to send requests to; at least one. A smart client lists only itself. */
   readonly contacts: readonly Address[];
-  /** The index of the one that it begins with; the others follow in a circle. */
+  /** The index of the preferred contact. The others are tried in order, wrapping around. */
   readonly first: number;
-  /** How long it waits for an answer, 1 or more. */
+  /** The timeout for each attempt; at least 1. */
   readonly timeoutTicks: number;
-  /** How often it asks again, 0 or more. */
+  /** The maximum number of retries per operation; may be 0. */
   readonly retries: number;
-  /** How long it waits before that, twice as long each time, 0 or more. */
+  /** The delay before the first retry; may be 0. Doubles with each retry. */
   readonly backoffTicks: number;
-  /** Whether it gives its writes their versions, once for all attempts; else coordinators do. */
+  /**
+   * Whether the client assigns each write one version for all attempts. Otherwise coordinators
+   * assign versions.
+   */
   readonly stamps: boolean;
-  /** Whether it tells coordinators what it has seen, so that hybrid clocks stamp above that. */
+  /** Whether requests carry the newest timestamp seen, so that hybrid clocks assign a later one. */
   readonly tellsSeen: boolean;
-  /** How it coordinates its operations itself. */
+  /** Set for a smart client, which coordinates its own operations. */
   readonly coordinator?: LoneCoordinatorOptions | undefined;
 }
 
-/** No answer has come in time. */
 const SILENCE: TimerKind = { name: 'silence', layer: 'store' };
 export const ASK_AGAIN: TimerKind = { name: 'askAgain', layer: 'store' };
-/** Whoever was of no help is left out for so many times as long as a client waits for an answer. */
+/** A node that failed a request is skipped for this many timeouts. */
 const LEFT_OUT_FOR = 10;
-/** The actors of versions that clients stamp, beside those of nodes' storages. */
+/** Added to a client's id in its versions, so that it cannot collide with a node's storage id. */
 const CLIENT_ACTORS = 0x100_0000_0000;
 
-/** An operation from its first attempt to its end. */
+/** An operation in progress, across all of its attempts. */
 interface Pending {
   readonly operation: Operation;
   attempts: number;
-  /** Whom it was put to last; undefined before the first attempt. */
+  /** The node that the last attempt was sent to; undefined before the first attempt. */
   asked: Address | undefined;
   isWaiting: boolean;
   backoffTicks: number;
@@ -54,11 +56,11 @@ interface Pending {
 
 export class StoreClient implements Program {
   private readonly coordinator: LoneCoordinator | undefined;
-  /** By request. */
+  /** Keyed by request number. */
   private readonly pending = new Map<number, Pending>();
-  /** Until when whoever was of no help is left out. */
+  /** The monotonic time until which each failed node is skipped. */
   private readonly leftOut = new Map<Address, number>();
-  /** The time of the newest version that it was told of. */
+  /** The newest timestamp in any response. */
   private seen: StampTime = NO_VERSION;
 
   constructor(
@@ -79,7 +81,7 @@ export class StoreClient implements Program {
     return;
   }
 
-  /** Its user asks for an operation. */
+  /** Starts an operation for the application. */
   onCommand(command: Message): void {
     if (command.kind !== 'operation') return;
     const operation = this.asTold(command as Operation);
@@ -145,7 +147,7 @@ export class StoreClient implements Program {
     else host.send(node, operation);
   }
 
-  /** @param last who was asked before: another is tried */
+  /** @param last the node of the previous attempt, which is avoided if possible */
   private choose(last: Address | undefined): Address {
     const { contacts, first } = this.options;
     const now = this.host.monotonicNow();
@@ -153,7 +155,7 @@ export class StoreClient implements Program {
       const node = contacts[(first + i) % contacts.length]!;
       if (node !== last && (this.leftOut.get(node) ?? 0) <= now) return node;
     }
-    // Nobody was of any help: once more, in a circle.
+    // All other contacts have failed recently, so fall back to round-robin.
     const next = last === undefined ? first : contacts.indexOf(last) + 1;
     return contacts[next % contacts.length]!;
   }
@@ -168,12 +170,12 @@ export class StoreClient implements Program {
       if (pending.isWaiting && pending.asked === from) this.tryAgain(pending, reason);
       return;
     }
-    // A refusal proves nothing where another attempt may have done it.
+    // A rejection is inconclusive after a retry, because an earlier attempt may have been applied.
     const isCertain = outcome === 'ok' || operation.operation === 'read' || attempts === 1;
     this.end(pending, { outcome: isCertain ? outcome : 'unknown', value, reason });
   }
 
-  /** Whoever was asked last was of no help. */
+  /** Marks the last node as failed, then schedules a retry or ends with the outcome `unknown`. */
   private tryAgain(pending: Pending, reason: Answer['reason'] = ''): void {
     const { host, options } = this;
     const { operation, attempts, asked, backoffTicks, timer } = pending;
@@ -210,7 +212,7 @@ export class StoreClient implements Program {
     this.host.record(event);
   }
 
-  /** What it says beside: the same in all attempts. */
+  /** Adds the client's version and newest seen timestamp, which stay the same in all attempts. */
   private asTold(of: Operation): Operation {
     const { kind, client, request, operation, key, value, options } = of;
     const { stamps, tellsSeen } = this.options;

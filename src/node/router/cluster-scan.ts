@@ -75,7 +75,7 @@ export interface ScanSource {
 interface Pending {
   readonly awaited: Set<Address>;
   readonly responses: ScanResponse[];
-  /** Responses that cover a read quorum of every key. */
+  /** The number of responses that guarantees a read quorum for every key. */
   readonly needed: number;
   readonly timeout: TimerId;
   readonly done: (responses: readonly ScanResponse[] | undefined) => void;
@@ -93,14 +93,14 @@ export class ClusterScan {
     this.nextRequest = firstRequestOf(host.boot);
   }
 
-  /** Yields undefined if too few owners respond to read every key. */
+  /** Passes undefined to `done` if too few owners respond to cover every key. */
   page(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
     this.request(from, Math.min(count, KEYS_MAX), (responses) => {
       done(responses && pageOf(responses));
     });
   }
 
-  /** Estimates the number of live keys. Yields undefined in the same case as `page`. */
+  /** Estimates the number of live keys. Passes undefined to `done` if too few owners respond. */
   size(done: (keys: number | undefined) => void): void {
     this.request(0, 0, (responses) => {
       done(responses && this.sizeOf(responses.map(({ total }) => total)));

@@ -44,7 +44,7 @@ interface Pending {
   mayBeApplied: boolean;
 }
 
-/** A remote coordinator that has not responded by then is replaced by this node. */
+/** If a remote coordinator does not respond within this time, this node coordinates the request. */
 const FAILOVER_TICKS = 1_000;
 const HOLD_TICKS = 50;
 const RETRIES_MAX = 8;

@@ -40,7 +40,8 @@ export class ChunkedFile {
     if (!this.holds(offset, length)) {
       this.chunk = (yield* readChunk(this.name, offset)).bytes ?? NO_BYTES;
       this.start = offset;
-      if (!this.holds(offset, length)) throw new Error(`${this.name} shrank while it was read`);
+      if (!this.holds(offset, length))
+        throw new Error(`${this.name} shrank while it was being read`);
     }
     return this.chunk.subarray(offset - this.start, offset - this.start + length);
   }

@@ -1,10 +1,10 @@
 /** CRC-32 as in Ethernet, gzip and PNG (ISO 3309): reflected, polynomial 0xEDB88320. */
 
 const POLYNOMIAL = 0xedb88320;
-/** Bytes that are looked up side by side ("slicing by four"). */
+/** The number of bytes processed per iteration (the slicing-by-4 algorithm). */
 const SLICES = 4;
 
-/** For slice s, at 256 * s: what a byte comes to that s more bytes follow. */
+/** Entry `256 * s + b` is the CRC of byte `b` followed by `s` zero bytes. */
 const TABLE = tableOf();
 
 function tableOf(): Int32Array {
@@ -21,7 +21,7 @@ function tableOf(): Int32Array {
   return table;
 }
 
-/** The checksum of the bytes from `start` up to `end`: 32 bits, 0 or more. */
+/** The unsigned 32-bit checksum of the bytes from `start` up to, but excluding, `end`. */
 export function crc32(bytes: Uint8Array, start = 0, end = bytes.length): number {
   let crc = -1;
   let i = start;

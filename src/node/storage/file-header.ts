@@ -1,16 +1,16 @@
 /**
- * How each file of storage begins: that it is one, and in which version of the format. A program that does
- * not know the version leaves the file alone.
+ * The header of WAL and snapshot files: magic bytes and a format version. A program never modifies
+ * a file whose version is newer than it supports.
  */
 
 import { crc32 } from './crc32';
 
-/** The version of logs and snapshots that this program writes, and the newest that it reads. */
+/** The format version that this program writes, and the newest that it can read. */
 export const FORMAT_VERSION = 1;
-/** Magic, version, and the checksum of the two: 4 bytes each, little-endian. */
+/** The magic bytes, the version, and a checksum of both: 4 bytes each, little-endian. */
 export const HEADER_BYTES = 12;
 
-/** "ring", as it stands in the file. */
+/** The ASCII bytes "ring", read as a little-endian integer. */
 const MAGIC = 0x676e_6972;
 
 export function headerBytes(version = FORMAT_VERSION): Uint8Array {
@@ -22,7 +22,7 @@ export function headerBytes(version = FORMAT_VERSION): Uint8Array {
   return bytes;
 }
 
-/** The version of the format that a file is in; undefined where it does not begin with a header. */
+/** A file's format version; undefined if the file does not start with a valid header. */
 export function versionOf(file: Uint8Array): number | undefined {
   if (file.length < HEADER_BYTES) return undefined;
   const view = new DataView(file.buffer, file.byteOffset, HEADER_BYTES);

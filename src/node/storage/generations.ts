@@ -1,11 +1,17 @@
-/** A generation is a snapshot with its WAL files: either the current ones, or those set aside in one incident. */
+/**
+ * A generation is a snapshot with its WAL files: either the current ones, or those set aside
+ * together as damaged.
+ */
 
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { DAMAGED, RECORD_FILES } from './log-files';
 import { LogReader } from './log-reader';
 
-/** Recovery appends its boot. Salvage also appends a sequence number, so neither overwrites the other's files. */
+/**
+ * Matches the suffix of damaged files. Recovery appends its boot number; salvage adds a sequence
+ * number, so neither overwrites the other's files.
+ */
 const INCIDENT = /^\.damaged-(\d+)(?:-(\d+))?$/;
 
 /** The file names of each generation, newest generation first and oldest data first within it. */
@@ -32,7 +38,7 @@ export function isSnapshot(name: string): boolean {
   return RECORD_FILES[positionOf(name)] === 'snapshot';
 }
 
-/** Newest first. */
+/** Parses the suffixes of damaged files, newest first. */
 function incidentsOf(
   names: readonly string[],
 ): { suffix: string; boot: number; sequence: number }[] {
@@ -45,7 +51,10 @@ function incidentsOf(
     .sort((a, b) => b.boot - a.boot || b.sequence - a.sequence);
 }
 
-/** A crash while files are set aside splits a generation. A WAL that starts at entry 1 needs no earlier file. */
+/**
+ * Whether a WAL belongs to the same generation as an earlier file. A crash while files are set
+ * aside can give them different suffixes. A WAL that starts at entry 1 needs no earlier file.
+ */
 function* continues(log: string, earlier: string): DiskTask<boolean> {
   if (positionOf(log) <= positionOf(earlier)) return false;
   const first = yield* new LogReader(yield* ChunkedFile.open(log), true).read();

@@ -1,14 +1,14 @@
-/** The files of storage that is a log. */
+/** The names of the WAL and snapshot files. */
 
 export const FILES = ['log', 'snapshot'] as const;
-/** A file that storage reads back: the log of changes, and what was stored before the first of them. */
+/** A storage file: the write-ahead log (`log`), or the `snapshot` of the state that precedes it. */
 export type LogFile = (typeof FILES)[number];
 
-/** The log up to the moment of which a snapshot is being written. */
+/** The previous WAL, kept until compaction has replaced it with a snapshot. */
 export const OLD_LOG = 'log.old';
-/** Where a snapshot is written before it is called one. */
+/** The temporary name of a snapshot while it is being written. */
 export const NEW_SNAPSHOT = 'snapshot.new';
-/** Where the log is written anew, whole. */
+/** The temporary name of the WAL while recovery rewrites it. */
 export const NEW_LOG = 'log.new';
 
 /**
@@ -17,5 +17,5 @@ export const NEW_LOG = 'log.new';
  */
 export const RECORD_FILES = ['snapshot', OLD_LOG, 'log'] as const;
 
-/** Separates the name of a file that was set aside as damaged from the boot in which that happened. */
+/** A damaged file is renamed by appending this string and the boot number. */
 export const DAMAGED = '.damaged-';

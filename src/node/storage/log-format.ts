@@ -1,6 +1,6 @@
 /**
- * A log as bytes: a header, then entries one after another, each its length, its checksum and its content.
- * Numbers rise by one from entry to entry, so that none is missing unnoticed.
+ * The WAL format: a file header followed by entries, each consisting of a length, a checksum and a
+ * payload. Sequence numbers are consecutive, so missing entries can be detected.
  */
 
 import { ByteReader, ByteWriter, counter, oneOf, unsigned } from '../fields';
@@ -14,29 +14,26 @@ import {
 } from '../store/record';
 import { crc32 } from './crc32';
 
-/** One change of what is stored. */
+/** A put or a removal of one key. */
 export interface LogEntry {
-  /** 1 for the first that a storage ever made, one more for each. */
+  /** The sequence number. Starts at 1 and increases by 1 with each entry. */
   readonly number: number;
   readonly key: string;
-  /** What is stored under the key from then on; undefined for a key that was removed. */
+  /** The key's new record; undefined for a removal. */
   readonly record: StoredRecord | undefined;
 }
 
 const length = unsigned(0xffff_ffff);
 const checksum = unsigned(0xffff_ffff);
 const change = oneOf('put', 'remove');
-/** Before the content: its length and its checksum. */
+/** The length and checksum that precede each payload. */
 const FRAME_BYTES = 8;
-/** Of the smallest entry: number, kind and an empty key. */
+/** The smallest payload: a sequence number, a change type and an empty key. */
 const CONTENT_BYTES_MIN = 11;
 /** An upper bound: the frame, number, version, expiry and lengths take less than 128 bytes. */
 export const ENTRY_BYTES_MAX = KEY_BYTES_MAX + NAME_BYTES_MORE + VALUE_BYTES_MAX + 128;
 
-/**
- * The bytes of entries.
- * @param isChecked whether they have checksums; without they have zeros
- */
+/** @param isChecked whether to compute checksums; if false, they are written as zeros */
 export function entriesBytes(entries: readonly LogEntry[], isChecked: boolean): Uint8Array {
   const sizes = entries.map(contentSize);
   const writer = new ByteWriter(sizes.reduce((sum, size) => sum + FRAME_BYTES + size, 0));
@@ -50,12 +47,11 @@ export function entriesBytes(entries: readonly LogEntry[], isChecked: boolean): 
   return bytes;
 }
 
-/** How many bytes an entry takes. */
+/** The encoded size of an entry in bytes, including its frame. */
 export function entrySize(entry: Omit<LogEntry, 'number'>): number {
   return FRAME_BYTES + contentSize(entry);
 }
 
-/** Bytes one after another. */
 export function joined(parts: readonly Uint8Array[]): Uint8Array {
   const all = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let offset = 0;
@@ -77,12 +73,12 @@ function writeContent({ number, key, record }: LogEntry, writer: ByteWriter): vo
   if (record) recordField.write(record, writer);
 }
 
-/** @param sizes of the entries' contents */
+/** @param sizes the payload size of each entry */
 function addChecksums(bytes: Uint8Array, sizes: readonly number[]): void {
   let start = FRAME_BYTES;
   for (const size of sizes) {
     const sum = crc32(bytes, start, start + size);
-    // Byte by byte: for a DataView the engine moves a small array off its heap, which takes longer than the sum.
+    // Avoid a DataView: it makes V8 move a small array off the heap, which costs more than the CRC.
     for (let i = 0; i < 4; i++) bytes[start - 4 + i] = sum >>> (8 * i);
     start += size + FRAME_BYTES;
   }

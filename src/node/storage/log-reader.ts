@@ -6,8 +6,8 @@ import { HEADER_BYTES } from './file-header';
 import { ENTRY_BYTES_MAX, EntryDecoder, type LogEntry } from './log-format';
 
 /**
- * What follows the readable entries: `nothing`, a `torn` write that a crash interrupted, or a `damaged` range, which
- * has a valid entry after it.
+ * What follows the readable entries: `nothing`, a `torn` write that a crash interrupted, or a
+ * `damaged` range, which has a valid entry after it.
  */
 export type Rest = 'nothing' | 'torn' | 'damaged';
 
@@ -18,7 +18,10 @@ export class LogReader {
   /** The number of the last entry read. */
   last: number | undefined;
   private decoder: EntryDecoder | undefined;
-  /** Bytes that searches may still checksum in vain. Values that resemble entries would make them quadratic. */
+  /**
+   * Limits the bytes checksummed in failed searches. Values that resemble entries would otherwise
+   * make a search quadratic.
+   */
   private searchBudget: number;
 
   /**

@@ -1,8 +1,8 @@
 /**
- * Storage that is a log: every change is added to the end of a file, and acknowledged when that file
- * is as safe as the settings want it. One thing is done at a time, so that what comes meanwhile waits and
- * goes together. Now and then another log begins, and all records are written as a snapshot that takes the
- * place of the old one.
+ * Storage based on a write-ahead log (WAL). Each change is appended to the WAL and acknowledged
+ * once it is as durable as the fsync setting requires. Only one append is in flight at a time;
+ * changes that arrive meanwhile form the next group commit. Compaction periodically starts a new
+ * WAL and replaces the old one with a snapshot of all records.
  */
 
 import type { DiskResult, DiskToken, FileOperation, Host, TimerId, TimerKind } from '../host';
@@ -31,7 +31,7 @@ import type { Storage, StorageListener, StorageToken } from './storage';
 import type { StorageEvent } from './storage-events';
 import type { LogOptions } from './storage-options';
 
-/** A change that is not in the log yet. */
+/** A change that has not been written to the WAL yet. */
 interface Change {
   readonly token: StorageToken;
   readonly key: string;
@@ -41,12 +41,12 @@ interface Change {
 }
 
 const BATCH: TimerKind = { name: 'batch', layer: 'store' };
-/** Tries again what did not fit. */
+/** Retries removals that failed because the disk was full. */
 const FREED: TimerKind = { name: 'freed', layer: 'store' };
 /** Continues passing recovered records to the listener. */
 const RECALL: TimerKind = { name: 'recall', layer: 'store' };
 const WAIT_MAX_TICKS = 0x4000_0000;
-/** So many changes go together at most: what waits for them is told of all at once. */
+/** Limits a group commit, because all of its acknowledgments are processed in one event. */
 const CHANGES_AT_A_TIME = 250;
 
 const SYNC_LOG: FileOperation = { kind: 'fsync', file: 'log' };
@@ -54,30 +54,44 @@ const SYNC_LOG: FileOperation = { kind: 'fsync', file: 'log' };
 export class LogStorage implements Storage {
   private readonly disk: DiskSteps;
   private readonly budget = new DiskBudget();
-  /** What is in the files. */
+  /** The result of replaying the snapshot and the WAL. Excludes uncommitted changes. */
   private records = new HashTrie<StoredRecord>();
-  /** The number of the last change that is. */
+  /**
+   * The sequence number of the last committed change. The next WAL entry has this number plus 1.
+   */
   private number = 0;
-  /** Changes since the last snapshot was begun. */
+  /** The number of changes committed since the last compaction started. */
   private changes = 0;
-  /** Bytes of the log, all of them entries but for its header. */
+  /**
+   * The committed length of the current WAL: 0, or the header plus complete entries. A failed
+   * append is truncated back to this offset.
+   */
   private logBytes = 0;
-  /** Whether the log's name is on the disk. */
+  /**
+   * Whether the current WAL's directory entry exists. If not, the next commit syncs the directory.
+   */
   private isNamed = false;
-  /** Whether there is a log that no snapshot has taken the place of. */
+  /**
+   * Whether `log.old` exists. There is at most one old WAL: the current one is not rotated again
+   * until a snapshot has replaced it.
+   */
   private hasOldLog = false;
-  /** What was asked for and not written yet. */
+  /** Queued changes, in submission order. */
   private waiting: Change[] = [];
-  /** Removals that did not fit: they go with the next changes or, where there are none, by themselves. */
+  /**
+   * Removals that failed on a full disk. They are retried with the next commit, or after a backoff.
+   */
   private stuck: readonly Change[] = [];
-  /** How long they wait for others: twice as long each time that they are refused. */
+  /** The backoff for failed removals; doubles after each failure. */
   private waitTicks = 1;
   private freed: TimerId | undefined;
-  /** While the log is being written; what else comes waits. */
+  /**
+   * True during recovery, a commit or a WAL rotation. Nothing else may write to the WAL meanwhile.
+   */
   private isBusy = true;
   private batch: TimerId | undefined;
   private tokens = 0;
-  /** What was read and not told of yet. */
+  /** Recovered records that have not been passed to the listener yet. */
   private recalling: Iterator<readonly [string, StoredRecord], void> | undefined;
 
   constructor(
@@ -137,7 +151,7 @@ export class LogStorage implements Storage {
     });
   }
 
-  /** Nothing of damaged storage is trusted, nor deleted: somebody may want to see what can be saved of it. */
+  /** Renames damaged files and starts empty. The files are kept so that they can be salvaged. */
   private setAside(damage: Damage): void {
     this.record({ kind: 'storageDamaged', ...damage });
     const { boot } = this.host;
@@ -177,7 +191,9 @@ export class LogStorage implements Storage {
     this.recall();
   }
 
-  /** Tells of what is stored, a part at a time; what is asked for meanwhile waits. */
+  /**
+   * Passes recovered records to the listener in batches. Changes are queued until the last batch.
+   */
   private recall(): void {
     const part: (readonly [string, StoredRecord])[] = [];
     while (part.length < ENTRIES_AT_A_TIME) {
@@ -272,12 +288,14 @@ export class LogStorage implements Storage {
     else this.goOn();
   }
 
-  /** Of many records a snapshot costs much: it waits for half as many changes. */
+  /**
+   * The cost of a snapshot grows with the data, so the interval is at least half the record count.
+   */
   private get isSnapshotDue(): boolean {
     return this.changes >= Math.max(this.options.snapshotEvery, this.records.size / 2);
   }
 
-  /** What did not fit never happened: of what was written of it nothing is left. */
+  /** Handles a full disk: truncates the partial append, fails the puts and retries the removals. */
   private onRefused(changes: readonly Change[]): void {
     this.run([this.cutTo(this.logBytes), SYNC_LOG], () => {
       this.stuck = changes.filter(({ record }) => record === undefined);
@@ -292,16 +310,16 @@ export class LogStorage implements Storage {
     });
   }
 
-  /** Has another log begin, and a snapshot of all up to then take the place of the old one. */
+  /** Rotates the WAL, then writes a snapshot to replace the old WAL. */
   private takeSnapshot(): void {
     invariant(!this.budget.isCompacting, 'only one compaction runs at a time');
     this.record({ kind: 'snapshotBegun', records: this.records.size });
     this.isBusy = true;
     this.budget.snapshotProgress = 0;
     this.changes = 0;
-    // Where the last snapshot did not fit, its log is still there, and this one goes on.
+    // If the previous compaction did not finish, its old WAL still exists, so skip the rotation.
     const rename: FileOperation = { kind: 'rename', file: 'log', to: OLD_LOG };
-    // Whatever the settings say of changes: the log that begins now rests on this one.
+    // Sync even with `fsync: 'never'`, because the new WAL is unusable without all earlier entries.
     this.disk.run(this.hasOldLog ? [SYNC_LOG] : [SYNC_LOG, rename], (ok) => {
       if (ok) this.onLogSealed();
       else this.budget.onCompactionEnded(false, this.logBytes);
@@ -340,7 +358,7 @@ export class LogStorage implements Storage {
     return { kind: 'truncate', file: 'log', size };
   }
 
-  /** Has the disk do one thing after another, but for syncs that the settings do without. */
+  /** Performs disk operations in order, skipping fsyncs if the setting is `never`. */
   private run(operations: readonly FileOperation[], then: (ok: boolean) => void): void {
     const isSynced = this.options.fsync !== 'never';
     const isSync = ({ kind }: FileOperation) => kind === 'fsync' || kind === 'fsyncNames';

@@ -1,4 +1,4 @@
-/** The kinds of storage that there are. */
+/** Creates the storage engine that the options select. */
 
 import type { Host } from '../host';
 import { LogStorage } from './log-storage';

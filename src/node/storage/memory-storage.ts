@@ -1,4 +1,7 @@
-/** Storage on a disk that keeps records as such: what it has acknowledged is safe, whatever comes. */
+/**
+ * Storage on an idealized simulated disk that stores whole records and never loses acknowledged
+ * writes.
+ */
 
 import type { DiskResult, DiskToken, Host } from '../host';
 import type { StoredRecord } from '../store/record';

@@ -56,7 +56,7 @@ export function* openFiles(): DiskTask<StoredFiles> {
   };
 }
 
-/** The file that is newer than this program, if any is. */
+/** The first file whose format version is too new for this program, if any. */
 export function newerOf({ snapshot, oldLog, log }: StoredFiles): Newer | undefined {
   for (const [file, { version }] of [
     ['snapshot', snapshot],

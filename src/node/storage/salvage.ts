@@ -21,7 +21,7 @@ export interface SalvagePlan {
   readonly records: Records;
   /** The number of client keys that have a value. */
   readonly keys: number;
-  /** Appended to the names of the current files, to keep them. */
+  /** The suffix with which the current files are renamed, so that they are preserved. */
   readonly suffix: string;
 }
 
@@ -43,7 +43,8 @@ export function* diagnose(names: readonly string[]): DiskTask<Diagnosis> {
       if ((file.version ?? 0) > FORMAT_VERSION) return { kind: 'newer', file: name };
       reports.push(yield* reader.read(file));
     }
-    // After setting files aside, a node starts a generation that only says that data is missing.
+    // Skip a generation with no client data, such as the one a node starts after setting files
+    // aside.
     if (!isComplete(reader.records) && countKeys(reader.records) === 0) continue;
     for (const [key, record] of reader.records) records.set(key, newest(records.get(key), record)!);
     // Older generations are from incidents that were resolved, and would bring deleted keys back.
@@ -62,7 +63,7 @@ export function* applySalvage({ records, suffix }: SalvagePlan): DiskTask<boolea
     { kind: 'rename', file, to: file + suffix },
     SYNC_NAMES,
   ]);
-  // Not 0: a WAL that starts at entry 1 would be accepted without this snapshot.
+  // The number must not be 0, or recovery would accept the following WAL without this snapshot.
   const isWritten = yield* writeSnapshot({ records, number: 1 }, true);
   const ok = isWritten && (yield* inOrder([...setAside, ...INSTALL_SNAPSHOT]));
   if (!ok) yield DISCARD_SNAPSHOT;

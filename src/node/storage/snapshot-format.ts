@@ -1,6 +1,7 @@
 /**
- * A snapshot as bytes: a header, its records as the entries of a log, and at the end how far it goes and how
- * much it holds. So it can be written a part at a time, while more is stored.
+ * The snapshot format: a file header, the records encoded as WAL entries, and a trailer with the
+ * last sequence number and the record count. Putting these last lets the snapshot be written
+ * incrementally while writes continue.
  */
 
 import { ByteReader, ByteWriter, counter, unsigned } from '../fields';
@@ -9,20 +10,19 @@ import { crc32 } from './crc32';
 import type { DiskTask } from './disk-task';
 import { LogReader } from './log-reader';
 
-/** What a snapshot says of itself. */
 export interface SnapshotEnd {
-  /** The number of the last change that is in it for sure. */
+  /** The snapshot includes every change up to this sequence number, and possibly later ones. */
   readonly number: number;
-  /** How many records it has. */
+  /** The number of records in the snapshot. */
   readonly count: number;
 }
 
 const checksum = unsigned(0xffff_ffff);
-/** Number, count and the checksum of the two. */
+/** The sequence number, the count, and a checksum of both. */
 const END_BYTES = 20;
 const COUNTED_BYTES = 16;
 
-/** @param isChecked whether it has a checksum; without it has zeros */
+/** @param isChecked whether to compute the checksum; if false, it is written as zeros */
 export function endBytes({ number, count }: SnapshotEnd, isChecked: boolean): Uint8Array {
   const counts = new ByteWriter(COUNTED_BYTES);
   counter.write(number, counts);

@@ -1,6 +1,7 @@
 /**
- * Writes all records as a snapshot, a part at a time, while changes go on: what changes meanwhile may be in it or
- * not, and is in the log anyway, whose changes are made again when it is read back.
+ * Compaction writes all records to a snapshot incrementally, while writes continue. Concurrent
+ * changes may or may not be in the snapshot, but they are in the new WAL, which recovery replays on
+ * top of it.
  */
 
 import type { FileOperation } from '../host';
@@ -13,7 +14,7 @@ import { entriesBytes, entrySize, joined, type LogEntry } from './log-format';
 import { endBytes } from './snapshot-format';
 import type { LogOptions } from './storage-options';
 
-/** So that a node is at nothing else for a few milliseconds only. */
+/** Small enough that encoding a chunk blocks the node for only a few milliseconds. */
 const PART_BYTES = 65_536;
 /** The disk performs one operation at a time, so a single large fsync would stall WAL writes. */
 const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
@@ -68,7 +69,7 @@ export function* writeSnapshot(
   return (yield SYNC).ok;
 }
 
-/** The bytes of a snapshot, of each part when it is asked for. */
+/** Encodes a snapshot lazily, one chunk at a time. */
 function* partsOf(
   records: HashTrie<StoredRecord>,
   number: number,

@@ -1,4 +1,4 @@
-/** What storage that is a log records for the history of a run. */
+/** Events that storage records in a run's history. */
 
 import { counter, oneOf, optional, text } from '../fields';
 import type { DiskOperation } from '../host';
@@ -8,24 +8,24 @@ import { FILES, type LogFile } from './log-files';
 
 export type StorageEvent =
   /**
-   * Storage was read back after a start: so many records. What a replica stored before, and is not
-   * told of as `recalled` now, is lost.
+   * Recovery read `records` records from disk. A previously stored key with no `recalled` event
+   * after this one has been lost.
    */
   | { readonly kind: 'recovered'; readonly records: number }
-  /** A record that was read back, with its version; each of them right after `recovered`. */
+  /** Recovery loaded this version of a key. One such event per key follows `recovered`. */
   | { readonly kind: 'recalled'; readonly key: string; readonly version: Version }
-  /** The log is to forget a key: from here on it may be gone. */
+  /** A key's removal was submitted to the WAL, so the key may be absent after a restart. */
   | { readonly kind: 'removing'; readonly key: string }
-  /** The end of the log, from this offset on, was no whole entry: so many bytes were cut off. */
+  /** Recovery truncated `bytes` bytes of an incomplete write at this offset of the WAL. */
   | { readonly kind: 'tornTail'; readonly offset: number; readonly bytes: number }
   /**
-   * A file does not hold from this offset on what was written, and more than its end is concerned.
-   * Nothing of the storage is trusted: its files are set aside, and the node starts with none of it.
+   * A file is corrupt at this offset, and a torn write cannot explain it. All storage files are set
+   * aside, and the node starts empty.
    */
   | { readonly kind: 'storageDamaged'; readonly file: LogFile; readonly offset: number }
-  /** A file is in a later version of the format than this program knows: the node ends. */
+  /** A file's format version is too new for this program. The node stops. */
   | { readonly kind: 'storageNewer'; readonly file: LogFile; readonly version: number }
-  /** The disk failed to do something, of a file where one is named: the node ends. */
+  /** A disk operation failed, and the node stops. `file` is empty if the operation has no file. */
   | {
       readonly kind: 'diskFailed';
       readonly operation: DiskOperation['kind'];
@@ -40,9 +40,9 @@ export type StorageEvent =
       readonly file: string;
       readonly code: string;
     }
-  /** A snapshot of so many records is about to be written. */
+  /** Compaction started with this number of records. */
   | { readonly kind: 'snapshotBegun'; readonly records: number }
-  /** A snapshot of so many records has taken the place of the log. */
+  /** Compaction finished: a snapshot has replaced the old WAL. */
   | { readonly kind: 'snapshotTaken'; readonly records: number };
 
 const OPERATIONS: readonly DiskOperation['kind'][] = [

@@ -1,41 +1,46 @@
-/** What a node keeps its records in, as settings. */
+/** Settings of the storage engines. */
 
-/** A disk that keeps records as such, and loses nothing that it acknowledged. */
+/**
+ * Selects an idealized simulated disk that stores whole records and never loses acknowledged
+ * writes.
+ */
 export interface MemoryOptions {
   readonly kind: 'memory';
 }
 
-/** A log of all changes on a disk of files, with a snapshot now and then. */
+/** Selects storage in a write-ahead log (WAL), with periodic compaction into a snapshot. */
 export interface LogOptions {
   readonly kind: 'log';
   /**
-   * When what was written is synced: before anything is acknowledged (`always`, what comes meanwhile
-   * goes together); as `always`, but changes are gathered first (`batch`); or not at all (`never`), so
-   * that what is acknowledged survives the death of the process, but not a loss of power.
+   * When the WAL is synced. `always` syncs before each acknowledgment, and writes that arrive
+   * meanwhile share the next sync (group commit). `batch` also waits to collect a batch first. With
+   * `never`, acknowledged writes survive a process crash but not a power loss.
    */
   readonly fsync: 'always' | 'batch' | 'never';
-  /** Of `batch`: how long changes are gathered, 1 or more ticks ... */
+  /** With `fsync: 'batch'`, the maximum number of ticks to wait for a batch. At least 1. */
   readonly batchTicks: number;
-  /** ... or how many, 1 or more: whatever comes first. */
+  /** With `fsync: 'batch'`, the number of changes that ends the wait early. At least 1. */
   readonly batchRecords: number;
-  /** Whether what is read back is held against the checksums that it was written with. */
+  /** Whether entries are written with checksums, which recovery verifies. */
   readonly checksum: boolean;
-  /** A snapshot is taken after so many changes, 1 or more, or half as many as there are records. */
+  /**
+   * The number of changes between snapshots (at least 1), or half the record count if that is
+   * larger.
+   */
   readonly snapshotEvery: number;
   /**
-   * Whether a snapshot has its name before the log is emptied. The other way round there is a moment
-   * when there is neither.
+   * Whether a new snapshot is renamed into place before the old WAL is deleted. False is unsafe,
+   * because a crash between the two steps loses data.
    */
   readonly renameBeforeTruncate: boolean;
 }
 
-/** What a node keeps its records in. */
+/** A node's storage engine and its settings. */
 export type StorageOptions = MemoryOptions | LogOptions;
 
-/** What is kept where nothing is said. */
+/** The default storage engine. */
 export const MEMORY: StorageOptions = { kind: 'memory' };
 
-/** The settings of a log of which nothing is said but that it is one. */
 export const LOG_DEFAULTS: LogOptions = {
   kind: 'log',
   fsync: 'always',

@@ -1,31 +1,34 @@
-/** Where a replica keeps its records, and when what it keeps is safe. */
+/** The interface between the store and its storage engine. */
 
 import type { DiskResult, DiskToken, TimerKind } from '../host';
 import type { StoredRecord } from '../store/record';
 
-/** Names a put or a removal until it is acknowledged. */
+/** Identifies a put or a removal until it is acknowledged. */
 export type StorageToken = number;
 
-/** Told of what became of what storage was asked for; never during the asking. */
+/** Receives the results of storage operations, never from within the call that submitted them. */
 export interface StorageListener {
-  /** Some of what was stored before this boot, and is still there: a part at a time, for there may be much. */
+  /** Receives a batch of records during recovery. May be called several times. */
   recalled(records: readonly (readonly [string, StoredRecord])[]): void;
-  /** All of that was told. */
+  /** Called after the last batch of recovered records. */
   recovered(): void;
-  /** A put or a removal is as safe as the storage makes it or, `ok` being false, did not happen. */
+  /**
+   * A put or removal is as durable as the engine's settings allow or, if `ok` is false, had no
+   * effect.
+   */
   done(token: StorageToken, ok: boolean): void;
 }
 
-/** The records of one node, by key. What was asked for first is done first. */
+/** A node's records, by key. Operations are applied in submission order. */
 export interface Storage {
-  /** Reads back what is stored: asked for once, before anything else. */
+  /** Loads the stored records. Must be called once, before any other method. */
   recover(): void;
-  /** Stores a record in the place of what there is under the key. */
+  /** Stores a record, replacing the key's previous one. */
   put(key: string, record: StoredRecord): StorageToken;
-  /** Forgets a key; never refused. */
+  /** Removes a key. Never fails, but may be delayed while the disk is full. */
   remove(key: string): StorageToken;
-  /** The disk's answer to what this storage asked of it. */
+  /** Handles the result of a disk operation that this engine submitted. */
   onDisk(token: DiskToken, result: DiskResult): void;
-  /** Returns false for a timer that is not the storage's. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean;
 }

@@ -1,13 +1,13 @@
 /**
- * Anti-entropy: every so often a node compares with one of those who keep some of the same keys what
- * both have (Demers and others, 1987; Dynamo, 2007, section 4.7), so that what every other repair
- * missed is found in the end. `full` lists all keys with their versions. `merkle` says digests of
- * whole arcs, then of the parts of those that differ, and lists the keys of the smallest; so what is
- * sent goes with the differences, not with the keys. Whoever gets a list asks for what is newer
- * there and offers what is newer here, or not there at all; the rest is as in stabilization.
+ * Anti-entropy (Demers et al., 1987; Dynamo, 2007, section 4.7). Each node periodically compares
+ * its data with one peer that shares token ranges with it, which eventually fixes whatever other
+ * repairs missed. `full` sends all keys and versions. `merkle` sends range digests, subdivides the
+ * ranges that differ, and lists keys only for small ones, so traffic depends on the differences
+ * instead of the data size. The recipient of a key list requests the keys that are newer on the
+ * peer and offers those that the peer lacks, using the stabilization messages.
  *
- * Each message says all that its answer needs, so that nothing is remembered of an exchange. What is
- * lost of one the next finds again.
+ * Each message is self-contained, so there is no session state. If a message is lost, the next
+ * round finds the same differences.
  */
 
 import type { Address } from '../address';
@@ -29,48 +29,50 @@ import {
   type RangeParts,
 } from './store-messages';
 
-/** How replicas are compared, and how often. */
+/** Settings for the periodic comparison of replicas. */
 export interface AntiEntropyOptions {
-  /** By lists of all keys, or by digests of arcs and lists of the keys of those that differ. */
+  /**
+   * `full` exchanges all keys and versions. `merkle` exchanges digests, then only the keys of
+   * ranges that differ.
+   */
   readonly kind: 'full' | 'merkle';
-  /** Ticks from one comparison that a node begins to the next, 1 or more. */
+  /** Ticks between the rounds that a node starts. At least 1. */
   readonly everyTicks: number;
 }
 
-/** What a comparison works on. */
 export interface ComparedState extends ListedState {
-  /** Of the replica's keys; needed for `merkle`. */
+  /** Defined only for `merkle`. */
   readonly digests: RangeDigests | undefined;
   readonly ring: () => RingVersion;
-  /** Whether this node believes that another is there. */
+  /** Whether the failure detector considers the node up. */
   readonly isUp: (node: Address) => boolean;
-  /** False while this node does not know what it is to have: until it has recovered, and had back what it lost. */
+  /** False while this node is recovering or rebuilding. */
   readonly isWhole: () => boolean;
 }
 
 export interface ComparisonOptions extends AntiEntropyOptions {
-  /** Replicas of a key: N. */
+  /** The replication factor, N. */
   readonly replicas: number;
-  /** Ticks without a word after which an exchange is over; more than it takes to be answered. */
+  /** Ticks of inactivity after which an exchange counts as finished. Should exceed a round trip. */
   readonly offerRetryTicks: number;
 }
 
 const SYNC: TimerKind = { name: 'antiEntropy', layer: 'store' };
-/** An arc with so few keys is listed ... */
+/** A differing range with at most this many local keys is listed instead of subdivided. */
 const FEW_KEYS = 16;
-/** ... unless the other has more than so many there, which it would have to offer all at once. */
+/** A range in which the peer has more keys is subdivided, or the peer would offer all at once. */
 const OFFERED_MAX = 1_000;
-/** So many digests are said at a time: each may make the other list an arc. */
+/** Limits the digests per message, because each may make the peer list a range. */
 const DIGESTS_AT_A_TIME = 64;
 
 export class AntiEntropy {
   private partners: readonly Owner[] = [];
-  /** The ring in which they are. */
+  /** The ring version for which `partners` and `shared` were computed. */
   private partnersIn: RingVersion | undefined;
-  /** The arcs of points that partners keep as well, of those that were compared with. */
+  /** Caches the token ranges shared with each partner. */
   private readonly shared = new Map<Address, readonly Arc[]>();
   private turn = 0;
-  /** When something was last sent to a partner. */
+  /** When the last message was sent to each partner, on the monotonic clock. */
   private readonly sentAt = new Map<Address, number>();
 
   constructor(
@@ -79,14 +81,16 @@ export class AntiEntropy {
     private readonly state: ComparedState,
   ) {}
 
-  /** Nodes that start together do not begin together, nor with the same partners. */
+  /**
+   * Randomizes the first round's time and partner, so that nodes started together are staggered.
+   */
   start(): void {
     const { random } = this.host;
     this.turn = random.below(0x1_0000);
     this.host.setTimer(1 + random.below(this.options.everyTicks), SYNC);
   }
 
-  /** Returns false for a timer that is not of anti-entropy. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== SYNC) return false;
     this.host.setTimer(this.options.everyTicks, SYNC);
@@ -96,18 +100,24 @@ export class AntiEntropy {
     return true;
   }
 
-  /** What storage held before this boot is here: what this node missed is with others. */
+  /**
+   * Syncs with all partners after recovery, to fetch the writes missed while this node was down.
+   */
   onRecovered(): void {
     for (const { address } of this.currentPartners()) this.beginWith(address);
   }
 
-  /** A node is there again, and may have missed something. It is seen by either: one of them begins. */
+  /**
+   * Syncs with a partner that is up again. Both nodes notice, so only the higher address starts.
+   */
   onUp(node: Address): void {
     const isPartner = this.currentPartners().some(({ address }) => address === node);
     if (isPartner && this.host.self > node) this.beginWith(node);
   }
 
-  /** Compares digests with a partner's, and goes on with what differs. */
+  /**
+   * Compares a partner's digests with local ones, and subdivides or lists the ranges that differ.
+   */
   onDigests(from: Address, ranges: readonly RangeParts[]): void {
     const { digests, isWhole } = this.state;
     if (digests === undefined || !isWhole()) return;
@@ -127,7 +137,7 @@ export class AntiEntropy {
     this.sendDigests(from, large, this.fanOut);
   }
 
-  /** Compares what a partner has with what is here: either may have something for the other. */
+  /** Compares a partner's key lists with local data, and repairs in both directions. */
   onKeys(from: Address, lists: readonly KeyList[]): void {
     const { replica, exchange, isWhole } = this.state;
     if (!isWhole()) return;
@@ -148,7 +158,7 @@ export class AntiEntropy {
     if (differing > 0) this.record({ kind: 'synced', with: from, differing });
   }
 
-  /** One after the other, those who keep some of the same keys. */
+  /** Cycles round-robin through the nodes that share token ranges with this one. */
   private nextPartner(): Owner | undefined {
     const partners = this.currentPartners();
     return partners.length === 0 ? undefined : partners[this.turn++ % partners.length];
@@ -167,12 +177,12 @@ export class AntiEntropy {
     return this.partners;
   }
 
-  /** Begins a comparison with a partner that is there, unless one is under way. */
+  /** Starts an exchange, unless the partner is down or an exchange with it is in progress. */
   private beginWith(partner: Address): void {
     if (this.state.isUp(partner) && !this.isBusy(partner)) this.begin(partner);
   }
 
-  /** Whether an exchange with a partner, whoever began it, may be under way still. */
+  /** Whether an exchange with the partner, started by either side, may still be in progress. */
   private isBusy(partner: Address): boolean {
     const sent = this.sentAt.get(partner);
     return sent !== undefined && this.host.monotonicNow() - sent < this.options.offerRetryTicks;
@@ -194,7 +204,7 @@ export class AntiEntropy {
     return shared.map((arc) => index.pointsOf(arc));
   }
 
-  /** Says what is in arcs, each cut into so many parts. */
+  /** Splits each range into `parts` subranges and sends their digests. */
   private sendDigests(to: Address, arcs: readonly Arc[], parts: number): void {
     const { digests, exchange } = this.state;
     const ranges = arcs.map((arc) => {
@@ -213,7 +223,6 @@ export class AntiEntropy {
     }
   }
 
-  /** Lists what is in arcs. */
   private sendKeys(to: Address, arcs: readonly Arc[]): void {
     const lists = arcs.flatMap((arc) => this.listsOf(arc));
     const bytesOf = ({ entries }: KeyList) => ARC_HEADER_BYTES + bytesOfEntries(entries);
@@ -223,8 +232,9 @@ export class AntiEntropy {
   }
 
   /**
-   * What is in an arc, as lists that each fit a message. Of keys at one point that do not, a list lacks
-   * some; they are offered here, and found to be here.
+   * Splits a range's keys into lists that each fit in a message. If the keys of a single token need
+   * several lists, each list is incomplete. The peer then offers keys that this node already has,
+   * which is harmless.
    */
   private listsOf(arc: Arc): KeyList[] {
     const listed = listedArcs(this.state, arc, LIST_HEADER_BYTES + ARC_HEADER_BYTES);
@@ -233,14 +243,14 @@ export class AntiEntropy {
     });
   }
 
-  /** What is here in the arc of a list and not in the list. */
+  /** The local keys in the list's range that the list does not contain. */
   private entriesBeyond({ first, last, entries }: KeyList): KeyVersion[] {
     const listed = new Set(entries.map(({ key }) => key));
     const here = entriesIn(this.state, { first, last }).map(({ entry }) => entry);
     return here.filter(({ key }) => !listed.has(key));
   }
 
-  /** Into how many parts an arc is cut: as many as there may be, and as fit a message. */
+  /** The number of subranges per range: as many as fit in a message, from 2 to `SUBRANGES_MAX`. */
   private get fanOut(): number {
     const room = this.host.maxMessageBytes - LIST_HEADER_BYTES - ARC_HEADER_BYTES;
     return Math.min(PARTS_MAX, Math.max(2, Math.floor(room / DIGEST_BYTES)));
@@ -261,7 +271,7 @@ export class AntiEntropy {
   }
 }
 
-/** An arc cut into so many parts, or into its points where it has fewer. */
+/** Splits a range into at most `count` subranges. All but the last have the same width. */
 function partsOf({ first, last }: Arc, count: number): Arc[] {
   const width = Math.ceil((last - first + 1) / count);
   const parts: Arc[] = [];

@@ -1,18 +1,20 @@
 /**
- * What is known of clients' requests: a map of maps, by client and by request. It has to be both, for
- * no number holds the two, and to make a text of them for each look-up takes many times as long.
+ * A map keyed by client id and request number. It uses nested maps because the pair does not fit in
+ * one number, and building a string key for each lookup is many times slower.
  */
 
 import type { RequestId } from './store-messages';
 
 interface OfClient<T> {
-  /** Clients count their requests: most that are asked for are newer than all that are known, and need no look-up. */
+  /**
+   * At least every key in `byNumber`. Request numbers increase, so most misses need no map lookup.
+   */
   highest: number;
   readonly byNumber: Map<number, T>;
 }
 
 export class ByRequest<T> {
-  /** A client's is kept once it is there: there are no more of them than clients. */
+  /** Entries are never removed, so the size is bounded by the number of clients. */
   private readonly clients = new Map<number, OfClient<T>>();
 
   has(request: RequestId): boolean {
@@ -34,12 +36,12 @@ export class ByRequest<T> {
     known.byNumber.set(request, value);
   }
 
-  /** All that is known, client by client. */
+  /** All values, grouped by client. */
   *values(): Generator<T> {
     for (const { byNumber } of this.clients.values()) yield* byNumber.values();
   }
 
-  /** Returns false where there was none. */
+  /** Returns false if there was no entry. */
   delete({ client, request }: RequestId): boolean {
     return this.clients.get(client)?.byNumber.delete(request) === true;
   }

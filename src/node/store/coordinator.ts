@@ -1,7 +1,8 @@
 /**
- * The coordinator of clients' operations; any node can be one. It sends an operation to all
- * replicas of the key as it sees the ring, and ends it when a quorum has answered or time is up.
- * It never sends again, where Dynamo's may (2007, section 5): clients do, through another node if need be.
+ * Coordinates client operations; any node can be a coordinator. It sends an operation to the key's
+ * replicas in its current ring version, and completes it when a quorum has responded or the timeout
+ * expires. Unlike Dynamo's coordinator (2007, section 5), it never resends a request: clients
+ * retry, through another node if necessary.
  */
 
 import type { Address } from '../address';
@@ -40,40 +41,41 @@ import type { ClockOptions, VersionClock } from './version-clock';
 
 export interface CoordinatorOptions extends QuorumOptions, ClockOptions, MemoryOptions {
   /**
-   * What is done about replicas that answer a read with something older than the newest: nothing
-   * (unless given), they are sent it after the read has ended (`async`), or before, so that a later
-   * read does not find less, where any two reads meet, 2R > N (`blocking`; Cassandra's monotonic quorum reads).
+   * How a read repairs replicas that returned stale data. `none` (the default) does not repair
+   * them. `async` sends them the newest record after the read completes. `blocking` sends it first,
+   * so that a later read cannot return older data if read quorums intersect (2R > N), like
+   * Cassandra's monotonic quorum reads.
    */
   readonly readRepair?: 'none' | 'async' | 'blocking';
   /**
-   * Whom a read is put to at first: all replicas (unless given), or a quorum of them, which is less work for all.
-   * The others are asked where that does not do, as Cassandra does by its speculative retry.
+   * Which replicas a read is sent to first: `all` (the default), or only a `quorum`, which reduces
+   * load. If that quorum is slow or rejects the read, the remaining replicas are queried, like
+   * Cassandra's speculative retry.
    */
   readonly readFrom?: 'all' | 'quorum';
 }
 
-/** What a coordinator sees of its node. */
+/** The coordinator's dependencies on its node. */
 export interface CoordinatorView {
-  /** The version of the ring that this node goes by now. */
+  /** The ring version that this node currently uses. */
   ring(): RingVersion;
-  /** Whether this node believes that another is there. */
+  /** Whether the failure detector considers the node up. */
   isUp(node: Address): boolean;
-  /** Keeps a write for a replica that did not take it; undefined where nobody does. */
+  /** Stores a hint for a replica that missed a write; undefined if hints are disabled. */
   readonly hint: ((home: Address, key: string, record: StoredRecord) => void) | undefined;
-  /** Is told of a replica that goes by another ring than the request was made by. */
+  /** Called when a replica rejects a request because it uses a different ring version. */
   refusedBy(node: Address): void;
-  /** Tells a client what became of its operation. */
+  /** Sends the result of an operation to its client. */
   answer(to: Address, answer: Answer): void;
 }
 
-/** How the ring bears upon requests. */
 export interface CoordinatorRules extends QuorumRules {
-  /** Whether requests say which ring they were made by, so that replicas can refuse others'. */
+  /** Whether requests carry their ring version, so that replicas can reject a mismatch. */
   readonly epochCheck: boolean;
 }
 
 const DEADLINE: TimerKind = { name: 'deadline', layer: 'store' };
-/** A read's first replicas have not answered yet. */
+/** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
 const ASK_OTHERS: TimerKind = { name: 'askOthers', layer: 'store' };
 const ASK_OTHERS_TICKS = 20;
 /** The request, its quorum, its replies and its timer. */
@@ -81,32 +83,39 @@ const OPERATION_OVERHEAD_BYTES = 1_500;
 
 interface OperationInProgress {
   readonly operation: Operation;
-  /** Who has the answer; undefined for an operation of this node's own application. */
+  /** The recipient of the response; undefined if the operation was submitted on this node. */
   readonly asker: Address | undefined;
   readonly request: ReplicaRequest;
   readonly quorum: Quorum;
-  /** Those that were asked: all targets, or those that a read is put to first. */
+  /** The targets that have been sent the request: a subset of `quorum.targets`. */
   asked: readonly Target[];
-  /** Until the others are; undefined where there are none. */
+  /** Undefined for writes, and for reads that were sent to all targets at once. */
   readonly askingOthers: TimerId | undefined;
-  /** The first reply of each node that has answered: so few that a list is the quickest. */
+  /**
+   * The first reply from each target, so at most one per target. An array is fastest for so few.
+   */
   readonly answers: Answered[];
-  /** Those that have acknowledged a write, or answered a read. */
+  /**
+   * The targets that acknowledged the write or served the read. Each has an entry in `replies`, and
+   * there are at least `quorum.required` if the outcome is `ok`.
+   */
   readonly done: Address[];
-  /** Blocking read repair: what the read found, and those that do not have it yet. */
+  /** Blocking read repair: the newest record, and the replicas that have not acknowledged it. */
   repair: { readonly record: StoredRecord; readonly lacking: Set<Address> } | undefined;
-  /** Once the client has its answer; what is left is to look after the silent and the stale. */
+  /**
+   * Set exactly once, when the client's response is sent. The operation may then remain in progress
+   * to store hints or run read repair.
+   */
   outcome: Outcome | undefined;
-  /** Names it to its deadline's timer. */
+  /** Identifies the operation in timer callbacks. */
   readonly number: number;
   readonly deadline: TimerId;
-  /** When that is, on the monotonic clock. */
+  /** The deadline on the monotonic clock. */
   readonly endsAt: number;
   /** Estimated memory use, including the values in its replies. */
   bytes: number;
 }
 
-/** How an operation ends. */
 interface End {
   readonly value: string;
   readonly outcome: Outcome;
@@ -120,14 +129,14 @@ interface End {
 
 export class Coordinator {
   private readonly inProgress = new ByRequest<OperationInProgress>();
-  /** The same, in the order in which they began. */
+  /** Exactly the operations in `inProgress`, by number and in start order. */
   private readonly byNumber = new Map<number, OperationInProgress>();
-  /** Reads that wait for a repair. */
+  /** Reads that have started a blocking read repair: a subset of `inProgress`. */
   private readonly repairs = new Set<OperationInProgress>();
-  /** The last words on clients' operations. */
+  /** Final responses, cached to answer duplicate requests. */
   private readonly answers: RememberedReplies<Answer>;
   private readonly fullReplicas: FullReplicas;
-  /** Estimated memory use of the operations in progress. */
+  /** The sum of `bytes` over the operations in progress, so 0 when there are none. */
   private bytes = 0;
   private started = 0;
   private readonly readRules: QuorumRules;
@@ -139,7 +148,7 @@ export class Coordinator {
     private readonly clock: VersionClock,
     private readonly view: CoordinatorView,
   ) {
-    // Whoever stands in for a replica has what was written meanwhile: it always counts for reads.
+    // A fallback node holds the writes that its home replica missed, so it always counts for reads.
     this.readRules = { ...rules, countHints: true };
     this.answers = new RememberedReplies(
       ({ value }) => value.length,
@@ -149,9 +158,9 @@ export class Coordinator {
   }
 
   /**
-   * Takes an operation on. One that is in progress already, a client's retry, changes nothing; one that had
-   * its last word, whose answer was lost or which the network doubled, gets the same again.
-   * @param asker who has the answer; nobody, where this node's own application asks
+   * Starts an operation. A duplicate of an operation in progress is ignored, and a duplicate of one
+   * with a final response gets the cached response.
+   * @param requester the recipient of the response; undefined if submitted on this node
    */
   onOperation(operation: Operation, asker?: Address): void {
     if (this.inProgress.has(operation)) return;
@@ -170,7 +179,7 @@ export class Coordinator {
     }
     const quorum = this.quorumFor(operation);
     if (quorum.targets.length < quorum.required) {
-      // Nothing was written; but a read does not know that there is nothing to find.
+      // A write certainly had no effect, but a read cannot tell whether the key exists.
       const outcome = isRead(operation) ? 'unknown' : 'fail';
       const end: End = { value, outcome, reason: 'no quorum', version: NO_VERSION };
       this.complete(operation, asker, end);
@@ -211,7 +220,8 @@ export class Coordinator {
     if (progress === undefined || progress.answers.some((known) => known.from === from)) return;
     const { operation, quorum, done } = progress;
     if (!quorum.targets.some(({ address }) => address === from)) return;
-    // To a node that was held up answers may come before its timer: whoever gave one may have lost its disk since.
+    // After a process pause, replies can be delivered before the deadline timer. Ignore them,
+    // because the sender may have lost its disk in the meantime.
     if (this.host.monotonicNow() > progress.endsAt) return;
     progress.answers.push({ from, reply });
     invariant(progress.answers.length <= quorum.targets.length, 'each target counts at most once');
@@ -228,7 +238,9 @@ export class Coordinator {
     if (progress.outcome !== undefined && isAllIn(progress)) this.settle(progress);
   }
 
-  /** A replica told what it has: what a blocking read repair waits for. */
+  /**
+   * Handles a replica's acknowledgment of stored versions, which blocking read repair waits for.
+   */
   onHeld(from: Address, entries: readonly KeyVersion[]): void {
     for (const progress of this.repairs) {
       const { record, lacking } = progress.repair!;
@@ -240,7 +252,7 @@ export class Coordinator {
     }
   }
 
-  /** Returns false for a timer that is not the coordinator's. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind, number: number): boolean {
     if (kind !== DEADLINE && kind !== ASK_OTHERS) return false;
     const progress = this.byNumber.get(number);
@@ -249,13 +261,13 @@ export class Coordinator {
       if (progress.outcome === undefined) this.askOthers(progress);
       return true;
     }
-    // A write may have happened, or may yet; what a read would have found is not known either.
+    // A write that timed out may still take effect, and a read that timed out has no result.
     if (progress.outcome === undefined) this.end(progress, 'unknown');
     this.settle(progress);
     return true;
   }
 
-  /** How many operations are. */
+  /** The number of operations in progress. */
   get underWay(): number {
     return this.byNumber.size;
   }
@@ -267,12 +279,15 @@ export class Coordinator {
     }));
   }
 
-  /** All targets or, of a read that may do with a quorum, this node if it is one, and others that are there. */
+  /**
+   * The targets to contact first. With `readFrom: 'quorum'`, a read prefers this node, then
+   * replicas that are up.
+   */
   private firstAsked(operation: Operation, quorum: Quorum): readonly Target[] {
     if (storesValue(operation)) return this.fullReplicas.firstAsked(quorum);
     const { targets, required } = quorum;
     const { readFrom = 'all' } = this.options;
-    // While a range moves, a quorum is more than so many of them.
+    // During a range movement, an arbitrary set of R targets may not be a joint quorum.
     const isMoving = this.view.ring().next !== undefined;
     if (!isRead(operation) || readFrom === 'all' || isMoving) return targets;
     if (targets.length <= required) return targets;
@@ -290,7 +305,7 @@ export class Coordinator {
     for (const target of targets) this.host.send(target.address, requestTo(target, request));
   }
 
-  /** Asks those that were left out at first; returns false where there are none. */
+  /** Sends the request to the targets not yet contacted. Returns false if there are none. */
   private askOthers(progress: OperationInProgress): boolean {
     const { asked, quorum } = progress;
     if (asked.length === quorum.targets.length) return false;
@@ -302,7 +317,7 @@ export class Coordinator {
     return true;
   }
 
-  /** Ends an operation whose outcome the answers so far decide. */
+  /** Completes the operation if the replies so far determine its outcome. */
   private decide(progress: OperationInProgress): void {
     const { operation, quorum, answers, done } = progress;
     if (!quorum.isMetBy(done)) {
@@ -321,8 +336,9 @@ export class Coordinator {
   }
 
   /**
-   * Ends a read whose repair is under way once a quorum has what it found: no later one finds less then. Those that
-   * still lack it may be unable to take it, for a full disk, say.
+   * Completes a blocking read repair once a quorum has the record, since no later read can then
+   * return older data. It does not wait for the other replicas, which may be unable to store the
+   * record (for example, if their disks are full).
    */
   private endIfHeld(progress: OperationInProgress): void {
     const { answers, done, quorum, repair } = progress;
@@ -334,7 +350,7 @@ export class Coordinator {
     this.endRead(progress, record);
   }
 
-  /** Sends those that answered with less what the read found, and ends it when they have it. */
+  /** Sends the newest record to stale replicas, or completes the read if there are none. */
   private repairFirst(progress: OperationInProgress): void {
     const record = newestFound(progress.answers);
     const stale = this.staleReplicas(progress, record);
@@ -355,7 +371,7 @@ export class Coordinator {
     }
   }
 
-  /** Replicas of the key, not those that stand in for one, that answered with less than was found. */
+  /** The replicas that returned data older than `record`, excluding fallback nodes. */
   private staleReplicas(
     { answers, quorum }: OperationInProgress,
     record: StoredRecord | undefined,
@@ -366,7 +382,7 @@ export class Coordinator {
     return stale.filter((node) => replicas.some(({ address }) => address === node));
   }
 
-  /** Tells the client; goes on listening where there may be something to mend. */
+  /** Responds to the client, but keeps collecting replies if hints or read repair need them. */
   private end(
     progress: OperationInProgress,
     outcome: Outcome,
@@ -383,7 +399,7 @@ export class Coordinator {
       ? (repair?.record ?? newestFound(answers))
       : oldestWritten(answers);
     const isPut = outcome === 'ok' && operation.operation === 'put';
-    // What has expired is no value, though it is still stored.
+    // An expired value may still be stored, but must not be returned.
     const read = outcome === 'fail' ? '' : (found?.value ?? '');
     const hasConflict = reason === 'stale' && this.options.clockGuard === true;
     this.complete(operation, asker, {
@@ -400,13 +416,13 @@ export class Coordinator {
     if (isAllIn(progress) || !this.isMended(progress) || isOverBudget) this.settle(progress);
   }
 
-  /** Whether replicas that are silent, or stale, are looked after once an operation has ended. */
+  /** Whether read repair (for a read) or hinted handoff (for a write) is enabled. */
   private isMended({ operation }: OperationInProgress): boolean {
     const { readRepair = 'none' } = this.options;
     return isRead(operation) ? readRepair !== 'none' : this.view.hint !== undefined;
   }
 
-  /** Mends what can be mended, and forgets the operation. */
+  /** Releases the operation's state, then stores hints or sends read repairs. */
   private settle(progress: OperationInProgress): void {
     const { operation, number, deadline, askingOthers, answers } = progress;
     if (!this.inProgress.delete(operation)) return;
@@ -425,8 +441,9 @@ export class Coordinator {
   }
 
   /**
-   * Keeps a write for those that did not take it. One that nobody carried out is not to take effect
-   * behind the backs of those who would refuse it, nor one without a quorum where it was refused.
+   * Stores hints for replicas that missed a write. A hint bypasses the replica's checks, so none is
+   * stored if no replica applied the write. A replica that rejected the write gets a hint only if
+   * the write reached its quorum and the replica is not out of memory.
    */
   private hintOthers({ request, quorum, answers, done, outcome }: OperationInProgress): void {
     if (done.length === 0) return;
@@ -521,14 +538,17 @@ export class Coordinator {
   }
 }
 
-/** What a node is sent: one that stands in for another is told for whom. */
+/** Adds the home replica's address to a request for a fallback node. */
 function requestTo({ home }: Target, request: ReplicaRequest): ReplicaRequest {
   if (home === undefined) return request;
   const { expiresAt, ring } = request.options ?? { expiresAt: 0, ring: 0 };
   return { ...request, options: { expiresAt, ring, home: home.address } };
 }
 
-/** Of what the attempts at a write made here and there the oldest: all who acknowledged have it. */
+/**
+ * Retries of a write can create different versions on different replicas. Returns the oldest,
+ * because every replica that acknowledged has at least that version.
+ */
 function oldestWritten(answers: readonly Answered[]): StoredRecord | undefined {
   let oldest: StoredRecord | undefined;
   for (const { reply } of answers) {
@@ -540,8 +560,9 @@ function oldestWritten(answers: readonly Answered[]): StoredRecord | undefined {
 }
 
 /**
- * The value that a put took the place of, where there was one. Undefined where too few of those who carried it
- * out can tell: an attempt before had been there, as a copy or before a restart, or something newer was.
+ * The value that a put replaced, or an empty list if there was none. Undefined if less than a
+ * quorum can report it: the others already had a newer record, or had an earlier attempt of this
+ * put (from a repair or from before a restart).
  */
 function replacedBy({ quorum, answers }: OperationInProgress): string[] | undefined {
   const made = oldestWritten(answers)?.version ?? NO_VERSION;
@@ -551,28 +572,32 @@ function replacedBy({ quorum, answers }: OperationInProgress): string[] | undefi
     const { replaced } = reply;
     if (replaced?.every(({ version }) => compareVersions(version, made) < 0) !== true) continue;
     telling.push(from);
-    // Of one replica's tombstone and another's value from before it the tombstone is what was there.
+    // If one replica reports a tombstone and another an older value, the tombstone wins.
     before = newest(before, replaced[0]);
   }
   if (!quorum.isMetBy(telling)) return undefined;
-  // As of the time of the write, so that all attempts at it are told the same.
+  // Evaluate expiry at the write's timestamp, so that all retries get the same result.
   return isAlive(before, made.timestamp) ? [before.value] : [];
 }
 
-/** Why it did not end ok: what most replicas say, of a write that certainly had no effect. */
+/**
+ * The reason for an unsuccessful outcome. For a failed write, it is based on the majority of
+ * replies.
+ */
 function reasonOf({ operation, quorum, answers }: OperationInProgress, outcome: Outcome): Reason {
   if (outcome === 'ok') return '';
   const replies = answers.map(({ reply }) => reply);
-  // What may be otherwise when the client asks again.
+  // Report transient reasons first, because a retry may succeed.
   const passing = replies.find(({ reason }) => isPassing(reason));
   if (passing !== undefined) return passing.reason;
   if (replies.some(({ reason }) => reason === 'out of memory')) return 'out of memory';
   if (outcome === 'unknown') {
-    // A create that came second may be with a replica that has not heard of the first, and win by its version.
+    // A duplicate create may have reached a replica that missed the first one, and then wins with
+    // its newer version.
     const refusals = replies.filter(({ reason }) => reason === 'exists');
     return 2 * refusals.length > quorum.targets.length ? 'exists' : 'no quorum';
   }
-  // Some may have had a value that is older than its delete, or has expired.
+  // Any value that a replica returned has expired or is superseded by a tombstone.
   if (isRead(operation)) return 'no such key';
   const full = replies.filter(({ reason }) => reason === 'full');
   const byState = replies.find(({ reason }) => reason !== 'full');
@@ -580,20 +605,19 @@ function reasonOf({ operation, quorum, answers }: OperationInProgress, outcome: 
 }
 
 /**
- * Whether a write was carried out somewhere, or may be yet: a request that was refused for its ring, or its time, may
- * come a second time, to a replica that goes by that ring, or has that time, by then.
+ * Whether a write was applied on some replica or may still be. A request rejected for its ring
+ * version or timestamp can be delivered again after the replica's ring or clock has caught up.
  */
 function mayBeDone({ done, answers }: OperationInProgress): boolean {
   const mayComeAgain = (reason: Reason) => reason === 'wrong epoch' || reason === 'clock ahead';
   return done.length > 0 || answers.some(({ reply }) => mayComeAgain(reply.reason));
 }
 
-/** Whether everyone who was asked has answered. */
 function isAllIn({ answers, asked }: OperationInProgress): boolean {
   return answers.length === asked.length;
 }
 
-/** A replica has been sent a record: it is not to be repaired a second time. */
+/** Updates a replica's reply to the record it was sent, so that it is not repaired twice. */
 function noteHeld({ answers }: OperationInProgress, node: Address, record: StoredRecord): void {
   const index = answers.findIndex(({ from }) => from === node);
   answers[index] = { from: node, reply: { ...answers[index]!.reply, found: [record] } };

@@ -1,6 +1,6 @@
 /**
- * How replicas give each other what they lack: who has what is said in lists, cut to the size of a
- * message, and a copy is asked for from one at a time.
+ * Sends the `offer`, `want`, `copy` and `held` messages that all repair mechanisms share. Splits
+ * lists to fit the message size, and requests each key from only one peer at a time.
  */
 
 import type { Address } from '../address';
@@ -16,7 +16,7 @@ import {
 } from './store-messages';
 
 export interface ExchangeOptions {
-  /** Ticks after which a copy that was asked for and did not come is asked for anew. */
+  /** Ticks after which a requested copy that has not arrived may be requested again. */
   readonly offerRetryTicks: number;
 }
 
@@ -24,7 +24,10 @@ export interface ExchangeOptions {
 export const BURST_BYTES = 48 * 1024 * 1024;
 
 export class Exchange {
-  /** When a copy of a key was asked for: until it is overdue, nobody else is asked. */
+  /**
+   * When each key was requested, on the monotonic clock. It is not requested again until the
+   * timeout.
+   */
   private readonly askedAt = new Map<string, number>();
 
   constructor(
@@ -45,7 +48,7 @@ export class Exchange {
     }
   }
 
-  /** Asks for copies of those of the keys that nobody was asked for lately. */
+  /** Requests copies of the keys, skipping those that already have a request in flight. */
   sendWant(to: Address, keys: readonly string[]): void {
     // A newer version of a stored key may be a delete, so a full replica still requests those.
     const { isExhausted } = this.replica.memory;
@@ -66,12 +69,11 @@ export class Exchange {
     }
   }
 
-  /** A copy of the key came. */
   onCopy(key: string): void {
     this.askedAt.delete(key);
   }
 
-  /** Copies that never came need not be remembered for ever. */
+  /** Removes timed-out requests, so that copies that never arrive do not leak memory. */
   forgetOverdue(): void {
     for (const [key, asked] of this.askedAt) {
       if (this.isOverdue(asked)) this.askedAt.delete(key);
@@ -79,8 +81,8 @@ export class Exchange {
   }
 
   /**
-   * Cuts a list, in its order, into parts that each fit a message.
-   * @param headerBytes of a message before its first item
+   * Splits a list into consecutive batches that each fit in a message.
+   * @param headerBytes the size of a message before its first item
    */
   parts<T>(
     items: readonly T[],
@@ -101,7 +103,7 @@ export class Exchange {
     return parts;
   }
 
-  /** True if a copy of the key is to be asked for now. */
+  /** Marks the key as requested. Returns false if a request for it is already in flight. */
   private askFor(key: string): boolean {
     const asked = this.askedAt.get(key);
     if (asked !== undefined && !this.isOverdue(asked)) return false;
@@ -118,7 +120,7 @@ export class Exchange {
   }
 }
 
-/** What an entry of an offer takes in a message. */
+/** The encoded size of a key and its version. */
 export function bytesOfEntry({ key, version }: KeyVersion): number {
   return keyField.size(key) + versionField.size(version);
 }

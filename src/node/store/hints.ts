@@ -1,12 +1,12 @@
 /**
- * Hinted handoff (Dynamo, 2007, section 4.6; Cassandra's hints): a write that a replica did not take is
- * kept for it by another node, its coordinator or, in a sloppy quorum, the next node on the ring, and
- * given to it when it is there again. A hint is stored as safely as a record, but counts for none: best
- * effort, which anti-entropy completes.
+ * Hinted handoff (Dynamo, 2007, section 4.6; Cassandra's hints). When a replica misses a write, the
+ * coordinator or a sloppy quorum's fallback node stores it as a hint and delivers it when the
+ * replica is up again. Hints are as durable as records but are best effort: anti-entropy repairs
+ * whatever they miss.
  *
- * As in Cassandra a coordinator keeps hints for a replica only until that has been down for the window, and
- * whoever leaves the ring has no more hints. Each lives as long as a tombstone of its write would: later it
- * could bring back what was deleted since, and forgotten.
+ * As in Cassandra, a coordinator stops storing hints for a replica that has been down longer than
+ * the hint window, and drops those for nodes that leave the ring. A hint expires after the
+ * tombstone grace period, because it could then resurrect a key whose tombstone was purged.
  */
 
 import type { Address } from '../address';
@@ -35,42 +35,49 @@ import type {
   StabilizationMessage,
 } from './store-messages';
 
-/** How writes are kept for replicas that did not take them. */
+/** Hinted handoff settings. */
 export interface HintOptions {
-  /** Ticks for which a replica may have been down when a coordinator keeps a hint for it, 1 or more. */
+  /**
+   * Coordinators stop storing hints for a replica that has been down for more than this many ticks.
+   * At least 1.
+   */
   readonly windowTicks: number;
-  /** Whether a hint in the place of a replica counts toward W (for showing why not). */
+  /**
+   * Whether a fallback node's hint counts toward W. If so, a read can miss an acknowledged write.
+   */
   readonly countTowardW: boolean;
 }
 
-/** What a node with hints sees of others. */
 export interface HintsView {
-  /** Whether this node believes that another is there. */
+  /** Whether the failure detector considers the node up. */
   isUp(node: Address): boolean;
-  /** Whether a node is on the ring, or is to be. */
+  /** Whether the node is a current or pending ring owner. */
   isOwner(node: Address): boolean;
 }
 
-/** Time to hand over again what was not acknowledged. */
+/** Resends unacknowledged hints. */
 const HAND_OFF: TimerKind = { name: 'handOff', layer: 'store' };
-/** Time to look for hints that are too old. */
+/** Starts a scan for expired hints. */
 const GIVE_UP: TimerKind = { name: 'giveUp', layer: 'store' };
-/** Goes on looking. */
+/** Continues the scan with the next batch. */
 const GIVE_UP_ON: TimerKind = { name: 'giveUpOn', layer: 'store' };
 /**
- * There may be a million hints. So many are handed over, or looked at, at a time; others are handed over once those
- * are acknowledged, or it is time to try again.
+ * Hints are delivered and scanned in batches, because there may be millions. The next batch is
+ * delivered when the previous one is acknowledged or the retry timer fires.
  */
 const HINTS_AT_A_TIME = 1_000;
-/** Begins what hints are stored under. */
+/** The prefix of the storage keys of hints. */
 const PREFIX = `${INTERNAL_KEY_PREFIX}hint `;
 
-/** What is kept for one replica. */
+/** The hints for one replica: only the newest record of each key. */
 class KeptHints {
   readonly records = new HashTrie<StoredRecord>();
-  /** Those that are still to be handed over this time; undefined where all were. */
+  /** The hints not yet sent in the current delivery pass; undefined between passes. */
   left: Iterator<readonly [string, StoredRecord], void> | undefined;
-  /** How many were handed over last and are not acknowledged. */
+  /**
+   * The batch size minus the acknowledgments since. Late ones from earlier batches can make it
+   * negative.
+   */
   underWay = 0;
 }
 
@@ -78,17 +85,17 @@ export class Hints {
   /** The number of hints that were not stored for lack of memory. */
   dropped = 0;
   private readonly hints = new Map<Address, KeptHints>();
-  /** Hints that are still to be looked at, whether they are over. */
+  /** The position of the expiry scan; undefined if no scan is running. */
   private looking: Iterator<readonly [Address, string, StoredRecord], void> | undefined;
-  /** Since when nodes have been down that were up, on this node's monotonic clock. */
+  /** When each node was marked down, on this node's monotonic clock. */
   private readonly downSince = new Map<Address, number>();
   private readonly startedAt: number;
-  /** Estimated memory use of all hints. */
+  /** Estimated memory use: the sum of `recordBytes` over all hints, so 0 when there are none. */
   private bytes = 0;
   private handOffTimer: TimerId | undefined;
   private giveUpTimer: TimerId | undefined;
 
-  /** @param retryTicks how often hints are offered to those who are there */
+  /** @param retryTicks the interval between delivery attempts to replicas that are up */
   constructor(
     private readonly host: Host,
     private readonly options: HintOptions & LifetimeOptions & MemoryOptions,
@@ -100,7 +107,7 @@ export class Hints {
     this.startedAt = host.monotonicNow();
   }
 
-  /** A coordinator's request to stand in for another replica. */
+  /** Serves a request as the fallback node for a replica that is down. */
   onRequest(from: Address, request: ReplicaRequest): void {
     const { key, operation } = request;
     const home = request.options!.home;
@@ -120,7 +127,7 @@ export class Hints {
     });
   }
 
-  /** A replica did not take a write that this node coordinates. */
+  /** Called when a replica has missed a write that this node coordinates. */
   onMissed(home: Address, key: string, record: StoredRecord): void {
     if (this.isAwayForLong(home) || !this.view.isOwner(home)) return;
     if (this.hasRoomFor(home, key, record)) this.keep(home, key, record, () => undefined);
@@ -136,7 +143,7 @@ export class Hints {
     return recordBytes(key, record) - recordBytes(key, this.hints.get(home)?.records.get(key));
   }
 
-  /** Keeps a record for a replica, unless a newer one is kept. */
+  /** Stores a hint, unless there is already a newer one for the same replica and key. */
   private keep(home: Address, key: string, record: StoredRecord, then: Then): void {
     const { records } = this.keptFor(home);
     const kept = records.get(key);
@@ -153,7 +160,7 @@ export class Hints {
     this.wait();
   }
 
-  /** A replica told what it has. */
+  /** Deletes the hints that a replica has acknowledged. */
   onHeld(home: Address, entries: readonly KeyVersion[]): void {
     const ofHome = this.hints.get(home);
     if (ofHome === undefined) return;
@@ -167,7 +174,6 @@ export class Hints {
     if (ofHome.left !== undefined && ofHome.underWay <= 0) this.handOff(home, ofHome);
   }
 
-  /** A node is there again. */
   onUp(home: Address): void {
     this.downSince.delete(home);
     const ofHome = this.hints.get(home);
@@ -177,18 +183,17 @@ export class Hints {
     this.wait();
   }
 
-  /** A node is believed to be there no more. */
   onDown(home: Address): void {
-    // One that is suspected may be removed later.
+    // Called on suspicion and again on removal; the hint window starts at the first call.
     if (!this.downSince.has(home)) this.downSince.set(home, this.host.monotonicNow());
   }
 
-  /** Others own the ring than before. */
+  /** Drops the hints for nodes that have left the ring. */
   onRing(): void {
     if ([...this.hints.keys()].some((home) => !this.view.isOwner(home))) this.giveUp();
   }
 
-  /** Returns false for a stored record that is no hint. */
+  /** Returns false if the record is not a hint. */
   onRecovered(name: string, record: StoredRecord): boolean {
     if (!name.startsWith(PREFIX)) return false;
     const [home] = name.slice(PREFIX.length).split(' ', 1);
@@ -200,7 +205,7 @@ export class Hints {
     return true;
   }
 
-  /** Returns false for a timer that is not of hints. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
     if (kind === GIVE_UP) {
       this.giveUpTimer = undefined;
@@ -226,7 +231,7 @@ export class Hints {
     return kept;
   }
 
-  /** Gives a replica the next of its hints or, where it was given all, the first again. */
+  /** Sends a replica its next batch of hints, starting a new pass if the last one is complete. */
   private handOff(home: Address, ofHome: KeptHints): void {
     // A hint of unknown age could resurrect a key whose tombstone has been purged.
     if (!this.clock.isKnown()) return;
@@ -248,7 +253,7 @@ export class Hints {
     }
   }
 
-  /** Forgets hints that are too old, and those for whoever is off the ring. */
+  /** Starts a scan that deletes expired hints, and hints for nodes that have left the ring. */
   private giveUp(): void {
     const isLooking = this.looking !== undefined;
     this.looking = this.all();
@@ -276,19 +281,22 @@ export class Hints {
     }
   }
 
-  /** Whether a tombstone of the write would be forgotten by now. */
+  /** Whether the hint is older than the tombstone grace period. */
   private isTooOld({ version }: StoredRecord): boolean {
     return this.clock.isKnown() && isPastGrace(version, this.options, this.clock.now());
   }
 
-  /** Whether a node has been down for longer than the window; one that never was up since this node started. */
+  /**
+   * Whether a node has been down longer than the hint window. If it was never seen up, the window
+   * starts at this node's boot.
+   */
   private isAwayForLong(node: Address): boolean {
     if (this.view.isUp(node)) return false;
     const since = this.downSince.get(node) ?? this.startedAt;
     return this.host.monotonicNow() - since > this.options.windowTicks;
   }
 
-  /** A hint could not be stored: what was there before it is there still. */
+  /** Restores the previous hint in memory after a failed write to storage. */
   private takeBack(
     home: Address,
     key: string,
@@ -322,7 +330,7 @@ export class Hints {
   private wait(): void {
     const { host, hints, options, retryTicks, view } = this;
     if (hints.size === 0) return;
-    // For one that is down there is nothing to do until it is up.
+    // Replicas that are down need no retry timer, because `onUp` resumes delivery.
     if ([...hints.keys()].some((home) => view.isUp(home))) {
       this.handOffTimer ??= host.setTimer(retryTicks, HAND_OFF);
     }

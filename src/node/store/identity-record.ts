@@ -1,10 +1,12 @@
 /**
- * What a node stores of its storage itself, in its first life and before it serves anything: that this is the
- * storage that it has. A later boot that does not find that has lost its storage; one that does has not, be
- * there nothing else. After a loss the record says that something is missing and, then, by which version of the
- * ring all is there again, so that restarts change nothing. Nothing else is stored before it says the former: a
- * full disk may refuse it, and take a copy later, behind which nobody would see that more is missing. What is
- * refused is stored later.
+ * A marker that a node persists on its first boot, before it serves requests. A later boot that
+ * does not find the marker has lost its storage, which distinguishes data loss from an empty store.
+ * After a loss, the marker first records that data is missing, and then the ring version for which
+ * the rebuild finished, so that rebuilding survives restarts.
+ *
+ * No copies may be stored until the loss is recorded: a full disk could reject the marker but
+ * accept a later copy, which would hide that other data is missing. Failed marker writes are
+ * retried.
  */
 
 import type { Host, TimerKind } from '../host';
@@ -12,69 +14,67 @@ import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
 import type { SideRecords } from './side-records';
 
 export const IDENTITY = `${INTERNAL_KEY_PREFIX}identity`;
-/** Nothing was ever lost; something is missing; or the name of a version of the ring. */
+/**
+ * Marker values for "never lost data" and "data is missing". Any other value names a ring version.
+ */
 export const WHOLE = 'whole';
 export const LACKING = 'lacking';
 
-/** Tries again what did not fit. */
+/** Retries a marker write that failed because the disk was full. */
 const IDENTIFY: TimerKind = { name: 'identify', layer: 'store' };
 
 export class IdentityRecord {
-  /** What is stored, or is to be. */
+  /** The latest marker value. It is durable only if `isStored` is true. */
   private state: string | undefined;
   private isStored = false;
-  /** What is being stored. */
+  /** The latest marker write, while it is in flight. */
   private storing: StoredRecord | undefined;
-  /** Goes on once the storage is this node's. */
+  /** Called once the first boot's marker is stored. */
   private onBegun: (() => void) | undefined;
 
-  /**
-   * @param retryTicks until what the disk refused is tried again
-   */
+  /** @param retryTicks the delay before a failed write is retried */
   constructor(
     private readonly host: Host,
     private readonly retryTicks: number,
     private readonly side: SideRecords,
   ) {}
 
-  /** Whether an earlier boot has left the record. */
+  /** Whether there is a marker. Right after recovery, false means a first boot or lost storage. */
   get isFound(): boolean {
     return this.state !== undefined;
   }
 
-  /** Whether nothing was ever lost. */
+  /** Whether this node has never lost its storage. */
   get isUnbroken(): boolean {
     return this.state === WHOLE;
   }
 
-  /** Whether it is stored that something is missing. */
+  /** Whether the marker durably records that data is missing. */
   get isLacking(): boolean {
     return this.isStored && this.state === LACKING;
   }
 
-  /** By which version of the ring all is there again after a loss, as far as that is stored. */
+  /** The name of the ring version for which a rebuild finished, once that is durable. */
   get wholeBy(): string | undefined {
     const isName = this.state !== WHOLE && this.state !== LACKING;
     return this.isStored && isName ? this.state : undefined;
   }
 
-  /** In its first life a node has lost nothing. */
+  /** Writes the marker on the first boot, and calls `then` once it is stored. */
   begin(then: () => void): void {
     this.onBegun = then;
     this.keep(WHOLE);
   }
 
-  /** Something is missing. */
   lack(): void {
     this.keep(LACKING);
   }
 
-  /** All is there again, by a version of the ring. */
   done(version: string): void {
     this.keep(version);
   }
 
-  /** Returns false for a stored record of something else. */
+  /** Returns false if the record is not the marker. */
   onRecovered(name: string, { value }: StoredRecord): boolean {
     if (name !== IDENTITY) return false;
     this.state = value;
@@ -82,7 +82,7 @@ export class IdentityRecord {
     return true;
   }
 
-  /** Returns false for a timer that is not this record's. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== IDENTIFY) return false;
     if (!this.isStored && this.storing === undefined) this.store();
@@ -106,7 +106,7 @@ export class IdentityRecord {
     const record = { version: NO_VERSION, deleted: false, value: this.state! };
     this.storing = record;
     this.side.put(IDENTITY, record, (ok) => {
-      // Of one that another has taken the place of it does not matter.
+      // Ignore the result if a later write has superseded this one.
       if (this.storing !== record) return;
       this.storing = undefined;
       this.isStored = ok;

@@ -1,9 +1,8 @@
 /**
- * The keys of a replica by where they are on the ring, so that those of an arc are found without a
- * look at the others. A ring of few positions, as the course's, has many keys on each; so what is
- * kept is a key's *point* on a circle of 2^32: its position, followed by as many bits of another
- * hash as there is room for. Points in rising order are positions in rising order, and an arc of
- * positions is one of points.
+ * Indexes a replica's keys by token, so that a range can be listed without scanning all keys. A
+ * small ring, such as the course's, has many keys at each position. The index therefore extends a
+ * key's ring position to a 32-bit token by appending bits of a second hash. Tokens sort in the same
+ * order as positions, so a range of positions maps to one range of tokens.
  */
 
 import { Digest } from '../fields';
@@ -14,7 +13,7 @@ import { type Placed, POINTS, PointTree, type Sums } from './point-tree';
 
 interface Entry extends Placed {
   readonly key: string;
-  /** Rises from each key that was added to the next. */
+  /** Increases with each key added. */
   readonly order: number;
 }
 
@@ -33,7 +32,7 @@ export class KeyIndex {
     return this.entries.size;
   }
 
-  /** Adds a key; one that is there stays where it is. */
+  /** Does nothing if the key is already indexed. */
   add(key: string): void {
     if (this.entries.has(key)) return;
     const entry = { key, point: this.place(key), order: ++this.added, low: 0, high: 0 };
@@ -41,7 +40,7 @@ export class KeyIndex {
     this.tree.add(entry);
   }
 
-  /** Takes a key out, if it is there. */
+  /** Does nothing if the key is not indexed. */
   remove(key: string): void {
     const entry = this.entries.get(key);
     if (entry === undefined) return;
@@ -49,17 +48,17 @@ export class KeyIndex {
     this.tree.remove(entry);
   }
 
-  /** Gives a key that is there two words of 32 bits, in place of those that it had: 0 at first. */
+  /** Sets the 64-bit hash of an indexed key, which is initially 0. */
   mark(key: string, low: number, high: number): void {
     this.tree.mark(this.entries.get(key)!, low, high);
   }
 
-  /** How many keys there are in an arc of points, and the sums of their words. */
+  /** The number of keys in a token range, and the sums of their hashes. */
   sumsOf(points: Arc): Sums {
     return this.tree.sumsOf(points);
   }
 
-  /** The keys in arcs of points that are apart, in the order in which they were added. */
+  /** The keys in disjoint token ranges, in insertion order. */
   keysIn(arcs: readonly Arc[]): string[] {
     const found: Entry[] = [];
     for (const points of arcs) {
@@ -72,8 +71,9 @@ export class KeyIndex {
   }
 
   /**
-   * Cuts arcs of points in two, so that the first have so many keys, or some more, or are all.
-   * @param keys 1 or more
+   * Splits token ranges in two. `first` covers `keys` keys, rounded up to the end of a tree leaf,
+   * or all keys if there are fewer.
+   * @param keys at least 1
    */
   cut(arcs: readonly Arc[], keys: number): { first: Arc[]; rest: Arc[] } {
     const first: Arc[] = [];
@@ -94,7 +94,7 @@ export class KeyIndex {
     return { first, rest };
   }
 
-  /** Shows the keys whose points are in an arc of points, in any order, each with its point. */
+  /** Calls the visitor with each key in a token range and its token, in no particular order. */
   visit(points: Arc, visitor: (key: string, point: number) => void): void {
     this.tree.visit(points, (entries) => {
       for (const { key, point } of entries) visitor(key, point);
@@ -102,13 +102,13 @@ export class KeyIndex {
     });
   }
 
-  /** An arc of positions as one of points. */
+  /** Converts a range of ring positions to a token range. */
   pointsOf({ first, last }: Arc): Arc {
     const { pointsPerPosition } = this;
     return { first: first * pointsPerPosition, last: (last + 1) * pointsPerPosition - 1 };
   }
 
-  /** The point of a key, whether it is here or not; where it is, it costs nothing. */
+  /** The token of any key. Tokens of indexed keys are cached. */
   pointOf(key: string): number {
     return this.entries.get(key)?.point ?? this.place(key);
   }
@@ -119,7 +119,7 @@ export class KeyIndex {
     if (pointsPerPosition === 1) return position;
     digest.reset();
     digest.addText(key);
-    // The upper bits: they are what all characters went into.
+    // Use the high bits, because they depend on every character of the key.
     const rest = Math.floor((digest.low >>> 0) / space.size);
     return position * pointsPerPosition + rest;
   }

@@ -1,4 +1,4 @@
-/** What a replica has in arcs of points, in lists that each fit a message. */
+/** Lists a replica's keys and versions by token range, in lists that each fit in a message. */
 
 import { Digest } from '../fields';
 import type { Arc } from '../ring/arcs';
@@ -8,10 +8,8 @@ import type { KeyIndex } from './key-index';
 import type { Replica } from './replica';
 import type { KeyVersion } from './store-messages';
 
-/** What is listed, and what cuts lists to the size of a message. */
 export interface ListedState {
   readonly replica: Replica;
-  /** The replica's keys. */
   readonly index: KeyIndex;
   readonly exchange: Exchange;
 }
@@ -21,12 +19,12 @@ interface PlacedEntry {
   readonly entry: KeyVersion;
 }
 
-/** An arc and the keys in it, in one list, or in several where one is too much for a message. */
+/** A token range and its keys. There are several lists only if the keys exceed one message. */
 export interface ListedArc extends Arc {
   readonly lists: readonly (readonly KeyVersion[])[];
 }
 
-/** The keys in an arc, in any order, each with its point. */
+/** The keys in a token range, with their versions and tokens, in no particular order. */
 export function entriesIn({ index, replica }: ListedState, points: Arc): PlacedEntry[] {
   const entries: PlacedEntry[] = [];
   index.visit(points, (key, point) => {
@@ -37,9 +35,9 @@ export function entriesIn({ index, replica }: ListedState, points: Arc): PlacedE
 }
 
 /**
- * Cuts an arc into smaller ones, each with as many keys as fit a message. Keys that share a point are
- * in the same arc, for there is no smaller one; only where they alone do not fit are there several lists.
- * @param headerBytes of a message before the first entry of its first list
+ * Splits a token range into subranges whose keys each fit in a message. Keys with the same token
+ * cannot be separated by range, so they span several lists if they exceed one message.
+ * @param headerBytes the size of a message before the first entry of its first list
  */
 export function listedArcs(state: ListedState, arc: Arc, headerBytes: number): ListedArc[] {
   const { exchange } = state;
@@ -56,14 +54,14 @@ export function listedArcs(state: ListedState, arc: Arc, headerBytes: number): L
   });
 }
 
-/** What entries take in a message. */
+/** The encoded size of the entries. */
 export function bytesOfEntries(entries: readonly KeyVersion[]): number {
   return entries.reduce((sum, entry) => sum + bytesOfEntry(entry), 0);
 }
 
 /**
- * 32 bits that name a set of keys. Some of them have the sum of all only where the others' words come to 0,
- * by a chance of one in 2^32.
+ * An order-independent 32-bit checksum of a set of keys. A proper subset has the same checksum with
+ * probability 2^-32.
  */
 export function sumOfKeys(keys: Iterable<string>): number {
   const digest = new Digest();
@@ -76,7 +74,7 @@ export function sumOfKeys(keys: Iterable<string>): number {
   return sum;
 }
 
-/** The keys in an arc by their points, in rising order. */
+/** The keys in a range, grouped by token in ascending order. */
 function groupsIn(state: ListedState, arc: Arc): PlacedEntry[][] {
   const groups: PlacedEntry[][] = [];
   for (const placed of entriesIn(state, arc).sort((a, b) => a.point - b.point)) {

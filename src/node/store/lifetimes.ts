@@ -1,7 +1,8 @@
 /**
- * What ends by itself: values that expire, and the grace for which tombstones are kept in any case (Cassandra's
- * gc_grace_seconds). It counts from the write, not from when that came here, so that it is over everywhere at about
- * the same time. That holds for a value that expires, too: it is there to be heard of from its write on.
+ * Schedules TTL expiry and the end of the tombstone grace period (Cassandra's gc_grace_seconds).
+ * The grace period starts at the write's timestamp, not at its arrival, so it ends at about the
+ * same time on all replicas. This also applies to expired values, because replicas have had since
+ * the write to receive the value and its TTL.
  */
 
 import { HashTrie } from '../hash-trie';
@@ -10,18 +11,21 @@ import { isExpired, type StoredRecord, type Version } from './record';
 import type { StoreClock } from './store-clock';
 
 export interface LifetimeOptions {
-  /** Ticks for which tombstones are kept, 1 or more; for good unless given. */
+  /**
+   * The minimum number of ticks for which tombstones are kept; at least 1. By default they are
+   * never purged.
+   */
   readonly graceTicks?: number;
 }
 
-/** Told when the time of what is stored under a key may be over. */
+/** The scheduler's interface to the replica. */
 export interface LifetimeListener {
   get(key: string): StoredRecord | undefined;
   /** The number of expiries that storage has not acknowledged yet. */
   backlog(): number;
-  /** The value under a key has expired. */
+  /** Called when a value's TTL has elapsed. */
   expire(key: string, record: StoredRecord): void;
-  /** The grace of what is no value any more is over. */
+  /** Called when the grace period of a tombstone or expired value has ended. */
   over(key: string): void;
 }
 
@@ -66,7 +70,7 @@ export class Lifetimes {
     private readonly listener: LifetimeListener,
   ) {}
 
-  /** A record is stored under a key now. */
+  /** Schedules a newly stored record, replacing the key's previous schedule. */
   onStored(key: string, record: StoredRecord): void {
     this.onRemoved(key);
     const end = this.endOf(record);
@@ -76,7 +80,6 @@ export class Lifetimes {
     this.slotOfKey.set(key, slot);
   }
 
-  /** Nothing is stored under a key any more. */
   onRemoved(key: string): void {
     const slot = this.slotOfKey.get(key);
     if (slot === undefined) return;
@@ -97,18 +100,18 @@ export class Lifetimes {
     this.sweepLater();
   }
 
-  /** True for what is deleted, or has expired, and whose grace is over. */
+  /** Whether a record is a tombstone or an expired value whose grace period has ended. */
   isOver(record: StoredRecord): boolean {
     const isGone = record.deleted || isExpired(record, this.clock.now());
     return isGone && this.isLate(record.version);
   }
 
-  /** True for a version of so long ago that a tombstone which outdates it may be forgotten. */
+  /** Whether a version is so old that a tombstone superseding it may already have been purged. */
   isLate(version: Version): boolean {
     return isPastGrace(version, this.options, this.clock.now());
   }
 
-  /** Returns false for a timer that is not of a lifetime. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind, number: number): boolean {
     if (kind === SWEEP) this.sweepTimer = undefined;
     else if (kind === LIFETIME) {
@@ -178,7 +181,10 @@ export class Lifetimes {
     return this.host.setTimer(Math.max(0, end - this.clock.now()), LIFETIME, number);
   }
 
-  /** When its time is over, on the wall clock; undefined for one that stays. */
+  /**
+   * The wall-clock time at which a value expires or a tombstone's grace period ends; undefined if
+   * never.
+   */
   private endOf(record: StoredRecord): number | undefined {
     const { graceTicks } = this.options;
     if (!record.deleted) return record.expiresAt;
@@ -186,7 +192,7 @@ export class Lifetimes {
   }
 }
 
-/** True for a version whose tombstone, if it has one, may be forgotten. */
+/** Whether a version is older than the tombstone grace period. */
 export function isPastGrace(
   { timestamp }: Version,
   { graceTicks = Infinity }: LifetimeOptions,

@@ -45,6 +45,7 @@ export function allowance(options: MemoryOptions, use: keyof typeof SHARES): num
 
 /** The budget of a replica's records. */
 export class MemoryBudget {
+  /** The sum of `recordBytes` over stored records and writes in flight; never negative. */
   private usedBytes = 0;
   private readonly writeLimit: number;
   /** Higher, because a read of a write that only some replicas accepted must repair the others. */

@@ -1,7 +1,7 @@
 /**
- * Offers: who lacks which of the keys that are here, and is told that they can be had until it has acknowledged
- * them. There may be a million, so they are offered some at a time, and others once most of those are answered.
- * Whoever is believed to be down is offered nothing until it is there again.
+ * Tracks which replicas may lack which local keys, and resends offers until they are acknowledged.
+ * There may be millions of keys, so offers are sent in batches, with a limit on the number
+ * outstanding. Nodes that are down receive no offers.
  */
 
 import type { Address } from '../address';
@@ -12,25 +12,25 @@ import type { Replica } from './replica';
 import type { KeyVersion } from './store-messages';
 
 const OFFER: TimerKind = { name: 'offer', layer: 'store' };
-/** Goes on with the next keys. */
+/** Continues with the next batch of keys. */
 const OFFER_ON: TimerKind = { name: 'offerOn', layer: 'store' };
-/** So many keys are offered at a time, for some milliseconds. */
+/** Keys offered per batch: a few milliseconds of work. */
 const KEYS_AT_A_TIME = 1_000;
-/** With more offers unanswered no others are made until it is time to repeat them. */
+/** With more offers outstanding, the next batch waits for acknowledgments or the retry timer. */
 const UNANSWERED_MAX = 4_000;
 
 export class Offers {
-  /** Per key, the owners that have not acknowledged what is stored here. */
+  /** For each key, the owners that have not acknowledged the local version. */
   private readonly lacking = new HashTrie<readonly Address[]>();
-  /** The keys that are still to be offered this time. */
+  /** The keys not yet offered in the current pass; undefined between passes. */
   private offering: Iterator<string, void> | undefined;
   private unanswered = 0;
   private retry: TimerId | undefined;
   private next: TimerId | undefined;
 
   /**
-   * @param retryTicks until what was not acknowledged is offered anew
-   * @param isUp whether this node believes that another is there
+   * @param retryTicks the delay before unacknowledged offers are resent
+   * @param isUp whether the failure detector considers a node up
    */
   constructor(
     private readonly host: Host,
@@ -40,12 +40,12 @@ export class Offers {
     private readonly isUp: (node: Address) => boolean,
   ) {}
 
-  /** Who has not acknowledged a key; undefined for one that need not be offered. */
+  /** The owners that have not acknowledged a key; undefined if the key is not tracked. */
   to(key: string): readonly Address[] | undefined {
     return this.lacking.get(key);
   }
 
-  /** Notes who lacks a key, in the place of what was noted. */
+  /** Replaces the list of owners that may lack a key. */
   set(key: string, owners: readonly Address[]): void {
     this.lacking.set(key, owners);
   }
@@ -54,13 +54,13 @@ export class Offers {
     this.lacking.delete(key);
   }
 
-  /** Offers all keys to those who lack them. */
+  /** Starts a new pass over all tracked keys. */
   offerAll(): void {
     this.offering = this.lacking.keys();
     this.offerOn();
   }
 
-  /** Offers keys to those who lack them, and again later. */
+  /** Offers keys to the owners that may lack them, and schedules a retry. */
   offer(keys: readonly string[]): void {
     const offers = new Map<Address, KeyVersion[]>();
     for (const key of keys) {
@@ -80,18 +80,18 @@ export class Offers {
     if (offers.size > 0) this.retryLater();
   }
 
-  /** So many keys were acknowledged. */
+  /** @param count the number of keys that a peer acknowledged */
   onAnswered(count: number): void {
     this.unanswered = Math.max(0, this.unanswered - count);
     this.goOnSoon();
   }
 
-  /** A node is there again: what it was not offered meanwhile it will be. */
+  /** Schedules the offers that were withheld while a node was down. */
   onUp(): void {
     if (this.lacking.size > 0) this.retryLater();
   }
 
-  /** Returns false for a timer that is not of offers. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
     if (kind === OFFER_ON) {
       this.next = undefined;

@@ -1,4 +1,4 @@
-/** What a client tells its coordinator beside what it wants done. */
+/** Builds the per-operation options that a client sends to its coordinator. */
 
 import { NO_VERSION, type StampTime, type Version } from './record';
 import type { OperationOptions } from './store-messages';
@@ -10,7 +10,7 @@ interface Told {
   readonly version?: Version | undefined;
 }
 
-/** Undefined where there is nothing to tell. */
+/** Returns undefined if all options have their default values. */
 export function operationOptions(told: Told): OperationOptions | undefined {
   const { quorum = 0, ttlTicks = 0, seen: { timestamp: seen, logical } = NO_VERSION } = told;
   const { version = NO_VERSION } = told;

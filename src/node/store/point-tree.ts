@@ -1,34 +1,34 @@
 /**
- * What is on a circle of 2^32 points, as a tree: each part of the circle that holds much is cut into sixteen, one
- * at a time, so that nothing moves but what is in it. Each part knows the sums of what it holds, as in Merkle's
- * tree (1987), but with sums where that hashes the children: so an item more or less changes a path without a look
- * at its neighbours, and any arc has a sum, not only one that is a part.
+ * A Merkle tree (Merkle, 1987) over the 32-bit token space. A leaf that grows too large splits into
+ * 16 children, which moves only its own items. Each node holds the sum of its items' hashes instead
+ * of a hash of its children. An update therefore touches only one path and no siblings, and a
+ * digest can be computed for any range, not only for whole subtrees.
  */
 
 import type { Arc } from '../ring/arcs';
 
-/** Points are 0 .. POINTS - 1. */
+/** Tokens range from 0 to `TOKEN_COUNT - 1`. */
 export const POINTS = 0x1_0000_0000;
 
-/** What has a place on the circle, and two words of 32 bits that are summed. */
+/** An item's token, and its hash as two 32-bit words. */
 export interface Placed {
   readonly point: number;
   low: number;
   high: number;
 }
 
-/** How many items there are, and the sums of their words modulo 2^32. */
+/** The number of items, and the sums of their hash words modulo 2^32. */
 export interface Sums {
   count: number;
   low: number;
   high: number;
 }
 
-/** A part with more items is cut, unless it is a single point. */
+/** A leaf with more items is split, unless it covers a single token. */
 const ITEMS_MAX = 64;
-/** One with so few is whole again: not as soon as it could be, so that an item that comes and goes moves no others. */
+/** A subtree this small collapses into a leaf. The gap to `ITEMS_MAX` prevents thrashing. */
 const ITEMS_FEW = ITEMS_MAX / 4;
-/** Of a point, those that tell into which of sixteen parts it falls. */
+/** The token bits consumed at each level of the tree. */
 const BITS = 4;
 const PARTS = 1 << BITS;
 
@@ -36,7 +36,7 @@ class Part<T extends Placed> implements Sums {
   count = 0;
   low = 0;
   high = 0;
-  /** In any order; empty where the part is cut. */
+  /** Unordered; empty for an inner node. */
   items: T[] = [];
   parts: readonly Part<T>[] | undefined;
 }
@@ -56,7 +56,7 @@ export class PointTree<T extends Placed> {
     if (part.items.length > ITEMS_MAX && shift >= 0) cut(part, shift);
   }
 
-  /** Takes out an item that is there. */
+  /** The item must be in the tree. */
   remove(item: T): void {
     let part = this.whole;
     change(part, -1, item);
@@ -74,7 +74,7 @@ export class PointTree<T extends Placed> {
     items.pop();
   }
 
-  /** Gives an item that is there other words. */
+  /** Updates the hash of an item, which must be in the tree. */
   mark(item: T, low: number, high: number): void {
     let part = this.whole;
     const more = { low: low - item.low, high: high - item.high };
@@ -87,7 +87,10 @@ export class PointTree<T extends Placed> {
     item.high = high | 0;
   }
 
-  /** Shows the items in an arc part by part, until the visitor of a part returns false. */
+  /**
+   * Visits the items in a range one leaf at a time, in token order, until the visitor returns
+   * false.
+   */
   visit({ first, last }: Arc, visitor: (items: readonly T[], end: number) => boolean): void {
     let at = first;
     while (at <= last) {
@@ -104,7 +107,7 @@ export class PointTree<T extends Placed> {
     }
   }
 
-  /** The sums of the items in an arc; takes time with the logarithm of all items. */
+  /** The count and hash sums of the items in a range, in O(log n) time. */
   sumsOf({ first, last }: Arc): Sums {
     const sums = { count: 0, low: 0, high: 0 };
     this.addBefore(last + 1, 1, sums);
@@ -153,7 +156,7 @@ function itemsOf<T extends Placed>({ parts, items }: Part<T>): T[] {
   return parts === undefined ? items : parts.flatMap((part) => itemsOf(part));
 }
 
-/** Counts an item in, or out. */
+/** Adds an item to the sums, or subtracts it. */
 function change(sums: Sums, sign: 1 | -1, item: Placed): void {
   addTo(sums, sign, 1, item);
 }

@@ -1,21 +1,21 @@
 /**
- * Which tombstones a replica has forgotten: what they outdate may still be under way to it, for however long. In memory
- * only, for whoever restarts gets nothing that was sent before. They are dropped many at a time, as that costs less than
- * to look for the oldest each time.
+ * Remembers the versions of recently purged tombstones, because messages with older writes can be
+ * delayed indefinitely. This is kept only in memory, since a restarted node receives no messages
+ * sent before its boot. Entries are evicted a generation at a time, which is cheaper than tracking
+ * the oldest.
  */
 
 import { compareVersions, type Version } from './record';
 
-/** So many of the latest are known, and up to as many before them. */
+/** The size of a generation. Two are kept, so at least this many recent keys are remembered. */
 const KEYS_MIN = 16_384;
 
 export class PurgedVersions {
   private latest = new Map<string, Version>();
   private earlier: ReadonlyMap<string, Version> = new Map();
 
-  /** The tombstone of this version is forgotten. */
   add(key: string, version: Version): void {
-    // An older tombstone may come again after a newer one is forgotten.
+    // An older tombstone can arrive and be purged after a newer one.
     if (this.outdate(key, version)) return;
     this.latest.set(key, version);
     if (this.latest.size < KEYS_MIN) return;
@@ -23,12 +23,12 @@ export class PurgedVersions {
     this.latest = new Map();
   }
 
-  /** The newest tombstone of a key that is forgotten. */
+  /** The version of the key's newest purged tombstone. */
   of(key: string): Version | undefined {
     return this.latest.get(key) ?? this.earlier.get(key);
   }
 
-  /** Whether a version of a key was outdated by a tombstone that is forgotten. */
+  /** Whether a purged tombstone of the key is at least as new as `version`. */
   outdate(key: string, version: Version): boolean {
     const purged = this.of(key);
     return purged !== undefined && compareVersions(version, purged) <= 0;

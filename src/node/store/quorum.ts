@@ -1,61 +1,63 @@
 /**
- * Whom a coordinator asks to carry out an operation, and when enough of them have. While a range
- * moves, the replicas that are to be are asked as well, so that a quorum is one of the present ring and of
- * the one that comes: it meets those of both, whoever goes by which. Cassandra does so for writes alone, where
- * `blockFor` grows by the pending replicas; that one of these and the one it replaces count as one is proposed
- * for it (CASSANDRA-21200). Here it holds for reads, too, as both majorities decide in joint consensus (Ongaro
- * and Ousterhout, 2014, section 6).
+ * Selects the nodes that an operation is sent to, and decides when enough have responded.
+ *
+ * During a range movement, pending replicas are included. A quorum is then a quorum of both the
+ * current and the next ring, so it intersects the quorums of coordinators that use either.
+ * Cassandra does this only for writes, by adding the pending replicas to `blockFor`;
+ * CASSANDRA-21200 proposes counting a pending replica and the one it replaces as one. Here it also
+ * applies to reads, as in joint consensus (Ongaro and Ousterhout, 2014, section 6).
  */
 
 import type { Address } from '../address';
 import type { PendingRule } from '../ring/ring-settings';
 import type { Owner, Replacement, RingVersion } from '../ring/ring-version';
 
-/** How many replicas a key has, and how many of them have to answer. */
+/** The replication factor and quorum sizes. */
 export interface QuorumOptions {
-  /** Replicas of a key: N. */
+  /** The replication factor, N. */
   readonly replicas: number;
-  /** Replies that end a read: R. */
+  /** The number of replies that a read needs, R. */
   readonly readQuorum: number;
-  /** Acknowledgements that end a write: W. */
+  /** The number of acknowledgments that a write needs, W. */
   readonly writeQuorum: number;
-  /** Ticks until an operation without its quorum is given up. */
+  /** Ticks after which an operation without a quorum times out. */
   readonly operationTimeoutTicks: number;
   /**
-   * `strict`: the replicas of the key alone, and R + W > N; `sloppy`: in the place of one that is
-   * believed to be down, the next node on the ring that is up (Dynamo, 2007, section 4.6). Unless
-   * given, the replicas alone, with any R and W.
+   * `strict` uses only the key's replicas and requires R + W > N. `sloppy` replaces a replica that
+   * is down with the next node on the ring that is up (Dynamo, 2007, section 4.6). By default, only
+   * the key's replicas are used, and any R and W are allowed.
    */
   readonly quorum?: 'strict' | 'sloppy';
   /**
-   * Whether a ring that has fewer owners than R or W is served by all that it has, as while a cluster grows from one
-   * node; else it is not served.
+   * Whether R and W are capped at the number of ring owners, so that a cluster can grow from one
+   * node. Otherwise, operations fail while the ring is too small.
    */
   readonly startsSmall?: boolean;
 }
 
-/** A node that is asked: a replica or, where `home` is given, one that stands in for that replica. */
+/** A recipient of a request: a replica or, if `home` is set, a fallback node for that replica. */
 export interface Target extends Owner {
   readonly home?: Owner;
 }
 
 export interface Quorum {
   readonly targets: readonly Target[];
-  /** How many have to acknowledge, or to answer, of those that count. */
+  /** The nodes that may be sent the request. No address appears twice. */
+  /** The minimum number of responses: `isMetBy` is false for any fewer. */
   readonly required: number;
-  /** Whether enough of the targets are among these. */
+  /** Whether the nodes that have responded form a quorum. */
   isMetBy(answered: readonly Address[]): boolean;
 }
 
-/** What quorums go by beside the numbers. */
+/** Determines which responses count toward a quorum. */
 export interface QuorumRules {
   readonly pending: PendingRule;
-  /** Whether whoever stands in for a replica counts. */
+  /** Whether fallback nodes count. */
   readonly countHints: boolean;
 }
 
 /**
- * Of a key: those who are asked for its present replicas, and the pending ones.
+ * Builds the quorum for a key from the targets for its current replicas, plus any pending replicas.
  * @param required R or W
  */
 export function quorumOf(
@@ -71,7 +73,7 @@ export function quorumOf(
   return new AnyOf(asked, countedOf(asked, rules), required);
 }
 
-/** One of the present ring and of the one that comes. */
+/** A quorum of both the current and the next ring. */
 function quorumOfBoth(
   replacements: readonly Replacement[],
   asked: readonly Target[],
@@ -79,7 +81,7 @@ function quorumOfBoth(
   rules: QuorumRules,
 ): Quorum {
   const pending: Target[] = replacements.map((each) => each.pending);
-  // A pending replica has the write anyway: it stands in for nobody.
+  // A pending replica receives the write anyway, so it cannot also be a fallback node.
   const present = asked.filter(({ address, home }) => {
     return home === undefined || !pending.some((each) => each.address === address);
   });
@@ -103,12 +105,12 @@ function countedOf(targets: readonly Target[], { countHints }: QuorumRules): rea
   return countHints || targets.every(isReplica) ? targets : targets.filter(isReplica);
 }
 
-/** Whether it is asked for itself, and stands in for nobody. */
+/** False for a fallback node. */
 export function isReplica({ home }: Target): boolean {
   return home === undefined;
 }
 
-/** Any so many of those who count. */
+/** A quorum that any `required` of the counted targets satisfy. */
 class AnyOf implements Quorum {
   constructor(
     readonly targets: readonly Target[],
@@ -121,7 +123,7 @@ class AnyOf implements Quorum {
   }
 }
 
-/** The replicas of a key or, with a sloppy quorum, who stands in for those that are down. */
+/** The replicas of a key. With a sloppy quorum, fallback nodes replace those that are down. */
 export function targetsOf(
   ring: RingVersion,
   key: string,

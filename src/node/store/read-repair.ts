@@ -1,23 +1,25 @@
-/** What replicas answered to a read: the newest of it, and who has less. */
+/** Finds the newest record among the replies to a read, and the replicas that need read repair. */
 
 import type { Address } from '../address';
 import { compareRecords, compareVersions, newest, type StoredRecord } from './record';
 import type { ReplicaReply } from './store-messages';
 
-/** The first reply of a node that was asked. */
+/** A target's first reply to a request. */
 export interface Answered {
   readonly from: Address;
   readonly reply: ReplicaReply;
 }
 
-/** What a read gives. */
 export function newestFound(answers: readonly Answered[]): StoredRecord | undefined {
   let found: StoredRecord | undefined;
   for (const { reply } of answers) found = newest(found, reply.found[0]);
   return found;
 }
 
-/** Those that answered with something older than this record, or with nothing though they have not forgotten it. */
+/**
+ * The nodes that returned an older record, or none. A node that has purged a tombstone at least as
+ * new as `record` is not stale.
+ */
 export function staleAmong(answers: readonly Answered[], record: StoredRecord): Address[] {
   const stale = answers.filter(({ reply: { reason, found, replaced } }) => {
     if (reason === 'wrong epoch') return false;

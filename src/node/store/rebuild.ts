@@ -1,12 +1,14 @@
 /**
- * Rebuilding: a replica that has lost what it stored does not know what it acknowledged, and would answer
- * reads with nothing, in quorums that count on it. So it answers none until it has what so many other
- * replicas of its arcs have that every write that it may have acknowledged is among it: each was
- * acknowledged by W replicas, so any N - W + 1 of the others have it. Where fewer than that are left who
- * have lost nothing themselves, all that the others have is the best there is. What a node that starts
- * knows of the ring may be old: by each other version that it hears of it rebuilds what it is to have by
- * that and has not. While a range moves so many are heard of either ring: whoever has forgotten that a version
- * is over is not to make a quorum of it, of both rings, complete.
+ * Rebuilds a replica that has lost its storage. Its empty replies could hide acknowledged writes
+ * from a read quorum, so it ignores requests until it has streamed its ranges from enough other
+ * replicas. Each write was acknowledged by W replicas, so any N - W + 1 of the others include one
+ * that has it. If fewer than that have intact data, the node streams from all of them as a best
+ * effort.
+ *
+ * The node may start with an outdated ring, so on each new ring version it also rebuilds any ranges
+ * that it owns there and lacks. During a range movement it streams from enough replicas of both
+ * rings. Otherwise, having forgotten that the version was superseded, it could complete a joint
+ * quorum for that version.
  */
 
 import type { Address } from '../address';
@@ -17,27 +19,26 @@ import { groupedBySource, type StreamGroup, streamGroup } from './stream-group';
 import type { Stream, Streams } from './streams';
 
 export interface RebuildOptions {
-  /** Replicas of a key: N. */
+  /** The replication factor, N. */
   readonly replicas: number;
-  /** Acknowledgements that end a write: W. */
+  /** The number of acknowledgments that a write needs, W. */
   readonly writeQuorum: number;
   /** Whether the cluster has grown from one node. */
   readonly startsSmall?: boolean;
 }
 
-/** Told of what a node lacks that has lost what it stored. */
 export interface RebuildListener {
-  /** Requests for what is in these arcs are to be met with silence. */
+  /** Data in these ranges of ring positions is missing, so requests for them must be ignored. */
   lacking(arcs: readonly Arc[]): void;
-  /** All that it is to have by a version, of which this is the name, is there. */
+  /** The node now has all ranges that it owns in the named ring version. */
   whole(version: string): void;
 }
 
 export class Rebuild {
-  /** Names the version that this node goes by. */
+  /** The name of the last ring version processed. */
   private version: string | undefined;
   private begun: Stream[] = [];
-  /** The arcs of which it has all; undefined where it never lost anything. */
+  /** The owned ranges that are fully rebuilt; undefined if this node has never lost its storage. */
   private has: readonly Arc[] | undefined;
 
   constructor(
@@ -47,15 +48,15 @@ export class Rebuild {
     private readonly listener: RebuildListener,
   ) {}
 
-  /** What was stored is lost. */
+  /** Starts rebuilding with no data. */
   begin(version: RingVersion): void {
     this.has = [];
     this.onRing(version);
   }
 
   /**
-   * What was lost before this boot is there again.
-   * @param whole the version by which it was all that this node was to have
+   * Continues from a rebuild that finished in an earlier boot.
+   * @param rebuiltFor the ring version for which that rebuild finished
    */
   resume(whole: RingVersion, version: RingVersion): void {
     this.version = whole.name;
@@ -70,7 +71,7 @@ export class Rebuild {
     this.streams.end(this.begun);
     this.begun = [];
     if (this.has.length === 0 && ringsOf(version).every((ring) => !this.isKnown(version, ring))) {
-      // It does not know yet what it owns, or owns nothing.
+      // The node owns nothing, or does not yet know what it owns.
       this.listener.lacking([{ first: 0, last: version.current.space.size - 1 }]);
       return;
     }
@@ -95,11 +96,13 @@ export class Rebuild {
     for (const group of groups) {
       this.begun.push(...streamGroup(this.streams, group, version.epoch, onDone));
     }
-    // The one that there is anyway, where nobody is to be asked.
+    // The count starts one too high, so the rebuild completes immediately if there are no sources.
     onDone();
   }
 
-  /** What it lacks on a ring by who else has it: all of those are asked, and enough have to answer. */
+  /**
+   * Groups the missing ranges by their other replicas. All are asked, and N - W + 1 must finish.
+   */
   private groups(version: RingVersion, ring: TokenRing, lacking: readonly Arc[]): StreamGroup[] {
     const { replicas, writeQuorum } = this.options;
     const arcs = commonArcs(ring.arcsOf(this.self, replicas), lacking);
@@ -114,15 +117,16 @@ export class Rebuild {
     return asked.map((group) => ({ ...group, partial: true }));
   }
 
-  /** What this node is to have by a version. */
+  /** The ranges for which this node is a current or pending replica. */
   private owned(version: RingVersion): Arc[] {
     const { replicas } = this.options;
     return mergeArcs(ringsOf(version).flatMap((ring) => ring.arcsOf(this.self, replicas)));
   }
 
   /**
-   * Whether a ring says what this node is to have. Where a cluster grows from one node, that one alone owns the ring
-   * as it was set up: if it has lost its storage, that is all that it knows, and others may own most of it.
+   * Whether a ring reliably shows which ranges this node owns. If a cluster grew from one node,
+   * that node knows only the initial single-owner ring after losing its storage, although other
+   * nodes may now own most ranges.
    */
   private isKnown(version: RingVersion, ring: TokenRing): boolean {
     // A forced removal can leave a single owner too.
@@ -132,7 +136,7 @@ export class Rebuild {
   }
 }
 
-/** The present ring and, while a range moves, the one that comes. */
+/** The current ring and, during a range movement, the next one. */
 function ringsOf({ current, next }: RingVersion): TokenRing[] {
   return next === undefined ? [current] : [current, next];
 }

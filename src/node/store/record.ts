@@ -1,4 +1,4 @@
-/** What a replica stores under a key, and which of two records is the newer. */
+/** Stored records and their versions: ordering and encoding. */
 
 import { byteText } from '../byte-text';
 import { counter, type Field, oneOf, requireWhole, text, unsigned } from '../fields';
@@ -6,27 +6,29 @@ import { counter, type Field, oneOf, requireWhole, text, unsigned } from '../fie
 export const KEY_BYTES_MAX = 1024;
 export const VALUE_BYTES_MAX = 1024 * 1024;
 
-/** When something was stamped, by a wall clock or a hybrid logical clock. */
+/** A reading of a wall clock or a hybrid logical clock. */
 export interface StampTime {
-  /** Ticks on a wall clock: that of whoever stamped it or, of a hybrid clock, the newest that it knows of. */
+  /** Wall-clock time in ticks. For a hybrid clock, the newest wall-clock time that it has seen. */
   readonly timestamp: number;
-  /** Of a hybrid clock: orders what has one timestamp, from 1 on; 0 where it is not given. */
+  /**
+   * A hybrid clock's logical counter, which orders equal timestamps. Starts at 1; undefined counts
+   * as 0.
+   */
   readonly logical?: number | undefined;
 }
 
 /**
- * Orders all writes of a key: by the clock of whoever stamped it, then by actor. An actor is a
- * coordinator's storage and a counter that it never gives out twice, so that no two writes tie.
+ * Totally orders the writes to a key: by timestamp, then by actor. The actor is the writer's
+ * storage id and a counter that the writer never reuses, so two writes never tie.
  */
 export interface Version extends StampTime {
   readonly storageId: number;
   readonly counter: number;
 }
 
-/** Where nothing is, or is known: older than every version that is given out. */
+/** The version of a missing or unknown record. It is older than every assigned version. */
 export const NO_VERSION: Version = { timestamp: 0, logical: undefined, storageId: 0, counter: 0 };
 
-/** The version of a write that an actor has stamped. */
 export function versionAt(
   { timestamp, logical }: StampTime,
   storageId: number,
@@ -42,32 +44,31 @@ export interface StoredRecord {
   /** Empty for a tombstone. */
   readonly value: string;
   /**
-   * The wall clock's tick from which on the value is as good as deleted; not given where it stays, nor
-   * for a tombstone.
-   * Its tombstone keeps the version of the write: stamped with the time of expiry it would undo
-   * writes that came in between, on replicas that had not heard of them.
+   * The wall-clock tick from which the value counts as deleted; undefined for tombstones and values
+   * without a TTL. The tombstone of an expired value keeps the write's version. Using the expiry
+   * time instead would let a replica that missed later writes delete them.
    */
   readonly expiresAt?: number | undefined;
 }
 
-/** What is left of a value that was deleted, or has expired. */
+/** Creates the marker for a deleted or expired value. */
 export function tombstone(version: Version): StoredRecord {
   return { version, deleted: true, value: '', expiresAt: undefined };
 }
 
-/** Below 0 where a is earlier than b, above 0 where it is later, 0 for the same time. */
+/** Negative if `a` is earlier than `b`, positive if it is later, and 0 if they are equal. */
 export function compareTimes(a: StampTime, b: StampTime): number {
   return a.timestamp - b.timestamp || (a.logical ?? 0) - (b.logical ?? 0);
 }
 
-/** Below 0 where a is older than b, above 0 where it is newer, 0 for the same write. */
+/** Negative if `a` is older than `b`, positive if it is newer, and 0 for the same write. */
 export function compareVersions(a: Version, b: Version): number {
   return compareTimes(a, b) || a.storageId - b.storageId || a.counter - b.counter;
 }
 
 /**
- * Below 0 where a loses to b, above 0 where it wins, 0 for the same record. Of one write's value and
- * its tombstone, once it has expired, the tombstone wins.
+ * Like `compareVersions`, but a tombstone wins over a value with the same version. That case arises
+ * when a value expires.
  */
 export function compareRecords(a: StoredRecord, b: StoredRecord): number {
   return compareVersions(a.version, b.version) || Number(a.deleted) - Number(b.deleted);
@@ -83,24 +84,26 @@ export function newest(
 }
 
 /**
- * True for a record that holds a value: there is one, it is no tombstone and has not expired.
- * @param now on the wall clock of whoever asks
+ * Whether a record exists, is not a tombstone, and has not expired.
+ * @param now the caller's wall-clock time
  */
 export function isAlive(record: StoredRecord | undefined, now: number): record is StoredRecord {
   return record !== undefined && !record.deleted && !isExpired(record, now);
 }
 
-/** True for a value whose time is over. */
 export function isExpired({ expiresAt }: StoredRecord, now: number): boolean {
   return expiresAt !== undefined && expiresAt <= now;
 }
 
 const WORD = 0x1_0000_0000;
-/** The top bit of a timestamp's eight bytes, which no safe integer needs: a logical part follows. */
+/**
+ * The top bit of the 8-byte timestamp, unused by safe integers, signals that a logical counter
+ * follows.
+ */
 const LOGICAL_FOLLOWS = 0x8000_0000;
 const logicalField = unsigned(WORD - 1);
 
-/** What has no logical part is three numbers; their bytes and their digest are the same as without it. */
+/** A version without a logical counter is encoded and hashed as just its three other numbers. */
 export const versionField: Field<Version> = {
   size: ({ logical }) => (logical === undefined ? 24 : 28),
   digest: ({ timestamp, logical, storageId, counter: count }, digest) => {
@@ -160,12 +163,12 @@ export const recordField: Field<StoredRecord> = {
   },
 };
 
-/** Begins the names under which a store keeps records of its own, such as hints; no client's key does. */
+/** The prefix of the keys of system records, such as hints. No client key starts with it. */
 export const INTERNAL_KEY_PREFIX = '\u0000';
-/** Such a name has at most so many bytes more than the key that it is about. */
+/** The most bytes by which a system record's key can exceed the client key that it contains. */
 export const NAME_BYTES_MORE = 32;
 
 export const keyField: Field<string> = text(KEY_BYTES_MAX);
-/** What storage has something under: a key, or the name of what is no record. */
+/** A storage key: either a client key or the key of a system record. */
 export const nameField: Field<string> = text(KEY_BYTES_MAX + NAME_BYTES_MORE);
 export const valueField: Field<string> = byteText(VALUE_BYTES_MAX);

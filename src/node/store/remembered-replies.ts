@@ -1,15 +1,15 @@
 /**
- * The replies that a replica or a coordinator has given, so that a request that comes again changes nothing and
- * gets the same answer. In memory only: whoever restarts has forgotten them. They are forgotten many at a time, as
- * that costs less than to look for the oldest each time.
+ * Caches the replies of a replica or coordinator, so that a duplicate request gets the same reply
+ * and is not executed again. The cache does not survive a restart. Entries are evicted a generation
+ * at a time, which is cheaper than tracking the oldest.
  */
 
 import { ByRequest } from './by-request';
 import type { RequestId } from './store-messages';
 
-/** So many of the latest are remembered, and up to as many before them. */
+/** The number of replies per generation. Two generations are kept. */
 const REPLIES_MIN = 16_384;
-/** With more in the values of the latest, fewer are remembered. */
+/** A generation ends early once its values total this many characters. */
 const CHARACTERS_MAX = 32 * 1024 * 1024;
 const REPLY_OVERHEAD_BYTES = 400;
 /** Even a tiny memory limit leaves room to recognize recent duplicates. */
@@ -22,8 +22,8 @@ export class RememberedReplies<Reply extends RequestId> {
   private characters = 0;
 
   /**
-   * @param charactersOf the values in a reply
-   * @param maxBytes for both generations together
+   * @param charactersOf returns the total length of the values in a reply
+   * @param maxBytes the memory limit for both generations together
    */
   constructor(
     private readonly charactersOf: (reply: Reply) => number,
@@ -34,7 +34,7 @@ export class RememberedReplies<Reply extends RequestId> {
     return this.latest.get(request) ?? this.earlier?.get(request);
   }
 
-  /** Returns those that are forgotten now; undefined for none. */
+  /** Returns the evicted replies, if any. */
   add(reply: Reply): Iterable<Reply> | undefined {
     this.latest.set(reply, reply);
     this.characters += this.charactersOf(reply);

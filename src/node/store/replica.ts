@@ -1,9 +1,10 @@
 /**
- * A replica: keeps records, and carries out coordinators' requests on them. It replies once its
- * storage has acknowledged, and remembers the reply, so that a duplicate changes nothing. Of two
- * records the newest wins, whatever the order in which they come. A key that is given up is still
- * stored until storage has removed it, but from then on nobody is told that it is here. Only reads
- * still hear of a tombstone that is being forgotten.
+ * A replica stores records and executes coordinators' requests. It replies to a write once storage
+ * has acknowledged it, and caches the reply so that duplicates have no effect. Conflicts are
+ * resolved by last write wins, regardless of arrival order.
+ *
+ * A dropped key is hidden immediately, although it remains in storage until the removal completes.
+ * The exception is a tombstone that is being purged, which reads still return.
  */
 
 import type { Address } from '../address';
@@ -31,47 +32,51 @@ import type {
   RequestId,
 } from './store-messages';
 
-/** How a replica merges and remembers. */
+/** Settings for a replica's conflict resolution, deduplication and tombstone purging. */
 export interface ReplicaOptions extends LifetimeOptions, ClockOptions, MemoryOptions {
   /**
-   * Which of two writes with one timestamp wins: by their actors (unless given), which all replicas
-   * order alike, or the one that came last, wherever it did (for showing why not).
+   * How to break a tie between writes with the same timestamp. `actor` (the default) compares their
+   * writers, so all replicas agree. `arrival` keeps the write that arrives last, which is unsafe
+   * because replicas can diverge.
    */
   readonly ties?: 'actor' | 'arrival';
-  /** False to carry a request out again each time it comes (for showing why not). */
+  /**
+   * Whether duplicate requests are detected; true by default. False is unsafe, and meant for
+   * demonstrations.
+   */
   readonly dedupe?: boolean;
   /**
-   * True to forget a tombstone as soon as its grace is over, though a replica may not have heard of it (for
-   * showing why not).
+   * Purges a tombstone as soon as its grace period ends, even if a replica has not received it.
+   * This can resurrect deleted keys, and is meant for demonstrations.
    */
   readonly forgetUnheard?: boolean;
 }
 
-/** What depends on the world that a node is in, and not on a scenario. */
+/** Options set by the runtime (simulator or server), not by a scenario. */
 export interface WorldOptions {
-  /** False where nobody judges what puts replaced: then replies to them do not carry it. */
+  /** Whether replies to puts include the replaced value; true by default. Only checks need it. */
   readonly tellsReplaced?: boolean;
 }
 
-/** What a write in progress is for. */
+/** The origin of a write in progress. */
 type Purpose =
   | {
       readonly kind: 'request';
       readonly request: ReplicaRequest;
-      /** What the request is to store. */
+      /** The record that the request writes. */
       readonly made: StoredRecord;
       readonly before: StoredRecord | undefined;
     }
   | { readonly kind: 'copy'; readonly from: Address }
   | { readonly kind: 'expiry' };
 
-/** What a reply says: as long as it is remembered it takes no more than this. */
+/** The minimal data needed to send a reply again. */
 interface Carried extends RequestId {
   readonly operation: OperationName;
   readonly reason: Reason;
-  /** What was found, or made. */
+  /** The record that was read or written. */
   readonly record: StoredRecord | undefined;
-  /** What was there before, if anything; undefined where that is not told. */
+  /** The replaced record (empty if there was none); undefined if it is not reported. */
   readonly replaced: readonly StoredRecord[] | undefined;
 }
 
@@ -79,52 +84,55 @@ interface WriteInProgress {
   readonly key: string;
   readonly record: StoredRecord;
   readonly purpose: Purpose;
-  /** What comes of others depends on whether it is stored: in the order in which they came. */
+  /** Continuations that depend on this write's result, in arrival order. */
   readonly then: ((stored: boolean) => void)[];
 }
 
-/** Why a key is given up: its owners have it, or it is a tombstone that nobody needs any more. */
+/** The removal of a key: a handoff, or a tombstone purge if `purged` is set. */
 interface Removal {
   readonly key: string;
   readonly purged: Version | undefined;
 }
 
-/** Told of what a replica stores, once storage has acknowledged it. */
+/** Receives notifications of changes to a replica's records. */
 export interface ReplicaListener {
-  /** A request's write is stored; `replicas` were asked for it. */
+  /** A client write was stored. `replicas` are the nodes that the coordinator sent it to. */
   written(key: string, replicas: readonly Asked[]): void;
-  /** A copy from another replica is stored, or was not needed. */
+  /** A copy from another replica was stored, or the local record was already at least as new. */
   copyStored(key: string, from: Address): void;
-  /** A write is over, stored or refused: its key can be given up unless another is in progress. */
+  /** A write succeeded or failed. Its key can now be dropped, unless another write is in flight. */
   writeEnded(): void;
-  /** Everything that storage held before this boot is here. */
+  /** Recovery from storage has finished. */
   recovered(): void;
-  /** The grace of the tombstone, or of the expired value, under a key is over. */
+  /** The grace period of the key's tombstone or expired value has ended. */
   over(key: string): void;
-  /** What is here under a key, and not given up, is another record now, or none. */
+  /** The record that `get` returns for the key has changed; undefined if the key was removed. */
   changed(key: string, record: StoredRecord | undefined): void;
 }
 
 export class Replica {
   readonly memory: MemoryBudget;
-  /** What storage has acknowledged. */
+  /** Only records that storage has acknowledged. Modified only by `setRecord`. */
   private readonly records = new HashTrie<StoredRecord>();
-  /** Per key the write submitted last, of the newest record, until it is acknowledged. */
+  /** The last submitted write of each key, until storage completes it. Each is also in `writes`. */
   private readonly accepted = new Map<string, WriteInProgress>();
   private readonly writes = new Map<StorageToken, WriteInProgress>();
-  /** Keys given up that storage has not removed yet. */
+  /**
+   * Keys whose removal is in flight. They are still in `records`, but `get` and `keys` hide them.
+   */
   private readonly leaving = new Map<string, Removal>();
   private readonly removals = new Map<StorageToken, Removal>();
-  /** Per request whose write is being stored, the coordinators that have asked for it. */
+  /** The coordinators awaiting the reply to each request in flight. No list is empty. */
   private readonly waiting = new ByRequest<Address[]>();
   private readonly replies: RememberedReplies<Carried>;
   private readonly purged = new PurgedVersions();
   private readonly lifetimes: Lifetimes;
   private isRecovering = true;
+  /** The number of entries in `records` that have a TTL; never negative. */
   private expiringKeys = 0;
   private expiriesInFlight = 0;
 
-  /** @param storage of this node, which its other users tell tokens apart of by `onDone` */
+  /** @param storage shared with other components, so `onDone` may receive their tokens */
   constructor(
     private readonly host: Host,
     private readonly options: ReplicaOptions & WorldOptions,
@@ -151,7 +159,7 @@ export class Replica {
     });
   }
 
-  /** True until what storage held before this boot is here: until then every request is met with silence. */
+  /** True until recovery from storage has finished. Requests are ignored until then. */
   get recovering(): boolean {
     return this.isRecovering;
   }
@@ -165,12 +173,14 @@ export class Replica {
     this.lifetimes.onClockTrusted();
   }
 
-  /** The keys that are stored and not given up. */
+  /** The stored keys, except those being removed. */
   *keys(): Generator<string> {
     for (const key of this.records.keys()) if (!this.leaving.has(key)) yield key;
   }
 
-  /** What storage holds under a key that is not given up, a tombstone included. */
+  /**
+   * The key's stored record, which may be a tombstone; undefined while the key is being removed.
+   */
   get(key: string): StoredRecord | undefined {
     return this.leaving.has(key) ? undefined : this.records.get(key);
   }
@@ -199,22 +209,27 @@ export class Replica {
     if (!isGuarded && isTooFarAhead(record.version, this.options, this.clock.now())) return;
     const stored = this.get(key);
     const isOutdated = stored === undefined && this.purged.outdate(key, record.version);
-    // A tombstone may come again: whoever tells of it waits until it is here.
+    // Accept a purged tombstone again, because its sender waits for an acknowledgment.
     if (isOutdated && !record.deleted) return;
     if (stored === undefined || this.wins(record, stored)) {
       if (!this.hasRoomForCopy(key, record)) return;
-      // It comes as the one that was forgotten: an older one would let in what was written between the two.
+      // Store it with the purged version: an older tombstone would admit writes between the two.
       const taken = isOutdated ? tombstone(this.purged.of(key)!) : record;
       this.write(key, taken, { kind: 'copy', from });
     } else this.listener.copyStored(key, from);
   }
 
-  /** Gives up a key that is stored. Returns false where a write of it is in progress. */
+  /**
+   * Removes a stored key without leaving a tombstone. Returns false if a write to it is in flight.
+   */
   drop(key: string): boolean {
     return this.remove({ key, purged: undefined });
   }
 
-  /** Forgets the tombstone under a key, which all have heard of. Returns false where a write of it is in progress. */
+  /**
+   * Purges a tombstone that all replicas have stored. Returns false if a write to the key is in
+   * flight.
+   */
   purge(key: string): boolean {
     const { version } = this.get(key)!;
     const isPurged = this.remove({ key, purged: version });
@@ -222,31 +237,30 @@ export class Replica {
     return isPurged;
   }
 
-  /** Goes on once all that is being stored now is stored, or refused. */
+  /** Calls `then` once all writes currently in flight have succeeded or failed. */
   afterWrites(then: () => void): void {
     let left = this.writes.size + 1;
     const onEnd = () => {
       if (--left === 0) then();
     };
     for (const write of this.writes.values()) this.afterWrite(write, onEnd);
-    // The one that there is anyway, so that where nothing is being stored it goes on at once.
+    // The count starts one too high, so this calls `then` immediately if no write is in flight.
     onEnd();
   }
 
-  /** A record was stored before this boot. */
+  /** Loads a record that recovery read from storage. */
   onRecalled(key: string, record: StoredRecord): void {
     this.setRecord(key, record);
     this.lifetimes.onStored(key, record);
     this.listener.changed(key, record);
   }
 
-  /** All that was is here. */
   onRecovered(): void {
     this.isRecovering = false;
     this.listener.recovered();
   }
 
-  /** Returns false for a token that is not this replica's. */
+  /** Returns false for another component's token. */
   onDone(token: StorageToken, ok: boolean): boolean {
     const write = this.writes.get(token);
     const removed = this.removals.get(token);
@@ -260,17 +274,16 @@ export class Replica {
     return write !== undefined || removed !== undefined;
   }
 
-  /** Returns false for a timer that is not the replica's. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind, data: number): boolean {
     return this.lifetimes.onTimer(kind, data);
   }
 
-  /** What storage holds, by key. */
   inspect(): unknown {
     return Object.fromEntries(this.records);
   }
 
-  /** @param askers the coordinators that have asked */
+  /** @param coordinators the nodes to reply to */
   private carryOut(askers: Address[], request: ReplicaRequest): void {
     const { operation, key, version } = request;
     const now = this.clock.now();
@@ -285,7 +298,8 @@ export class Replica {
     const latest = this.latest(key);
     const exists = isAlive(latest, now);
     const order = latest === undefined ? 1 : compareVersions(version, latest.version);
-    // It is here already, as a copy or from before a restart, and is not to be refused for its own effect.
+    // This write is already stored (by repair or before a restart) and must not conflict with
+    // itself.
     const isDone = order === 0;
     const isLate = latest === undefined && this.lifetimes.isLate(version);
     // A key that already has a future version can only be overwritten with another one.
@@ -321,8 +335,8 @@ export class Replica {
   }
 
   /**
-   * Whether what this replica said of a write holds: it may have left the ring since and have given up the key, and may
-   * have come back while nobody else had that write.
+   * Whether a cached reply can be sent again. Since acknowledging the write, this replica may have
+   * left the ring, dropped the key, and rejoined while no other node had the write.
    */
   private isStillSo({ reason, record }: Carried, { key }: ReplicaRequest): boolean {
     if (reason !== '') return true;
@@ -333,14 +347,17 @@ export class Replica {
   }
 
   private storeAgain(from: Address, request: ReplicaRequest, { record, replaced }: Carried): void {
-    // It may have been deleted since, and that forgotten, by others: nobody can tell any more.
+    // Other replicas may have deleted the key and purged the tombstone, so this could resurrect it.
     if (this.lifetimes.isLate(record!.version)) return;
     this.waiting.set(request, [from]);
     const purpose = { kind: 'request', request, made: record!, before: replaced?.[0] } as const;
     this.write(request.key, record!, purpose);
   }
 
-  /** Refuses a request for what is stored: what is yet to be nobody can read, and it may not fit. */
+  /**
+   * Rejects a request because the key exists or is missing. If a write to the key is in flight,
+   * waits for it first: it is not yet readable, and may fail on a full disk.
+   */
   private refuse(askers: Address[], request: ReplicaRequest, reason: Reason): void {
     const coming = this.accepted.get(request.key);
     if (coming === undefined) this.reply(askers, request, reason);
@@ -354,8 +371,8 @@ export class Replica {
   }
 
   /**
-   * Submits the newer of what is stored and this record. Where something newer is being stored that is waited for: to
-   * submit it once more would store it though it was refused.
+   * Submits the newer of the stored record and `record`. If a newer write is in flight, waits for
+   * its result instead. Resubmitting that write could store it after its failure has been reported.
    */
   private write(key: string, record: StoredRecord, purpose: Purpose): void {
     const coming = this.accepted.get(key);
@@ -376,14 +393,14 @@ export class Replica {
 
   private afterWrite({ key, then }: WriteInProgress, onEnd: () => void): void {
     then.push((stored) => {
-      // What was not submitted because of a write that was refused is being stored now.
+      // If the write failed, an older write that was waiting for it has now been submitted.
       const next = stored ? undefined : this.accepted.get(key);
       if (next === undefined) onEnd();
       else this.afterWrite(next, onEnd);
     });
   }
 
-  /** Who has asked for a request that waits no more. */
+  /** Removes and returns the coordinators that are waiting for a request. */
   private endWaiting(request: ReplicaRequest): Address[] {
     const askers = this.waiting.get(request);
     invariant(askers !== undefined, 'a write in flight has a waiting coordinator');
@@ -391,7 +408,7 @@ export class Replica {
     return askers;
   }
 
-  /** What is stored of a key, or being stored. */
+  /** The key's record in flight, or else its stored record. */
   private latest(key: string): StoredRecord | undefined {
     return this.accepted.get(key)?.record ?? this.get(key);
   }
@@ -400,7 +417,7 @@ export class Replica {
     return present === undefined || this.wins(coming, present) ? coming : present;
   }
 
-  /** Whether a record that comes takes the place of the one that is here. */
+  /** Whether an incoming record supersedes the current one. */
   private wins(coming: StoredRecord, present: StoredRecord): boolean {
     if (this.options.ties !== 'arrival') return compareRecords(coming, present) > 0;
     return coming.version.timestamp >= present.version.timestamp;
@@ -466,7 +483,7 @@ export class Replica {
     else this.record({ kind: 'purged', key, version: purged });
   }
 
-  /** @param waiting the coordinators that have asked */
+  /** @param waiting the coordinators to reply to */
   private reply(
     waiting: readonly Address[],
     request: ReplicaRequest,
@@ -493,14 +510,15 @@ export class Replica {
         : ok && operation === 'put' && this.options.tellsReplaced !== false;
     const replaced = !tells ? undefined : before === undefined ? [] : [before];
     const carried = { client, request: number, operation, reason, record, replaced };
-    // A read that comes again may be of a quorum of another ring: what it is to hear is what is here now.
+    // Reads are not cached: a retry may belong to another ring version's quorum and needs current
+    // data.
     if (operation !== 'read') this.remember(carried);
     const reply = replyOf(carried);
     for (const coordinator of waiting) this.host.send(coordinator, reply);
   }
 
   private remember(reply: Carried): void {
-    // A write that was stamped too old, or too far ahead, may come again with another stamp.
+    // Transient rejections are not cached, because the write may be retried with a new version.
     if (this.options.dedupe === false || isPassing(reply.reason)) return;
     for (const { client, request } of this.replies.add(reply) ?? []) {
       this.record({ kind: 'replyForgotten', client, request });
@@ -526,7 +544,7 @@ function replyOf({ client, request, operation, reason, record, replaced }: Carri
   };
 }
 
-/** Whoever asks for a write knows the value. */
+/** Replies to writes omit the value, because the coordinator already has it. */
 function withoutValue({ version, deleted, expiresAt }: StoredRecord): StoredRecord {
   return { version, deleted, value: '', expiresAt };
 }
@@ -535,7 +553,7 @@ function addOnce(addresses: Address[], address: Address): void {
   if (!addresses.includes(address)) addresses.push(address);
 }
 
-/** What a write is to store. */
+/** The record that a write request stores. */
 export function recordOf({ operation, version, value, options }: ReplicaRequest): StoredRecord {
   if (operation === 'delete') return tombstone(version);
   const expiresAt = options?.expiresAt ?? 0;

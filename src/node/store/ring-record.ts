@@ -1,6 +1,6 @@
 /**
- * What a node must not forget of the operator's ring, stored among its records: a node that restarts goes by no
- * older state than before, and stands by its votes.
+ * Persists the state of an operator-managed ring, so that a restarted node never uses an older ring
+ * version and honors its earlier votes.
  */
 
 import { type KeptRing, keptOf, keptText } from '../ring/ring-text';
@@ -10,17 +10,17 @@ import type { SideRecords, Then } from './side-records';
 const RING = `${INTERNAL_KEY_PREFIX}ring`;
 
 export class RingRecord {
-  /** What was stored before this boot. */
+  /** The ring state found during recovery, if any. */
   recovered: KeptRing | undefined;
 
   constructor(private readonly side: SideRecords) {}
 
-  /** @param then is told whether it is stored */
+  /** @param then receives whether the state was stored */
   keep(ring: KeptRing, then: Then): void {
     this.side.put(RING, { version: NO_VERSION, deleted: false, value: keptText(ring) }, then);
   }
 
-  /** Returns false for a stored record of something else. */
+  /** Returns false if the record is not the ring record. */
   onRecovered(name: string, { value }: StoredRecord): boolean {
     if (name !== RING) return false;
     this.recovered = keptOf(value);

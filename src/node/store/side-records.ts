@@ -1,9 +1,9 @@
-/** What a node stores beside its replica's records, in the same storage, under names that no key has. */
+/** Stores a node's own state (hints, ring, identity) alongside client data, under reserved keys. */
 
 import type { Storage, StorageToken } from '../storage/storage';
 import type { StoredRecord } from './record';
 
-/** Is told whether what was asked for is stored. */
+/** Receives true if the record was stored, and false if the disk was full. */
 export type Then = (ok: boolean) => void;
 
 export class SideRecords {
@@ -11,7 +11,7 @@ export class SideRecords {
 
   constructor(private readonly storage: Storage) {}
 
-  /** @param name that begins with `INTERNAL_KEY_PREFIX` */
+  /** @param name must start with `INTERNAL_KEY_PREFIX` */
   put(name: string, record: StoredRecord, then: Then): void {
     this.storing.set(this.storage.put(name, record), then);
   }
@@ -20,7 +20,7 @@ export class SideRecords {
     this.storage.remove(name);
   }
 
-  /** Nothing for a token of something else. */
+  /** Ignores tokens that belong to other users of the storage. */
   onDone(token: StorageToken, ok: boolean): void {
     const then = this.storing.get(token);
     this.storing.delete(token);

@@ -1,8 +1,8 @@
 /**
- * Stabilization: after every change of the ring, each holder of a key offers it to the replicas
- * that it has no word of having it, sends copies to exactly those that lack it, and goes on until
- * all have acknowledged. A holder that no longer owns the key gives it up only then. Offers, not
- * copies, are repeated, and merging keeps the newest, so that nothing is harmed by duplicates.
+ * Stabilization restores replication after a ring change. Each holder of a key offers it to the
+ * replicas not known to have it, sends copies to those that request them, and retries until all
+ * have acknowledged. Only then does a holder that no longer owns the key drop it. Retries resend
+ * offers, not copies, and duplicates are harmless because the newest record wins.
  */
 
 import type { Address } from '../address';
@@ -15,46 +15,53 @@ import type { Offers } from './offers';
 import { compareVersions } from './record';
 import type { Asked, KeyVersion } from './store-messages';
 
-/** How lost copies are made again. */
+/** Settings for re-replicating keys after a ring change. */
 export interface StabilizerOptions extends ExchangeOptions {
-  /** Replicas of a key: N. */
+  /** The replication factor, N. */
   readonly replicas: number;
-  /** Ticks until an offer that was not acknowledged is repeated; more than an exchange takes. */
+  /**
+   * Ticks after which an unacknowledged offer is resent. Should exceed the duration of an exchange.
+   */
   readonly offerRetryTicks: number;
-  /** False to move nothing when the ring changes (for showing why not). */
+  /**
+   * Whether keys move when the ring changes; true by default. False is unsafe, and meant for
+   * demonstrations.
+   */
   readonly rebalance?: boolean;
 }
 
-/** What a stabilizer works on. */
 export interface StabilizedState extends ListedState {
-  /** Of what is here to others. */
   readonly offers: Offers;
 }
 
-/** What holds on a ring. */
+/** Guarantees of the ring configuration that let the stabilizer skip work. */
 export interface StabilizerRules {
   /**
-   * Whether an owner that restarts has what it had, and what it missed is found by comparing digests: then it need
-   * not be offered all that it is to have.
+   * Whether a restarted owner keeps its data and catches up through anti-entropy, so that it need
+   * not be offered all its keys.
    */
   readonly comparesReturned: boolean;
-  /** Whether a replica leaves a key only when those that come have had all streamed that it had. */
+  /**
+   * Whether a replica gives up a range only after the new replicas have streamed all of its data.
+   */
   readonly isStreamed: boolean;
 }
 
-/** Goes on looking at keys. */
+/** Continues the review with the next batch of keys. */
 const REVIEW: TimerKind = { name: 'review', layer: 'store' };
-/** So many keys are looked at, at a time, for some milliseconds. */
+/** Keys reviewed per batch: a few milliseconds of work. */
 const KEYS_AT_A_TIME = 1_000;
 
 export class Stabilizer {
   private ring = NO_RING;
-  /** Points whose keys are to be looked at, for their owners are others than before. */
+  /** Token ranges whose owners changed and whose keys are not yet reviewed; sorted and disjoint. */
   private changed: readonly Arc[] = [];
-  /** The rings that there were since there were none of them, each of which may have had other owners. */
+  /**
+   * The ring versions replaced since `changed` was last empty. Each may have had different owners.
+   */
   private before: readonly RingVersion[] = [];
   private next: TimerId | undefined;
-  /** The keys that all owners have acknowledged, until they are dropped. */
+  /** Keys that all owners have acknowledged, and that `dropAcknowledged` has yet to process. */
   private readonly acknowledged = new Set<string>();
 
   constructor(
@@ -64,12 +71,12 @@ export class Stabilizer {
     private readonly rules: StabilizerRules,
   ) {}
 
-  /** Looks at the keys whose owners changed, and offers what is under way already anew. */
+  /** Reviews the keys whose owners changed, and resends outstanding offers. */
   onRing(ring: RingVersion): void {
     const before = this.ring;
     this.ring = ring;
     this.state.exchange.forgetOverdue();
-    // What storage holds is looked at once all of it is here.
+    // During recovery, the review is left to `onRecovered`.
     if (this.options.rebalance === false || this.state.replica.recovering) return;
     if (this.rules.isStreamed && before !== NO_RING && before.name !== ring.name) {
       this.dropLeftovers(ring);
@@ -77,20 +84,20 @@ export class Stabilizer {
     this.review(before);
   }
 
-  /** What storage held before this boot may be news to every owner. */
+  /** Reviews all recovered keys, since any owner may lack them. */
   onRecovered(): void {
-    // The first ring will do.
+    // Without a ring, the first call to `onRing` does the review.
     if (this.ring !== NO_RING) this.review(NO_RING);
   }
 
   /**
-   * A key was written here. If it is not owned here, it must go to its owners; if it is, to those
-   * whom the coordinator, whose view may lag behind, did not ask.
+   * Forwards a written key. If this node does not own the key, offers it to all owners. Otherwise
+   * offers it to the owners that the coordinator omitted, as its ring may be out of date.
    */
   onWritten(key: string, asked: readonly Asked[]): void {
     const owners = this.owners(key);
     const isOwned = this.isOwnedHere(key, owners);
-    // Nodes that go by one ring share its lists.
+    // Fast path: nodes that use the same ring object share its preference lists.
     if (isOwned && asked === owners) return;
     const isAsked = (owner: Owner) => asked.some((one) => sameOwner(one, owner));
     const known = isOwned ? owners.filter(isAsked) : [];
@@ -100,7 +107,7 @@ export class Stabilizer {
     this.state.offers.offer([key]);
   }
 
-  /** A key that could not be given up while it was being written can be now, also where nothing came of that. */
+  /** Retries drops that were blocked by a write in flight, whether or not the write succeeded. */
   onWriteEnded(): void {
     this.dropAcknowledged();
   }
@@ -123,13 +130,13 @@ export class Stabilizer {
     this.state.exchange.sendCopies(from, keys);
   }
 
-  /** A copy from another replica is stored here. */
+  /** Acknowledges a stored copy to its sender. */
   onCopyStored(key: string, from: Address): void {
     const { replica, exchange } = this.state;
     exchange.onCopy(key);
     const stored = replica.get(key);
     if (stored !== undefined) exchange.sendHeld(from, [{ key, version: stored.version }]);
-    // A copy that came to the wrong place must go on to the right one.
+    // Forward a copy that arrived at a node that does not own the key.
     if (!this.isOwnedHere(key)) this.onWritten(key, []);
   }
 
@@ -140,7 +147,7 @@ export class Stabilizer {
       const stored = replica.get(key);
       if (stored === undefined) continue;
       const order = compareVersions(version, stored.version);
-      // Merging goes both ways: what is newer there is news here, and not settled until it came.
+      // The peer has a newer version, so fetch it. The offer stays open until the copy arrives.
       if (order > 0 && this.isOwnedHere(key)) wanted.push(key);
       else if (order >= 0) this.onAcknowledged(key, from);
     }
@@ -149,13 +156,13 @@ export class Stabilizer {
     offers.onAnswered(entries.length);
   }
 
-  /** Nothing more is to be done for a key, or it is here no more. */
+  /** Stops tracking a key that is fully replicated or no longer stored here. */
   forget(key: string): void {
     this.state.offers.forget(key);
     this.acknowledged.delete(key);
   }
 
-  /** Returns false for a timer that is not the stabilizer's. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== REVIEW) return false;
     this.next = undefined;
@@ -164,11 +171,12 @@ export class Stabilizer {
   }
 
   /**
-   * What is here of what a movement that begins is to bring was left behind when this node had it last. It may have
-   * been down since: nothing of it may be taken for what is brought. Returns false where there is nothing.
+   * Drops local keys in the ranges that this node gains in a new movement. They are left over from
+   * earlier ownership and may have been deleted since, so they must not be mistaken for streamed
+   * data. Returns whether there were any.
    */
   dropLeftovers({ current, next = current, isForcedMovement }: RingVersion): boolean {
-    // What an interrupted movement streamed here may be the last copy.
+    // Data streamed here by an interrupted movement may be the last copy.
     if (isForcedMovement) return false;
     const { self } = this.host;
     const { replicas } = this.options;
@@ -180,7 +188,7 @@ export class Stabilizer {
     return keys.length > 0;
   }
 
-  /** Looks at the keys that have other owners than by a ring before, and offers all that is under way. */
+  /** Queues the keys whose owners differ from `before`, then resends outstanding offers. */
   private review(before: RingVersion): void {
     const points = this.changedArcs(before).map((arc) => this.state.index.pointsOf(arc));
     this.before = this.changed.length === 0 ? [before] : [...this.before, before];
@@ -188,18 +196,18 @@ export class Stabilizer {
     this.reviewOn();
   }
 
-  /** The positions whose keys may have to be offered, for all that is known. */
+  /** The ranges of ring positions whose keys may need to be offered. */
   private changedArcs(before: RingVersion): readonly Arc[] {
     const { ring, options } = this;
-    // Where the same nodes own the same, one of them has restarted.
+    // Ownership is unchanged, so an owner has only restarted, and anti-entropy will repair it.
     if (this.rules.comparesReturned && ring.checksum === before.checksum) return [];
     const arcs = ring.changedArcs(before, options.replicas);
     if (!this.rules.comparesReturned) return arcs;
-    // After a restart digests tell what is news of the keys that are owned here.
+    // After this node restarts, anti-entropy covers the ranges that it owns.
     return before === NO_RING ? this.ownedArcs().reduce(arcsWithout, arcs) : arcs;
   }
 
-  /** The positions of which this node is a replica, or is to be when a movement has ended. */
+  /** The ranges of ring positions for which this node is a current or pending replica. */
   private ownedArcs(): Arc[] {
     const { current, next = current } = this.ring;
     const { self } = this.host;
@@ -216,7 +224,7 @@ export class Stabilizer {
     else this.next ??= this.host.setTimer(0, REVIEW);
   }
 
-  /** Who was an owner of a key by each of the rings before. */
+  /** The nodes that owned the key in every ring version in `before`. */
   private ownersBefore(key: string): readonly Owner[] {
     const lists = this.before.map((ring) => ring.preferenceList(key, this.options.replicas));
     return lists.reduce((owners, list) => {
@@ -224,14 +232,14 @@ export class Stabilizer {
     });
   }
 
-  /** Lists the owners of a key that may lack it: new ones, and those never heard from. */
+  /** Records which owners may lack the key: new ones, and those that have not acknowledged it. */
   private reviewKey(key: string, before: readonly Asked[]): void {
     const { offers } = this.state;
     const owners = this.owners(key);
     const owned = this.isOwnedHere(key, owners);
     const waiting = offers.to(key);
     const lacking = owners.filter((owner) => {
-      // Those who were to have what this node has left have had it streamed.
+      // If this node no longer owns the key, the new owners have already streamed it.
       if (owner.address === this.host.self || (this.rules.isStreamed && !owned)) return false;
       const known = owned && before.some((old) => this.isKnown(old, owner));
       return !known || waiting?.includes(owner.address) === true;
@@ -257,7 +265,7 @@ export class Stabilizer {
     if (others.length === 0) this.acknowledged.add(key);
   }
 
-  /** Forgets keys that all owners have acknowledged, and gives up those not owned here. */
+  /** Stops tracking keys that all owners have acknowledged, and drops those not owned here. */
   private dropAcknowledged(): void {
     if (this.acknowledged.size === 0) return;
     if (this.ring.mayHoldLastCopies(this.host.self)) return;
@@ -266,14 +274,14 @@ export class Stabilizer {
     }
   }
 
-  /** Whether an owner is one that was there before, and still has what it had. */
+  /** Whether `owner` is the same node as `before` and can be assumed to have kept its data. */
   private isKnown(before: Asked, owner: Owner): boolean {
     return this.rules.comparesReturned
       ? before.address === owner.address
       : sameOwner(before, owner);
   }
 
-  /** Whether this node is a replica of the key, or is to be when a movement has ended. */
+  /** Whether this node is a current or pending replica of the key. */
   private isOwnedHere(key: string, owners = this.owners(key)): boolean {
     const isSelf = ({ address }: Owner) => address === this.host.self;
     const { replicas } = this.options;

@@ -1,4 +1,4 @@
-/** What the store records for the history of a run. */
+/** Events that the store records in a run's history. */
 
 import { address, counter, listOf, optional, unsigned } from '../fields';
 import { Catalogue } from '../message';
@@ -30,50 +30,50 @@ export interface AskedEvent extends OfOperation {
   readonly options?: OperationOptions | undefined;
 }
 
-/** It ended for the client; `value` is what was written or read. */
+/** An operation ended at the client. `value` is the value written or read. */
 export interface AnsweredEvent extends OfOperation {
   readonly kind: 'answered';
   readonly options?: OperationOptions | undefined;
   readonly outcome: Outcome;
-  /** Why it was not carried out, as far as an answer told. */
+  /** Why the operation did not succeed, if a response said so. */
   readonly reason: Reason;
 }
 
-/** A coordinator took an operation on. */
+/** A coordinator accepted an operation. */
 export interface InvokedEvent extends OfOperation {
   readonly kind: 'invoked';
   readonly options?: OperationOptions | undefined;
 }
 
-/** A replica carried out its part of an operation, or refused; once per request. */
+/** A replica executed or rejected a request. Not recorded for replies from the reply cache. */
 export interface ServedEvent extends OfOperation {
   readonly kind: 'served';
   readonly outcome: Outcome;
   readonly reason: Reason;
-  /** What the replica has for the key now: a write may have found a newer one, which stays. */
+  /** The replica's version of the key afterward, which may be newer than the write's. */
   readonly version: Version;
 }
 
-/** A coordinator came to the end of an operation; `value` is what was written or read. */
+/** A coordinator completed an operation. `value` is the value written or read. */
 export interface CompletedEvent extends OfOperation {
   readonly kind: 'completed';
   readonly outcome: Outcome;
   readonly reason: Reason;
   /**
-   * The version read, or written: whoever acknowledged has it or a newer one. Of one that replicas
-   * carried out for an earlier attempt it is that attempt's.
+   * The version read or written. Every replica that acknowledged has this version or a newer one.
+   * If replicas had already applied an earlier attempt, it is that attempt's version.
    */
   readonly version: Version;
   /**
-   * Of a put that is ok: the value that was there before. Empty where there was none; not given where an
-   * attempt before was carried out, and too few remember what was there before that.
+   * For a successful put, the previous value, or an empty list if there was none. Undefined if an
+   * earlier attempt was applied and too few replicas still know what it replaced.
    */
   readonly replaced?: readonly string[] | undefined;
 }
 
 interface OfHint {
   readonly key: string;
-  /** The replica that it is for. */
+  /** The replica that the hint is for. */
   readonly home: number;
 }
 
@@ -83,37 +83,39 @@ export type StoreEvent =
   | InvokedEvent
   | ServedEvent
   | CompletedEvent
-  /** A copy made by stabilization is stored here. */
+  /** The replica stored a copy of a record from another node. */
   | {
       readonly kind: 'copied';
       readonly key: string;
       readonly from: number;
       readonly version: Version;
     }
-  /** A key that is no longer owned here is gone from storage, its owners having acknowledged it. */
+  /** The node removed a key that it no longer owns from its storage. */
   | { readonly kind: 'handedOff'; readonly key: string }
-  /** A remembered reply had to make room; a duplicate of its request would now be carried out. */
+  /** A reply was evicted from the reply cache, so a duplicate request would be executed again. */
   | ({ readonly kind: 'replyForgotten' } & RequestId)
-  /** A record is kept here for a replica that did not take it: a hint is stored. */
+  /** The node stored a hint for a replica that missed a write. */
   | (OfHint & { readonly kind: 'hinted'; readonly version: Version })
-  /** That replica has it now, or something newer. */
+  /** The replica acknowledged the hinted version or a newer one. */
   | (OfHint & { readonly kind: 'hintDelivered' })
-  /** It is given up: as old as tombstones get, or for a replica that left the ring. */
+  /**
+   * A hint was dropped because it outlived the tombstone grace period or its replica left the ring.
+   */
   | (OfHint & { readonly kind: 'hintExpired' })
-  /** A coordinator found that a replica's copy was older than what it read, and sends it the newest. */
+  /** Read repair: a coordinator sent the newest record to a stale replica. */
   | {
       readonly kind: 'repairing';
       readonly key: string;
       readonly to: number;
       readonly version: Version;
     }
-  /** A replica that had lost what it stored has from others what it may have acknowledged, and its votes. */
+  /** A replica that lost its storage has restored its data and its ring votes from other nodes. */
   | { readonly kind: 'rebuilt' }
   /** The replica has started to reject writes or copies at its memory limit. */
   | { readonly kind: 'memoryFull' }
-  /** A tombstone whose grace is over is gone from storage. */
+  /** A tombstone was removed from storage after its grace period. */
   | { readonly kind: 'purged'; readonly key: string; readonly version: Version }
-  /** A list of another replica's keys was compared with what is here: so many were not the same. */
+  /** Anti-entropy compared key lists with another replica and found `differing` mismatched keys. */
   | { readonly kind: 'synced'; readonly with: number; readonly differing: number };
 
 const ofOperation = {

@@ -1,4 +1,4 @@
-/** What clients ask of a store and what its nodes say to each other. */
+/** The store's client and peer messages, and their wire formats. */
 
 import type { Address } from '../address';
 import { address, counter, listOf, oneOf, optional, struct, unsigned } from '../fields';
@@ -18,85 +18,96 @@ import {
 
 export const OPERATIONS = ['create', 'read', 'update', 'delete', 'put'] as const;
 /**
- * What a client may ask of a store; `put` writes whether there is a value or not. `create` is refused by each
- * replica that has a value, but is no lock: one that has not heard of it yet takes the second of two, which is
- * the newer and so wins everywhere, though its client was told that its end is unknown.
+ * An operation type. `put` writes whether or not the key exists. `create` is rejected by each
+ * replica that has a value, but is not a lock: a replica that missed the first of two creates
+ * accepts the second. The second is newer and eventually wins on all replicas, although its client
+ * received the outcome `unknown`.
  */
 export type OperationName = (typeof OPERATIONS)[number];
 
-/** Names one operation of one client; unchanged when the client tries again. */
+/** Identifies a client operation. Retries use the same id. */
 export interface RequestId {
   readonly client: number;
   readonly request: number;
 }
 
-/** A client's operation, as it reaches the node that will coordinate it. */
+/** A client's request to a coordinator. */
 export interface Operation extends RequestId {
   readonly kind: 'operation';
   readonly operation: OperationName;
   readonly key: string;
-  /** The value to store; for read and delete the one the client expects, if any: not acted on. */
+  /**
+   * The value to write. For a read or delete, the value that the client expects, if any; the store
+   * ignores it.
+   */
   readonly value: string;
   readonly options?: OperationOptions | undefined;
 }
 
-/** What a client may say beside what it wants done. */
+/** Per-operation options that a client sends to the coordinator. */
 export interface OperationOptions {
-  /** Replicas that answer it before it ends, in the place of the store's R or W; 0: the store's. */
+  /** Overrides R or W for this operation; 0 uses the store's setting. */
   readonly quorum: number;
-  /** Ticks for which the value is to stay; 0: for good. */
+  /** The value's time to live in ticks; 0 means that it never expires. */
   readonly ttlTicks: number;
-  /** The newest timestamp that the client has seen; 0: none. A hybrid clock stamps above it. */
+  /** The newest timestamp that the client has seen, or 0. A hybrid clock assigns a later one. */
   readonly seen: number;
-  /** The logical part of that, where it has one. */
+  /** The logical counter of `seen`, if it has one. */
   readonly seenLogical?: number | undefined;
-  /** The version of a write that the client stamps itself; NO_VERSION: its coordinator does. */
+  /**
+   * The write's version, if the client assigns it. If all its fields are 0, the coordinator does.
+   */
   readonly version: Version;
   /** Absolute expiry, if the version is too far ahead for `ttlTicks`. Requires `seenLogical`. */
   readonly expiresAt?: number | undefined;
 }
 
-/** When the newest was stamped that a client has seen. */
+/** The newest timestamp that the client has seen. */
 export function seenTime({ seen, seenLogical }: OperationOptions): StampTime {
   return { timestamp: seen, logical: seenLogical };
 }
 
-/** A replica as the coordinator saw it. */
+/** A replica's address and incarnation, as known to the coordinator. */
 export interface Asked {
   readonly address: Address;
   readonly incarnation: number;
 }
 
-/** A coordinator asks a replica to carry out an operation. */
+/** A coordinator's request to a replica to execute an operation. */
 export interface ReplicaRequest extends RequestId {
   readonly kind: 'replicaRequest';
   readonly operation: OperationName;
   readonly key: string;
   /** Empty for read and delete. */
   readonly value: string;
-  /** The version a write gets. */
+  /** The version assigned to a write. */
   readonly version: Version;
-  /** All replicas that were asked. */
+  /** All replicas that the coordinator selected for this operation. */
   readonly replicas: readonly Asked[];
   readonly options?: RequestOptions | undefined;
 }
 
-/** What a coordinator says to a replica where the store's settings need it. */
+/** Request fields that are sent only with a TTL, a sloppy quorum or epoch checks. */
 export interface RequestOptions {
-  /** When the value expires, on the wall clock; 0: never. */
+  /** The expiry time on the wall clock; 0 means that the value never expires. */
   readonly expiresAt: number;
-  /** The replica in whose place this one is asked; 0 where it is its own. */
+  /** The replica for which the recipient is the fallback node; 0 if the recipient is a replica. */
   readonly home: Address;
-  /** The ring that the coordinator goes by (`RingVersion.agreed`); 0: not to be compared. */
+  /** The coordinator's ring version (`RingVersion.agreed`); 0 disables the epoch check. */
   readonly ring: number;
 }
 
 /**
- * Why an operation was not carried out: the state of its key forbids it (`no such key`, `exists`), a
- * disk has no room, too few replicas did it in time, the replica goes by another ring (`wrong
- * epoch`), has a newer version than the one the write was given (`stale`), or a clock that is further behind that
- * version than clocks may be apart (`clock ahead`); the node that would stamp it distrusts its clock
- * (`clock skew`); or replicas are at their memory limit (`out of memory`). Empty where it was.
+ * Why an operation did not succeed; empty if it did.
+ *
+ * - `no such key`, `exists`: the operation requires the key to exist, or not to exist.
+ * - `full`: a replica's disk is full.
+ * - `no quorum`: too few replicas responded successfully in time.
+ * - `wrong epoch`: a replica uses a different ring version than the coordinator.
+ * - `stale`: a replica has a newer version than the write's.
+ * - `clock ahead`: the write's timestamp is too far ahead of a replica's clock.
+ * - `clock skew`: the node that handles the request does not trust its own clock.
+ * - `out of memory`: replicas are at their memory limit.
  */
 export type Reason =
   | ''
@@ -110,47 +121,50 @@ export type Reason =
   | 'clock skew'
   | 'out of memory';
 
-/** Whether another attempt may be carried out that is the same. */
+/** Whether a retry of the same request may succeed. */
 export function isPassing(reason: Reason): boolean {
   return reason === 'wrong epoch' || reason === 'stale' || reason === 'clock ahead';
 }
 
-/** `unknown`: it may or may not have happened, or may still; every other outcome is certain. */
+/**
+ * The result of an operation. `ok` and `fail` are definite; `unknown` means that the operation may
+ * have taken effect, or may still.
+ */
 export type Outcome = 'ok' | 'fail' | 'unknown';
 
-/** A coordinator tells a client what became of its operation. */
+/** A coordinator's response to a client. */
 export interface Answer extends RequestId {
   readonly kind: 'answer';
   readonly outcome: Outcome;
   readonly reason: Reason;
-  /** What was written or read. */
+  /** The value written or read. */
   readonly value: string;
-  /** The version of that. For a `stale` write under the clock guard: the version to supersede. */
+  /** The value's version. For a `stale` write under the clock guard, the version to supersede. */
   readonly version: Version;
-  /** Of a read: when the value expires, on the wall clock; undefined where it stays. */
+  /** For a read, the value's expiry time on the wall clock; undefined if it has no TTL. */
   readonly expiresAt?: number | undefined;
 }
 
-/** Whether an answer is the last word: a client asks again where it is not. */
+/** Whether a response is final. Clients retry otherwise. */
 export function isFinal({ outcome, reason }: Pick<Answer, 'outcome' | 'reason'>): boolean {
   return outcome !== 'unknown' && reason !== 'wrong epoch';
 }
 
-/** A replica has done so (its storage has acknowledged), or refuses. */
+/** A replica's response to a coordinator. A write succeeds only after storage acknowledges it. */
 export interface ReplicaReply extends RequestId {
   readonly kind: 'replicaReply';
-  /** For a read: a value was found here. */
+  /** Whether the write was stored, or the read found a value. */
   readonly ok: boolean;
-  /** Why it refuses. */
+  /** Empty if `ok` is true. */
   readonly reason: Reason;
   /**
-   * For a read: what is stored here, a tombstone included. For a write that was carried out: the
-   * record that it made, without its value; what is stored is that or newer. Empty or one record.
+   * At most one record. For a read, the stored record, which may be a tombstone. For a successful
+   * write, the written record without its value; the replica has that version or a newer one.
    */
   readonly found: readonly StoredRecord[];
   /**
-   * Of a put that was carried out: what was there before, a tombstone included. Of a read that found nothing: the
-   * tombstone that was forgotten there, if that is known. Empty or one record.
+   * At most one record. For a successful put, the previous record, which may be a tombstone. For a
+   * read that found nothing, the key's purged tombstone, if its version is still known.
    */
   readonly replaced?: readonly StoredRecord[] | undefined;
 }
@@ -161,65 +175,65 @@ export interface KeyVersion {
 }
 
 export type StabilizationMessage =
-  /** I have these: which do you lack? */
+  /** Advertises versions that the sender has. The recipient responds with `want` or `held`. */
   | { readonly kind: 'offer'; readonly entries: readonly KeyVersion[] }
-  /** I lack these, or have them older. */
+  /** Requests copies of keys that are missing or stale on the sender. */
   | { readonly kind: 'want'; readonly keys: readonly string[] }
   | { readonly kind: 'copy'; readonly key: string; readonly record: StoredRecord }
-  /** My storage has these, or newer. */
+  /** Acknowledges that the sender has stored these versions, or newer ones. */
   | { readonly kind: 'held'; readonly entries: readonly KeyVersion[] };
 
 export type TombstoneMessage =
-  /** These are deleted: everybody is to have the tombstones. */
+  /** Phase 1 of tombstone GC: the recipient must store these tombstones and respond with `held`. */
   | { readonly kind: 'tombstones'; readonly entries: readonly KeyVersion[] }
-  /** Everybody has had these tombstones: they are to be forgotten. */
+  /** Phase 2: all replicas have stored these tombstones, so the recipient must purge them. */
   | { readonly kind: 'forget'; readonly entries: readonly KeyVersion[] }
-  /** They are. */
+  /** Acknowledges `forget`. */
   | { readonly kind: 'forgotten'; readonly entries: readonly KeyVersion[] };
 
-/** Two replicas compare an arc of points (`KeyIndex`) that both own. */
+/** Messages with which two replicas compare the token ranges that they share. */
 export type AntiEntropyMessage =
-  /** These arcs, each in equal parts: which are different there? */
+  /** The sender's digests of subranges. The recipient descends into those that differ. */
   | { readonly kind: 'syncDigests'; readonly ranges: readonly RangeParts[] }
-  /** All that I have in these arcs: what is newer here, or there? */
+  /** All of the sender's keys and versions in some ranges, for a key-by-key comparison. */
   | { readonly kind: 'syncKeys'; readonly lists: readonly KeyList[] };
 
-/** What is in the parts of an arc, in their order; each has as many points, save the last. */
+/** The digests of a token range's subranges, in order. All but the last have the same width. */
 export interface RangeParts extends Arc {
   readonly parts: readonly RangeDigest[];
 }
 
-/** All keys in an arc. */
+/** The keys and versions in a token range. */
 export interface KeyList extends Arc {
   readonly entries: readonly KeyVersion[];
 }
 
-/** A node that is to be a replica asks a present one what it has in these arcs of points. */
+/** A pending or rebuilding replica's request for the key lists of token ranges. */
 export interface StreamRequest {
   readonly kind: 'streamRequest';
-  /** The movement's version of the ring. */
+  /** The ring epoch that the source must have reached before it responds. */
   readonly epoch: number;
-  /** Names it among those of the epoch. */
+  /** The requester's session number. */
   readonly stream: number;
-  /** Whether it is worth something to it what one tells that has lost what it had. */
+  /** Whether the requester accepts data from a source that is itself rebuilding. */
   readonly partial: boolean;
   readonly arcs: readonly Arc[];
 }
 
-/** All that the asked one has in some of them. */
+/** A source's key lists for some of the requested ranges. */
 export interface StreamKeys {
   readonly kind: 'streamKeys';
-  /** Of the ring that the sender goes by. */
+  /** The sender's ring epoch. */
   readonly epoch: number;
   readonly stream: number;
-  /** Whether the sender has all that it ever acknowledged. */
+  /** False if the sender is rebuilding any of the requested ranges, and so may lack writes. */
   readonly whole: boolean;
   readonly lists: readonly StreamList[];
 }
 
-/** Keys in an arc: all of them, or some where they are too many for one message. */
+/** The keys in a token range. If they do not fit in one message, several lists share the range. */
 export interface StreamList extends KeyList {
-  /** Of all keys in the arc (`sumOfKeys`): it tells when one has heard of them all. */
+  /** The checksum of all keys in the range, by which the recipient knows that it has every list. */
   readonly sum: number;
 }
 
@@ -234,9 +248,9 @@ export type StoreMessage =
   | StreamRequest
   | StreamKeys;
 
-/** Parts into which an arc is cut at most. */
+/** The maximum number of subranges per range in `syncDigests`. */
 export const PARTS_MAX = 16;
-/** Entries a message can list; how many fit is `maxMessageBytes`' to say. */
+/** The maximum number of entries in a list. `maxMessageBytes` may allow fewer. */
 export const LIST_MAX = 4096;
 
 const boolean: Field<boolean> = {
@@ -289,11 +303,11 @@ const keyVersions = listOf(struct<KeyVersion>({ key: keyField, version: versionF
 
 /** Bytes of a list message before its first entry. */
 export const LIST_HEADER_BYTES = 3;
-/** Bytes of a stream's message before its first arc or list, of an arc, and of a list before its entries. */
+/** Encoded sizes of a stream message's header, of one range, and of a key list's header. */
 export const STREAM_HEADER_BYTES = 16;
 export const STREAM_ARC_BYTES = 8;
 export const STREAM_LIST_BYTES = 14;
-/** Bytes of an arc before its parts or its keys, and of the digest of a part. */
+/** Encoded sizes of a range's header in anti-entropy messages, and of one digest. */
 export const ARC_HEADER_BYTES = 10;
 export const DIGEST_BYTES = 12;
 

@@ -1,6 +1,7 @@
 /**
- * The replicated hash table of one node, on one storage: its replica, its coordinator, the hints that it keeps
- * for others, and what brings replicas what they lack: the stabilizer, anti-entropy, streams, rebuilding.
+ * One node's part of the replicated key-value store. Connects the replica, coordinator and storage
+ * to the repair mechanisms (hinted handoff, stabilization, anti-entropy, streaming and rebuild),
+ * and dispatches messages and timers to them.
  */
 
 import type { Address } from '../address';
@@ -46,74 +47,85 @@ import { Streams } from './streams';
 import { Tombstones } from './tombstones';
 import { isTooFarAhead, VersionClock } from './version-clock';
 
-/** The parameters of the store. */
+/** Settings of the replicated key-value store. */
 export interface StoreOptions extends CoordinatorOptions, ReplicaOptions, StabilizerOptions {
-  /** How writes are kept for replicas that did not take them; they are not, unless given. */
+  /** Hinted handoff settings; disabled by default. */
   readonly hints?: HintOptions;
-  /** How replicas are compared; they are not, unless given. */
+  /** Anti-entropy settings; disabled by default. */
   readonly antiEntropy?: AntiEntropyOptions;
 }
 
-/** What was lost can be asked for. */
+/** Starts the rebuild after a loss of storage. */
 const REBUILD: TimerKind = { name: 'rebuild', layer: 'store' };
 
-/** What an operator wants to know of a node's store. */
+/** The state of a node's store, for monitoring. */
 export interface StoreStatus {
-  /** Whether all that was stored before this boot is here: until then nobody is answered. */
+  /** Whether recovery from disk has finished. The replica ignores requests until then. */
   readonly isRecovered: boolean;
-  /** Those that have a value. */
+  /** The number of keys on this node, excluding tombstones. */
   readonly keys: number;
   /** Keys that have a TTL. */
   readonly expiring: number;
   readonly memory: MemoryStatus;
   /** Hints that were not stored for lack of memory, since boot. */
   readonly droppedHints: number;
-  /** Clients' operations that this node coordinates now. */
+  /** The number of client operations that this node is currently coordinating. */
   readonly operations: number;
-  /** Whether it lacks what it has lost, and is silent about it until others have brought it. */
+  /**
+   * Whether the node is streaming lost data from other replicas. It ignores requests for the
+   * affected token ranges until it has finished.
+   */
   readonly isRebuilding: boolean;
 }
 
-/** A key that a node stores something under. */
+/** A locally stored key, as listed by a scan. */
 export interface KeyHere {
   readonly key: string;
-  /** Where it is on the ring, cut into 2^32 points. */
+  /** The key's token, from 0 to 2^32 - 1. */
   readonly point: number;
   readonly version: Version;
-  /** Nothing where that is a tombstone, or has expired. */
+  /** `nothing` for a tombstone or an expired value. */
   readonly holds: 'value' | 'nothing';
 }
 
 export interface KeysFrom {
   readonly keys: readonly KeyHere[];
-  /** The point from which on others follow; 0 where there are none. */
+  /** The token at which the next page starts; 0 after the last page. */
   readonly next: number;
 }
 
-/** What a store stands on. What is not given is as in the course: memory, everyone there, one ring. */
+/**
+ * The store's dependencies. The defaults match the course: in-memory storage, all nodes up, and no
+ * epoch checks.
+ */
 export interface StoreGround {
-  /** The version of the ring that this node goes by now. */
+  /** The ring version that this node currently uses. */
   ring(): RingVersion;
-  /** The version of that name, which this node went by or is about to, as far as that can be told. */
+  /** Reconstructs a past or upcoming ring version from its name, if possible. */
   ringNamed?(name: string): RingVersion | undefined;
-  /** Whether this node believes that another is there. */
+  /** Whether the failure detector considers the node up. */
   isUp?(node: Address): boolean;
   /** The host's wall clock by default. */
   readonly clock?: StoreClock | undefined;
   readonly storage?: StorageOptions | undefined;
   readonly rules?: Pick<RingSettings, 'policy' | 'pending' | 'epochCheck' | 'streamFrom'>;
-  /** Is told of a replica that goes by another ring than this node did when it asked. */
+  /**
+   * Called when a peer may use a different ring version, so that the two nodes compare versions.
+   */
   refusedBy?(node: Address): void;
   /**
-   * Is told, before anything is served, what was stored of the ring before this boot, if anything was.
-   * @param hasForgotten whether there may have been more, which is lost
+   * Called with the persisted ring state, if any, before the store serves requests.
+   * @param hasForgotten whether some ring state may have been lost with the node's storage
    */
   recovered?(ring: KeptRing | undefined, hasForgotten: boolean): void;
   /** Called once recovery has finished. */
   serving?(): void;
-  /** False while an owner that has lost its storage may not vote on the ring; looked at with each version. */
+  /**
+   * False while an owner that has lost its storage may not vote on the ring. Checked at each ring
+   * change.
+   */
   hasVotes?(): boolean;
-  /** Is told the name of the version whose movement has brought this node all that it brings. */
+  /** Called with the ring version's name once this node has streamed all ranges it gains in it. */
   streamed?(version: string): void;
 }
 
@@ -125,7 +137,7 @@ export class Store {
   private readonly clock: VersionClock;
   private readonly replica: Replica;
   private readonly coordinator: Coordinator;
-  /** The keys that the replica has and did not give up. */
+  /** Contains exactly the replica's keys, except those being removed. */
   private readonly index: KeyIndex;
   private readonly digests: RangeDigests | undefined;
   private readonly offers: Offers;
@@ -133,21 +145,25 @@ export class Store {
   private readonly tombstones: Tombstones;
   private readonly antiEntropy: AntiEntropy | undefined;
   /**
-   * Whether nodes that return are compared with, and not offered all that they are to have. On the operator's ring
-   * whoever restarts lacks no more than it missed: what it lost it rebuilds by itself.
+   * Whether a returning node catches up through anti-entropy instead of being offered all its keys.
+   * On an operator-managed ring it lacks only the writes it missed, because it rebuilds lost data
+   * itself.
    */
   private readonly comparesReturned: boolean;
   private readonly streams: Streams;
   private readonly streaming: Streaming;
   private readonly rebuild: Rebuild;
   private readonly hints: Hints | undefined;
-  /** The points of which something may be missing, since it was lost: who asks for them has no answer. */
+  /** Token ranges that are being rebuilt, sorted and disjoint. Requests for them are ignored. */
   private lacking: readonly Arc[] = [];
-  /** True from the start of a boot without what was stored until that is there again. */
+  /** True from a boot with lost storage until the `rebuilt` event is recorded. */
   private isLost = false;
-  /** Whether the other replicas have brought all of it. */
+  /** Whether the rebuild has finished streaming data. */
   private isWhole = false;
-  /** Nothing is answered by a ring of an earlier epoch: keys of that are given up. */
+  /**
+   * Requests are rejected while the ring's epoch is below this, because data that older epochs
+   * assign to this node has been dropped.
+   */
   private oldestEpoch = 0;
 
   constructor(
@@ -228,20 +244,20 @@ export class Store {
     this.endLoss();
   }
 
-  /** Stores what must outlive a restart of the ring; `then` is told whether it is there. */
+  /** Persists the ring state, and passes whether that succeeded to `then`. */
   keepRing(ring: KeptRing, then: (isKept: boolean) => void): void {
     this.dropLeftoversFor(ring.state);
     this.ringRecord.keep(ring, then);
   }
 
-  /** A node is there, that was not, or was not believed to be. */
+  /** Called when the failure detector marks a node up. */
   onUp(node: Address): void {
     this.offers.onUp();
     if (this.comparesReturned) this.antiEntropy?.onUp(node);
     this.hints?.onUp(node);
   }
 
-  /** A node that was there is believed to be so no more. */
+  /** Called when the failure detector marks a node down. */
   onDown(node: Address): void {
     this.streaming.onDown(node);
     this.hints?.onDown(node);
@@ -255,7 +271,7 @@ export class Store {
     this.coordinator.onOperation(operation);
   }
 
-  /** Returns false for a message of a kind that is not the store's. */
+  /** Returns false for another component's message. */
   onMessage(from: Address, received: Message): boolean {
     const message = received as StoreMessage;
     switch (message.kind) {
@@ -344,7 +360,7 @@ export class Store {
     };
   }
 
-  /** So many of the keys that are here, or some more, from a point of the ring on. */
+  /** Lists local keys from a token onward. A page may contain somewhat more than `count` keys. */
   keysFrom(point: number, count: number): KeysFrom {
     const { first, rest } = this.index.cut([{ first: point, last: POINTS - 1 }], count);
     const now = this.clock.wall.now();
@@ -358,8 +374,9 @@ export class Store {
   }
 
   /**
-   * Who is to coordinate the writes of a key: the first of its replicas that is there. All of them then come to each
-   * replica in one order, and none of several at the same time finds a newer one here and none there.
+   * The preferred coordinator for writes to a key: its first replica that is up. With a single
+   * coordinator, all replicas receive concurrent writes in the same order, so a write is not
+   * accepted by some and rejected as stale by others.
    */
   writerOf(key: string): Address {
     const { self } = this.host;
@@ -405,7 +422,10 @@ export class Store {
     } else if (!this.replica.recovering) this.hints?.onRequest(from, request);
   }
 
-  /** Leftovers go before a movement is stored: a boot that finds both cannot tell them from what that has brought. */
+  /**
+   * Drops leftover keys before a range movement is persisted, because recovery could not
+   * distinguish them from keys streamed for that movement.
+   */
   private dropLeftoversFor(state: RingState): void {
     const isNewMovement = state.moving.length > 0 && state.since > this.ground.ring().epoch;
     if (!isNewMovement || !this.isStreamed || this.options.rebalance === false) return;
@@ -414,13 +434,18 @@ export class Store {
       this.oldestEpoch = state.since;
   }
 
-  /** Whether a replica leaves a key only when those that come have all that it had. */
+  /**
+   * Whether a replica gives up a range only after the new replicas have streamed all of its data.
+   */
   private get isStreamed(): boolean {
     const { policy, pending = 'none', epochCheck = false } = this.ground.rules ?? {};
     return policy === 'operator' && pending !== 'none' && epochCheck;
   }
 
-  /** Whether what another node has is news: that of one that left the ring, and does not know it yet, is old. */
+  /**
+   * Whether to accept anti-entropy messages from a node. A node that has been removed from the
+   * ring, but does not know it yet, has stale data.
+   */
   private hears(from: Address): boolean {
     if (!this.isStreamed || this.ground.ring().current.ownerOf(from) !== undefined) return true;
     this.ground.refusedBy?.(from);
@@ -428,8 +453,8 @@ export class Store {
   }
 
   /**
-   * Without the keys that another node is no replica of. What it still has of those may have been deleted, and that
-   * forgotten: it has not heard of the present ring, or cannot store it.
+   * Filters out keys of which the sender is not a replica. Such a sender has not received or cannot
+   * persist the current ring, and its copies could resurrect keys whose tombstones were purged.
    */
   private newsIn(entries: readonly KeyVersion[], from: Address): readonly KeyVersion[] {
     if (!this.isStreamed) return entries;
@@ -451,19 +476,24 @@ export class Store {
     if (this.takesCopies) this.replica.onCopy(from, key, record);
   }
 
-  /** Whether copies are stored; what is not taken will come again. */
+  /**
+   * False during recovery, and during a rebuild until the data loss marker is persisted. Dropped
+   * copies are sent again later.
+   */
   private get takesCopies(): boolean {
     return !this.replica.recovering && (this.lacking.length === 0 || this.identity.isLacking);
   }
 
-  /** The replicas of a key, and those that are to be. */
+  /** The current and pending replicas of a key. */
   private replicasOf(key: string, count: number): Address[] {
     const ring = this.ground.ring();
     const owners = [...ring.preferenceList(key, count), ...ring.pendingList(key, count)];
     return owners.map(({ address }) => address);
   }
 
-  /** The coordinator's ring is not this node's: whose keys these are is not agreed. */
+  /**
+   * Rejects a request whose ring version differs from this node's, since ownership may differ too.
+   */
   private refuseEpoch(to: Address, { client, request }: ReplicaRequest): void {
     const reply: ReplicaReply = {
       kind: 'replicaReply',
@@ -506,7 +536,7 @@ export class Store {
       this.replica.onRecovered();
       this.ground.serving?.();
     };
-    // On a ring that follows views whoever comes back is offered what it is to have.
+    // A ring that follows membership needs no rebuild: stabilization refills a returning node.
     if (this.ground.rules?.policy !== 'operator') serve();
     else if (isFirst) this.identity.begin(serve);
     else {
@@ -523,15 +553,16 @@ export class Store {
   }
 
   /**
-   * Of a write that is under way this node's word may still count, from before the loss, while others have yet to store
-   * it: what they have is asked for once each such write has ended. Clocks may run at different speeds.
+   * An acknowledgment that this node sent before the loss may still count toward a write that other
+   * replicas have yet to store. So streaming starts only after such writes have timed out. The
+   * delay is doubled to allow for clock drift.
    */
   private beginRebuild(): void {
     const version = this.ground.ring();
     this.isLost = true;
     this.onLacking([{ first: 0, last: version.current.space.size - 1 }]);
     this.host.setTimer(2 * this.options.operationTimeoutTicks, REBUILD);
-    // The ring may have moved since it was set up, which is all that this node may know.
+    // This node may know only the initial ring, so ask the other owners for a newer version.
     for (const { address } of version.owners) {
       if (address !== this.host.self) this.ground.refusedBy?.(address);
     }
@@ -549,15 +580,18 @@ export class Store {
     this.endLoss();
   }
 
-  /** Another replica may be lost once this one has all back, its votes on the ring included. */
+  /**
+   * Records `rebuilt` once both the data and the ring votes are restored. The cluster can then
+   * tolerate the loss of another replica.
+   */
   private endLoss(): void {
-    // What a movement brings later was never lost.
+    // Ranges gained in later movements were never lost, so the event is recorded only once.
     if (!this.isLost || !this.isWhole || this.ground.hasVotes?.() === false) return;
     this.host.record({ kind: 'rebuilt' });
     this.isLost = false;
   }
 
-  /** Whether something of a key may be missing here that this node has acknowledged. */
+  /** Whether acknowledged writes to the key may be missing because its range is being rebuilt. */
   private lacks(key: string): boolean {
     return this.lacking.length > 0 && arcsHold(this.lacking, this.index.pointOf(key));
   }
@@ -605,7 +639,7 @@ export class Store {
     isUp: (node: Address) => boolean,
   ): Hints {
     const { host, ground, side } = this;
-    // Where the ring follows views, whoever is off it may be back at any time.
+    // If the ring follows membership, a removed node may return at any time, so its hints are kept.
     const isOperators = ground.rules?.policy === 'operator';
     const isOwner = (node: Address) => !isOperators || ground.ring().hasOwner(node);
     return new Hints(

@@ -1,6 +1,6 @@
 /**
- * Arcs that are streamed from several sources of which so many have to bring all: what each write of them was
- * acknowledged by is then among those that were heard.
+ * Streams token ranges from several sources, and completes when enough of them have finished that
+ * every acknowledged write has been received from at least one.
  */
 
 import type { Address } from '../address';
@@ -11,18 +11,20 @@ import type { Stream, Streams } from './streams';
 export interface StreamGroup {
   readonly arcs: readonly Arc[];
   readonly sources: readonly Address[];
-  /** So many sources that have lost nothing themselves have to bring all. */
+  /** The number of sources with intact data that must finish. */
   readonly needed: number;
-  /** Whether, where there are fewer, all that all sources have is enough. */
+  /**
+   * Whether to stream from rebuilding sources too. If too few are intact, all sources must finish.
+   */
   readonly partial: boolean;
 }
 
-/** Whom something is had from, and how many of them have to bring it. */
+/** The nodes to stream from, and how many of them must finish. */
 export type From = Pick<StreamGroup, 'sources' | 'needed'>;
 
 /**
- * Groups pieces of arcs by whom they are had from.
- * @param fromAt for a position; in the same piece it is the same
+ * Groups ranges that have the same sources.
+ * @param sourcesAt must return the same result for all positions within one piece
  */
 export function groupedBySource(
   pieces: readonly Arc[],
@@ -40,8 +42,8 @@ export function groupedBySource(
 }
 
 /**
- * Begins to stream a group.
- * @param onDone is called once, when enough of the sources have brought all
+ * Starts one session per source.
+ * @param onDone called once, when enough sources have finished
  */
 export function streamGroup(
   streams: Streams,

@@ -1,10 +1,14 @@
 /**
- * Streaming: while a range moves, whoever is to be a replica of it has what is there from a present one;
- * when it has all, the ring is told. From the replica whose place it takes a newcomer has whatever that
- * one acknowledged, so that it counts in every quorum as that one did ("consistent range movement",
- * Cassandra); from any other it may lack it (S13). Where that one is down, so many of the others are
- * heard that every write it acknowledged is among what they have. A source answers only once it goes by the same version
- * of the ring, and has stored what it took on by the one before: what it takes on after that comes to the newcomer, too.
+ * During a range movement, a pending replica streams the ranges it gains from current replicas,
+ * then reports completion to the ring.
+ *
+ * Streaming from the replica being replaced transfers every write that it acknowledged, so the new
+ * replica can take its place in any quorum (Cassandra's "consistent range movement"). Any other
+ * source may lack some of those writes (scenario S13). If the replaced replica is down, the node
+ * streams from enough others to cover them.
+ *
+ * A source responds only once it uses the movement's ring version and has stored all writes
+ * accepted under the previous one. Coordinators send later writes to the pending replica directly.
  */
 
 import type { Address } from '../address';
@@ -16,21 +20,20 @@ import { type From, groupedBySource, type StreamGroup, streamGroup } from './str
 import type { Stream, Streams } from './streams';
 
 export interface StreamingOptions {
-  /** Replicas of a key: N. */
+  /** The replication factor, N. */
   readonly replicas: number;
-  /** Replies that end a read: R. */
+  /** The number of replies that a read needs, R. */
   readonly readQuorum: number;
-  /** Acknowledgements that end a write: W. */
+  /** The number of acknowledgments that a write needs, W. */
   readonly writeQuorum: number;
   readonly streamFrom: StreamSource;
 }
 
-/** What streaming sees of its node. */
 export interface StreamingView {
   readonly self: Address;
-  /** Whether this node believes that another is there. */
+  /** Whether the failure detector considers the node up. */
   isUp(node: Address): boolean;
-  /** Is told the name of the version whose movement has brought this node all that it brings. */
+  /** Called with the ring version's name once this node has streamed all ranges it gains in it. */
   streamed(version: string): void;
 }
 
@@ -49,7 +52,7 @@ export class Streaming {
     this.version = version;
   }
 
-  /** A node is believed to be down: what it was to bring has to come from others. */
+  /** If the node is a source, restarts streaming with newly selected sources. */
   onDown(node: Address): void {
     const isSource = this.begun.some(({ source }) => source === node);
     if (isSource && this.version !== undefined) this.restart(this.version);
@@ -61,7 +64,7 @@ export class Streaming {
     if (version.next !== undefined) this.begin(version);
   }
 
-  /** Asks for all that this node gains by a movement. */
+  /** Starts streaming all ranges that this node gains in a movement. */
   private begin(version: RingVersion): void {
     const { epoch, name } = version;
     const groups = version.isForcedMovement
@@ -74,11 +77,11 @@ export class Streaming {
     for (const group of groups) {
       this.begun.push(...streamGroup(this.streams, group, epoch, onDone));
     }
-    // The one that there is anyway, so that who gains nothing says so at once.
+    // The count starts one too high, so a node that gains no ranges reports completion immediately.
     onDone();
   }
 
-  /** What this node gains, by whom it has it from. */
+  /** The ranges that this node gains, grouped by their sources. */
   private groupsGained(version: RingVersion): StreamGroup[] {
     const { current, next } = version;
     const { replicas } = this.options;
@@ -110,7 +113,7 @@ export class Streaming {
     return asked.map((group) => ({ ...group, partial: false }));
   }
 
-  /** Whom this node has the keys at a position from. */
+  /** Selects the nodes from which to stream the keys at a ring position. */
   private sourcesOf(version: RingVersion, position: number): From {
     const { replicas, writeQuorum, streamFrom } = this.options;
     const list = version.current.listAt(position, replicas).map(({ address }) => address);
@@ -135,11 +138,15 @@ export class Streaming {
   }
 
   /**
-   * How many others have to be heard in the place of a dead replica: so many that every write which it
-   * acknowledged is among what they have, and so many that those who do not go by the present version are too
-   * few, with the dead one, for a read by an older one, should it not be dead, and too few for whoever of those
-   * that were heard loses its disk, and with it what it knew of the ring, to be rebuilt from. Where nothing is
-   * promised, one.
+   * The number of replicas to stream from if the replaced replica is down. Each source has adopted
+   * the new ring version, so the count must be high enough that:
+   *
+   * - the sources include every write that the replaced replica acknowledged;
+   * - the other replicas, including the replaced one if it is in fact alive, cannot form a read
+   *   quorum under an older ring version;
+   * - a source that loses its disk, and so its ring state, cannot rebuild from those others alone.
+   *
+   * If R + W <= N there is no consistency guarantee, so one source is enough.
    */
   private othersNeeded(): number {
     const { replicas, readQuorum, writeQuorum } = this.options;

@@ -1,8 +1,8 @@
 /**
- * Streams: a node asks another for the keys that it has in some arcs of the ring, and for copies of those
- * that it lacks itself, until it has them all. What it hears names the arc whose keys it lists, so that
- * each list counts by itself, whichever request it answers, and only what was lost is asked for again. There may
- * be a million keys: an answer names some, and others are asked for once those are here.
+ * Stream sessions copy token ranges from another node. The receiver requests the source's key
+ * lists, then copies of the keys that it lacks. Each list names its range, so it is valid
+ * regardless of which request it answers, and only ranges whose lists were lost are requested
+ * again. Key lists are paged: the next page is requested once the previous page's keys are stored.
  */
 
 import type { Address } from '../address';
@@ -20,49 +20,50 @@ import {
   type StreamRequest,
 } from './store-messages';
 
-/** What one source is asked for. */
+/** The receiver's state of a session with one source. */
 export interface Stream {
   readonly source: Address;
-  /** The version of the ring that it is asked by. */
+  /** The ring epoch that the source must have reached before it responds. */
   readonly epoch: number;
-  /** Whether what a source tells that has lost what it had is worth something. */
+  /** Whether to accept data from a source that is itself rebuilding. */
   readonly partial: boolean;
-  /** Called once it has brought all. */
+  /** Called at most once, when all ranges have been received. */
   readonly onDone: (whole: boolean) => void;
-  /** Arcs of points whose keys the source has not told yet, in rising order and apart. */
+  /** The token ranges that the source has not listed yet, sorted and disjoint. */
   left: readonly Arc[];
-  /** Of arcs that take several lists the keys that were told, until those are all; by arc and sum. */
+  /** The keys received so far for ranges that span several lists, by range and checksum. */
   readonly told: Map<string, Set<string>>;
-  /** Whether the source had all that it ever acknowledged, each time that it told something. */
+  /** False if the source was rebuilding when it sent any list. Never returns to true. */
   whole: boolean;
-  /** Keys that were told and are not here yet, or only older. */
+  /**
+   * Listed keys that are missing or older here. The session is complete when this and `remaining`
+   * are empty.
+   */
   readonly lacking: Map<string, Version>;
-  /** How many keys were told since the source was asked last. */
+  /** The number of keys listed since the last request. */
   heard: number;
-  /** Whether anything has come since it was looked at last. */
+  /** Whether a list or a copy has arrived since the last retry timer. */
   isMoving: boolean;
 }
 
-/** What streams see of their node and its ring. */
 export interface StreamsView {
-  /** Of the version that this node goes by now. */
+  /** The epoch of the ring version that this node currently uses. */
   epoch(): number;
-  /** Has this node and another tell each other which version they go by. */
+  /** Exchanges ring versions with another node. */
   compareWith(node: Address): void;
-  /** Whether all that this node is to have in some arcs of points is here. */
+  /** False if any of the token ranges is being rebuilt. */
   isWhole(arcs: readonly Arc[]): boolean;
 }
 
-/** Who is asked, by which ring, and what becomes of it. */
 type Asked = Pick<Stream, 'source' | 'epoch' | 'partial' | 'onDone'>;
 
-/** Of one boot's streams there are fewer: their numbers tell boots apart. */
+/** Each boot numbers its sessions in its own block, so late responses do not match new sessions. */
 const STREAMS_PER_BOOT = 0x1_0000;
 
-/** With so many keys an answer is full: there may be more. */
+/** A response with at least this many keys is a full page, and more keys may follow. */
 const ANSWER_KEYS = 1_000;
 
-/** Requests that came too early are kept up to so many; the others come again. */
+/** The limit on deferred requests. Further ones are dropped, and their senders retry. */
 const EARLY_MAX = 100;
 
 const STREAM: TimerKind = { name: 'stream', layer: 'store' };
@@ -71,14 +72,18 @@ export class Streams {
   private readonly open = new Map<number, Stream>();
   private opened: number;
   private timer: TimerId | undefined;
-  /** Requests by a ring that this node has not heard of yet, or does not answer by yet. */
+  /**
+   * Requests that wait for this node to reach their epoch, or to drain its writes. At most
+   * `DEFERRED_MAX`.
+   */
   private early: { readonly from: Address; readonly request: StreamRequest }[] = [];
-  /** So many changes of the ring are not answered by yet: something from before them is still being stored. */
+  /**
+   * The number of ring changes whose preceding writes are still in flight. Never negative; stream
+   * requests are served only while it is 0.
+   */
   private unsettled = 0;
 
-  /**
-   * @param retryTicks until a source of whom nothing comes is asked again
-   */
+  /** @param retryTicks ticks without progress after which a request is resent */
   constructor(
     private readonly host: Host,
     private readonly retryTicks: number,
@@ -88,7 +93,7 @@ export class Streams {
     this.opened = (host.boot % STREAMS_PER_BOOT) * STREAMS_PER_BOOT;
   }
 
-  /** Begins to stream arcs of positions from a source. */
+  /** Starts streaming ranges of ring positions from a source. */
   begin(asked: Asked, arcs: readonly Arc[]): Stream {
     const stream: Stream = {
       ...asked,
@@ -104,15 +109,15 @@ export class Streams {
     return stream;
   }
 
-  /** Forgets streams, whatever they have brought. */
+  /** Cancels sessions without calling their `onDone`. */
   end(streams: readonly Stream[]): void {
     for (const [number, stream] of this.open)
       if (streams.includes(stream)) this.open.delete(number);
   }
 
   /**
-   * This node goes by another ring now. What it was asked to store by the one before, it may acknowledge still: nobody
-   * asks those who come for it, so that they have to be told of it.
+   * Defers stream requests until the writes accepted under the previous ring version are stored.
+   * Those writes were not sent to the pending replicas, so the key lists must include them.
    */
   onRing(): void {
     this.unsettled++;
@@ -128,7 +133,7 @@ export class Streams {
     for (const { from, request } of early) this.onRequest(from, request);
   }
 
-  /** Another node asks for what is here: it is told once this node answers by its ring. */
+  /** Responds with a page of key lists, once this node has reached the request's epoch. */
   onRequest(from: Address, request: StreamRequest): void {
     const { epoch, stream, partial, arcs } = request;
     const { replica, exchange } = this.state;
@@ -146,12 +151,12 @@ export class Streams {
     }
   }
 
-  /** A source tells what it has. */
+  /** Handles a source's key lists, and requests copies of the missing keys. */
   onKeys(from: Address, { epoch, stream: number, whole, lists }: StreamKeys): void {
     const stream = this.open.get(number);
     if (this.state.replica.recovering || stream?.source !== from) return;
     if (epoch > this.view.epoch()) {
-      // What this node is to have is not what it asks for.
+      // The source has a newer ring, so this node may be requesting the wrong ranges.
       this.view.compareWith(from);
       return;
     }
@@ -167,7 +172,7 @@ export class Streams {
     this.goOn();
   }
 
-  /** A copy of the key is stored here, or was not needed. */
+  /** Called when a copy of the key was stored, or the local record was already at least as new. */
   onCopyStored(key: string): void {
     for (const stream of this.open.values()) {
       const version = stream.lacking.get(key);
@@ -178,7 +183,7 @@ export class Streams {
     this.goOn();
   }
 
-  /** Returns false for a timer that is not of streams. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== STREAM) return false;
     this.timer = undefined;
@@ -187,7 +192,6 @@ export class Streams {
     return true;
   }
 
-  /** Asks a source of whom nothing comes once more. */
   private askAnew(number: number, stream: Stream): void {
     const { isMoving } = stream;
     stream.isMoving = false;
@@ -196,7 +200,7 @@ export class Streams {
     this.ask(number, stream);
   }
 
-  /** Asks a source for what is left, and looks later what has come of it. */
+  /** Requests the remaining ranges and starts the retry timer. */
   private ask(number: number, stream: Stream): void {
     const { source, epoch, partial, left } = stream;
     stream.heard = 0;
@@ -207,7 +211,9 @@ export class Streams {
     }
   }
 
-  /** Copies that did not come may be of keys that are there no more: what is at their points is left to tell. */
+  /**
+   * Marks the tokens of missing keys to be listed again, since the source may no longer have them.
+   */
   private forgetLacking(stream: Stream): void {
     if (stream.lacking.size === 0) return;
     const points = [...stream.lacking.keys()].map((key) => this.state.index.pointOf(key));
@@ -216,7 +222,7 @@ export class Streams {
     stream.lacking.clear();
   }
 
-  /** The first of what is here in arcs of points, up to a full answer. */
+  /** The first page of key lists for the token ranges. */
   private answerTo(arcs: readonly Arc[]): StreamList[] {
     const lists: StreamList[] = [];
     let room = ANSWER_KEYS;
@@ -231,7 +237,6 @@ export class Streams {
     return lists;
   }
 
-  /** What is here in an arc of points. */
   private listsOf(arc: Arc): StreamList[] {
     const headerBytes = STREAM_HEADER_BYTES + STREAM_LIST_BYTES;
     return listedArcs(this.state, arc, headerBytes).flatMap(({ first, last, lists }) => {
@@ -245,7 +250,7 @@ export class Streams {
     return stored !== undefined && compareVersions(stored.version, version) >= 0;
   }
 
-  /** Where all that was told is here, a stream is done, or has more to ask for. */
+  /** Completes, or requests the next page of, each session that has received all listed keys. */
   private goOn(): void {
     for (const [number, stream] of this.open) {
       const { left, lacking, heard, whole, onDone } = stream;
@@ -262,7 +267,7 @@ export class Streams {
   }
 }
 
-/** An arc is told once its lists have named all the keys that the sum is of. */
+/** Marks a range as listed once the keys received for it match its checksum. */
 function noteTold(stream: Stream, { first, last, sum, entries }: StreamList): void {
   const name = `${first} ${last} ${sum}`;
   const keys = stream.told.get(name) ?? new Set();

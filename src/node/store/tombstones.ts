@@ -1,8 +1,9 @@
 /**
- * Forgetting tombstones. However old one is, it is needed while a replica has not heard of it: what that still has
- * would be taken for news. So once the grace is over the first replica of the key tells the others of the tombstone
- * until all have it, waits for as long as an exchange takes, as older copies may be under way, and has the others
- * forget it until all have. It forgets it last, so that it begins anew should it stop in between.
+ * Tombstone garbage collection. A tombstone of any age is needed until every replica has stored it,
+ * or repair would resurrect the deleted value. After the grace period, the key's primary replica
+ * runs two phases. It sends the tombstone until all replicas acknowledge it, and waits one retry
+ * interval for older copies in flight to arrive. It then tells the other replicas to purge the
+ * tombstone. The primary purges its own last, so it can restart GC after a crash.
  */
 
 import type { Address } from '../address';
@@ -12,47 +13,49 @@ import { compareRecords, compareVersions, type StoredRecord, tombstone } from '.
 import type { Replica } from './replica';
 import type { KeyVersion, TombstoneMessage } from './store-messages';
 
-/** What is seen here of the node. */
 export interface TombstonesView {
-  /** Who has a key, or is to have it, the first of them first. */
+  /** The key's current and pending replicas, with the primary first. */
   replicasOf(key: string): readonly Address[];
-  /** Whether this node believes that another is there. */
+  /** Whether the failure detector considers the node up. */
   isUp(node: Address): boolean;
 }
 
-/** What the others are to do with a tombstone, and who of them has not said that it has. */
+/** A tombstone's current GC phase, and the replicas that have not acknowledged it. */
 interface Step {
   readonly kind: 'tombstones' | 'forget';
   readonly left: Set<Address>;
 }
 
-/** A replica is asked about so many keys at a time. */
+/** The maximum number of keys sent to a replica in one batch. */
 const KEYS_AT_ONCE = 1000;
 /** The pause between full batches, which paces a large purge. */
 const BATCH_TICKS = 100;
 
 const FORGET: TimerKind = { name: 'forget', layer: 'store' };
-/** Time to tell of the tombstones whose grace was over in this tick. */
+/** Sends the tombstones whose grace period ended in this tick. */
 const TELL: TimerKind = { name: 'tellOfTombstones', layer: 'store' };
 
 export class Tombstones {
-  /** The keys of all that are here. */
+  /** The keys of all local tombstones. */
   private readonly all = new Set<string>();
-  /** The keys of those whose grace is over. */
+  /** The keys whose grace period has ended. */
   private readonly over = new Set<string>();
-  /** Those of which nobody was told yet: they are told of together. */
+  /** Keys that became eligible in this tick and will be sent in one batch. */
   private readonly untold = new Set<string>();
-  /** What is under way of those of which this node is the first replica. */
+  /** The phases in progress, for eligible keys of which this node is the primary. */
   private readonly steps = new Map<string, Step>();
-  /** When all had heard of those that are about to be forgotten, on the monotonic clock, in that order. */
+  /**
+   * For keys between the two phases, when the first one finished, on the monotonic clock. Oldest
+   * first; disjoint from `steps`.
+   */
   private readonly toldAt = new Map<string, number>();
-  /** Per replica the keys that it is asked about. */
+  /** For each replica, the keys that await its acknowledgment. Each key has an entry in `steps`. */
   private readonly asked = new Map<Address, Set<string>>();
   private timer: TimerId | undefined;
-  /** Acknowledgements received and purges begun since the timer was last set. */
+  /** Acknowledgments received and purges started since the timer was last set. */
   private progress = 0;
 
-  /** @param retryTicks until somebody who does not answer is asked again; more than an exchange takes */
+  /** @param retryTicks the retry interval, which should exceed the duration of an exchange */
   constructor(
     private readonly host: Host,
     private readonly retryTicks: number,
@@ -61,7 +64,7 @@ export class Tombstones {
     private readonly view: TombstonesView,
   ) {}
 
-  /** The grace of the tombstone under a key is over. */
+  /** Starts GC for a tombstone whose grace period has ended. */
   onOver(key: string): void {
     this.over.add(key);
     this.begin(key, 'tombstones');
@@ -69,19 +72,19 @@ export class Tombstones {
     this.untold.add(key);
   }
 
-  /** How many are here. */
+  /** The number of local tombstones. */
   get count(): number {
     return this.all.size;
   }
 
-  /** Something else is under a key now, or nothing. */
+  /** Cancels GC for a key that was overwritten or removed. */
   onChanged(key: string, record: StoredRecord | undefined): void {
     if (record?.deleted === true) this.all.add(key);
     else this.all.delete(key);
     if (this.over.delete(key)) this.end(key);
   }
 
-  /** Others may be the replicas of a key now. */
+  /** Restarts GC for all eligible keys, because their replicas may have changed. */
   onRing(): void {
     if (this.over.size === 0) return;
     for (const key of this.over) {
@@ -91,13 +94,13 @@ export class Tombstones {
     this.ask();
   }
 
-  /** The first replica of some keys tells of their tombstones. */
+  /** Phase 1: stores and acknowledges the tombstones that a primary has sent. */
   onTombstones(from: Address, entries: readonly KeyVersion[]): void {
     const held: KeyVersion[] = [];
     for (const { key, version } of entries) {
       const record = tombstone(version);
       const stored = this.replica.get(key);
-      // A copy that is taken is acknowledged once it is stored.
+      // A tombstone passed to `onCopy` is acknowledged once it is stored.
       if (stored !== undefined && compareRecords(stored, record) >= 0) {
         held.push({ key, version: stored.version });
       } else this.replica.onCopy(from, key, record);
@@ -105,7 +108,7 @@ export class Tombstones {
     this.exchange.sendHeld(from, held);
   }
 
-  /** All replicas of some keys have had their tombstones. */
+  /** Phase 2: purges tombstones that all replicas have stored. */
   onForget(from: Address, entries: readonly KeyVersion[]): void {
     for (const { key, version } of entries) {
       const stored = this.replica.get(key);
@@ -115,7 +118,7 @@ export class Tombstones {
     this.send(from, 'forgotten', entries);
   }
 
-  /** A replica has these, or newer. */
+  /** Handles a replica's acknowledgment of phase 1. */
   onHeld(from: Address, entries: readonly KeyVersion[]): void {
     for (const { key, version } of entries) {
       if (!this.steps.has(key)) continue;
@@ -128,7 +131,7 @@ export class Tombstones {
     for (const { key } of entries) this.onDone(from, key, 'forget');
   }
 
-  /** Returns false for a timer that is not of tombstones. */
+  /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
     if (kind === TELL) {
       this.ask((keys) => [...this.untold].filter((key) => keys.has(key)));
@@ -149,7 +152,7 @@ export class Tombstones {
     return true;
   }
 
-  /** Begins a step, where this node is the first replica. */
+  /** Starts a phase if this node is the key's primary replica. */
   private begin(key: string, kind: Step['kind']): void {
     const [first, ...others] = this.view.replicasOf(key);
     if (first !== this.host.self) return;
@@ -174,7 +177,7 @@ export class Tombstones {
 
   private onAllDone(key: string, kind: Step['kind']): void {
     this.steps.delete(key);
-    // What cannot be forgotten now, as something is being written, is tried again.
+    // If a write in flight blocks the purge, phase 2 is repeated later.
     if (kind === 'forget' && this.replica.purge(key)) return;
     this.toldAt.set(key, this.host.monotonicNow());
   }
@@ -184,8 +187,8 @@ export class Tombstones {
   }
 
   /**
-   * Asks those who are there, and again later.
-   * @param chosen of the keys that one is asked about; all unless given
+   * Sends a batch to each replica that is up, and schedules a retry.
+   * @param chosen selects which of a replica's outstanding keys to send; all by default
    */
   private ask(chosen = (keys: ReadonlySet<string>): Iterable<string> => keys): void {
     for (const [node, keys] of this.asked) {

@@ -1,10 +1,10 @@
 /**
- * Gives writes their versions. By the wall clock alone a coordinator whose clock is behind stamps its
- * writes older than what is there, and they are lost (last write wins). A hybrid logical clock (Kulkarni
- * and others, 2014) never stamps below what it has seen: whoever has read a version writes above it. It
- * counts beside the time, so that it is ahead of no wall clock but by as much as these are apart, however
- * many writes there are. A time that is further ahead of this node's wall clock than clocks are to be apart is
- * left alone: else one wrong clock would put all ahead.
+ * Assigns versions to writes. With wall-clock versions and last write wins, a coordinator whose
+ * clock is behind loses its writes to older data. A hybrid logical clock (Kulkarni et al., 2014)
+ * always stamps above every version it has seen. It uses a separate logical counter, so it runs
+ * ahead of the wall clock by at most the clock skew, regardless of the write rate. Timestamps
+ * beyond the maximum clock offset are ignored, so that one faulty clock cannot advance all the
+ * others.
  */
 
 import type { Host } from '../host';
@@ -12,15 +12,17 @@ import { compareTimes, NO_VERSION, type StampTime, type Version, versionAt } fro
 import { type StoreClock, unguardedClock } from './store-clock';
 
 export interface ClockOptions {
-  /** What stamps versions: the wall clock (unless given), or a hybrid clock above it. */
+  /**
+   * The source of version timestamps: the `wall` clock (the default) or a `hybrid` logical clock.
+   */
   readonly clock?: 'wall' | 'hybrid';
-  /** Ticks by which wall clocks are apart at most; any number unless given. */
+  /** The maximum tolerated offset between nodes' wall clocks, in ticks; unlimited by default. */
   readonly maxClockOffsetTicks?: number;
   /** Whether nodes check their clocks against each other. Requires `maxClockOffsetTicks`. */
   readonly clockGuard?: boolean;
 }
 
-/** Counters of versions start anew, and higher, at each boot: no actor is ever used twice. */
+/** Each boot uses its own block of version counters, so a counter is never reused. */
 const COUNTERS_PER_BOOT = 0x1_0000_0000;
 const LOGICAL_MAX = 0xffff_ffff;
 
@@ -36,21 +38,21 @@ export class VersionClock {
     this.counter = host.boot * COUNTERS_PER_BOOT;
   }
 
-  /** A time was seen, of a version or of what a client knows. */
+  /** Advances the clock to a timestamp from a peer, client or disk, unless it is too far ahead. */
   observe(time: StampTime): void {
     if (compareTimes(time, this.latest) <= 0) return;
     if (!isTooFarAhead(time, this.options, this.wall.now())) this.latest = time;
   }
 
   /**
-   * A version for a write, never given before.
+   * Returns a new, unique version for a write.
    * @param above a version of the same key to supersede. It does not advance this clock, so a
    * timestamp from the future stays confined to its key.
    */
   stamp(above: StampTime = NO_VERSION): Version {
-    // One that was set back may be before all time.
+    // A wall clock that was set back can be negative.
     const wall = Math.max(0, this.wall.now());
-    // The wall clock was ahead itself, and has been set back.
+    // The local wall clock was too far ahead and has been corrected, so discard its old timestamps.
     if (isTooFarAhead(this.latest, this.options, wall)) this.latest = wallTime(wall);
     const time = this.options.clock !== 'hybrid' ? wallTime(wall) : timeAfter(this.latest, wall);
     this.latest = time;
@@ -60,7 +62,10 @@ export class VersionClock {
   }
 }
 
-/** Whether clocks are not that far apart: the one that stamped this time is wrong, or this one is. */
+/**
+ * Whether a timestamp is ahead of `now` by more than the maximum offset, so that one of the two
+ * clocks is wrong.
+ */
 export function isTooFarAhead(
   { timestamp }: StampTime,
   { maxClockOffsetTicks = Infinity }: ClockOptions,
@@ -73,7 +78,7 @@ function wallTime(timestamp: number): StampTime {
   return { timestamp, logical: undefined };
 }
 
-/** What a hybrid logical clock shows next, that has seen this time. */
+/** The next reading of a hybrid logical clock whose newest observed time is `seen`. */
 export function timeAfter(seen: StampTime, wall: number): StampTime {
   if (wall > seen.timestamp) return wallTime(wall);
   if (seen.logical === LOGICAL_MAX) return wallTime(seen.timestamp + 1);
