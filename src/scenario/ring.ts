@@ -2,7 +2,7 @@
 
 import { COURSE_RING, type RingSettings, TOKENS } from '../node/ring/ring-settings';
 import { fieldAt } from './field-location';
-import { oneOf } from './require';
+import { oneOf } from './shape';
 
 export const COURSE_REPLICAS = 3;
 
@@ -49,8 +49,8 @@ export interface NamedRing extends RingSettings {
 export function ringSettings(given: GivenRing = 'auto'): NamedRing {
   if (typeof given === 'string') return { ...COURSE_RING, policy: given };
   const { epochCheck = 'off', ...choices } = given;
-  oneOf(fieldAt('ring', 'epochCheck'), epochCheck, ['on', 'off']);
-  oneOf(fieldAt('ring', 'preset'), choices.preset ?? 'course', RING_PRESETS);
+  oneOf('on', 'off')(epochCheck, fieldAt('ring', 'epochCheck'));
+  oneOf(...RING_PRESETS)(choices.preset ?? 'course', fieldAt('ring', 'preset'));
   const isNaive = choices.preset === 'dstore';
   const hash = choices.hash ?? (isNaive ? 'murmur3' : 'course');
   return {

@@ -3,7 +3,6 @@
  * not fit it by its path; whether the values make sense together is for others to say.
  */
 
-import type { Address } from '../node/address';
 import { type ErrorLocation, fieldAt } from './field-location';
 import { choiceOf, InputError } from './input-error';
 
@@ -46,9 +45,6 @@ export function whole(min: number, max = WHOLE_MAX): ShapeOf<number> {
 
 /** A whole number, 0 or more, that has 31 bits: a tick, a node, a count. */
 export const natural = whole(0);
-
-/** Of a node or a client. */
-export const address: ShapeOf<Address> = natural;
 
 /** A whole number that is exact, 0 or more: a count of events or bytes. */
 export const count: ShapeOf<number> = (value, place) => {

@@ -14,8 +14,8 @@ import type { NamedRing } from './ring';
 import type { OperationStep } from './script';
 import type { FieldsOf } from './shape';
 import type { Target } from './target';
-import { address, between, flag, list, natural, number, object, oneOf, optional, pair, text, whole } from './shape';
-import { delay, target } from './value-shapes';
+import { between, flag, list, natural, number, object, oneOf, optional, pair, text, whole } from './shape';
+import { address, delay, target } from './value-shapes';
 
 export const disk: FieldsOf<DiskOptions> = {
   latencyTicks: natural,

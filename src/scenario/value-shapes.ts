@@ -1,5 +1,6 @@
 /** What those values of a scenario look like that have several forms: `shape.ts` has the plain ones. */
 
+import type { Address } from '../node/address';
 import type { Delay } from '../simulation/delay';
 import {
   chosen,
@@ -15,6 +16,9 @@ import {
   wordOf,
 } from './shape';
 import { REPLICA_RANKS, type Target } from './target';
+
+/** The address of a node or client. */
+export const address: ShapeOf<Address> = natural;
 
 const DELAYS: Readonly<Record<string, Shape>> = {
   constant: object({ distribution: text, ticks: natural }),

@@ -7,7 +7,7 @@
  */
 
 import type * as z from 'zod';
-import type { Path } from '../yaml/document';
+import type { Path } from '../yaml/tree';
 import type { Setting } from '../yaml/setting';
 
 /** A value as a file has it: numbers and truth values as such, all else in words. */

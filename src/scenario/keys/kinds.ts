@@ -3,7 +3,7 @@
 import { type Address, nodeName, parseAddress } from '../../node/address';
 import { shortened } from '../input-error';
 import { nearestWord } from '../nearest-word';
-import type { Leaf, Path } from '../yaml/document';
+import type { Leaf, Path } from '../yaml/tree';
 import {
   bytesOf,
   PATTERNS,

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import type { Delay } from '../../simulation/delay';
-import type { Path } from '../yaml/document';
+import type { Path } from '../yaml/tree';
 import { described, map } from '../yaml/fields';
 import { given, made } from '../yaml/given';
 import { shareText, type Time } from '../yaml/quantities';

@@ -1,7 +1,7 @@
 /** Kinds of values that hold others: maps of keys, and lists. */
 
 import * as z from 'zod';
-import type { Path } from '../yaml/document';
+import type { Path } from '../yaml/tree';
 import { described, list as listSchema, map as mapSchema, type OneOf } from '../yaml/fields';
 import type { Setting } from '../yaml/setting';
 import {

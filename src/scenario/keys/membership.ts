@@ -15,7 +15,7 @@ import {
   withProtocol,
 } from '../../node/membership/protocols';
 import { fileWord } from '../membership';
-import type { Path } from '../yaml/document';
+import type { Path } from '../yaml/tree';
 import { described } from '../yaml/fields';
 import { membershipSchema } from '../yaml/membership-schema';
 import type { Time } from '../yaml/quantities';

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { shown } from '../input-error';
-import { isLeaf, type Leaf, type Path } from '../yaml/document';
+import { isLeaf, type Leaf, type Path } from '../yaml/tree';
 import { type About, type Kind, unlessGiven, type Written } from './kind';
 
 /** A kind of single value. */

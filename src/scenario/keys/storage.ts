@@ -1,7 +1,7 @@
 /** `storage`: what nodes keep their records in. */
 
 import { LOG_DEFAULTS } from '../../node/storage/storage-options';
-import type { Path } from '../yaml/document';
+import type { Path } from '../yaml/tree';
 import { given } from '../yaml/given';
 import { type Setting, STORE_HINT, STORE_PATH } from '../yaml/setting';
 import { count, duration, flag, word } from './kinds';

@@ -6,7 +6,7 @@ import { RING_SIZE } from '../../node/ring/course-hash';
 import { NODES_MAX } from '../cluster';
 import { REPLICAS_MAX } from '../require-store';
 import { REPLICA_RANKS, type Target } from '../target';
-import type { Path } from '../yaml/document';
+import type { Path } from '../yaml/tree';
 import { described, list, map, type OneOf } from '../yaml/fields';
 import { made } from '../yaml/given';
 import { type Setting, STORE_HINT, STORE_PATH } from '../yaml/setting';

@@ -5,7 +5,7 @@ import type { Scenario } from '../scenario';
 import { COURSE_TESTS, type Script } from '../script';
 import { given, made } from '../yaml/given';
 import { type Setting, STORE_HINT, STORE_PATH } from '../yaml/setting';
-import type { Path } from '../yaml/document';
+import type { Path } from '../yaml/tree';
 import type { Kind } from './kind';
 import { count, duration, end, interval, mean, moment, share, word } from './kinds';
 import { inShort, map } from './map';

@@ -6,7 +6,7 @@ import type { Fault } from '../keys/step-form';
 import { FAULTS } from '../keys/faults';
 import type { InWords } from '../keys/kind';
 import { buildKeys, isShort, writeKeys } from '../keys/map';
-import type { Path } from './document';
+import type { Path } from './tree';
 import type { Setting } from './setting';
 
 type FaultName = keyof typeof FAULTS;

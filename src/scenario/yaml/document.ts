@@ -3,6 +3,9 @@
 import { Composer, CST, isAlias, isScalar, isSeq, Lexer, LineCounter, Parser } from 'yaml';
 import type { Document, ParsedNode, Scalar, YAMLMap } from 'yaml';
 import { Openings, syntaxProblem } from './syntax';
+import type { Leaf, Path, Problem, Tree } from './tree';
+
+export { isLeaf, type Path, type Problem, type Tree } from './tree';
 
 /** Deeper and richer texts are refused, in seconds: an alias may stand for much. */
 const DEPTH_MAX = 64;
@@ -12,42 +15,6 @@ export const VALUES_MAX = 125_000;
 const NO_WORDS: readonly (string | null)[] = ['space', 'newline', 'comment', 'scalar'];
 /** Parts of a path that a message shows. */
 const DEPTH_TOLD = 8;
-
-/** Keys and indices that lead to a value: `faults`, 0, `at`. */
-export type Path = readonly (string | number)[];
-
-/**
- * A scalar: gives its text as it was written, whatever that looks like, so that `007` stays `007`.
- * It is a function because to a schema every object is a map.
- */
-export interface Leaf {
-  (): string;
-  readonly path: Path;
-  /** True for what stands in for a value that is wrong: any kind of value may be it, none is known. */
-  readonly isStandIn?: true;
-}
-
-export function isLeaf(value: unknown): value is Leaf {
-  return typeof value === 'function';
-}
-
-/** `undefined` where there is a key without a value. */
-export type Tree = Leaf | readonly Tree[] | { readonly [key: string]: Tree } | undefined;
-
-/** Something wrong, and what is. */
-export interface Problem {
-  readonly path: Path;
-  /** Where no value has this path: where it is in the text. */
-  readonly offset?: number;
-  /** True where the key is wrong, not its value. */
-  readonly isOfKey?: boolean;
-  /** The key that the map there lacks, or has beside another of which it should have one only. */
-  readonly lacks?: string;
-  readonly spare?: string;
-  /** What else this was concluded from. */
-  readonly basis?: Path;
-  readonly text: string;
-}
 
 interface Place {
   readonly key: number | undefined;

@@ -5,7 +5,7 @@ import { type Expectation, needsStore } from '../expectation';
 import { CHECKS } from '../keys/checks';
 import type { InWords } from '../keys/kind';
 import { word } from '../keys/kinds';
-import type { Path } from './document';
+import type { Path } from './tree';
 import { map } from './fields';
 import { type Setting, STORE_HINT, STORE_PATH } from './setting';
 

@@ -6,7 +6,7 @@ import { _check as checkThat } from 'zod/v4/core';
 import { description, LITERAL_DEFAULT } from '../keys/single';
 import { shortened, shown } from '../input-error';
 import { nearestWord } from '../nearest-word';
-import { isLeaf, type Tree } from './document';
+import { isLeaf, type Tree } from './tree';
 
 export { LITERAL_DEFAULT };
 

@@ -1,6 +1,6 @@
 /** What is put in the place of what is wrong in a file, so that the rest can be read. */
 
-import { isLeaf, type Leaf, type Path, type Problem, type Tree } from './document';
+import { isLeaf, type Leaf, type Path, type Problem, type Tree } from './tree';
 
 type Fields = Record<string, Tree>;
 

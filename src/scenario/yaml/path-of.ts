@@ -1,7 +1,7 @@
 /** Paths of values in a scenario file, as text. */
 
 import { InputError } from '../input-error';
-import type { Path } from './document';
+import type { Path } from './tree';
 
 /**
  * `cluster.membership`, `faults[0].at` as a path.

@@ -1,7 +1,7 @@
 /** Plain values, as code has them, into the tree that a YAML file of the same would be. */
 
 import { InputError } from '../input-error';
-import type { Path, Tree } from './document';
+import type { Path, Tree } from './tree';
 
 /** Deeper values are refused: they may hold themselves. */
 const DEPTH_MAX = 64;

@@ -1,7 +1,7 @@
 /** Expands `cluster.preset` before a scenario is read. */
 
 import { PRODUCTION } from '../production';
-import { isLeaf, type Tree } from './document';
+import { isLeaf, type Tree } from './tree';
 import { treeOf } from './plain-tree';
 
 export function isMap(tree: Tree): tree is Readonly<Record<string, Tree>> {

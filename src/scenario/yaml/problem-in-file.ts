@@ -2,7 +2,7 @@
 
 import type { InputError } from '../input-error';
 import { fileWord } from '../membership';
-import type { Path, Problem } from './document';
+import type { Path, Problem } from './tree';
 
 /** The parts of a scenario that a file has elsewhere. */
 const PARTS: Readonly<Record<string, Path>> = {

@@ -1,7 +1,7 @@
 /** What a schema found wrong, in words and with its place. */
 
 import type * as z from 'zod';
-import type { Path, Problem } from './document';
+import type { Path, Problem } from './tree';
 
 type Issue = z.core.$ZodIssue;
 type MapMend = Pick<Problem, 'lacks' | 'spare'>;

@@ -8,7 +8,7 @@ import { InputError, InputErrors } from '../input-error';
 import { nearestWord } from '../nearest-word';
 import type { Scenario } from '../scenario';
 import { buildScenario } from './build';
-import type { Problem, Tree } from './document';
+import type { Problem, Tree } from './tree';
 import { mended, restsOn } from './mend';
 import { withPreset } from './preset';
 import { problemInFile } from './problem-in-file';

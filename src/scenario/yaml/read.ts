@@ -4,8 +4,9 @@ import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import { InputErrors } from '../input-error';
 import type { Scenario } from '../scenario';
 import { textOf } from '../text-encoding';
-import { type Problem, YamlDocument } from './document';
+import { YamlDocument } from './document';
 import { readTree, refusal, type Source } from './read-tree';
+import type { Problem } from './tree';
 import { pathText } from './values';
 import { type Override, settingAt, withSettings } from './vary';
 

@@ -2,7 +2,7 @@
 
 import type { Hosts } from '../require';
 import type { RingPreset } from '../ring';
-import type { Path } from './document';
+import type { Path } from './tree';
 import type { Values } from './values';
 
 export interface Setting extends Hosts {

@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import { parseAddress } from '../../node/address';
 import { nearestWord } from '../nearest-word';
-import { isLeaf, type Tree } from './document';
+import { isLeaf, type Tree } from './tree';
 import { shown } from '../input-error';
 import { type OneOf, unknownKey } from './fields';
 

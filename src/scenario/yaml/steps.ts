@@ -5,7 +5,7 @@ import { healingNames } from '../step-names';
 import { nearestWord } from '../nearest-word';
 import { EVENT_KINDS } from '../require-faults';
 import { buildAction, FAULT_NAMES } from './actions';
-import type { Path } from './document';
+import type { Path } from './tree';
 import type { StepDocument } from './step-schema';
 import { shown } from '../input-error';
 import { given, made } from './given';

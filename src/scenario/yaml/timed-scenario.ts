@@ -13,7 +13,7 @@ import { CLUSTER_KEYS } from '../keys/cluster';
 import { duration } from '../keys/kinds';
 import { INSTEAD } from '../timed-words';
 import { FAULT_NAMES } from './actions';
-import type { Path, Problem, Tree } from './document';
+import type { Path, Problem, Tree } from './tree';
 import { unknownKey } from './fields';
 import { treeOf } from './plain-tree';
 import { problemsOf } from './problems';

@@ -6,7 +6,7 @@ import { shown } from '../input-error';
 import { hintOf } from '../nearest-word';
 import { ticksInWords } from '../time-words';
 import { type Hosts, whyNoHost } from '../require';
-import type { Path, Problem } from './document';
+import type { Path, Problem } from './tree';
 import { given } from './given';
 import { type Rate, type Time, timeOf, timeText } from './quantities';
 

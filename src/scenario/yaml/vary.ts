@@ -5,7 +5,7 @@ import { cluster } from '../keys/cluster';
 import type { MapForm } from '../keys/kind';
 import { network } from '../keys/network';
 import { workload } from '../keys/workload';
-import { isLeaf, type Path, type Tree } from './document';
+import { isLeaf, type Path, type Tree } from './tree';
 import { pathText } from './values';
 
 /** A value, or a new one, at a path of the file. */
