@@ -45,7 +45,7 @@ export const serve = command({
     let running: Running | undefined;
     const watching = await watchOn(flags.metricsAddr, () => running);
     return new Promise<number>((resolve, reject) => {
-      const options = {
+      const options: ServeOptions = {
         id: nodeId,
         host,
         port,
@@ -58,10 +58,10 @@ export const serve = command({
         ...access,
         version: VERSION,
         createMetrics,
-        log: (...[event, named]: Parameters<ServeOptions['log']>) => {
+        log: (event, named) => {
           log.sayEvent(event, named, () => running?.active?.status().ring);
         },
-        waits: (node: string, refusal?: string) => {
+        waits: (node, refusal) => {
           if (refusal === undefined)
             log.say('unanswered', `${node} is not responding; retrying`, { node });
           else log.say('refused', `handshake with ${node} failed: ${refusal}`, { node, refusal });

@@ -20,7 +20,7 @@ const OTHER_SECRET = 'the cluster secrets do not match';
 
 /** One side rejected the handshake. The message gives the reason. */
 export class Refused extends Error {
-  override readonly name = 'Refused';
+  override readonly name = 'HandshakeError';
 }
 
 /**
