@@ -17,7 +17,7 @@ export function stateInWords(node: string, context: Context, since: number): str
   const before = lives.filter(({ time }) => time < since).at(-1);
   const told = [...(before === undefined || isUp(before) ? [] : [before]), ...recent];
   if (told.length === 0 && lives.length === 0) return `${node} had not started.`;
-  if (told.length === 0) return `${node} stayed up from ${timeOf(since, context)} onward.`;
+  if (told.length === 0) return `${node} had been up continuously since ${timeOf(since, context)}.`;
   return `${told.map((event) => inWords(event, context)).join('; ')}.`;
 }
 

@@ -1,6 +1,6 @@
 /** One-line descriptions of simulation events. */
 
-import type { SimulationEvent } from '../../history/event';
+import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../history/event';
 import type { DropReason } from '../../node/events';
 import type { DiskOperation } from '../../node/host';
 import { changeInWords } from './change-words';
@@ -233,17 +233,11 @@ export function operationOf({
 }
 
 /** Describes an operation's result as a verb phrase: `returned "v0"`, `succeeded`, `failed`. */
-function foundBy({
-  operation,
-  outcome,
-  value,
-}: {
-  readonly operation: string;
-  readonly outcome: string;
-  readonly value: string;
-}): string {
-  if (outcome === 'ok') return operation === 'read' ? `returned ${quoted(value)}` : 'succeeded';
-  return outcome === 'fail' ? 'failed' : `ended with outcome ${outcome}`;
+function foundBy({ operation, outcome, reason, value }: AnsweredEvent | OutcomeEvent): string {
+  const isRead = operation === 'read';
+  if (outcome === 'ok') return isRead ? `returned ${quoted(value)}` : 'succeeded';
+  if (outcome !== 'fail') return `ended with outcome ${outcome}`;
+  return isRead && reason === 'no such key' ? 'found no value' : 'failed';
 }
 
 /** Describes the previous value that a put overwrote, if any. */

@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs';
+import { changeInWords } from '../../../src/analysis/explain/change-words';
+import { diagram } from '../../../src/analysis/explain/diagram';
+import { wrapped } from '../../../src/analysis/explain/wrapped';
+import { explainedCheck } from '../../support/explained-runs';
+import { scenarioOf } from '../../support/yaml-files';
+
+test('explanations of YAML scenarios give times in seconds, never in ticks', () => {
+  const yaml = readFileSync('testcases/anomalies/S01-stale-read.fault.yaml', 'utf8');
+  const [explained] = explainedCheck(scenarioOf(yaml), '1', 'acknowledgedWritesSurvive');
+  const text = explained!.lines.join('\n');
+  expect(text).toMatch(/^At 10\.072 s \(event \d+\), n3's read/);
+  expect(text).toContain('latency of 300 ms from n1 to n2 and n3, since 9 s');
+  expect(text).not.toContain('tick');
+});
+
+test('durations stay in ticks if ticks have no length', () => {
+  const step = { id: 'skew', at: 1, clock: { nodes: [1] }, stepTicks: 20 };
+  expect(changeInWords(step)).toBe('clock on n1 was set 20 ticks ahead');
+  expect(changeInWords(step, 1000)).toBe('clock on n1 was set 20 ms ahead');
+});
+
+test('the time column of a diagram widens to fit its longest time', () => {
+  const marks = [250, 110_308].map((time) => ({
+    time,
+    node: 'n1',
+    text: 'ok',
+    weight: 2 as const,
+  }));
+  expect(diagram({ nodes: ['n1'], marks, stateAt: () => '|', tickMicros: 1000 })).toEqual([
+    'time       n1',
+    '250 ms     ok',
+    '110.308 s  ok',
+  ]);
+});
+
+test('wrapping keeps a number and its time unit on one line', () => {
+  const start = 'x'.repeat(73);
+  expect(wrapped(`${start} 10.072 s later`)).toEqual([start, '  10.072 s later']);
+});
