@@ -1,4 +1,4 @@
-/** The checks of scenarios as matchers of the same names. */
+/** Exposes every scenario check as a matcher with the same name. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import type { Expectation } from '../scenario/expectation';
@@ -9,12 +9,11 @@ import { explainable, verdictOn } from './verdict-on';
 
 type CheckMatcher = (this: MatcherContext, received: unknown, parameters?: object) => MatcherResult;
 
-/** A matcher for every check, by its name. */
 export const checkMatchers: Readonly<Record<string, CheckMatcher>> = Object.fromEntries(
   Object.entries(checks).map(([check, fields]) => [check, matcherOf(check, Object.keys(fields))]),
 );
 
-/** @param names of the check's parameters */
+/** @param names the check's parameter names */
 function matcherOf(check: string, names: readonly string[]): CheckMatcher {
   return function (received, parameters = {}) {
     const run = observed(received, check);
@@ -23,9 +22,9 @@ function matcherOf(check: string, names: readonly string[]): CheckMatcher {
     const { verdict, reason } = verdictOn(expectation, run);
     const args = Object.keys(parameters).length === 0 ? [] : [parameters];
     return result(this, run, check, args, {
-      // What is not known is neither so nor not so.
+      // An undecided check fails the assertion both with and without `.not`.
       pass: verdict === 'unknown' ? this.isNot === true : verdict === 'pass',
-      expected: `${check} to hold`,
+      expected: `${check} to pass`,
       received: [verdict === 'unknown' ? `undecided: ${reason}` : reason],
       toExplain: () => explainable(expectation, run),
     });

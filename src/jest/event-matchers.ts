@@ -1,11 +1,11 @@
-/** What happened in which order. */
+/** The `toHaveEventsInOrder` matcher. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import type { SimulationEvent } from '../history/event';
 import { type Observed, observed } from './observation';
 import { result } from './result';
 
-/** An event, some of its fields, or an asymmetric matcher for one. */
+/** An event, a subset of its fields, or an asymmetric matcher for an event. */
 export type ExpectedEvent = Readonly<Record<string, unknown>> | { asymmetricMatch: unknown };
 
 export function toHaveEventsInOrder(
@@ -15,7 +15,9 @@ export function toHaveEventsInOrder(
 ): MatcherResult {
   const run = observed(received, 'toHaveEventsInOrder');
   if (!isListOfEvents(expected)) {
-    throw new TypeError('toHaveEventsInOrder needs a list of events, such as [{ kind: ... }]');
+    throw new TypeError(
+      'toHaveEventsInOrder requires a non-empty array of events, such as [{ kind: "crashed" }]',
+    );
   }
   for (const event of expected) requireKept(event, run);
   const found: SimulationEvent[] = [];
@@ -27,7 +29,7 @@ export function toHaveEventsInOrder(
   const pass = found.length === expected.length;
   const printed = (event: unknown) => this.utils.stringify(event, 3);
   const lines = found.slice(-3).map((event) => `found    ${printed(event)}`);
-  const missing = `no ${found.length === 0 ? '' : 'later '}${printed(expected[found.length])}`;
+  const missing = `no ${found.length === 0 ? '' : 'later '}event matches ${printed(expected[found.length])}`;
   return result(this, run, 'toHaveEventsInOrder', [], {
     pass,
     expected: `${expected.length} events in this order`,
@@ -36,13 +38,17 @@ export function toHaveEventsInOrder(
   });
 }
 
-/** An event that is not kept cannot be found, nor be said not to have happened. */
+/**
+ * Throws if the history does not record this kind of event, since its absence would prove nothing.
+ */
 function requireKept(expected: ExpectedEvent, { events }: Observed): void {
   const { kind } = expected as { readonly kind?: unknown };
   if (typeof kind === 'string') events.requireKept([kind]);
 }
 
-/** JavaScript lets other things through, and an empty list would always be found. */
+/**
+ * Validates input from untyped callers. An empty list is rejected because it would always match.
+ */
 function isListOfEvents(expected: unknown): boolean {
   if (!Array.isArray(expected) || expected.length === 0) return false;
   return expected.every((event) => typeof event === 'object' && event !== null);

@@ -1,6 +1,6 @@
 /**
- * `ringsim/jest`: importing it, or naming it in `setupFilesAfterEnv`, registers the matchers and
- * gives `test` its `seeds` and `search`.
+ * `ringsim/jest`: import this module, or list it in `setupFilesAfterEnv`, to register the matchers
+ * and add `test.seeds` and `test.search`.
  */
 
 import { expect, test as jestTest } from '@jest/globals';
@@ -18,7 +18,7 @@ export type { ExpectedOutcome, Replication } from './store-matchers';
 export type { CheckMatchers, RingsimMatchers } from './types';
 
 /* eslint-disable @typescript-eslint/no-empty-object-type, @typescript-eslint/no-namespace,
-   @typescript-eslint/no-unused-vars -- how jest's types are added to: same names, same parameters */
+@typescript-eslint/no-unused-vars -- declaration merging needs jest's own names and parameters */
 
 declare global {
   namespace jest {
@@ -31,7 +31,7 @@ declare module 'expect' {
   interface Matchers<R extends void | Promise<void>, T> extends RingsimMatchers<R> {}
 }
 
-/** jest's own `test` with `seeds` and `search`, for those who import it. */
+/** The type of jest's `test`, extended with `seeds` and `search`. */
 export interface TestWithSeeds extends SeededTest, SearchingTest {
   (name: string, body: () => unknown, timeoutMs?: number): void;
   readonly only: TestWithSeeds;
@@ -41,7 +41,7 @@ export interface TestWithSeeds extends SeededTest, SearchingTest {
 
 expect.extend(matchers);
 
-/** Gives a `test` and its variants their `seeds` and `search`. */
+/** Adds `seeds` and `search` to `test` and to its `only`, `skip` and `failing` variants. */
 function addSeeds(add: AddTest & Partial<Record<'only' | 'skip' | 'failing', AddTest>>): void {
   const running = () => expect.getState();
   Object.assign(add, { seeds: seededTest(add, running), search: searchingTest(add, running) });
@@ -50,6 +50,8 @@ function addSeeds(add: AddTest & Partial<Record<'only' | 'skip' | 'failing', Add
   }
 }
 
-/** jest's `test`, whose `seeds` makes a test for each of many seeds, and `search` one for all. */
+/**
+ * Jest's `test`, extended with `seeds` (one test per seed) and `search` (one test for many seeds).
+ */
 export const test = jestTest as unknown as TestWithSeeds;
 addSeeds(test);

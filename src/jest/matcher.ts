@@ -1,8 +1,8 @@
-/** What jest and vitest give a matcher and take from it, as far as ours use it. */
+/** The subset of the custom matcher API that jest and vitest share and that ringsim uses. */
 
 import type { RunningTest } from './test-command';
 
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- as both declare it
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- matches both frameworks' types
 type Tester = (a: any, b: any, customTesters: any[]) => boolean | undefined;
 
 export interface MatcherContext extends RunningTest {

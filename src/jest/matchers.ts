@@ -1,4 +1,4 @@
-/** All matchers, as `expect.extend` takes them. */
+/** All matchers, in the form that `expect.extend` accepts. */
 
 import { checkMatchers } from './check-matchers';
 import { toHaveEventsInOrder } from './event-matchers';

@@ -1,4 +1,4 @@
-/** What nodes come to know of each other. */
+/** Matchers for cluster membership: joins, removals and false removals. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import { Joining } from '../analysis/checks/joining';
@@ -19,11 +19,17 @@ import { ask, type By, withTicks } from './observers';
 import { type Finding, isEmpty, result } from './result';
 import { explainable } from './verdict-on';
 
-/** Whom a matcher asks, and how much time they have. */
+/** Options that select which nodes must observe a join or a removal, and how soon. */
 export interface Observers {
-  /** `all` (those that could know), `any`, or nodes by name; who has failed since knows nothing. */
+  /**
+   * `all` eligible nodes, `any` one of them, or node names. Defaults to `all`, or to `any` under
+   * `.not`. Nodes that have since failed are not eligible.
+   */
   readonly by?: By;
-  /** Ticks, 0 or more: from the later start of the two for a join, from the failure for a removal. */
+  /**
+   * Time limit in ticks. For a join, it counts from the later of the two nodes' starts; for a
+   * removal, from the failure.
+   */
   readonly within?: number;
 }
 
@@ -54,9 +60,11 @@ function joinedByEachOther(run: Observed, observers: Observers): Finding {
   const bad = findings.filter(({ pass }) => !pass);
   return {
     pass: findings.length > 0 && findings.every(({ pass }) => pass),
-    expected: `every node that started to have joined every other${inTicks(observers.within, run)}`,
+    expected: `every started node to have joined the view of every other node${inTicks(observers.within, run)}`,
     received:
-      bad.length === 0 ? ['they did'] : bad.slice(0, 3).flatMap((finding) => finding.received),
+      bad.length === 0
+        ? ['all nodes joined']
+        : bad.slice(0, 3).flatMap((finding) => finding.received),
   };
 }
 
@@ -67,7 +75,7 @@ function joined(run: Observed, node: string, { by, within }: Observers, isNot: b
   const joining = run.events.show(new Joining(subject));
   const { startedAt, failedAt, others, joinedAt } = joining;
   const couldKnow = [...others].filter(([, start]) => failedAt === undefined || start < failedAt);
-  // A cluster of one joins itself.
+  // In a single-node cluster, the node is its own observer.
   const asked = couldKnow.length === 0 ? [subject] : couldKnow.map(([other]) => other);
   const inTime = (other: number) => {
     const time = joinedAt.get(other);
@@ -78,13 +86,13 @@ function joined(run: Observed, node: string, { by, within }: Observers, isNot: b
   const missing = asked.filter((other) => !joinedAt.has(other));
   return {
     pass: startedAt !== undefined && pass,
-    expected: `${who} to have ${name} as joined${inTicks(within, run)}`,
+    expected: `${who} to have seen ${name} join${inTicks(within, run)}`,
     received: [
       startedAt === undefined
         ? `${name} never started`
         : `${name} started at ${formatRunTime(startedAt, run)}`,
-      joinedAt.size === 0 ? 'joined by nobody' : `joined by ${withTicks(joinedAt, run)}`,
-      ...(missing.length === 0 ? [] : [`not joined by ${names(missing)}`]),
+      joinedAt.size === 0 ? 'no node saw it join' : `join seen by ${withTicks(joinedAt, run)}`,
+      ...(missing.length === 0 ? [] : [`join not seen by ${names(missing)}`]),
     ],
   };
 }
@@ -107,7 +115,7 @@ export function toHaveRemoved(
     if (time === undefined || within === undefined) return time !== undefined;
     return failedAt !== undefined && time - failedAt <= within;
   };
-  // Without `by`, `not` means that nobody did.
+  // By default, `.not` asserts that no node removed the member.
   const { pass, who } = ask(by ?? (this.isNot === true ? 'any' : 'all'), run, all, inTime);
   const name = nodeName(subject);
   const missing = [...all].filter((other) => !removedAt.has(other));
@@ -119,15 +127,15 @@ export function toHaveRemoved(
       failedAt === undefined
         ? `${name} did not fail`
         : `${name} failed at ${formatRunTime(failedAt, run)}`,
-      removedAt.size === 0 ? 'removed by nobody' : `removed by ${withTicks(removedAt, run)}`,
+      removedAt.size === 0 ? 'no node removed it' : `removed by ${withTicks(removedAt, run)}`,
       ...(missing.length === 0 ? [] : [`not removed by ${names(missing)}`]),
-      ...(late.length === 0 ? [] : [`too late: ${withTicks(late, run)}`]),
+      ...(late.length === 0 ? [] : [`removed too late by ${withTicks(late, run)}`]),
     ],
     toExplain: () => {
       if (this.isNot !== true && missing.length > 0) {
         return explainable({ check: 'failedRemoved', withinTicks: 0 }, run, subject);
       }
-      // That it was removed is wrong, or that it was removed so late.
+      // The removal was unexpected or late, so explain the last removal event.
       const removals = run.events.where({ kind: 'removed' });
       return removals.findLast(({ member }) => member === name)?.id;
     },
@@ -143,13 +151,13 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
     .slice(0, 5)
     .map(
       ({ time, observer, member }) =>
-        `${nodeName(observer)} removed ${nodeName(member)}, which was up, at ${formatRunTime(time, run)}`,
+        `${nodeName(observer)} removed live node ${nodeName(member)} at ${formatRunTime(time, run)}`,
     );
   const more = falseRemovalCount > 5 ? [`and ${falseRemovalCount - 5} more`] : [];
   return result(this, run, 'toHaveFalseRemovals', [], {
     pass: falseRemovalCount > 0,
-    expected: 'a node that was up to have been removed',
-    received: falseRemovalCount === 0 ? ['none was'] : [...shown, ...more],
+    expected: 'a live node to have been removed',
+    received: falseRemovalCount === 0 ? ['no live node was removed'] : [...shown, ...more],
     toExplain: () => explainable({ check: 'noFalseRemovals' }, run),
   });
 }

@@ -1,56 +1,66 @@
-/** What the matchers accept, and how they speak of it. */
+/** Argument validation and formatting shared by the matchers. */
 
 import type { Observation } from '../experiment/run';
 import { type Address, nodeName, parseAddress } from '../node/address';
 import type { Scenario } from '../scenario/scenario';
 import { momentInWords, ticksInWords } from '../scenario/time-words';
 
-/** A run, finished or under way. */
+/** A finished or unfinished run. */
 export interface Observed extends Observation {
   readonly scenario: Scenario;
   readonly seed: string;
 }
 
 /**
- * What was given to `expect`, if it is a run that can be asserted on.
- * @throws TypeError where it is not, or where its history is not whole
+ * Validates the value passed to `expect`.
+ * @throws TypeError if it is not a run or if its history is truncated
  */
 export function observed(received: unknown, matcher: string): Observed {
-  // Not `instanceof`: the library and its matchers are bundled apart.
+  // `instanceof` would fail because the library and the matchers are separate bundles.
   const run = received as Partial<Observed> | null | undefined;
   if (typeof run?.events?.show !== 'function') {
-    throw new TypeError(`expect(...).${matcher} needs a Simulation or a Run, as in finish()`);
+    throw new TypeError(
+      `expect(...).${matcher} requires a Simulation, or the Run that finish() returns`,
+    );
   }
   if (run.events.leftOut > 0) {
-    const why = `${run.events.leftOut} events were left out of the history`;
-    throw new TypeError(`${matcher} cannot tell: ${why}; keep fewer kinds or run fewer ticks`);
+    const why = `the history is missing ${run.events.leftOut} events`;
+    throw new TypeError(
+      `${matcher} cannot be evaluated: ${why}; record fewer event kinds or shorten the run`,
+    );
   }
   return run as Observed;
 }
 
-/** @throws TypeError for what is no node of the run */
+/** @throws TypeError if `name` is not a node of the run */
 export function addressOf(name: unknown, run: Observed): Address {
   const address = typeof name === 'string' ? parseAddress(name) : undefined;
   const { nodes } = run.scenario.cluster;
   if (address !== undefined && address <= nodes) return address;
-  throw new TypeError(`there is no node ${JSON.stringify(name)}: n1 to n${nodes}`);
+  throw new TypeError(`unknown node ${JSON.stringify(name)}; the cluster has n1 to n${nodes}`);
 }
 
-/** @throws TypeError for what are no options, or none of these names: JavaScript lets both through */
+/** @throws TypeError if the options are not an object or have a key that is not in `names` */
 export function requireOptions(given: unknown, names: readonly string[]): void {
   const isObject = typeof given === 'object' && given !== null;
   const strange = isObject ? Object.keys(given).find((name) => !names.includes(name)) : given;
   if (isObject && strange === undefined) return;
-  throw new TypeError(`options cannot be ${JSON.stringify(strange)}: { ${names.join(', ')} }`);
+  const valid =
+    names.length === 0
+      ? 'this matcher takes no options'
+      : `expected an object with any of: ${names.join(', ')}`;
+  throw new TypeError(`invalid option ${JSON.stringify(strange)}; ${valid}`);
 }
 
-/** @throws TypeError for what is no number of at least `min`, whole where that is asked for */
+/** @throws TypeError if `value` is defined and is not an integer of at least `min` */
 export function requireNumber(value: number | undefined, name: string, min: number): void {
   if (value === undefined || (Number.isSafeInteger(value) && value >= min)) return;
-  throw new TypeError(`${name} cannot be ${JSON.stringify(value)}: a whole number from ${min}`);
+  throw new TypeError(
+    `${name} must be an integer of at least ${min}, but got ${JSON.stringify(value)}`,
+  );
 }
 
-/** `read, seed 7, tick 700`: which run it is. */
+/** Identifies a run by name, seed and current time: `read, seed 7, tick 700`. */
 export function whichRun({ scenario, seed, now }: Observed): string {
   return `${scenario.name}, seed ${seed}, ${momentInWords(now, scenario.tickMicros)}`;
 }
@@ -65,7 +75,7 @@ export function formatRunDuration(ticks: number, { scenario }: Observed): string
   return ticksInWords(ticks, scenario.tickMicros);
 }
 
-/** `n1, n2, n3 and 7 more`. */
+/** Formats up to five node names in address order, followed by a count of the rest. */
 export function names(nodes: Iterable<Address>): string {
   const all = [...nodes].sort((a, b) => a - b);
   const first = all.slice(0, 5).map(nodeName).join(', ');

@@ -1,21 +1,20 @@
-/** Which nodes a matcher asks: its `by`. */
+/** Evaluates the `by` option, which selects the observing nodes of a membership matcher. */
 
 import { type Address, nodeName } from '../node/address';
 import { addressOf, formatRunTime, names, type Observed } from './observation';
 
-/** `all` nodes that could know, `any` one of them, or one or several by name. */
+/** The observers to check: `all` eligible nodes, `any` one of them, or one or more node names. */
 export type By = string | readonly string[];
 
-/** What the nodes asked say. */
 export interface Answer {
   readonly pass: boolean;
-  /** Who was asked: `every node`, `n1 and n2`. */
+  /** The observers, as worded in the message: `every node` or `n1, n2`. */
   readonly who: string;
 }
 
 /**
- * @param all the nodes that could know
- * @param did those of them that do
+ * @param all the eligible observers
+ * @param predicate the condition to test on each observer
  */
 export function ask(
   by: By,
@@ -24,18 +23,19 @@ export function ask(
   did: (node: Address) => boolean,
 ): Answer {
   const nodes = [...all];
-  // Nobody to ask is nobody who knows.
+  // With no observers, fail instead of passing vacuously.
   if (by === 'all') return { pass: nodes.length > 0 && nodes.every(did), who: 'every node' };
   if (by === 'any') return { pass: nodes.some(did), who: 'a node' };
   if (typeof by !== 'string' && !Array.isArray(by)) {
-    throw new TypeError(`by cannot be ${JSON.stringify(by)}: all, any, or nodes by name`);
+    throw new TypeError(`by must be "all", "any" or node names, but got ${JSON.stringify(by)}`);
   }
   const named = (typeof by === 'string' ? [by] : by).map((name) => addressOf(name, run));
-  if (named.length === 0) throw new TypeError('by cannot be empty: all, any, or nodes by name');
+  if (named.length === 0)
+    throw new TypeError('by must be "all", "any" or node names, but got an empty array');
   return { pass: named.every(did), who: names(named) };
 }
 
-/** `n1 (171), n2 (172)`: nodes and the ticks in which they did something. */
+/** Formats up to five nodes with their times: `n1 (tick 171), n2 (tick 172)`. */
 export function withTicks(ticks: Iterable<readonly [Address, number]>, run: Observed): string {
   const all = [...ticks].sort(([a], [b]) => a - b);
   const first = all

@@ -1,4 +1,4 @@
-/** What a matcher comes to, in jest's own form. */
+/** Builds matcher results and their failure messages in jest's format. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import type { CheckToExplain } from '../experiment/explain-run';
@@ -8,15 +8,15 @@ import { whyLines } from './why';
 
 export interface Finding {
   readonly pass: boolean;
-  /** What was to be, in words that stand after "not", too. */
+  /** The text after "Expected:". It must also read correctly when prefixed with "not". */
   readonly expected: string;
-  /** What is, a line each. */
+  /** The lines after "Received:". */
   readonly received: readonly string[];
-  /** What to explain where that is wrong, if anything: an event by its id, or a check. */
+  /** Returns the event id or the check to explain if the assertion fails. */
   readonly toExplain?: () => number | CheckToExplain | undefined;
 }
 
-/** @param args what the matcher was called with */
+/** @param args the matcher's arguments, for the first line of the message */
 export function result(
   context: MatcherContext,
   run: Observed,
@@ -54,13 +54,12 @@ export function result(
   };
 }
 
-/** In a run that goes on, what is yet to come is not idle. */
+/** Returns the steps that had no effect. While the run is unfinished, future steps do not count. */
 function idleSoFar({ idleSteps, now, scenario }: Observed): Observed['idleSteps'] {
   const isOver = now === scenario.durationTicks;
   return idleSteps.filter(({ why }) => isOver || why !== 'it never came to it');
 }
 
-/** True for options of which none was given. */
 export function isEmpty(options: object): boolean {
   return Object.keys(options).length === 0;
 }

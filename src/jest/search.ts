@@ -1,4 +1,4 @@
-/** `test.search`: a test that many seeds of a scenario fail to break, or that ends with the least that does. */
+/** `test.search`: runs a scenario with many seeds and shrinks the first failure. */
 
 import type { Judgement } from '../experiment/judge';
 import { onOneLine } from '../scenario/input-error';
@@ -9,19 +9,19 @@ import { runOf } from '../search/trials';
 import { type AddTest, type SeedContext, seedsOf, withReplay } from './seeds';
 import type { RunningTest } from './test-command';
 
-/** Which seeds `test.search` tries. */
+/** Options for `test.search`. */
 export interface SearchOptions {
-  /** How many, for '1' to that, at most a million; or the seeds themselves. */
+  /** A list of seeds, or a count N (at most 1,000,000) for the seeds '1' to 'N'. */
   readonly seeds: number | readonly string[];
 }
 
-/** What `test`, `test.only`, `test.skip` and `test.failing` gain. */
+/** Adds `search` to `test`, `test.only`, `test.skip` and `test.failing`. */
 export interface SearchingTest {
   /**
-   * A test that runs a scenario with each of many seeds, up to the first with which it does not come out as it expects.
-   * That run is cut down to the least that fails alike, which the message has as the text of a scenario file. With
-   * `RINGSIM_SEED` set, only that seed is run.
-   * @param scenario what is run; or what makes it for a seed, where that is to draw from ranges
+   * Defines a test that runs a scenario with each seed until a run misses its expectations. That
+   * run is shrunk, and the error message includes the minimal failing scenario as YAML. If
+   * `RINGSIM_SEED` is set, only that seed runs.
+   * @param scenario the scenario, or a function that builds one for each seed
    */
   search: (
     scenario: Scenario | ((context: SeedContext) => Scenario),
@@ -30,8 +30,8 @@ export interface SearchingTest {
 }
 
 /**
- * @param add adds one test
- * @param running tells which test is running
+ * @param add the framework's `test` function
+ * @param running returns the currently running test
  */
 export function searchingTest(add: AddTest, running: () => RunningTest): SearchingTest['search'] {
   return (given, { seeds }) => {
@@ -39,7 +39,9 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
     const scenarioFor = typeof given === 'function' ? given : () => given;
     const { name, expect, expectFailure } = scenarioFor({ seed: list[0]! });
     if (expect.length + expectFailure.length === 0) {
-      throw new RangeError(`test.search needs a scenario that expects something: ${name} does not`);
+      throw new RangeError(
+        `test.search requires a scenario with checks, but ${name} has no expect or expectFailure`,
+      );
     }
     add(`${name}: no seed fails`, () => {
       const finding = new Finding();
@@ -52,17 +54,17 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
           running,
         );
       }
-      // One seed alone tells nothing of what is to happen now and then.
+      // A single seed is too few to require that every `sometimes` goal is reached.
       const missed = finding.found().goals.find(({ runs }) => runs === 0);
       if (missed === undefined || list.length === 1) return;
       throw new Error(
-        onOneLine(`${name}: ${missed.goal} never happened with ${list.length} seeds`),
+        onOneLine(`${name}: ${missed.goal} never happened in any of ${list.length} seeds`),
       );
     });
   };
 }
 
-/** @throws Error where the run does not come out as it is to, or that cannot be told */
+/** @throws Error if the run misses an expectation or a check is undecided */
 function goodRun(scenario: Scenario, seed: string): Judgement {
   const { failure, judgement } = runOf(scenario, seed);
   if (judgement?.result === 'good') return judgement;
@@ -77,9 +79,12 @@ function whyOf(judgement: Judgement | undefined): string | undefined {
   return (shortfalls.find(({ isOpen }) => !isOpen) ?? shortfalls[0])?.line;
 }
 
-/** The least that fails alike, in the words of scenario files; nothing where what failed was to fail. */
+/**
+ * Shrinks a failing run and returns the result as message paragraphs, or none if shrinking yields
+ * no scenario.
+ */
 function smallestOf(scenario: Scenario, seed: string, failure: Failure): readonly string[] {
-  // An import would load what reads scenario files for every test.
+  // Load lazily: a static import would load the YAML parser in every test file.
   /* eslint-disable @typescript-eslint/no-require-imports */
   const { shrink } = require('../search/shrink') as typeof import('../search/shrink');
   const { briefText } = require('../search/settings') as typeof import('../search/settings');
@@ -87,5 +92,5 @@ function smallestOf(scenario: Scenario, seed: string, failure: Failure): readonl
   let smallest: Scenario | undefined;
   for (const smaller of shrink(scenario, seed, failure)) smallest = smaller;
   if (smallest === undefined) return [];
-  return [`The least that fails so with seed ${seed}, as a scenario file:`, briefText(smallest)];
+  return [`Minimal scenario that fails the same way with seed ${seed}:`, briefText(smallest)];
 }

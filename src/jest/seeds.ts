@@ -1,41 +1,41 @@
-/** `test.seeds`: a test for each of many seeds, and the command that runs one of them again. */
+/** `test.seeds`: defines one test per seed and adds a replay command to each failure. */
 
 import { inspect, types } from 'node:util';
 import { thisShell } from '../cli/this-shell';
 import { type RunningTest, testCommand } from './test-command';
 
-/** The environment variable that narrows every `test.seeds` to one seed. */
+/** The environment variable that restricts `test.seeds` and `test.search` to one seed. */
 const VARIABLE = 'RINGSIM_SEED';
 const SEEDS_MAX = 1_000_000;
 
-/** What the body of a test over seeds is given. */
+/** The argument passed to the body of a seeded test. */
 export interface SeedContext {
   readonly seed: string;
 }
 
-/** Adds a test for each seed, named for it. */
+/** Defines one test per seed, with the seed appended to its name. */
 export type AddSeededTest = (
   name: string,
   body: (context: SeedContext) => unknown,
   timeoutMs?: number,
 ) => void;
 
-/** What `test`, `test.only`, `test.skip` and `test.failing` gain. */
+/** Adds `seeds` to `test`, `test.only`, `test.skip` and `test.failing`. */
 export interface SeededTest {
   /**
-   * A test for each of many seeds, as `test.each`. Where one fails, its message ends with the
-   * command that runs that seed alone; with `RINGSIM_SEED` set, only that seed is run.
-   * @param seeds how many, for '1' to that, at most a million; or the seeds themselves
+   * Defines one test per seed, like `test.each`. A failure message ends with the command that
+   * reruns the failing seed. If `RINGSIM_SEED` is set, only that seed runs.
+   * @param seeds a list of seeds, or a count N (at most 1,000,000) for the seeds '1' to 'N'
    */
   seeds: (seeds: number | readonly string[]) => AddSeededTest;
 }
 
-/** jest's `test`, as far as it is used here. */
+/** The part of the framework's `test` signature that this module uses. */
 export type AddTest = (name: string, body: () => unknown, timeoutMs?: number) => void;
 
 /**
- * @param add adds one test
- * @param running tells which test is running
+ * @param add the framework's `test` function
+ * @param running returns the currently running test
  */
 export function seededTest(add: AddTest, running: () => RunningTest): SeededTest['seeds'] {
   return (seeds) => {
@@ -52,7 +52,7 @@ function nameFor(name: string, seed: string): string {
   return `${name}, seed ${seed}`;
 }
 
-/** With `RINGSIM_SEED` set, that seed alone. */
+/** Returns the seeds to run. `RINGSIM_SEED` overrides the argument. */
 export function seedsOf(seeds: number | readonly string[]): readonly string[] {
   const list = listOf(seeds);
   const only = process.env[VARIABLE] ?? '';
@@ -66,11 +66,11 @@ function listOf(seeds: number | readonly string[]): readonly string[] {
   }
   const given = typeof seeds === 'number' ? String(seeds) : 'an empty list';
   throw new RangeError(
-    `test.seeds cannot be given ${given}: 1 to ${SEEDS_MAX}, or a list of seeds`,
+    `seeds must be a count from 1 to ${SEEDS_MAX} or a non-empty list, but got ${given}`,
   );
 }
 
-/** Does something for a seed; where that fails, the message ends with how to run that seed alone. */
+/** Calls `body` with a seed. If it throws or rejects, appends the replay command to the error. */
 export function withReplay(
   body: (context: SeedContext) => unknown,
   seed: string,
@@ -87,26 +87,26 @@ export function withReplay(
   }
 }
 
-/** The command that runs one seed of a test alone, for the shell of this platform. */
+/** Returns the shell command that reruns a test with one seed. */
 export function replayCommand(seed: string, running: RunningTest, shell = thisShell()): string {
   return testCommand({ [VARIABLE]: seed }, running, shell);
 }
 
-/** Which seed a test is for, if it is one of `test.seeds` for the seed of a run. */
+/** Returns the `RINGSIM_SEED` setting if the running test is the `test.seeds` case for `seed`. */
 export function seedVariable(seed: string, { currentTestName = '' }: RunningTest) {
   return currentTestName.endsWith(nameFor('', seed)) ? { [VARIABLE]: seed } : {};
 }
 
-/** Adds a line to an error's message, and to its stack, which is what jest shows. */
+/** Appends a line to an error's message and to its stack, because jest prints the stack. */
 function withLastLine(thrown: unknown, line: string): unknown {
-  // Errors of node itself are of another realm than a test's.
+  // Errors thrown by Node.js itself come from a different realm, so `instanceof` misses them.
   const isError = types.isNativeError(thrown) || thrown instanceof Error;
   const shown = typeof thrown === 'string' ? thrown : inspect(thrown);
   const error = isError ? thrown : new Error(`thrown: ${shown}`);
   if (Object.isFrozen(error)) return new Error(`${error.message}\n\n${line}`, { cause: error });
   const { message, stack = '' } = error;
   error.message = `${message}\n\n${line}`;
-  // Below the message, which may have been changed since, or hold what looks like frames.
+  // Search for the first frame after the message, which may itself contain frame-like lines.
   const end = stack.indexOf(message) + message.length;
   const frames = stack.slice(Math.max(end, 0)).search(/\n\s+at /) + Math.max(end, 0);
   if (stack !== '') error.stack = `${stack.slice(0, frames)}\n\n${line}${stack.slice(frames)}`;

@@ -1,4 +1,4 @@
-/** What becomes of keys and of operations. */
+/** Matchers for the key-value store: replication and operation outcomes. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import { Copies } from '../analysis/checks/copies';
@@ -17,13 +17,16 @@ import {
 } from './observation';
 import { isEmpty, result } from './result';
 
-/** How many nodes are to hold a key, and for how long one of them may not. */
+/** Options for `toReplicate`. */
 export interface Replication {
-  /** The first so many on the ring, 1 or more: the store's N (3 without a store) unless given. */
+  /**
+   * Number of replicas that must hold the key, in ring order. Defaults to the store's N, or 3
+   * without a store.
+   */
   readonly copies?: number;
   /**
-   * Ticks, 0 or more: no time in which one of them lacks the value, from the first acknowledged
-   * write on, may be longer. Without it only the last tick counts.
+   * The longest period, in ticks, for which the key may be under-replicated after its first
+   * acknowledged write. By default, only the state at the current tick is checked.
    */
   readonly within?: number;
 }
@@ -35,7 +38,8 @@ export function toReplicate(
   replication: Replication = {},
 ): MatcherResult {
   const run = observed(received, 'toReplicate');
-  if (typeof key !== 'string') throw new TypeError(`no key is ${JSON.stringify(key)}: text`);
+  if (typeof key !== 'string')
+    throw new TypeError(`key must be a string, but got ${JSON.stringify(key)}`);
   requireOptions(replication, ['copies', 'within']);
   const { cluster } = run.scenario;
   const { copies: wanted = cluster.store?.replicas ?? 3, within } = replication;
@@ -50,17 +54,19 @@ export function toReplicate(
   const longest = Math.max(state?.longestShort ?? 0, shortNow);
   const isInTime = within === undefined || longest <= within;
   const limit =
-    within === undefined ? '' : `, never fewer for more than ${formatRunDuration(within, run)}`;
+    within === undefined
+      ? ''
+      : `, never under-replicated for more than ${formatRunDuration(within, run)}`;
   return result(this, run, 'toReplicate', [key, isEmpty(replication) ? undefined : replication], {
     pass: isWritten && lacking.length === 0 && isInTime,
-    expected: `${wanted} copies of ${JSON.stringify(key)}, on its nodes${limit}`,
+    expected: `${wanted} copies of ${JSON.stringify(key)} on its replicas${limit}`,
     received: isWritten
       ? [
-          `${holders.length} copies${holders.length === 0 ? '' : `, at ${names(holders)}`}`,
-          ...(lacking.length === 0 ? [] : [`lacking at ${names(lacking)}`]),
-          `lacking somewhere for ${formatRunDuration(longest, run)} at the longest`,
+          `${holders.length} ${holders.length === 1 ? 'copy' : 'copies'}${holders.length === 0 ? '' : `, on ${names(holders)}`}`,
+          ...(lacking.length === 0 ? [] : [`missing on ${names(lacking)}`]),
+          `longest under-replicated period: ${formatRunDuration(longest, run)}`,
         ]
-      : ['no acknowledged value of it'],
+      : ['the key has no acknowledged value'],
     toExplain: () => (isWritten && this.isNot !== true ? state.writtenBy : undefined),
   });
 }
@@ -79,7 +85,7 @@ const PROPERTIES = [
   'outcome',
 ];
 
-/** What an operation is to come to: some of what is known of it, asymmetric matchers welcome. */
+/** An outcome, or a subset of an operation's properties. Values may be asymmetric matchers. */
 export type ExpectedOutcome = Outcome | { readonly [K in keyof ClientOperation]?: unknown };
 
 export function toHaveOutcome(
@@ -91,12 +97,15 @@ export function toHaveOutcome(
   const run = observed(received, 'toHaveOutcome');
   const id = idOf(operation);
   const found = run.operations.find((candidate) => candidate.id === id);
-  // A misspelt name must not make a `not` pass; what a handle stands for may not have begun yet.
+  // Throw on an unknown name, so that a typo cannot make `.not` pass. A handle is always valid, but
+  // its operation may not have started yet.
   if (found === undefined && typeof operation === 'string') {
     throw new TypeError(unknownOperation(id, run));
   }
   if (typeof outcome === 'string' && !OUTCOMES.includes(outcome)) {
-    throw new TypeError(`no outcome is ${JSON.stringify(outcome)}: ${OUTCOMES.join(', ')}`);
+    throw new TypeError(
+      `unknown outcome ${JSON.stringify(outcome)}; expected one of: ${OUTCOMES.join(', ')}`,
+    );
   }
   if (typeof outcome !== 'string' && !isAsymmetric(outcome)) requireOptions(outcome, PROPERTIES);
   const expected = typeof outcome === 'string' ? { outcome } : outcome;
@@ -104,23 +113,23 @@ export function toHaveOutcome(
   const pass = found !== undefined && this.equals(found, expected, testers);
   return result(this, run, 'toHaveOutcome', [id, outcome], {
     pass,
-    expected: `${id} to come to ${this.utils.stringify(outcome)}`,
-    received: [found === undefined ? 'not begun yet' : described(found, run)],
+    expected: `${id} to have outcome ${this.utils.stringify(outcome)}`,
+    received: [found === undefined ? 'the operation has not started' : described(found, run)],
     toExplain: () => (found === undefined ? undefined : endOf(found, run)),
   });
 }
 
-/** @throws TypeError for what is neither a handle nor the name of a step */
+/** @throws TypeError if `operation` is neither a handle nor a step name */
 function idOf(operation: unknown): string {
   const id: unknown =
     typeof operation === 'string'
       ? operation
       : (operation as Partial<OperationHandle> | null | undefined)?.id;
   if (typeof id === 'string') return id;
-  throw new TypeError('toHaveOutcome needs an operation: a handle, or the name of a step');
+  throw new TypeError('toHaveOutcome requires an operation handle or a step name');
 }
 
-/** The event by which it ended for whoever asked. */
+/** Returns the id of the event that reported the operation's outcome to its caller. */
 function endOf({ client = 0, request }: ClientOperation, { events }: Observed): number | undefined {
   const ends = events.where({ kind: client === 0 ? 'completed' : 'answered' });
   return ends.find((end) => end.client === client && end.request === request)?.id;
@@ -128,19 +137,21 @@ function endOf({ client = 0, request }: ClientOperation, { events }: Observed): 
 
 function described(found: ClientOperation, run: Observed): string {
   const { operation, key, value, coordinator, outcome, invokedAt, completedAt } = found;
-  const what = `${operation} of ${JSON.stringify(key)} through ${coordinator ?? 'a node that was down'}`;
+  const what = `${operation} of ${JSON.stringify(key)} via ${coordinator ?? 'a node that was down'}`;
   const end =
-    completedAt === undefined ? 'never ended' : `ended at ${formatRunTime(completedAt, run)}`;
-  return `${outcome}: ${what} at ${formatRunTime(invokedAt, run)}, ${end}, value ${JSON.stringify(value)}`;
+    completedAt === undefined
+      ? 'never completed'
+      : `completed at ${formatRunTime(completedAt, run)}`;
+  return `${outcome}: ${what}, started at ${formatRunTime(invokedAt, run)}, ${end}, value ${JSON.stringify(value)}`;
 }
 
 function unknownOperation(id: string, { operations }: Observed): string {
   const ids = operations.slice(0, 5).map(({ id }) => JSON.stringify(id));
   const more = operations.length > 5 ? ` and ${operations.length - 5} more` : '';
-  return `there is no operation ${JSON.stringify(id)}; there are ${ids.length === 0 ? 'none' : ids.join(', ')}${more}`;
+  return `unknown operation ${JSON.stringify(id)}; the run has ${ids.length === 0 ? 'no operations' : ids.join(', ')}${more}`;
 }
 
-/** True for `expect.objectContaining(...)` and its like. */
+/** Whether `expected` is an asymmetric matcher, such as `expect.objectContaining(...)`. */
 function isAsymmetric(expected: unknown): boolean {
   return typeof (expected as { asymmetricMatch?: unknown } | null)?.asymmetricMatch === 'function';
 }

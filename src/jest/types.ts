@@ -1,4 +1,4 @@
-/** The matchers as TypeScript sees them; each entry point adds them to its framework's own. */
+/** Type declarations for the matchers. Each entry point merges them into its framework's types. */
 
 import type { ExpectedEvent } from './event-matchers';
 import type { Observers } from './membership-matchers';
@@ -6,38 +6,47 @@ import type { ExpectedOutcome, Replication } from './store-matchers';
 import type { OperationHandle } from '../experiment/simulation';
 import type { CheckOptions } from '../scenario/shapes';
 
-/** A matcher for each check of scenarios, by its name, which takes what the check does. Times are in ticks. */
+/** One matcher per scenario check, with the same name and parameters. Times are in ticks. */
 export type CheckMatchers<R> = {
   [K in keyof CheckOptions]: object extends CheckOptions[K]
     ? (parameters?: CheckOptions[K]) => R
     : (parameters: CheckOptions[K]) => R;
 };
 
-/** What `expect(run)` gains: `run` is a `Run`, or a `Simulation` at any time. */
+/**
+ * The matchers available on `expect(run)`, where `run` is a `Run` or a `Simulation` in progress.
+ */
 export interface RingsimMatchers<R> extends CheckMatchers<R> {
   /**
-   * A node was taken into the views of the others; without a node, every node that started. A later
-   * failure or removal does not undo that.
+   * Asserts that the other nodes added `node` to their membership views. Without `node`, checks
+   * every node that started. A later failure or removal does not affect the result.
    * @param node `n3`, `3:0` or `3.0.0.0:0`
    */
   toHaveJoined(node?: string, observers?: Observers): R;
   /**
-   * A node that failed was taken out of the views of those that had it in theirs and are up. With
-   * `not` and without `by`: nobody removed it.
+   * Asserts that a failed node was removed by the live nodes that had it in their views. With
+   * `.not` and no `by` option, asserts that no node removed it.
    */
   toHaveRemoved(node: string, observers?: Observers): R;
-  /** A node that was up was taken out of a view; with `not`, none ever was. */
+  /**
+   * Asserts that a live node was removed from a membership view. Use `.not` to assert that none
+   * was.
+   */
   toHaveFalseRemovals(): R;
-  /** A key's last acknowledged value is on its nodes: the first so many on the ring that are up. */
+  /**
+   * Asserts that a key's last acknowledged value is on its replicas: the first N live nodes from
+   * its position on the ring.
+   */
   toReplicate(key: string, replication?: Replication): R;
   /**
-   * An operation came to an outcome, or has all the given properties.
-   * @param operation what `create`, `read`, `update` or `delete` gave, or the name of a step: `T1`
+   * Asserts that an operation had the given outcome, or has all the given properties.
+   * @param operation the handle returned by `create`, `read`, `update`, `put` or `delete`, or a
+   * step name such as `T1`
    */
   toHaveOutcome(operation: OperationHandle | string, outcome: ExpectedOutcome): R;
   /**
-   * These events happened in this order, whatever was between them. Of each the given fields are
-   * compared; asymmetric matchers are welcome.
+   * Asserts that the events occurred in this order, possibly with others in between. Only the given
+   * fields are compared, and asymmetric matchers are supported.
    */
   toHaveEventsInOrder(events: readonly ExpectedEvent[]): R;
 }

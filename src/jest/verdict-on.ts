@@ -1,4 +1,4 @@
-/** What a check comes to in a run, finished or under way. */
+/** Evaluates a scenario check against a finished or unfinished run. */
 
 import { Expectations } from '../analysis/checks/expectations';
 import { isExplained, type Verdict } from '../history/verdict';
@@ -14,7 +14,10 @@ export function verdictOn(expectation: Expectation, run: Observed): Verdict {
   return expectations.finish(run.record(), run.now)[0]!.verdict;
 }
 
-/** What there is to explain of a check, if anything. @param about of views, the node in question */
+/**
+ * Returns the check to explain, or undefined if its verdict has no explanation.
+ * @param about for a membership check, the node to focus on
+ */
 export function explainable(
   expectation: Expectation,
   run: Observed,

@@ -1,6 +1,6 @@
 /**
- * `ringsim/vitest`: importing it, or naming it in `setupFiles`, registers the matchers; its `test` is
- * vitest's own, with `seeds` and `search`.
+ * `ringsim/vitest`: import this module, or list it in `setupFiles`, to register the matchers. It
+ * exports vitest's `test`, extended with `seeds` and `search`.
  */
 
 import { expect, test as vitestTest } from 'vitest';
@@ -17,14 +17,14 @@ export type { AddSeededTest, SeedContext, SeededTest } from './seeds';
 export type { ExpectedOutcome, Replication } from './store-matchers';
 export type { CheckMatchers, RingsimMatchers } from './types';
 
-/** vitest's own `test` with `seeds` and `search`. */
+/** The type of vitest's `test`, extended with `seeds` and `search`. */
 export type TestWithSeeds = typeof vitestTest &
   SeededTest &
   SearchingTest &
   Readonly<Record<'only' | 'skip' | 'fails', SeededTest & SearchingTest>>;
 
 /* eslint-disable @typescript-eslint/no-empty-object-type, @typescript-eslint/no-unused-vars,
-   @typescript-eslint/no-explicit-any -- how vitest's types are added to: same names, same parameters */
+@typescript-eslint/no-explicit-any -- declaration merging needs vitest's own names and parameters */
 
 declare module 'vitest' {
   interface Matchers<T = any> extends RingsimMatchers<void> {}
@@ -32,7 +32,9 @@ declare module 'vitest' {
 
 expect.extend(matchers);
 
-/** What vitest gives for `test.only` is new each time, so nothing can be put there once. */
+/**
+ * Uses a proxy because vitest creates a new function on every access to `test.only` and the like.
+ */
 function withSeeds<T extends AddTest>(add: T): T {
   return new Proxy(add, {
     get: (target, name) => {
@@ -45,5 +47,8 @@ function withSeeds<T extends AddTest>(add: T): T {
   });
 }
 
-/** vitest's `test`, whose `seeds` makes a test for each of many seeds, and `search` one for all. */
+/**
+ * Vitest's `test`, extended with `seeds` (one test per seed) and `search` (one test for many
+ * seeds).
+ */
 export const test = withSeeds(vitestTest as AddTest) as TestWithSeeds;

@@ -1,4 +1,6 @@
-/** How a failed matcher is explained: by commands and, where one was given, in full or by a page. */
+/**
+ * The last part of a matcher's failure message: an explanation, or the command that produces one.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { pageText, whyNotShown } from '../cli/page-file';
@@ -9,13 +11,13 @@ import { seedVariable } from './seeds';
 import { type RunningTest, testCommand } from './test-command';
 
 /**
- * The environment variable that asks for explanations: `yes`, for an event of the run its id, or for a page the
- * file that it is to be in.
+ * The environment variable that requests an explanation. Its value is `yes`, an event id, or the
+ * name of an `.html` file to write the viewer to.
  */
 const VARIABLE = 'RINGSIM_EXPLAIN';
 const PAGE = 'run.html';
 
-/** @param what an event by its id, or a check; undefined where there is nothing to explain */
+/** @param what the event id or the check to explain, or undefined if there is nothing to explain */
 export function whyLines(
   running: RunningTest,
   run: Observed,
@@ -25,7 +27,7 @@ export function whyLines(
   if (asked === '') return commandsFor(running, run, what !== undefined);
   if (asked.endsWith('.html')) return [writePage(asked, run)];
   const id = /^[0-9]{1,9}$/.test(asked) ? Number(asked) : undefined;
-  // There the command line has a flag for it.
+  // Explanations mention the CLI's `--event` flag. In a test, the variable serves that purpose.
   const inOurWords = (line: string) =>
     line.replace(/--event (?=[0-9])/, `${VARIABLE}=`).replace('--event', VARIABLE);
   const explained = id ?? what;
@@ -38,22 +40,22 @@ function commandsFor(running: RunningTest, run: Observed, isExplained: boolean):
   const commandWith = (value: string) =>
     testCommand({ [VARIABLE]: value, ...seedVariable(run.seed, running) }, running);
   const isShown = whyNotShown(run.scenario) === undefined;
-  if (!isExplained) return isShown ? [`To see it in a browser: ${commandWith(PAGE)}`] : [];
-  const page = `To see it in a browser: the same with ${VARIABLE}=${PAGE}`;
-  return [`To see why: ${commandWith('yes')}`, ...(isShown ? [page] : [])];
+  if (!isExplained) return isShown ? [`View in a browser: ${commandWith(PAGE)}`] : [];
+  const page = `View in a browser: run the same command with ${VARIABLE}=${PAGE}`;
+  return [`Explain: ${commandWith('yes')}`, ...(isShown ? [page] : [])];
 }
 
-/** Returns what became of it. */
+/** Writes the viewer for a run and returns a line that reports success or failure. */
 function writePage(file: string, run: Observed): string {
   const why = whyNotShown(run.scenario);
-  if (why !== undefined) return `There is no page: ${run.scenario.name} ${why}`;
-  // A run that is under way ends where it has come to.
+  if (why !== undefined) return `Cannot write ${file}: ${run.scenario.name} ${why}`;
+  // Show an unfinished run only up to its current time.
   const scenario = { ...replayScenario(run.record()), durationTicks: Math.max(1, run.now) };
   try {
     writeFileSync(file, pageText({ scenario, seed: run.seed }));
   } catch (error) {
-    // The matcher's own message is what counts.
-    return `There is no page: ${(error as Error).message}`;
+    // Do not throw, which would hide the matcher's own message.
+    return `Cannot write ${file}: ${(error as Error).message}`;
   }
-  return `${file} shows the run: open it in a browser.`;
+  return `Wrote ${file}. Open it in a browser to view the run.`;
 }

@@ -1,10 +1,10 @@
-/** A menu of things to show or not. */
+/** A drop-down menu of checkboxes that filters the diagram. */
 
 import { element } from './elements';
 
 /**
- * @param onChange is given what is not chosen
- * @param signal ends it
+ * @param onChange receives the unchecked values
+ * @param signal removes the document's click listener when aborted
  */
 export function choices<T>(
   menu: HTMLDetailsElement,
@@ -21,7 +21,7 @@ export function choices<T>(
       onChange(hidden);
     });
   });
-  const every = checkBox('all', (isChosen) => {
+  const every = checkBox('All', (isChosen) => {
     for (const { box } of boxes) box.checked = isChosen;
     for (const [value] of all) {
       if (isChosen) hidden.delete(value);

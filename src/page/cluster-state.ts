@@ -1,10 +1,10 @@
-/** Who is up, and who is in whose view, at any moment of a run: a fold over its columns. */
+/** Reconstructs node states and membership views at any point of a run by replaying its events. */
 
 import type { Columns } from './columns';
 
 export type NodeState = 'not started' | 'up' | 'down' | 'paused';
 
-/** How the nodes that are up see another one: so many of them each. */
+/** How many live nodes consider a given node alive, suspect it, or do not have it in their view. */
 export interface Seen {
   readonly known: number;
   readonly suspected: number;
@@ -34,11 +34,11 @@ const VIEWS: Readonly<Record<string, number>> = {
   left: NOT_KNOWN,
 };
 
-/** Copies of the state that are kept, so that to go back is not to begin anew. */
+/** Number of snapshots kept, so that seeking backward does not replay from the start. */
 const COPIES_MAX = 16;
 
 interface Folded {
-  /** How many changes have happened. */
+  /** Number of entries of `changes` applied. */
   readonly done: number;
   readonly states: readonly NodeState[];
   readonly views: Uint8Array;
@@ -48,17 +48,17 @@ interface Folded {
 
 export class ClusterState {
   private states: NodeState[] = [];
-  /** Of each member what each observer makes of it, by their addresses. */
+  /** The status of each member in each observer's view, indexed by member and then observer. */
   private readonly views: Uint8Array;
-  /** Of each member how many of the others that are up make that of it. */
+  /** For each member and status, the number of live observers that assign it that status. */
   private readonly counts: Int32Array;
-  /** The nodes that came up in each other's views. */
+  /** Nodes that started in a converged cluster, already in each other's views. */
   private knewAll: number[] = [];
-  /** The places of the events that change anything. */
+  /** Indexes of the events that change a node's state or a view. */
   private readonly changes: number[] = [];
-  /** How many of them have happened. */
+  /** Number of entries of `changes` applied. */
   private done = 0;
-  /** In their order; the first is of the beginning. */
+  /** In event order. The first snapshot is the initial state. */
   private readonly copies: Folded[] = [];
 
   constructor(
@@ -74,7 +74,7 @@ export class ClusterState {
     this.copies.push(this.copy());
   }
 
-  /** Goes to just before the event at a place. */
+  /** Seeks to just before the event at the given index. */
   goTo(place: number): void {
     const { changes, copies } = this;
     const isBefore = ({ done }: Folded) => done === 0 || changes[done - 1]! < place;
@@ -127,7 +127,7 @@ export class ClusterState {
       this.knewAll.push(node);
     } else if (name in VIEWS) this.see(node, columns.peer[place]!, VIEWS[name]!);
     else {
-      // What it knew before is forgotten.
+      // A restarted node begins with an empty view.
       if (name === 'started' && this.states[node] !== 'not started') {
         for (let member = 1; member <= nodes; member++) this.see(node, member, NOT_KNOWN);
       }
@@ -144,7 +144,7 @@ export class ClusterState {
     this.views[place] = view;
   }
 
-  /** Only who is up counts as an observer. */
+  /** Sets a node's state and updates the counts, which include only live observers. */
   private change(node: number, state: NodeState): void {
     const by = Number(state === 'up') - Number(this.states[node] === 'up');
     this.states[node] = state;

@@ -1,44 +1,51 @@
-/** The events of a run as columns of numbers, which a worker hands over without a copy. */
+/**
+ * Stores a run's events in typed arrays, which a worker can transfer to the page without copying.
+ */
 
 import type { EventView } from '../node/events';
 import type { History } from '../history/history';
 import type { Outcome, Reason } from '../node/store/store-messages';
 import { classifyOutcome, OUTCOMES } from './outcomes';
 
-/** An event has the same place in each column; its id is that place plus 1. */
+/** An event has the same index in every column. Its id is that index plus 1. */
 export interface Columns {
-  /** Its tick and, as the fraction, its turn among the events of that tick: rising. */
+  /**
+   * Event time, strictly increasing: the tick, plus a fraction that orders events within the tick.
+   */
   readonly at: Float64Array<ArrayBuffer>;
-  /** The address of its node; 0 for none. */
+  /** Address of the event's node or client, or 0 if it has none. */
   readonly node: Int32Array<ArrayBuffer>;
-  /** The number of its kind in `kinds`. */
+  /** Index into `kinds`. */
   readonly kind: Uint8Array<ArrayBuffer>;
-  /** The place of its cause; -1 for none. */
+  /** Index of the event that caused this one, or -1. */
   readonly cause: Int32Array<ArrayBuffer>;
-  /** The other end of a message, or the member that it is about; 0 for none. */
+  /** The other endpoint of a message, or the member in a membership event; otherwise 0. */
   readonly peer: Int32Array<ArrayBuffer>;
-  /** Of a message the number of its type in `types`; of an operation that ended its outcome, from 1. */
+  /**
+   * For a message, an index into `types`. For a finished operation, 1 plus an index into
+   * `OUTCOMES`.
+   */
   readonly word: Uint8Array<ArrayBuffer>;
   /**
-   * Of a message that was sent the place of its arrival, loss or drop; of an operation that began that of its end;
-   * -1 for none.
+   * For a sent message, the index of its delivery, loss or drop. For the start of an operation, the
+   * index of its end. Otherwise -1.
    */
   readonly end: Int32Array<ArrayBuffer>;
-  /** The last of the ends in each `BLOCK` of events: most blocks have none that is still under way. */
+  /** The maximum of `end` in each block of events, which lets `findInFlight` skip most blocks. */
   readonly lastEnds: Int32Array<ArrayBuffer>;
-  /** The number of the key that it is about, or that what caused it is about, in `keys`; 0 for none. */
+  /** Index into `keys` of the event's key, or else of its cause's key; 0 if there is none. */
   readonly key: Int32Array<ArrayBuffer>;
   readonly kinds: readonly string[];
-  /** In the order in which they came up, from 1. */
+  /** Keys in order of first appearance, starting at index 1. */
   readonly keys: readonly string[];
   readonly types: readonly string[];
-  /** The addresses of all nodes and clients on which anything happened, rising. */
+  /** Addresses of all nodes and clients that have events, in ascending order. */
   readonly hosts: readonly number[];
 }
 
 const BLOCK = 1024;
 
-/** What an event may say that the columns keep of it. */
+/** The event payload fields that the columns use. */
 interface Said {
   readonly key?: string;
   readonly member?: number;
@@ -63,12 +70,12 @@ export function columnsOf(history: History): Columns {
   };
   const numberOf = new Map(kinds.map((kind, number) => [kind, number]));
   const types: (string | undefined)[] = [];
-  /** Operations under way: where they began, by client and request. */
+  /** Start index of each in-flight operation, by client and request number. */
   const begun = new Map<string, number>();
   const keys = new Map([['', 0]]);
   const keyOf = ({ kind, data, cause: before }: EventView) => {
     const { key: own } = typeof data === 'object' ? (data as Said) : {};
-    // What a timer does later is about other keys, too.
+    // A timer does not inherit the key of the event that set it, because it may work on any key.
     if (own === undefined) return before === 0 || kind === 'timer' ? 0 : key[before - 1]!;
     if (!keys.has(own)) keys.set(own, keys.size);
     return keys.get(own)!;
@@ -113,12 +120,15 @@ export function columnsOf(history: History): Columns {
   };
 }
 
-/** An operation counts once: a client's as the client saw it, any other as its coordinator did. */
+/**
+ * Counts an operation once: by its client's events if it has a client, otherwise by its
+ * coordinator's.
+ */
 function isOnce(ofClient: string, ofNode: string, kind: string, { client = 0 }: Said): boolean {
   return kind === (client > 0 ? ofClient : ofNode);
 }
 
-/** Gives the events of each tick their turns within it. */
+/** Spreads the events of each tick evenly over that tick, so that every event has a unique time. */
 function spread(at: Float64Array): void {
   for (let first = 0; first < at.length;) {
     let next = first + 1;
@@ -129,7 +139,7 @@ function spread(at: Float64Array): void {
   }
 }
 
-/** The place of the first event after a moment. */
+/** Returns the index of the first event after the given time. */
 export function placeAfter(at: Float64Array, moment: number): number {
   let [low, high] = [0, at.length];
   while (low < high) {
@@ -140,7 +150,9 @@ export function placeAfter(at: Float64Array, moment: number): number {
   return low;
 }
 
-/** Where messages and operations began that are under way just before the event at a place. */
+/**
+ * Returns the start indexes of the messages and operations in flight just before the given event.
+ */
 export function underWay({ end, lastEnds }: Columns, place: number): number[] {
   const found = [];
   for (let first = 0; first < place; first += BLOCK) {

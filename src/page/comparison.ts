@@ -1,4 +1,4 @@
-/** Two runs side by side, at one moment: first where they part. */
+/** Shows two runs side by side with a shared player, starting where they diverge. */
 
 import { momentInWords } from '../scenario/time-words';
 import { element, link } from './elements';
@@ -8,14 +8,14 @@ import { RunView } from './run-view';
 import type { Outcome, ShownRun } from './shown-run';
 import { copyOf, simulate } from './simulated-run';
 
-/** Ticks about the moment in which they part that are seen at first. */
+/** Length in ticks of the initial range around the divergence. */
 const LENGTH = 40;
 
 export function mountComparison(place: HTMLElement, runs: readonly ShownRun[]): void {
   const { signal } = new AbortController();
   const controls = copyOf('player');
   controls.hidden = true;
-  const parting = element('p', 'parting', 'Running both …');
+  const parting = element('p', 'parting', 'Running both scenarios…');
   const head = element('header', 'both', parting, controls);
   const views = runs.map(() => copyOf('run-view'));
   place.replaceChildren(head, element('div', 'side-by-side', ...views));
@@ -33,7 +33,7 @@ export function mountComparison(place: HTMLElement, runs: readonly ShownRun[]): 
       return shown[i];
     };
     const onFailure = () => {
-      parting.textContent = 'One of them went wrong: there is nothing to compare.';
+      parting.textContent = 'Cannot compare the runs because one simulation stopped with an error.';
     };
     simulate(view, run, signal, { show, onFailure });
   }
@@ -47,27 +47,27 @@ export function mountComparison(place: HTMLElement, runs: readonly ShownRun[]): 
     if (first === Infinity) {
       parting.textContent =
         a.fingerprint === b.fingerprint
-          ? 'They are the same run, event for event.'
-          : 'They are the same as far as they are shown, and part later.';
+          ? 'The runs are identical.'
+          : 'The runs diverge after the last event that the viewer can show.';
       player.goTo(runs[0]!.scenario.durationTicks / 2);
       return;
     }
     const goThere = () => {
       player.choose(first, LENGTH);
-      // Each tells of its own event, though they may come at different times.
+      // Select the first differing event in each run, even if the two have different times.
       for (const [i, moment] of moments.entries()) {
         if (moment !== Infinity) shown[i]!.show(moment, { middle: moment, length: LENGTH }, true);
       }
     };
     const inWords = momentInWords(Math.floor(first), tickMicros);
     parting.replaceChildren(
-      link(`They part at event ${figure(event + 1)}, at ${inWords}.`, goThere),
+      link(`The runs diverge at event ${figure(event + 1)}, at ${inWords}.`, goThere),
     );
     goThere();
   }
 }
 
-/** The place of the first event that is not the same in both, or that one of them alone has. */
+/** Returns the index of the first event that differs between the runs or exists in only one. */
 function partingOf({ prints: a }: Outcome, { prints: b }: Outcome): number {
   let event = 0;
   while (event < a.length && a[event] === b[event]) event++;

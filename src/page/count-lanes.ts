@@ -1,4 +1,4 @@
-/** What the time line counts: operations as bars, one outcome above the other, suspicions and removals as marks. */
+/** Timeline lanes for operations (stacked bars by outcome) and for suspicions and removals. */
 
 import { max, range, sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
@@ -8,7 +8,7 @@ import type { Lane, Named } from './lane';
 import { OUTCOME_COLORS, OUTCOMES } from './outcomes';
 import type { Counted, Counts } from './time-counts';
 
-/** From one bar to the next, and so how much of the time line each counts. */
+/** Distance between bars in pixels. It also determines the time span of a bucket. */
 export const STEP = 3;
 const BARS = 40;
 const MARK = 7;
@@ -19,7 +19,7 @@ const COLOURS: Readonly<Record<Counted, string>> = {
   removed: 'bad',
 };
 
-/** `2 failed`. */
+/** Formats a count for the legend, such as `2 failed`. */
 export function countInWords(name: Counted, count: number): string {
   const words = {
     ok: 'ok',
@@ -46,7 +46,7 @@ export function operationsLane(counts: Counts): Lane {
     .keys(['fail', 'unknown', 'exists', 'notFound', 'ok'])
     .value((bar, name) => {
       const count = counts[name][bar]!;
-      // One alone is seen, too, beside a hundred.
+      // A minimum height keeps a single operation visible next to hundreds.
       return count === 0 ? 0 : Math.max(3, height(count));
     })(bars);
   // A zero count is worth showing only for the three outcomes that every workload can have.

@@ -1,4 +1,4 @@
-/** The space-time diagram about a moment: a line a host, time to the right, an arrow for each message. */
+/** The space-time diagram: one horizontal line per host and one arrow per message. */
 
 import { minIndex } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
@@ -13,24 +13,24 @@ import { type Pen, penOn } from './pen';
 import type { Stretch } from './player';
 import { namedMoments, type TimeScale } from './time-scale';
 
-/** What is drawn of a run: all of it may be chosen, but for what has no room. */
+/** The user's selection of hosts and events to draw. */
 export interface Shown {
   readonly hosts: readonly number[];
-  /** Whether an event, or the message or operation that it begins, is to be drawn. */
+  /** Whether to draw an event, and the message or operation that it starts. */
   readonly isShown: (event: number) => boolean;
 }
 
-/** Lines that a diagram has at most. */
+/** Maximum number of host lines. */
 export const HOSTS_MAX = 40;
-/** Events that it shows at most: with more the time that it shows is shorter. */
+/** Maximum number of events drawn. A time range with more events is narrowed. */
 export const EVENTS_MAX = 6000;
 const LABELS = 34;
 const AXIS = 24;
 const HEIGHT = 380;
-/** How far from an event a click may be. */
+/** Maximum distance in pixels between a click and the event that it selects. */
 const REACH = 16;
 
-/** A stretch of time: its ticks, and the places of the events in it. */
+/** The visible range: ticks `from` to `to`, and event indexes `first` to `next` (exclusive). */
 interface Window {
   readonly from: number;
   readonly to: number;
@@ -38,7 +38,7 @@ interface Window {
   readonly next: number;
 }
 
-/** What a click may mean. */
+/** A clickable line segment or point, and the event that it selects. */
 interface Spot {
   readonly event: number;
   readonly from: readonly [x: number, y: number];
@@ -65,7 +65,7 @@ const STARTS = ['started', 'clientStarted'];
 
 export class Diagram {
   private spots: Spot[] = [];
-  /** When hosts came up and went down, by their addresses. */
+  /** The times at which each host started and stopped, by address. */
   private readonly lives = new Map<number, { readonly at: number; readonly isUp: boolean }[]>();
 
   constructor(
@@ -86,7 +86,7 @@ export class Diagram {
     }
   }
 
-  /** Returns where the ticks are that it shows. */
+  /** Draws the diagram and returns the scale that maps ticks to x coordinates. */
   draw(moment: number, seen: Stretch, { hosts, isShown }: Shown, lit: Lit | undefined): TimeScale {
     const window = this.windowOf(seen);
     const rows = hosts.slice(0, HOSTS_MAX);
@@ -109,7 +109,7 @@ export class Diagram {
     const begun = all.filter(isShown);
     const { node, kind, kinds } = this.columns;
     const sent = kinds.indexOf('sent');
-    // A host may have many operations under way: together they are as dark as one.
+    // Concurrent operations on a host overlap, so their bars share a fixed total opacity.
     const crowds = new Map<number, number>();
     for (const i of begun) {
       if (kind[i] !== sent) crowds.set(node[i]!, (crowds.get(node[i]!) ?? 0) + 1);
@@ -130,7 +130,7 @@ export class Diagram {
     return x;
   }
 
-  /** The event that is meant by a click; undefined where none is near. */
+  /** Returns the event nearest to a click, or undefined if none is within `CLICK_RADIUS`. */
   eventNear(x: number, y: number): number | undefined {
     const distances = this.spots.map(({ from, to }) => distanceTo([x, y], from, to));
     const nearest = minIndex(distances);
@@ -146,7 +146,7 @@ export class Diagram {
   private windowOf({ middle, length }: Stretch): Window {
     const { at } = this.columns;
     for (let half = length / 2; ; half /= 2) {
-      // At the ends of the run there is nothing beyond them to see.
+      // Keep the range within the start and end of the run.
       const last = this.scenario.durationTicks - 2 * half;
       const from = Math.max(0, Math.min(middle - half, last));
       const to = from + 2 * half;
@@ -174,7 +174,7 @@ export class Diagram {
     context.textAlign = 'start';
   }
 
-  /** Their lines, where they are up. */
+  /** Draws each host's line, with gaps while the host is down. */
   private drawHosts(
     { context, colour }: Pen,
     lines: ReadonlyMap<number, number>,
@@ -214,7 +214,7 @@ export class Diagram {
     context.globalAlpha = 1;
   }
 
-  /** A message from its sender to where it ended. */
+  /** Draws a delivered message as an arrow, and a lost or dropped one as a line with a cross. */
   private drawMessage(
     { context, colour }: Pen,
     i: number,
@@ -231,7 +231,7 @@ export class Diagram {
     const [from, to] = [x(at[i]!), x(at[end]!)];
     context.globalAlpha = lit || isLit(i) === undefined ? 1 : 0.35;
     const arrives = kinds[kind[end]!] === 'delivered';
-    // What is lost at once gets part of its way, so that one sees where it was to go.
+    // A message that is lost immediately is drawn partway, to show its direction.
     const tip =
       arrives || to - from > 8
         ? ([to, bottom] as const)
@@ -279,7 +279,7 @@ export class Diagram {
   }
 }
 
-/** Whether an event is lit; undefined where none is. */
+/** Returns a predicate for highlighted events. It returns undefined if nothing is selected. */
 function litAmong(lit: Lit | undefined): (event: number) => boolean | undefined {
   if (lit === undefined) return () => undefined;
   const effects = new Set(lit.effects);
@@ -308,7 +308,7 @@ function drawCross(context: CanvasRenderingContext2D, [x, y]: Place): void {
   context.stroke();
 }
 
-/** How far a point is from a line between two others. */
+/** Returns the distance from a point to a line segment. */
 function distanceTo([x, y]: Place, [x1, y1]: Place, [x2, y2]: Place): number {
   const [dx, dy] = [x2 - x1, y2 - y1];
   const square = dx * dx + dy * dy;

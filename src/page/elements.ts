@@ -1,10 +1,10 @@
-/** Elements of the page, and new ones: what users wrote becomes text, never HTML. */
+/** DOM helpers. Strings are always inserted as text, never parsed as HTML. */
 
 export function byId(id: string): HTMLElement {
   return document.getElementById(id)!;
 }
 
-/** What of a view has this class: a page may have several views, so that ids would not do. */
+/** Finds an element of a view by class name. Ids would not be unique when a page has two views. */
 export function part(view: HTMLElement, name: string): HTMLElement {
   return view.querySelector<HTMLElement>(`.${name}`)!;
 }
@@ -20,7 +20,9 @@ export function element<K extends keyof HTMLElementTagNameMap>(
   return made;
 }
 
-/** Puts other things in a place. Whoever was at a button there stays at the one with its words, if there still is one. */
+/**
+ * Replaces an element's children. If a button had focus, focuses the new button with the same text.
+ */
 export function refill(place: Element, ...content: readonly Node[]): void {
   const { activeElement } = document;
   const words = place.contains(activeElement) ? activeElement!.textContent : undefined;
@@ -30,7 +32,7 @@ export function refill(place: Element, ...content: readonly Node[]): void {
   again?.focus({ preventScroll: true });
 }
 
-/** A button that looks like a link. */
+/** Creates a button styled as a link. */
 export function link(text: string, onClick: () => void): HTMLButtonElement {
   const made = element('button', 'link', text);
   made.type = 'button';

@@ -1,4 +1,4 @@
-/** The faults of a run as stretches of time. */
+/** Converts the fault steps of a run into labeled time intervals. */
 
 import { changeInWords } from '../analysis/explain/change-words';
 import { listed } from '../analysis/explain/listed';
@@ -8,20 +8,19 @@ import type { ResolvedFault, Target } from '../scenario/fault-plan';
 
 export interface FaultBand {
   readonly text: string;
-  /** The first tick, and that of its end: the same for what happens at once. */
+  /** Start tick. It equals `to` for an instantaneous fault. */
   readonly from: number;
   readonly to: number;
-  /** True where it is the state of nodes, which they show themselves. */
+  /** True for a crash, leave or pause, which the node table already shows as a node state. */
   readonly isState?: true;
-  /** Of a partition: its sides. */
+  /** For a partition, the nodes on each side. */
   readonly sides?: readonly (readonly number[])[];
 }
 
-/** What ends for a node what an action did to it. */
+/** The action that ends each kind of node fault. */
 const ENDED_BY = { crash: 'start', leave: 'start', pause: 'resume' } as const;
-const DONE = { crash: 'down', leave: 'gone', pause: 'paused' } as const;
+const DONE = { crash: 'down', leave: 'left the cluster', pause: 'paused' } as const;
 
-/** @param faults as they were resolved */
 export function faultBands(faults: readonly ResolvedFault[], durationTicks: number): FaultBand[] {
   return faults.flatMap((step, i): FaultBand[] => {
     const later = faults.slice(i + 1);
@@ -33,7 +32,7 @@ export function faultBands(faults: readonly ResolvedFault[], durationTicks: numb
         const end = later.find((other) => targetOf(other, ENDED_BY[action]).includes(node));
         return end?.at ?? durationTicks;
       });
-      // Those that come back at the same time are one band.
+      // Nodes that recover at the same time share a band.
       return [...new Set(ends)].map((to) => {
         const together = nodes.filter((_, place) => ends[place] === to);
         return {
@@ -59,7 +58,7 @@ function targetOf(step: ResolvedFault, action: string): readonly number[] {
   return target === undefined ? [] : nodesIn(target);
 }
 
-/** A step that happens again and again has a number after its id. */
+/** Whether `id` names the healed step. Each repetition of a step has an id with a ` #N` suffix. */
 function isOf(healed: string, id: string): boolean {
   return id === healed || id.startsWith(`${healed} #`);
 }

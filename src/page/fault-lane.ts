@@ -1,4 +1,4 @@
-/** Faults on the time line, as long as they last: those that overlap are one below the other. */
+/** Timeline lane that draws each fault as a band. Overlapping faults go on separate rows. */
 
 import { greatest } from 'd3-array';
 import type { FaultBand } from './fault-bands';
@@ -8,14 +8,14 @@ import type { TimeScale } from './time-scale';
 
 const ROW = 20;
 const ROWS_MAX = 6;
-/** A fault that happens at once is seen, too. */
+/** Minimum band width in pixels, so that an instantaneous fault is visible. */
 const LEAST = 3;
 
 export function faultLane(faults: readonly FaultBand[]): Lane {
   const rows = packed(faults).slice(0, ROWS_MAX);
   const more = faults.length - rows.flat().length;
   return {
-    names: [[more > 0 ? `faults, and ${more} more` : 'faults']],
+    names: [[more > 0 ? `faults (${more} not shown)` : 'faults']],
     height: rows.length * ROW,
     draw: (pen, x, top) => {
       for (const [i, row] of rows.entries()) {
@@ -30,7 +30,7 @@ export function faultLane(faults: readonly FaultBand[]): Lane {
   };
 }
 
-/** Bands in as few rows as they fit in without a touch, in the order in which they begin. */
+/** Packs the bands, in order of start time, into as few rows as possible without overlap. */
 function packed(bands: readonly FaultBand[]): FaultBand[][] {
   const rows: FaultBand[][] = [];
   for (const band of [...bands].sort((a, b) => a.from - b.from)) {
@@ -41,7 +41,7 @@ function packed(bands: readonly FaultBand[]): FaultBand[][] {
   return rows;
 }
 
-/** @param room from the band before it to the next one */
+/** @param freeRange the x range between the neighboring bands, available for the label */
 function drawBand(
   { context, colour }: Pen,
   { text, from, to }: FaultBand,
@@ -56,7 +56,8 @@ function drawBand(
   context.fillStyle = colour('bad');
   context.fillRect(left, top, 2, ROW - 3);
   context.fillStyle = colour('ink');
-  // In the band, after it or before it: where there is room for all of it, or else for most.
+  // Put the label inside, after or before the band: the first place where it fits, or else the
+  // widest.
   const places = [
     [left + 7, right - 5],
     [right + 5, room[1]],

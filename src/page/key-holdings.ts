@@ -1,4 +1,4 @@
-/** Which node has what of which key at any moment of a run: the simulator's answer to the page. */
+/** Computes, in the worker, which version of each key every replica holds at a point of the run. */
 
 import { Copies, type KeyCopies } from '../analysis/checks/copies';
 import { quoted } from '../analysis/explain/words';
@@ -10,22 +10,25 @@ import { compareVersions, NO_VERSION, type Version } from '../node/store/record'
 import type { StoreEvent } from '../node/store/store-events';
 import { ringPlan, type Scenario } from '../scenario/scenario';
 
-/** What some nodes have of a key. */
+/** One version of a key and the nodes that hold it. */
 export interface Holding {
-  /** The value as text; `deleted`, `expired` or `nothing` where there is none. */
+  /** The quoted value, or `deleted`, `expired` or `missing`. */
   readonly text: string;
   readonly nodes: readonly Address[];
-  /** `good` for what was acknowledged last, or newer; `unknown` for what is older, `short` where it is missing. */
+  /**
+   * A CSS class: `good` if at least as new as the last acknowledged write, `unknown` if stale,
+   * `short` if missing, `muted` if the key has expired or has no acknowledged value.
+   */
   readonly state: 'good' | 'unknown' | 'short' | 'muted';
 }
 
 export interface KeyRow {
   readonly key: string;
-  /** The newest first. */
+  /** Newest version first. */
   readonly holdings: readonly Holding[];
 }
 
-/** The keys that changed last, and how many there are in all. */
+/** The most recently changed keys. `count` is the total number of keys that match the filter. */
 export interface KeysShown {
   readonly place: number;
   readonly rows: readonly KeyRow[];
@@ -37,7 +40,7 @@ const ROWS_MAX = 8;
 export class KeyHoldings {
   private readonly writes = new WriteVersions();
   private copies: Copies;
-  /** How many events the copies have seen. */
+  /** Number of events replayed into `copies`. */
   private place = 0;
 
   constructor(
@@ -52,7 +55,7 @@ export class KeyHoldings {
     history.show({ kinds: ['served', 'completed'], on });
   }
 
-  /** Those with `text` in their names, just before the event at a place. */
+  /** Returns the keys that contain `text`, as of just before the event at the given index. */
   at(place: number, text: string): KeysShown {
     if (place < this.place) {
       this.copies = this.noCopies();
@@ -74,7 +77,7 @@ export class KeyHoldings {
     return new Copies(cluster.store?.replicas ?? 0, ringPlan(cluster));
   }
 
-  /** @param isOver whether what was acknowledged last has expired */
+  /** @param isExpired whether the last acknowledged write has expired */
   private holdings(
     key: string,
     { acknowledged, held, isWritten }: KeyCopies,
@@ -105,9 +108,9 @@ export class KeyHoldings {
   }
 
   private textOf(version: Version): string {
-    if (version === NO_VERSION) return 'nothing';
+    if (version === NO_VERSION) return 'missing';
     const told = this.writes.of(version)?.told;
-    if (told === undefined) return 'a value of which nobody told';
+    if (told === undefined) return 'unknown value';
     return told.operation === 'delete' ? 'deleted' : quoted(told.value);
   }
 }

@@ -1,11 +1,11 @@
-/** The keys that changed last before a moment, and which node has what of them. */
+/** The key table: the most recently changed keys and the value on each replica. */
 
 import { nodeName } from '../node/address';
 import { element, link, part, refill } from './elements';
 import { figure } from './in-words';
 import type { KeysShown } from './key-holdings';
 
-/** @param choose is given the key that is clicked */
+/** @param choose called with the clicked key */
 export function showKeys(
   view: HTMLElement,
   { rows, count }: KeysShown,
@@ -29,7 +29,7 @@ export function showKeys(
 }
 
 function countInWords(shown: number, count: number): string {
-  if (count === 0) return 'None so far.';
+  if (count === 0) return 'No keys yet.';
   const all = `${figure(count)} ${count === 1 ? 'key' : 'keys'}`;
-  return count > shown ? `The ${shown} of ${all} that changed last.` : `${all}.`;
+  return count > shown ? `Showing the ${shown} most recently changed of ${all}.` : `${all}.`;
 }

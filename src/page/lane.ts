@@ -1,9 +1,9 @@
-/** A part of the time line: names, and what is drawn below them. */
+/** A lane is one horizontal section of the timeline: a legend with a chart below it. */
 
 import type { Pen } from './pen';
 import type { TimeScale } from './time-scale';
 
-/** What is below, behind a patch of its colour where it has one. */
+/** A legend label, with the color of its swatch if it has one. */
 export type Named = readonly [text: string, colour?: string];
 
 export interface Lane {

@@ -1,4 +1,4 @@
-/** How long operations took, each at its end: on a scale on which a line is ten times the one below. */
+/** Timeline lane that plots the latency of successful operations on a logarithmic scale. */
 
 import { extent, medianIndex } from 'd3-array';
 import { scaleLog } from 'd3-scale';
@@ -8,17 +8,17 @@ import type { Lane } from './lane';
 import { OUTCOMES } from './outcomes';
 import type { Pen } from './pen';
 
-/** From one line to the next, where there are several. */
+/** Height of one power of ten, in pixels. */
 const DECADE = 16;
 const HEIGHT_MIN = 36;
-/** Above the first line and below the last: half of their texts. */
+/** Space above the top grid line and below the bottom one: half the height of a label. */
 const MARGIN = 6;
 
-/** So many points are drawn larger. */
+/** A plot with at most this many points uses larger dots. */
 const FEW = 300;
 
 export interface Latencies {
-  /** The ends of operations that ended `ok`, and the ticks that each took: one at least. */
+  /** Completion times of successful operations. `ticks` holds their latencies, at least 1 each. */
   readonly ends: readonly number[];
   readonly ticks: readonly number[];
 }
@@ -28,7 +28,7 @@ export function latenciesOf({ at, end, word }: Columns): Latencies {
   const [ends, ticks]: [number[], number[]] = [[], []];
   for (let begun = 0; begun < end.length; begun++) {
     const ended = end[begun]!;
-    // Messages have an end, too, but what is there says no outcome.
+    // Skip messages, which also have an end event; their `word` is a type, not an outcome.
     if (ended < 0 || word[begun] !== 0 || word[ended] !== ok) continue;
     ends.push(at[ended]!);
     ticks.push(Math.max(1, Math.floor(at[ended]!) - Math.floor(at[begun]!)));
@@ -36,12 +36,11 @@ export function latenciesOf({ at, end, word }: Columns): Latencies {
   return { ends, ticks };
 }
 
-/** In words: half of them took no longer. */
 export function medianOf(ticks: readonly number[], tickMicros: number | undefined): string {
   return `median ${ticksInWords(ticks[medianIndex(ticks)]!, tickMicros)}`;
 }
 
-/** @param latencies one at least */
+/** `ends` and `ticks` must not be empty. */
 export function latencyLane({ ends, ticks }: Latencies, tickMicros: number | undefined): Lane {
   const [shortest = 1, longest = 1] = extent(ticks);
   const y = scaleLog()
@@ -52,9 +51,9 @@ export function latencyLane({ ends, ticks }: Latencies, tickMicros: number | und
   const height = Math.max(HEIGHT_MIN, decades * DECADE);
   return {
     names: [
-      ['latency if ok'],
+      ['latency (ok operations)'],
       [medianOf(ticks, tickMicros)],
-      [`longest ${ticksInWords(longest, tickMicros)}`],
+      [`max ${ticksInWords(longest, tickMicros)}`],
     ],
     height: height + 2 * MARGIN,
     draw: (pen, x, top) => {
@@ -75,7 +74,7 @@ function drawPoints(
   const drawn = new Set<number>();
   for (const [i, x] of across.entries()) {
     const [left, top] = [Math.round(x - size / 2), Math.round(down[i]! - size / 2)];
-    // Where there are many they would be drawn on each other.
+    // Skip points that fall on a pixel that is already drawn.
     const place = top * width + left;
     if (drawn.has(place)) continue;
     drawn.add(place);
@@ -83,7 +82,7 @@ function drawPoints(
   }
 }
 
-/** A line for each power of ten, behind its name. */
+/** Draws a labeled grid line for each power of ten. */
 function drawLines(
   { context, colour, width }: Pen,
   left: number,

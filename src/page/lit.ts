@@ -1,17 +1,20 @@
-/** Which events led to one, and which came of it. */
+/** Finds the causes and effects to highlight for the selected event. */
 
 import type { Columns } from './columns';
 
 export interface Lit {
   readonly event: number;
   readonly causes: ReadonlySet<number>;
-  /** In their order, at most `EFFECTS_MAX`. */
+  /** In event order, at most `EFFECTS_MAX`. */
   readonly effects: readonly number[];
 }
 
 const EFFECTS_MAX = 200;
 
-/** What a timer does later came of the one that set it only at a stretch, and would go on to the end of the run. */
+/**
+ * Effects stop at timers, because a periodic timer would extend them to the end of the run.
+ * @param messages indexes of additional `sent` events to highlight as causes
+ */
 export function litBy(
   { cause, end, kind, kinds }: Columns,
   event: number,

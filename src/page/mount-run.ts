@@ -1,4 +1,4 @@
-/** Puts a run where it is to be seen, with a player of its own. */
+/** Mounts the viewer for a single run, with its own player. */
 
 import { part } from './elements';
 import { Player } from './player';
@@ -7,8 +7,9 @@ import type { ShownRun } from './shown-run';
 import { copyOf, simulate } from './simulated-run';
 
 /**
- * Takes the place of what was in an element; the function that it returns ends it and takes it away.
- * @param onEnd is called when the run has ended or failed, before anything of it is drawn
+ * Replaces the contents of `container` with the viewer. Returns a function that stops and removes
+ * it.
+ * @param onEnd called when the simulation finishes or fails, before the first draw
  */
 export function mountRun(place: HTMLElement, run: ShownRun, onEnd?: () => void): () => void {
   const ending = new AbortController();

@@ -1,4 +1,4 @@
-/** What nodes have inside at any moment of a run: it is run again, up to there. */
+/** Obtains a node's internal state at any point of a run by rerunning the simulation up to it. */
 
 import { Application } from '../experiment/application';
 import type { Address } from '../node/address';
@@ -6,16 +6,19 @@ import type { ShownRun } from './shown-run';
 
 export class NodeStates {
   private application: Application;
-  /** How many events were to happen before the state that was asked for last. */
+  /** The event count of the previous query. */
   private place = 0;
 
   constructor(private readonly run: ShownRun) {
     this.application = this.begun();
   }
 
-  /** Once so many events have happened, and what they brought about at once; undefined for a node that is down. */
+  /**
+   * Returns a node's state after the given number of events and their immediate effects, or
+   * undefined if the node is down.
+   */
   at(place: number, node: Address): unknown {
-    // A run goes forward only.
+    // A simulation cannot run backward, so restart it.
     if (place < this.place) this.application = this.begun();
     this.place = place;
     const { simulation } = this.application;

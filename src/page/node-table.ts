@@ -1,4 +1,4 @@
-/** The nodes at a moment: the state of each, and how the others see it. */
+/** The node table: each node's state, and its status in the other nodes' membership views. */
 
 import { nodeName } from '../node/address';
 import type { ClusterState, Seen } from './cluster-state';
@@ -12,10 +12,10 @@ export interface NodeRow extends ShownNode {
   readonly seen: Seen;
 }
 
-/** Rows of the table: of more nodes it has those with something to tell. */
+/** Maximum number of rows. For a larger cluster, the table lists only unhealthy nodes. */
 const ROWS_MAX = 24;
 
-/** In the order of the ring. */
+/** Returns one row per node, in ring order. */
 export function nodeRows(
   { ring, faults }: Outcome,
   state: ClusterState,
@@ -31,7 +31,7 @@ export function nodeRows(
   });
 }
 
-/** @param choose is given the node that is clicked */
+/** @param choose called with the address of the clicked node */
 export function showNodes(
   view: HTMLElement,
   rows: readonly NodeRow[],
@@ -65,11 +65,11 @@ export function showNodes(
   part(view, 'faults').replaceChildren(...lines);
 }
 
-/** @param telling how many have something to tell; all are in the table where they are few */
+/** @param notable number of nodes that qualify for the table; equal to `all` in a small cluster */
 function countInWords(all: number, telling: number): string {
   if (all === telling) return '';
-  const quiet = `${figure(all - telling)} of ${figure(all)} nodes are up and known to all.`;
-  return telling > ROWS_MAX ? `${quiet} The first ${ROWS_MAX} of the others:` : quiet;
+  const quiet = `${figure(all - telling)} of ${figure(all)} nodes are up and seen as alive by all peers.`;
+  return telling > ROWS_MAX ? `${quiet} Showing the first ${ROWS_MAX} of the rest.` : quiet;
 }
 
 function isTelling({ state, isDoubted }: NodeRow): boolean {
@@ -80,7 +80,7 @@ function inForce(faults: readonly FaultBand[], moment: number): FaultBand[] {
   return faults.filter(({ from, to }) => from <= moment && moment < to);
 }
 
-/** How many others a node is cut off from. */
+/** Returns the number of nodes that the active partitions separate from `node`. */
 function cutFrom(cuts: readonly (readonly (readonly number[])[])[], node: number): number {
   const others = cuts.flatMap((sides) => {
     return sides.some((side) => side.includes(node))
@@ -92,12 +92,12 @@ function cutFrom(cuts: readonly (readonly (readonly number[])[])[], node: number
 
 function seenInWords({ known, suspected, unknown }: Seen): string {
   const all = known + suspected + unknown;
-  if (all === 0) return 'no other is up';
-  if (known === all) return `known to all ${all}`;
+  if (all === 0) return 'no live peers';
+  if (known === all) return `alive for all ${all}`;
   const parts = [
-    [known, 'known to'],
+    [known, 'alive for'],
     [suspected, 'suspected by'],
-    [unknown, 'not known to'],
+    [unknown, 'unknown to'],
   ] as const;
   return parts.flatMap(([count, words]) => (count === 0 ? [] : `${words} ${count}`)).join(', ');
 }

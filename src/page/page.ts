@@ -1,4 +1,4 @@
-/** The page that `view` makes: a run, or two side by side. */
+/** Entry point of the page that `view` writes. It shows one run, or two side by side. */
 
 import { mountComparison } from './comparison';
 import { byId } from './elements';

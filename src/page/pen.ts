@@ -1,10 +1,10 @@
-/** What all drawings need: a canvas in the pixels of the screen, and the colours of the page. */
+/** Canvas helpers: device pixel scaling, theme colors and text measurement. */
 
 export interface Pen {
   readonly context: CanvasRenderingContext2D;
   readonly width: number;
   readonly height: number;
-  /** A colour by its name in the page's styles. */
+  /** Returns the value of the CSS color variable `--name`. */
   readonly colour: (name: string) => string;
 }
 
@@ -18,13 +18,13 @@ export function measureText(text: string): number {
   return measuringContext.measureText(text).width;
 }
 
-/** Clears a canvas and gives it a height; it is as wide as its place. */
+/** Clears a canvas and sizes it to `height` and to the width of its parent. */
 export function penOn(canvas: HTMLCanvasElement, height: number): Pen {
   const width = canvas.parentElement!.clientWidth;
   const scale = devicePixelRatio;
   const [across, down] = [Math.round(width * scale), Math.round(height * scale)];
   const context = canvas.getContext('2d')!;
-  // Another size is another picture to the browser, which takes it a while.
+  // Resizing reallocates the bitmap, which is slow, so do it only when the size has changed.
   if (canvas.width !== across || canvas.height !== down) {
     canvas.width = across;
     canvas.height = down;
@@ -44,7 +44,7 @@ export function penOn(canvas: HTMLCanvasElement, height: number): Pen {
   return { context, width, height, colour };
 }
 
-/** Text that ends with dots where it would be wider. */
+/** Truncates `text` with an ellipsis to fit in `width` pixels. */
 export function fitText(context: CanvasRenderingContext2D, text: string, width: number): string {
   if (context.measureText(text).width <= width) return text;
   let length = Math.min(text.length, Math.floor(width / 4));

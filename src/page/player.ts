@@ -1,44 +1,44 @@
-/** The moment that is shown, of one run or of several side by side: its slider, buttons and keys. */
+/** Playback controls. The player owns the current time and zoom of one run or of a comparison. */
 
 import { momentInWords } from '../scenario/time-words';
 import { part } from './elements';
 
-/** The ticks that diagrams show. */
+/** The time range that the diagrams show, in ticks. */
 export interface Stretch {
   readonly middle: number;
   readonly length: number;
 }
 
-/** A run that is shown at the player's moment. */
+/** A view that follows the player's current time. */
 export interface Follower {
   readonly durationTicks: number;
-  /** So many ticks its diagram shows at most. */
+  /** The longest range, in ticks, that the view's diagram can show. */
   readonly lengthMax: number;
-  /** @param isChosen whether an event that is exactly there is to be told of */
+  /** @param isSelected whether to select the event at exactly this time */
   show(moment: number, seen: Stretch, isChosen: boolean): void;
-  /** The moment of the next event that is drawn, or of the one before; undefined where there is none. */
+  /** Returns the time of the next or previous visible event, or undefined if there is none. */
   next(by: 1 | -1): number | undefined;
 }
 
-/** Seconds in which what the diagram shows goes by when the run is played. */
+/** Playback speed: real seconds needed to play through the visible range. */
 const PASSING_SECONDS = 4;
 export const LEAST_TICKS = 4;
-/** What one types in. */
+/** Selector for input fields, in which keyboard shortcuts are disabled. */
 const FIELDS = 'textarea, select, input:not([type=range], [type=checkbox]), [contenteditable=true]';
 
 export class Player {
   private followers: readonly Follower[] = [];
   private moment = 0;
-  /** Ticks that diagrams show: about the moment, until one looks elsewhere. */
+  /** Length of the visible range in ticks. */
   private length = LEAST_TICKS;
   private middle = 0;
-  /** The time of the last picture while it plays. */
+  /** Timestamp of the previous animation frame, or undefined while paused. */
   private playedAt: number | undefined;
   private readonly slider: HTMLInputElement;
 
   /**
-   * @param controls has a copy of the player's template
-   * @param signal ends it
+   * @param controls an instance of the `player` template
+   * @param signal stops playback and removes the keyboard listener when aborted
    */
   constructor(
     private readonly controls: HTMLElement,
@@ -70,7 +70,7 @@ export class Player {
     });
   }
 
-  /** @param length how many ticks are to be seen at first */
+  /** @param length initial length of the visible range, in ticks */
   begin(followers: readonly Follower[], length: number): void {
     this.followers = followers;
     this.length = this.possible(length);
@@ -82,19 +82,19 @@ export class Player {
     this.show(moment, false);
   }
 
-  /** Goes to the moment of an event, and tells of it. */
+  /** Moves to the time of an event and selects that event. */
   choose(moment: number, length = this.length, middle = moment): void {
     this.play(false);
     this.length = this.possible(length);
     this.show(moment, true, middle);
   }
 
-  /** @param factor by which more ticks are to be seen */
+  /** @param factor multiplies the length of the visible range */
   zoom(factor: number): void {
     this.look({ middle: this.middle, length: this.length * factor });
   }
 
-  /** Has other ticks seen; the moment stays. */
+  /** Pans or zooms without changing the current time. */
   look({ middle, length }: Stretch): void {
     this.length = this.possible(length);
     this.show(this.moment, this.isChosen, middle);
@@ -128,7 +128,7 @@ export class Player {
     if (moments.length > 0) this.choose(by * Math.min(...moments.map((moment) => by * moment)));
   }
 
-  /** Space plays, arrows step; what has keys of its own keeps them. */
+  /** Space toggles playback and the arrow keys step, unless the focused element uses these keys. */
   private onKey(event: KeyboardEvent): void {
     if (this.followers.length === 0 || event.altKey || event.ctrlKey || event.metaKey) return;
     const target = event.target as HTMLElement;

@@ -1,10 +1,10 @@
-/** Questions to the simulator about the moment that is shown, which may change before there is an answer. */
+/** Throttles queries to the worker, since the current time can change faster than it responds. */
 
-/** Asks one at a time: of those that come meanwhile only the last is still of interest. */
+/** Keeps one request in flight. Of the requests made in the meantime, only the latest is sent. */
 export class Questions<Q> {
   private isAsked = false;
   private waiting: Q | undefined;
-  /** As text: the same is not asked again. */
+  /** The previous request as JSON, used to skip duplicates. */
   private last = '';
 
   constructor(private readonly send: (question: Q) => void) {}
@@ -20,7 +20,7 @@ export class Questions<Q> {
     }
   }
 
-  /** To be called at each answer. */
+  /** Must be called on every response. Sends the waiting request, if any. */
   next(): void {
     const { waiting } = this;
     this.waiting = undefined;

@@ -1,4 +1,6 @@
-/** The ring at a moment: nodes by their places on it, what state each is in, and messages under way. */
+/**
+ * Draws the ring at the current time: nodes in token order, their states and in-flight messages.
+ */
 
 import { least } from 'd3-array';
 import { pointRadial } from 'd3-shape';
@@ -7,11 +9,10 @@ import type { NodeState } from './cluster-state';
 import { type Columns, underWay } from './columns';
 import { type Pen, penOn } from './pen';
 
-/** What is drawn of a node. */
 export interface ShownNode {
   readonly node: number;
   readonly state: NodeState | 'cut off';
-  /** True where a node that is up suspects it, or does not know it. */
+  /** True if some live node suspects this node or does not have it in its view. */
   readonly isDoubted: boolean;
 }
 
@@ -23,17 +24,17 @@ export const STATE_COLOURS: Readonly<Record<ShownNode['state'], string>> = {
   'not started': 'muted',
 };
 
-/** The ring is as large as its place has room for, with names beside it and above and below. */
+/** The ring fills the available width up to this radius, leaving margins for the labels. */
 const RADIUS_MAX = 150;
 const BESIDE = 62;
 const ABOVE = 38;
-/** So many have their names and states beside them: of more nodes those that are not up. */
+/** Maximum number of labeled nodes. In a larger cluster, only nodes that are not up get a label. */
 const NAMED_MAX = 24;
 const CLIENTS_NAMED_MAX = 8;
-/** Messages that are drawn at one time. */
+/** Maximum number of in-flight messages drawn. */
 const MESSAGES_MAX = 500;
 
-/** Nodes with a smaller radius are near each other. */
+/** Nodes drawn with a smaller radius than this are too close together for an outer circle. */
 const SMALL = 5;
 
 interface Point {
@@ -41,22 +42,20 @@ interface Point {
   readonly y: number;
 }
 
-/** Where nodes and clients were drawn, by their addresses. */
+/** Canvas positions of nodes and clients, by address. */
 export type Places = ReadonlyMap<number, Point>;
 
-/** How far from its middle a click may be. */
+/** Maximum distance in pixels between a click and the center of the host that it selects. */
 const REACH = 24;
 
-/** The node or client that is meant by a click; undefined where none is near. */
+/** Returns the node or client nearest to a click, or undefined if none is within `CLICK_RADIUS`. */
 export function hostNear(places: Places, x: number, y: number): number | undefined {
   const distanceOf = (point: Point) => Math.hypot(point.x - x, point.y - y);
   const nearest = least(places, ([, point]) => distanceOf(point));
   return nearest !== undefined && distanceOf(nearest[1]) < REACH ? nearest[0] : undefined;
 }
 
-/**
- * @param place that of the first event after the moment
- */
+/** @param index index of the first event after the current time */
 export function drawRing(
   canvas: HTMLCanvasElement,
   nodes: readonly ShownNode[],
@@ -65,7 +64,7 @@ export function drawRing(
   moment: number,
   place: number,
 ): Places {
-  // A window may be as narrow as a pixel, while a browser makes a picture of the page.
+  // The window can be one pixel wide while the browser takes a screenshot.
   const room = Math.max(0, canvas.parentElement!.clientWidth / 2 - BESIDE);
   const radius = Math.min(RADIUS_MAX, room);
   const pen = penOn(canvas, 2 * (radius + ABOVE));
@@ -136,7 +135,7 @@ function drawNode(
   context.fill();
   const isMarked = isDoubted && state !== 'not started';
   const isSmall = size < SMALL;
-  // Of many nodes a circle about each would hide the others.
+  // In a large cluster, color the outline instead: a dashed circle would cover the neighbors.
   context.strokeStyle = colour(
     isMarked && isSmall && state === 'up' ? 'open' : STATE_COLOURS[state],
   );
@@ -154,7 +153,7 @@ function drawNode(
   context.lineWidth = 1;
 }
 
-/** Outside of the ring, away from its messages. */
+/** Draws a node's label outside the ring, clear of the messages. */
 function nameNode(
   { context, colour }: Pen,
   { node, state }: ShownNode,
@@ -162,7 +161,7 @@ function nameNode(
   centre: Point,
 ): void {
   const name = nodeName(node);
-  // That one has not started is seen well enough.
+  // The gray color is enough to mark a node that has not started.
   const words = state === 'up' || state === 'not started' ? '' : state;
   const own = colour(STATE_COLOURS[state]);
   const ink = state === 'not started' ? own : colour('ink');

@@ -1,4 +1,4 @@
-/** A finished run on the page, as it was at the player's moment. */
+/** Renders a finished run at the player's current time and handles input on its panels. */
 
 import { type Address, isClient, nodeName } from '../node/address';
 import { choices } from './choices';
@@ -31,12 +31,12 @@ import { showExplained, showStory } from './story-view';
 import { TimeLine } from './time-line';
 import { TimeZoom } from './time-zoom';
 
-/** Events that the diagram shows at first, as far as they come evenly. */
+/** Approximate number of events in the initial diagram, assuming that they are evenly spaced. */
 const EVENTS_SHOWN = 120;
-/** Causes that it shows of an event that was jumped to. */
+/** Number of causes that the diagram zooms to when it jumps to an event. */
 const CAUSES_SHOWN = 6;
 const ZOOM = 2;
-const HINT = 'Choose an event or a message to see what led to it, and what came of it.';
+const HINT = 'Click an event or a message to see its causes and effects.';
 const RESULTS: Readonly<Record<ShownCheck['result'], string>> = {
   good: 'passed',
   short: 'failed',
@@ -57,26 +57,26 @@ export class RunView implements Follower {
   private seen: Stretch = { middle: 0, length: 1 };
   private hiddenHosts: ReadonlySet<number> = new Set();
   private hiddenTypes: ReadonlySet<number> = new Set();
-  /** What the names of keys have in them that are shown; everything is where it is empty. */
+  /** Only keys that contain this text are shown. An empty string disables the filter. */
   private keyText = '';
   private shownKeys: ReadonlySet<number> = new Set();
-  /** What asks for a drawing at first has it once the state has gone through the run. */
+  /** Starts true to defer drawing until `ClusterState` has made its first pass over the run. */
   private isDrawing = true;
   private readonly state: ClusterState;
   private readonly diagram: Diagram;
   private readonly diagramZoom: TimeZoom;
   private readonly timeLine: TimeLine;
-  /** Where hosts are on the ring. */
+  /** Positions of the nodes and clients on the ring canvas, for hit testing. */
   private places: Places = new Map();
   private readonly keys: Questions<KeysAsked>;
   private readonly states: Questions<StateAsked>;
   private readonly stateView: StateView;
-  /** The node whose inside is shown. */
+  /** The node whose internal state is displayed. */
   private inside: Address | undefined;
 
   /**
-   * @param view has a copy of the page's template
-   * @param signal ends it
+   * @param view an instance of the `run-view` template
+   * @param signal removes the global event listeners when aborted
    */
   constructor(
     private readonly view: HTMLElement,
@@ -104,7 +104,7 @@ export class RunView implements Follower {
     });
     this.showChecks();
     this.listen();
-    // Each in a task of its own, so that nothing stands still for long.
+    // Run the two slow steps as separate tasks to keep the page responsive.
     setTimeout(() => {
       this.state.goTo(columns.at.length);
       this.isDrawing = false;
@@ -115,10 +115,10 @@ export class RunView implements Follower {
     });
   }
 
-  /** Goes to the first failed check or, where there is none, to a moment. */
+  /** Jumps to the first failed check, or to the given time if no check failed. */
   begin(moment: number): void {
     const { checks, columns } = this.outcome;
-    // Of many hosts the diagram has a part, and so of their events.
+    // The diagram draws at most HOSTS_MAX hosts, so a large cluster needs a longer range.
     const events = EVENTS_SHOWN * Math.max(1, columns.hosts.length / HOSTS_MAX);
     this.player.begin([this], (this.durationTicks * events) / columns.at.length);
     // Unexpected failures are sorted before expected ones.
@@ -145,7 +145,7 @@ export class RunView implements Follower {
     return at[event];
   }
 
-  /** What the simulator says of the chosen event. */
+  /** Shows the worker's description of an event, unless the selection has changed since. */
   tell(story: Story): void {
     if (story.event !== this.lit?.event) return;
     showStory(this.view, story, this.outcome.columns, this.tickMicros, {
@@ -158,7 +158,7 @@ export class RunView implements Follower {
     });
   }
 
-  /** All that `explain` says of an event; by now another may be chosen. */
+  /** Shows the full explanation of an event, unless the selection has changed since. */
   explain(event: number, lines: readonly string[]): void {
     if (event === this.lit?.event) showExplained(this.view, lines);
   }
@@ -172,7 +172,8 @@ export class RunView implements Follower {
 
   showState(inside: NodeStateShown): void {
     this.states.next();
-    // By now another may be chosen. Where none is, this one may be chosen again, and is not asked of twice.
+    // Ignore the response if a different node is now selected. Keep it if the panel is closed:
+    // reopening the same node would not repeat the request.
     if (this.inside !== undefined && inside.node !== this.inside) return;
     this.stateView.show(inside);
   }
@@ -181,11 +182,11 @@ export class RunView implements Follower {
     part(this.view, 'inside').hidden = node === undefined;
     if (node !== undefined) {
       const title = part(this.view, 'inside-title');
-      title.textContent = `Inside ${nodeName(node)}`;
-      // It may be far from where the node was chosen.
+      title.textContent = `State of ${nodeName(node)}`;
+      // Focusing scrolls the panel into view; it may be far from the clicked node.
       title.focus();
       if (node !== this.inside) {
-        const waiting = element('li', 'muted', 'Running again up to there …');
+        const waiting = element('li', 'muted', 'Replaying the run to this point…');
         part(this.view, 'node-state').replaceChildren(waiting);
       }
     }
@@ -281,14 +282,14 @@ export class RunView implements Follower {
     );
   }
 
-  /** Why the diagram does not have everything, where one might wonder. */
+  /** Returns a note on why the diagram is empty or incomplete, or '' if none is needed. */
   private leftOut(hosts: number): string {
-    if (hosts === 0) return 'No node is chosen.';
+    if (hosts === 0) return 'No nodes are selected.';
     if (this.keyText !== '' && this.shownKeys.size === 0) {
-      return `No key has ${JSON.stringify(this.keyText)} in its name.`;
+      return `No key contains ${JSON.stringify(this.keyText)}.`;
     }
     if (hosts <= HOSTS_MAX) return '';
-    return `These are ${HOSTS_MAX} of ${figure(hosts)}: choose others under Nodes.`;
+    return `Showing ${HOSTS_MAX} of ${figure(hosts)} nodes and clients. Use the Nodes menu to select others.`;
   }
 
   private isShown(event: number): boolean {
@@ -325,13 +326,13 @@ export class RunView implements Follower {
 
   private tellNothing(): void {
     this.lit = undefined;
-    // Said once, not with each picture of a run that is played.
+    // Avoid updating the DOM on every frame during playback.
     if (part(this.view, 'event').textContent === HINT) return;
     part(this.view, 'event').textContent = HINT;
     part(this.view, 'story').replaceChildren();
   }
 
-  /** Draws the moment, once for each picture of the screen. */
+  /** Schedules a redraw, at most one per animation frame. */
   private draw(): void {
     if (this.isDrawing) return;
     this.isDrawing = true;
@@ -347,7 +348,8 @@ export class RunView implements Follower {
     const place = placeAfter(columns.at, moment);
     this.state.goTo(place);
     const rows = nodeRows(outcome, this.state, moment);
-    // First the drawings, which ask how wide they are: after a change the browser would lay out the page for that.
+    // Draw the canvases first. They read their width, which would force a reflow after a DOM
+    // update.
     const ring = part(this.view, 'ring') as HTMLCanvasElement;
     this.places = drawRing(
       ring,

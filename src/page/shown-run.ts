@@ -1,4 +1,4 @@
-/** What the command line puts into a page, and what the page and its simulator say to each other. */
+/** The data that the CLI embeds in a page, and the messages between the page and its worker. */
 
 import type { Address } from '../node/address';
 import type { Scenario } from '../scenario/scenario';
@@ -6,26 +6,26 @@ import type { Columns } from './columns';
 import type { FaultBand } from './fault-bands';
 import type { KeysShown } from './key-holdings';
 
-/** The run that a page shows. */
+/** The input from which the viewer reproduces a run. */
 export interface ShownRun {
   readonly scenario: Scenario;
   readonly seed: string;
-  /** What tells it from the one beside it: the file or folder that was given. */
+  /** The file or directory named on the command line. It labels the run in a comparison. */
   readonly given?: string;
-  /** What it was when it ran before, if it did. */
+  /** For a saved run: its recorded fingerprint, and the warning to show if the rerun differs. */
   readonly before?: { readonly fingerprint: string; readonly ifOther: string };
-  /** The tick that is shown at first, unless a check failed; otherwise the middle. */
+  /** The tick to open at if no check failed. Defaults to the middle of the run. */
   readonly moment?: number;
 }
 
-/** A check, or a test of the course, and what it came to. */
+/** The result of a check or of a course test. */
 export interface ShownCheck {
   readonly name: string;
   readonly result: 'good' | 'short' | 'unknown';
   /** True for a check under `expectFailure`, whose `result` is `good` when the check fails. */
   readonly isExpectedToFail?: boolean;
   readonly text: string;
-  /** The place of an event that shows it, where one does. */
+  /** Index of the first evidence event, if there is one. */
   readonly event?: number | undefined;
   /** Present if the check failed at `event`, whether or not that was expected. */
   readonly cause?: FailureCause | undefined;
@@ -42,44 +42,44 @@ export interface FailureCause {
   readonly messages: readonly number[];
 }
 
-/** What a run came to, and all that happened in it. */
+/** The results and events of a finished run. */
 export interface Outcome {
   readonly fingerprint: string;
-  /** How many events there were; those after the kept ones are in no column. */
+  /** Total number of events. It exceeds the length of `columns` if the history was truncated. */
   readonly events: number;
   readonly result: ShownCheck['result'];
   readonly inWords: string;
-  /** Those that fell short first. */
+  /** Sorted by result: failed, undecided, passed. */
   readonly checks: readonly ShownCheck[];
   readonly faults: readonly FaultBand[];
-  /** The nodes in the order of their places on the ring, as far as that is known. */
+  /** Node addresses, ordered by their first token on the ring. */
   readonly ring: readonly number[];
   readonly columns: Columns;
-  /** Half of the fingerprint after each event: it is another one from where two runs part. */
+  /** The running 32-bit half of the fingerprint after each event, to find where runs diverge. */
   readonly prints: Int32Array<ArrayBuffer>;
 }
 
-/** An event in words; `event` is its place in the columns. */
+/** The description of an event. `event` is its index in the columns. */
 export interface ToldEvent {
   readonly event: number;
   readonly text: string;
 }
 
 export interface Story extends ToldEvent {
-  /** Each the cause of the one before it; and what the event brought about, in order. */
+  /** The causal chain, latest first. */
   readonly causes: readonly ToldEvent[];
   readonly effects: readonly ToldEvent[];
 }
 
 export type ToSimulator =
   | { readonly run: ShownRun }
-  /** What came of an event is known to the page already. */
+  /** The page computes the effects itself and asks only for their descriptions. */
   | { readonly tell: number; readonly effects: readonly number[] }
   | { readonly explain: number }
   | KeysAsked
   | StateAsked;
 
-/** What a node has inside once so many events have happened. */
+/** Requests a node's internal state after the first `at` events. */
 export interface StateAsked {
   readonly stateOf: Address;
   readonly at: number;
@@ -87,14 +87,14 @@ export interface StateAsked {
 
 export interface NodeStateShown {
   readonly node: Address;
-  /** Plain data; undefined for a node that is down. */
+  /** Plain data, or undefined if the node is down. */
   readonly state: unknown;
 }
 
-/** Which keys there are, and who has them, just before the event at a place. */
+/** Requests the keys and their replicas' values just before the event at index `keysAt`. */
 export interface KeysAsked {
   readonly keysAt: number;
-  /** It is in their names. */
+  /** Only keys that contain this text are returned. */
   readonly text: string;
 }
 

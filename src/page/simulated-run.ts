@@ -1,4 +1,4 @@
-/** A run in a worker of its own: what it comes to is shown in a copy of the page's template. */
+/** Runs a scenario in a web worker and routes the worker's messages to the view. */
 
 import { ticksInWords } from '../scenario/time-words';
 import { byId, element, part } from './elements';
@@ -10,22 +10,22 @@ const simulatorUrl = URL.createObjectURL(
   new Blob([byId('simulator').textContent], { type: 'text/javascript' }),
 );
 
-/** A copy of one of the page's templates. */
+/** Clones the `<template>` element with the given id. */
 export function copyOf(template: string): HTMLElement {
   const { content } = byId(template) as HTMLTemplateElement;
   return element('article', '', content.cloneNode(true));
 }
 
 export interface RunActions {
-  /** Makes the view of a run that has ended. */
+  /** Creates the view once the simulation has finished. */
   readonly show: (outcome: Outcome, ask: (what: ToSimulator) => void) => RunView;
-  /** Is called where it went wrong. */
+  /** Called if the worker reports an error. */
   readonly onFailure?: () => void;
 }
 
 /**
- * @param view a copy of the run's template
- * @param signal ends it
+ * @param view an instance of the `run-view` template
+ * @param signal terminates the worker when aborted
  */
 export function simulate(
   view: HTMLElement,
@@ -42,7 +42,7 @@ export function simulate(
   const fail = (problem: string) => {
     onFailure?.();
     const verdict = part(view, 'verdict');
-    verdict.textContent = `This went wrong: ${problem}`;
+    verdict.textContent = `Simulation error: ${problem}`;
     verdict.classList.add('short');
   };
 
@@ -51,9 +51,9 @@ export function simulate(
   const name = given === undefined ? '' : `${given}: `;
   part(view, 'facts').textContent =
     `${name}seed ${seed}, ${figure(scenario.cluster.nodes)} nodes, ${length}`;
-  part(view, 'verdict').textContent = 'Running …';
+  part(view, 'verdict').textContent = 'Running…';
   simulator.addEventListener('message', ({ data }: MessageEvent<FromSimulator>) => {
-    // One that was ended may have said something just before.
+    // A terminated worker may still have messages in the queue.
     if (signal.aborted) return;
     if ('doneTicks' in data) {
       const progress = part(view, 'progress') as HTMLProgressElement;
@@ -80,14 +80,14 @@ function showOutcome(view: HTMLElement, { before }: ShownRun, outcome: Outcome):
   part(view, 'progress').remove();
   const { fingerprint, events, inWords, result } = outcome;
   const kept = outcome.columns.at.length;
-  const shown = kept < events ? ` (the first ${figure(kept)} are shown)` : '';
+  const shown = kept < events ? ` (showing the first ${figure(kept)})` : '';
   part(view, 'facts').append(`, ${figure(events)} events${shown}, fingerprint ${fingerprint}`);
   const verdict = part(view, 'verdict');
   verdict.textContent = `The run ${inWords}.`;
   verdict.classList.add(result);
   if (before !== undefined && before.fingerprint !== fingerprint) {
     part(view, 'other').textContent =
-      `${before.ifOther} Its fingerprint was ${before.fingerprint}.`;
+      `${before.ifOther} The saved fingerprint is ${before.fingerprint}.`;
   }
   part(view, 'shown').hidden = false;
 }

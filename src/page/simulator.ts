@@ -1,4 +1,6 @@
-/** The simulator in the page's worker: it runs the scenario once, keeps what happened, and tells of it. */
+/**
+ * The viewer's web worker. It runs the scenario, stores its history and answers queries about it.
+ */
 
 import { chainSteps } from '../analysis/explain/chain-words';
 import { explainEvent } from '../analysis/explain/explain-event';
@@ -26,11 +28,13 @@ import type {
   ToSimulator,
 } from './shown-run';
 
-/** Events that a page keeps: some 300 bytes each. */
+/** Maximum number of events stored, at about 300 bytes each. */
 const KEPT_MAX = 3_000_000;
-/** Events between two words of how far it is. */
+/**
+ * Number of events between progress reports, and between checks for the end of an explanation pass.
+ */
 const SLICE_EVENTS = 20_000;
-/** Causes that are told of; a timer that sets itself anew has one for each round. */
+/** Maximum length of a causal chain. A periodic timer adds one cause per round. */
 const CAUSES_MAX = 10_000;
 
 const history = new History('messages', KEPT_MAX);
@@ -38,7 +42,7 @@ let run: RunRecord | undefined;
 let keys: KeyHoldings | undefined;
 let states: NodeStates | undefined;
 
-/** What the page's thread asks of a worker's own global object. */
+/** The worker's global scope, typed for the messages that it exchanges with the page. */
 const page = globalThis as unknown as {
   onmessage: (event: { readonly data: ToSimulator }) => void;
   postMessage: (message: FromSimulator, transfer?: ArrayBuffer[]) => void;
@@ -112,12 +116,12 @@ function checksOf({ grade, expected = [] }: Judgement): ShownCheck[] {
   return [...tests, ...checks].sort((a, b) => ORDER.indexOf(a.result) - ORDER.indexOf(b.result));
 }
 
-/** All nodes, by the first of their places on the ring. */
+/** Returns all nodes, ordered by their first token on the ring. */
 function ringOrder({ cluster }: Scenario): number[] {
   const nodes = allNodes(cluster.nodes);
   const ring = ringOf(ringPlan(cluster).space, nodes);
   const primaries = ringArcs(ring).map((arc) => parseAddress(ownersOf(ring, arc, 1)[0]!)!);
-  // One whose every place is another's, too, owns nothing.
+  // Append nodes that own no range because all of their tokens collide with other nodes' tokens.
   return [...new Set([...primaries, ...nodes])];
 }
 

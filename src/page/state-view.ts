@@ -1,18 +1,20 @@
-/** What a node has inside, as a tree: what is short in a line, the rest to be opened. */
+/**
+ * Shows a node's internal state as a tree. Short values fit on a line; long ones are collapsible.
+ */
 
 import { element, part } from './elements';
 import type { NodeStateShown } from './shown-run';
 
-/** Characters of what is said in one line. */
+/** Maximum length, in characters, of a value shown on one line. */
 const LINE_MAX = 160;
-/** Entries of a list; more are counted. */
+/** Maximum number of entries shown per list or object. */
 const ENTRIES_MAX = 100;
 
 export class StateView {
-  /** What was said at each place of the tree: one sees what has changed since. */
+  /** The previous text at each tree path, used to highlight changes. */
   private before = new Map<string, string>();
   private now = new Map<string, string>();
-  /** The parts that are open, and those that were closed by hand. */
+  /** Whether each branch is expanded, by path, so that this survives a redraw. */
   private readonly isOpen = new Map<string, boolean>();
   private node = 0;
 
@@ -25,7 +27,7 @@ export class StateView {
     this.now = new Map();
     const parts =
       state === undefined
-        ? [element('li', 'muted', 'It is not running.')]
+        ? [element('li', 'muted', 'The node is not running.')]
         : entriesOf(state).map(([name, value]) => this.branch('', name, value));
     part(this.view, 'node-state').replaceChildren(...parts);
   }
@@ -63,7 +65,7 @@ function entriesOf(value: unknown): [name: string, value: unknown][] {
   return isCompound ? Object.entries(value).filter(([, each]) => each !== undefined) : [];
 }
 
-/** `member 3, state alive`; of what is long only the beginning. */
+/** Formats a value as `member 3, state alive`. Stops once the line exceeds `LINE_MAX`. */
 function inLine(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return String(value);

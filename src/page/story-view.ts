@@ -1,16 +1,16 @@
-/** An event in words, with its causes and what came of it: each leads to its own. */
+/** The panel that describes the selected event and links to its causes and effects. */
 
 import { momentInWords } from '../scenario/time-words';
 import { element, link, part } from './elements';
 import type { Columns } from './columns';
 import type { Story, ToldEvent } from './shown-run';
 
-/** Lines that a list has at first. */
+/** Number of list entries shown before the "more" link. */
 const LINES = 8;
 
 export interface StoryActions {
   readonly choose: (event: number) => void;
-  /** Asks for all that `explain` says; it comes later. */
+  /** Requests the full explanation, which arrives asynchronously. */
   readonly explain: (event: number) => void;
 }
 
@@ -48,7 +48,7 @@ export function showStory(
   const full = element(
     'details',
     '',
-    element('summary', '', 'Explain in full'),
+    element('summary', '', 'Full explanation'),
     element('pre', '', '…'),
   );
   full.addEventListener('toggle', () => {
@@ -56,8 +56,8 @@ export function showStory(
   });
   part(view, 'story').replaceChildren(
     id,
-    ...listOf('Its causes, latest first', causes),
-    ...listOf('What came of it', effects),
+    ...listOf('Causes, latest first', causes),
+    ...listOf('Effects', effects),
     full,
   );
 }

@@ -1,4 +1,4 @@
-/** What the time line counts of a run: operations by outcome, suspicions and removals, each in short stretches. */
+/** Counts operations by outcome, suspicions and removals in equal time buckets. */
 
 import type { Columns } from './columns';
 import { OUTCOMES } from './outcomes';
@@ -8,8 +8,8 @@ export type Counted = (typeof COUNTED)[number];
 export type Counts = Readonly<Record<Counted, Uint32Array>>;
 
 /**
- * @param length that of a stretch, in ticks
- * @param stretches how many there are: the last has all that comes later, too
+ * @param length length of a bucket in ticks
+ * @param bucketCount number of buckets; the last one also counts all later events
  */
 export function countsOf(columns: Columns, length: number, stretches: number): Counts {
   const counts = Object.fromEntries(
@@ -17,7 +17,7 @@ export function countsOf(columns: Columns, length: number, stretches: number): C
   ) as Counts;
   const { at, kind, kinds, word } = columns;
   const ends = [undefined, ...OUTCOMES.map((name) => counts[name])];
-  /** By the kind of an event, and then by its word. */
+  /** The counter to increment, indexed by event kind and then by the `word` column. */
   const countsFor = kinds.map((name) => {
     if (name === 'answered' || name === 'completed') return ends;
     return name === 'suspected' || name === 'removed' ? [counts[name]] : [];

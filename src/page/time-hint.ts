@@ -1,11 +1,11 @@
-/** What was at the moment at which the mouse points. */
+/** The tooltip that follows the mouse over the timeline. */
 
 import { element } from './elements';
 
-/** @param linesAt what to say of a place on the canvas, the moment first */
+/** @param linesAt returns the tooltip lines for an x coordinate, starting with the time */
 export function hintOn(canvas: HTMLCanvasElement, linesAt: (x: number) => string[]): void {
   const hint = element('div', 'hint');
-  // The slider says where one is, and the canvas has all in words.
+  // Screen readers get this information from the slider and the canvas label.
   hint.ariaHidden = 'true';
   hint.hidden = true;
   canvas.after(hint);

@@ -1,4 +1,4 @@
-/** The whole run on one line of time: faults, operations by outcome, suspicions and removals. */
+/** The timeline of the whole run: faults, operations, latency, suspicions and removals. */
 
 import { sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
@@ -17,11 +17,11 @@ import { COUNTED, type Counts, countsOf } from './time-counts';
 import { hintOn } from './time-hint';
 import { namedMoments, type TimeScale } from './time-scale';
 
-/** Half of the slider's thumb: where its ends are. */
+/** Side margin in pixels: half the slider's thumb, so that the timeline aligns with the slider. */
 const EDGE = 8;
 const AXIS = 22;
 
-/** Faults that are told to who does not see them. */
+/** Maximum number of faults listed in the screen reader label. */
 const FAULTS_TOLD = 6;
 
 export class TimeLine {
@@ -29,7 +29,7 @@ export class TimeLine {
   private counts: Counts | undefined;
   private readonly latencies: Latencies;
 
-  /** @param canvas is in a place of its own, with the marker of the chosen moment */
+  /** @param canvas its parent element must also contain the current-time marker */
   constructor(
     private readonly canvas: HTMLCanvasElement,
     private readonly run: ShownRun,
@@ -39,12 +39,12 @@ export class TimeLine {
     hintOn(canvas, (x) => this.whatIsAt(x));
   }
 
-  /** The moment at a place on the canvas. */
+  /** Converts an x coordinate to ticks. */
   momentAt(x: number): number {
     return this.x.invert(x);
   }
 
-  /** Draws it as wide as its place is now. */
+  /** Redraws the timeline at the current width of its parent. */
   draw(): void {
     const { columns, faults } = this.outcome;
     const { durationTicks, tickMicros } = this.run.scenario;
@@ -84,7 +84,9 @@ export class TimeLine {
     part(place, 'marker').style.background = `linear-gradient(${marker.join()})`;
   }
 
-  /** The moment at a place, and what the bar has that stands there. */
+  /**
+   * Returns the tooltip lines for an x coordinate: time, counts, median latency and active faults.
+   */
   private whatIsAt(x: number): string[] {
     const { tickMicros } = this.run.scenario;
     const bar = Math.floor((x - EDGE) / STEP);
@@ -102,7 +104,7 @@ export class TimeLine {
     return [
       momentInWords(Math.floor(this.momentAt(x)), tickMicros),
       counted.join(', '),
-      took.length === 0 ? '' : `${medianOf(took, tickMicros)} if ok`,
+      took.length === 0 ? '' : `latency: ${medianOf(took, tickMicros)}`,
       ...faults.map(({ text }) => text),
     ].filter((line) => line !== '');
   }

@@ -1,13 +1,13 @@
-/** Where moments are on a drawing, and which of them its axis names. */
+/** The time axis shared by the timeline and the diagram. */
 
 import type { ScaleLinear } from 'd3-scale';
 
-/** From ticks to pixels. */
+/** Maps ticks to pixels. */
 export type TimeScale = ScaleLinear<number, number>;
 
 /**
- * Round moments, none between two ticks.
- * @param apart pixels from one to the next, of which there may be a third less
+ * Returns round times for axis labels. All are whole ticks.
+ * @param spacing target distance between labels in pixels; the actual one can be a third smaller
  */
 export function namedMoments(x: TimeScale, apart: number): number[] {
   const [left = 0, right = 0] = x.range();

@@ -1,4 +1,4 @@
-/** Gestures on the diagram: one drags it through time, and zooms with two fingers, or with Ctrl and the wheel. */
+/** Pan and zoom gestures for the diagram: drag to pan; pinch or use Ctrl+wheel to zoom. */
 
 import { scaleLinear } from 'd3-scale';
 import { select } from 'd3-selection';
@@ -6,7 +6,7 @@ import { type D3ZoomEvent, zoom, zoomIdentity } from 'd3-zoom';
 import type { Stretch } from './player';
 import type { TimeScale } from './time-scale';
 
-/** So many pixels the mouse may move while one clicks. */
+/** Maximum mouse movement, in pixels, that still counts as a click. */
 const CLICK = 4;
 
 type Gesture = D3ZoomEvent<HTMLCanvasElement, undefined>;
@@ -14,13 +14,13 @@ type Gesture = D3ZoomEvent<HTMLCanvasElement, undefined>;
 export class TimeZoom {
   private readonly canvas;
   private readonly zoom = zoom<HTMLCanvasElement, undefined>();
-  /** That of the whole run: the diagram shows a part of it, enlarged. */
+  /** The scale of the whole run, to which the zoom transform is applied. */
   private whole: TimeScale = scaleLinear();
   private isUnderWay = false;
 
   /**
-   * @param lengths the fewest ticks that are to be seen, and the most
-   * @param look is called with those that are to be seen
+   * The third argument is the minimum and maximum length of the visible range, in ticks.
+   * @param onRangeChange called with the new visible range during a gesture
    */
   constructor(
     canvas: HTMLCanvasElement,
@@ -47,7 +47,9 @@ export class TimeZoom {
     this.canvas.call(this.zoom).on('dblclick.zoom', null);
   }
 
-  /** Goes on from what is seen now, which buttons and the player change, too. */
+  /**
+   * Syncs the zoom transform with the visible range, which the buttons and the player also change.
+   */
   follow(x: TimeScale): void {
     if (this.isUnderWay) return;
     const [[from = 0, to = 0], [left = 0, right = 0]] = [x.domain(), x.range()];
@@ -63,7 +65,7 @@ export class TimeZoom {
   }
 }
 
-/** One finger and the wheel alone scroll the page. */
+/** Ignores one-finger touches and the plain wheel, which scroll the page. */
 function isMeant(event: MouseEvent | TouchEvent | WheelEvent): boolean {
   if ('touches' in event) return event.touches.length > 1;
   return event.type === 'wheel' ? event.ctrlKey : event.button === 0;

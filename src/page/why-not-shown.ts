@@ -1,23 +1,27 @@
-/** Which runs are too much for a page. */
+/** Limits on the scenarios that the viewer can run. */
 
 import { usersProtocolOf } from '../node/membership/protocols';
 import { estimatedMemory } from '../scenario/memory';
 import type { Scenario } from '../scenario/scenario';
 
-/** A page has a table of who sees whom, and draws them all. */
+/** The viewer keeps an N-by-N membership matrix and draws every node. */
 const NODES_MAX = 1000;
-/** Bytes that browsers let the objects of a page take. */
+/** Approximate heap limit of a browser tab, in bytes. */
 const MEMORY_MAX = 2e9;
 
-/** Why a page cannot show a scenario's run; undefined where it can. */
+/**
+ * Returns why the viewer cannot run a scenario, worded to follow its name, or undefined if it can.
+ */
 export function whyNotShown(scenario: Scenario): string | undefined {
   const { cluster } = scenario;
   if (usersProtocolOf(cluster.membership) !== undefined) {
-    return 'has a protocol of your own, whose code a page does not have';
+    return 'uses a custom protocol, which the viewer cannot load';
   }
   const { nodes } = cluster;
-  if (nodes > NODES_MAX) return `has ${nodes} nodes: a page shows at most ${NODES_MAX}`;
+  if (nodes > NODES_MAX) return `has ${nodes} nodes, but the viewer supports at most ${NODES_MAX}`;
   const { objects } = estimatedMemory(scenario);
   const gigabytes = (objects / 1e9).toFixed(1);
-  return objects > MEMORY_MAX ? `takes ${gigabytes} GB: more than a page has` : undefined;
+  return objects > MEMORY_MAX
+    ? `needs about ${gigabytes} GB of memory, more than a browser tab allows`
+    : undefined;
 }

@@ -1,4 +1,4 @@
-/** A table in which figures stand beside a chart of them. On a phone the chart has a line of its own. */
+/** A table with a chart in each row. On narrow screens, the chart moves to its own line. */
 
 import { onOneLine } from '../../scenario/input-error';
 import { type Content, element, type Markup } from './markup';
@@ -26,7 +26,6 @@ ${STRIP_STYLE}
 }
 `;
 
-/** What the parts of the charts are. */
 export function legend(texts: Readonly<Partial<Record<'bars' | 'mark' | 'band', string>>>): Markup {
   const parts = Object.entries(texts).map(([name, text]) => {
     return element('span', {}, element('i', { class: name }), text);
@@ -34,7 +33,9 @@ export function legend(texts: Readonly<Partial<Record<'bars' | 'mark' | 'band', 
   return element('p', { class: 'legend' }, parts);
 }
 
-/** Said again of each part: some browsers forget that a table is one where its rows are no lines. */
+/**
+ * Explicit ARIA roles, because some browsers drop table semantics when rows use `display: flex`.
+ */
 const ROLES = { thead: 'rowgroup', tbody: 'rowgroup', tr: 'row', td: 'cell' };
 
 function part(name: keyof typeof ROLES, ...content: Content[]): Markup {
@@ -42,20 +43,20 @@ function part(name: keyof typeof ROLES, ...content: Content[]): Markup {
 }
 
 export interface ChartRow {
-  /** What it is about: a cell for each name in the head. */
+  /** The row headers, one for each column before the chart. */
   readonly names: readonly Content[];
   readonly chart: Markup;
   readonly figures: readonly string[];
 }
 
-/** Rows with one scale. */
+/** Rows that share a scale. */
 export interface ChartGroup {
   readonly title?: string;
   readonly rows: readonly ChartRow[];
   readonly scale: Scale;
 }
 
-/** @param names those of the columns before the chart, and then of those after it */
+/** The first argument holds the headings of the columns before and after the chart. */
 export function chartTable(
   [names, figures]: readonly [names: readonly string[], figures: readonly string[]],
   groups: readonly ChartGroup[],

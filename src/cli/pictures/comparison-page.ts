@@ -1,4 +1,4 @@
-/** What `compare` measured, as a page: its table, with the runs beside each figure. */
+/** The HTML report of `compare`: its table, with a histogram of the runs in each row. */
 
 import { onOneLine } from '../../scenario/input-error';
 import { figuresInWords, inWords, measuresIn } from '../compare-output';
@@ -13,14 +13,14 @@ export interface Comparison {
   readonly title: string;
   readonly facts: string;
   readonly verdict: string;
-  /** The settings that were varied. */
+  /** Names of the varied settings. */
   readonly names: readonly string[];
   readonly rows: readonly CompareRow[];
 }
 
-const FIGURES = ['median', '95 % interval', 'predicted'];
+const FIGURES = ['median', '95% interval', 'predicted'];
 
-/** @param style that of all pages */
+/** @param style the base CSS shared by all pages */
 export function comparisonPage(comparison: Comparison, style: string): string {
   const { title, facts, verdict, names, rows } = comparison;
   const groups = measuresIn(rows).map(({ name, rows: ofOne }) => {
@@ -31,16 +31,16 @@ export function comparisonPage(comparison: Comparison, style: string): string {
   const body = [
     element('p', { class: 'verdict' }, onOneLine(verdict)),
     legend({
-      bars: 'runs: a higher bar stands for more of them',
-      mark: 'their median, and where that of all seeds lies by 95 %',
-      ...(isPredicted && { band: 'what theory says of it' }),
+      bars: 'histogram of runs',
+      mark: 'median with 95% confidence interval',
+      ...(isPredicted && { band: 'theoretical prediction' }),
     }),
     chartTable([names, FIGURES], groups),
   ];
   return pageOf({ title, facts, body, style: style + TABLE_STYLE });
 }
 
-/** Of all that is drawn; shares of runs and operations from 0 to 100 %. */
+/** Returns a scale that covers every plotted value. Percentages always span 0 to 100. */
 function scaleFor(rows: readonly CompareRow[]): Scale {
   const drawn = rows.flatMap(({ unit, sample, median, interval, predicted }) => [
     ...(unit.startsWith('%') ? [0, 100] : []),
@@ -58,7 +58,7 @@ function rowOf(row: CompareRow, scale: Scale): ChartRow {
   const never = sample.length - rising.length;
   const span =
     rising.length === 0 ? '' : `, from ${inWords(rising[0]!)} to ${inWords(rising.at(-1)!)}`;
-  const label = `${runs} runs${span}${never === 0 ? '' : `, ${never} never`}`;
+  const label = `${runs} runs${span}${never === 0 ? '' : `, never reached in ${never}`}`;
   const drawn = { bars: sample, mark: median, span: interval, band: predicted };
   return {
     names: values.map(onOneLine),

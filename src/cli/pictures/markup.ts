@@ -1,15 +1,14 @@
-/** Elements of SVG and HTML as text. What a person wrote stays text in them, whatever it is. */
+/** Builds SVG and HTML source. Plain strings are always escaped. */
 
 export class Markup {
   constructor(readonly source: string) {}
 }
 
-/** Text, or elements. */
 export type Content = string | Markup | readonly Content[];
 
 type Attributes = Readonly<Record<string, string | number>>;
 
-/** Numbers are lengths in pixels, of which a tenth is as much as anyone sees. */
+/** Creates an element. Numeric attributes are pixel lengths and are rounded to one decimal. */
 export function element(name: string, attributes: Attributes, ...content: Content[]): Markup {
   const given = Object.entries(attributes).map(([key, value]) => {
     const shown = typeof value === 'number' ? String(Math.round(value * 10) / 10) : value;
@@ -23,7 +22,7 @@ function sourceOf(content: Content): string {
   return content instanceof Markup ? content.source : content.map(sourceOf).join('');
 }
 
-/** What no XML may have, not even escaped. */
+/** Characters that XML forbids even when escaped. */
 const NO_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
 
 const ESCAPES: Readonly<Record<string, string>> = {

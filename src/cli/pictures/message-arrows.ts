@@ -1,20 +1,23 @@
-/** The messages of a space-time diagram as arrows between the lines of its hosts. */
+/** Draws the messages of a space-time diagram as SVG arrows between host lines. */
 
 import type { Mark } from '../../analysis/explain/explained';
 import { element, type Markup } from './markup';
 
 export type Message = NonNullable<Mark['message']>;
 
-/** Where the hosts and ticks of a diagram are. */
+/** Maps hosts to x coordinates and ticks to y coordinates. */
 export interface Places {
   readonly bottom: number;
   readonly x: (node: string) => number;
   readonly y: (tick: number) => number;
 }
 
-/** How far from its sender a message gets that is lost. */
+/** Size in pixels of the short arrow that represents a lost message. */
 const LOST = { across: 40, down: 11 };
-/** One that is under way has come the farther the higher up it was sent: half of its way from here. */
+/**
+ * An in-flight message that was sent this many pixels above the bottom is drawn halfway to its
+ * target. Earlier messages get closer.
+ */
 const HALF_WAY = 96;
 
 export const ARROW_STYLE = `
@@ -28,7 +31,7 @@ export const ARROW_STYLE = `
 
 const HEAD = 'M1 1l8 4l-8 4z';
 
-/** What the ends of arrows look like: for once in a picture. */
+/** Arrowhead definitions. Include them once per SVG document. */
 export const ARROW_ENDS = element(
   'defs',
   {},
@@ -43,7 +46,7 @@ function endOf(id: string, d: string, refX: number): Markup {
   return element('marker', { id, ...size, orient: 'auto' }, path);
 }
 
-/** An arrow; one that ends halfway says where to, and why. */
+/** Draws a message. A lost or dropped one is labeled with its destination and the reason. */
 export function arrowOf({ from, to, fate, sentAt, fateAt }: Message, places: Places): Markup[] {
   const start = { x1: places.x(from), y1: places.y(sentAt) };
   const way = places.x(to) - start.x1;
@@ -59,7 +62,7 @@ export function arrowOf({ from, to, fate, sentAt, fateAt }: Message, places: Pla
   }
   const end = { x2: start.x1 + side * LOST.across, y2: start.y1 + LOST.down };
   const beside = { x: end.x2 + side * 8, y: end.y2 + 4, 'text-anchor': side > 0 ? 'start' : 'end' };
-  const why = fate === 'lost' || fate === 'cut' ? fate : 'dropped';
+  const why = fate === 'lost' ? 'lost' : fate === 'cut' ? 'blocked' : 'dropped';
   return [
     lineOf('lost', { ...start, ...end }),
     element('text', { ...beside, class: 'label fault' }, `to ${to}: ${why}`),

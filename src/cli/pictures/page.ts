@@ -1,14 +1,14 @@
-/** A page of pictures and tables: one file of HTML without scripts, which asks for nothing. */
+/** Renders a report as one self-contained HTML file, with no scripts or network requests. */
 
 import { onOneLine } from '../../scenario/input-error';
 import { type Content, element, Markup } from './markup';
 
 export interface PageContent {
   readonly title: string;
-  /** What it is about, in a line. */
+  /** A one-line subtitle. */
   readonly facts: string;
   readonly body: Content;
-  /** The styles of all pages, and those of this one. */
+  /** The base CSS plus the CSS of this report. */
   readonly style: string;
 }
 

@@ -1,4 +1,4 @@
-/** A ring as SVG: the primary of each part of it, and the places of the nodes. */
+/** Draws a token ring as SVG: each node's tokens and primary token ranges. */
 
 import { arc, line, pointRadial } from 'd3-shape';
 import { type Address, nodeName } from '../../node/address';
@@ -7,12 +7,12 @@ import type { TokenRing } from '../../node/ring/token-ring';
 import { element, type Markup } from './markup';
 
 const SIZE = 320;
-/** From the middle, inside and outside: parts that have another primary, primaries, and places; then names. */
+/** Inner and outer radii of the bands for moved ranges, primary ranges and tokens. */
 const CHANGED = [87, 90] as const;
 const PRIMARIES = [94, 118] as const;
 const PLACES = [122, 129] as const;
 const NAMES = 143;
-/** A node that has less of the ring in one piece has no room for its name there. */
+/** A node is labeled only if its longest range covers at least this fraction of the ring. */
 const NAMED_SHARE = 0.02;
 
 const part = arc();
@@ -26,14 +26,16 @@ export const RING_STYLE = `
 .whole-ring text { fill: var(--ink); font-size: 12px; text-anchor: middle; dominant-baseline: central; }
 `;
 
-/** The colour of a node, as a style: neighbours are far apart, however many there are. */
+/**
+ * Returns a CSS declaration of the node's color. Golden-angle hues keep consecutive nodes distinct.
+ */
 export function colourOf(node: Address): string {
   return `--node: hsl(${Math.round(node * 137.5) % 360} 55% 55%)`;
 }
 
 /**
- * @param changed where keys have another primary than before
- * @param label what it shows, for who does not see it
+ * @param changed the token ranges whose primary has changed
+ * @param label the text for screen readers
  */
 export function ringDrawing(ring: TokenRing, changed: readonly Arc[], label: string): Markup {
   const nodes = ring.owners.map(({ address, place = address }) => {
@@ -64,7 +66,7 @@ export function ringDrawing(ring: TokenRing, changed: readonly Arc[], label: str
   );
 }
 
-/** Clockwise from the top. */
+/** Returns the angle of a token in radians, clockwise from the top. */
 function angleOf({ space }: TokenRing, position: number): number {
   return (2 * Math.PI * position) / space.size;
 }
@@ -82,7 +84,7 @@ function pathOf(
     .join('');
 }
 
-/** Beside the longest part that the node has. */
+/** Places a node's label next to its longest range. */
 function nameIn(ring: TokenRing, arcs: readonly Arc[], name: string): Markup[] {
   const lengthOf = ({ first, last }: Arc) => last + 1 - first;
   const [longest] = [...arcs].sort((a, b) => lengthOf(b) - lengthOf(a));

@@ -1,4 +1,4 @@
-/** What `ring` tells, as a page: the ring now and after each change, with the load of each node. */
+/** The HTML report of `ring`: the ring and each node's load, before and after each change. */
 
 import {
   type LoadTheory,
@@ -41,23 +41,23 @@ ${RING_STYLE}
 }
 `;
 
-/** A change with what it moves. */
+/** A ring change and the data movement that it causes. */
 export interface ToldChange {
   readonly change: RingChange;
   readonly move: RingMove;
 }
 
-/** The ring at one time. */
+/** One section of the report: the current ring, or the ring after one change. */
 interface State {
   readonly title: string;
   readonly lines: readonly string[];
   readonly ring: TokenRing;
   readonly load: RingLoad;
-  /** Where keys have another primary than now. */
+  /** Token ranges whose primary differs from that in the current ring. */
   readonly changed: readonly Arc[];
 }
 
-/** @param style that of all pages */
+/** @param style the base CSS shared by all pages */
 export function ringPage(
   found: FoundRing,
   load: RingLoad,
@@ -65,15 +65,12 @@ export function ringPage(
   style: string,
 ): string {
   const { name, ring, tokens, replicas } = found;
-  const now = { title: 'Now', lines: theoryLines(load, found), ring, load, changed: [] };
+  const now = { title: 'Current ring', lines: theoryLines(load, found), ring, load, changed: [] };
   const later = changes.map(({ change, move }): State => {
     const after = ringAfter(ring, change);
     return {
       title: changeOf(move),
-      lines: [
-        ...moveLines(move),
-        'The line within the ring is where keys have another primary then.',
-      ],
+      lines: [...moveLines(move), 'The inner line marks the token ranges that get a new primary.'],
       ring: after,
       load: ringLoad(after, tokens, replicas),
       changed: changedArcs(ring, after, 1),
@@ -89,16 +86,16 @@ export function ringPage(
   ]);
   const body = [
     legend({
-      mark: 'the share of the ring whose primary a node is, in percent',
+      mark: "node's primary share of the ring (%)",
       bars: 'before the change',
-      band: 'where 90 % of nodes are if places are random',
+      band: 'expected range for 90% of nodes with random tokens',
     }),
     states.map((state) => sectionOf(state, replicas, scale, state === now ? [] : load.loads)),
   ];
   return pageOf({ title: name, facts: ringFacts(found), body, style: style + STYLE });
 }
 
-/** Where a node's share is nine times in ten, in percent. */
+/** Returns the range, in percent of the ring, that contains a node's share with 90% probability. */
 function expectedOf({ ofNode: [low, high] }: LoadTheory, nodes: number): [number, number] {
   return [(100 * low) / nodes, (100 * high) / nodes];
 }
@@ -120,7 +117,7 @@ function sectionOf(
     const colour = element('i', { class: 'node', style: colourOf(address) });
     return {
       names: [[colour, one.node], String(ring.space.tokensOf(place).length)],
-      chart: strip(drawn, scale, `primary of ${figures[0]!}`),
+      chart: strip(drawn, scale, `primary share ${figures[0]!}`),
       figures,
     };
   });
@@ -133,7 +130,7 @@ function sectionOf(
       {},
       lines.filter((line) => line !== '').map((line) => element('li', {}, line)),
     ),
-    ringDrawing(ring, changed, `${title}: the ring, with the primary of each part`),
-    chartTable([['node', 'places'], LOAD_HEADS], [{ rows, scale }]),
+    ringDrawing(ring, changed, `${title}: token ranges colored by primary`),
+    chartTable([['node', 'tokens'], LOAD_HEADS], [{ rows, scale }]),
   );
 }

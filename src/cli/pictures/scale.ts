@@ -1,26 +1,26 @@
-/** A scale for the values of a chart: with round numbers, but none finer than the values' own. */
+/** A linear chart scale with round axis ticks, no finer than the precision of the values. */
 
 import { extent, max } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { inWords } from '../compare-output';
 
 export interface Scale {
-  /** Where a value is, in percent of the width; one beyond an end is there. */
+  /** Maps a value to a percentage of the width, clamped to 0 to 100. */
   readonly at: (value: number) => number;
   readonly ticks: readonly { readonly at: number; readonly text: string }[];
 }
 
-/** About so many between its ends. */
+/** Approximate number of intervals between axis ticks. */
 const PARTS = 4;
 
-/** @param values finite */
+/** @param values must be finite */
 export function scaleOf(values: readonly number[]): Scale {
   const [low = 0, high = 0] = extent(values);
   const decimals = max(values, (value) => inWords(value).split('.')[1]?.length ?? 0) ?? 0;
   const parts = Math.max(1, Math.min(PARTS, (high - low) * 10 ** decimals));
   const at = scaleLinear([low, high], [0, 100]).nice(parts).clamp(true);
   const ticks = values.length === 0 ? [] : at.ticks(parts);
-  // A single value is in the middle, and has no step to tell how many decimals there are.
+  // A single value is centered and has no tick step from which to derive the number of decimals.
   const textOf = low === high ? inWords : at.tickFormat(parts, 'f');
   return { at, ticks: ticks.map((tick) => ({ at: at(tick), text: textOf(tick) })) };
 }

@@ -1,15 +1,15 @@
-/** Values on a scale, as a strip that is as wide as its place. */
+/** A strip chart that fills a table cell: a histogram, a marker and intervals on one scale. */
 
 import { groups, max, mean } from 'd3-array';
 import { element, type Markup } from './markup';
 import type { Scale } from './scale';
 
-/** The strip has coordinates of its own, which are stretched: 100 across. */
+/** Height of the view box. Its width is 100, stretched to fit the cell. */
 const HEIGHT = 40;
-/** About how far it is from one bar to the next, and how wide each is. */
+/** Width of a histogram bin. `BAR_WIDTH` is the width of the bar drawn for it. */
 const STEP = 1.25;
 const BAR = 1;
-/** Where bars stand, and how high they are at most. */
+/** The y coordinate of the bars' baseline. */
 const LOW = 34;
 const BARS_HEIGHT = 26;
 
@@ -28,19 +28,19 @@ export const STRIP_STYLE = `
 type Range = readonly [low: number, high: number];
 
 export interface Strip {
-  /** Values, in bars: where there are more, it is higher. */
+  /** The samples for the histogram. */
   readonly bars: readonly number[];
-  /** The value that matters; Infinity is not shown. */
+  /** The value to mark with a vertical line. Infinity is not drawn. */
   readonly mark: number;
-  /** A line, as from one end of an interval to the other. */
+  /** An interval to draw as a horizontal line. */
   readonly span: Range | undefined;
-  /** Where it is expected. */
+  /** The expected range, drawn as a shaded band. */
   readonly band: Range | undefined;
-  /** What it was before. */
+  /** The previous value, drawn as a single bar. */
   readonly before?: number | undefined;
 }
 
-/** @param label what it shows, for who does not see it */
+/** @param label the text for screen readers */
 export function strip(
   { bars, mark, span, band, before }: Strip,
   scale: Scale,
@@ -59,7 +59,7 @@ export function strip(
       'aria-label': label,
     },
     path('grid', ticks.map((tick) => upright(tick.at)).join('')),
-    // One that is a single value is seen, too.
+    // Widen the band slightly, so that it is visible even if it is a single value.
     band === undefined ? [] : path('band', box(at(band[0]) - 0.2, at(band[1]) + 0.2)),
     path('bars', barsOf(bars, scale)),
     before === undefined ? [] : path('bars', barAt(at(before), BARS_HEIGHT)),
@@ -70,7 +70,7 @@ export function strip(
   );
 }
 
-/** A bar for values that are near each other, where these are: the highest is for the most. */
+/** Draws one bar per bin at the mean of its values, with heights relative to the fullest bin. */
 function barsOf(values: readonly number[], { at }: Scale): string {
   const places = values.filter((value) => value !== Infinity).map(at);
   const near = groups(places, (place) => Math.round(place / STEP));

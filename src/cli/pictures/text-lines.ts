@@ -1,8 +1,8 @@
-/** Text in lines as wide as a picture has room: a picture breaks none by itself. */
+/** Wraps and truncates text for SVG, which has no automatic line wrapping. */
 
 import columnsOf from 'string-width';
 
-/** Broken at blanks, and within a word that is too long. */
+/** Wraps at spaces, and inside any word that is longer than a line. */
 export function textLines(text: string, columns: number): string[] {
   const lines: string[] = [];
   let last = '';
@@ -24,7 +24,7 @@ export function textLines(text: string, columns: number): string[] {
   return [...lines, last.trimEnd()];
 }
 
-/** The beginning of a text that has no room for all. */
+/** Truncates `text` with an ellipsis if it is wider than `columns`. */
 export function clippedText(text: string, columns: number): string {
   const [first = '', ...more] = textLines(text, columns);
   return more.length === 0 ? first : `${textLines(text, columns - 1)[0]!}…`;

@@ -1,4 +1,4 @@
-/** Asks the reader in its worker. */
+/** A promise-based client for the scenario parser's web worker. */
 
 import { byId } from '../elements';
 import type { Answer, Answers, Question } from './reader';

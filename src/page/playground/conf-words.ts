@@ -1,4 +1,4 @@
-/** The words of the course's `.conf` files, for the editor to complete. */
+/** Editor completions for the course's `.conf` files. */
 
 import { type Completion, completeFromList } from '@codemirror/autocomplete';
 import type { ConfKey } from '../../scenario/conf';
@@ -7,9 +7,9 @@ import { COURSE_TESTS } from '../../scenario/script';
 const KEYS: Readonly<Record<ConfKey, string>> = {
   MAX_NNB: 'Number of nodes, 1 to 1000.',
   SINGLE_FAILURE: '1: one random node fails at tick 100. 0: half of the nodes fail.',
-  DROP_MSG: '1: messages sent in ticks 51 to 300 are lost with the probability MSG_DROP_PROB.',
-  MSG_DROP_PROB: 'Probability with which messages are lost, 0 to 1.',
-  CRUD_TEST: 'The operation that a run of the store is about.',
+  DROP_MSG: '1: messages sent in ticks 51 to 300 are lost with probability MSG_DROP_PROB.',
+  MSG_DROP_PROB: 'Probability that a message is lost, 0 to 1.',
+  CRUD_TEST: 'Key-value store operation to test.',
 };
 
 export const confWords = completeFromList([

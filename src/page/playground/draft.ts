@@ -1,14 +1,14 @@
-/** A scenario that somebody is writing. */
+/** Types for the scenario that is being edited. */
 
-/** What is written, and the seed of its run. */
+/** The editor's text and the seed to run it with. */
 export interface Draft {
-  /** Its name tells how the text is to be read, and names a scenario that has no name. */
+  /** The file name. It determines the format and the default scenario name. */
   readonly file: string;
   readonly text: string;
   readonly seed: string;
 }
 
-/** What is wrong with a text, or hardly meant; lines and columns are counted from 1. */
+/** An error or a warning in the text. Lines and columns start at 1. */
 export interface Remark {
   readonly line: number;
   readonly column: number;
@@ -16,7 +16,7 @@ export interface Remark {
   readonly isProblem: boolean;
 }
 
-/** Whether it is written as the course's files are, not in YAML. */
+/** Whether the file uses the course's `.conf` format instead of YAML. */
 export function isCourse(file: string): boolean {
   return file.endsWith('.conf');
 }

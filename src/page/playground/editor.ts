@@ -1,4 +1,4 @@
-/** The editor of a scenario's text: it completes words, tells what keys mean, and shows what is wrong. */
+/** The scenario editor, with completion, hover documentation and inline diagnostics. */
 
 import {
   autocompletion,
@@ -29,7 +29,7 @@ import type { Remark } from './draft';
 import { faultBoxes } from './fault-boxes';
 import { remarks, remarksFound } from './remarks';
 
-/** The page's policy lets styles in that have this word. */
+/** The page's Content Security Policy allows styles that carry this nonce. */
 const STYLES = EditorView.cspNonce.of('editor');
 
 const colours = HighlightStyle.define([
@@ -52,7 +52,7 @@ export class Editor {
     return this.view.state.doc.toString();
   }
 
-  /** @param isYaml whether its keys are those of scenario files */
+  /** @param isYaml true for a YAML scenario, false for a `.conf` file */
   open(text: string, isYaml: boolean): void {
     this.view.setState(EditorState.create({ doc: text, extensions: this.extensions(isYaml) }));
   }
@@ -64,7 +64,7 @@ export class Editor {
   private extensions(isYaml: boolean) {
     return [
       STYLES,
-      EditorView.contentAttributes.of({ 'aria-label': 'Text of the scenario' }),
+      EditorView.contentAttributes.of({ 'aria-label': 'Scenario text' }),
       EditorView.lineWrapping,
       lineNumbers(),
       highlightSpecialChars(),
@@ -85,7 +85,7 @@ export class Editor {
 }
 
 async function completions(context: CompletionContext): Promise<CompletionResult | null> {
-  // Unasked only for a word: after `5s` Enter is to begin a new line.
+  // Complete automatically only inside a word, so that Enter after `5s` still starts a new line.
   if (!context.explicit && context.matchBefore(/(?<!\w)[a-z]\w*/i) === null) return null;
   const { state, pos } = context;
   const { from, suggestions } = await askReader('completionAt', state.doc.toString(), pos);

@@ -1,4 +1,4 @@
-/** A check box beside each fault step: without its tick the step is a comment, and the run goes without it. */
+/** Adds a checkbox to each fault step in the editor. Unchecking it comments the step out. */
 
 import { type EditorState, StateField } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';
@@ -46,11 +46,11 @@ class Box extends WidgetType {
     return box;
   }
 
-  /** Whoever has ticked it by key is still there afterwards. */
+  /** Updates the checkbox in place, so that it keeps keyboard focus. */
   override updateDOM(box: HTMLElement): boolean {
     (box as HTMLInputElement).checked = !this.isTakenOut;
-    box.setAttribute('aria-label', `With the fault ${this.step}`);
-    box.title = this.isTakenOut ? 'Put this fault back' : 'Take this fault out';
+    box.setAttribute('aria-label', `Enable fault ${this.step}`);
+    box.title = this.isTakenOut ? 'Enable this fault' : 'Disable this fault';
     return true;
   }
 }

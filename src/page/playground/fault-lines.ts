@@ -1,24 +1,26 @@
-/** The fault steps in a scenario's text. One that is taken out stays there as a comment. */
+/** Finds the fault steps in a scenario's text, including steps that are commented out. */
 
-/** Lines, counted from 0, that a step has to itself. */
+/** The lines of one fault step, numbered from 0. */
 export interface FaultLines {
   readonly first: number;
   readonly last: number;
-  /** Where its dash is, or the comment sign before it. */
+  /** Column of the step's dash, or of the `#` if the step is commented out. */
   readonly column: number;
   readonly isTakenOut: boolean;
 }
 
 const SIGN = '# ';
 
-/** Those of a list that has a line or more for each of its steps; one that is all in a line counts as a step. */
+/**
+ * Returns the steps of the `faults` list. A flow-style list on one line counts as a single step.
+ */
 export function faultsIn(lines: readonly string[]): readonly FaultLines[] {
   const faults: FaultLines[] = [];
   const top = lines.findIndex((line) => /^faults: *(#.*)?$/.test(line));
   if (top === -1) return listsInALine(lines);
   for (let i = top + 1; i < lines.length; i++) {
     const line = lines[i]!;
-    // The next key of the file.
+    // Stop at the next top-level key.
     if (/^[^\s#-]/.test(line)) break;
     const [start, indent, sign] = /^( *)(# )?- /.exec(line) ?? [];
     const latest = faults.at(-1);
@@ -41,12 +43,12 @@ function listsInALine(lines: readonly string[]): readonly FaultLines[] {
   });
 }
 
-/** Whether a line goes on with the step above it. */
+/** Whether `line` is a continuation line of the given step. */
 function isInside(line: string, { column, isTakenOut }: FaultLines): boolean {
   return line.startsWith(`${' '.repeat(column)}${isTakenOut ? SIGN : ''}  `);
 }
 
-/** A change of a text: what is put in the place of what is between two columns of a line. */
+/** Replaces columns `from` to `to` of a line with `insert`. */
 export interface LineChange {
   readonly line: number;
   readonly from: number;
@@ -54,7 +56,7 @@ export interface LineChange {
   readonly insert: string;
 }
 
-/** Takes a step out, or puts it back. */
+/** Returns the edits that comment a step out, or uncomment it. */
 export function toggled({ first, last, column, isTakenOut }: FaultLines): readonly LineChange[] {
   return Array.from({ length: last - first + 1 }, (_, i) => ({
     line: first + i,

@@ -1,4 +1,7 @@
-/** The run of the latest good text. The one before stays until it has ended. */
+/**
+ * Shows the run of the latest valid scenario. The previous run stays visible until the new one
+ * finishes.
+ */
 
 import { element, part } from '../elements';
 import { mountRun } from '../mount-run';
@@ -19,7 +22,7 @@ export class LatestRun {
 
   show(run: ShownRun): void {
     const key = JSON.stringify(run);
-    // Only a comment is another, say.
+    // The edit did not change the scenario, for example because it only touched a comment.
     if (key === this.key) return;
     this.key = key;
     takeAway(this.next);
@@ -35,7 +38,7 @@ export class LatestRun {
     this.next = { box, end };
   }
 
-  /** What somebody looks at is what they want to see change. */
+  /** Keeps the current time across edits of one scenario, so that the user can see their effect. */
   private momentFor({ scenario }: ShownRun): Pick<ShownRun, 'moment'> {
     const isAnother = scenario.name !== this.name;
     this.name = scenario.name;

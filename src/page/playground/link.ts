@@ -1,17 +1,17 @@
-/** A scenario and a seed in the part of an address after `#`, which browsers send to nobody. */
+/** Encodes a scenario and a seed in the URL fragment, which browsers do not send to servers. */
 
 import type { Draft } from './draft';
 import type { Shipped } from './shipped';
 
-/** Longer addresses are cut off by what people send them with. */
+/** Maximum link length. Mail and chat programs truncate longer URLs. */
 const LINK_MAX = 30_000;
-/** Bytes that a link may unpack to: as many as a scenario file may have. */
+/** Maximum decompressed size, equal to the size limit of a scenario file. */
 const TEXT_MAX = 1_048_576;
 const SEED_MAX = 200;
 
 /**
- * @param shipped of these a link needs only the names
- * @returns what follows `#`; undefined where the text is too long for a link
+ * @param examples an unmodified example is encoded by its file name alone
+ * @returns the fragment without `#`, or undefined if the text is too long for a link
  */
 export async function linkOf(
   { file, seed, text }: Draft,
@@ -24,8 +24,8 @@ export async function linkOf(
 }
 
 /**
- * @param link what follows `#`
- * @throws Error, what is wrong with the link, in words
+ * @param link the URL fragment without `#`
+ * @throws Error with a user-facing reason if the link is invalid
  */
 export async function draftOf(link: string, shipped: Shipped): Promise<Draft> {
   if (link === '') return shipped.first;
@@ -35,7 +35,7 @@ export async function draftOf(link: string, shipped: Shipped): Promise<Draft> {
   const text = parts.get('text');
   if (text !== null) return { file, seed, text: await unpacked(text) };
   const known = shipped.textOf(file);
-  if (known === undefined) throw new Error('it names no scenario that this page has');
+  if (known === undefined) throw new Error('it refers to an unknown example scenario');
   return { file, seed, text: known };
 }
 
@@ -53,11 +53,11 @@ async function unpacked(link: string): Promise<string> {
     const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate-raw'));
     return await textOf(stream);
   } catch (error) {
-    throw new Error('a part of it is missing, or it is no link of this page', { cause: error });
+    throw new Error('it is truncated or is not a playground link', { cause: error });
   }
 }
 
-/** Stops where there is more than a scenario has: a short link may unpack to very much. */
+/** Reads at most `TEXT_MAX` characters, because a short link can decompress to a huge text. */
 async function textOf(stream: ReadableStream<Uint8Array>): Promise<string> {
   const decoder = new TextDecoder('utf-8', { fatal: true });
   const reader = stream.getReader();

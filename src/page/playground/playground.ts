@@ -1,4 +1,4 @@
-/** The playground: a scenario's text beside its run, which follows what is written. */
+/** Entry point of the playground: a scenario editor next to a viewer that reruns on every edit. */
 
 import { byId } from '../elements';
 import { askReader } from './ask-reader';
@@ -8,15 +8,16 @@ import { draftOf, linkOf } from './link';
 import { type Draft, isCourse } from './draft';
 import { Shipped } from './shipped';
 
-/** Time without an edit after which a text is read. */
+/** Debounce delay between the last edit and parsing. */
 const PAUSE_MS = 300;
-const HINT = 'Change the text, and its run changes with it.';
+const HINT = 'Edit the scenario to rerun it.';
 
 const seed = byId('seed') as HTMLInputElement;
 const shipped = new Shipped(byId('shipped') as HTMLSelectElement, (file) => {
-  // As a link, so that the browser's way back leads to what was written before.
+  // Navigate by URL, so that the browser's Back button restores the previous text.
   const link = `#${String(new URLSearchParams({ file, seed: draft().seed }))}`;
-  // One that is there already changes nothing: a text that is too long for a link leaves it behind.
+  // Setting an identical hash fires no event. The hash can be stale if the text is too long for a
+  // link.
   if (location.hash === link) void openLink();
   else location.hash = link;
 });
@@ -46,11 +47,11 @@ async function openLink(): Promise<void> {
   const { hash } = location;
   try {
     const opened = await draftOf(hash.slice(1), shipped);
-    // Somebody went on to another.
+    // Ignore the result if the user has navigated to another link in the meantime.
     if (location.hash === hash) open(opened);
   } catch (error) {
     if (file === '') open(shipped.first);
-    tell(`This link cannot be read: ${(error as Error).message}.`, true);
+    tell(`Cannot open this link: ${(error as Error).message}.`, true);
   }
 }
 
@@ -64,7 +65,7 @@ function readSoon(): void {
 
 function readNow(): void {
   read().catch((error: unknown) => {
-    tell(`This went wrong: ${(error as Error).message}`, true);
+    tell(`Internal error: ${(error as Error).message}`, true);
   });
 }
 
@@ -74,12 +75,12 @@ async function read(): Promise<void> {
   shipped.choose(written);
   const { scenario, remarks } = await askReader('readDraft', written);
   const link = await linkOf(written, shipped);
-  // Somebody went on writing.
+  // Discard the result if the user has edited the text in the meantime.
   if (!isLatest()) return;
   editor.show(remarks);
   if (link !== undefined) history.replaceState(undefined, '', `#${link}`);
   if (scenario === undefined) {
-    tell(`The run waits: line ${remarks[0]!.line} has an error.`, true);
+    tell(`Fix the error on line ${remarks[0]!.line} to run the scenario.`, true);
     return;
   }
   document.title = `${scenario.name}, seed ${written.seed}`;
@@ -89,23 +90,23 @@ async function read(): Promise<void> {
 async function copyLink(): Promise<void> {
   const link = await linkOf(draft(), shipped);
   if (link === undefined) {
-    tell('The text is too long for a link: send it as a file.');
+    tell('The scenario is too long for a link. Share it as a file instead.');
     return;
   }
   history.replaceState(undefined, '', `#${link}`);
   try {
     await navigator.clipboard.writeText(location.href);
-    tell('The link is copied.');
+    tell('Link copied.');
   } catch {
-    // Browsers let pages of some addresses write there, and ask people.
-    tell('The link is in the address bar: copy it from there.');
+    // Clipboard access requires a secure origin and the user's permission.
+    tell('Cannot access the clipboard. Copy the link from the address bar.');
   }
 }
 
 seed.addEventListener('input', readSoon);
 byId('copy').addEventListener('click', () => void copyLink());
 addEventListener('hashchange', () => void openLink());
-// Those that step through the run are an editor's, too.
+// Keep keys pressed in the editor pane from triggering the player's shortcuts.
 byId('writing').addEventListener('keydown', (event) => {
   event.stopPropagation();
 });

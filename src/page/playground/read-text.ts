@@ -1,4 +1,4 @@
-/** A scenario from the text that somebody is writing. */
+/** Parses the editor's text into a scenario and diagnostics. */
 
 import { readConf } from '../../scenario/conf';
 import { InputError } from '../../scenario/input-error';
@@ -8,7 +8,7 @@ import { whyNotShown } from '../why-not-shown';
 import { type Draft, isCourse, type Remark } from './draft';
 
 export interface ReadDraft {
-  /** Undefined where something is wrong. */
+  /** Undefined if the text has errors. */
   readonly scenario?: Scenario;
   readonly remarks: readonly Remark[];
 }

@@ -1,4 +1,4 @@
-/** The reader of scenarios in a worker of its own: a text may be large, and somebody goes on writing. */
+/** The web worker that parses scenarios, so that a large text does not block typing. */
 
 import { completionAt, meaningAt } from '../../scenario/yaml/completion';
 import { readDraft } from './read-text';
@@ -7,7 +7,7 @@ const answers = { readDraft, completionAt, meaningAt };
 
 export type Answers = typeof answers;
 
-/** @param name which of the answers @param given what its function takes */
+/** A call to the function `name` with the given arguments. */
 export interface Question<Name extends keyof Answers = keyof Answers> {
   readonly id: number;
   readonly name: Name;

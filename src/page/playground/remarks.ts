@@ -1,4 +1,4 @@
-/** What is wrong with a text, each at its line: below it in words, and where in it by a wavy line. */
+/** Shows errors and warnings in the editor: a wavy underline, with the message below the line. */
 
 import { StateEffect, StateField, type Text } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';

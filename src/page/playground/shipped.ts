@@ -1,24 +1,24 @@
-/** The scenarios that come with the page, to choose from. */
+/** The menu of example scenarios embedded in the page. */
 
 import { byId, element } from '../elements';
 import type { Draft } from './draft';
 
-/** Folders of the scenarios, and the course's files, as the menu calls them. */
+/** Menu headings by subdirectory of `testcases`. The `course` group holds the `.conf` files. */
 const GROUPS: Readonly<Record<string, string>> = {
   '': 'Scenarios',
-  course: 'The course',
-  anomalies: 'Anomalies, and what prevents them',
-  twins: 'With one wrong setting',
+  course: 'Course test cases',
+  anomalies: 'Anomalies and their fixes',
+  twins: 'Misconfigured variants',
 };
-/** It fails, in little time; and with `r: 3` it does not. */
+/** The default example. It runs quickly and fails, and changing it to `r: 3` makes it pass. */
 const FIRST = 'anomalies/S01-stale-read.fault.yaml';
 
-/** Texts by the names of their files in `testcases`. */
+/** Scenario texts by path relative to `testcases`. */
 export type ShippedTexts = Readonly<Record<string, string>>;
 
 export class Shipped {
   private readonly texts = JSON.parse(byId('scenarios').textContent) as ShippedTexts;
-  /** Stands for a text that is none of them. */
+  /** The menu entry that is selected when the text matches no example. */
   private readonly changed = element('option', '');
 
   constructor(
@@ -50,9 +50,9 @@ export class Shipped {
     return Object.hasOwn(this.texts, file) ? this.texts[file] : undefined;
   }
 
-  /** Has the menu say what is written. */
+  /** Selects the menu entry that matches the editor's text. */
   choose({ file, text }: Draft): void {
-    this.changed.textContent = `${shortName(file)}, changed`;
+    this.changed.textContent = `${shortName(file)} (modified)`;
     this.menu.value = text === this.textOf(file) ? file : '';
   }
 
