@@ -21,7 +21,11 @@ export interface FaultBand {
 const ENDED_BY = { crash: 'start', leave: 'start', pause: 'resume' } as const;
 const DONE = { crash: 'down', leave: 'left the cluster', pause: 'paused' } as const;
 
-export function faultBands(faults: readonly ResolvedFault[], durationTicks: number): FaultBand[] {
+export function faultBands(
+  faults: readonly ResolvedFault[],
+  durationTicks: number,
+  tickMicros?: number,
+): FaultBand[] {
   return faults.flatMap((step, i): FaultBand[] => {
     const later = faults.slice(i + 1);
     const from = step.at;
@@ -46,9 +50,11 @@ export function faultBands(faults: readonly ResolvedFault[], durationTicks: numb
     if ('partition' in step || 'link' in step) {
       const heal = later.find((other) => 'heal' in other && isOf(other.heal, step.id));
       const sides = 'partition' in step ? { sides: step.partition.map(nodesIn) } : {};
-      return [{ text: changeInWords(step), from, to: heal?.at ?? durationTicks, ...sides }];
+      return [
+        { text: changeInWords(step, tickMicros), from, to: heal?.at ?? durationTicks, ...sides },
+      ];
     }
-    const text = changeInWords(step);
+    const text = changeInWords(step, tickMicros);
     return text === '' || 'heal' in step ? [] : [{ text, from, to: from }];
   });
 }

@@ -87,7 +87,7 @@ function runOnce({ scenario, seed }: ShownRun): void {
     result: judgement.result,
     inWords: judgement.inWords,
     checks: checksOf(judgement),
-    faults: faultBands(run.plan.faults, scenario.durationTicks),
+    faults: faultBands(run.plan.faults, scenario.durationTicks, scenario.tickMicros),
     ring: ringOrder(scenario),
     columns,
     prints: Int32Array.from(prints),
@@ -126,7 +126,7 @@ function ringOrder({ cluster }: Scenario): number[] {
 }
 
 function tell(place: number, effects: readonly number[]): void {
-  const { plan } = run!;
+  const plan = { faults: run!.plan.faults, tickMicros: run!.scenario.tickMicros };
   const event = history.at(place)!;
   const chain = [];
   for (let cause = history.at(event.cause - 1); cause !== undefined;) {

@@ -57,6 +57,13 @@ describeInBrowser('in a browser the page of a run', () => {
     },
   );
 
+  test('shows the times of a YAML scenario in seconds', async () => {
+    await open(STALE);
+    await tab.page.getByText(/^10\.072 s, event \d+$/).waitFor();
+    expect(await tab.page.locator('.faults').textContent()).toContain('300 ms');
+    expect(await tab.page.locator('.shown').textContent()).not.toContain('tick');
+  });
+
   test('labels checks under expectFailure by whether they failed', async () => {
     const scenario = readFileSync(STALE, 'utf8').replace('expect:', 'expectFailure:');
     a.here.write('x.yaml', `${scenario}  - viewsAgree\n`);
@@ -101,7 +108,7 @@ describeInBrowser('in a browser the page of a run', () => {
     a.here.write('x.yaml', 'duration: 3s\ncluster: { nodes: 3 }\n');
     await open('x.yaml');
     await page.locator('.time-line').hover({ position: { x: 200, y: 20 } });
-    await page.locator('.hint', { hasText: /^tick \d+/ }).waitFor();
+    await page.locator('.hint', { hasText: /^\d+ ms/ }).waitFor();
 
     for (let times = 0; times < 3; times++) await page.getByLabel('Zoom in').click();
     const now = await page.locator('.now').textContent();
@@ -128,12 +135,12 @@ describeInBrowser('in a browser the page of a run', () => {
     const { lastLine } = await ask(here, 'diff', 'seed-7', 'seed-8');
     const [, event] = /from event (\d+) on/.exec(lastLine)!;
     await tab.page.getByText(`They part at event ${event},`).waitFor();
-    const told = tab.page.getByText(new RegExp(`^tick \\d+, event ${event}$`));
+    const told = tab.page.getByText(new RegExp(`^[\\d.]+ m?s, event ${event}$`));
     await told.nth(1).waitFor();
 
     await tab.page.locator('.slider').press('Home');
     await tab.page.keyboard.press('ArrowRight');
-    await tab.page.getByText('tick 0, event 2', { exact: true }).nth(1).waitFor();
+    await tab.page.getByText('0 s, event 2', { exact: true }).nth(1).waitFor();
   });
 
   test('fits a phone whatever is open and however long names are', async () => {
@@ -157,7 +164,7 @@ describeInBrowser('in a browser the page of a run', () => {
     await tab.page.keyboard.press('Escape');
     await tab.page.keyboard.press('ArrowLeft');
     await tab.page.getByText('Explain in full').click();
-    await tab.page.locator('.story pre', { hasText: 'tick' }).waitFor();
+    await tab.page.locator('.story pre', { hasText: 'event' }).waitFor();
     await tab.page.locator('.nodes').getByText('n2', { exact: true }).click();
     await tab.page.locator('.node-state', { hasText: 'members' }).waitFor();
     expect(await width()).toBe(390);

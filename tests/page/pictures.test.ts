@@ -42,6 +42,14 @@ describeInBrowser('in a browser', () => {
     expect(widest).toBeLessThan(800);
   });
 
+  test('explain --svg shows the times of a YAML scenario in seconds', async () => {
+    const scenario = 'testcases/anomalies/S01-stale-read.fault.yaml';
+    await open('why.svg', 'explain', scenario, '--check', 'acknowledgedWritesSurvive', '--svg');
+    const texts = await tab.page.locator('text').allTextContents();
+    expect(texts).toEqual(expect.arrayContaining(['time', '10.007 s', '10.072 s, event 236']));
+    expect(texts.join()).not.toContain('tick');
+  });
+
   test.each([
     ['compare', ['--vary', 'duration=3s,4s', '--seeds', '6']],
     ['ring', ['--leave', 'n2']],

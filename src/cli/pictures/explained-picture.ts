@@ -78,7 +78,7 @@ class TextBelow {
 
   /** What begins with a tick and an event has these in a column of their own. */
   addTold(line: string): Markup[] {
-    const [, tick, event, told] = /^(tick \d+) +(event \d+) +(.*)$/.exec(line) ?? [];
+    const [, tick, event, told] = /^(tick \d+|[\d.]+ [mu]?s) +(event \d+) +(.*)$/.exec(line) ?? [];
     if (told === undefined) return this.add(line, 'plain');
     const { bottom } = this;
     const when = this.add(`${tick!}, ${event!}`, 'muted');

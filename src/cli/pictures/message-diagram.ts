@@ -4,6 +4,7 @@ import { scaleBand, scaleLinear } from 'd3-scale';
 import { cropped } from '../../analysis/explain/cropped';
 import type { Drawing, Mark } from '../../analysis/explain/explained';
 import { onOneLine } from '../../scenario/input-error';
+import { momentInWords } from '../../scenario/time-words';
 import { markWords } from './mark-words';
 import { element, type Markup } from './markup';
 import { ARROW_STYLE, arrowOf, type Message, type Places } from './message-arrows';
@@ -41,6 +42,9 @@ export function messageDiagram(
   frame: Frame,
 ): { readonly markup: readonly Markup[]; readonly bottom: number } {
   const { nodes, ticks, marks } = cropped(drawing, () => ROWS_MAX);
+  const { tickMicros } = drawing;
+  const timeOf = (tick: number) =>
+    tickMicros === undefined ? String(tick) : momentInWords(tick, tickMicros);
   const places = new Grid(nodes, ticks, frame);
   const shown = marks.filter(({ time }) => ticks.includes(time));
   const ids = new Set(shown.map(({ message }) => message?.id));
@@ -58,9 +62,9 @@ export function messageDiagram(
     markup: [
       ...nodes.flatMap((node) => lifeOf(node, ticks, drawing, places)),
       ...messages.flatMap((message) => arrowOf(message, places)),
-      tickAt(frame.top - 8, 'tick'),
+      tickAt(frame.top - 8, tickMicros === undefined ? 'tick' : 'time'),
       ...ticks.flatMap((tick) => [
-        tickAt(places.y(tick) + 4, String(tick)),
+        tickAt(places.y(tick) + 4, timeOf(tick)),
         ...labelsOf(tick, shown, places),
       ]),
       ...(notes.length > 0 ? [tickAt(places.bottom + 22, notes.join(' '))] : []),
