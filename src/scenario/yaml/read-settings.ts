@@ -1,0 +1,144 @@
+/** Reads the `cluster` section of a real node's config file, on top of the production preset. */
+
+import { type GivenOptions, PROTOCOLS } from '../../node/membership/protocols';
+import type { StoreOptions } from '../../node/store/store';
+import type { ClusterOptions } from '../cluster';
+import { InputError } from '../input-error';
+import { word } from '../keys/kinds';
+import { map } from '../keys/map';
+import { membership } from '../keys/membership';
+import { replication } from '../keys/replication';
+import { ring } from '../keys/ring';
+import { storage } from '../keys/storage';
+import { membershipOptions, requireMembership } from '../membership';
+import { PRODUCTION } from '../production';
+import { requireRing } from '../require-ring';
+import { COURSE_STORE, requireStore } from '../require-store';
+import { ringSettings } from '../ring';
+import type { Scenario } from '../scenario';
+import { requireStorage, storageOptions } from '../storage';
+import { mended, restsOn } from './mend';
+import { treeOf } from './plain-tree';
+import { merged } from './preset';
+import { problemInFile } from './problem-in-file';
+import { problemsOf } from './problems';
+import type { Problem, Tree } from './tree';
+import { LEAST, Values } from './values';
+
+export type ClusterSettings = Pick<
+  Scenario['cluster'],
+  'membership' | 'store' | 'storage' | 'ring'
+>;
+
+/** On a real node, a tick is one millisecond. */
+const TICK_MICROS = 1000;
+/** The cluster size is unknown, so settings that cannot exceed it are checked against this limit. */
+const NODES_MAX = 1000;
+/** The shortest possible round trip: one tick each way. */
+const ROUND_TRIP_TICKS = 2;
+/** Limit on rounds of error recovery. */
+const ATTEMPTS_MAX = 10;
+/** Error recovery is skipped beyond this many problems, because its cost is quadratic. */
+const PROBLEMS_MAX = 50;
+
+const configFile = map(
+  'The config file of a node.',
+  {
+    cluster: map(
+      'The cluster settings.',
+      {},
+      {
+        membership: membership(PROTOCOLS),
+        preset: word('The settings that the other keys override.', ['production']),
+        replication,
+        storage,
+        ring,
+      },
+    ),
+  },
+  {},
+);
+
+type ConfigDocument = Parameters<typeof configFile.build>[0];
+
+/** The result of building a config file, before the remaining defaults are applied. */
+interface BuiltConfig {
+  readonly cluster: Pick<ClusterOptions, 'storage' | 'ring'> & {
+    readonly membership: GivenOptions;
+    readonly store: Partial<StoreOptions> &
+      Pick<StoreOptions, 'replicas' | 'readQuorum' | 'writeQuorum'>;
+  };
+}
+
+/** Returns the settings, or the problems that make the file invalid. */
+export function readClusterSettings(
+  file: Tree,
+): { readonly settings: ClusterSettings } | { readonly problems: readonly Problem[] } {
+  const tree = merged(treeOf({ cluster: PRODUCTION }, []), file);
+  const parsed = configFile.schema.safeParse(tree);
+  if (!parsed.success) {
+    const problems = problemsOf(parsed.error.issues);
+    return { problems: [...problems, ...findRemainingProblems(tree, problems)] };
+  }
+  const { config, values } = buildConfig(parsed.data);
+  if (values.problems.length > 0) return { problems: values.problems };
+  try {
+    const settings = resolveSettings(config);
+    const text = 'must be a single value; ranges apply only to simulations';
+    const ranges = values.drawn.map(({ path }) => ({ path, text }));
+    return ranges.length > 0 ? { problems: ranges } : { settings };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return { problems: [problemInFile(error)] };
+  }
+}
+
+function buildConfig(document: ConfigDocument): { config: BuiltConfig; values: Values } {
+  const values = new Values(TICK_MICROS, LEAST);
+  const context = {
+    values,
+    nodes: NODES_MAX,
+    clients: [],
+    durationTicks: Infinity,
+    hasStore: true,
+    ringPreset: undefined,
+  };
+  return { config: configFile.build(document, context, []) as BuiltConfig, values };
+}
+
+/**
+ * Applies the remaining defaults and checks the settings against each other.
+ * @throws InputError for the first conflict
+ */
+function resolveSettings({ cluster }: BuiltConfig): ClusterSettings {
+  const settings = {
+    membership: membershipOptions(cluster.membership),
+    store: { ...COURSE_STORE, ...cluster.store },
+    storage: storageOptions(cluster.storage),
+    ring: ringSettings(cluster.ring),
+  };
+  requireMembership(settings.membership, NODES_MAX, ROUND_TRIP_TICKS);
+  requireStore(settings.store);
+  // It reads only `storage` and `store`.
+  requireStorage(settings as Scenario['cluster']);
+  requireRing({ ...settings, nodes: NODES_MAX, later: [] });
+  return settings;
+}
+
+/** Replaces invalid values with placeholders, so that problems elsewhere in the file are reported too. */
+function findRemainingProblems(invalid: Tree, known: readonly Problem[]): readonly Problem[] {
+  let tree = invalid;
+  let latest = known;
+  const replaced: Problem[] = [];
+  for (let attempt = 0; attempt < ATTEMPTS_MAX && latest.length <= PROBLEMS_MAX; attempt++) {
+    for (const problem of latest) tree = mended(tree, problem);
+    replaced.push(...latest);
+    const parsed = configFile.schema.safeParse(tree);
+    if (parsed.success) {
+      const { problems } = buildConfig(parsed.data).values;
+      return problems.filter((problem) => !replaced.some((cause) => restsOn(problem, cause)));
+    }
+    latest = problemsOf(parsed.error.issues);
+  }
+  return [];
+}
