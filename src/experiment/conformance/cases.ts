@@ -148,8 +148,8 @@ export const CASES: readonly Case[] = [
   },
   {
     name: 'pause-short',
-    what: 'a short pause removes nobody',
     what: 'a short pause causes no removal',
+    removals: 'none',
     promise: 'patience',
     faults: ({ notice, blink }) => [{ at: ms(notice), pause: { nodes: 'n3', for: ms(blink) } }],
     last: ({ notice, blink }) => notice + blink,
