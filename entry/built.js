@@ -2,8 +2,8 @@
 const { existsSync } = require('node:fs');
 const { join } = require('node:path');
 
-/** Says what to do where `make` has not built a bundle: a folder that npm links to may be like that. */
+/** Throws a helpful error if a bundle has not been built, as can happen after `npm link`. */
 module.exports = (name) => {
   if (existsSync(join(__dirname, '..', 'dist', name))) return;
-  throw new Error('ringsim is not built yet: let npm run its scripts, or run make first');
+  throw new Error('ringsim is not built yet: run make, or install with npm scripts enabled');
 };

@@ -1,4 +1,4 @@
 'use strict';
 require('./built.js')('index.js');
-// Spelled out: that is where Node.js looks for the names that `import` may use.
+// Keep this a literal `require`: Node.js detects named exports for `import` by static analysis.
 module.exports = require('../dist/index.js');

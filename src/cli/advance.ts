@@ -1,4 +1,6 @@
-/** Goes on with a run: where it runs a user's protocol, with an eye on that. */
+/**
+ * Advances a run. A custom protocol is guarded against endless loops, promises and nondeterminism.
+ */
 
 import { basename } from 'node:path';
 import { promiseHooks } from 'node:v8';
@@ -9,12 +11,12 @@ import { LeakError, withLeakGuard } from '../simulation/leak-guard';
 import { ProgramError } from '../simulation/at-work';
 import { LIMIT_MS, piecesWithinTime, signalsIn, TooLong } from './time-limit';
 
-/** Events of a user's protocol within one limit of time. */
+/** Number of events that a custom protocol must process within one time limit. */
 const WATCHED_EVENTS = 2000;
 
 /**
- * Goes on for about `maxEvents` events; returns true when the run is complete.
- * @throws InputError where a user's protocol goes wrong: how, and what it was handling
+ * Processes about `maxEvents` events and returns true if the run is complete.
+ * @throws InputError if a custom protocol misbehaves; the message includes what it was handling
  */
 export async function advance(
   application: Application,
@@ -30,7 +32,7 @@ export async function advance(
     left -= WATCHED_EVENTS;
     return isDone || left <= 0 ? isDone : undefined;
   };
-  // What is ended for its length leaves its own guard up.
+  // A timeout skips the inner guard's `finally`, so an outer guard must restore the globals.
   const work = () => withLeakGuard(() => piecesWithinTime(piece, limitMs));
   for (;;) {
     await signalsIn();
@@ -44,14 +46,17 @@ export async function advance(
   }
 }
 
-/** Thrown once what made a promise is over. */
+/** Thrown after code that must be synchronous has created a promise. */
 class PromiseMade extends Error {
   constructor(readonly where: string) {
-    super('a promise was made, by async, await or then');
+    super('protocol code must be synchronous, but created a promise (async, await or then)');
   }
 }
 
-/** @throws PromiseMade where the work made one; there is no other way to see an `await` */
+/**
+ * @throws PromiseCreatedError if `work` created a promise; a V8 hook is the only way to detect
+ * `await`
+ */
 function withoutPromises<T>(handled: LastHandled, work: () => T): T {
   let where: string | undefined;
   const stop = promiseHooks.onInit(() => {
@@ -66,27 +71,29 @@ function withoutPromises<T>(handled: LastHandled, work: () => T): T {
   }
 }
 
-/** What went wrong, in a line; where it is an error of this program, that stays one. */
+/** Describes a protocol's error in one line. Rethrows ringsim's own internal errors. */
 function problemOf(error: unknown): string {
   if (error instanceof TooLong || error instanceof PromiseMade) return error.message;
   if (!(error instanceof ProgramError)) throw error;
   return thrownInWords(error.cause);
 }
 
-/** What was thrown and where: `TypeError: x is not a function (mine.js:12:5)`. */
+/**
+ * Formats a thrown value with its source location: `TypeError: x is not a function (mine.js:12:5)`.
+ */
 export function thrownInWords(thrown: unknown): string {
   if (!(thrown instanceof Error)) return `threw ${String(thrown)}`;
   const { name, message, stack = '' } = thrown;
-  // These say it all.
+  // These messages are complete without an error name or a location.
   const saysAll = thrown instanceof LeakError || thrown instanceof TooLong;
   const inWords = saysAll ? message : `${name}: ${message}${placeOf(stack)}`;
   return inWords.replace(/#load\d+(?=:\d)/, '');
 }
 
-/** The first place of a stack that is not in this program or in node itself. */
+/** Returns the first stack frame that is in neither ringsim nor Node.js. */
 function placeOf(stack: string): string {
   const [first = '', ...lines] = stack.split('\n');
-  // What is no JavaScript has its place at the top.
+  // A syntax error has its location on the first line of the stack.
   const top = /^(?:file:\/\/)?(\/.+|[A-Z]:\\.+):\d+$/.exec(first);
   if (top !== null) return ` (${basename(first)})`;
   const theirs = lines.filter((line) => !line.includes(__filename) && !line.includes('node:'));

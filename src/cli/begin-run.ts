@@ -1,4 +1,6 @@
-/** Begins a run. Where it has a user's protocol, the module's variables are as they were when it was loaded. */
+/**
+ * Starts a run. A custom protocol's module is reloaded first, so that no state leaks between runs.
+ */
 
 import { Application, type ApplicationOptions } from '../experiment/application';
 import { usersProtocolOf, withProtocol } from '../node/membership/protocols';
@@ -6,7 +8,7 @@ import type { Scenario } from '../scenario/scenario';
 import type { EventSink } from '../node/events';
 import { protocolsFrom } from './protocol-module';
 
-/** @throws InputError where a user's module can no longer be loaded */
+/** @throws InputError if the custom protocol's module can no longer be loaded */
 export async function beginRun(
   scenario: Scenario,
   seed: string,

@@ -1,4 +1,4 @@
-/** `compare`: one scenario under several settings, over many seeds. */
+/** `compare`: runs one scenario with different settings over many seeds. */
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { InputError, InputErrors, onOneLine } from '../scenario/input-error';
@@ -35,7 +35,7 @@ export const compare = command({
 const SEEDS = '20';
 const WORKERS_MAX = 256;
 const RUNS_MAX = 1_000_000;
-/** Combinations of settings that a page shows. */
+/** Maximum number of setting combinations in the HTML page. */
 const SHOWN_MAX = 100;
 
 function compareFlags(flags: Argv) {
@@ -113,12 +113,15 @@ async function compared(
   const seeds = readSeeds(flags.seeds);
   const count = combinations.length * seeds.length;
   if (count > RUNS_MAX) {
-    throw new InputError('--seeds', `more than ${RUNS_MAX} runs in all`);
+    throw new InputError(
+      '--seeds',
+      `more than ${RUNS_MAX} runs in total: use fewer seeds or values`,
+    );
   }
   if (page !== undefined && combinations.length > SHOWN_MAX) {
     throw new InputError(
       '--page',
-      `shows at most ${SHOWN_MAX} settings, not ${combinations.length}`,
+      `can show at most ${SHOWN_MAX} combinations of settings, but there are ${combinations.length}`,
     );
   }
   const threads = threadsFor(count, workersOf(flags.workers));
@@ -160,7 +163,7 @@ async function compared(
     const colour = await colours();
     printLine(onOneLine(`${title}: ${facts}`));
     printLine(tableOf(names, rows));
-    if (page !== undefined) printLine(onOneLine(`${page.path} has it as charts.`));
+    if (page !== undefined) printLine(onOneLine(`Wrote the charts to ${page.path}.`));
     printLine((verdict.isGood ? colour.green : colour.red)(verdict.text) + verdict.next);
   }
   return exitCodeOf(runs.map(({ result }) => result ?? 'good'));
@@ -170,10 +173,10 @@ function fileOf({ files, _: rest }: ArgumentsCamelCase<Flags>): string {
   const example = `${PROGRAM} compare testcases/detectors.yaml --vary network.loss=1%,5%`;
   const [file, ...more] = requireWords(wordsOf(files, rest, 'compare'), 'scenario', example);
   if (more.length === 0) return file!;
-  throw new InputError(PROGRAM, `compare takes one scenario, and not ${more[0]!} as well`);
+  throw new InputError(PROGRAM, `compare takes one scenario; unexpected argument ${more[0]!}`);
 }
 
-/** A setting and the values it is to have. */
+/** One `--vary` flag: a setting and the values to try. */
 interface Varied {
   readonly name: string;
   readonly settings: Combination;
@@ -182,8 +185,8 @@ interface Varied {
 function variedOf(given: string): Varied {
   const [, name, values] = /^([^=]*)=(.+)$/s.exec(given) ?? [];
   if (name === undefined || values === undefined) {
-    const example = 'a path and its values, such as cluster.membership.fail=3s,5s';
-    throw new InputError('--vary', `cannot be ${JSON.stringify(given)}: ${example}`);
+    const example = 'PATH=VALUE,VALUE, such as cluster.membership.fail=3s,5s';
+    throw new InputError('--vary', `invalid value ${JSON.stringify(given)}: expected ${example}`);
   }
   const texts = values.split(',').map((text) => text.trim());
   const isTwin = (text: string, i: number) => text === '' || texts.indexOf(text) < i;
@@ -196,7 +199,7 @@ function variedOf(given: string): Varied {
   return { name, settings: texts.map((text) => ({ path, text })) };
 }
 
-/** Every value of the first setting with every one of the next. */
+/** Returns the Cartesian product of the settings' values. */
 function combinationsOf(varied: readonly Varied[]): Combination[] {
   if (varied.length === 0) {
     const example = '--vary cluster.membership.fail=3s,5s';
@@ -207,7 +210,7 @@ function combinationsOf(varied: readonly Varied[]): Combination[] {
   }
   const names = varied.map(({ name }) => name);
   const twin = names.find((name, i) => names.indexOf(name) < i);
-  if (twin !== undefined) throw new InputError(`--vary ${twin}`, 'given twice, give it once');
+  if (twin !== undefined) throw new InputError(`--vary ${twin}`, 'given more than once');
   return varied.reduce<Combination[]>(
     (made, { settings }) => made.flatMap((some) => settings.map((setting) => [...some, setting])),
     [[]],
@@ -219,12 +222,12 @@ function workersOf(text: string | undefined): number | undefined {
   const workers = /^[0-9]{1,9}$/.test(text) ? Number(text) : 0;
   if (workers >= 1 && workers <= WORKERS_MAX) return workers;
   const allowed = `a number of threads from 1 to ${WORKERS_MAX}`;
-  throw new InputError('--workers', `cannot be ${JSON.stringify(text)}: ${allowed}`);
+  throw new InputError('--workers', `invalid value ${JSON.stringify(text)}: expected ${allowed}`);
 }
 
 /**
- * Reads the file with each combination before anything runs; warnings go to stderr.
- * @throws InputErrors for all that is wrong with the file or, where nothing is, with combinations
+ * Parses the file with every combination before anything runs. Warnings go to stderr.
+ * @throws InputErrors listing the errors in the file or, if it is valid, in the combinations
  */
 function readAll(
   read: (settings?: Combination) => ReadYaml,
@@ -241,7 +244,7 @@ function readAll(
       if (!(error instanceof InputError)) throw error;
       const given = settings.map(({ text }, i) => `${names[i]!}=${text}`).join(', ');
       for (const line of error.message.split('\n')) {
-        // What the file says is right without them.
+        // The file is valid on its own, so name the overrides that caused the error.
         problems.add(line.startsWith('--vary') ? line : `${line} (with ${given})`);
       }
     }
@@ -255,21 +258,23 @@ function readAll(
 interface Verdict {
   readonly isGood: boolean;
   readonly text: string;
-  /** What to do about it, after a blank; nothing where all is well. */
+  /** A hint for reproducing the first failure, with a leading space. Empty if all runs passed. */
   readonly next: string;
 }
 
-/** @param again the command that runs one of them alone, by its place among them */
+/** @param again returns the command that repeats only the run with the given index */
 function verdictOn(runs: readonly ComparedRun[], again: (index: number) => string): Verdict {
   const results = runs.map(({ result }) => result);
   const countOf = (wanted: Judgement['result']) => results.filter((r) => r === wanted).length;
   const [short, unknown] = [countOf('short'), countOf('unknown')];
   if (short + unknown === 0) {
     const isExpected = runs.some(({ result }) => result !== undefined);
-    const all = isExpected ? 'came out as expected' : 'completed; they expect nothing';
+    const all = isExpected
+      ? 'met their expectations'
+      : 'completed; the scenario has no expectations';
     return { isGood: true, text: `All ${runs.length} runs ${all}.`, next: '' };
   }
   const first = results.indexOf(short > 0 ? 'short' : 'unknown');
   const text = shortInWords(short, unknown, runs.length);
-  return { isGood: false, text, next: ` The first alone: ${again(first)}` };
+  return { isGood: false, text, next: ` Replay the first: ${again(first)}` };
 }

@@ -1,10 +1,10 @@
-/** What a comparison prints: a table for a person, rows for a spreadsheet, a document for a program. */
+/** Formats the results of `compare` as a table, CSV or JSON. */
 
 import { onOneLine } from '../scenario/input-error';
 import type { CompareRow } from './compare-rows';
 import { type Cell, type Column, tableText } from './table';
 
-/** For a person: without what each kind of message came to, which the other forms have. */
+/** The table omits the rows for individual message kinds; CSV and JSON include them. */
 export function tableOf(names: readonly string[], rows: readonly CompareRow[]): string {
   const columns: Column[] = [
     { head: 'measure', align: 'left' },
@@ -19,14 +19,13 @@ export function tableOf(names: readonly string[], rows: readonly CompareRow[]): 
   return tableText(columns, cells);
 }
 
-/** A measure with its rows. */
 export interface Measure {
-  /** With its unit. */
+  /** Includes the unit. */
   readonly name: string;
   readonly rows: readonly CompareRow[];
 }
 
-/** All but those of kinds of messages. */
+/** Groups rows by metric, omitting the metrics for individual message kinds. */
 export function measuresIn(rows: readonly CompareRow[]): Measure[] {
   const figures = [...new Set(rows.map(({ figure }) => figure))];
   return figures
@@ -34,13 +33,13 @@ export function measuresIn(rows: readonly CompareRow[]): Measure[] {
     .map((figure) => {
       const ofOne = rows.filter((row) => row.figure === figure);
       const { unit } = ofOne[0]!;
-      // Documents and spreadsheets keep the word that they have always had.
+      // JSON and CSV keep the stored unit name for compatibility.
       const shownUnit = unit === 'a node and second' ? 'per node and second' : unit;
       return { name: `${figure}, ${shownUnit}`, rows: ofOne };
     });
 }
 
-/** Median, interval and prediction. */
+/** Formats the median, the confidence interval and the predicted range. */
 export function figuresInWords({ median, interval, predicted }: CompareRow): string[] {
   return [inWords(median), rangeOf(interval), rangeOf(predicted)];
 }
@@ -51,7 +50,7 @@ function rangeOf(range: readonly [low: number, high: number] | undefined): strin
   return low === high ? low! : `${low!} to ${high!}`;
 }
 
-/** Three digits are as many as such samples tell. */
+/** Rounds to three significant digits, which is all the precision that these samples have. */
 export function inWords(value: number): string {
   if (value === Infinity) return 'never';
   return value >= 1000 ? value.toFixed(0) : String(Number(value.toPrecision(3)));
@@ -80,7 +79,7 @@ export function csvRows(names: readonly string[], rows: readonly CompareRow[]): 
   ];
 }
 
-/** JSON has no infinity. */
+/** JSON cannot represent Infinity, so it is written as `"never"`. */
 export function documentOf(
   file: string,
   names: readonly string[],

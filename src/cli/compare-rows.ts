@@ -1,4 +1,4 @@
-/** What compared runs come to: a row for each figure and each combination of settings. */
+/** Aggregates the runs of `compare` into one row per metric and combination of settings. */
 
 import { FIGURES, type Unit } from '../analysis/measures/figures';
 import { medianInterval, shareInterval } from '../analysis/measures/median';
@@ -7,31 +7,34 @@ import type { Latency } from '../analysis/checks/operations';
 import type { Scenario } from '../scenario/scenario';
 import type { ComparedRun } from './compared-run';
 
-/** Runs that differ in their seeds alone. */
+/** Runs that differ only in their seed. */
 export interface ComparedRuns {
-  /** The values of the settings. */
+  /** The value of each varied setting. */
   readonly values: readonly string[];
-  /** One of their scenarios. */
+  /** The scenario of the first seed. */
   readonly scenario: Scenario;
   readonly runs: readonly ComparedRun[];
 }
 
-/** A figure of runs that differ in their seeds alone. Infinity is for what never happened. */
+/**
+ * One metric over runs that differ only in their seed. Infinity means that the measured event never
+ * happened.
+ */
 export interface CompareRow {
   readonly figure: string;
-  /** What the numbers count: `s`, `ticks`, `times`. */
+  /** For example `s`, `ticks` or `times`. */
   readonly unit: string;
   readonly values: readonly string[];
-  /** Runs that have this figure. */
+  /** Number of runs that measured this metric. */
   readonly runs: number;
-  /** What it is in each of them; empty for a share of runs. */
+  /** The value in each run; empty if the metric is a percentage of runs. */
   readonly sample: readonly number[];
   readonly median: number;
-  /** Where the median of all seeds lies, by 95 %; undefined where so few runs do not tell. */
+  /** 95% confidence interval of the median; undefined if there are too few runs. */
   readonly interval: readonly [low: number, high: number] | undefined;
-  /** Undefined where one of them is infinite. */
+  /** Undefined if any value is infinite. */
   readonly mean: number | undefined;
-  /** Where theory has the median. */
+  /** The range that theory predicts for the median. */
   readonly predicted: readonly [low: number, high: number] | undefined;
 }
 
@@ -42,7 +45,7 @@ interface Column {
   readonly predictedBy: (predictions: Predictions) => Predictions[keyof Predictions];
 }
 
-/** Every figure in turn, so that its rows stand one below the other. */
+/** Rows are ordered by metric, so that the settings being compared are adjacent. */
 export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
   const columns = [...figureColumns(), ...OPERATIONS, ...kindColumns(compared)];
   const known = compared.map((each) => ({ ...each, predictions: predicted(each.scenario) }));
@@ -66,7 +69,7 @@ function figureColumns(): Column[] {
   }));
 }
 
-/** What clients and scripts saw, where there were any. */
+/** Metrics of client operations; they produce no rows if the scenario has no operations. */
 const OPERATIONS: readonly Column[] = [
   latencyColumn('p50'),
   latencyColumn('p99'),
@@ -87,7 +90,7 @@ function latencyColumn(percentile: keyof Latency): Column {
   };
 }
 
-/** What was sent of each kind of message that any of the runs has. */
+/** Message and byte rates for every message kind that occurs in any run. */
 function kindColumns(compared: readonly ComparedRuns[]): Column[] {
   const loads = compared.flatMap(({ runs }) => runs.flatMap(({ load }) => Object.keys(load)));
   return [...new Set(loads)].flatMap((kind) =>
@@ -127,7 +130,7 @@ function rowOf(
   ];
 }
 
-/** Ticks that have a length are shown in seconds. */
+/** Converts ticks to seconds if the scenario defines a tick length. */
 function unitOf(
   unit: Unit,
   { tickMicros }: Scenario,
@@ -136,7 +139,7 @@ function unitOf(
   return ['s', (ticks) => (ticks * tickMicros) / 1_000_000];
 }
 
-/** The share of runs, in percent, of those that expect anything. */
+/** Percentage of runs that satisfy the predicate, among the runs that have expectations. */
 function sharesOf(
   figure: string,
   isSo: (run: ComparedRun) => boolean,

@@ -1,4 +1,4 @@
-/** One of the runs that are compared: what it measured, and whether it came out as expected. */
+/** Executes one run of a comparison and collects its metrics and check results. */
 
 import { Availability } from '../analysis/checks/availability';
 import { Expectations } from '../analysis/checks/expectations';
@@ -11,19 +11,19 @@ import { advance } from './advance';
 import { beginRun } from './begin-run';
 import type { Judgement } from '../experiment/judge';
 
-/** Plain data: it goes from thread to thread. */
+/** Plain data, so that it can be sent between threads. */
 export interface ComparedRun {
   /** One for each of FIGURES. */
   readonly figures: readonly (number | undefined)[];
-  /** What each node sent a second of each kind of message. */
+  /** Send rate per node and second, by message kind. */
   readonly load: Readonly<Record<string, PerNodeSecond>>;
-  /** Of the operations that succeeded; undefined where none did. */
+  /** Latency of successful operations; undefined if none succeeded. */
   readonly latencyTicks: Latency | undefined;
-  /** The share of operations that were answered, from 0 to 1; undefined where none ended. */
+  /** Fraction of operations that got a response, from 0 to 1; undefined if none completed. */
   readonly availability: number | undefined;
-  /** Undefined where nothing is expected. */
+  /** Undefined if the scenario has no expectations. */
   readonly result: Judgement['result'] | undefined;
-  /** The checks that did not come out as expected. */
+  /** Names of the checks whose result was not the expected one. */
   readonly unmet: readonly string[];
 }
 

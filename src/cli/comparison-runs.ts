@@ -1,4 +1,4 @@
-/** The runs of a comparison: every combination of settings with every seed, in that order. */
+/** Executes a comparison: every combination of settings with every seed, in that order. */
 
 import type { Protocols } from '../node/membership/protocols';
 import { InputError, InputErrors } from '../scenario/input-error';
@@ -10,25 +10,24 @@ import { protocolsFrom } from './protocol-module';
 import { Progress } from './terminal';
 import { answers, type Work } from './threads';
 
-/** A value for each of the settings that are varied. */
+/** One value for each varied setting. */
 export type Combination = readonly Override[];
 
-/** What is run: plain data, as workers are given it. */
+/** Describes a comparison as plain data, so that it can be sent to worker threads. */
 export interface Comparison {
   readonly file: string;
-  /** Of the file: what it holds now, whatever becomes of it meanwhile. */
+  /** The file's content, read once so that later edits do not affect the comparison. */
   readonly bytes: Uint8Array;
-  /** The settings that are compared. */
   readonly combinations: readonly Combination[];
   readonly seeds: readonly string[];
-  /** A module with a protocol that they may name. */
+  /** Path of the module given to `--protocol`. */
   readonly protocol: string | undefined;
 }
 
-/** What a worker says of a run: what it came to, or why there is none. */
+/** A worker's result: the run's metrics, or the input error that prevented the run. */
 type Answer = { readonly run: ComparedRun } | { readonly problem: string };
 
-/** Runs the `index`-th run of a comparison. */
+/** Executes the runs of a comparison by index, parsing each combination only once. */
 class Runner {
   private readonly readings = new Map<number, (seed: string) => Scenario>();
 
@@ -64,7 +63,6 @@ class Runner {
   }
 }
 
-/** Runs one of them. */
 export const comparing: Work<Comparison, Answer> = {
   name: 'compare',
   begin: async (comparison) => {
@@ -74,8 +72,8 @@ export const comparing: Work<Comparison, Answer> = {
 };
 
 /**
- * Runs them all, on so many threads: what they come to does not depend on the number.
- * @throws InputErrors where the values that a seed draws make no sense together
+ * Executes all runs. The results do not depend on the number of threads.
+ * @throws InputErrors if a seed picks an invalid combination of values from the file's ranges
  */
 export async function comparisonRuns(
   comparison: Comparison,

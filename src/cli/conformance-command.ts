@@ -1,4 +1,4 @@
-/** `conformance`: the suite that every membership protocol has to stand, on one of them. */
+/** `conformance`: runs the conformance suite on a membership protocol. */
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import type { Verdict } from '../history/verdict';
@@ -61,7 +61,7 @@ function conformanceFlags(flags: Argv) {
 
 type Flags = ReturnType<typeof conformanceFlags> extends Argv<infer F> ? F : never;
 
-/** What came of a case over all seeds. */
+/** The result of one test case over all seeds. */
 interface Summed {
   readonly name: string;
   readonly what: string;
@@ -124,10 +124,10 @@ function casesOf(name: string | undefined): readonly Case[] {
     name,
     CASES.map((each) => each.name),
   );
-  throw new InputError('--case', `there is no ${JSON.stringify(name)}, ${hint}`);
+  throw new InputError('--case', `unknown case ${JSON.stringify(name)}, ${hint}`);
 }
 
-/** The protocol that is named or, where none is, that of the module. */
+/** Returns the protocol named on the command line or, by default, the one from `--protocol`. */
 function nameOf(
   { name, protocol, _: rest }: ArgumentsCamelCase<Flags>,
   protocols: Protocols,
@@ -140,17 +140,20 @@ function nameOf(
   const example = `${PROGRAM} conformance swim`;
   if (given === undefined)
     throw new InputError(PROGRAM, `no protocol given; see --help, or try ${example}`);
-  throw new InputError(given, `no protocol of that name: ${hintOf(given, names)}`);
+  throw new InputError(given, `unknown protocol: ${hintOf(given, names)}`);
 }
 
-/** A run of a case; where a user's protocol breaks the contract in it, the case fails. */
+/**
+ * Runs one case with one seed. A custom protocol that violates the protocol contract fails the
+ * case.
+ */
 async function caseRun(
   each: Case,
   name: string,
   protocols: Protocols,
   seed: string,
 ): Promise<CaseResult> {
-  // What reads the words of scenario files is loaded where there are some.
+  // Imported lazily because it loads the YAML parser.
   const { CaseJudge, scenarioOfCase } = await import('../experiment/conformance/conformance.js');
   const scenario = scenarioOfCase(each, name, protocols, seed);
   const judge = new CaseJudge(each, scenario);
@@ -189,7 +192,7 @@ async function printVerdict(name: string, summed: readonly Summed[], again: stri
   const wrong = summed.filter(({ result }) => result !== 'pass');
   if (wrong.length === 0) {
     const all = summed.length === 1 ? 'the case' : `all ${count(summed.length)}`;
-    printLine(`${colour.green(`${name} passes ${all}.`)} Again: ${again}`);
+    printLine(`${colour.green(`${name} passes ${all}.`)} Rerun: ${again}`);
     return;
   }
   const words = `${name} fails ${wrong.length} of ${count(summed.length)}.`;

@@ -1,4 +1,4 @@
-/** A student's program: a copy of its folder, built and run as the course's graders do it. */
+/** Builds and runs a temporary copy of a student's program, as the course's graders do. */
 
 import { closeSync, existsSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,46 +10,45 @@ import { beforeEnding } from './ending';
 import { reasonOf } from './system-error';
 import { type Ended, type Limits, runGroup } from './process-group';
 
-/** A run takes a tenth of a second, and its log a megabyte at most. */
+/** Generous limits: a typical run takes 0.1 s and logs at most 1 MB. */
 export const RUN_LIMITS: Limits = { seconds: 30, megabytes: 256 };
 const BUILD_LIMITS: Limits = { seconds: 600, megabytes: 256 };
 const ERRORS_SHOWN = 5;
-/** Of what was written to stderr, the beginning or the end that is looked at. */
+/** Number of bytes read from the start or the end of the captured stderr. */
 const ERROR_BYTES = 1 << 16;
-/** What sh ends with where it may not run a program, or finds none. */
+/** Exit codes of sh for a program that is not executable or not found. */
 const [NOT_RUN, NOT_FOUND] = [126, 127];
-/** Exit codes above it are signals, as a shell tells them. */
+/** A shell reports death by signal as an exit code above this value. */
 const CODE_MAX = 128;
 
-/** Temporary folders, which go when this program ends. */
+/** Temporary directories to remove on exit. */
 const folders = new Set<string>();
 
 function removeFolders(): void {
-  // What was only just ended may have written a last file.
+  // Retry, because a process that was just killed may still have created a file.
   for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   folders.clear();
 }
 
-/** How a run of the program went. */
 export interface ProgramRun {
-  /** Where its log is, if it wrote one. */
+  /** Path of the dbg.log, if the program wrote one. */
   readonly log: string | undefined;
-  /** Why it earns nothing, whatever its log has. */
+  /** If set, the reason why the run earns no points regardless of its log. */
   readonly failure: string | undefined;
   readonly isTooLate: boolean;
-  /** The last line that it wrote to stderr, where it did not end well. */
+  /** The last line of stderr if the program exited abnormally, otherwise empty. */
   readonly said: string;
 }
 
 export class CourseProgram {
-  /** For whatever is made of the program. */
+  /** Temporary directory for the copy and everything it produces. */
   readonly folder: string;
   private readonly copy: string;
   private readonly errors: string;
-  /** The second in which the last run ended. */
+  /** The wall-clock second in which the previous run ended. */
   private lastSecond = NaN;
 
-  /** @param original the folder of its Makefile */
+  /** @param original the directory that contains the program's Makefile */
   constructor(private readonly original: string) {
     beforeEnding(removeFolders);
     try {
@@ -62,7 +61,7 @@ export class CourseProgram {
     this.errors = join(this.folder, 'errors.txt');
   }
 
-  /** @throws InputError where the folder cannot be copied, or the program does not build */
+  /** @throws InputError if the directory cannot be copied or the build fails */
   async build(): Promise<void> {
     const { original, copy, errors } = this;
     try {
@@ -70,25 +69,26 @@ export class CourseProgram {
     } catch (error) {
       throw new InputError(original, `cannot be copied: ${reasonOf(error)}`);
     }
-    // A make that runs this program is not that of the student; errors are looked for in English.
+    // Do not inherit the flags of a parent make. LC_ALL=C keeps compiler errors in English for
+    // matching.
     const own = Object.entries(process.env).filter(([name]) => !/^(MAKE|MFLAGS)/.test(name));
     const env = { ...Object.fromEntries(own), LC_ALL: 'C' };
-    // Graders do not mind where there is nothing to clean.
+    // Like the course's graders, ignore a failing `make clean`.
     await runGroup(['make', 'clean'], copy, errors, env, BUILD_LIMITS);
     const ended = await runGroup(['make'], copy, errors, env, BUILD_LIMITS);
     if (ended.code === NOT_FOUND) throw new InputError('make', 'is not installed');
     if (ended.code !== 0) {
-      const why = failureOf(ended, BUILD_LIMITS) ?? `make ended with exit code ${ended.code}`;
-      throw new InputErrors([`${original}: does not build: ${why}`, ...this.firstErrors()]);
+      const why = failureOf(ended, BUILD_LIMITS) ?? `make exited with code ${ended.code}`;
+      throw new InputErrors([`${original}: build failed: ${why}`, ...this.firstErrors()]);
     }
     if (existsSync(join(copy, 'Application'))) return;
-    throw new InputError(original, 'its make builds no Application');
+    throw new InputError(original, 'make did not produce a program named Application');
   }
 
   /**
-   * Runs it once. The course's programs draw by the clock's second, so each run begins in a later one
-   * than that in which the last has ended: no two draw the same, however slow the machine is.
-   * @param scenario the name of a file in `testcases`, without its ending
+   * Runs the program once. Course programs seed their random generator with the current second, so
+   * each run waits for a later second than the one in which the previous run ended.
+   * @param scenario the name of a file in `testcases`, without its extension
    */
   async run(scenario: string, limits: Limits): Promise<ProgramRun> {
     const log = join(this.copy, 'dbg.log');
@@ -98,8 +98,8 @@ export class CourseProgram {
     const ended = await runGroup(command, this.copy, this.errors, process.env, limits);
     this.lastSecond = secondNow();
     if (ended.code === NOT_RUN) {
-      const help = 'make it executable, or set TMPDIR to a folder where programs may run';
-      throw new InputError(this.original, `its Application may not be run: ${help}`);
+      const help = 'make it executable, or set TMPDIR to a directory that allows execution';
+      throw new InputError(this.original, `cannot execute Application: ${help}`);
     }
     const hasLog = existsSync(log);
     const failure = failureOf(ended, limits) ?? (hasLog ? undefined : 'wrote no dbg.log');
@@ -107,14 +107,17 @@ export class CourseProgram {
     return { log: hasLog ? log : undefined, failure, isTooLate: ended.isTooLate, said };
   }
 
-  /** Removes all that was made. */
+  /** Removes the temporary directories. */
   remove(): void {
     removeFolders();
   }
 
-  /** The compiler's and the linker's; where there are none, what was said last. */
+  /**
+   * Returns the first compiler and linker errors or, if there are none, the last lines of stderr.
+   */
   private firstErrors(): string[] {
-    // A linker names files by their whole path, which nobody but this program knows.
+    // The linker prints absolute paths; strip the temporary directory, which means nothing to the
+    // user.
     const lines = linesOf(this.errors, 'start').map((line) => line.replaceAll(`${this.copy}/`, ''));
     const errors = lines.filter((line) => /\berror:|undefined (reference|symbol)/i.test(line));
     return errors.length > 0 ? errors.slice(0, ERRORS_SHOWN) : lines.slice(-ERRORS_SHOWN);
@@ -122,13 +125,13 @@ export class CourseProgram {
 }
 
 function failureOf({ code, signal, isTooLate }: Ended, limits: Limits): string | undefined {
-  if (isTooLate) return `did not end within ${limits.seconds} s`;
-  if (signal === 'SIGXFSZ') return `wrote a file of more than ${limits.megabytes} MB`;
+  if (isTooLate) return `timed out after ${limits.seconds} s`;
+  if (signal === 'SIGXFSZ') return `wrote a file larger than ${limits.megabytes} MB`;
   if (signal !== null) return `crashed (${signal})`;
   return code !== null && code > CODE_MAX ? `crashed (exit code ${code})` : undefined;
 }
 
-/** Lines with anything in them. */
+/** Returns the non-empty lines at the start or the end of a file. */
 function linesOf(file: string, which: 'start' | 'end'): string[] {
   const descriptor = openSync(file, 'r');
   try {

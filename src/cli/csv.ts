@@ -1,4 +1,4 @@
-/** Tables as RFC 4180 has them: commas, quotes where needed, CRLF. */
+/** Formats CSV according to RFC 4180. */
 
 import { onOneLine } from '../scenario/input-error';
 import type { Cell } from './table';
@@ -9,7 +9,8 @@ export function csvText(rows: readonly (readonly Cell[])[]): string {
 
 function csvCell(cell: Cell): string {
   if (typeof cell === 'number') return String(cell);
-  // To a spreadsheet these begin a formula, and whoever names a file chooses what it says.
+  // Prevent CSV injection: spreadsheets treat these prefixes as formulas, and file names are
+  // untrusted.
   const isFormula = /^\s*[=+\-@]/.test(cell);
   const text = `${isFormula ? "'" : ''}${onOneLine(cell)}`;
   return /[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;

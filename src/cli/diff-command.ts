@@ -1,4 +1,4 @@
-/** `diff`: where two kept runs part, why, and what came of it. */
+/** `diff`: shows where two saved runs diverge, the cause, and the consequences. */
 
 import type { Argv } from 'yargs';
 import type { RunRecord } from '../history/run';
@@ -50,18 +50,18 @@ function storyOf(given: string): Story {
   return { scenario: replayScenario(saved), seed: saved.seed };
 }
 
-/** Returns the exit code: 0, whether they differ or not. */
+/** Returns exit code 0 whether or not the runs differ. */
 async function diffCommand(a: string, b: string): Promise<number> {
   const stories = { a: storyOf(a), b: storyOf(b) };
   const name = (given: string, { scenario, seed }: Story) =>
     `${given} (${titleOf(scenario)}, seed ${seed})`;
-  const title = `Comparing A, ${name(a, stories.a)}, with B, ${name(b, stories.b)}`;
+  const title = `Comparing A = ${name(a, stories.a)} with B = ${name(b, stories.b)}`;
   const judged = { a: await judge(stories.a), b: await judge(stories.b) };
   const runs = { a: judged.a.run, b: judged.b.run };
-  const again = `Again: ${commandOn('diff', a, b)}`;
+  const again = `Rerun: ${commandOn('diff', a, b)}`;
   if (runs.a.fingerprint === runs.b.fingerprint) {
     printProse(onOneLine(title));
-    printLine(`The same run: ${runs.a.counts.events} events. ${again}`);
+    printLine(`The runs are identical: ${runs.a.counts.events} events. ${again}`);
     return 0;
   }
   const id = await firstDifference(stories, runs);
@@ -78,7 +78,6 @@ async function diffCommand(a: string, b: string): Promise<number> {
   return 0;
 }
 
-/** A whole run, with what its checks came to. */
 async function judge(story: Story) {
   const checks = new RunChecks(story.scenario);
   const run = await drive(story, checks.sinks);
@@ -87,7 +86,10 @@ async function judge(story: Story) {
 
 type Both<T> = Readonly<Record<Side, T>>;
 
-/** Between the last check point that both have and the next: each run once more. */
+/**
+ * Finds the first differing event by repeating both runs from their last common checkpoint to the
+ * next.
+ */
 async function firstDifference(stories: Both<Story>, runs: Both<RunRecord>): Promise<number> {
   const { same, differs } = partingOf(runs.a.checkPoints, runs.b.checkPoints);
   const after = same?.events ?? 0;

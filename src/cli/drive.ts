@@ -1,4 +1,4 @@
-/** Runs scenarios in slices, so that signals, a reader and a progress bar have their turns. */
+/** Runs a scenario in slices, yielding between them for signals, output and the progress bar. */
 
 import type { Passes } from '../analysis/explain/explain-event';
 import type { Application } from '../experiment/application';
@@ -9,10 +9,10 @@ import { advance } from './advance';
 import { beginRun } from './begin-run';
 import { breathe, Progress } from './terminal';
 
-/** Events between two looks at the outside world: some tens of milliseconds. */
+/** Events per slice, which is a few tens of milliseconds of work. */
 export const SLICE_EVENTS = 100_000;
 
-/** What is run: a scenario with its seed. */
+/** A scenario and a seed, which together determine a run. */
 export interface Story {
   readonly scenario: Scenario;
   readonly seed: string;
@@ -38,8 +38,8 @@ export class RunProgress extends Progress {
 }
 
 /**
- * Runs a scenario to its end, or until somebody has seen enough.
- * @param sinks who watches; or a function that makes them, given the application
+ * Runs a scenario to its end, or until `shouldStop` returns true after a slice.
+ * @param sinks the event sinks, or a function that creates them from the application
  */
 export async function drive(
   { scenario, seed }: Story,
@@ -61,7 +61,7 @@ export async function drive(
   return application.run();
 }
 
-/** Runs a story once for each pass of an explanation. */
+/** Repeats a run once for each pass of an explanation. */
 export async function runPasses<T>(story: Story, passes: Passes<T>): Promise<T> {
   let pass = passes.next();
   while (pass.done !== true) {

@@ -1,6 +1,6 @@
-/** What is to be done before the program ends, by a signal or otherwise. */
+/** Cleanup hooks that run on exit, and graceful handling of termination signals. */
 
-/** Signals that end the program, with the exit code that says so. */
+/** Termination signals and their conventional exit codes. */
 const SIGNALS: readonly [NodeJS.Signals, number][] = [
   ['SIGINT', 130],
   ['SIGTERM', 143],
@@ -8,19 +8,21 @@ const SIGNALS: readonly [NodeJS.Signals, number][] = [
 ];
 
 const tasks = new Set<() => void>();
-/** Whoever wants to come to an end by itself. */
+/** Set while a command wants to handle the next signal itself. */
 let waiting: AbortController | undefined;
 let isListening = false;
 
-/** The last that was asked for comes first. A task that is there already is asked for once. */
+/**
+ * Registers a task to run on exit. Tasks run in reverse order; registering one twice has no effect.
+ */
 export function beforeEnding(task: () => void): void {
   listen();
   tasks.add(task);
 }
 
 /**
- * Aborted by the next such signal, which does not end the program then; one more does. Its reason is the
- * exit code that says so.
+ * Returns an AbortSignal that the next termination signal aborts instead of exiting the process. A
+ * second termination signal exits. The abort reason is the signal's exit code.
  */
 export function interruption(): AbortSignal {
   listen();

@@ -1,4 +1,4 @@
-/** `explain`: how a run came to an event, or to the verdict of a check. */
+/** `explain`: shows the causes of an event or of a check's result. */
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
@@ -71,11 +71,14 @@ export const explain = command({
     const again = `${commandOn('explain', file!)}${flags}${protocolFlag(protocol)}`;
     const kept = isKeptRun(file!) ? readKeptRun(file!, protocols) : undefined;
     if (kept !== undefined && seed !== undefined) {
-      throw new InputError('--seed', 'a saved run has its own seed');
+      throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
     }
     if (kept !== undefined && !(await isRepeatable(kept.saved))) {
       if (svg !== undefined) {
-        throw new InputError('--svg', 'needs a run that goes today as it went then');
+        throw new InputError(
+          '--svg',
+          'needs a saved run that this version of ringsim can reproduce',
+        );
       }
       printKept(kept, file!, { event, check }, again);
       return 0;
@@ -95,22 +98,22 @@ export const explain = command({
   },
 });
 
-/** What is explained of, and where to. */
 interface Asked {
   readonly story: Story;
   readonly file: string;
-  /** The command, without what it explains. */
+  /** The command to rerun, without `--event` or `--check`. */
   readonly again: string;
-  /** Where it is drawn, if it is to be. */
+  /** The `--svg` file, if requested. */
   readonly picture: NamedFile | undefined;
 }
 
 function draw({ picture, story }: Asked, told: Told | undefined, what: string): void {
   if (picture === undefined) return;
-  if (told?.picture === undefined) throw new InputError('--svg', `nothing to draw of ${what}`);
+  if (told?.picture === undefined)
+    throw new InputError('--svg', `no diagram is available for ${what}`);
   const about = `${titleOf(story.scenario)}, seed ${story.seed}`;
   picture.write(explainedPicture(told.picture, about, builtPart('colours.css')));
-  printLine(onOneLine(`${picture.path} has it as a picture.`));
+  printLine(onOneLine(`Wrote the diagram to ${picture.path}.`));
   printLine('');
 }
 
@@ -124,7 +127,7 @@ function keptStory({ saved }: KeptRun): Story {
   return { scenario: replayScenario(saved), seed: saved.seed };
 }
 
-/** Of a run that goes otherwise today. */
+/** Explains a saved run that this version cannot reproduce, using only its saved events. */
 function printKept(
   kept: KeptRun,
   file: string,
@@ -134,34 +137,34 @@ function printKept(
   const what = event === undefined ? check : `event ${event}`;
   if (what === undefined) throw new InputError(PROGRAM, 'explain needs --event or --check');
   printTitle(what, file, keptStory(kept));
-  const then = `It was saved by ringsim ${kept.saved.ringsim}, and goes otherwise with ${VERSION}`;
-  printProse(onOneLine(`${then}: this is what was kept of it.`));
+  const then = `This run was saved by ringsim ${kept.saved.ringsim} and diverges in ${VERSION}`;
+  printProse(onOneLine(`${then}, so the explanation uses only the saved events.`));
   const lines =
     event === undefined ? keptCheckInLines(kept, check!) : keptEventInLines(kept, idOf(event));
   printLine('');
   for (const line of lines) printProse(onOneLine(line));
   printLine('');
   const flag = event === undefined ? flagOf('check', check!) : `--event ${event}`;
-  printLine(`Again: ${again} ${flag}`);
+  printLine(`Rerun: ${again} ${flag}`);
 }
 
 function idOf(text: string): number {
   const id = /^[0-9]{1,9}$/.test(text) ? Number(text) : 0;
   if (id >= 1 && id <= EXPLAINED_MAX) return id;
-  const allowed = `the id of an event, 1 to ${EXPLAINED_MAX}`;
-  throw new InputError('--event', `cannot be ${JSON.stringify(text)}: ${allowed}`);
+  const allowed = `an event ID from 1 to ${EXPLAINED_MAX}`;
+  throw new InputError('--event', `invalid value ${JSON.stringify(text)}: expected ${allowed}`);
 }
 
 async function printEvent(asked: Asked, id: number): Promise<void> {
   const { story, file, again } = asked;
   const found = await runPasses(story, explainEvent(story.scenario, id));
   if (!('lines' in found)) {
-    throw new InputError('--event', `there is no event ${id}: the run has ${found.events}`);
+    throw new InputError('--event', `there is no event ${id}: the run has ${found.events} events`);
   }
   printTitle(`event ${id}`, file, story);
   printAll(['', ...found.lines, '']);
   draw(asked, found, `event ${id}`);
-  printLine(`That is event ${id}. Again: ${again} --event ${id}`);
+  printLine(`Explained event ${id}. Rerun: ${again} --event ${id}`);
 }
 
 async function printCheck(asked: Asked, name: string): Promise<void> {
@@ -169,7 +172,7 @@ async function printCheck(asked: Asked, name: string): Promise<void> {
   const found = await runPasses(story, explainCheck(story.scenario, name));
   if ('names' in found) {
     const hint = hintOf(name, found.names);
-    throw new InputError('--check', `there is no ${JSON.stringify(name)}, ${hint}`);
+    throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
   }
   printTitle(name, file, story);
   for (const [i, { verdict, lines }] of found.entries()) {
@@ -184,7 +187,7 @@ async function printCheck(asked: Asked, name: string): Promise<void> {
       found.find(({ picture }) => picture !== undefined),
       said,
     );
-    printProse(onOneLine(`${said}. Again:`), `${again} ${flagOf('check', name)}`);
+    printProse(onOneLine(`${said}. Rerun:`), `${again} ${flagOf('check', name)}`);
   }
 }
 

@@ -1,4 +1,7 @@
-/** Explains a kept run that goes otherwise with this version of the program: from what was kept of it. */
+/**
+ * Explains a saved run from its saved events, for runs that this version of ringsim cannot
+ * reproduce.
+ */
 
 import { join } from 'node:path';
 import { explainKept, type KeptHistory } from '../analysis/explain/kept-events';
@@ -13,7 +16,10 @@ import { VERSION } from './program-name';
 import { EVENTS_FILE, type KeptRun, LineFile } from './run-file';
 import { formatVerdictLine } from './verdict-line';
 
-/** Whether running it again tells what happened then. One that was edited is another run by intention. */
+/**
+ * True if the run can be explained by rerunning it. An edited run always can: it is meant to
+ * differ.
+ */
 export async function isRepeatable(saved: SavedRun): Promise<boolean> {
   const edits = editsOf(saved);
   if (saved.ringsim === VERSION || edits.world || edits.plan) return true;
@@ -21,7 +27,7 @@ export async function isRepeatable(saved: SavedRun): Promise<boolean> {
   return run.fingerprint === saved.fingerprint;
 }
 
-/** @throws InputError where the events cannot be read */
+/** @throws InputError if the saved events cannot be read */
 export function keptEventInLines({ folder, saved }: KeptRun, id: number): string[] {
   const file = join(folder, EVENTS_FILE);
   const lines = new LineFile(file);
@@ -42,8 +48,8 @@ function* eventsIn(lines: LineFile, file: string): Generator<SimulationEvent> {
 }
 
 /**
- * What the check came to then, and the first event that shows it.
- * @throws InputError for a check that was not asked for
+ * Returns the saved result of a check and an explanation of its first evidence event.
+ * @throws InputError if the saved run has no such check
  */
 export function keptCheckInLines(kept: KeptRun, name: string): string[] {
   const { verdicts, expected } = kept.saved;
@@ -51,7 +57,10 @@ export function keptCheckInLines(kept: KeptRun, name: string): string[] {
   const found = all.find(({ check }) => check === name);
   if (found === undefined) {
     const names = [...new Set(all.map(({ check }) => check))];
-    throw new InputError('--check', `there is no ${JSON.stringify(name)}, ${hintOf(name, names)}`);
+    throw new InputError(
+      '--check',
+      `unknown check ${JSON.stringify(name)}, ${hintOf(name, names)}`,
+    );
   }
   const [first] = found.evidence;
   const shown = first === undefined ? [] : ['', ...keptEventInLines(kept, first)];

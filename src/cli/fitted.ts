@@ -1,22 +1,24 @@
-/** Lines in the width of a terminal. */
+/** Wraps lines to the terminal width. */
 
 import { PROGRAM } from './program-name';
 import { thisShell } from './this-shell';
 
-/** What stands before the words of a line: blanks and, in a list, the name of what it is about. */
+/** A line's prefix: its indentation and, in an aligned list, the label of the row. */
 const LABEL = /^ *(?:\S+(?: \S+)* {2,})?/;
 const LABEL_MAX = 20;
-/** How far in later lines begin where there is no such name. */
+/** Indentation of continuation lines when there is no label. */
 const INDENT = 2;
 
-/** A word of a command as `shellWord` writes it for a POSIX shell, blanks and quotes included. */
+/**
+ * One argument as `quoteShellArg` writes it for a POSIX shell, including quotes and quoted spaces.
+ */
 const WORD = /(?:"\$\(printf '[^']*'\)"|'[^']*'|\\.|[^\s'"\\])+/g;
 const GOES_ON = ' \\';
 
 /**
- * A line as several where it is too long, broken at blanks. A command at its end begins a line of its own,
- * and goes on as a shell takes it: it is there to be pasted.
- * @param widthOf the columns that a text takes
+ * Wraps a line at spaces. A ringsim command at the end of the line moves to a new line if it does
+ * not fit, and is wrapped with shell line continuations so that it can still be pasted.
+ * @param widthOf returns the display width of a string
  */
 export function fitted(line: string, columns: number, widthOf: (text: string) => number): string[] {
   if (widthOf(line) <= columns) return [line];
@@ -51,7 +53,7 @@ export function fitted(line: string, columns: number, widthOf: (text: string) =>
   return [...lines, ...brokenCommand(before, command, columns, widthOf)];
 }
 
-/** A command, after what stands before it, in lines that end as a POSIX shell wants it. */
+/** Wraps a command that follows the prefix `before`, using POSIX line continuations. */
 function brokenCommand(
   before: string,
   command: string,
@@ -59,7 +61,7 @@ function brokenCommand(
   widthOf: (text: string) => number,
 ): string[] {
   const words = command.match(WORD) ?? [];
-  // Another shell's words are others.
+  // Other shells have different quoting rules, so their commands are not wrapped.
   const isKnown = thisShell() === 'posix' && words.join(' ') === command;
   if (!isKnown || widthOf(before + command) <= columns) return [before + command];
   const indent = ' '.repeat(widthOf(before) + INDENT);

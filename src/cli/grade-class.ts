@@ -1,4 +1,4 @@
-/** `grade --log FOLDER`: the logs of a class, a folder a student. */
+/** `grade --log DIR`: grades the logs of a class, with one subdirectory per student. */
 
 import { relative } from 'node:path';
 import { InputError, onOneLine } from '../scenario/input-error';
@@ -12,9 +12,9 @@ import { type Cell, type Column, tableText } from './table';
 import { breathe, colours, printLine, Progress } from './terminal';
 
 /**
- * Returns the exit code: 0 where every log earned every point, else 1.
- * @param given the scenario of all the logs; undefined where each is to tell its own
- * @param again the command that grades a path once more
+ * Returns the exit code: 0 if every log earned full points, otherwise 1.
+ * @param given the scenario of all logs; undefined to detect it from each log
+ * @param again returns the command that regrades a path
  */
 export async function gradeClass(
   folder: string,
@@ -24,7 +24,7 @@ export async function gradeClass(
 ): Promise<number> {
   const found = findStudents(folder);
   const count = found.reduce((sum, { logs }) => sum + logs.length, 0);
-  const what = `${counted(count, 'log')} of ${counted(found.length, 'student')}`;
+  const what = `${counted(count, 'log')} from ${counted(found.length, 'student')}`;
   if (format === 'text') printLine(onOneLine(`Grading ${folder}: ${what}`));
   const students = await gradeStudents(found, count, given);
   const bad = students.flatMap(({ logs }) => logs).filter((log) => !isFull(log));
@@ -43,8 +43,9 @@ export async function gradeClass(
         : colour.red(`${bad.length} of ${what} did not earn every point.`);
     printLine('');
     const lacking = bad.find((log) => 'grade' in log);
-    if (lacking !== undefined) printLine(`What the first of them lacks: ${again(lacking.log)}`);
-    printLine(`${verdict} Again: ${again(folder)}`);
+    if (lacking !== undefined)
+      printLine(`Details of the first log that lost points: ${again(lacking.log)}`);
+    printLine(`${verdict} Rerun: ${again(folder)}`);
   }
   return bad.length === 0 ? 0 : 1;
 }
@@ -64,7 +65,7 @@ async function gradeStudents(
         graded.push(await gradeFound(log, given));
         await progress.update(++done);
       }
-      // Where one scenario is given for all, an assignment is not what was handed in.
+      // With --scenario, the logs do not form a whole assignment, so assignment totals are omitted.
       reports.push(reportOn(name, graded, given === undefined));
     }
     return reports;
@@ -73,7 +74,7 @@ async function gradeStudents(
   }
 }
 
-/** One log that cannot be graded does not keep the others from it. */
+/** Reports an unreadable log as a problem, so that the remaining logs are still graded. */
 async function gradeFound(
   { path: log, problem }: FoundLog,
   given: NamedScenario | undefined,
@@ -96,15 +97,15 @@ const COLUMNS: readonly Column[] = [
   { head: 'note', align: 'left' },
 ];
 
-/** A row a log, one for each assignment, and one with the total of each student. */
+/** Returns, for each student, one row per log, one per assignment and one with the total. */
 function rowsOf(students: readonly StudentReport[], folder: string): Cell[][] {
   return students.flatMap(({ student, points, of, severalLogsOf, assignments, logs }) => {
     const several = severalLogsOf.join(', ');
-    const note = several === '' ? '' : `several logs of ${several}: the worst counts`;
+    const note = several === '' ? '' : `multiple logs for ${several}: the lowest score counts`;
     return [
       ...logs.map((report) => [student, ...cellsOf(report, relative(folder, report.log))]),
       ...assignments.map(({ assignment, noLogOf, ...sum }) => {
-        const missing = noLogOf.length === 0 ? '' : `no graded log of ${noLogOf.join(', ')}`;
+        const missing = noLogOf.length === 0 ? '' : `no graded log for ${noLogOf.join(', ')}`;
         return [student, assignment, sum.points, sum.of, '', missing];
       }),
       [student, 'total', points, of, '', note],

@@ -1,4 +1,4 @@
-/** `grade`: the course's points for scenarios over many seeds. */
+/** `grade`: grades scenarios by the course's rubric over many seeds. */
 
 import type { Argv } from 'yargs';
 import type { Lines } from '../course/grade/line-sample';
@@ -27,14 +27,14 @@ export const grade = command({
       refuseBesideProgram(flags);
       return gradeProgramCommand({ program, runs, part, json });
     }
-    if (runs !== undefined) throw new InputError('--runs', 'says how often --program runs');
+    if (runs !== undefined) throw new InputError('--runs', 'can be used only with --program');
     if (log !== undefined) {
       refuseBesideLog(flags);
       const format = json ? 'json' : csv ? 'csv' : 'text';
       return gradeLogCommand({ log, scenario, part, format });
     }
-    if (scenario !== undefined) throw new InputError('--scenario', 'says what a --log is of');
-    if (csv) throw new InputError('--csv', 'is for --log; --json prints a run of many seeds');
+    if (scenario !== undefined) throw new InputError('--scenario', 'can be used only with --log');
+    if (csv) throw new InputError('--csv', 'can be used only with --log; use --json instead');
     return gradeCommand({
       files: scenarioFiles(flags, 'grade'),
       seeds: readSeeds(flags.seeds ?? DEFAULT_SEEDS),
@@ -97,32 +97,36 @@ interface BesideLog {
   readonly csv: boolean;
 }
 
-/** What a program that is run as it is cannot have. */
 function refuseBesideProgram({ files, _: rest, ...flags }: BesideLog & { log?: unknown }): void {
   const [word] = wordsOf(files, rest, 'grade');
   if (word !== undefined) {
-    throw new InputError(word, 'cannot be given with --program: its own testcases are run');
+    throw new InputError(
+      word,
+      'cannot be combined with --program, which runs the scenarios in its own testcases directory',
+    );
   }
   for (const name of ['log', 'seeds', 'scenario'] as const) {
     if (flags[name] === undefined) continue;
-    throw new InputError(`--${name}`, 'cannot be given with --program, which is built and run');
+    throw new InputError(`--${name}`, 'cannot be combined with --program');
   }
-  if (flags.csv) throw new InputError('--csv', 'is for --log; --json prints the runs of a program');
+  if (flags.csv) throw new InputError('--csv', 'can be used only with --log; use --json instead');
 }
 
-/** What a log that has been written cannot have. */
 function refuseBesideLog({ files, _: rest, seeds, scenario, part, json, csv }: BesideLog): void {
   if (seeds !== undefined) {
-    throw new InputError('--seeds', 'cannot be given with --log: what has run has its seed');
+    throw new InputError('--seeds', 'cannot be combined with --log, which grades an existing log');
   }
   const [word] = wordsOf(files, rest, 'grade');
   if (word !== undefined) {
-    throw new InputError(word, "cannot be given with --log: --scenario names a log's scenario");
+    throw new InputError(
+      word,
+      "cannot be combined with --log: use --scenario to name the log's scenario",
+    );
   }
   if (part !== undefined && scenario === undefined) {
-    throw new InputError('--part', 'needs --scenario with --log: it is about the parts of a file');
+    throw new InputError('--part', 'needs --scenario when used with --log');
   }
-  if (json && csv) throw new InputError('--csv', 'cannot be given with --json: choose one');
+  if (json && csv) throw new InputError('--csv', 'cannot be combined with --json');
 }
 
 export interface GradeFlags {
@@ -139,12 +143,12 @@ interface TestTotals {
   readonly test: string;
   points: number;
   of: number;
-  /** Runs that earned the full points. */
+  /** Number of runs that earned full points. */
   passed: number;
   runs: number;
 }
 
-/** One test in one run that did not earn its points. */
+/** A test that lost points in one run. */
 interface LostPoints {
   readonly file: string;
   readonly scenario: string;
@@ -158,7 +162,7 @@ interface LostPoints {
   readonly replay: string;
 }
 
-/** Returns the exit code: 0 where every run earned every point, else 1. */
+/** Returns the exit code: 0 if every run earned full points, otherwise 1. */
 export async function gradeCommand(flags: GradeFlags): Promise<number> {
   const scenarios = readCourseScenarios(flags.files, flags.part).map(({ file, scenario }) => ({
     file,
@@ -242,7 +246,7 @@ async function printGrades(
   const colour = await colours();
   printLine('');
   if (passed === runs) {
-    printLine(`${colour.green(`${allOf(runs)} earned every point.`)} Again: ${again}`);
+    printLine(`${colour.green(`${allOf(runs)} earned every point.`)} Rerun: ${again}`);
   } else {
     const verdict = colour.red(`${runs - passed} of ${runs} runs lost points.`);
     printLine(`${verdict} Replay the first: ${lost[0]?.replay ?? ''}`);

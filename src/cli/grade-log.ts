@@ -1,4 +1,4 @@
-/** `grade --log`: the course's points for logs that any program made. */
+/** `grade --log`: grades logs written by any implementation of the course's assignments. */
 
 import { statSync } from 'node:fs';
 import type { LineCount } from '../course/read-dbg-log';
@@ -16,7 +16,7 @@ import { type Column, tableText } from './table';
 import { breathe, colours, printLine, Progress } from './terminal';
 
 export interface GradeLogFlags {
-  /** A file, or a folder of them. */
+  /** A log file or a directory of logs. */
   readonly log: string;
   readonly scenario: string | undefined;
   readonly part: Part | undefined;
@@ -25,7 +25,7 @@ export interface GradeLogFlags {
 
 const MEGABYTE = 1 << 20;
 
-/** Returns the exit code: 0 where every log earned every point, else 1. */
+/** Returns the exit code: 0 if every log earned full points, otherwise 1. */
 export async function gradeLogCommand(flags: GradeLogFlags): Promise<number> {
   const { log, scenario, part } = flags;
   const given = scenario === undefined ? undefined : readCourseScenarios([scenario], part)[0];
@@ -43,7 +43,7 @@ function statsOf(path: string): { isDirectory(): boolean; readonly size: number 
   }
 }
 
-/** The command that grades a log, or a folder, by the same flags. */
+/** Formats the command that regrades `path` with the same flags. */
 function again({ scenario, part }: GradeLogFlags, path: string): string {
   const by = scenario === undefined ? '' : ` ${flagOf('scenario', scenario)}`;
   const which = part === undefined ? '' : ` --part ${part}`;
@@ -109,22 +109,22 @@ async function printGraded(graded: GradedLog, replay: string): Promise<void> {
     grade.points === grade.of
       ? colour.green(`Earned all ${grade.of} points.`)
       : colour.red(`Earned ${grade.points} of ${grade.of} points.`);
-  printLine(`${verdict} Again: ${replay}`);
+  printLine(`${verdict} Rerun: ${replay}`);
 }
 
-/** What helps to read the above, and what the reader of the log put up with. */
+/** Returns the legend for missing lines, and notes on malformed or overlong lines in the log. */
 function notesOn({ grade, outOfForm, tooLong }: GradedLog): string[] {
   const notes: string[] = [];
   if (grade.rows.some(({ missing }) => missing.count > 0)) {
     notes.push(LETTERS);
   }
   const sorts: [string, LineCount][] = [
-    ['not " ADDRESS [tick] TEXT"', outOfForm],
-    ['too long and were skipped', tooLong],
+    ['not in the format " ADDRESS [tick] TEXT"', outOfForm],
+    ['skipped for being too long', tooLong],
   ];
   for (const [what, { count, first }] of sorts) {
     if (first === undefined) continue;
-    notes.push(`Lines that are ${what}: ${count}, the first is line ${first}`);
+    notes.push(`Lines ${what}: ${count}, starting at line ${first}`);
   }
   return notes;
 }

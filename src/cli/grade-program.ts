@@ -1,4 +1,4 @@
-/** `grade --program`: how the points of a student's program vary from run to run. */
+/** `grade --program`: runs a student's program repeatedly and shows how its score varies. */
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,10 +15,10 @@ import { commandOn, flagOf, type NamedScenario } from './scenario-file';
 import { printLine } from './terminal';
 
 export interface GradeProgramFlags {
-  /** The folder of its Makefile. */
+  /** The directory that contains the program's Makefile. */
   readonly program: string;
   readonly runs: string | undefined;
-  /** Which assignment it is, where its scenarios are those of both. */
+  /** Selects the assignment if the program has the scenarios of both. */
   readonly part: Part | undefined;
   readonly json: boolean;
 }
@@ -26,7 +26,7 @@ export interface GradeProgramFlags {
 const RUNS = '20';
 const RUNS_MAX = 1000;
 
-/** Returns the exit code: 0 where every run earned every point, else 1. */
+/** Returns the exit code: 0 if every run earned full points, otherwise 1. */
 export async function gradeProgramCommand(
   { program: folder, runs = RUNS, part: given, json }: GradeProgramFlags,
   limits: Limits = RUN_LIMITS,
@@ -36,7 +36,7 @@ export async function gradeProgramCommand(
   const names = confs.map(({ name }) => name).join(', ');
   if (!json)
     printLine(
-      onOneLine(`Building a copy of ${folder}, for ${count} runs of ${names}, a second each`),
+      onOneLine(`Building a copy of ${folder} for ${count} runs of ${names} (about 1 s per run)`),
     );
   const program = new CourseProgram(folder);
   try {
@@ -51,7 +51,8 @@ export async function gradeProgramCommand(
     const { runs: done, passed } = report.total;
     if (json) printLine(jsonText({ program: folder, part, ...report, again }));
     else {
-      if (done < count) printLine(`Stopped after ${done} of ${count} runs: the last did not end.`);
+      if (done < count)
+        printLine(`Stopped after ${done} of ${count} runs because of repeated timeouts.`);
       await printProgramReport(report, part, again);
     }
     return passed === done ? 0 : 1;
@@ -65,7 +66,7 @@ function readCount(runs: string): number {
   if (count >= 1 && count <= RUNS_MAX) return count;
   throw new InputError(
     '--runs',
-    `cannot be ${JSON.stringify(runs)}: a number from 1 to ${RUNS_MAX}`,
+    `invalid value ${JSON.stringify(runs)}: expected a number from 1 to ${RUNS_MAX}`,
   );
 }
 
@@ -75,12 +76,12 @@ interface ProgramScenarios {
 }
 
 /**
- * The course's scenarios among a program's test cases. A program is of one assignment: where there
- * are those of both, that of the store has a file of that name.
+ * Finds the course's scenarios in a program's `testcases` directory. If it has those of both
+ * assignments, the presence of MP2Node.cpp selects the store assignment.
  */
 function scenariosIn(folder: string, given: Part | undefined): ProgramScenarios {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    throw new InputError(folder, 'no folder: give that of the Makefile');
+    throw new InputError(folder, 'not a directory: pass the directory that contains the Makefile');
   }
   const fileOf = (name: CourseName) => join(folder, 'testcases', `${name}.conf`);
   const namesOf = (part: Part) => ASSIGNMENTS[part].filter((name) => existsSync(fileOf(name)));
@@ -93,5 +94,8 @@ function scenariosIn(folder: string, given: Part | undefined): ProgramScenarios 
   if (confs.length > 0) return { part, confs };
   const wanted = (given === undefined ? PARTS : [given]).flatMap((each) => ASSIGNMENTS[each]);
   const files = wanted.map((name) => `${name}.conf`).join(', ');
-  throw new InputError(join(folder, 'testcases'), `has none of the course's files: ${files}`);
+  throw new InputError(
+    join(folder, 'testcases'),
+    `contains none of the course's scenarios: ${files}`,
+  );
 }

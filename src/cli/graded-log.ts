@@ -1,4 +1,4 @@
-/** Grades a dbg.log on disk, whatever is in it. */
+/** Grades a dbg.log file, whose content is untrusted. */
 
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
@@ -18,13 +18,13 @@ import type { NamedScenario } from './scenario-file';
 
 const LOG_BYTES_MAX = 2 ** 32;
 const CHUNK_BYTES = 1 << 18;
-/** Windows has no such flag, nor what it is for. */
+/** Prevents `open` from blocking on a FIFO. Windows has neither the flag nor FIFOs. */
 const NO_WAITING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
 
 export interface GradedLog {
   readonly log: string;
   readonly scenario: string;
-  /** How it is known which scenario it is. */
+  /** How the scenario was determined. */
   readonly why: string;
   readonly nodes: number;
   readonly grade: Grade;
@@ -32,12 +32,12 @@ export interface GradedLog {
   readonly tooLong: LineCount;
 }
 
-/** Called with what was read, in bytes, after every piece. */
+/** Called after each chunk with the number of bytes read. */
 type OnRead = (bytes: number) => Promise<void>;
 
 /**
- * @param given the log's scenario; undefined where the log itself is to tell
- * @throws InputError where the log cannot be read or its scenario cannot be told
+ * @param given the log's scenario; undefined to detect it from the log
+ * @throws InputError if the log cannot be read or its scenario cannot be detected
  */
 export async function gradeLog(
   log: string,
@@ -64,7 +64,7 @@ export async function gradeLog(
   }
 }
 
-/** A log that is not told its scenario is read twice: what it is of, then what it earns. */
+/** Detects the scenario in a first pass over the log; grading then reads the log again. */
 async function recognised(
   log: string,
   descriptor: number,
@@ -81,14 +81,14 @@ async function recognised(
     const problem =
       entries === 0
         ? 'not a dbg.log: it has no line such as " 1.0.0.0:0 [0] APP"'
-        : 'its operations, failures and name do not tell its scenario';
-    throw new InputError(log, `${problem}; to grade it all the same, add --scenario FILE.conf`);
+        : 'cannot detect the scenario from the file name or the logged operations and failures';
+    throw new InputError(log, `${problem}; to grade it anyway, add --scenario FILE.conf`);
   }
-  // The course's number, and not one that the log gives: with fewer nodes points come cheaper.
+  // Use the course's node count, not the log's: points are easier to earn with fewer nodes.
   return { ...found, rubric: COURSE_RUBRICS[found.name], cluster: { nodes: COURSE_NODES } };
 }
 
-/** Opens a file without waiting for anyone to write to it; its kind and size are looked at. */
+/** Opens a log without blocking and checks its file type and size. */
 function openLog(log: string): number {
   let descriptor: number | undefined;
   try {
@@ -98,7 +98,7 @@ function openLog(log: string): number {
     if (stats.size > LOG_BYTES_MAX) {
       throw new InputError(
         log,
-        `larger than ${LOG_BYTES_MAX} bytes: a run's has some ten thousand`,
+        `larger than ${LOG_BYTES_MAX} bytes; a typical log has tens of kilobytes`,
       );
     }
     return descriptor;
@@ -108,7 +108,9 @@ function openLog(log: string): number {
   }
 }
 
-/** Reads what there is at the beginning: a file that grows has an end, too. */
+/**
+ * Reads only up to the file's initial size, so that reading ends even if the file keeps growing.
+ */
 async function readLog(
   descriptor: number,
   onRead: OnRead,

@@ -1,4 +1,4 @@
-/** `init`: a scenario and a jest test of it to begin with. */
+/** `init`: creates a starter scenario and a Jest test for it. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ export const init = command({
   run: async ({ directory: word, _: rest }) => {
     const given = wordsOf(word === undefined ? [] : [word], rest, 'init');
     const [folder = '.', ...more] = given;
-    if (more.length > 0) throw new InputError(PROGRAM, 'init takes one folder at a time');
+    if (more.length > 0) throw new InputError(PROGRAM, 'init takes one directory at a time');
     const { jsonSchema } = await import('../scenario/yaml/schema.js');
     const texts = new Map([
       [SCENARIO, SCENARIO_TEXT],
@@ -38,7 +38,7 @@ export const init = command({
     for (const [name, text] of texts) files.write(name, text);
     files.commit();
     const again = commandOn('run', join(folder, SCENARIO));
-    printLine(`Written. To run it: ${again}; to test it: npx jest`);
+    printLine(`Done. To run the scenario: ${again}; to run the test: npx jest`);
     return 0;
   },
 });
@@ -54,33 +54,33 @@ function initFlags(flags: Argv) {
 }
 
 const SCENARIO_TEXT = `# yaml-language-server: $schema=./${SCHEMA}
-# Every key is described in docs/scenarios.md of ringsim; editors complete and check by the schema.
-name: two nodes are cut off, and come back
-duration: 60s # of the simulated clock, which moves in ticks of 1ms
+# See ringsim's scenario reference for all keys. Editors use the schema for completion and validation.
+name: two nodes are partitioned and rejoin
+duration: 60s # simulated time, which advances in ticks of 1ms
 
 # Five nodes with a key-value store: three replicas of each key, quorums of two.
 cluster:
   nodes: 5
   replication: { n: 3, r: 2, w: 2 }
 
-# How long messages are under way, and how many are lost.
+# Message latency and loss rate.
 network:
   latency: { distribution: uniform, min: 1ms, max: 10ms }
   loss: 1%
 
-# Three clients, each with ten operations a second.
+# Three clients, each sending ten operations per second.
 workload:
   clients: 3
   ratePerClient: 10/s
   keys: 20
   mix: { read: 60%, update: 40% }
 
-# What goes wrong. From a range the seed draws a value each time that the step happens.
+# Faults to inject. Each time a step runs, the seed picks a value from any range in it.
 faults:
   - { at: 10s, partition: { groups: [[n1, n2], [n3, n4, n5]], for: 5s..8s } }
   - { at: 30s, crash: { random: 1, restartAfter: 3s } }
 
-# What is to hold all the same.
+# Checks that must pass despite the faults.
 expect:
   - viewsAgree
 `;
@@ -91,7 +91,7 @@ const { loadScenario, runScenario } = require('ringsim');
 
 const FILE = join(__dirname, '${SCENARIO}');
 
-test.seeds(5)('the scenario holds', ({ seed }) => {
+test.seeds(5)('the scenario meets its expectations', ({ seed }) => {
   const run = runScenario(loadScenario(FILE, { seed }), { seed });
   expect(run.expected.filter(({ result }) => result !== 'pass')).toEqual([]);
 });

@@ -1,4 +1,7 @@
-/** JSON that is harmless to a terminal: JSON itself escapes only some of the control characters. */
+/**
+ * Formats JSON that is safe to print to a terminal. `JSON.stringify` escapes only some control
+ * characters.
+ */
 export function jsonText(value: unknown): string {
   return JSON.stringify(value, null, 2).replace(
     /[^\P{Cc}\n]|[\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,

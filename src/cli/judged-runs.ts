@@ -1,4 +1,4 @@
-/** Scenarios with many seeds, each run judged in memory: no logs are written. */
+/** Runs and checks scenarios over many seeds in memory, without writing logs. */
 
 import type { ApplicationOptions } from '../experiment/application';
 import type { IdleStep } from '../experiment/faults/idle';
@@ -20,13 +20,13 @@ export interface JudgedRun {
   readonly judgement: Judgement;
   readonly idleSteps: readonly IdleStep[];
   readonly replay: string;
-  /** The command that shows it in a browser, if a page can. */
+  /** The command that opens the run in the viewer, if the viewer supports it. */
   readonly view: string | undefined;
-  /** The command that explains a shortfall, if there is one. */
+  /** Returns the command that explains a failed or undecided check, if `explain` supports it. */
   readonly explain: (shortfall: Shortfall) => string | undefined;
 }
 
-/** Runs and judges every scenario with every seed, in that order. */
+/** Runs and checks every scenario with every seed, in that order. */
 export async function* judgedRuns(
   scenarios: readonly Pick<ScenarioFile, 'file' | 'scenarioFor'>[],
   seeds: readonly string[],
@@ -39,7 +39,7 @@ export async function* judgedRuns(
     for (const { file, scenarioFor } of scenarios) {
       for (const seed of seeds) {
         const flags = protocolFlag(protocol);
-        // No logs were written, and a replay is not to write over others.
+        // This run writes no logs, so its replay must not overwrite existing ones either.
         const replay = replayCommand(file, seed, part) + flags + NO_LOGS;
         const explain = ({ name, isExplained }: Shortfall) =>
           isExplained ? explainCommand(file, seed, name, flags) : undefined;

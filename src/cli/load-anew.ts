@@ -1,19 +1,22 @@
-/** Loads a user's module anew, however often it was loaded before. */
+/** Loads a user's module, bypassing the CommonJS and ES module caches. */
 
 import { createRequire, register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { types } from 'node:util';
 import { signalsIn, withinTime } from './time-limit';
 
-/** Errors that say that a module is of the other kind. */
+/** Error codes with which `require` rejects an ES module. */
 const OTHER_KIND = ['ERR_REQUIRE_ESM', 'ERR_REQUIRE_ASYNC_MODULE'];
 
 const PACKAGE = /[\\/]node_modules[\\/]/;
 
-/** ES modules that were loaded: node keeps each, by its URL. */
+/** Counts ES module loads. Node.js caches modules by URL, so each load uses a new URL fragment. */
 let loads = 0;
 
-/** Has node load what such a module imports as often as the module itself. */
+/**
+ * A resolve hook that passes the fragment on to the module's local imports, so that they reload
+ * too.
+ */
 const LOAD_ANEW = `export async function resolve(specifier, context, next) {
   const found = await next(specifier, context);
   const [load] = /#load\\d+$/.exec(context.parentURL) ?? [];
@@ -22,26 +25,25 @@ const LOAD_ANEW = `export async function resolve(specifier, context, next) {
 }`;
 
 /**
- * What a module exports, loaded as if for the first time: its variables, and those of the files that it
- * asks for, are as they are there.
+ * Returns a module's exports, with the state of the module and of its local imports reinitialized.
  */
 export async function loadAnew(file: string): Promise<unknown> {
   const require = createRequire(file);
-  // Packages stay: some cannot be loaded twice.
+  // Keep packages cached, because some cannot be loaded twice.
   const files = Object.keys(require.cache).filter((name) => !PACKAGE.test(name));
   for (const name of files) Reflect.deleteProperty(require.cache, name);
-  // A run may be under way, and Ctrl-C on its way.
+  // Handle a pending Ctrl-C first; it would be lost once the time-limited call starts.
   await signalsIn();
   try {
     const loaded = withinTime(() => require(file) as unknown);
-    // Newer versions of node take the other kind, too, but never anew.
+    // Newer Node.js versions can `require` an ES module, but always return the cached instance.
     if (!types.isModuleNamespaceObject(loaded)) return loaded;
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (!OTHER_KIND.includes(code)) throw error;
   }
   if (loads === 0) {
-    // Node.js 20.5 and older lack it: what the module imports is loaded once there.
+    // Node.js 20.5 and older lack `register`, so there the module's imports are loaded only once.
     const given = register as typeof register | undefined;
     given?.(`data:text/javascript,${encodeURIComponent(LOAD_ANEW)}`);
   }

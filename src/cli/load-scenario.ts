@@ -20,32 +20,41 @@ import { reasonOf } from './system-error';
 import { DEFAULT_SEED } from './default-seed';
 import { placeOf } from './shipped';
 
-/** Windows has no such flag, and no such files. */
+/** Prevents `open` from blocking on a FIFO. Windows has neither the flag nor FIFOs. */
 const NO_WAITING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
 
-/** How a scenario file is read. */
+/** Options for {@link loadScenario}. */
 export interface LoadOptions {
-  /** Which part of a `.conf` file to run, where its keys alone are not to decide. */
+  /**
+   * The part of the course to run a `.conf` file as. By default it is inferred from the file's
+   * keys.
+   */
   readonly part?: Part;
-  /** What draws from the ranges of a YAML file: that of the run, or `'1'` unless given. */
+  /**
+   * The seed used to pick values from ranges in a YAML file. Pass the run's seed. Defaults to
+   * `'1'`.
+   */
   readonly seed?: string;
-  /** Membership protocols of your own, which a YAML file may name. */
+  /** Custom membership protocols that a YAML file can refer to by name. */
   readonly protocols?: readonly UsersProtocol<never>[];
 }
 
-/** A scenario file that was read. */
+/** A parsed scenario file. */
 export interface ReadFile {
-  /** The scenario that a seed makes of it. */
+  /** Builds the scenario for a seed. */
   readonly scenarioFor: (seed: string) => Scenario;
-  /** What that seed drew once, for the whole run, by where the file has the range. */
+  /**
+   * Returns the values that a seed picks once per run from the file's ranges, keyed by field path.
+   */
   readonly drawnFor: (seed: string) => Readonly<Record<string, string>>;
-  /** What was put up with, a line each. */
+  /** Non-fatal problems in the file, one line each. */
   readonly warnings: readonly string[];
 }
 
 /**
- * The scenario of a `.conf` or a YAML file. What was put up with is a warning of the process.
- * @throws InputError where the file cannot be read or is no scenario
+ * Loads a scenario from a `.conf` or YAML file. Non-fatal problems are reported with
+ * `process.emitWarning`.
+ * @throws InputError if the file cannot be read or is not a valid scenario
  */
 export function loadScenario(file: `${string}.conf`, options?: LoadOptions): CourseScenario;
 export function loadScenario(file: string, options?: LoadOptions): Scenario;
@@ -56,14 +65,15 @@ export function loadScenario(file: string, options: LoadOptions = {}): Scenario 
   return scenarioFor(seed ?? DEFAULT_SEED);
 }
 
-/** @throws InputError where the file cannot be read or is no scenario */
+/** @throws InputError if the file cannot be read or is not a valid scenario */
 export function readScenarioFile(
   file: string,
   part: Part | undefined,
   protocols: Protocols = PROTOCOLS,
 ): ReadFile {
   if (isYaml(file)) {
-    if (part !== undefined) throw new InputError('--part', `${file} has no parts: .conf files do`);
+    if (part !== undefined)
+      throw new InputError('--part', `applies only to .conf files, not to ${file}`);
     const { readYaml, YAML_BYTES_MAX } = yamlReader();
     return readYaml(file, firstBytes(file, YAML_BYTES_MAX), [], protocols);
   }
@@ -71,21 +81,22 @@ export function readScenarioFile(
   return { scenarioFor: () => scenario, drawnFor: () => ({}), warnings };
 }
 
-/** The bytes of a YAML file. @throws InputError where it cannot be read or is of another kind */
+/** @throws InputError if the file cannot be read or is not a YAML file */
 export function yamlBytes(file: string): Uint8Array {
-  if (!isYaml(file)) throw new InputError(file, 'only .yaml scenarios have settings to vary');
+  if (!isYaml(file)) throw new InputError(file, 'settings can be varied only in .yaml scenarios');
   return firstBytes(file, yamlReader().YAML_BYTES_MAX);
 }
 
-/** Reads YAML. Only what has some to read loads the libraries for it. */
+/** Loads the YAML reader lazily, so that `.conf` runs do not pay for loading its libraries. */
 export function yamlReader(): typeof import('../scenario/yaml/read') {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- an import would be a promise
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
   return require('../scenario/yaml/read') as typeof import('../scenario/yaml/read');
 }
 
-/** @throws InputError where the file cannot be read or is no `.conf` file */
+/** @throws InputError if the file cannot be read or is not a `.conf` file */
 export function readCourseFile(file: string, part: Part | undefined): ReadScenario {
-  if (isYaml(file)) throw new InputError(file, 'only .conf scenarios have points: run runs this');
+  if (isYaml(file))
+    throw new InputError(file, 'only .conf scenarios can be graded: use the run command for YAML');
   return readConf(file, firstBytes(file, CONF_BYTES_MAX), part);
 }
 
@@ -94,22 +105,21 @@ export function isYaml(file: string): boolean {
 }
 
 /**
- * One byte more than a file may have, so that a larger one shows.
- * @param wanted what it is to be, for somebody who gives a folder
- * @throws InputError where the file cannot be read
+ * Reads up to `bytesMax + 1` bytes, so that the caller can detect an oversized file.
+ * @param wanted describes the expected file, for the error message if `file` is a directory
+ * @throws InputError if the file cannot be read
  */
 export function firstBytes(
   file: string,
   bytesMax: number,
-  wanted = 'a scenario: give the files in it',
+  wanted = 'a scenario: pass the files in it',
 ): Uint8Array {
   let descriptor: number | undefined;
   try {
-    // What somebody has yet to write to is not waited for.
     descriptor = openSync(placeOf(file), constants.O_RDONLY | NO_WAITING);
     const stats = fstatSync(descriptor);
     if (stats.isDirectory()) {
-      throw new InputError(`${file}:1:1`, `a folder, not ${wanted}`);
+      throw new InputError(`${file}:1:1`, `is a directory, not ${wanted}`);
     }
     if (!stats.isFile()) throw new InputError(`${file}:1:1`, 'not a regular file');
     const buffer = Buffer.alloc(bytesMax + 1);
@@ -126,16 +136,16 @@ export function firstBytes(
   }
 }
 
-/** What may have been meant by the name of a file that is not there. */
+/** Suggests a similarly named file if `file` does not exist. */
 function nearbyHint(file: string): string {
   const place = placeOf(file);
   let names: readonly string[] = [];
   try {
     if (!existsSync(place)) names = readdirSync(dirname(place));
   } catch {
-    // Its folder cannot be read, or is not there either.
+    // The directory is missing or unreadable, so there is nothing to suggest.
   }
-  // A link that leads nowhere has a name there, too.
+  // A dangling symlink appears in the listing; do not suggest the same name.
   const meant = nearestWord(
     basename(place),
     names.filter((name) => name !== basename(place)),

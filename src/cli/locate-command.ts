@@ -1,4 +1,4 @@
-/** `locate`: where a cluster keeps keys. */
+/** `locate`: shows which nodes store a key. */
 
 import type { Argv } from 'yargs';
 import { ringOf } from '../node/ring/ring-of';
@@ -59,7 +59,7 @@ function locateFlags(flags: Argv) {
 
 interface Cluster {
   readonly ring: TokenRing;
-  /** Of a key, N. */
+  /** The replication factor, N. */
   readonly replicas: number;
   readonly whose: string;
 }
@@ -79,18 +79,18 @@ function clusterOf(file: string | undefined): Cluster {
   };
 }
 
-/** Characters of a key that a message shows. */
+/** Maximum number of characters of a key shown in an error message. */
 const SHOWN_MAX = 40;
 
 function requireKey(key: string): void {
   const bytes = utf8Length(key);
   if (bytes >= 1 && bytes <= KEY_BYTES_MAX) return;
   const short = key.length > SHOWN_MAX ? `${key.slice(0, SHOWN_MAX)}...` : key;
-  const problem = `has ${bytes} bytes, a key has 1 to ${KEY_BYTES_MAX}`;
+  const problem = `is ${bytes} bytes long; keys must be 1 to ${KEY_BYTES_MAX} bytes`;
   throw new InputError(`key ${JSON.stringify(short)}`, problem);
 }
 
-/** There are words for three. */
+/** The table has columns only for the primary, secondary and tertiary replicas. */
 const SHOWN_REPLICAS = 3;
 const COLUMNS: readonly Column[] = [
   { head: 'key', align: 'left' },
@@ -102,7 +102,7 @@ const COLUMNS: readonly Column[] = [
 
 function printPlacements(found: readonly Placement[], { ring, replicas, whose }: Cluster): void {
   const nodes = ring.owners.length;
-  printLine(`${count(nodes, 'node')} on a ring of ${ring.space.size}: ${whose}`);
+  printLine(`${count(nodes, 'node')} on a ring of ${ring.space.size} positions: ${whose}`);
   const rows = found.map(({ key, position, primary, secondary, tertiary }) => [
     onOneLine(key),
     position,
@@ -112,9 +112,11 @@ function printPlacements(found: readonly Placement[], { ring, replicas, whose }:
   ]);
   printLine(tableText(COLUMNS, rows));
   const copies = count(replicas, 'replica');
-  const kept = nodes < replicas ? `${nodes} of ${copies}, one a node` : `${copies} each`;
-  const shown = Math.min(nodes, replicas) > SHOWN_REPLICAS ? ', the first three of them shown' : '';
-  printLine(`${count(found.length, 'key')} with ${kept}${shown}, the same for every seed.`);
+  const kept = nodes < replicas ? `${nodes} of ${copies} (one per node)` : `${copies} each`;
+  const shown = Math.min(nodes, replicas) > SHOWN_REPLICAS ? ' (first three shown)' : '';
+  printLine(
+    `${count(found.length, 'key')} with ${kept}${shown}. Placement does not depend on the seed.`,
+  );
 }
 
 function count(number: number, what: string): string {

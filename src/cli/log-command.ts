@@ -1,4 +1,4 @@
-/** `log`: a dbg.log for a person to read. */
+/** `log`: pretty-prints and filters a dbg.log. */
 
 import type { Argv } from 'yargs';
 import { nodeName, parseLoggedAddress } from '../node/address';
@@ -78,12 +78,12 @@ function filterOf({ node: name, key, from: first, to: last, grep }: Wishes): Log
   const node = name === undefined ? undefined : parseLoggedAddress(name);
   if (name !== undefined && node === undefined) {
     const allowed = 'a node such as n3, 3:0 or 3.0.0.0:0';
-    throw new InputError('--node', `cannot be ${JSON.stringify(name)}: ${allowed}`);
+    throw new InputError('--node', `invalid value ${JSON.stringify(name)}: expected ${allowed}`);
   }
   const from = tick('--from', first);
   const to = tick('--to', last);
   if (from !== undefined && to !== undefined && from > to) {
-    throw new InputError(`--from ${from} --to ${to}`, 'the first tick comes after the last');
+    throw new InputError(`--from ${from} --to ${to}`, '--from must not be later than --to');
   }
   return { node, key, from, to, grep };
 }
@@ -91,15 +91,15 @@ function filterOf({ node: name, key, from: first, to: last, grep }: Wishes): Log
 function tick(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   if (/^[0-9]{1,9}$/.test(text)) return Number(text);
-  throw new InputError(flag, `cannot be ${JSON.stringify(text)}: a tick, such as 150`);
+  throw new InputError(flag, `invalid value ${JSON.stringify(text)}: expected a tick, such as 150`);
 }
 
-/** Returns the exit code: 0, whatever there was to be shown. */
+/** Returns exit code 0 even if no line matches. */
 async function logCommand(path: string, filter: LogFilter, all: boolean): Promise<number> {
   const readable = new ReadableLog(filter, !all, await nodeColours());
   let text = '';
   const reader = new DbgLogReader((entry) => {
-    // Out of form, and counted by the reader.
+    // Skip malformed lines; the reader counts them.
     if (Number.isNaN(entry.time)) return;
     if (readable.entries === 0) text += `${fit(titleOf(path, filter))}\n`;
     const line = readable.lineOf(entry);
@@ -117,7 +117,7 @@ async function logCommand(path: string, filter: LogFilter, all: boolean): Promis
   }
   reader.finish();
   if (readable.entries === 0) {
-    throw new InputError(path, 'not a dbg.log: no line such as " 3.0.0.0:0 [150] TEXT" in it');
+    throw new InputError(path, 'not a dbg.log: it has no line such as " 3.0.0.0:0 [150] TEXT"');
   }
   print();
   for (const line of readable.foldedLines()) printLine(line);
@@ -127,8 +127,8 @@ async function logCommand(path: string, filter: LogFilter, all: boolean): Promis
 
 function titleOf(path: string, { node, key, from, to, grep }: LogFilter): string {
   const wishes = [
-    ...(node === undefined ? [] : [`what ${nodeName(node)} logged`]),
-    ...(key === undefined ? [] : [`the key ${key}`]),
+    ...(node === undefined ? [] : [`node ${nodeName(node)}`]),
+    ...(key === undefined ? [] : [`key ${key}`]),
     ...(from === undefined ? [] : [`from tick ${from}`]),
     ...(to === undefined ? [] : [`to tick ${to}`]),
     ...(grep === undefined ? [] : [`lines with "${grep}"`]),

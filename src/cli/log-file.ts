@@ -1,4 +1,4 @@
-/** Reads logs from disk, in pieces, however large they are. */
+/** Streams log files of any size in chunks. */
 
 import { createReadStream, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,13 +8,13 @@ import { reasonOf } from './system-error';
 const CHUNK_BYTES = 1 << 16;
 
 /**
- * The path of the log that was meant: a file, or the dbg.log in a folder.
- * @throws InputError where neither is there
+ * Returns `given` if it is a file, or the dbg.log inside it if it is a directory.
+ * @throws InputError if the log does not exist
  */
 export function logPath(given: string): string {
   const path = statsOf(given).isDirectory() ? join(given, 'dbg.log') : given;
   const stats = statsOf(path);
-  // Reading a device may never end.
+  // Reject devices, which may never reach end of file.
   if (stats.isFile() || stats.isFIFO()) return path;
   throw new InputError(path, 'neither a file nor a pipe');
 }
@@ -27,7 +27,7 @@ function statsOf(path: string): Stats {
   }
 }
 
-/** @throws InputError where it cannot be read */
+/** @throws InputError if the file cannot be read */
 export async function* chunksOf(path: string): AsyncGenerator<Uint8Array> {
   try {
     yield* createReadStream(path, { highWaterMark: CHUNK_BYTES }) as AsyncIterable<Uint8Array>;

@@ -1,13 +1,13 @@
-/** What is said of points that were lost. */
+/** Formats the reasons why a test lost points. */
 
 import type { Lines } from '../course/grade/line-sample';
 import type { RubricRow } from '../course/grade/rubric-row';
 
-/** What stands in missing lines for what any run has of its own. */
+/** Explains the placeholders that stand for run-specific values in missing lines. */
 export const LETTERS =
   'In missing lines, A is any node, t any tick, n any transID, k a key and v a value.';
 
-/** A line each, to stand below what was lost. */
+/** Returns indented lines to print below the name of the test. */
 export function reasonsFor({
   expected,
   found,

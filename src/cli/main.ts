@@ -1,4 +1,4 @@
-/** The command line: runs the program with its arguments, exits with its code. */
+/** Entry point of the CLI and of its worker threads. */
 
 import { isMainThread } from 'node:worker_threads';
 import { endWithParent } from './end-with-parent';
@@ -7,13 +7,14 @@ import { standUpToWriteErrors } from './terminal';
 
 if (isMainThread) {
   standUpToWriteErrors();
-  // Nodes that `cluster` started are not to outlive it, not even while they start.
+  // Nodes spawned by `cluster` must exit with their parent, even if it dies while they are
+  // starting.
   if (process.argv[2] === 'serve') endWithParent();
   void runProgram(process.argv.slice(2)).then((code) => {
     process.exitCode = code;
   });
 } else {
-  // A thread that the program started for some of its runs.
+  // This is a worker thread started by `search` or `compare`.
   void import('./thread-work.js').then(({ serve }) => {
     serve();
   });

@@ -1,4 +1,4 @@
-/** One file that a flag names, into which a command also puts what it prints. */
+/** A single output file named by a flag, written atomically. */
 
 import { basename, dirname } from 'node:path';
 import { OutputFiles } from './output-files';
@@ -8,9 +8,9 @@ export class NamedFile {
   private readonly files: OutputFiles;
 
   /**
-   * Opens it, so that a wrong name is told before anything runs.
-   * @param inputs files that are read, and must not be written over
-   * @throws InputError where that is not possible
+   * Opens the file immediately, so that a bad path is reported before anything runs.
+   * @param inputs input files, which must not be overwritten
+   * @throws InputError if the file cannot be written
    */
   constructor(
     flag: string,
@@ -21,13 +21,13 @@ export class NamedFile {
     this.files = new OutputFiles(dirname(path), [this.name], `${flag} ${path}`, inputs);
   }
 
-  /** All of it. */
+  /** Writes the entire content and commits the file. */
   write(text: string): void {
     this.files.write(this.name, text);
     this.files.commit();
   }
 
-  /** Leaves what was there before, unless it is written. */
+  /** Removes the temporary file. Does nothing after `write`. */
   discard(): void {
     this.files.discard();
   }

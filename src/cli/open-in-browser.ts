@@ -1,4 +1,4 @@
-/** Opens a file in the browser of whoever sits at the terminal. */
+/** Opens a file in the user's default browser. */
 
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
@@ -9,14 +9,14 @@ const OPENERS: Readonly<Partial<Record<NodeJS.Platform, string>>> = {
   linux: 'xdg-open',
 };
 
-/** Returns false where there is no terminal, no screen for a browser, or no program that opens one. */
+/** Returns false if there is no terminal, no display, or no program to open the file with. */
 export function openInBrowser(path: string): boolean {
   const { DISPLAY, WAYLAND_DISPLAY } = process.env;
   const opener = OPENERS[process.platform];
   const hasScreen = process.platform !== 'linux' || Boolean(DISPLAY ?? WAYLAND_DISPLAY);
   if (!process.stdout.isTTY || !hasScreen || opener === undefined) return false;
   const browser = spawn(opener, [resolve(path)], { detached: true, stdio: 'ignore' });
-  // Where there is no such program the page is there all the same.
+  // A missing opener is not an error: the user can open the file by hand.
   browser.on('error', () => undefined);
   browser.unref();
   return browser.pid !== undefined;

@@ -1,6 +1,6 @@
 /**
- * The files of a run. They are written beside their places and take them, all together, when the
- * run is complete: until then, and where it fails or is interrupted, earlier ones stay as they are.
+ * Writes a set of output files through temporary files, which are renamed into place together on
+ * commit. If the run fails or is interrupted, existing files are left unchanged.
  */
 
 import {
@@ -21,13 +21,12 @@ import { beforeEnding } from './ending';
 import { reasonOf, requireUtf8Name } from './system-error';
 import { removeLeftovers, temporaryPath } from './temporary-files';
 
-/** Text kept back until there is this much of it. */
+/** Characters buffered per file before a write. */
 const CHUNK = 1 << 16;
 
-/** Every temporary file there is. */
+/** Instances that have been neither committed nor discarded. */
 const unfinished = new Set<OutputFiles>();
 
-/** Whatever is half-written when the program ends is removed. */
 function discardUnfinished(): void {
   for (const files of unfinished) files.discard();
 }
@@ -41,15 +40,17 @@ interface OutputFile {
 
 export class OutputFiles {
   private readonly files = new Map<string, OutputFile>();
-  /** What an earlier run has left in the folder and this one does not write. */
+  /**
+   * Paths of files from an earlier run that this run does not write. They are deleted on commit.
+   */
   private readonly outdated: readonly string[];
 
   /**
-   * Opens files of these names in a folder, which is made if it is not there.
-   * @param flag what the folder was given by, for messages
-   * @param inputs files that are read, and must not be written over
-   * @param outdated names of files that go when these come
-   * @throws InputError where that is not possible
+   * Opens the named files in a directory, creating the directory if needed.
+   * @param flag the flag that named the directory, for error messages
+   * @param inputs input files, which must not be overwritten
+   * @param outdated names of stale files to delete on commit
+   * @throws InputError if the files cannot be written
    */
   constructor(
     folder: string,
@@ -63,7 +64,7 @@ export class OutputFiles {
     unfinished.add(this);
     this.attempt(() => {
       makeFolder(normalize(folder));
-      // Found out now, not when the other files have taken their places.
+      // Check up front, so that a commit does not fail after replacing only some of the files.
       for (const name of [...names, ...outdated]) requireReplaceable(name, join(folder, name));
       this.requireNoInput(
         names.map((name) => join(folder, name)),
@@ -78,12 +79,12 @@ export class OutputFiles {
     });
   }
 
-  /** True where this path is the place of one of them. */
+  /** True if `path` resolves to one of these files. */
   has(path: string): boolean {
     return [...this.files.values()].some((file) => realPathOf(file.path) === realPathOf(path));
   }
 
-  /** Adds to the file of this name, if there is one. */
+  /** Appends to the named file. Does nothing if that file was not opened. */
   write(name: string, text: string): void {
     const file = this.files.get(name);
     if (file === undefined) return;
@@ -91,7 +92,7 @@ export class OutputFiles {
     if (file.kept.length >= CHUNK) this.flush(file);
   }
 
-  /** Puts all files in their places. */
+  /** Renames all temporary files into place. */
   commit(): void {
     this.attempt(() => {
       for (const file of this.files.values()) this.close(file);
@@ -101,7 +102,7 @@ export class OutputFiles {
     });
   }
 
-  /** Removes what was written so far; does nothing after `commit`. */
+  /** Removes the temporary files. Does nothing after `commit`. */
   discard(): void {
     if (!unfinished.delete(this)) return;
     for (const { temporary } of this.files.values()) rmSync(temporary, { force: true });
@@ -111,7 +112,7 @@ export class OutputFiles {
     const read = new Set(inputs.map(realPathOf));
     const found = paths.find((path) => read.has(realPathOf(path)));
     if (found === undefined) return;
-    throw new InputError(this.flag, `would overwrite ${found}, an input file`);
+    throw new InputError(this.flag, `would overwrite the input file ${found}`);
   }
 
   private close(file: OutputFile): void {
@@ -138,7 +139,7 @@ export class OutputFiles {
   }
 }
 
-/** Where a path leads, links followed; of a file that is not there, where it will be. */
+/** Resolves symlinks in a path, even if the file does not exist yet. */
 function realPathOf(path: string): string {
   try {
     return realpathSync(path);
@@ -152,21 +153,21 @@ function isFolder(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** What takes the place of a folder would fail, and that of a device would harm the machine. */
+/** Renaming over a directory would fail, and renaming over a device file would destroy it. */
 function requireReplaceable(name: string, path: string): void {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) {
     requireUtf8Name(name);
     return;
   }
-  if (stats.isDirectory()) throw new Error(`${name} is a folder`);
+  if (stats.isDirectory()) throw new Error(`${name} is a directory`);
   if (!stats.isFile()) throw new Error(`${name} is not a regular file`);
   if (!isWritable(path, stats.mode)) throw new Error(`${name} is read-only`);
 }
 
 const WRITE_BITS = 0o222;
 
-/** The bits count for the administrator, too, whom the system lets write everywhere. */
+/** Also checks the mode bits, because `access` reports every file as writable for root. */
 function isWritable(path: string, mode: number): boolean {
   try {
     accessSync(path, constants.W_OK);
@@ -176,7 +177,9 @@ function isWritable(path: string, mode: number): boolean {
   }
 }
 
-/** Node's own recursive mkdir never ends where the system refuses with ENOENT, as below /proc. */
+/**
+ * Node's recursive mkdir loops forever if mkdir keeps failing with ENOENT, as it does under /proc.
+ */
 function makeFolder(folder: string): void {
   if (isFolder(folder)) return;
   if (dirname(folder) !== folder) makeFolder(dirname(folder));

@@ -1,4 +1,4 @@
-/** The page of a run as one file of HTML: what `make` has built of `src/page`, with a scenario and a seed in it. */
+/** Assembles a self-contained HTML file from the built viewer, a scenario and a seed. */
 
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -10,8 +10,8 @@ import { PACKAGE, shippedScenarios } from './shipped';
 export { whyNotShown } from '../page/why-not-shown';
 
 /**
- * A file that `make` has built of `src/page`.
- * @throws InputError where it was not built
+ * Reads a file that `make` built from `src/page`.
+ * @throws InputError if the viewer has not been built
  */
 export function builtPart(name: string): string {
   const folder = join(PACKAGE, 'dist', 'page');
@@ -20,17 +20,17 @@ export function builtPart(name: string): string {
 }
 
 /**
- * The page of a run, or of two side by side.
- * @throws InputError where the page was not built
+ * Returns the viewer's HTML for one run, or for two runs side by side.
+ * @throws InputError if the viewer has not been built
  */
 export function pageText(...runs: readonly ShownRun[]): string {
   return pageWith('page', { run: runs }, '');
 }
 
 /**
- * The page on which scenarios are written, beside their runs.
- * @param home where there is more about ringsim, for a page of a site
- * @throws InputError where the page was not built
+ * Returns the HTML of the playground, a scenario editor next to the viewer.
+ * @param home URL of the "About ringsim" link, for a playground that is part of a website
+ * @throws InputError if the viewer has not been built
  */
 export function playgroundText(home?: string): string {
   const way = home === undefined ? '' : `<a class="home" href="${home}">About ringsim</a>`;
@@ -39,7 +39,7 @@ export function playgroundText(home?: string): string {
   return pageWith('playground', { scenarios: shippedScenarios() }, editor);
 }
 
-/** @param data what the page's script finds by these ids */
+/** @param data values to embed as JSON, keyed by element ID */
 function pageWith(name: string, data: Readonly<Record<string, unknown>>, editor: string): string {
   const [style, script] = [builtPart(`${name}.css`), builtPart(`${name}.js`)];
   const parts: Readonly<Record<string, string>> = {
@@ -56,25 +56,25 @@ function pageWith(name: string, data: Readonly<Record<string, unknown>>, editor:
   return builtPart('page.html').replace(/<!-- (\w+) -->/g, (_, part: string) => parts[part]!);
 }
 
-/** Text for the page's script, which the browser does not run by itself. */
+/** Embeds text in an inert script element, for the page's script to read. */
 function scriptFor(id: string, text: string): string {
   return `<script id="${id}" type="text/plain">${text}</script>`;
 }
 
-/** Nothing but our own script runs, and no request is made: whatever a scenario's text is. */
+/** A Content Security Policy that blocks injected scripts and all network requests. */
 function policyFor(style: string, page: string): string {
   const hashOf = (text: string) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
   return [
     `default-src 'none'`,
-    // The playground's editor makes its own styles, and gives them this word.
+    // The playground's editor injects style elements with this nonce.
     `style-src ${hashOf(style)} 'nonce-editor'`,
-    // The simulator makes its own code for the fields of messages.
+    // The simulator generates code for message fields at run time, which needs 'unsafe-eval'.
     `script-src ${hashOf(page)} blob: 'unsafe-eval'`,
     `worker-src blob:`,
   ].join('; ');
 }
 
-/** JSON that cannot end the script that it is in, nor begin a comment there. */
+/** Escapes `<` so that the JSON cannot close its script element or open an HTML comment. */
 function harmlessJson(value: unknown): string {
   return JSON.stringify(value).replaceAll('<', '\\u003c');
 }

@@ -1,4 +1,4 @@
-/** How points vary from run to run. */
+/** Summary statistics of the points earned over several runs. */
 
 import { medianOf } from '../analysis/measures/median';
 
@@ -7,12 +7,12 @@ export interface PointSpread {
   readonly min: number;
   readonly median: number;
   readonly max: number;
-  /** Runs that earned all points, and how many there were. */
+  /** Number of runs that earned full points. */
   readonly passed: number;
   readonly runs: number;
 }
 
-/** @param points of each run, at least one */
+/** @param points the points of each run; must not be empty */
 export function spreadOf(points: readonly number[], of: number): PointSpread {
   const rising = [...points].sort((a, b) => a - b);
   return {

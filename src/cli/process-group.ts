@@ -1,6 +1,6 @@
 /**
- * Programs of other people. Each has a process group of its own, which ends with it: what it leaves
- * running is ended, too, and all of it when this program ends.
+ * Runs external programs, each in its own process group. The whole group is killed when the program
+ * exits or times out, or when ringsim exits, so no child processes are left behind.
  */
 
 import { spawn } from 'node:child_process';
@@ -11,28 +11,27 @@ import { reasonOf } from './system-error';
 
 export interface Limits {
   readonly seconds: number;
-  /** Of each file that is written. */
+  /** Maximum size of each file that the program writes. */
   readonly megabytes: number;
 }
 
-/** How a program ended. */
 export interface Ended {
-  /** Its exit code; null where a signal ended it. */
+  /** The exit code; null if the program was killed by a signal. */
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
-  /** True where it did not end by itself in time. */
+  /** True if the program was killed for exceeding the time limit. */
   readonly isTooLate: boolean;
 }
 
 const running = new Set<number>();
 
-/** @param leader whose group it is; undefined where it was not started */
+/** @param leader PID of the group leader; undefined if the process failed to start */
 function endGroup(leader: number | undefined): void {
   if (leader === undefined || !running.delete(leader)) return;
   try {
     process.kill(-leader, 'SIGKILL');
   } catch {
-    // Nothing is left of it.
+    // The group has already exited.
   }
 }
 
@@ -41,19 +40,19 @@ function endAll(): void {
 }
 
 /**
- * Kept by the system, so that they hold whatever becomes of this program: no file larger than so many
- * blocks of 512 bytes, no more seconds of the processor, and no memory written to disk by a crash.
+ * Disables core dumps and limits file size (in 512-byte blocks) and CPU seconds. The kernel
+ * enforces these limits even if ringsim itself is killed.
  */
 const LIMITED = 'ulimit -c 0; ulimit -f "$1"; ulimit -t "$2"; shift 2; exec "$@"';
 const BLOCKS_A_MEGABYTE = 2048;
-/** Of several threads each uses time. */
+/** The CPU limit is this multiple of the wall-clock limit, to allow for multithreaded programs. */
 const PROCESSORS = 8;
 
 /**
- * Runs a command until it ends, or is ended.
- * @param folder where it runs
- * @param errors the file that its stderr goes to
- * @throws InputError where there is no shell
+ * Runs a command until it exits or is killed.
+ * @param folder the working directory
+ * @param errors the file that receives the command's stderr
+ * @throws InputError if `sh` cannot be started
  */
 export function runGroup(
   command: readonly string[],

@@ -1,4 +1,4 @@
-/** What many runs of a student's program came to: as data, and in words. */
+/** Summarizes and prints the grades from repeated runs of a student's program. */
 
 import { existsSync, mkdtempSync, renameSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,15 +20,15 @@ interface TestReport extends PointSpread {
   readonly test: string;
 }
 
-/** The run with the fewest points, if any were lost. */
+/** The lowest-scoring run of a scenario that lost points. */
 interface WorstReport {
   readonly run: number;
   readonly points: number;
   readonly failure: string | undefined;
   readonly said: string;
-  /** Tests that lost points in its log. */
+  /** The tests that lost points in this run. */
   readonly lost: readonly RubricRow[];
-  /** Where its log is kept, if it wrote one, and the command that grades it. */
+  /** Path of the saved log, if the run wrote one. `again` is the command that regrades it. */
   readonly log: string | undefined;
   readonly again: string | undefined;
 }
@@ -42,12 +42,13 @@ interface ScenarioReport extends PointSpread {
 
 export interface ProgramReport {
   readonly scenarios: readonly ScenarioReport[];
-  /** Of all scenarios together, each time that they were run. */
+  /** Statistics of the points summed over all scenarios in each round. */
   readonly total: PointSpread;
 }
 
 /**
- * @param logs those of the worst runs, a folder a scenario: they are moved to where they stay
+ * @param logs temporary directory with the worst run's log for each scenario; it is moved so that
+ * it survives cleanup
  */
 export function reportOnProgram(scenarios: readonly ScenarioRuns[], logs: string): ProgramReport {
   const kept = existsSync(logs) ? moved(logs) : '';
@@ -109,7 +110,9 @@ function worstOf(
   };
 }
 
-/** What tells the scenario where its file is not the course's. */
+/**
+ * Returns the `--scenario` and `--part` flags if the scenario differs from the course's original.
+ */
 function scenarioFlag({ name, conf: { file, scenario } }: ScenarioRuns): string {
   const { rubric, cluster } = scenario;
   const isCourses = isDeepStrictEqual(rubric, COURSE_RUBRICS[name]);
@@ -127,7 +130,7 @@ const COLUMNS: readonly Column[] = [
   { head: 'pass rate', align: 'right' },
 ];
 
-/** @param part the assignment that the scenarios are of */
+/** @param part the assignment that the scenarios belong to */
 export async function printProgramReport(
   { scenarios, total }: ProgramReport,
   part: Part,
@@ -154,7 +157,7 @@ export async function printProgramReport(
     passed === runs
       ? colour.green(`${allOf(runs)} earned all ${of} points.`)
       : colour.red(`${runs - passed} of ${runs} runs did not earn all ${of} points.`);
-  printLine(`${verdict} Again: ${again}`);
+  printLine(`${verdict} Rerun: ${again}`);
 }
 
 function cellsOf({ of, min, median, max, passed, runs }: PointSpread): Cell[] {
@@ -163,12 +166,12 @@ function cellsOf({ of, min, median, max, passed, runs }: PointSpread): Cell[] {
 
 function printWorst(scenario: string, of: number, worst: WorstReport): void {
   const { run, points, failure, said, lost, again } = worst;
-  const why = failure === undefined ? '' : `: it ${failure}`;
-  printLine(`${scenario}, the worst run, number ${run}, earned ${points} of ${of} points${why}`);
-  if (said !== '') printLine(onOneLine(`It said: ${said}`));
+  const why = failure === undefined ? '' : ` because it ${failure}`;
+  printLine(`${scenario}: the worst run (run ${run}) earned ${points} of ${of} points${why}`);
+  if (said !== '') printLine(onOneLine(`Last line of stderr: ${said}`));
   for (const row of lost) {
     printLine(`${row.test}: ${row.of - row.points} points lost`);
     for (const line of reasonsFor(row)) printLine(line);
   }
-  if (again !== undefined) printLine(`Its log is kept. Again: ${again}`);
+  if (again !== undefined) printLine(`The log of this run was saved. To regrade it: ${again}`);
 }

@@ -1,4 +1,4 @@
-/** Many runs of a student's program, graded one by one. */
+/** Runs a student's program repeatedly and grades each run. */
 
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,32 +11,32 @@ import type { Limits } from './process-group';
 import type { NamedScenario } from './scenario-file';
 import { breathe, Progress } from './terminal';
 
-/** A scenario that had no end so often in a row is not waited for again. */
+/** Grading stops after a scenario times out this many times in a row. */
 const HANGING_MAX = 3;
 
 type Runnable = Pick<CourseProgram, 'run'>;
 
 export interface GradedRun {
-  /** Its number, from 1. */
+  /** The run's number, starting at 1. */
   readonly run: number;
-  /** What it earned: nothing where it failed, whatever its log has. */
+  /** Points earned; zero if the program failed, regardless of its log. */
   readonly points: number;
   readonly grade: Grade;
   readonly failure: string | undefined;
-  /** The last line that it wrote to stderr, where it did not end well. */
+  /** The last line of stderr if the program exited abnormally, otherwise empty. */
   readonly said: string;
 }
 
 /** The runs of one scenario. */
 export class ScenarioRuns {
   readonly runs: GradedRun[] = [];
-  /** The first of those with the fewest points, where any were lost. */
+  /** The first run with the lowest score; undefined if no run lost points. */
   worst: GradedRun | undefined;
   private hanging = 0;
 
   /**
-   * @param name that of its file in `testcases`
-   * @param logs where the log of the worst run is kept, in a folder of that name
+   * @param name the base name of the scenario's file in `testcases`
+   * @param logs directory in which the worst run's log is saved, in a subdirectory called `name`
    */
   constructor(
     readonly name: CourseName,
@@ -76,7 +76,7 @@ export class ScenarioRuns {
   }
 }
 
-/** Runs each scenario so often, in turns; fewer times where one of them has no end. */
+/** Runs the scenarios round-robin for `count` rounds. Stops early if one keeps timing out. */
 export async function runInTurns(
   program: Runnable,
   scenarios: readonly ScenarioRuns[],

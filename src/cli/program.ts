@@ -1,4 +1,4 @@
-/** What the program does with its arguments, and the code that it ends with. */
+/** Dispatches the command-line arguments and maps errors to exit codes. */
 
 import { PROTOCOLS } from '../node/membership/protocols';
 import { InputError, InputErrors, onOneLine } from '../scenario/input-error';
@@ -8,11 +8,10 @@ import { DEFAULT_SEED } from './seeds';
 import { warn } from './terminal';
 import { thisShell } from './this-shell';
 
-/** 0 all good, 1 points missing, 2 bad input or usage, 70 internal error. */
 const BAD_INPUT = 2;
 const INTERNAL_ERROR = 70;
 
-/** Does what the arguments ask for; returns the exit code. */
+/** Runs the CLI and returns its exit code. */
 export async function runProgram(args: string[]): Promise<number> {
   try {
     return await runArguments(args);
@@ -30,7 +29,7 @@ export async function runProgram(args: string[]): Promise<number> {
 async function runArguments(args: string[]): Promise<number> {
   if (args.length === 0) throw new InputErrors(FIRST_STEPS);
   refuseUnwritable(args);
-  // What a course's grader calls, time and again: no flags to parse, so no parser to load.
+  // Fast path for the course's graders, which run `.conf` files without flags: skip loading yargs.
   if (args.length > 0 && args.every((word) => word.endsWith('.conf') && !word.startsWith('-'))) {
     const plain = { seeds: undefined, part: undefined, out: '.', quiet: false, json: false };
     const protocols = { protocol: undefined, protocols: PROTOCOLS };
@@ -42,15 +41,18 @@ async function runArguments(args: string[]): Promise<number> {
 }
 
 const FIRST_STEPS = [
-  'ringsim runs a cluster that a scenario file describes.',
-  `To run a scenario that comes with it: ${PROGRAM} testcases/create.conf`,
-  `To write one of your own, and a test: ${PROGRAM} init`,
-  `To see all commands: ${PROGRAM} --help`,
+  'ringsim simulates the cluster described by a scenario file.',
+  `To run a bundled scenario: ${PROGRAM} testcases/create.conf`,
+  `To create your own scenario and a test: ${PROGRAM} init`,
+  `To list all commands: ${PROGRAM} --help`,
 ];
 
-/** The commands that we print name what we were given, and cmd cannot write everything. */
+/** Printed replay commands repeat the arguments, and cmd.exe cannot quote control characters. */
 function refuseUnwritable(args: readonly string[]): void {
   const word = args.find((each) => onOneLine(each) !== each);
   if (word === undefined || thisShell() !== 'cmd') return;
-  throw new InputError(word, 'has control characters, which cmd cannot write: use PowerShell');
+  throw new InputError(
+    word,
+    'contains control characters, which cmd.exe cannot quote: use PowerShell',
+  );
 }

@@ -1,4 +1,4 @@
-/** `--protocol ./mine.js`: a membership protocol from a user's module. */
+/** `--protocol ./mine.js`: loads a custom membership protocol from a module. */
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -13,7 +13,6 @@ import { reasonOf } from './system-error';
 import { flagOf } from './scenario-file';
 import { signalsIn, withinTime } from './time-limit';
 
-/** Lets a command take such a module. */
 export function withProtocolFlag<T>(flags: Argv<T>) {
   return flags.option('protocol', {
     type: 'string',
@@ -22,14 +21,14 @@ export function withProtocolFlag<T>(flags: Argv<T>) {
   } as const);
 }
 
-/** The flag again, for commands that are printed; begins with a space. */
+/** Formats the flag for a printed command, with a leading space. Empty if there is no module. */
 export function protocolFlag(path: string | undefined): string {
   return path === undefined ? '' : ` ${flagOf('protocol', path)}`;
 }
 
 /**
- * What scenarios may name: our protocols, and that of the module if one is given.
- * @throws InputError where it cannot be loaded, or exports no protocol
+ * Returns the built-in protocols, plus the module's protocol if `path` is given.
+ * @throws InputError if the module cannot be loaded or does not export a protocol
  */
 export async function protocolsFrom(path: string | undefined): Promise<Protocols> {
   if (path === undefined) return PROTOCOLS;
@@ -37,7 +36,7 @@ export async function protocolsFrom(path: string | undefined): Promise<Protocols
   return new Map([...PROTOCOLS, [name, protocol]]);
 }
 
-/** What a module exports or, where that is a function, what it makes of our `fields`. */
+/** Returns the module's export. If the export is a factory function, calls it with `{ fields }`. */
 async function exportOf(path: string): Promise<unknown> {
   try {
     const loaded = (await loadAnew(resolve(path))) as { readonly default?: unknown };
@@ -48,14 +47,16 @@ async function exportOf(path: string): Promise<unknown> {
   } catch (error) {
     if (error instanceof InputError) throw error;
     if (isNotThere(error, resolve(path))) {
-      const what = existsSync(path) ? 'a folder, not a module' : reasonOf({ code: 'ENOENT', path });
+      const what = existsSync(path)
+        ? 'is a directory, not a module'
+        : reasonOf({ code: 'ENOENT', path });
       throw new InputError(path, `cannot be loaded: ${what}`);
     }
     throw new InputError(path, `cannot be loaded: ${thrownInWords(error)}`);
   }
 }
 
-/** The module itself, not one that it asks for. */
+/** True if `file` itself is missing, rather than one of its dependencies. */
 function isNotThere(error: unknown, file: string): boolean {
   const { code, message } = error as NodeJS.ErrnoException;
   return code === 'MODULE_NOT_FOUND' && message.startsWith(`Cannot find module '${file}'`);

@@ -1,4 +1,4 @@
-/** `replay`: runs a kept run again and says whether it is the same. */
+/** `replay`: reruns a saved run and reports whether it is identical. */
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
@@ -28,7 +28,7 @@ import { colours, printLine } from './terminal';
 import { formatCheckResult } from './verdict-line';
 
 const NOT_DETERMINISTIC = 4;
-/** Steps and verdicts that are named; the rest are counted. */
+/** Maximum number of edited steps or changed check results to list. */
 const NAMED_MAX = 5;
 
 export const replay = command({
@@ -65,7 +65,7 @@ async function replayCommand(kept: KeptRun, protocol: string | undefined): Promi
   const again = commandOn('replay', folder) + protocolFlag(protocol);
   if (run.fingerprint === saved.fingerprint) {
     printLine(`${run.counts.events} events, fingerprint ${run.fingerprint}`);
-    printLine(`${colour.green('The same run, event for event.')} Again: ${again}`);
+    printLine(`${colour.green('The replay is identical to the saved run.')} Rerun: ${again}`);
     return 0;
   }
   const edits = editsOf(saved);
@@ -73,29 +73,33 @@ async function replayCommand(kept: KeptRun, protocol: string | undefined): Promi
     await printEdits(saved, edits);
     printChangedVerdicts(saved, checks.finish(run));
     const instead = `fingerprint ${run.fingerprint} instead of ${saved.fingerprint}`;
-    printLine(`An edited run: ${instead}. Again: ${again}`);
+    printLine(`The saved run was edited: ${instead}. Rerun: ${again}`);
     return 0;
   }
   await printDifference(kept, run);
   if (saved.ringsim !== VERSION) {
-    printLine(`With ringsim ${VERSION} the run is different. Again: ${again}`);
+    printLine(`The run diverges in ringsim ${VERSION}. Rerun: ${again}`);
     return NOT_DETERMINISTIC;
   }
-  printLine(`${colour.red('Not the same run: this is a bug.')} Again: ${again}`);
+  printLine(
+    `${colour.red('The replay diverged from the saved run: this is a bug.')} Rerun: ${again}`,
+  );
   return NOT_DETERMINISTIC;
 }
 
 async function printEdits(saved: SavedRun, edits: ReturnType<typeof editsOf>): Promise<void> {
   if (edits.world) {
-    printLine('The seed or the scenario was edited since the run was kept.');
+    printLine('The seed or the scenario was edited after the run was saved.');
     return;
   }
-  // The plan as it was: what the scenario comes to with this seed.
+  // Recover the original plan by running the unedited scenario with the same seed.
   const original = await drive(saved, []);
   const steps = differingSteps(original.plan, saved.plan);
   const named = steps.slice(0, NAMED_MAX).join('; ');
   const more = steps.length > NAMED_MAX ? `; and ${steps.length - NAMED_MAX} more` : '';
-  printLine(onOneLine(`The plan was edited, ${countOf(steps.length, 'step')}: ${named}${more}.`));
+  printLine(
+    onOneLine(`The fault plan was edited in ${countOf(steps.length, 'step')}: ${named}${more}.`),
+  );
 }
 
 interface Judged {
@@ -103,7 +107,10 @@ interface Judged {
   readonly expected: readonly Expected[];
 }
 
-/** Verdicts by what was asked: of a check that the scenario names, what it asks of it alone. */
+/**
+ * Keys verdicts by expectation, or by check name for default checks that the scenario does not
+ * list.
+ */
 function verdictsOf({ verdicts, expected }: Judged): Map<string, Verdict> {
   const named = new Set(expected.map(({ verdict }) => verdict.check));
   const common = verdicts.filter(({ check }) => !named.has(check));
@@ -113,7 +120,6 @@ function verdictsOf({ verdicts, expected }: Judged): Map<string, Verdict> {
   ]);
 }
 
-/** What the checks come to now where that is something else. */
 function printChangedVerdicts(before: SavedRun, now: Judged): void {
   const old = verdictsOf(before);
   const changed = [...verdictsOf(now)].flatMap(([asked, verdict]) => {
@@ -128,7 +134,9 @@ function printChangedVerdicts(before: SavedRun, now: Judged): void {
 
 async function printDifference({ saved, folder }: KeptRun, run: RunRecord): Promise<void> {
   if (saved.ringsim !== VERSION) {
-    printLine(onOneLine(`It was saved by ringsim ${saved.ringsim}; this is ${VERSION}.`));
+    printLine(
+      onOneLine(`The run was saved by ringsim ${saved.ringsim}; this is ringsim ${VERSION}.`),
+    );
   }
   printLine(partingInWords(saved, run));
   for (const line of await firstDifference(join(folder, EVENTS_FILE), saved)) {
@@ -142,22 +150,22 @@ function partingInWords({ checkPoints, scenario }: SavedRun, run: RunRecord): st
     `event ${events} (${momentInWords(time, scenario.tickMicros)})`;
   const last = same === undefined ? 'none' : pointInWords(same);
   return differs === undefined
-    ? `All check points are the same, the last being ${last}; the end differs.`
-    : `The first check point that differs is at ${pointInWords(differs)}; the last that is the same: ${last}.`;
+    ? `All checkpoints match (last checkpoint: ${last}), but the runs end differently.`
+    : `First differing checkpoint: ${pointInWords(differs)}. Last matching checkpoint: ${last}.`;
 }
 
-/** What the events that were written of the run tell of its first difference, in lines. */
+/** Uses the saved events to describe the first difference between the saved run and the replay. */
 async function firstDifference(file: string, saved: SavedRun): Promise<string[]> {
   try {
     const { level, difference, end } = await comparedWith(file, saved);
     if (difference === undefined) return [whyNoDifference(end, level, saved)];
     return [
-      `The first event that differs, of level ${level}:`,
+      `First differing event at level ${level}:`,
       `  before: ${lineInWords(difference.before, saved)}`,
       `  now:    ${lineInWords(difference.now, saved)}`,
     ];
   } catch (error) {
-    // That the run is not the same is known without them.
+    // The divergence is already established, so an unreadable events file is not fatal.
     if (!(error instanceof InputError)) throw error;
     return [`Cannot find the first event that differs: ${error.message}`];
   }
@@ -165,13 +173,13 @@ async function firstDifference(file: string, saved: SavedRun): Promise<string[]>
 
 function whyNoDifference(end: LinesEnd | undefined, level: EventLevel, saved: SavedRun): string {
   if (typeof end === 'object') {
-    return `No event before the damage in ${EVENTS_FILE} differs: ${end.damage}`;
+    return `${EVENTS_FILE} is damaged, and all events before the damage match: ${end.damage}`;
   }
-  if (end === 'cut off') return `${EVENTS_FILE} was cut off: none of the events in it differs.`;
-  const none = `${EVENTS_FILE} has no event that differs`;
+  if (end === 'cut off') return `${EVENTS_FILE} is truncated, and all events in it match.`;
+  const none = `All events in ${EVENTS_FILE} match`;
   const { leftOut } = saved.events;
-  if (leftOut > 0) return `${none}; ${leftOut} were left out of it (--max-log).`;
-  return level === 'messages' ? `${none}.` : `${none}: keep more with --level messages.`;
+  if (leftOut > 0) return `${none}, but ${leftOut} were omitted because of --max-log.`;
+  return level === 'messages' ? `${none}.` : `${none}: save more detail with --level messages.`;
 }
 
 interface Compared extends Pick<RecordedEvents, 'difference' | 'end'> {
@@ -179,8 +187,8 @@ interface Compared extends Pick<RecordedEvents, 'difference' | 'end'> {
 }
 
 /**
- * Runs the run once more beside the events that were written of it.
- * @throws InputError where those cannot be read
+ * Repeats the run and compares each event with the saved events.
+ * @throws InputError if the saved events cannot be read
  */
 async function comparedWith(file: string, saved: SavedRun): Promise<Compared> {
   const lines = new LineFile(file);
@@ -201,7 +209,7 @@ async function comparedWith(file: string, saved: SavedRun): Promise<Compared> {
 
 function lineInWords(line: string | undefined, { plan }: SavedRun): string {
   const event = line === undefined ? undefined : readEventLine(EVENTS_FILE, line);
-  return event === undefined ? 'nothing more' : inWords(event, plan);
+  return event === undefined ? 'no more events' : inWords(event, plan);
 }
 
 function countOf(count: number, thing: string): string {

@@ -1,4 +1,4 @@
-/** `ring`: what a scenario's ring gives its nodes, and what a join or a leave would move. */
+/** `ring`: shows a ring's token ranges and load, and how much data a join or a leave would move. */
 
 import type { Argv } from 'yargs';
 import { type Address, parseAddress } from '../node/address';
@@ -26,7 +26,7 @@ import { printLine } from './terminal';
 import { wholeFlag } from './whole-flag';
 
 const KEYS_MAX = 10_000_000;
-/** Places of all nodes that a page draws. */
+/** Maximum number of tokens that the HTML page can draw. */
 const PLACES_MAX = 10_000;
 
 export const ring = command({
@@ -54,7 +54,7 @@ export const ring = command({
     if (picture === undefined) return 0;
     const told = changes.map((change, i) => ({ change, move: moves[i]! }));
     picture.write(ringPage(found, load, told, builtPart('page.css')));
-    if (!json) printLine(onOneLine(`${picture.path} has it as a page.`));
+    if (!json) printLine(onOneLine(`Wrote the diagram to ${picture.path}.`));
     return 0;
   },
 });
@@ -115,7 +115,7 @@ function headOf({ name, ring: of, hash, tokens, replicas }: FoundRing): object {
   return { name, nodes: of.owners.length, tokens, hash, positions: of.space.size, replicas };
 }
 
-/** Every arc with all its replicas. */
+/** Lists every token range with all of its replicas. */
 function arcsOf({ ring: of, replicas }: FoundRing): object[] {
   return ringArcs(of).map((arc) => ({ ...arc, replicas: ownersOf(of, arc, replicas) }));
 }
@@ -123,14 +123,14 @@ function arcsOf({ ring: of, replicas }: FoundRing): object[] {
 function requireListable(found: FoundRing): void {
   const names = namesOf(found);
   if (names <= NAMES_MAX) return;
-  const why = `${names} replicas of arcs are more than the ${NAMES_MAX} that it lists`;
-  throw new InputError('--json', `cannot be given for this ring: ${why}`);
+  const why = `its token ranges have ${names} replicas in total, and the limit is ${NAMES_MAX}`;
+  throw new InputError('--json', `the ring is too large to list: ${why}`);
 }
 
 function requireDrawable({ ring: of }: FoundRing): void {
   if (of.tokenCount <= PLACES_MAX) return;
-  const why = `${of.tokenCount} places are more than the ${PLACES_MAX} that it draws`;
-  throw new InputError('--page', `cannot be made of this ring: ${why}`);
+  const why = `it has ${of.tokenCount} tokens, and the limit is ${PLACES_MAX}`;
+  throw new InputError('--page', `the ring is too large to draw: ${why}`);
 }
 
 function changesOf(
@@ -142,7 +142,7 @@ function changesOf(
   const changes: RingChange[] = [];
   if (join !== undefined || leave === undefined) {
     const joins = join === undefined ? Math.max(...owners) + 1 : nodeOf('--join', join);
-    if (owners.includes(joins)) throw new InputError('--join', `${join!} is on the ring`);
+    if (owners.includes(joins)) throw new InputError('--join', `${join!} is already on the ring`);
     changes.push({ joins });
   }
   if (leave !== undefined) {
@@ -150,8 +150,8 @@ function changesOf(
     if (!owners.includes(leaves)) throw new InputError('--leave', `${leave} is not on the ring`);
     if (owners.length === 1) throw new InputError('--leave', `${leave} is the only node`);
     if (owners.length <= leastOwners) {
-      const why = `the operator's ring keeps as many owners as there are copies, ${leastOwners}`;
-      throw new InputError('--leave', `${leave} cannot: ${why}`);
+      const why = `an operator-managed ring needs at least one owner per replica (${leastOwners})`;
+      throw new InputError('--leave', `${leave} cannot leave: ${why}`);
     }
     changes.push({ leaves });
   }
@@ -161,5 +161,8 @@ function changesOf(
 function nodeOf(flag: string, word: string): Address {
   const address = parseAddress(word);
   if (address !== undefined) return address;
-  throw new InputError(flag, `cannot be ${JSON.stringify(word.slice(0, 40))}: a node such as n3`);
+  throw new InputError(
+    flag,
+    `invalid value ${JSON.stringify(word.slice(0, 40))}: expected a node such as n3`,
+  );
 }

@@ -1,4 +1,4 @@
-/** What `ring` prints, and what its page has of that. */
+/** Formats the output of `ring`. The HTML page reuses some of this text. */
 
 import {
   ringArcs,
@@ -12,11 +12,11 @@ import type { TokenRing } from '../node/ring/token-ring';
 import { onOneLine } from '../scenario/input-error';
 import { tableText } from './table';
 
-/** Rows that a list has on the terminal. */
+/** Maximum number of rows in a printed table. */
 const SHOWN_MAX = 16;
-/** Replicas of an arc that are shown, the primary first. */
+/** Maximum number of replicas shown per token range, starting with the primary. */
 const REPLICAS_SHOWN = 5;
-/** Replicas of all arcs that --json lists. */
+/** Maximum number of replicas, summed over all token ranges, that `--json` lists. */
 export const NAMES_MAX = 4_000_000;
 
 export interface FoundRing {
@@ -25,17 +25,17 @@ export interface FoundRing {
   readonly hash: string;
   readonly tokens: number;
   readonly replicas: number;
-  /** Owners below which no command takes the ring. */
+  /** The ring cannot shrink below this number of owners. */
   readonly leastOwners: number;
 }
 
-/** How many replicas its arcs have in all, of which too many fit no document, nor memory. */
+/** Counts the replicas of all token ranges, which determines the size of the JSON output. */
 export function namesOf({ ring: of, tokens, replicas }: FoundRing): number {
   const nodes = of.owners.length;
   return nodes * tokens * Math.min(replicas, nodes);
 }
 
-/** All that is printed; a table is one of these. */
+/** Returns the full text output. Each table is one multi-line entry. */
 export function ringLines(found: FoundRing, load: RingLoad, moves: readonly RingMove[]): string[] {
   return [
     `${onOneLine(found.name)}: ${ringFacts(found)}`,
@@ -50,7 +50,7 @@ export function ringLines(found: FoundRing, load: RingLoad, moves: readonly Ring
 
 export function ringFacts({ ring: of, hash, tokens }: FoundRing): string {
   const placed = tokens === 1 ? '' : ` with ${tokens} tokens each`;
-  return `${count(of.owners.length, 'node')}${placed} on a ring of ${of.space.size}, by ${hash}`;
+  return `${count(of.owners.length, 'node')}${placed} on a ring of ${of.space.size} positions, hashed with ${hash}`;
 }
 
 function arcLines(found: FoundRing): string[] {
@@ -68,14 +68,16 @@ function arcLines(found: FoundRing): string[] {
   const head = areAll ? 'replicas' : `the first ${REPLICAS_SHOWN} of ${replicas} replicas`;
   return [
     tableText([...columns, { head, align: 'left' }], rows),
-    ...(isFolded ? [`The ${SHOWN_MAX} longest of ${arcs.length} arcs${allIn(found)}.`] : []),
+    ...(isFolded
+      ? [`Showing the ${SHOWN_MAX} largest of ${arcs.length} token ranges${allIn(found)}.`]
+      : []),
   ];
 }
 
-/** What is told of each node's load, beside its name. */
-export const LOAD_HEADS = ['primary of', 'x mean', 'holds', 'x mean'];
+/** Column headings of the load table, after the node name. */
+export const LOAD_HEADS = ['primary share', 'x mean', 'replica share', 'x mean'];
 
-/** @param nodes how many there are, of which so many have a copy */
+/** @param nodes the number of nodes on the ring */
 export function loadCells(
   { primary, copies }: NodeLoad,
   nodes: number,
@@ -101,11 +103,11 @@ function loadLines({ loads }: RingLoad, found: FoundRing): string[] {
   const columns = LOAD_HEADS.map((head) => ({ head, align: 'right' }) as const);
   return [
     tableText([{ head: 'node', align: 'left' }, ...columns], rows),
-    ...(isFolded ? [`Those with most and least of ${nodes}${allIn(found)}.`] : []),
+    ...(isFolded ? [`Showing the most and least loaded of ${nodes} nodes${allIn(found)}.`] : []),
   ];
 }
 
-/** The load beside that of random rings. */
+/** Compares the ring's load with the expected load of a random ring of the same size. */
 export function theoryLines(load: RingLoad, found: FoundRing): string[] {
   const { loads, peakToMean, deviation, copiesPeakToMean, theory } = load;
   const nodes = loads.length;
@@ -124,7 +126,7 @@ export function theoryLines(load: RingLoad, found: FoundRing): string[] {
   ];
 }
 
-/** `When n3 joins`. */
+/** Formats a heading such as `When n3 joins`. */
 export function changeOf({ node, change }: RingMove): string {
   return `When ${node} ${change}`;
 }
@@ -150,9 +152,9 @@ export function moveLines({
   ];
 }
 
-/** Where what is folded is told in full, if anywhere. */
+/** Points to `--json` for the omitted rows, unless the ring is too large for it. */
 function allIn(found: FoundRing): string {
-  return namesOf(found) <= NAMES_MAX ? '; --json has all' : '';
+  return namesOf(found) <= NAMES_MAX ? '; --json lists all' : '';
 }
 
 function percent(share: number): string {

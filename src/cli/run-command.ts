@@ -1,4 +1,4 @@
-/** `run`: scenarios in, the course's logs and a summary out. */
+/** `run`: runs scenarios, writes the course's logs and prints a summary. */
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
@@ -57,7 +57,7 @@ export const run = command({
     }),
 });
 
-/** For runs that nobody asks to keep. */
+/** Save options for a run that writes nothing but its logs. */
 export const KEEP_NOTHING: Keeping = {
   events: undefined,
   save: undefined,
@@ -137,11 +137,17 @@ interface KeepingFlags {
 
 function keepingOf({ events, save, page, level, maxLog }: KeepingFlags): Keeping {
   if (events === undefined && save === undefined && (level ?? maxLog) !== undefined) {
-    throw new InputError('--level and --max-log', 'say what --events FILE or --save DIR write');
+    throw new InputError(
+      '--level and --max-log',
+      'can be used only with --events FILE or --save DIR',
+    );
   }
   if (maxLog !== undefined && !/^[0-9]{1,9}$/.test(maxLog)) {
     const allowed = 'a number of events, such as 1000';
-    throw new InputError('--max-log', `cannot be ${JSON.stringify(maxLog)}: ${allowed}`);
+    throw new InputError(
+      '--max-log',
+      `invalid value ${JSON.stringify(maxLog)}: expected ${allowed}`,
+    );
   }
   return { events, save, page, level: level ?? 'outcomes', maxLog: Number(maxLog ?? MAX_LOG) };
 }
@@ -151,11 +157,11 @@ export interface RunFlags {
   readonly seed: string;
   readonly seeds: readonly string[] | undefined;
   readonly part: Part | undefined;
-  /** The folder for logs and what is kept; undefined for no logs. */
+  /** The directory for the logs and the saved run; undefined with `--no-logs`. */
   readonly out: string | undefined;
   readonly quiet: boolean;
   readonly json: boolean;
-  /** A module with a protocol, and the protocols that scenarios may name. */
+  /** Path of the module given to `--protocol`. */
   readonly protocol: string | undefined;
   readonly protocols: Protocols;
   readonly keeping: Keeping;
@@ -163,15 +169,15 @@ export interface RunFlags {
 
 const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 
-/** Returns the exit code: 0 where every scenario earned all its points or met its expectations. */
+/** Returns the exit code: 0 if every scenario earned full points or met its expectations. */
 export async function runCommand(flags: RunFlags): Promise<number> {
   const scenarios = readScenarios(flags.files, flags.part, flags.protocols);
   if (flags.keeping.page !== undefined && (flags.seeds !== undefined || scenarios.length > 1)) {
-    throw new InputError('--page', 'shows one run: give it one scenario, and --seed');
+    throw new InputError('--page', 'needs a single run: pass one scenario and omit --seeds');
   }
   if (flags.seeds !== undefined) return sweep(scenarios, flags.seeds, flags);
   if (flags.keeping.events !== undefined && scenarios.length > 1) {
-    throw new InputError('--events', 'takes the events of one scenario; --save keeps several');
+    throw new InputError('--events', 'needs a single scenario; use --save for several');
   }
   const { out, keeping } = flags;
   const folders = out === undefined ? [] : foldersOf(scenarios, out);
@@ -188,12 +194,12 @@ export async function runCommand(flags: RunFlags): Promise<number> {
   return exitCodeOf(reports.map(({ result }) => result));
 }
 
-/** Of several scenarios each gets a folder of its own, named for it. */
+/** With several scenarios, each one gets a subdirectory named after it. */
 function foldersOf(scenarios: readonly ScenarioFile[], out: string): string[] {
   if (scenarios.length === 1) return [out];
   const taken = new Set<string>();
   for (const file of scenarios) {
-    // `...conf` is a file's name, and `..` would lead out of the folder.
+    // A file named `...conf` has the base name `..`, which would escape the output directory.
     const name = /^\.*$/.test(file.name) ? 'scenario' : file.name;
     let folder = name;
     for (let copy = 2; taken.has(folder); copy++) folder = `${name}-${copy}`;
@@ -202,7 +208,6 @@ function foldersOf(scenarios: readonly ScenarioFile[], out: string): string[] {
   return [...taken].map((folder) => join(out, folder));
 }
 
-/** What came of a run. */
 interface Recorded extends Pick<
   RunDocument,
   'run' | 'operations' | 'measures' | 'idleSteps' | 'wallSeconds'
@@ -212,7 +217,6 @@ interface Recorded extends Pick<
 
 type Report = Recorded & Pick<RunDocument, 'file' | 'drawn' | 'replay' | 'explain'>;
 
-/** What is printed as JSON, and how it ended. */
 interface Reported {
   readonly json: RunDocument;
   readonly result: Judgement['result'];
@@ -259,7 +263,7 @@ async function runOne(
   }
 }
 
-/** Runs a scenario in slices, its logs written as it goes. */
+/** Runs a scenario in slices, writing its logs after each slice. */
 async function record(
   scenario: Scenario,
   seed: string,
@@ -331,13 +335,13 @@ async function printReport(
     for (const line of [...figures, ...drawnLines(report.drawn), ...written]) printLine(line);
   }
   for (const line of idleLines(report.idleSteps)) printLine(onOneLine(line));
-  // That something failed is in the verdict, too.
+  // With --quiet, list only undecided checks; the verdict line already reports failures.
   const told = flags.quiet ? shortfalls.filter(({ isOpen }) => isOpen) : shortfalls;
   for (const { line } of told) printLine(line);
   const { keeping, part, seed } = flags;
   const view = viewCommand(report.file, scenario, seed, part);
   if (result === 'short' && view !== undefined && keeping.page === undefined && !flags.quiet) {
-    printLine(`To see it: ${view}`);
+    printLine(`To view the run: ${view}`);
   }
   if (report.explain !== undefined && !flags.quiet) printLine(`To see why: ${report.explain}`);
   const words = `${onOneLine(scenario.name)} ${inWords}.`;

@@ -1,4 +1,4 @@
-/** What `run --json` prints. */
+/** The output format of `run --json`. */
 
 import type { RunRecord } from '../history/run';
 import type { Expected } from '../history/verdict';
@@ -7,30 +7,30 @@ import type { Grade } from '../course/grade/grade';
 import type { Measures } from '../analysis/measures/measures';
 import type { OutcomesOfOperations } from '../analysis/summary/run-summary';
 
-/** Of one file. */
+/** The result of running one scenario file. */
 export interface RunDocument {
-  /** The scenario, as it was given. */
+  /** The path of the scenario file, as given on the command line. */
   readonly file: string;
-  /** What the seed drew from the file's ranges for the whole run, by where they stand. */
+  /** The values that the seed picked once per run from the file's ranges, keyed by field path. */
   readonly drawn: Readonly<Record<string, string>>;
-  /** Its `scenario`, `seed`, `plan`, `counts`, `fingerprint` and `checkPoints`. */
+  /** The run's `scenario`, `seed`, `plan`, `counts`, `fingerprint` and `checkPoints`. */
   readonly run: RunRecord;
-  /** How many ended `ok`, `fail` or `unknown`, and how long they took. */
+  /** Count and latency of the operations for each outcome: `ok`, `fail` or `unknown`. */
   readonly operations: OutcomesOfOperations;
-  /** How failures were noticed, mistakes and load. */
+  /** Failure detection times, false positives and message load. */
   readonly measures: Measures;
-  /** The steps of the fault plan that did nothing, and why. */
+  /** The steps of the fault plan that had no effect, each with the reason. */
   readonly idleSteps: readonly IdleStep[];
-  /** How long the run took, in seconds of the machine's clock. */
+  /** The wall-clock duration of the run, in seconds. */
   readonly wallSeconds: number;
-  /** The command that runs it again. */
+  /** The command that repeats the run. */
   readonly replay: string;
-  /** The command that explains the first check that did not hold, if there is one. */
+  /** The command that explains the first failed or undecided check, if there is one. */
   readonly explain?: string | undefined;
-  /** Of a scenario of the course: its points. */
+  /** The points earned. Present only for course scenarios. */
   readonly grade?: Grade | undefined;
-  /** Of any other: its expectations, and what came of them. */
+  /** The expectations and their results. Absent for course scenarios. */
   readonly expected?: readonly Expected[] | undefined;
-  /** The folder of its logs, if it wrote any. */
+  /** The directory of the log files, if any were written. */
   readonly logs?: string | undefined;
 }

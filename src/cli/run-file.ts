@@ -1,4 +1,4 @@
-/** Reads kept runs from disk: their run.json whole, their events a line at a time. */
+/** Reads saved runs from disk: run.json in one piece, and the events line by line. */
 
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -11,24 +11,27 @@ import { reasonOf } from './system-error';
 export const RUN_FILE = 'run.json';
 export const EVENTS_FILE = 'events.ndjson';
 
-/** A run that was kept, and where. */
+/** A saved run and its location. */
 export interface KeptRun {
-  /** The run.json. */
+  /** Path of the run.json. */
   readonly file: string;
   readonly folder: string;
   readonly saved: SavedRun;
 }
 
 /**
- * @param given a folder that `--save` made, or the run.json in it
- * @param protocols those that it may name
- * @throws InputError where there is none, or it is no run
+ * @param given a directory written by `--save`, or the run.json in it
+ * @param protocols the protocols that the run's scenario may use
+ * @throws InputError if the path does not exist or is not a valid saved run
  */
 export function readKeptRun(given: string, protocols: Protocols = PROTOCOLS): KeptRun {
   const stats = statSync(given, { throwIfNoEntry: false });
   const file = stats?.isDirectory() === true ? join(given, RUN_FILE) : given;
   if (stats?.isFile() === true && !isKeptRun(given)) {
-    throw new InputError(given, `not a saved run: give a folder of run --save, or its ${RUN_FILE}`);
+    throw new InputError(
+      given,
+      `not a saved run: pass a directory written by run --save, or its ${RUN_FILE}`,
+    );
   }
   return {
     file,
@@ -51,30 +54,30 @@ function bytesOf(file: string): Uint8Array {
 }
 
 const CHUNK_BYTES = 1 << 16;
-/** An event is smaller: keys and values have their bounds. */
+/** Larger than any event, because key and value sizes are limited. */
 const LINE_BYTES_MAX = 1 << 20;
 const LINE_FEED = 10;
 
-/** The lines of a file, one by one, however large it is. */
+/** Reads a file of any size line by line. */
 export class LineFile {
-  /** Of the line that was given last, from 1. */
+  /** The 1-based number of the line returned last. */
   line = 0;
   private readonly descriptor: number;
   private readonly buffer = Buffer.alloc(CHUNK_BYTES);
   private readonly converter = new Utf8Converter();
   private readonly decoder = new TextDecoder('utf-8', { fatal: true });
-  /** What is left of what was read, in UTF-8. */
+  /** Bytes that were read and converted to UTF-8 but not yet returned. */
   private rest: Uint8Array = new Uint8Array();
   private isAtEnd = false;
 
-  /** @throws InputError where it cannot be read */
+  /** @throws InputError if the file cannot be opened */
   constructor(private readonly file: string) {
     this.descriptor = opened(file);
   }
 
   /**
-   * The next line; undefined after the last.
-   * @throws InputError for one of more than a megabyte or that is no text, or where reading fails
+   * Returns the next line, or undefined at the end of the file.
+   * @throws InputError if the line exceeds 1 MiB or is not valid text, or if reading fails
    */
   next(): string | undefined {
     const parts: Uint8Array[] = [];
@@ -110,7 +113,7 @@ export class LineFile {
     }
   }
 
-  /** Reads on; false where there is nothing more. */
+  /** Refills the buffer. Returns false at the end of the file. */
   private fill(): boolean {
     try {
       while (this.rest.length === 0 && !this.isAtEnd) {
@@ -138,7 +141,7 @@ function withFile<T>(file: string, use: (descriptor: number) => T): T {
   }
 }
 
-/** Files alone: a device, or a pipe that nobody feeds, may never end. */
+/** Opens only regular files, because reading a device or a pipe could block forever. */
 function opened(file: string): number {
   try {
     if (!statSync(file).isFile()) throw new InputError(file, 'not a file');
@@ -152,7 +155,7 @@ function unreadable(file: string, error: unknown): InputError {
   return new InputError(file, `cannot be read: ${reasonOf(error)}`);
 }
 
-/** True for what `readKeptRun` takes: a folder, or a file that is named as its run is. */
+/** True if the path looks like a saved run: a directory or a `.json` file. */
 export function isKeptRun(given: string): boolean {
   const isFolder = statSync(given, { throwIfNoEntry: false })?.isDirectory() === true;
   return isFolder || given.endsWith('.json');

@@ -1,4 +1,4 @@
-/** The folder that a run writes to: it holds the files of one run only. */
+/** The output directory of a run. It never mixes files from different runs. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,19 +13,19 @@ import { warn } from './terminal';
 
 export interface RunFolder {
   readonly path: string;
-  /** Whether the whole run is kept, and not only its logs. */
+  /** True if the whole run is saved (`--save`), not just its logs. */
   readonly isKept: boolean;
 }
 
 const LOGS = ['dbg.log', 'stats.log'];
-/** A line a node and a tick: for runs of the course's length. */
+/** Has an entry per node and tick, so it is written only for the course's short scenarios. */
 const COURSE_LOG = 'msgcount.log';
 
 /**
- * Opens the files of a run.
- * @param folder undefined where it is to write none
- * @param inputs files that are read, and must not be written over
- * @throws InputError where they cannot be written, or the folder keeps another run
+ * Opens the output files of a run.
+ * @param folder undefined to write no files
+ * @param inputs input files, which must not be overwritten
+ * @throws InputError if the files cannot be written, or if logs would overwrite part of a saved run
  */
 export function openRunFolder(
   folder: RunFolder | undefined,
@@ -38,7 +38,7 @@ export function openRunFolder(
   const flag = `${isKept ? '--save' : '--out'} ${path}`;
   const kept = [EVENTS_FILE, RUN_FILE];
   if (!isKept && kept.every((name) => existsSync(join(path, name)))) {
-    throw new InputError(flag, 'it has a saved run: choose another folder');
+    throw new InputError(flag, 'contains a saved run: choose a different directory');
   }
   warnOfSize(scenario);
   const names = [...LOGS, ...(rubric === undefined ? [] : [COURSE_LOG]), ...(isKept ? kept : [])];
@@ -46,16 +46,16 @@ export function openRunFolder(
   return new OutputFiles(path, names, flag, inputs, outdated);
 }
 
-/** Logs of so many bytes are announced. */
+/** Estimated log size above which a warning is printed. */
 const LARGE_BYTES = 1e9;
 
 function warnOfSize(scenario: Scenario): void {
   const bytes = estimatedLogBytes(scenario);
   if (bytes < LARGE_BYTES) return;
-  warn(`warning: dbg.log will have up to about ${gigabytes(bytes)}:${NO_LOGS} writes none`);
+  warn(`warning: dbg.log may grow to about ${gigabytes(bytes)}; use${NO_LOGS} to skip writing it`);
 }
 
-/** What a command needs for a run to write there again; begins with a space. */
+/** Formats the flag that makes a replay write to the same directory, with a leading space. */
 export function folderFlag(folder: RunFolder | undefined): string {
   if (folder === undefined) return NO_LOGS;
   const { path, isKept } = folder;

@@ -1,4 +1,4 @@
-/** What `run` keeps for later reading: the events as lines, the run as a file and as a page. */
+/** Writes the optional outputs of `run`: the events file, run.json and the HTML viewer. */
 
 import { basename, dirname } from 'node:path';
 import type { RunRecord } from '../history/run';
@@ -15,26 +15,26 @@ import { pageText } from './page-file';
 import { VERSION } from './program-name';
 import { EVENTS_FILE, RUN_FILE } from './run-file';
 
-/** What is to be kept. */
 export interface Keeping {
-  /** A file for the events, if any. */
+  /** The file given to `--events`. */
   readonly events: string | undefined;
-  /** A folder for the whole run, if any: its logs are there, too. */
+  /** The directory given to `--save`, which also receives the logs. */
   readonly save: string | undefined;
-  /** A file for a page that shows the run, if any. */
+  /** The HTML file given to `--page`. */
   readonly page: string | undefined;
   readonly level: EventLevel;
-  /** Events that are written; more are counted. */
+  /** Maximum number of events to write; further events are only counted. */
   readonly maxLog: number;
 }
 
-/** A file among those of a folder. */
+/** One file within a set of output files. */
 interface Target {
   readonly files: OutputFiles;
   readonly name: string;
 }
 
-const OTHER_IN_BROWSER = 'This is not the run that the command line showed: this is a bug.';
+const OTHER_IN_BROWSER =
+  'The run in the browser diverged from the command-line run: this is a bug.';
 
 export class RunKeeper {
   readonly sinks: readonly EventSink[];
@@ -46,8 +46,8 @@ export class RunKeeper {
   private waiting = '';
 
   /**
-   * @param folder the files of the run's folder
-   * @param inputs files that are read, and must not be written over
+   * @param folder the files in the run's output directory
+   * @param inputs input files, which must not be overwritten
    */
   constructor(
     private readonly story: Story,
@@ -73,13 +73,13 @@ export class RunKeeper {
     this.sinks = [...lines, ...(this.checks?.sinks ?? [])];
   }
 
-  /** Writes what has come so far. */
+  /** Writes the buffered events. */
   flush(): void {
     for (const { files, name } of this.targets) files.write(name, this.waiting);
     this.waiting = '';
   }
 
-  /** Writes what there is to be said of the complete run. */
+  /** Writes the outputs that need the completed run. */
   finish(run: RunRecord): void {
     const { lines, checks } = this;
     if (this.pageFile !== undefined) {
@@ -93,24 +93,24 @@ export class RunKeeper {
     const events = { level, kept: lines.kept, leftOut: lines.leftOut };
     const text = `${jsonText(savedRun(run, { ...checks.finish(run), events }, VERSION))}\n`;
     if (Buffer.byteLength(text) > RUN_BYTES_MAX) {
-      const why = `its plan makes ${RUN_FILE} larger than ${RUN_BYTES_MAX} bytes`;
-      throw new InputError(`--save ${this.keeping.save}`, `cannot keep this run: ${why}`);
+      const why = `its fault plan would make ${RUN_FILE} larger than ${RUN_BYTES_MAX} bytes`;
+      throw new InputError(`--save ${this.keeping.save}`, `cannot save this run: ${why}`);
     }
     this.folder.write(RUN_FILE, text);
   }
 
-  /** What was written, in lines for the summary. */
+  /** Returns summary lines that describe the written files. */
   summaryLines(): string[] {
     const { page, level } = this.keeping;
     const line = (name: string, text: string) => onOneLine(`${name.padEnd(13)} ${text}`);
     const pages = page === undefined ? [] : [line('page', `${page}: open it in a browser`)];
     if (this.lines === undefined) return pages;
     const { kept, leftOut } = this.lines;
-    const out = leftOut === 0 ? '' : `, ${leftOut} left out (--max-log)`;
-    return [line('written', `${kept} events of level ${level}${out}`), ...pages];
+    const out = leftOut === 0 ? '' : `, ${leftOut} omitted (--max-log)`;
+    return [line('written', `${kept} events at level ${level}${out}`), ...pages];
   }
 
-  /** Puts the files of events and of the page in their places; the run's folder is its owner's. */
+  /** Commits the events file and the page. The caller commits the run's output directory. */
   commit(): void {
     this.eventsFile?.commit();
     this.pageFile?.commit();
@@ -121,7 +121,7 @@ export class RunKeeper {
     this.pageFile?.discard();
   }
 
-  /** A file that has its own flag. */
+  /** Opens the file given to `--events` or `--page`. */
   private ownFile(
     flag: string,
     path: string | undefined,
@@ -130,7 +130,7 @@ export class RunKeeper {
     if (path === undefined) return undefined;
     const given = `${flag} ${path}`;
     if (this.folder.has(path) || this.eventsFile?.has(path) === true) {
-      throw new InputError(given, 'the run itself writes that file');
+      throw new InputError(given, 'conflicts with another output file of this run');
     }
     return new OutputFiles(dirname(path), [basename(path)], given, inputs);
   }

@@ -1,4 +1,4 @@
-/** The scenarios that a command is given, and the commands that run them again. */
+/** Loads the scenario files given on the command line, and formats commands that rerun them. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,16 +15,15 @@ import { RUN_FILE } from './run-file';
 import { warn } from './terminal';
 import { thisShell } from './this-shell';
 
-/** A scenario of the course and the file it came from. */
+/** A course scenario and the file it was read from. */
 export interface NamedScenario {
   readonly file: string;
   readonly scenario: CourseScenario;
 }
 
-/** A file and the scenario that a seed makes of it. */
 export interface ScenarioFile extends Omit<ReadFile, 'warnings'> {
   readonly file: string;
-  /** That of the file, without its ending. */
+  /** The file name without its extension. */
   readonly name: string;
 }
 
@@ -48,13 +47,13 @@ export function readScenarios(
   });
 }
 
-/** The folder of `--save` is easily taken for what it was made from. */
+/** Catches a directory written by `--save` being passed instead of a scenario. */
 function refuseKeptRun(file: string): void {
   if (!existsSync(join(file, RUN_FILE))) return;
   throw new InputError(file, 'a saved run, not a scenario: use replay or explain');
 }
 
-/** The same for files that the course gives points for. */
+/** Like `readScenarios`, for `.conf` files that will be graded. */
 export function readCourseScenarios(
   files: readonly string[],
   part: Part | undefined,
@@ -70,17 +69,19 @@ function warnOf(warnings: readonly string[]): void {
   for (const line of warnings) warn(`warning: ${line}`);
 }
 
-/** The command that runs a scenario with a seed again. */
 export function replayCommand(file: string, seed: string, part: Part | undefined): string {
   return `${commandOn('run', file)} ${flagOf('seed', seed)}${partFlag(part)}`;
 }
 
-/** The command that explains a check of a scenario's run. @param more flags, each after a space */
+/** @param more extra flags, each preceded by a space */
 export function explainCommand(file: string, seed: string, check: string, more: string): string {
   return `${commandOn('explain', file)} ${flagOf('seed', seed)}${more} ${flagOf('check', check)}`;
 }
 
-/** The command that shows a run in a browser; undefined where no page can: it has all of a file, and no module. */
+/**
+ * Returns undefined if the viewer cannot show the run. It supports neither `--part` nor
+ * `--protocol`.
+ */
 export function viewCommand(
   file: string,
   scenario: Scenario,
@@ -91,7 +92,7 @@ export function viewCommand(
   return `${commandOn('view', file)} ${flagOf('seed', seed)}`;
 }
 
-/** A command that runs these files with all these seeds, which follow each other. */
+/** Formats a command that runs `files` with `seeds`, which must be consecutive. */
 export function overSeeds(
   name: string,
   files: readonly string[],
@@ -106,15 +107,15 @@ function partFlag(part: Part | undefined): string {
   return part === undefined ? '' : ` --part ${part}`;
 }
 
-/** A command of this program on files, spelled for the shell at hand. */
+/** Formats a ringsim command with file arguments, quoted for the user's shell. */
 export function commandOn(name: string, ...files: readonly string[]): string {
   const shell = thisShell();
-  // What begins with a dash would be taken for a flag.
+  // A path that starts with a dash would be parsed as a flag.
   const paths = files.map((file) => shellWord(file.startsWith('-') ? `./${file}` : file, shell));
   return [PROGRAM, name, ...paths].join(' ');
 }
 
-/** A flag and its value, spelled for the shell at hand. */
+/** Formats a flag and its value, quoted for the user's shell. */
 export function flagOf(name: string, value: string): string {
   const shell = thisShell();
   return value.startsWith('-')

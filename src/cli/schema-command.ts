@@ -1,4 +1,4 @@
-/** `schema`: the JSON Schema of scenario files, for editors. */
+/** `schema`: prints the JSON Schema of scenario files. */
 
 import type { Argv } from 'yargs';
 import { InputError } from '../scenario/input-error';

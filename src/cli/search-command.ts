@@ -1,4 +1,4 @@
-/** `search`: many seeds of a scenario on all processors, and in which ways they fail. */
+/** `search`: runs many seeds of a scenario in parallel and groups the failures. */
 
 import { availableParallelism } from 'node:os';
 import type { ArgumentsCamelCase, Argv } from 'yargs';
@@ -36,7 +36,7 @@ export const search = command({
   run: searchCommand,
 });
 
-/** What the file of a search has already. */
+/** Flags whose values are stored in a search's result file. */
 const OF_SEARCH = ['seeds', 'faults', 'beyond', 'protocol'];
 const SEEDS = '1000';
 const JOBS_MAX = 256;
@@ -112,7 +112,7 @@ async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> 
   const begun = resume === undefined ? begin(words, flags) : resumed(words, resume);
   const { file } = begun.search;
   const path = resume ?? out;
-  // What is in a folder may have company.
+  // Shrunk scenarios are written only if the output is a directory.
   const folder = path?.endsWith('.json') === false ? path : undefined;
   const kept =
     path === undefined
@@ -125,7 +125,7 @@ async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> 
   }
 }
 
-/** What is to be done, and nothing of it yet. */
+/** Creates a search with no completed runs. */
 function begin(words: readonly string[], flags: ArgumentsCamelCase<Flags>): SavedSearch {
   const { protocol } = flags;
   const file = scenarioIn(words);
@@ -143,19 +143,19 @@ function scenarioIn(words: readonly string[]): string {
   const [file = '', ...more] = requireWords(words, 'scenario', example);
   if (more.length > 0) throw new InputError(more[0]!, 'search takes one scenario at a time');
   if (isYaml(file)) return file;
-  // One that is not there is told of as such.
+  // Report a missing file before complaining about its extension.
   firstBytes(file, 0);
-  throw new InputError(file, 'search takes .yaml scenarios: grade --seeds has .conf files run');
+  throw new InputError(file, 'search takes .yaml scenarios: use grade --seeds for .conf files');
 }
 
-/** @param shard `3/10` */
+/** @param shard for example `3/10`, the third of ten shards */
 function shardOf({ first, last }: SeedRange, shard: string): SeedRange {
   const [, number, of] = /^([0-9]{1,6})\/([0-9]{1,6})$/.exec(shard) ?? [];
   const [k, n] = [Number(number), Number(of)];
   const count = last - first + 1;
   if (!(k >= 1 && k <= n && n <= count)) {
-    const allowed = `a part such as 3/10, of at most as many as there are seeds (${count})`;
-    throw new InputError('--shard', `cannot be ${shown(shard)}: ${allowed}`);
+    const allowed = `a shard such as 3/10, with no more shards than seeds (${count})`;
+    throw new InputError('--shard', `invalid value ${shown(shard)}: expected ${allowed}`);
   }
   const startOf = (part: number) => first + Math.floor((count * part) / n);
   return { first: startOf(k - 1), last: startOf(k) - 1 };
@@ -166,17 +166,24 @@ function jobsOf(text: string | undefined): number {
 }
 
 function resumed(words: readonly string[], path: string): SavedSearch {
-  if (words.length > 0) throw new InputError(words[0]!, '--resume has its scenario already');
+  if (words.length > 0)
+    throw new InputError(
+      words[0]!,
+      'cannot be combined with --resume, which uses the scenario of the saved search',
+    );
   const saved = readSearchFile(path);
   // Version 0.2.0 generates the same faults for every scenario that it can read.
   if ([VERSION, '0.2.0'].includes(saved.search.ringsim)) return saved;
   const { ringsim } = saved.search;
-  throw new InputError(path, `begun by ringsim ${ringsim}, whose runs may be others than now`);
+  throw new InputError(
+    path,
+    `cannot resume a search started by ringsim ${ringsim}, whose runs may differ from this version's`,
+  );
 }
 
 async function mergeCommand(files: readonly string[], isJson: boolean): Promise<number> {
   const example = `${PROGRAM} search --merge 1.json 2.json`;
-  const given = requireWords(files, 'file that search --out wrote', example);
+  const given = requireWords(files, 'search result file', example);
   const whole = merged(new Map(given.map((file) => [file, readSearchFile(file)])));
   const { file, protocol, faults, seeds } = whole.search;
   const bytes = requiredBytes(whole.search);
@@ -189,9 +196,9 @@ async function mergeCommand(files: readonly string[], isJson: boolean): Promise<
 interface Manner {
   readonly jobs: number;
   readonly isJson: boolean;
-  /** Where what is found goes. */
+  /** The result file. */
   readonly kept: NamedFile | undefined;
-  /** Where each failure gets a folder of its own, with the least that makes it. */
+  /** The directory in which each failure gets a subdirectory with its shrunk scenario. */
   readonly folder: string | undefined;
 }
 
@@ -252,5 +259,5 @@ function goOnWith(
     kept === undefined
       ? searchOver(search, { first, last: part.last })
       : `${commandOn('search')} ${flagOf('resume', kept.path)}`;
-  return `Interrupted before ${countOf(part) - found.runs} more. To go on: ${next}`;
+  return `Interrupted with ${countOf(part) - found.runs} seeds left. To resume: ${next}`;
 }

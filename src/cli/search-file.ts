@@ -1,4 +1,4 @@
-/** Files of what a search found, and of what was searched. */
+/** Reads the result files of `search` and verifies that their scenario is unchanged. */
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,30 +11,39 @@ import { firstBytes, yamlBytes } from './load-scenario';
 const SEARCH_FILE = 'search.json';
 const BYTES_MAX = 64 << 20;
 
-/** @param path a file, or the folder that has one */
+/** @param path a result file, or the directory that contains it */
 export function searchFileIn(path: string): string {
   return path.endsWith('.json') ? path : join(path, SEARCH_FILE);
 }
 
-/** @throws InputError where there is none */
+/** @throws InputError if the file is missing or is not a search result */
 export function readSearchFile(path: string): SavedSearch {
   const file =
     statSync(path, { throwIfNoEntry: false })?.isDirectory() === true ? searchFileIn(path) : path;
-  const bytes = firstBytes(file, BYTES_MAX, 'what a search found');
+  const bytes = firstBytes(file, BYTES_MAX, 'a search result file');
   if (bytes.length > BYTES_MAX) {
-    throw new InputError(file, `larger than ${BYTES_MAX} bytes: not what a search found`);
+    throw new InputError(
+      file,
+      `larger than ${BYTES_MAX} bytes, the limit for a search result file`,
+    );
   }
   return readSearch(file, textOf(file, bytes));
 }
 
-/** By which it is known whether a scenario is still the same. */
+/** Returns a digest for detecting whether a scenario file has changed. */
 export function digestOfFile(file: string, bytes: Uint8Array): string {
   return digestOf(textOf(file, bytes));
 }
 
-/** The file of a search that was kept. @throws InputError where it is another one now */
+/**
+ * Reads the scenario file of a saved search.
+ * @throws InputError if the file has changed since the search started
+ */
 export function requiredBytes({ file, digest }: Search): Uint8Array {
   const bytes = yamlBytes(file);
   if (digestOfFile(file, bytes) === digest) return bytes;
-  throw new InputError(file, 'has changed since it was searched');
+  throw new InputError(
+    file,
+    'has changed since the search started: restore it or start a new search',
+  );
 }

@@ -1,4 +1,4 @@
-/** What a search is said to have found. */
+/** Prints the results of a search. */
 
 import { join } from 'node:path';
 import { exitCodeOf, type Judgement, shortInWords } from '../experiment/judge';
@@ -16,28 +16,27 @@ import { ShrunkFolder } from './shrunk-folder';
 import { allOf } from './sweep';
 import { colours, printLine } from './terminal';
 
-/** Failures that are told of; the rest are only counted. */
+/** Maximum number of distinct failures to print; the rest are only counted. */
 const TOLD_MAX = 20;
 
-/** What was found, and the scenario that a seed makes. */
 export interface Report extends Merged {
   readonly scenarioFor: (seed: string) => Scenario;
-  /** Where the least that makes each failure goes, and what ends the search for it. */
+  /** The directory for shrunk scenarios, and a signal that stops shrinking. */
   readonly shrunk?: { readonly folder: string; readonly signal: AbortSignal } | undefined;
 }
 
-/** The commands for the first seed of a failure. */
+/** Commands for investigating the first seed of a failure. */
 interface Commands {
   readonly replay: string;
   readonly explain?: string | undefined;
   readonly view?: string | undefined;
-  /** Has the least that makes it written, or runs that; there is none with a protocol of one's own. */
+  /** Shrinks the failure or, if it was already shrunk, runs the shrunk scenario. */
   readonly shrink?: string | undefined;
 }
 
 /**
- * Prints it; returns the exit code.
- * @param next what to do now, after the verdict
+ * Prints the report and returns the exit code.
+ * @param next the suggested next step, printed after the verdict
  */
 export async function printSearch(
   report: Report,
@@ -47,7 +46,7 @@ export async function printSearch(
   const { search, found, missing } = report;
   const { runs, unknown, failures, goals } = found;
   const short = failures.reduce((sum, failure) => sum + failure.runs, 0);
-  // A part of a search may do without.
+  // A goal that was never reached counts as a failure only once all seeds have run.
   const isWhole = runs === countOf(search.seeds);
   const isMissed = isWhole && goals.some((goal) => goal.runs === 0);
   const results: Judgement['result'][] = [];
@@ -72,39 +71,39 @@ export async function printSearch(
   for (const range of missing) printLine(`Not run: ${rangeInWords(range)}`);
   const verdict = [
     ...(short + unknown > 0 ? [shortInWords(short, unknown, runs)] : []),
-    ...(failures.length > 1 ? [`They failed in ${failures.length} ways.`] : []),
-    ...(isMissed ? ['What is to happen now and then never did.'] : []),
+    ...(failures.length > 1 ? [`There are ${failures.length} distinct failures.`] : []),
+    ...(isMissed ? ['An event that must occur in at least one run never occurred.'] : []),
   ];
   const colour = await colours();
   const look = verdict.length + missing.length > 0 ? colour.red : colour.green;
-  const isGood = `${allOf(runs)} came out as expected.`;
-  if (verdict.length === 0) verdict.push(runs === 0 ? 'No run was complete.' : isGood);
+  const isGood = `${allOf(runs)} met the expectations.`;
+  if (verdict.length === 0) verdict.push(runs === 0 ? 'No run completed.' : isGood);
   printLine(`${look(verdict.join(' '))} ${next}`);
   return code;
 }
 
-/** `removed on n3 happened in 12 of 1000 runs (1.2 %)`. */
+/** Formats a line such as `removed on n3 happened in 12 of 1000 runs (1.2 %)`. */
 function goalLine({ goal, runs }: Goal, all: number): string {
   return runs === 0 ? `${goal} never happened` : `${goal} happened in ${shareOf(runs, all)}`;
 }
 
-/** `12 of 1000 runs (1.2 %)`. */
+/** Formats a share such as `12 of 1000 runs (1.2 %)`. */
 function shareOf(runs: number, all: number): string {
   return `${runs} of ${all} runs (${Number(((100 * runs) / all).toPrecision(2))} %)`;
 }
 
 function againWith({ search }: Report): string {
-  return `Again: ${searchOver(search, search.seeds)}`;
+  return `Rerun: ${searchOver(search, search.seeds)}`;
 }
 
-/** The command that searches the same with these seeds. */
+/** Formats the command that repeats a search over a range of seeds. */
 export function searchOver({ file, protocol, faults }: Search, { first, last }: SeedRange): string {
   const drawn = { none: '', survivable: ' --faults', beyond: ' --beyond' }[faults];
   const range = flagOf('seeds', `${first}..${last}`);
   return `${commandOn('search', file)} ${range}${drawn}${protocolFlag(protocol)}`;
 }
 
-/** `10 seeds, 1 to 10`. */
+/** Formats a range such as `10 seeds, 1 to 10`. */
 export function rangeInWords(range: SeedRange): string {
   const count = countOf(range);
   return `${count} seed${count === 1 ? '' : 's'}, ${range.first} to ${range.last}`;
@@ -118,8 +117,8 @@ function linesOf(failure: FailedAlike, commands: Commands, all: number): string[
     onOneLine(`${check}, ${where}: ${reason}`),
     `  Replay: ${replay}`,
     ...(explain === undefined ? [] : [`  To see why: ${explain}`]),
-    ...(view === undefined ? [] : [`  To see it: ${view}`]),
-    ...(shrink === undefined ? [] : [`  Cut down: ${shrink}`]),
+    ...(view === undefined ? [] : [`  To view the run: ${view}`]),
+    ...(shrink === undefined ? [] : [`  Minimal reproduction: ${shrink}`]),
   ];
 }
 
@@ -139,7 +138,8 @@ async function commandsFor(failure: FailedAlike, report: Report): Promise<Comman
     : `${commandOn('shrink', file)} ${flagOf('seed', seed)}${protocolFlag(protocol)}`;
   const shrink = shrunk ?? toShrink;
   if (isDrawn) return { replay, shrink };
-  // What held though it was to fail has nothing to explain, and neither has a program that threw.
+  // There is nothing to explain for a crash, or for a check that passed when it was expected to
+  // fail.
   const isExplained = scenario.expect.some((expectation) => expectation.check === check);
   return {
     replay,
@@ -149,14 +149,18 @@ async function commandsFor(failure: FailedAlike, report: Report): Promise<Comman
   };
 }
 
-/** The command that runs the least that makes a failure; undefined where that is not wanted, or has no time. */
+/**
+ * Shrinks a failure and returns the command that runs the result; undefined if not requested or
+ * interrupted.
+ */
 async function shrunkBy(
   { check, reason, seed: number }: FailedAlike,
   story: Story,
   { search: { protocol }, found, shrunk }: Report,
 ): Promise<string | undefined> {
   if (shrunk === undefined || shrunk.signal.aborted) return undefined;
-  // What a user's protocol threw was told with its place, which may be another in a shorter run.
+  // The search adds the handler's context to a custom protocol's error, so recompute the failure as
+  // the shrinker sees it.
   const failure = protocol === undefined ? { check, reason } : await failureOf(story);
   if (failure === undefined) return undefined;
   const place = found.failures.findIndex(({ seed }) => seed === number) + 1;

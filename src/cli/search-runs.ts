@@ -1,4 +1,4 @@
-/** The runs of a search: one for each seed, on threads. */
+/** Executes the runs of a search, one per seed, on worker threads. */
 
 import { usersProtocolOf } from '../node/membership/protocols';
 import type { Scenario } from '../scenario/scenario';
@@ -14,18 +14,18 @@ import { protocolsFrom } from './protocol-module';
 import type { Work } from './threads';
 import { WasStopped } from './time-limit';
 
-/** What is searched: plain data, as threads are given it. */
+/** Describes a search as plain data, so that it can be sent to worker threads. */
 export interface Searched {
   readonly file: string;
-  /** Of the file: what it holds now, whatever becomes of it meanwhile. */
+  /** The file's content, read once so that later edits do not affect the search. */
   readonly bytes: Uint8Array;
-  /** A module with a protocol that it may name. */
+  /** Path of the module given to `--protocol`. */
   readonly protocol: string | undefined;
   readonly faults: DrawnFaults;
   readonly firstSeed: number;
 }
 
-/** What came of a seed, or why it makes no scenario. */
+/** A worker's result: the outcome of a seed, or the input error that prevented its run. */
 type Answer = Outcome | { readonly problem: string };
 
 export const searching: Work<Searched, Answer> = {
@@ -49,8 +49,8 @@ export const searching: Work<Searched, Answer> = {
 };
 
 /**
- * What a seed makes of the file, with the faults that it draws.
- * @throws InputError for a file that is no scenario
+ * Returns a function that builds the scenario for a seed, including its generated faults.
+ * @throws InputError if the file is not a valid scenario
  */
 export async function scenariosOf(
   searched: Omit<Searched, 'firstSeed'>,
@@ -69,16 +69,20 @@ function withFaults(scenario: Scenario, seed: string, faults: DrawnFaults): Scen
   return drawnScenario(scenario, seed, { beyond: faults === 'beyond' });
 }
 
-/** @param written the scenario before faults were drawn, or the same one where none are */
+/**
+ * @param written the scenario without generated faults; the same object as `scenario` if there are
+ * none
+ */
 async function outcomeWith(scenario: Scenario, seed: string, written: Scenario): Promise<Outcome> {
   try {
     const isDrawn = scenario !== written;
-    // A user's protocol is watched as it goes, to the end.
+    // A custom protocol must run under the watchdog, so it cannot stop early at quiescence.
     const isWhole = !isDrawn || usersProtocolOf(scenario.cluster.membership) !== undefined;
     const judgement = isWhole
       ? (await judgeOnce(scenario, seed, { isCompared: false })).judgement
       : judgedAtRest(scenario, seed, written.durationTicks);
-    // What a seed has drawn may give nothing to judge to a check that was added.
+    // Checks added by the fault generator may have nothing to verify, so only the file's own can be
+    // undecided.
     return outcomeOf(judgement, isDrawn ? written.expect : undefined);
   } catch (error) {
     if (error instanceof WasStopped) throw error;

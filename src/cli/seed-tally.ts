@@ -1,4 +1,4 @@
-/** What many seeds came to: a few lines for each check that did not hold, however many runs there were. */
+/** Aggregates many runs into a few lines per failed or undecided check. */
 
 import { idleLines } from '../analysis/summary/run-summary';
 import type { IdleStep } from '../experiment/faults/idle';
@@ -6,27 +6,27 @@ import { onOneLine } from '../scenario/input-error';
 import type { Shortfall } from '../experiment/judge';
 import type { JudgedRun } from './judged-runs';
 
-/** Checks that are told of; the rest are counted. */
+/** Maximum number of checks to print; the rest are only counted. */
 const TOLD_MAX = 20;
 
-/** The same shortfall of one scenario, in so many runs. */
+/** One failed or undecided check of a scenario, and the number of runs it occurred in. */
 interface Tallied {
   readonly first: JudgedRun;
   readonly shortfall: Shortfall;
   runs: number;
 }
 
-/** A step of one scenario that did nothing in so many runs. */
+/** A fault step of a scenario, and the number of runs in which it had no effect. */
 interface IdleIn extends IdleStep {
   readonly file: string;
   runs: number;
 }
 
 export class SeedTally {
-  /** By scenario and place among what it was judged by. */
+  /** Keyed by file, index of the check, and whether the check is undecided. */
   private readonly shortfalls = new Map<string, Tallied>();
   private readonly idle = new Map<string, IdleIn>();
-  /** Runs of each file. */
+  /** Number of runs per file. */
   private readonly runs = new Map<string, number>();
 
   add(run: JudgedRun): void {
@@ -46,12 +46,12 @@ export class SeedTally {
     }
   }
 
-  /** The steps that did nothing, with the number of runs in which they did not. */
+  /** Returns the fault steps that had no effect, each with its number of runs. */
   idleSteps(): readonly IdleIn[] {
     return [...this.idle.values()];
   }
 
-  /** @param isBrief without commands, and only of what does not show in the exit code of a failure */
+  /** @param isBrief omit the commands and list only undecided checks, as `--quiet` does */
   lines(isBrief: boolean): string[] {
     const all = [...this.shortfalls.values()];
     const open = all.filter(({ shortfall }) => shortfall.isOpen);

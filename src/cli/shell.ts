@@ -1,24 +1,27 @@
-/** Commands that we print, spelled so that the reader's shell takes them back unchanged. */
+/** Quotes printed commands so that they can be pasted into the user's shell. */
 
 import { utf8Bytes } from '../node/utf8';
 import { onOneLine } from '../scenario/input-error';
 
 export type Shell = 'posix' | 'cmd' | 'powershell';
 
-/** What needs no quotes. An `=` is a blank to cmd, and first in a word it is a path to zsh. */
+/**
+ * Arguments that need no quoting. cmd treats `=` as a separator, and zsh expands a leading `=` to a
+ * path.
+ */
 const PLAIN: Readonly<Record<Shell, RegExp>> = {
   posix: /^[A-Za-z0-9_./:@%+,-][A-Za-z0-9_./:@%+,=-]*$/,
   cmd: /^[A-Za-z0-9_./\\:@+-]+$/,
   powershell: /^[A-Za-z0-9_./\\:][A-Za-z0-9_./\\:@+=-]*$/,
 };
 
-/** What nobody sees on a terminal, and what it may do something else with than to show it. */
+/** Characters that are invisible, or that a terminal may interpret instead of displaying. */
 const UNSEEN = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|[^\P{Z} ]/gu;
 
 /**
- * An argument as a shell takes it back. Limits of the shells: cmd has no way to write control characters
- * (they are spelled out, which is another word), and PowerShell before 7.3 loses double quotes on the way
- * to a program.
+ * Quotes an argument for a shell. Two cases do not round-trip: cmd cannot represent control
+ * characters, so they are replaced with escape sequences, and PowerShell before 7.3 drops double
+ * quotes when it passes arguments to a program.
  */
 export function shellWord(text: string, shell: Shell): string {
   if (PLAIN[shell].test(text)) return text;
@@ -33,9 +36,10 @@ export function shellWord(text: string, shell: Shell): string {
 }
 
 /**
- * A command with environment variables set for it. In cmd and PowerShell they stay set afterwards.
- * @param variables by their names, which are letters, digits and underscores
- * @param command as the shell takes it
+ * Prefixes a command with environment variable assignments. In cmd and PowerShell, the variables
+ * stay set after the command.
+ * @param variables values by name; names may contain only letters, digits and underscores
+ * @param command already quoted for the shell
  */
 export function withEnvironment(
   variables: Readonly<Record<string, string>>,
@@ -55,12 +59,14 @@ export function withEnvironment(
   return settings.join('') + command;
 }
 
-/** Quoted or, where there is what nobody sees, as the output of printf, which every such shell has. */
+/**
+ * Uses single quotes or, if the text has invisible characters, `$(printf ...)` with octal escapes.
+ */
 function posixWord(text: string): string {
   if (text.search(UNSEEN) < 0) return `'${text.replaceAll("'", `'\\''`)}'`;
   const octal = (part: string) =>
     [...utf8Bytes(part)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
-  // Line breaks at the end of an output are lost.
+  // Command substitution strips trailing newlines, so they are appended separately.
   const [breaks = ''] = /\n*$/.exec(text) ?? [];
   const format = text
     .slice(0, text.length - breaks.length)
@@ -71,9 +77,9 @@ function posixWord(text: string): string {
 }
 
 /**
- * cmd replaces %NAME% even within quotes; a caret keeps it from that, and only outside of them. A
- * quote is doubled, which leaves both cmd and the program's own parser within the quotes. To that
- * parser backslashes before a quote count double.
+ * cmd expands %NAME% even inside quotes. A caret prevents that, but only outside quotes. Quotes are
+ * doubled, which keeps both cmd and the program's argument parser in quoted mode. That parser also
+ * requires backslashes before a quote to be doubled.
  */
 function cmdWord(text: string): string {
   const quoted = (part: string) => `"${part.replace(/(\\*)("|$)/g, '$1$1$2$2')}"`;
@@ -82,14 +88,17 @@ function cmdWord(text: string): string {
   return parts.map((part) => (part === '' ? '' : quoted(part))).join('^%');
 }
 
-/** Quotes end at the last one in the line, so a value with its own, or with a %, goes without. */
+/** The quoted form of `set` cannot protect `"` or `%`, so such values are escaped with carets. */
 function cmdSetting(name: string, value: string): string {
   if (!/[%"]/.test(value)) return `set "${name}=${value}" && `;
-  // Without quotes, a blank before the sign would belong to the value.
+  // Without quotes, a space before `&&` would become part of the value.
   return `set ${name}=${value.replace(/[()%!^"<>&|]/g, '^$&')}&& `;
 }
 
-/** PowerShell takes typographic quotes for quotes, too. What nobody sees is added by its number. */
+/**
+ * PowerShell also treats typographic quotes as quotes. Invisible characters are written as
+ * `[char]0x...`.
+ */
 function powershellWord(text: string): string {
   const quoted = `'${text.replace(/['\u2018-\u201b]/g, '$&$&')}'`;
   const added = quoted.replace(UNSEEN, (character) => {

@@ -1,23 +1,26 @@
-/** The scenarios that come with the program, for whoever names them where there are none. */
+/** Locates the scenarios that are bundled with the package. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { IS_BUNDLE } from './bundle';
 
-/** The package's own folder: above `dist` or, in tests, above `src/cli`. */
+/** The package root: one level above `dist` or, when running from source, two above this file. */
 export const PACKAGE = resolve(__dirname, IS_BUNDLE ? '..' : '../..');
 
-/** Where to read a file: `testcases/create.conf` is the package's unless there is one here. */
+/**
+ * Resolves a path under `testcases/` to the bundled file if it does not exist in the working
+ * directory.
+ */
 export function placeOf(file: string): string {
   if (!/^(\.[\\/])?testcases[\\/]/.test(file) || existsSync(file)) return file;
   const shipped = join(PACKAGE, file);
   return existsSync(shipped) ? shipped : file;
 }
 
-/** The first line of many, which tells editors where their schema is. */
+/** The comment that points editors to the JSON Schema. */
 const FOR_EDITORS = /^# yaml-language-server:.*\n/;
 
-/** Their texts, by their files in `testcases`. */
+/** Returns the text of every bundled scenario, keyed by its path under `testcases`. */
 export function shippedScenarios(): Readonly<Record<string, string>> {
   const folder = join(PACKAGE, 'testcases');
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })

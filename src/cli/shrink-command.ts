@@ -1,4 +1,4 @@
-/** `shrink`: the least that makes a run fail as it does. */
+/** `shrink`: reduces a failing run to a minimal scenario that fails in the same way. */
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
@@ -24,9 +24,9 @@ import { breathe, print, printLine, printProse, Progress } from './terminal';
 import { signalsIn, TooLong, withinTime } from './time-limit';
 
 const FOLDER = 'shrunk';
-/** Longer scenarios are not printed. */
+/** A shrunk scenario with more lines than this is not printed. */
 const SHOWN_MAX = 60;
-/** A run of a user's protocol that takes longer is taken for a loop without end. */
+/** A run of a custom protocol that takes longer is assumed to be in an infinite loop. */
 const RUN_MAX_MS = 30_000;
 
 export const shrink = command({
@@ -74,16 +74,17 @@ interface Given {
 
 function storyOf(file: string, given: string | undefined, protocols: Protocols): Given {
   const seed = given === undefined ? DEFAULT_SEED : readSeed(given);
-  // One that is not there is told of as such, whatever its name says.
+  // Report a missing file before complaining about its extension.
   const [named] = readScenarios([file], undefined, protocols);
   if (!isYaml(file)) {
-    throw new InputError(file, 'shrink takes .yaml scenarios: .conf files have points to lose');
+    throw new InputError(file, 'shrink takes .yaml scenarios; .conf files are not supported');
   }
   return { story: { scenario: named!.scenarioFor(seed), seed }, inputs: [file] };
 }
 
 function keptStory(given: string, seed: string | undefined, protocols: Protocols): Given {
-  if (seed !== undefined) throw new InputError('--seed', 'a saved run has its own seed');
+  if (seed !== undefined)
+    throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
   const { file, folder, saved } = readKeptRun(given, protocols);
   const story = { scenario: replayScenario(saved), seed: saved.seed };
   return { story, inputs: [file, join(folder, EVENTS_FILE)] };
@@ -94,24 +95,29 @@ async function shrinkStory(story: Story, file: string, folder: ShrunkFolder): Pr
   printLine(onOneLine(`Shrinking ${titleOf(scenario)}, seed ${seed}`));
   const failure = await failureOf(story);
   if (failure === undefined) {
-    throw new InputError(file, `meets what it expects with seed ${seed}: search tries many`);
+    throw new InputError(
+      file,
+      `does not fail with seed ${seed}: use search to find a failing seed`,
+    );
   }
   const signal = interruption();
   const { smallest, text, again } = await cutDown(story, failure, folder, signal);
   if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
   const end = signal.aborted ? 'Interrupted' : 'Done';
-  const became = `${end}: ${inWords(scenario)} became ${inWords(smallest)}.`;
-  printProse(onOneLine(became), `Again: ${again}`);
+  const became = `${end}: reduced ${inWords(scenario)} to ${inWords(smallest)}.`;
+  printProse(onOneLine(became), `Rerun: ${again}`);
   return signal.aborted ? (signal.reason as number) : 0;
 }
 
-/** What a run fails by; undefined for one that does not. */
+/** Executes a run and returns its failure, or undefined if it does not fail. */
 export async function failureOf({ scenario, seed }: Story): Promise<Failure | undefined> {
   const { failureIn } = await import('../search/trials.js');
   return inTime(scenario, () => failureIn(scenario, seed));
 }
 
-/** Does what comes to a run at most, with an eye on a user's protocol. */
+/**
+ * Calls `work`, which executes at most one run, with a time limit if the protocol is a custom one.
+ */
 async function inTime<T>({ cluster }: Scenario, work: () => T): Promise<T> {
   const users = usersProtocolOf(cluster.membership);
   if (users === undefined) return work();
@@ -120,19 +126,25 @@ async function inTime<T>({ cluster }: Scenario, work: () => T): Promise<T> {
     return withinTime(work, RUN_MAX_MS);
   } catch (error) {
     if (!(error instanceof TooLong)) throw error;
-    throw new InputError(users.origin!, `${error.message} of a run: run tells where`);
+    throw new InputError(
+      users.origin!,
+      `${error.message}: use the run command to find the handler that hangs`,
+    );
   }
 }
 
 interface CutDown {
   readonly smallest: Scenario;
-  /** As a file has it. */
+  /** The shrunk scenario as YAML. */
   readonly text: string;
-  /** The command that runs it. */
+  /** The command that runs the shrunk scenario. */
   readonly again: string;
 }
 
-/** Writes the least that makes a run fail as it does into a folder, or what there is of that when the signal comes. */
+/**
+ * Shrinks a failing run and writes the result. If `signal` aborts, writes the smallest scenario so
+ * far.
+ */
 export async function cutDown(
   story: Story,
   failure: Failure,
@@ -146,7 +158,7 @@ export async function cutDown(
   return { smallest, text, again };
 }
 
-/** As far as it comes before somebody has seen enough. */
+/** Returns the smallest failing scenario found before shrinking finishes or `signal` aborts. */
 async function smallestOf(
   { scenario, seed }: Story,
   failure: Failure,
@@ -154,7 +166,7 @@ async function smallestOf(
 ): Promise<Scenario> {
   const search = await import('../search/shrink.js');
   const size = sizeOf(scenario);
-  const progress = new Progress(size, 'steps, operations and nodes left out', true);
+  const progress = new Progress(size, 'steps, operations and nodes removed', true);
   let smallest = scenario;
   try {
     const smaller = search.shrink(scenario, seed, failure);
@@ -189,7 +201,7 @@ function sizeOf(scenario: Scenario): number {
   return steps + operations + nodes;
 }
 
-/** `3 steps, about 8250 operations and 5 nodes`. */
+/** Formats a size such as `3 steps, about 8250 operations and 5 nodes`. */
 function inWords(scenario: Scenario): string {
   const { steps, operations, nodes } = countsOf(scenario);
   const { workload } = scenario;

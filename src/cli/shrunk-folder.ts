@@ -1,4 +1,6 @@
-/** The folder of a failure that was cut down: the scenario, why it fails, a page, and a test of it. */
+/**
+ * Writes the output of `shrink`: the scenario, an explanation, a viewer page and a regression test.
+ */
 
 import { join } from 'node:path';
 import { explainCheck } from '../analysis/explain/explain-check';
@@ -25,10 +27,11 @@ const ALL = [SCENARIO, EXPLANATION, PICTURE, PAGE, TEST];
 
 export class ShrunkFolder {
   /**
-   * Makes it, so that a wrong name is told before anything runs.
-   * @param inputs files that are read, and must not be written over
-   * @param protocol the module of a user's protocol, which a test cannot load by itself
-   * @throws InputError where its files cannot be written
+   * Creates the directory immediately, so that a bad path is reported before anything runs.
+   * @param inputs input files, which must not be overwritten
+   * @param protocol path of a custom protocol's module; if set, no test is written, because the
+   * test could not load it
+   * @throws InputError if the files cannot be written
    */
   constructor(
     private readonly path: string,
@@ -39,9 +42,9 @@ export class ShrunkFolder {
   }
 
   /**
-   * @param story the scenario that expects the failure, and the seed that it fails with
-   * @param text the scenario as a file has it
-   * @returns the command that runs it
+   * @param story the shrunk scenario, which expects the failure, and the seed that triggers it
+   * @param text the scenario as YAML
+   * @returns the command that runs the scenario
    */
   async write(story: Story, failure: Failure, text: string): Promise<string> {
     const replay = replayCommand(join(this.path, SCENARIO), story.seed, undefined);
@@ -65,13 +68,13 @@ export class ShrunkFolder {
   }
 }
 
-/** Why it fails, as text and, where there is something to draw, as a picture. */
+/** Explains the failure as text and, if a diagram is available, as SVG. */
 async function explained(
   story: Story,
   { check, reason }: Failure,
 ): Promise<(readonly [name: string, content: string])[]> {
   const title = onOneLine(`${titleOf(story.scenario)}, seed ${story.seed}`);
-  if (check === 'crash') return [[EXPLANATION, textOf([title, '', `It ends with: ${reason}`])]];
+  if (check === 'crash') return [[EXPLANATION, textOf([title, '', `The run crashed: ${reason}`])]];
   const found = await runPasses(story, explainCheck(story.scenario, check));
   if ('names' in found) return [];
   const told = found.flatMap(({ verdict, lines }) => {
@@ -91,11 +94,11 @@ function textOf(lines: readonly string[]): string {
   return `${lines.flatMap(wrapped).join('\n')}\n`;
 }
 
-/** A jest test that passes for as long as the run fails. */
+/** Generates a Jest test that passes as long as the run fails. */
 function testOf({ scenario: { expectFailure }, seed }: Story): string {
   const run = `runScenario(scenario, { seed: ${JSON.stringify(seed)} })`;
   const [expected] = expectFailure;
-  // Where nothing is expected, the run does not come to its end.
+  // A scenario without an expected failure reproduces a crash.
   const { check, ...options } = expected ?? { check: undefined };
   const given = Object.keys(options).length === 0 ? '' : JSON.stringify(options);
   return `const { join } = require('node:path');
@@ -104,8 +107,8 @@ const { loadScenario, runScenario } = require('ringsim');
 
 const scenario = loadScenario(join(__dirname, '${SCENARIO}'));
 
-// It passes for as long as the run fails. Once that is mended, take \`.failing\` away.
-test.failing('${check ?? 'comes to its end'}', () => {
+// This test passes as long as the run fails. Remove \`.failing\` once the bug is fixed.
+test.failing('${check ?? 'runs without crashing'}', () => {
   ${check === undefined ? run : `expect(${run}).${check}(${given})`};
 });
 `;

@@ -1,4 +1,4 @@
-/** A class's logs: a folder a student, with any number of logs below it. */
+/** Finds the logs of a class: one directory per student, each with any number of logs. */
 
 import { type Dirent, opendirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -6,15 +6,15 @@ import { namedIn } from '../course/grade/recognise';
 import { InputError } from '../scenario/input-error';
 import { reasonOf } from './system-error';
 
-/** Students in a class, and files and folders that a student has. */
+/** Maximum number of students in a class, and of directory entries per student. */
 const ENTRIES_MAX = 10_000;
-/** Folders within a student's that are looked into: three deep. */
+/** Maximum depth searched below a student's directory. */
 const DEPTH_MAX = 3;
-const LINK = 'a symbolic link, which is not followed';
+const LINK = 'symbolic links are not followed';
 
 export interface FoundLog {
   readonly path: string;
-  /** Why it cannot be graded, where that is plain before it is read. */
+  /** Why the log cannot be graded, if that is known before reading it. */
   readonly problem?: string;
 }
 
@@ -24,15 +24,15 @@ export interface Student {
 }
 
 /**
- * The students in the order of their names, the logs in that of theirs. A folder that holds logs
- * itself, or folders named for scenarios, is that of one student.
- * @throws InputError where the folder cannot be read, holds too much or no log at all
+ * Returns the students and their logs, sorted by name. A directory that directly contains logs, or
+ * subdirectories named after scenarios, is treated as a single student.
+ * @throws InputError if the directory cannot be read, has too many entries or contains no logs
  */
 export function findStudents(folder: string): Student[] {
   const students = studentsIn(folder);
   if (students.some(({ logs }) => logs.some(({ path }) => isLog(path)))) return students;
-  const wanted = 'dbg.log files, or one folder per student with some';
-  throw new InputError(folder, `holds no logs: give a folder of ${wanted}`);
+  const wanted = 'dbg.log files, or with one subdirectory of logs per student';
+  throw new InputError(folder, `contains no logs: pass a directory with ${wanted}`);
 }
 
 function studentsIn(folder: string): Student[] {
@@ -43,7 +43,7 @@ function studentsIn(folder: string): Student[] {
     throw new InputError(folder, `cannot be read: ${reasonOf(error, folder)}`);
   }
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
-  // A name that merely holds a scenario's, such as `team-update`, may be a student's.
+  // A name that only contains a scenario name, such as `team-update`, may belong to a student.
   const isOne =
     entries.some((entry) => !entry.isDirectory() && isLog(entry.name)) ||
     folders.some((name) => namedIn(name) === name.toLowerCase()) ||
@@ -52,22 +52,26 @@ function studentsIn(folder: string): Student[] {
   return entries.map((entry) => {
     const path = join(folder, entry.name);
     const logs = entry.isDirectory() ? logsIn(path) : [{ path, problem: LINK }];
-    const none = { path, problem: 'no .log file in it' };
+    const none = { path, problem: 'contains no .log file' };
     return { name: entry.name, logs: logs.length === 0 ? [none] : logs };
   });
 }
 
-/** A file that is neither a log nor perhaps a student's folder, such as a list of the class. */
+/**
+ * True for a file that is neither a log nor a possible student directory, such as a class roster.
+ */
 function isOtherFile(entry: Dirent): boolean {
   return !entry.isDirectory() && !entry.isSymbolicLink() && !isLog(entry.name);
 }
 
-/** Not the course's other two logs. */
+/** Excludes the course's stats.log and msgcount.log. */
 function isLog(name: string): boolean {
   return /\.log$/i.test(name) && !/(^|[^a-z])(stats|msgcount)([^a-z]|$)/i.test(name);
 }
 
-/** All logs of a student. What cannot be looked into does not hide the others. */
+/**
+ * Finds all logs of a student. An unreadable directory is reported without hiding the other logs.
+ */
 function logsIn(folder: string): FoundLog[] {
   const search = new Search();
   const logs: FoundLog[] = [];
@@ -94,13 +98,16 @@ function logsIn(folder: string): FoundLog[] {
 class Search {
   private left = ENTRIES_MAX;
 
-  /** Sorted by their characters' numbers, which no locale changes; hidden ones are left out. */
+  /**
+   * Lists a directory without hidden entries, sorted by code unit so that the order is
+   * locale-independent.
+   */
   entriesOf(folder: string): Dirent[] {
     const entries: Dirent[] = [];
     const open = opendirSync(folder);
     try {
       for (let entry = open.readSync(); entry !== null; entry = open.readSync()) {
-        if (--this.left < 0) throw new Error(`holds more than ${ENTRIES_MAX} files`);
+        if (--this.left < 0) throw new Error(`contains more than ${ENTRIES_MAX} files`);
         if (!entry.name.startsWith('.')) entries.push(entry);
       }
     } finally {

@@ -1,35 +1,35 @@
-/** What the logs of a student come to. */
+/** Totals the grades of one student's logs. */
 
 import { type Assignment, ASSIGNMENT_POINTS, ASSIGNMENTS } from '../course/grade/recognise';
 import type { GradedLog } from './graded-log';
 
-/** A log, graded, or why it could not be. */
+/** A graded log, or the reason why it could not be graded. */
 export type LogReport = GradedLog | { readonly log: string; readonly problem: string };
 
 export interface StudentReport {
   readonly student: string;
-  /** Of the scenarios that have logs. */
+  /** Total over the scenarios that have a log. */
   readonly points: number;
   readonly of: number;
-  /** Scenarios of which there are several logs: the one with the fewest points counts. */
+  /** Scenarios with more than one log. The log with the fewest points counts. */
   readonly severalLogsOf: readonly string[];
-  /** Those of which there are logs. */
+  /** The assignments that have at least one graded log. */
   readonly assignments: readonly AssignmentReport[];
   readonly logs: readonly LogReport[];
 }
 
-/** A whole assignment: a scenario without a log earns nothing. */
+/** The total for an assignment. A scenario without a log earns no points. */
 interface AssignmentReport {
   readonly assignment: Assignment;
   readonly points: number;
   readonly of: number;
-  /** Scenarios of which no log was graded. */
+  /** Scenarios without a graded log. */
   readonly noLogOf: readonly string[];
 }
 
 /**
- * Of several logs of a scenario the worst counts: a copy is no gain.
- * @param isHandedIn whether the logs are those of assignments
+ * If a scenario has several logs, the lowest score counts, so submitting extra logs gains nothing.
+ * @param isHandedIn whether to compute totals per assignment
  */
 export function reportOn(
   student: string,

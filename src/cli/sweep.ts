@@ -1,4 +1,4 @@
-/** `run --seeds`: what did not hold, by check, then totals. */
+/** `run --seeds`: runs many seeds, then prints the failures grouped by check and the totals. */
 
 import type { Part } from '../scenario/conf';
 import { jsonText } from './json';
@@ -9,7 +9,7 @@ import { overSeeds, type ScenarioFile } from './scenario-file';
 import { SeedTally } from './seed-tally';
 import { colours, printLine } from './terminal';
 
-/** Failing runs, or lost points, that are kept to be shown; the rest are only counted. */
+/** Maximum number of failing runs or lost-point entries to report; the rest are only counted. */
 export const KEPT_MAX = 10_000;
 
 interface SweepFlags {
@@ -49,21 +49,22 @@ export async function sweep(
   const runs = results.length;
   const countOf = (wanted: Judgement['result']) => results.filter((r) => r === wanted).length;
   const [passed, short, unknown] = [countOf('good'), countOf('short'), countOf('unknown')];
-  const all = isOfCourse ? 'earned every point' : 'came out as expected';
+  const all = isOfCourse ? 'earned every point' : 'met the expectations';
   if (!flags.json) for (const line of tally.lines(flags.quiet)) printLine(line);
   if (flags.json) {
     printLine(jsonText({ runs, passed, unknown, failing, idleSteps: tally.idleSteps() }));
   } else if (passed === runs) {
-    printLine(`${colour.green(`${allOf(runs)} ${all}.`)} Again: ${again(scenarios, seeds, flags)}`);
+    printLine(`${colour.green(`${allOf(runs)} ${all}.`)} Rerun: ${again(scenarios, seeds, flags)}`);
   } else {
-    if (firstView !== undefined && !flags.quiet) printLine(`To see the first: ${firstView}`);
+    if (firstView !== undefined && !flags.quiet)
+      printLine(`To view the first failure: ${firstView}`);
     const verdict = colour.red(shortInWords(short, unknown, runs));
     printLine(`${verdict} Replay the first: ${firstReplay.short || firstReplay.unknown}`);
   }
   return exitCodeOf(results);
 }
 
-/** Beginning a sentence. */
+/** Returns the subject of a sentence: `The run` or `All 5 runs`. */
 export function allOf(runs: number): string {
   return runs === 1 ? 'The run' : `All ${runs} runs`;
 }

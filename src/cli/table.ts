@@ -1,4 +1,4 @@
-/** Tables without lines, in columns. */
+/** Formats borderless tables with aligned columns. */
 
 import columnsOf from 'string-width';
 import { stdoutColumns } from './terminal';
@@ -15,8 +15,8 @@ const BETWEEN = '  ';
 const WIDTH_MIN = 8;
 
 /**
- * @param rows of cells without line breaks, as many as there are columns
- * @param room what a line may take: where that is too little, heads are folded, then the widest columns
+ * @param rows one cell per column, without line breaks
+ * @param room maximum line width; to fit it, headings are wrapped first, then the widest columns
  */
 export function tableText(
   columns: readonly Column[],
@@ -38,13 +38,13 @@ export function tableText(
   const isFolded = narrow(widths, bodyWidths, left);
   narrow(widths, [], left);
   const shown = isFolded ? lines.flatMap((cells) => foldedLine(cells, widths)) : lines;
-  // The last column is filled up, too.
+  // Trim the padding of the last column.
   return shown.map((cells) => lineOf(cells).join(BETWEEN).replace(/ +$/, '')).join('\n');
 }
 
 /**
- * Makes the widest columns narrower until all have room together, none below its least width.
- * @returns false where they had room from the beginning
+ * Narrows the widest columns until the total fits in `room`, keeping each at or above its minimum.
+ * @returns false if the columns already fit
  */
 function narrow(widths: number[], least: readonly number[], room: number): boolean {
   let excess = widths.reduce((sum, width) => sum + width, 0) - room;
@@ -60,14 +60,14 @@ function narrow(widths: number[], least: readonly number[], room: number): boole
   return true;
 }
 
-/** A line as those that its cells take one below the other. */
+/** Wraps each cell of a row and returns the resulting lines. */
 function foldedLine(cells: readonly string[], widths: readonly number[]): string[][] {
   const folded = cells.map((cell, i) => foldedCell(cell, widths[i]!));
   const height = Math.max(...folded.map((parts) => parts.length));
   return Array.from({ length: height }, (_, line) => folded.map((parts) => parts[line] ?? ''));
 }
 
-/** Broken after blanks, dots and slashes, and within what has none. */
+/** Wraps a cell after spaces, dots and slashes, or mid-word if a word is too long. */
 function foldedCell(cell: string, width: number): string[] {
   if (columnsOf(cell) <= width) return [cell];
   const parts = cell.match(new RegExp(`[^ ./]{1,${width - 1}}[ ./]?|[ ./]`, 'gu')) ?? [];

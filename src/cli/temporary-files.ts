@@ -1,4 +1,6 @@
-/** Files that a run is writing: hidden, beside their places, named for the process. */
+/**
+ * Temporary output files: hidden, in the same directory as their target, and named with the PID.
+ */
 
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +9,7 @@ export function temporaryPath(folder: string, name: string): string {
   return join(folder, `.${name}.${process.pid}.tmp`);
 }
 
-/** Removes those of these names whose process was killed, so that nobody puts them in their places. */
+/** Removes temporary files for `names` that were left behind by processes that no longer exist. */
 export function removeLeftovers(folder: string, names: readonly string[]): void {
   for (const file of readdirSync(folder)) {
     const [, name = '', process = ''] = /^\.(.+)\.([0-9]+)\.tmp$/.exec(file) ?? [];
@@ -15,13 +17,13 @@ export function removeLeftovers(folder: string, names: readonly string[]): void 
   }
 }
 
-/** Signal 0 reaches whoever is there, and does nothing. */
+/** Signal 0 tests whether a process exists without affecting it. */
 function isRunning(id: number): boolean {
   try {
     process.kill(id, 0);
     return true;
   } catch (error) {
-    // Somebody else's process is one, too.
+    // EPERM means that the process exists but belongs to another user.
     return (error as NodeJS.ErrnoException).code !== 'ESRCH';
   }
 }

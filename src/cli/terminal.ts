@@ -1,11 +1,14 @@
-/** What we print, and where: colour and progress only on a terminal, no noise on a closed pipe. */
+/**
+ * Terminal output. Colors and progress bars appear only on a TTY, and a closed pipe is not an
+ * error.
+ */
 
 import { wrapped } from '../analysis/explain/wrapped';
 import { fitted } from './fitted';
 import { reasonOf } from './system-error';
 import { roughly, TimeLeft } from './time-left';
 
-/** How good and bad news look. */
+/** Colors for success and failure. */
 export interface Colours {
   readonly green: (text: string) => string;
   readonly red: (text: string) => string;
@@ -13,12 +16,12 @@ export interface Colours {
 
 const PLAIN: Colours = { green: (text) => text, red: (text) => text };
 
-/** Colours for stdout; plain where it is no terminal or NO_COLOR is set. */
+/** Returns colors for stdout, or plain text if stdout is not a terminal or NO_COLOR is set. */
 export async function colours(): Promise<Colours> {
   return (await chalkIfWanted()) ?? PLAIN;
 }
 
-/** So many that the course's ten nodes differ. */
+/** Enough colors to tell the course's ten nodes apart. */
 const NODE_COLOURS = [
   'cyan',
   'yellow',
@@ -34,7 +37,7 @@ const NODE_COLOURS = [
   'redBright',
 ] as const;
 
-/** Gives what a node says its colour on stdout, always the same. */
+/** Returns a function that colors text by node. A node always gets the same color. */
 export async function nodeColours(): Promise<(node: number, text: string) => string> {
   const chalk = await chalkIfWanted();
   if (chalk === undefined) return (_, text) => text;
@@ -46,14 +49,14 @@ async function chalkIfWanted(): Promise<import('chalk').Chalk | undefined> {
   return (await import('chalk')).default;
 }
 
-/** Node's stdout forgets its errors. */
+/** Tracked here because `process.stdout` resets its error state after a failed write. */
 let isStdoutRead = true;
 
 const BAD_INPUT = 2;
 
 /**
- * A reader that has seen enough (`| head`) is no error: the run goes on, unseen. Output that has no
- * room, as on a full disk, ends the program with a line that says so.
+ * Ignores EPIPE, as caused by `| head`, and lets the run finish. Any other write error, such as a
+ * full disk, exits with a message.
  */
 export function standUpToWriteErrors(): void {
   for (const stream of [process.stdout, process.stderr]) {
@@ -66,12 +69,14 @@ export function standUpToWriteErrors(): void {
   }
 }
 
-/** False once the reader of stdout has gone: whoever only prints may stop. */
+/**
+ * False once stdout has been closed by its reader, so that commands that only print can stop early.
+ */
 export function isRead(): boolean {
   return isStdoutRead;
 }
 
-/** @param text whole lines */
+/** @param text complete lines, including their line breaks */
 export function print(text: string): void {
   writeAround(process.stdout, text);
 }
@@ -81,8 +86,8 @@ export function printLine(line: string): void {
 }
 
 /**
- * Prints prose in the width of the terminal or, elsewhere, in lines of 80 columns.
- * @param command what stands at its end, never broken there
+ * Prints prose wrapped to the terminal width, or to 80 columns if stdout is not a terminal.
+ * @param command appended to the last line; wrapped only on a terminal
  */
 export function printProse(prose: string, command = ''): void {
   const lines = process.stdout.isTTY ? [prose] : wrapped(prose);
@@ -95,20 +100,23 @@ export function warn(line: string): void {
   writeAround(process.stderr, `${fit(line, process.stderr)}\n`);
 }
 
-/** Where nothing tells how wide a terminal is. */
+/** Assumed width of a terminal that does not report one. */
 const COLUMNS = 80;
 
-/** How wide stdout is: without end where it is no terminal. */
+/** Returns the terminal width, or Infinity if stdout is not a terminal. */
 export function stdoutColumns(): number {
   const { isTTY, columns } = process.stdout;
   if (!isTTY) return Infinity;
   return columns > 0 ? columns : COLUMNS;
 }
 
-/** On a terminal a line in its width; elsewhere, and where it is several already, as it is. */
+/**
+ * Wraps a line to the terminal width. Multi-line text and output to a pipe or file are left
+ * unchanged.
+ */
 export function fit(line: string, { isTTY, columns }: NodeJS.WriteStream = process.stdout): string {
   if (!isTTY || line.includes('\n')) return line;
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- loaded where there is a terminal
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- needed only on a terminal
   const widthOf = require('string-width') as typeof import('string-width');
   return fitted(line, columns > 0 ? columns : COLUMNS, widthOf).join('\n');
 }
@@ -116,17 +124,20 @@ export function fit(line: string, { isTTY, columns }: NodeJS.WriteStream = proce
 /** True while a progress bar is on the terminal. */
 let isBarShown = false;
 const ERASE_LINE = '\r\u001b[K';
-/** From where the bar is erased in the end. */
+/** Saves the cursor position, which cli-progress restores when it clears the bar. */
 const SAVE_PLACE = '\u001b7';
 
-/** Lines take the place of the bar, which comes again below them. */
+/** Erases the progress bar before writing; the bar is then redrawn below the new text. */
 function writeAround(stream: NodeJS.WriteStream, text: string): void {
   if (isBarShown && text !== '') process.stderr.write(ERASE_LINE);
   stream.write(text);
   if (isBarShown && text !== '') process.stderr.write(SAVE_PLACE);
 }
 
-/** Waits for the reader where what we printed piles up; lets signals in. */
+/**
+ * Yields to the event loop so that signals are handled, and waits for stdout to drain if it is
+ * full.
+ */
 export function breathe(): Promise<void> {
   return new Promise((resolve) => {
     const isFull = process.stdout.writableNeedDrain && !process.stdout.destroyed;
@@ -144,12 +155,12 @@ export function breathe(): Promise<void> {
 
 const PROGRESS_AFTER_MS = 1000;
 const BAR_COLUMNS = 30;
-/** What stands beside the bar. */
+/** Columns reserved for the text next to the bar. */
 const TEXT_COLUMNS = 45;
 
 /**
- * A progress bar on stderr, shown once the work has taken a second and gone when it is done. Whoever
- * has one stops it, however the work ends: its timer would keep the program going.
+ * A progress bar on stderr that appears after one second and is erased when stopped. Always call
+ * `stop`, even after an error, because the bar's timer keeps the process alive.
  */
 export class Progress {
   private readonly startedAt = performance.now();
@@ -168,7 +179,7 @@ export class Progress {
     if (!this.isWanted || !process.stderr.isTTY) return;
     const passed = performance.now() - this.startedAt;
     const left = this.timeLeft.after(done, passed / 1000);
-    const toGo = left === undefined ? '' : `, about ${roughly(left)} to go`;
+    const toGo = left === undefined ? '' : `, about ${roughly(left)} left`;
     if (this.bar === undefined && passed > PROGRESS_AFTER_MS) {
       const { SingleBar, Presets } = await import('cli-progress');
       this.bar = new SingleBar(this.look(), Presets.rect);
@@ -191,7 +202,8 @@ export class Progress {
       stream: process.stderr,
       barsize: Math.max(0, Math.min(BAR_COLUMNS, room)),
       clearOnComplete: true,
-      // An interrupt ends the program, not the bar alone; so nothing of the terminal is changed.
+      // Let Ctrl-C exit the program rather than just stop the bar, and leave the terminal modes
+      // alone.
       gracefulExit: false,
       linewrap: true,
     };

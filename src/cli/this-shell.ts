@@ -1,8 +1,10 @@
-/** Which shell the person in front of us types into: what we print is to be pasted there. */
+/** Detects the user's shell, so that printed commands can be quoted for it. */
 
 import type { Shell } from './shell';
 
-/** Windows itself sets one or two; PowerShell puts its user's own before them. */
+/**
+ * Windows puts one or two entries in PSModulePath; PowerShell prepends the user's module directory.
+ */
 const POWERSHELL_PATHS_MIN = 3;
 
 export function thisShell(

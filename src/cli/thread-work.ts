@@ -1,4 +1,4 @@
-/** What a thread may have been started for. */
+/** Entry point of worker threads; lists the kinds of work that they can do. */
 
 import { comparing } from './comparison-runs';
 import { searching } from './search-runs';

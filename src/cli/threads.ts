@@ -1,4 +1,4 @@
-/** Work in numbered pieces on several threads, and what each piece comes to, in the order of the numbers. */
+/** Runs numbered tasks on a pool of worker threads and yields the results in task order. */
 
 import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
@@ -7,36 +7,38 @@ import { IS_BUNDLE } from './bundle';
 import { breathe } from './terminal';
 import { WasStopped } from './time-limit';
 
-/** For so many it pays to start a thread though only one is to work: see `startThread`. */
+/**
+ * From this many tasks on, even a single worker beats the main thread, thanks to the GC tuning in
+ * `startThread`.
+ */
 const MANY_PIECES = 100;
 
-/** Does one piece: the same for its number on whichever thread. */
+/** Runs one task. The result must depend only on the task number, not on the thread. */
 export type Doing<Answer> = (piece: number) => Promise<Answer>;
 
-/** A kind of work. */
+/** A kind of work that can be split into numbered tasks. */
 export interface Work<Data, Answer> {
-  /** By which a thread finds it. */
+  /** Identifies this kind of work to a worker thread. */
   readonly name: string;
-  /** @param data plain data: threads get copies */
+  /** @param data must be plain data, because each thread receives a copy */
   readonly begin: (data: Data) => Promise<Doing<Answer>>;
 }
 
-/** What a thread is started with. */
 interface Started {
   readonly name: string;
   readonly data: unknown;
 }
 
-/** How many of so many pieces are done at once, where so many threads may be used. */
+/** Returns how many threads to use for the given number of tasks. */
 export function threadsFor(pieces: number, threads = availableParallelism()): number {
-  // A thread is started from the bundle's file, or not at all.
+  // Workers load the bundle, so they are unavailable when running from source.
   return IS_BUNDLE ? Math.min(threads, pieces) : 1;
 }
 
 /**
- * What the pieces from 0 on come to, one by one. Whoever has enough breaks off.
- * @param threads so many are done at once
- * @param signal ends it early
+ * Yields the result of each task in order, starting at task 0. The caller may stop iterating early.
+ * @param threads number of tasks to run concurrently
+ * @param signal stops the iteration early
  */
 export async function* answers<Data, Answer>(
   work: Work<Data, Answer>,
@@ -57,21 +59,21 @@ export async function* answers<Data, Answer>(
 }
 
 /**
- * All that a run makes is garbage at its end. With room for that among the young objects, and none taken for old from
- * its start, the collector copies next to nothing.
+ * Everything that a run allocates is garbage when it ends. With a large young generation and
+ * pretenuring disabled, the garbage collector has almost nothing to copy.
  */
 function startThread(workerData: Started): Worker {
   setFlagsFromString('--no-allocation-site-pretenuring');
   return new Worker(__filename, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 192 } });
 }
 
-/** Threads, each of which gets the next piece as soon as it is done with one. */
+/** A pool of worker threads. Each worker gets the next task as soon as it finishes one. */
 class Pool<Answer> {
   private readonly done = new Map<number, Answer>();
   private readonly workers: readonly Worker[];
   private next = 0;
   private thrown: { readonly error: unknown } | undefined;
-  /** Goes on with whoever waits for an answer. */
+  /** Wakes the consumer that is waiting for the next result. */
   private wake: (() => void) | undefined;
 
   constructor(
@@ -129,7 +131,7 @@ class Pool<Answer> {
   }
 }
 
-/** What a thread does that was started for one of these kinds of work, until it is ended. */
+/** The main loop of a worker thread: runs the tasks it receives until it is terminated. */
 export function serveThread(kinds: readonly Work<never, unknown>[]): void {
   const { name, data } = workerData as Started;
   const doing = kinds.find((kind) => kind.name === name)!.begin(data as never);

@@ -1,13 +1,16 @@
-/** How long work is still to take, by how its pace has changed so far. */
+/** Estimates the remaining time from the progress so far. */
 
 interface Mark {
   readonly done: number;
   readonly seconds: number;
 }
 
-/** Before this share is done nothing is said: in a run's first moments all nodes join. */
+/**
+ * No estimate is given before this fraction is done, because a run starts slowly while all nodes
+ * join.
+ */
 const SHARE_MIN = 0.01;
-/** Marks lie at least so far apart, so that there are few. */
+/** Minimum ratio between the progress of consecutive samples, which keeps their number small. */
 const APART = 1.05;
 
 export class TimeLeft {
@@ -16,8 +19,9 @@ export class TimeLeft {
   constructor(private readonly total: number) {}
 
   /**
-   * Seconds, or undefined while that cannot be told. The time that work takes grows as a power of what is
-   * done: in step with it or, where the beginning was dear, more slowly, as since half of it was done.
+   * Returns the estimated seconds left, or undefined if it is too early to tell. Models elapsed
+   * time as a power of the work done. The exponent is fitted to the latest half of that work and
+   * capped at 1, which discounts an expensive start.
    */
   after(done: number, seconds: number): number | undefined {
     const half = this.marks.findLast((mark) => mark.done <= done / 2);
@@ -29,10 +33,10 @@ export class TimeLeft {
   }
 }
 
-/** From so many on it is told in the next larger unit. */
+/** Values from this size on are shown in the next larger unit. */
 const MANY = 100;
 
-/** `40 s`, `25 min`, `3 h`. */
+/** Formats a duration such as `40 s`, `25 min` or `3 h`. */
 export function roughly(seconds: number): string {
   const minutes = seconds / 60;
   if (seconds < MANY) return `${Math.ceil(seconds)} s`;

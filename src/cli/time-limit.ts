@@ -1,47 +1,50 @@
 /**
- * Ends work that goes on for too long, as a user's code may that has a loop without end. The
- * processor's time counts, not the clock's: that goes on while the program is stopped (Ctrl-Z).
+ * Aborts synchronous work that runs too long, such as an infinite loop in a custom protocol. The
+ * limit is on CPU time, because wall-clock time also passes while the process is suspended
+ * (Ctrl-Z).
  */
 
 import { createContext, type RunningScriptOptions, Script } from 'node:vm';
 import { isMainThread, Worker } from 'node:worker_threads';
 import { breathe } from './terminal';
 
-/** Milliseconds without an end after which there is none. */
+/** Work that runs longer than this is assumed to be in an infinite loop. */
 export const LIMIT_MS = 5000;
 
-/** Thrown for what went on for too long; nothing that it had begun was finished. */
+/** Thrown when work exceeds its time limit. The aborted work may have left inconsistent state. */
 export class TooLong extends Error {
   override readonly name = 'TooLong';
 
   constructor(limitMs: number) {
-    super(`no end after ${limitMs / 1000} s`);
+    super(`timed out after ${limitMs / 1000} s`);
   }
 }
 
-/** Thrown on a thread for what the clock ended though it had hardly run: it may be begun again. */
+/**
+ * Thrown on a worker thread when work timed out but used little CPU time. The work can be retried.
+ */
 export class WasStopped extends Error {
   override readonly name = 'WasStopped';
 }
 
-// Only the main thread can be sent a signal, and not on Windows, where nothing is stopped either.
+// Only the main thread receives signals. Windows has no such signals, and no Ctrl-Z either.
 const CAN_BE_INTERRUPTED = isMainThread && process.platform !== 'win32';
 
 /**
- * What a function returns. `signalsIn` is to be awaited just before.
- * @throws TooLong where it does not return within the limit; no `catch` or `finally` is run in it then
+ * Calls `work` with a time limit and returns its result. Await `flushSignals` immediately before.
+ * @throws TimeLimitError if the limit is exceeded; `catch` and `finally` blocks in `work` do not run
  */
 export function withinTime<T>(work: () => T, limitMs = LIMIT_MS): T {
   return CAN_BE_INTERRUPTED ? watched(work, limitMs) : byTheClock(work, limitMs);
 }
 
-/** Milliseconds of work in pieces after which others have their turn. */
+/** Milliseconds of sliced work after which control returns to the event loop. */
 const TURN_MS = 200;
 
 /**
- * Calls `piece` until it returns something; undefined where others are to have their turn before it goes
- * on. `signalsIn` is to be awaited just before.
- * @throws TooLong where one piece does not return within the limit
+ * Calls `piece` until it returns a value. Returns undefined if the caller should yield to the event
+ * loop and call again. Await `flushSignals` immediately before.
+ * @throws TimeLimitError if a single call of `piece` exceeds the limit
  */
 export function piecesWithinTime<T>(piece: () => T | undefined, limitMs = LIMIT_MS): T | undefined {
   if (!CAN_BE_INTERRUPTED) return byTheClock(piece, limitMs);
@@ -56,8 +59,8 @@ export function piecesWithinTime<T>(piece: () => T | undefined, limitMs = LIMIT_
 }
 
 /**
- * Lets signals in: one that waits while a piece of work begins is lost. Only between two immediates is
- * there surely a look at them.
+ * Handles pending signals, which would be lost once time-limited work starts. Yields twice, because
+ * the event loop is guaranteed to poll for signals only between two immediates.
  */
 export async function signalsIn(): Promise<void> {
   if (CAN_BE_INTERRUPTED) shared ??= startWatchdog();
@@ -70,7 +73,9 @@ const CALL = new Script('call()');
 const scope: { call?: () => void } = {};
 let context: ReturnType<typeof createContext> | undefined;
 
-/** Only what a script does can be ended from outside. */
+/**
+ * Runs `work` inside a vm script, because only a script's execution can be aborted from outside.
+ */
 function callInScript<T>(work: () => T, options: RunningScriptOptions): T {
   let result: { readonly value: T } | undefined;
   scope.call = () => {
@@ -84,16 +89,16 @@ function codeOf(error: unknown): string | undefined {
   return (error as NodeJS.ErrnoException | undefined)?.code;
 }
 
-/** Taken now, for it is out of reach while a run is on. */
+/** Captured at load time, because the leak guard blocks `process.cpuUsage` during a run. */
 const cpuUsage = process.cpuUsage.bind(process);
 
-/** Milliseconds that the processor has worked for this program. */
+/** Returns the CPU time used by this process, in milliseconds. */
 function spentMs(before?: NodeJS.CpuUsage): number {
   const { user, system } = cpuUsage(before);
   return (user + system) / 1000;
 }
 
-/** How long the clock may go on, in limits: longer each time that it was wrong. */
+/** Multiplier for the wall-clock timeout. Doubles after each false alarm. */
 let patience = 1;
 
 function byTheClock<T>(work: () => T, limitMs: number): T {
@@ -102,22 +107,25 @@ function byTheClock<T>(work: () => T, limitMs: number): T {
     return callInScript(work, { timeout: limitMs * patience });
   } catch (error) {
     if (codeOf(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-    // Others may have had the machine half of the time.
+    // Half of the limit in CPU time counts as a real timeout, to allow for a busy machine.
     if (isMainThread || spentMs(before) >= limitMs / 2) throw new TooLong(limitMs);
     patience *= 2;
-    throw new WasStopped('the program was stopped meanwhile');
+    throw new WasStopped('the process was suspended during the run');
   }
 }
 
-/** What the main thread and its watchdog share: two numbers, and where they are. */
+/** Two integers shared by the main thread and its watchdog, and their indexes in the array. */
 interface Shared {
   readonly numbers: Int32Array;
-  /** The number of the piece of work that goes on: an odd one; even while there is none. */
+  /** Index of the sequence number, which is odd while work is running and even while idle. */
   readonly PIECE: 0;
   readonly LIMIT_MS: 1;
 }
 
-/** What is added to a piece's number once it is done, where the next begins, and once the watchdog has ended it. */
+/**
+ * Increments of the sequence number: the work finished, the next slice started, or the watchdog
+ * aborted it.
+ */
 const DONE = 1;
 const NEXT = 2;
 const ENDED = 3;
@@ -127,13 +135,14 @@ const INTERRUPTED = 130;
 
 let shared: Shared | undefined;
 
-/** @param work is given what to call between two pieces of it, each of which has the limit to itself */
+/** @param work receives a callback that restarts the time limit; call it between slices */
 function watched<T>(work: (beginNext: () => void) => T, limitMs: number): T {
   const { numbers, PIECE, LIMIT_MS } = (shared ??= startWatchdog());
   Atomics.store(numbers, LIMIT_MS, limitMs);
   let piece = Atomics.add(numbers, PIECE, 1) + 1;
   const goTo = (next: number) => {
-    // Where the watchdog's signal is on its way, it is waited for: later it would end the program.
+    // If the watchdog has fired, spin until its SIGINT arrives. Outside the script, it would kill
+    // the process.
     while (Atomics.compareExchange(numbers, PIECE, piece, next) !== piece);
     piece = next;
   };
@@ -155,7 +164,9 @@ function watched<T>(work: (beginNext: () => void) => T, limitMs: number): T {
   }
 }
 
-/** Starts a thread that interrupts the main one where it has spent too much on one piece of work. */
+/**
+ * Starts a thread that interrupts the main thread when one slice of work uses too much CPU time.
+ */
 function startWatchdog(): Shared {
   const numbers = new Int32Array(new SharedArrayBuffer(8));
   const workerData: Shared = { numbers, PIECE: 0, LIMIT_MS: 1 };
@@ -164,7 +175,10 @@ function startWatchdog(): Shared {
   return workerData;
 }
 
-/** Its thread is given this as text, so it knows nothing of the rest of the file. */
+/**
+ * Runs on the watchdog thread from its source text, so it must not refer to anything else in this
+ * file.
+ */
 function watch({ numbers, PIECE, LIMIT_MS }: Shared, ended: number): void {
   const LOOK_EVERY_MS = 50;
   let last = 0;

@@ -1,4 +1,4 @@
-/** `validate`: whether files are scenarios, without running them. */
+/** `validate`: checks scenario files without running them. */
 
 import type { Argv } from 'yargs';
 import { titleOf } from '../analysis/summary/run-summary';
@@ -36,7 +36,7 @@ function validateFlags(flags: Argv) {
     .example('$0 validate testcases/*', 'Validate all files in a directory');
 }
 
-/** Returns the exit code: 0 where every file is a scenario, else 2. */
+/** Returns the exit code: 0 if every file is a valid scenario, otherwise 2. */
 async function validateFiles(
   files: readonly string[],
   protocol: string | undefined,
@@ -60,7 +60,8 @@ async function validateFiles(
   }
   const colour = await colours();
   if (wrong === 0) {
-    const words = files.length === 1 ? 'It is valid.' : `All ${files.length} are valid.`;
+    const words =
+      files.length === 1 ? 'The file is valid.' : `All ${files.length} files are valid.`;
     printLine(
       `${colour.green(words)} To run: ${commandOn('run', ...files)}${protocolFlag(protocol)}`,
     );

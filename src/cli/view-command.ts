@@ -1,4 +1,4 @@
-/** `view`: a run as a page for a browser. */
+/** `view`: writes the HTML viewer for a run and opens it in a browser. */
 
 import { basename, join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
@@ -62,9 +62,9 @@ function viewFlags(flags: Argv) {
 }
 
 interface GivenRun {
-  /** What its page is named for. */
+  /** Base name of the HTML file. */
   readonly name: string;
-  /** Where it was read, and what belongs to it. */
+  /** The run's input files, which must not be overwritten. */
   readonly files: readonly string[];
   readonly run: ShownRun;
 }
@@ -76,7 +76,7 @@ function viewCommand(
   opens: boolean,
 ): number {
   if (seed !== undefined && given.every(isKeptRun)) {
-    throw new InputError('--seed', 'a saved run has its own seed');
+    throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
   }
   const found = given.map((each) => (isKeptRun(each) ? keptRun(each) : scenarioRun(each, seed)));
   const runs = found.map(({ run }, i) => {
@@ -87,23 +87,23 @@ function viewCommand(
     if (why !== undefined) throw new InputError(given[i]!, why);
   }
   const path = out ?? `${found.map(({ name }) => name).join('-')}.run.html`;
-  const title = runs.map((run) => `${titleOf(run.scenario)}, seed ${run.seed}`).join('; beside ');
+  const title = runs.map((run) => `${titleOf(run.scenario)}, seed ${run.seed}`).join(' vs. ');
   const inputs = found.flatMap(({ files }) => files);
   return writePage({ path, inputs, title, text: pageText(...runs), opens });
 }
 
-/** Without a scenario: the page has those that come with the program, and a person writes more. */
+/** Writes the playground, an editor that is preloaded with the bundled scenarios. */
 function viewPlayground(out: string | undefined, opens: boolean): number {
-  const title = 'The playground: scenarios to change, beside their runs';
+  const title = 'Playground: edit scenarios and watch them run';
   const path = out ?? 'playground.html';
   return writePage({ path, inputs: [], title, text: playgroundText(), opens });
 }
 
 interface Page {
   readonly path: string;
-  /** Files that it must not be written over. */
+  /** Input files, which must not be overwritten. */
   readonly inputs: readonly string[];
-  /** What it shows. */
+  /** Printed before the page is written. */
   readonly title: string;
   readonly text: string;
   readonly opens: boolean;
@@ -114,8 +114,8 @@ function writePage({ path, inputs, title, text, opens }: Page): number {
   printProse(onOneLine(title));
   page.write(text);
   const isOpened = opens && openInBrowser(path);
-  const what = isOpened ? 'opens' : 'is written: open it';
-  printLine(onOneLine(`${path} ${what} in a browser, which runs the scenario.`));
+  const what = isOpened ? 'Opening it' : 'Open it';
+  printLine(onOneLine(`Wrote ${path}. ${what} in a browser to run the scenario.`));
   return 0;
 }
 
@@ -132,10 +132,11 @@ function keptRun(given: string): GivenRun {
   return { name: basename(resolve(folder)), files: [file, join(folder, EVENTS_FILE)], run };
 }
 
-/** What `replay` says of one that is no longer the same. */
+/** Returns the message that the viewer shows if its run diverges from the saved run. */
 function whyOther(saved: SavedRun): string {
   const { world, plan } = editsOf(saved);
-  if (world || plan) return 'It was edited since it was saved, and is another run now.';
-  if (saved.ringsim === VERSION) return 'This is not the run that was saved: this is a bug.';
-  return `It was saved by ringsim ${saved.ringsim}, and goes otherwise with ${VERSION}.`;
+  if (world || plan)
+    return 'This run was edited after it was saved, so it differs from the original.';
+  if (saved.ringsim === VERSION) return 'The replay diverged from the saved run: this is a bug.';
+  return `This run was saved by ringsim ${saved.ringsim} and diverges in ${VERSION}.`;
 }
