@@ -1,10 +1,10 @@
-/** What is printed while a scenario runs: its announcements and, as the course does, its starts. */
+/** Prints a scenario's announcements and, for course scenarios, its node starts while it runs. */
 
 import { idAndPort } from '../node/address';
 import type { Scenario } from '../scenario/scenario';
 import type { EventSink, EventView } from '../node/events';
 
-/** Starts that are told one by one: a large cluster has more than anybody reads. */
+/** Maximum number of node starts printed, so that large clusters do not flood the output. */
 const STARTS_TOLD = 100;
 
 export class CourseOutput implements EventSink {
@@ -15,7 +15,7 @@ export class CourseOutput implements EventSink {
     { rubric }: Pick<Scenario, 'rubric'>,
     private readonly print: (line: string) => void,
   ) {
-    // Whoever reads the starts is a program that was written for the course's.
+    // Only tools written for the course's output need the start lines.
     this.kinds = rubric === undefined ? ['note'] : ['started', 'note'];
   }
 

@@ -1,4 +1,4 @@
-/** The course's dbg.log: outcomes as lines of text, read off the events. */
+/** Generates the course's dbg.log from a run's events. */
 
 import { type Address, dottedBytes } from '../node/address';
 import type { MembershipEvent } from '../node/membership/membership-events';
@@ -13,12 +13,12 @@ const STATS_PREFIX = '#STATSLOG#';
 
 /** One entry of a dbg.log. */
 export interface LogEntry {
-  /** As in the course's logs: `1.0.0.0:0`. */
+  /** The node's address in the course's format, such as `1.0.0.0:0`. */
   readonly address: string;
-  /** NaN in an entry that was read from a file and has none. */
+  /** NaN if the entry was read from a file and has no valid tick. */
   readonly time: number;
   readonly text: string;
-  /** Where it stands, from 1, if it was read from a file. */
+  /** The 1-based line number, if the entry was read from a file. */
   readonly line?: number;
 }
 
@@ -26,7 +26,7 @@ export function dbgLogLine({ address, time, text }: LogEntry): string {
   return `\n ${address} [${time}] ${text}`;
 }
 
-/** True for an entry that belongs into stats.log instead. */
+/** True if the entry belongs in stats.log instead of dbg.log. */
 export function isStatistic({ text }: LogEntry): boolean {
   return text.startsWith(STATS_PREFIX);
 }
@@ -56,12 +56,12 @@ export class DbgLog implements EventSink {
   private readonly names: string[] = [];
   private readonly failed: string;
 
-  /** @param onEntry is given each entry */
+  /** @param onEntry receives each entry */
   constructor(
     { rubric }: Scenario,
     private readonly onEntry: (entry: LogEntry) => void,
   ) {
-    // The course writes the failures of many nodes with blanks round the sign.
+    // In multi-failure scenarios, the course's log has spaces around the equals sign.
     const isMulti = rubric?.part === 'membership' && rubric.failures === 'multi';
     this.failed = isMulti ? 'Node failed at time = ' : 'Node failed at time=';
   }
@@ -105,7 +105,7 @@ export class DbgLog implements EventSink {
 }
 
 function invocation({ operation, key, value }: InvokedEvent, time: number): string {
-  // A key may be any text, and a line of it no entry.
+  // Escape line breaks, so that a key or value cannot forge a log entry.
   const part = value === '' ? '' : ` VALUE: ${onOneLine(value)}`;
   return `${operation.toUpperCase()} OPERATION KEY: ${onOneLine(key)}${part} at time: ${time}`;
 }
@@ -115,7 +115,7 @@ function outcome(
   { operation, outcome, request, key, value }: ServedEvent | CompletedEvent,
   time: number,
 ): string {
-  // To the course an unknown outcome is a failure.
+  // The course's format has no unknown outcome, so it is logged as a failure.
   const result = outcome === 'ok' ? 'success' : 'fail';
   const keyOnly = operation === 'delete' || (operation === 'read' && outcome !== 'ok');
   const ofKey = `key=${onOneLine(key)}`;

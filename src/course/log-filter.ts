@@ -1,18 +1,18 @@
-/** Which entries of a dbg.log a person asks to see. */
+/** Filters dbg.log entries by node, key, time and text. */
 
 import { type Address, parseLoggedAddress } from '../node/address';
 import type { LogEntry } from './dbg-log';
 
-/** What is undefined is not asked for. */
+/** An entry must match every field that is set. */
 export interface LogFilter {
-  /** Who logged it. */
+  /** The node that logged the entry. */
   readonly node?: Address | undefined;
-  /** The whole key that it names. */
+  /** Must match the entry's key exactly. */
   readonly key?: string | undefined;
-  /** The first tick, and the last. */
+  /** `from` and `to` are inclusive tick bounds. */
   readonly from?: number | undefined;
   readonly to?: number | undefined;
-  /** Text that it holds, in capitals or not. */
+  /** A case-insensitive substring of the entry's text. */
   readonly grep?: string | undefined;
 }
 
@@ -24,7 +24,7 @@ export function passes({ address, time, text }: LogEntry, filter: LogFilter): bo
   return grep === undefined || text.toLowerCase().includes(grep.toLowerCase());
 }
 
-/** Where a key stands in an entry, and what may follow it. */
+/** The delimiters that can surround a key in an entry. */
 const KEY_PLACES: readonly { readonly before: string; readonly after: readonly string[] }[] = [
   { before: ' OPERATION KEY: ', after: [' VALUE: ', ' at time: '] },
   { before: ', key=', after: [', value='] },

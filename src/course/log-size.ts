@@ -1,15 +1,17 @@
-/** How large a run's dbg.log becomes, roughly: what it has most of are joins and operations. */
+/** Estimates the size of a run's dbg.log from its membership changes and operations. */
 
 import type { FaultStep, Target } from '../scenario/fault-plan';
 import { type Scenario, startingNodes } from '../scenario/scenario';
 import { operationsOf } from '../scenario/clients';
 
-/** Of a line in which a node says that another has come or gone. */
+/** Typical size of a join or removal line. */
 const CHANGE_BYTES = 56;
-/** Of a line about an operation: as it is asked for, at each replica, and as it ends. */
+/**
+ * Typical size of an operation line. One is logged at the start, at each replica, and at the end.
+ */
 const OPERATION_BYTES = 87;
 
-/** Whoever comes hears of all, and all hear of it. */
+/** Lines per node for each start: the new node logs every member, and every member logs it. */
 const PER_START = 2;
 
 export function estimatedLogBytes({ cluster, workload, faults }: Scenario): number {
@@ -22,7 +24,7 @@ export function estimatedLogBytes({ cluster, workload, faults }: Scenario): numb
   return changes * nodes * CHANGE_BYTES + operations * lines * OPERATION_BYTES;
 }
 
-/** How often a step has all nodes say something of one, or one of all. */
+/** The number of membership lines per node that a fault step produces. */
 function changesOf(step: FaultStep, nodes: number): number {
   const times = timesOf(step);
   if ('crash' in step) {

@@ -1,9 +1,9 @@
-/** The joins and removals of a dbg.log, a line for each node that logged them. */
+/** Collapses the joins and removals in a dbg.log into one line per logging node. */
 
 import { type Address, nodeName, parseLoggedAddress } from '../node/address';
 import type { LogEntry } from './dbg-log';
 
-/** Nodes, and members of each, that are kept. */
+/** Maximum number of nodes tracked, and of members tracked per node. */
 const NODES_MAX = 1000;
 const CHANGE = /^Node ([0-9.]{1,15}:-?[0-9]{1,5}) (joined|removed) at time [0-9]{1,15}$/;
 
@@ -11,7 +11,7 @@ interface Changes {
   count: number;
   first: number;
   last: number;
-  /** At most `NODES_MAX`: the count goes on, the list does not. */
+  /** Holds at most `NODES_MAX` members, although `count` includes all of them. */
   readonly members: Set<Address>;
 }
 
@@ -20,19 +20,19 @@ interface Observed {
   readonly removed: Changes;
 }
 
-/** A line of the fold. */
+/** The summary line of one node. */
 export interface FoldedLine {
   readonly node: Address;
   readonly text: string;
 }
 
-/** Keeps so much a node, and at most `NODES_MAX` nodes. */
+/** Uses bounded memory, however long the log is. */
 export class MembershipFold {
-  /** Entries of nodes beyond the bound, which are in no line. */
+  /** Number of entries omitted because the node limit was reached. */
   leftOut = 0;
   private readonly nodes = new Map<Address, Observed>();
 
-  /** Takes an entry that is a join or a removal; returns false for any other. */
+  /** Consumes a join or removal entry. Returns false for any other entry. */
   add({ address, time, text }: LogEntry): boolean {
     const [, named, kind] = CHANGE.exec(text) ?? [];
     if (named === undefined) return false;
@@ -56,7 +56,7 @@ export class MembershipFold {
     return true;
   }
 
-  /** In order of the nodes. */
+  /** Returns the summary lines, sorted by node. */
   lines(): FoldedLine[] {
     const nodes = [...this.nodes].sort(([a], [b]) => a - b);
     const parts = nodes.map(([node, { joined, removed }]) => {
@@ -80,10 +80,10 @@ function textOf(what: string, { count, first, last, members }: Changes): string 
   return `${what} ${count}: ${namesOf(members)} at ${ticks}`;
 }
 
-/** So wide is a list of nodes, so that a line with two of them fits 80 columns. */
+/** Maximum width of a node list, so that a line with two lists fits in 80 columns. */
 const LIST_WIDTH = 11;
 
-/** `n1..n4, n6`, and ` +3` for three nodes more. */
+/** Formats nodes as `n1..n4, n6`, with a suffix such as ` +3` for those that do not fit. */
 function namesOf(members: ReadonlySet<Address>): string {
   const sorted = [...members].sort((a, b) => a - b);
   let shown = `${nodeName(sorted[0]!)} +${sorted.length - 1}`;

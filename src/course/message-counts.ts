@@ -4,7 +4,7 @@ import type { Scenario } from '../scenario/scenario';
 import { DROP_REASONS, type EventSink, type EventView } from '../node/events';
 
 const PER_LINE = 10;
-/** Why a message is dropped only when it arrives. */
+/** Drop reasons that apply on arrival instead of on sending. */
 const AT_ARRIVAL = ['nobody there', 'unknown kind', 'mailbox full'] as const;
 const AT_ARRIVAL_NUMBERS: readonly number[] = AT_ARRIVAL.map((reason) =>
   DROP_REASONS.indexOf(reason),
@@ -29,11 +29,11 @@ export class MessageCounts implements EventSink {
     if (kind === 'sent') this.sent[cell]!++;
     else if (kind === 'delivered') this.received[cell]!++;
     else if (kind === 'lost') this.sent[cell]!--;
-    // The course counts what its buffer took, and so what waits for a dead node for ever.
+    // The course counts every message that entered its buffer as sent, even one for a dead node.
     else if (!AT_ARRIVAL_NUMBERS.includes(b)) this.sent[cell]!--;
   }
 
-  /** The file, a node at a time. */
+  /** Yields the file's contents, one node at a time. */
   *text(): Generator<string> {
     for (let node = 1; node <= this.nodes; node++) yield this.textOf(node);
   }

@@ -1,49 +1,49 @@
 /**
- * A dbg.log that any program made, read as it comes: bytes in, entries out. A line is cut as the
- * course's graders cut it, at single blanks: field 2 is the address, field 3 `[t]`, and the text
- * begins with field 4. So what is not quite of the form is an entry, too, but it is counted.
+ * A streaming parser for a dbg.log written by any program. Like the course's graders, it splits
+ * lines at single spaces: field 2 is the address, field 3 is `[t]`, and the text starts at field 4.
+ * A malformed line that has these fields still becomes an entry, but is also counted as malformed.
  */
 
 import { Utf8Converter } from '../scenario/text-encoding';
 import type { LogEntry } from './dbg-log';
 
-/** Longer lines are skipped: the course's have some hundred bytes. */
+/** Longer lines are skipped. The course's lines are a few hundred bytes at most. */
 export const LINE_BYTES_MAX = 4096;
 
 const NEWLINE = 10;
 const RETURN = 13;
 const TICK = /^\[[0-9]{1,9}\]$/;
-/** The originals' first entry has no address. */
+/** In logs from the course's original programs, the first entry has no address. */
 const NO_ADDRESS = /^ \[[0-9]{1,9}\] /;
 
-/** How many lines there are of some sort, and the number of the first. */
+/** A count of lines, with the line number of the first. */
 export interface LineCount {
   readonly count: number;
   readonly first: number | undefined;
 }
 
 export class DbgLogReader {
-  /** Lines that are not ` ADDRESS [t] TEXT`, other than empty ones and the head. */
+  /** Lines that do not match ` ADDRESS [t] TEXT`, except for empty lines and the header. */
   outOfForm: LineCount = { count: 0, first: undefined };
-  /** Lines that were skipped for their length. */
+  /** Lines skipped for exceeding LINE_BYTES_MAX. */
   tooLong: LineCount = { count: 0, first: undefined };
   entries = 0;
   private lines = 0;
   private readonly converter = new Utf8Converter();
   private readonly decoder = new TextDecoder();
-  /** The beginning of a line whose end has not come yet, as far as it may be needed. */
+  /** Buffers a line that spans chunks, up to LINE_BYTES_MAX. */
   private readonly begun = new Uint8Array(LINE_BYTES_MAX);
   private begunLength = 0;
 
-  /** @param onEntry is given each entry */
+  /** @param onEntry receives each entry */
   constructor(private readonly onEntry: (entry: LogEntry) => void) {}
 
-  /** Takes the file's next bytes, which may be changed afterwards. */
+  /** Consumes the next chunk of the file. The caller may reuse the buffer afterward. */
   add(bytes: Uint8Array): void {
     this.addUtf8(this.converter.add(bytes));
   }
 
-  /** Takes what is left for the last line. */
+  /** Flushes the last line if it has no line terminator. */
   finish(): void {
     this.addUtf8(this.converter.finish());
     if (this.begunLength > 0) this.endLine(new Uint8Array());
@@ -59,7 +59,7 @@ export class DbgLogReader {
   }
 
   private begin(bytes: Uint8Array): void {
-    // What does not fit makes the line too long, and nothing of that is needed.
+    // A line that overflows the buffer will be skipped, so only its length matters.
     const isFitting = this.begunLength + bytes.length <= LINE_BYTES_MAX;
     if (isFitting) this.begun.set(bytes, this.begunLength);
     this.begunLength += bytes.length;
@@ -88,7 +88,7 @@ export class DbgLogReader {
     const second = line.indexOf(' ', first + 1);
     const third = second < 0 ? -1 : line.indexOf(' ', second + 1);
     if (third < 0) {
-      // The head is `131`, but nobody looks at it.
+      // The first line should be `131`, but the graders ignore it.
       if (this.lines > 1) this.outOfForm = this.oneMore(this.outOfForm);
       return;
     }

@@ -1,4 +1,7 @@
-/** A dbg.log for a person: aligned, node by name, the joins and removals folded. */
+/**
+ * Formats a dbg.log for reading, with aligned columns, node names, and collapsed joins and
+ * removals.
+ */
 
 import { type Address, nodeName, parseLoggedAddress } from '../node/address';
 import { onOneLine } from '../scenario/input-error';
@@ -11,15 +14,15 @@ const TICK_WIDTH = 4;
 const NODE_WIDTH = 5;
 
 export class ReadableLog {
-  /** How many there were. */
+  /** Total number of entries seen. */
   entries = 0;
   private readonly fold = new MembershipFold();
   private shown = 0;
   private folded = 0;
 
   /**
-   * @param foldsChanges whether joins and removals are folded
-   * @param paint gives a node's name its colour
+   * @param collapsesChanges whether to collapse joins and removals
+   * @param paint colors a node's name
    */
   constructor(
     private readonly filter: LogFilter,
@@ -27,7 +30,7 @@ export class ReadableLog {
     private readonly paint: (node: Address, name: string) => string,
   ) {}
 
-  /** The line that shows an entry; undefined where it is folded, or was not asked for. */
+  /** Formats an entry, or returns undefined if it is collapsed or filtered out. */
   lineOf(entry: LogEntry): string | undefined {
     this.entries++;
     if (!passes(entry, this.filter)) return undefined;
@@ -40,25 +43,25 @@ export class ReadableLog {
     return `${tick}  ${this.nodeOf(entry)}  ${onOneLine(entry.text)}`;
   }
 
-  /** What was folded, to be shown after all the lines. */
+  /** The summary of collapsed entries, to print after all other lines. */
   foldedLines(): string[] {
     const lines = this.fold.lines().map(({ node, text }) => `${this.named(node)}  ${text}`);
     return lines.length === 0 ? [] : ['', 'Joins and removals, and their ticks:', ...lines, ''];
   }
 
   /**
-   * How much of the log was shown, in one line.
-   * @param outOfForm lines of the log that are not as they should be
-   * @param tooLong lines that were skipped for their length
+   * Returns one line that says how much of the log was shown.
+   * @param malformed number of malformed lines
+   * @param tooLong number of lines skipped for their length
    */
   verdict(outOfForm: number, tooLong: number): string {
     const { shown, entries, folded } = this;
     const { leftOut } = this.fold;
     const remarks = [
-      ...(folded > 0 ? [`${folded} folded (--all shows each)`] : []),
-      ...(leftOut > 0 ? [`${leftOut} of these left out, of too many nodes`] : []),
+      ...(folded > 0 ? [`${folded} collapsed (--all shows them)`] : []),
+      ...(leftOut > 0 ? [`${leftOut} of these omitted (too many nodes)`] : []),
       ...(tooLong > 0 ? [`${tooLong} longer than ${LINE_BYTES_MAX} bytes skipped`] : []),
-      ...(outOfForm > 0 ? [`${outOfForm} not of a dbg.log's form`] : []),
+      ...(outOfForm > 0 ? [`${outOfForm} malformed`] : []),
     ];
     return `${[`${shown} of ${entries} lines shown`, ...remarks].join(', ')}.`;
   }

@@ -5,7 +5,7 @@ import type { OperationName } from '../node/store/store-messages';
 import type { Stream } from '../simulation/random';
 import type { CourseTest, OperationStep, Script } from '../scenario/script';
 
-/** What the course calls its ticks. */
+/** The ticks at which the course's inserts and tests run. */
 export const COURSE_TIMES = { insert: 100, t1: 150, t2: 175, t3part1: 225, t3part2: 275, t4: 285 };
 
 const PAIRS = 100;
@@ -26,7 +26,7 @@ export interface CourseTimeline extends Script {
   readonly faults: readonly FaultStep[];
 }
 
-/** The whole timeline of a test; the pairs come from the stream. */
+/** Builds the timeline of a test, generating its key-value pairs from `stream`. */
 export function courseTimeline(test: CourseTest, stream: Stream): CourseTimeline {
   const pairs = drawPairs(stream);
   const inserts = pairs.map(({ key, value }, i): OperationStep => {
@@ -69,7 +69,7 @@ function deleteSteps(pairs: readonly Pair[]): OperationStep[] {
   return [...valid, { id: 'delete invalid', ...invalid, announce }];
 }
 
-/** The five tests of read and update: `pair` is what is read, or written. */
+/** Builds tests T1 to T5 of the read and update scenarios, which read or write `pair`. */
 function failureSteps(
   operation: OperationName,
   pair: Pair,
@@ -78,7 +78,7 @@ function failureSteps(
 ): TestSteps {
   const { t1, t2, t3part1, t3part2, t4 } = COURSE_TIMES;
   const valid = doing(`${verb} a valid key`);
-  // The course's update announces a valid key even where it is not.
+  // The course's update test announces "a valid key" even for the invalid one.
   const invalid = operation === 'update' ? valid : doing(`${verb} an invalid key`);
   const step = (id: string, at: number, announce: string[]): OperationStep => ({
     id,
@@ -126,7 +126,7 @@ function doing(what: string): string {
   return `${what}.... ... .. . .`;
 }
 
-/** Distinct pairs in byte order of their keys. */
+/** Generates pairs with distinct keys, sorted by key in byte order. */
 function drawPairs(stream: Stream): Pair[] {
   const values = new Map<string, string>();
   const folded = new Set<string>();
@@ -143,7 +143,7 @@ function drawPairs(stream: Stream): Pair[] {
 }
 
 const TIMES = Object.values(COURSE_TIMES).map(String).slice(1);
-/** Every fixed text of a line about an operation, folded; `#` stands for a digit. */
+/** The fixed words in operation lines, in lowercase. `#` stands for a digit. */
 const FIXED_TEXTS = [
   'create',
   'read',
@@ -161,8 +161,8 @@ const FIXED_TEXTS = [
 ];
 
 /**
- * The course's graders look for keys in whole lines without regard to case, and for the times of
- * operations anywhere: a key must be found in its own lines only, and must not hold such a time.
+ * The course's graders search whole lines for keys, ignoring case, and for operation times. A key
+ * therefore must not occur in a line's fixed words or contain an operation time.
  */
 function misleadsGraders(key: string): boolean {
   if (TIMES.some((time) => key.includes(time))) return true;

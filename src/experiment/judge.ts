@@ -1,8 +1,8 @@
-/** What a run is judged by: the course's points, or what its scenario expects of it. */
+/** Evaluates a run against the course rubric, or against its scenario's expectations. */
 
 import type { RunRecord } from '../history/run';
 import { Expectations } from '../analysis/checks/expectations';
-import type { Expected } from '../history/verdict';
+import type { Expected, Verdict } from '../history/verdict';
 import { isExplained } from '../history/verdict';
 import { type Grade, Grader } from '../course/grade/grade';
 import { DbgLog, type LogEntry } from '../course/dbg-log';
@@ -10,43 +10,44 @@ import { onOneLine } from '../scenario/input-error';
 import type { CourseScenario, Scenario } from '../scenario/scenario';
 import type { EventSink } from '../node/events';
 
-/** A test, or a check, that did not come out as it was to. */
+/** A course test that lost points, or a check that did not have the expected result. */
 export interface Shortfall {
   readonly name: string;
-  /** `failed`, `lost points`: after its name. */
+  /** A verb phrase that follows the name, such as `failed` or `lost points`. */
   readonly did: string;
-  /** What was found instead. */
   readonly reason: string;
-  /** All of it, as a run is told of it. */
+  /** The complete line to print for a single run. */
   readonly line: string;
-  /** True where that is not known: the run was too short, or there was nothing to judge. */
+  /** True if the check is undecided: the run was too short, or there was nothing to check. */
   readonly isOpen: boolean;
-  /** Whether `explain` has something to say of it. */
+  /** Whether the `explain` command can give more detail. */
   readonly isExplained: boolean;
-  /** Its place among all that were asked for. */
+  /** Index of the check or test in the scenario. */
   readonly place: number;
 }
 
-/** What a run came to. */
 export interface Judgement {
-  /** Of a scenario of the course. */
+  /** Set for course scenarios. */
   readonly grade?: Grade;
-  /** Of any other. */
+  /** Set for all other scenarios. */
   readonly expected?: readonly Expected[];
-  /** `unknown` where something could not be told, and nothing is wrong. */
+  /** `short` if anything failed or lost points; otherwise `unknown` if any check is undecided. */
   readonly result: 'good' | 'short' | 'unknown';
-  /** `earned all 3 points`, `met all 2 expectations`. */
+  /** A phrase such as `earned all 3 points` or `met all 2 expectations`. */
   readonly inWords: string;
   readonly shortfalls: readonly Shortfall[];
 }
 
 export class Judge {
-  /** What has to watch the run. */
+  /** The event sinks to attach to the run. */
   readonly sinks: readonly EventSink[];
   private readonly grader: Grader | undefined;
   private readonly expectations: Expectations;
 
-  /** @param onEntry is given each entry of the run's dbg.log, which is not made where nobody needs it */
+  /**
+   * @param onEntry receives each dbg.log entry; entries are generated only for this callback or for
+   * grading
+   */
   constructor(scenario: Scenario, onEntry?: (entry: LogEntry) => void) {
     const grader = isOfCourse(scenario) ? new Grader(scenario) : undefined;
     const dbgLog = new DbgLog(scenario, (entry) => {
@@ -59,14 +60,14 @@ export class Judge {
     this.sinks = [...(isRead ? [dbgLog] : []), ...this.expectations.sinks];
   }
 
-  /** Whether all that is expected holds at a tick, and would go on to. */
+  /** True if no check has failed by tick `now` and none needs a longer run to be decided. */
   isAtRest(run: RunRecord, now: number): boolean {
     return this.grader === undefined && this.expectations.areAtRest(run, now);
   }
 
   /**
    * @param run the finished run
-   * @param now the first tick that was not run; that after the scenario's last unless given
+   * @param now the first tick that was not run; the scenario's duration by default
    */
   finish(run: RunRecord, now?: number): Judgement {
     return this.grader === undefined
@@ -98,14 +99,20 @@ function gradeInWords(grade: Grade): Judgement {
   };
 }
 
+const VERDICT_LABELS: Readonly<Record<Verdict['verdict'], string>> = {
+  pass: 'passed',
+  fail: 'failed',
+  unknown: 'undecided',
+};
+
 function expectedInWords(expected: readonly Expected[]): Judgement {
   const shortfalls = expected.flatMap(({ verdict, isToFail, result }, place): Shortfall[] => {
     if (result === 'pass') return [];
     const { check: name, reason } = verdict;
     const meant = isToFail ? ' (expected to fail)' : '';
-    const line = onOneLine(`${name}: ${verdict.verdict}${meant}: ${reason}`);
+    const line = onOneLine(`${name}: ${VERDICT_LABELS[verdict.verdict]}${meant}: ${reason}`);
     const isOpen = result === 'unknown';
-    const did = isOpen ? 'is undecided' : isToFail ? 'held, though expected to fail,' : 'failed';
+    const did = isOpen ? 'is undecided' : isToFail ? 'passed unexpectedly' : 'failed';
     return [{ name, did, reason, line, isOpen, isExplained: isExplained(verdict), place }];
   });
   const failed = shortfalls.filter(({ isOpen }) => !isOpen).length;
@@ -125,15 +132,18 @@ function describeExpectedFailures(expected: readonly Expected[]): string {
   return names.size === 0 ? '' : `; ${[...names].join(', ')} failed as expected`;
 }
 
-/** The first check that failed or, where none did, that is open; undefined where `explain` knows nothing. */
+/**
+ * Picks the check to explain: the first explainable failure, or else the first explainable
+ * undecided check.
+ */
 export function toExplain({ shortfalls }: Judgement): Shortfall | undefined {
   const explained = shortfalls.filter(({ isExplained }) => isExplained);
   return explained.find(({ isOpen }) => !isOpen) ?? explained[0];
 }
 
-/** `failed 1 of 3 expectations, and 1 is undecided`. */
+/** Returns a phrase such as `failed 1 of 3 expectations, and 1 is undecided`. */
 function countsInWords(all: number, failed: number, open: number): string {
-  if (all === 0) return 'completed; it expects nothing';
+  if (all === 0) return 'completed with no expectations to check';
   const share = (count: number) =>
     all === 1 ? 'its expectation' : `${count} of ${all} expectations`;
   const undecided = `${open} ${open === 1 ? 'is' : 'are'} undecided`;
@@ -142,16 +152,16 @@ function countsInWords(all: number, failed: number, open: number): string {
   return `met ${all === 1 ? 'its expectation' : `all ${all} expectations`}`;
 }
 
-/** 0 where all is good, 1 where something fell short, 3 where nothing did but not all could be told. */
+/** Returns 1 if any run failed, otherwise 3 if any run is undecided, otherwise 0. */
 export function exitCodeOf(results: readonly Judgement['result'][]): number {
   if (results.includes('short')) return 1;
   return results.includes('unknown') ? 3 : 0;
 }
 
-/** How many runs fell short, and of how many that could not be told; not both are 0. */
+/** Reports how many runs failed and how many are undecided. At least one count must be positive. */
 export function shortInWords(short: number, unknown: number, runs: number): string {
   const untold = `${unknown} of ${runs} runs ${unknown === 1 ? 'is' : 'are'} undecided.`;
   if (short === 0) return untold;
-  const fell = `${short} of ${runs} runs fell short.`;
+  const fell = `${short} of ${runs} runs failed.`;
   return unknown === 0 ? fell : `${fell} ${untold}`;
 }

@@ -1,8 +1,8 @@
-/** Plain values as text that does not depend on the order of their fields. */
+/** Canonical JSON and digests, which do not depend on the order of object keys. */
 
 import { Digest } from '../node/fields';
 
-/** JSON with the fields of objects in the order of their names. */
+/** Serializes a value as JSON with sorted object keys. */
 export function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
@@ -11,7 +11,7 @@ export function canonical(value: unknown): string {
   return `{${sorted.map(([name, each]) => `${JSON.stringify(name)}:${canonical(each)}`).join(',')}}`;
 }
 
-/** 16 hexadecimal digits that differ where values do. */
+/** A 64-bit hash of the value's canonical JSON, as 16 hexadecimal digits. */
 export function digestOf(value: unknown): string {
   const digest = new Digest();
   digest.reset();

@@ -1,14 +1,14 @@
-/** Where, between two check points, two runs part. */
+/** Uses fingerprint checkpoints to find where two runs diverge. */
 
 import type { CheckPoint } from '../node/fingerprint';
 
-/** Two runs are the same up to `same` events, and differ at the check point `differs`, if any. */
+/** The last checkpoint at which two runs match and the first at which they differ, if any. */
 export interface Parting {
   readonly same: CheckPoint | undefined;
   readonly differs: CheckPoint | undefined;
 }
 
-/** Compares the check points that two runs have in common: after as many events. */
+/** Compares the checkpoints that both runs took at the same event count. */
 export function partingOf(before: readonly CheckPoint[], now: readonly CheckPoint[]): Parting {
   const known = new Map(now.map((point) => [point.events, point.fingerprint]));
   let same: CheckPoint | undefined;

@@ -1,4 +1,4 @@
-/** The events of a run as lines of JSON: a header, an event a line, a footer that counts them. */
+/** The NDJSON event log format: a header, one event per line, and a footer with event counts. */
 
 import { eventOf, type PlaceOfNode, type SimulationEvent } from './event';
 import { EVENT_LEVELS, type EventLevel } from './history';
@@ -8,21 +8,21 @@ import { InputError, onOneLine } from '../scenario/input-error';
 import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/events';
 import { requireFormat } from './format';
 
-/** The version of this format: raised with every change that a reader must know of. */
+/** The format version. Increase it with every change that affects readers. */
 export const EVENTS_VERSION = 4;
-/** From this one on `sent` says what the message said. */
+/** The first version in which `sent` events include the message. */
 const WITH_MESSAGES = 4;
 const OLDEST_VERSION = 3;
 export const EVENTS_FORMAT = 'ringsim events';
-/** Events that are written unless another number is asked for. */
+/** Default limit on the number of events written. */
 export const MAX_LOG = 1_000_000;
 
-/** What events of a kind have had since a later release: as it is where an earlier one wrote them. */
+/** Default values, by event kind, for fields that logs from older releases lack. */
 const LATER_FIELDS: Readonly<Record<string, object>> = {
   ringChanged: { places: [], replacing: [] },
 };
 
-/** What the first line says. */
+/** The first line of an event log. */
 export interface EventsHeader {
   readonly format: typeof EVENTS_FORMAT;
   readonly version: number;
@@ -33,15 +33,16 @@ export interface EventsHeader {
 
 export class EventLines implements EventSink {
   readonly kinds: readonly string[];
-  /** How many events were written, and how many came when there was no more room. */
+  /** Number of events written. */
   kept = 0;
+  /** Number of events omitted after the limit was reached. */
   leftOut = 0;
   private readonly hasMessages: boolean;
 
   /**
-   * @param of an earlier version to write as that one did
-   * @param maxLog events beyond so many are only counted
-   * @param onLine is given each line, without its end
+   * @param of the header fields; set `version` to write an older format
+   * @param maxLog maximum number of events to write; the rest are only counted
+   * @param onLine receives each line, without a line terminator
    */
   constructor(
     of: Pick<EventsHeader, 'scenario' | 'seed' | 'level'> & { readonly version?: number },
@@ -65,29 +66,29 @@ export class EventLines implements EventSink {
     this.onLine(jsonLine(eventOf(this.hasMessages ? event : withoutMessage(event))));
   }
 
-  /** The last line. */
+  /** Writes the footer. */
   finish(): void {
     const { kept, leftOut } = this;
     this.onLine(jsonLine({ kept, leftOut }));
   }
 }
 
-/** @throws InputError for a first line that is none, or of a newer version */
+/** @throws InputError if the line is not a valid header or has an unsupported version */
 export function readHeader(place: string, line: string): EventsHeader {
   const value = parsed(place, line);
   requireFormat(place, value, EVENTS_FORMAT, EVENTS_VERSION, OLDEST_VERSION);
   const { level, scenario, seed } = value as Readonly<Record<keyof EventsHeader, unknown>>;
   const isNamed = typeof scenario === 'string' && typeof seed === 'string';
-  if (!isNamed) throw new InputError(place, 'needs a scenario and a seed, both text');
+  if (!isNamed) throw new InputError(place, '"scenario" and "seed" must be strings');
   if (typeof level === 'string' && Object.hasOwn(EVENT_LEVELS, level)) {
     return value as EventsHeader;
   }
-  throw new InputError(place, `needs a level: ${Object.keys(EVENT_LEVELS).join(', ')}`);
+  throw new InputError(place, `"level" must be one of ${Object.keys(EVENT_LEVELS).join(', ')}`);
 }
 
 /**
- * The event of a line; undefined for the footer.
- * @throws InputError for a line that is neither
+ * Parses an event, or returns undefined for the footer.
+ * @throws InputError if the line is neither an event nor the footer
  */
 export function readEventLine(place: string, line: string): SimulationEvent | undefined {
   const value = parsed(place, line) as Readonly<Record<string, unknown>> | null;
@@ -100,7 +101,7 @@ export function readEventLine(place: string, line: string): SimulationEvent | un
     [value?.['id'], value?.['time'], value?.['cause']].every(Number.isSafeInteger) &&
     Object.entries(value ?? {}).every(([name, field]) => isField(name, field));
   if (isEvent) return { ...LATER_FIELDS[kind], ...value, kind } as unknown as SimulationEvent;
-  throw new InputError(place, 'neither an event nor the counts that end such a file');
+  throw new InputError(place, 'expected an event or the footer with the event counts');
 }
 
 function withoutMessage(event: EventView): EventView {
@@ -137,11 +138,11 @@ function parsed(place: string, line: string): unknown {
   try {
     return JSON.parse(line) as unknown;
   } catch {
-    throw new InputError(place, 'not a line of JSON');
+    throw new InputError(place, 'invalid JSON');
   }
 }
 
-/** JSON in one line that is harmless to a terminal. */
+/** Serializes a value as one line of JSON, with control characters escaped. */
 function jsonLine(value: unknown): string {
   return onOneLine(JSON.stringify(value));
 }

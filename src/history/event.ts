@@ -1,4 +1,4 @@
-/** Events as a user of the library sees them: plain values, nodes by name. */
+/** The public event types: plain objects that identify nodes by name. */
 
 import { type Address, type MemberName, nodeName, type NodeName } from '../node/address';
 import type { Kinded } from '../node/message';
@@ -12,13 +12,13 @@ import type { Version } from '../node/store/record';
 import type { OperationName, OperationOptions, Reason } from '../node/store/store-messages';
 import { DROP_REASONS, type DropReason, type EventView } from '../node/events';
 
-/** What every event has. */
+/** The fields common to all events. */
 export interface EventBase {
-  /** 1, 2, ... in the order in which events happened, those that were not kept included. */
+  /** Sequence number, starting at 1. Events that the history does not keep also use up IDs. */
   readonly id: number;
-  /** The tick in which it happened. */
+  /** The tick at which the event happened. */
   readonly time: number;
-  /** The id of the event that was being handled; 0 for what the scenario did. */
+  /** ID of the event that caused this one, or 0 if the scenario caused it. */
   readonly cause: number;
 }
 
@@ -28,8 +28,8 @@ export interface NodeEvent extends EventBase {
 }
 
 /**
- * A node came up, went down without a word (`crashed`) or after a goodbye (`stopped`), was paused
- * or resumed; or a client did (`clientStarted`, `clientCrashed`). `boot` is 1 for its first life.
+ * A node started, crashed, shut down gracefully (`stopped`), was paused or resumed, or a client
+ * started or crashed. `boot` counts starts, beginning at 1.
  */
 export interface LifeEvent extends NodeEvent {
   readonly kind:
@@ -40,7 +40,7 @@ export interface LifeEvent extends NodeEvent {
     | 'resumed'
     | 'clientStarted'
     | 'clientCrashed'
-    /** What `clientStarted` was called: to be asked for by programs, never told. */
+    /** The former name of `clientStarted`. Accepted in filters, but never emitted. */
     | 'outsiderStarted';
   readonly boot: number;
 }
@@ -50,36 +50,36 @@ export interface CommandEvent extends Omit<InvokedEvent, 'kind'> {
   readonly kind: 'command';
 }
 
-/** An operator's command reached a node, which then coordinates the movement. */
+/** An operator's command reached a node, which then coordinates the ring change. */
 export interface MoveCommandEvent extends NodeEvent {
   readonly kind: 'command';
   readonly move: 'addOwner' | 'removeOwner' | 'replaceOwner' | 'forceRemove';
-  /** Who is to come or to go. */
+  /** The node that joins or leaves the ring. */
   readonly member: MemberName;
-  /** Whose place it is to take. */
+  /** For `replaceOwner`, the node being replaced. */
   readonly replaced?: MemberName;
   /** All nodes that `forceRemove` names; `member` is the first. */
   readonly members?: readonly MemberName[];
 }
 
-/** A line for the log, of a node or (without one) of the scenario. */
+/** A log message from a node, or from the scenario if `node` is undefined. */
 export interface NoteEvent extends EventBase {
   readonly kind: 'note';
   readonly node: NodeName | undefined;
   readonly text: string;
 }
 
-/** A step of the plan changed something about the world: links, or a clock or disk of `node`. */
+/** A fault step changed the network, or the clock or disk of `node`. */
 export interface ChangedEvent extends EventBase {
   readonly kind: 'changed';
   readonly node: NodeName | undefined;
-  /** The step's id. */
+  /** ID of the fault step. */
   readonly step: string;
-  /** What it did, in words. */
+  /** A description of the change. */
   readonly text: string;
 }
 
-/** A timer fired; `number` is its data. */
+/** A timer fired. `number` is the argument that the timer was set with. */
 export interface TimerEvent extends NodeEvent {
   readonly kind: 'timer';
   readonly timer: string;
@@ -92,31 +92,38 @@ export interface StoredEvent extends NodeEvent {
   readonly token: number;
 }
 
-/** A message was handed to the network, `bytes` long when encoded. */
+/** A message was handed to the network. `bytes` is its encoded size. */
 export interface SentEvent extends NodeEvent {
   readonly kind: 'sent';
   readonly to: NodeName;
   readonly type: string;
   readonly bytes: number;
-  /** What it said: its fields, nodes by name. Not given in histories that were kept before it was. */
+  /**
+   * The message's fields, with nodes given by name. Absent in histories saved by older releases.
+   */
   readonly message?: Readonly<Record<string, unknown>>;
 }
 
-/** It arrived; its `cause` is its `sent` event. */
+/** A message arrived. `cause` is the ID of its `sent` event. */
 export interface DeliveredEvent extends NodeEvent {
   readonly kind: 'delivered';
   readonly from: NodeName;
   readonly type: string;
 }
 
-/** It was lost by chance; its `cause` is its `sent` event, `node` its sender. */
+/**
+ * A message was lost at random. `cause` is the ID of its `sent` event, and `node` is the sender.
+ */
 export interface LostEvent extends NodeEvent {
   readonly kind: 'lost';
   readonly to: NodeName;
   readonly type: string;
 }
 
-/** It was refused by a limit or had nobody to go to; `cause` and `node` as in `lost`. */
+/**
+ * A message was dropped for the given `reason`. `cause` is the ID of its `sent` event, and `node`
+ * is the sender.
+ */
 export interface DroppedEvent extends NodeEvent {
   readonly kind: 'dropped';
   readonly to: NodeName;
@@ -124,32 +131,35 @@ export interface DroppedEvent extends NodeEvent {
   readonly reason: DropReason;
 }
 
-/** An event that happened on a member: clients are none. */
+/** An event that happened on a cluster member, not on a client. */
 export interface EventOnMember extends NodeEvent {
   readonly node: MemberName;
 }
 
-/** An introducer came up, and with it a group. */
+/** An introducer started and formed a new group. */
 export interface GroupStartedEvent extends EventOnMember {
   readonly kind: 'groupStarted';
 }
 
-/** A node came up and asked an introducer for the first time. */
+/** A node started and sent its first join request to an introducer. */
 export interface JoinTriedEvent extends EventOnMember {
   readonly kind: 'joinTried';
   readonly introducer: MemberName;
 }
 
-/** A node came up in the view of all nodes of which this is said, and knew them. */
+/**
+ * A node started already converged: all nodes that record this event have each other in their
+ * views.
+ */
 export interface KnewAllEvent extends EventOnMember {
   readonly kind: 'knewAll';
-  /** How many they are, itself included. */
+  /** The number of such nodes, including this one. */
   readonly members: number;
 }
 
 /**
- * A member entered the view of `node` (`joined`), is there under a newer incarnation (`returned`),
- * was taken out (`removed`), or said goodbye (`left`).
+ * The view of `node` changed: a member was added (`joined`), came back with a newer incarnation
+ * (`returned`), was declared dead (`removed`), or left gracefully (`left`).
  */
 export interface MemberEvent extends EventOnMember {
   readonly kind: 'joined' | 'returned' | 'removed' | 'left';
@@ -157,70 +167,71 @@ export interface MemberEvent extends EventOnMember {
   readonly incarnation: number;
 }
 
-/** A member was not heard of for TFAIL, or was heard of again before it was removed. */
+/** A member was suspected of having failed, or the suspicion was cleared before its removal. */
 export interface SuspicionEvent extends EventOnMember {
   readonly kind: 'suspected' | 'aliveAgain';
   readonly member: MemberName;
 }
 
-/** A coordinator took an operation on. */
+/** A coordinator started an operation. */
 export interface InvokedEvent extends NodeEvent {
   readonly kind: 'invoked';
   readonly operation: OperationName;
   readonly key: string;
-  /** What is to be written; empty for read and delete unless the client expects one. */
+  /** The value to write. Empty for a read or delete, unless the client expects a specific value. */
   readonly value: string;
   readonly client: number;
-  /** The number of the operation in the run, from 1: the course's transID. */
+  /** The operation's request number, starting at 1. The course calls it transID. */
   readonly request: number;
-  /** What its client said beside, where it did. */
+  /** Per-operation options, if the client set any. */
   readonly options?: OperationOptions;
 }
 
-/** A client, `node`, began an operation. */
+/** A client, `node`, started an operation. */
 export interface AskedEvent extends Omit<InvokedEvent, 'kind'> {
   readonly kind: 'asked';
 }
 
-/** It ended for the client: `unknown` where nobody answered in time. */
+/** An operation finished on the client. The outcome is `unknown` if it timed out. */
 export interface AnsweredEvent extends Omit<InvokedEvent, 'kind'> {
   readonly kind: 'answered';
   readonly outcome: Outcome;
-  /** Why it was not carried out, as far as an answer told; empty where it was. */
+  /** Why the operation failed, if a response gave a reason. Empty on success. */
   readonly reason: Reason;
 }
 
 /**
- * A replica did its part of an operation, or refused (`served`); a coordinator came to its end
- * (`completed`). `value` is what was written or read.
+ * A replica applied or rejected an operation (`served`), or a coordinator finished one
+ * (`completed`). `value` is the value written or read.
  */
 export interface OutcomeEvent extends Omit<InvokedEvent, 'kind'> {
   readonly kind: 'served' | 'completed';
   readonly outcome: Outcome;
-  /** Why it was not carried out; empty where it was. */
+  /** Why the operation failed. Empty on success. */
   readonly reason: Reason;
   /**
-   * `served`: what the replica has for the key now. `completed`: what was read or written; whoever
-   * acknowledged a write has that or a newer one. All zeros where there is none.
+   * For `served`, the version that the replica now stores. For `completed`, the version read or
+   * written; every replica that acknowledged a write has this version or a newer one. All zeros if
+   * there is no version.
    */
   readonly version: Version;
   /**
-   * `completed`, of a put that is ok: the value that was there before, or nothing; not given where it is known no
-   * more, since an attempt before was carried out.
+   * For a successful `completed` put, the previous value as a list of zero or one elements. Absent
+   * if the previous value is unknown because an earlier attempt was already applied.
    */
   readonly replaced?: readonly string[];
 }
 
-/** A copy that stabilization made is stored on `node`. */
+/** `node` stored a copy of a key that another node sent during stabilization. */
 export interface CopiedEvent extends NodeEvent {
   readonly kind: 'copied';
   readonly key: string;
   readonly from: NodeName;
-  /** What `node` has for the key now. */
+  /** The version that `node` now stores. */
   readonly version: Version;
 }
 
-/** A key that `node` owns no longer is gone from its storage, its owners having acknowledged it. */
+/** `node` dropped a key that it no longer owns, after the new owners acknowledged their copies. */
 export interface HandedOffEvent extends NodeEvent {
   readonly kind: 'handedOff';
   readonly key: string;
@@ -244,30 +255,32 @@ export interface MemoryFullEvent extends NodeEvent {
   readonly kind: 'memoryFull';
 }
 
-/** A remembered reply had to make room; a duplicate of its request would now be carried out. */
+/**
+ * A reply was evicted from the reply cache, so a duplicate of its request would be applied again.
+ */
 export interface ReplyForgottenEvent extends NodeEvent {
   readonly kind: 'replyForgotten';
   readonly client: number;
   readonly request: number;
 }
 
-/** `node` keeps a write for a replica that did not take it. */
+/** `node` stored a hint for a replica that did not acknowledge a write. */
 export interface HintedEvent extends NodeEvent {
   readonly kind: 'hinted';
   readonly key: string;
-  /** The replica that it is for. */
+  /** The replica that the hint is for. */
   readonly home: NodeName;
   readonly version: Version;
 }
 
-/** That replica has it now, or something newer; or it is given up, too old or for one that left the ring. */
+/** A hint was delivered, or it expired because it was too old or its replica left the ring. */
 export interface HintEndedEvent extends NodeEvent {
   readonly kind: 'hintDelivered' | 'hintExpired';
   readonly key: string;
   readonly home: NodeName;
 }
 
-/** `node` read something newer than a replica has, and sends it that. */
+/** Read repair: `node` is sending a newer version to a stale replica. */
 export interface RepairingEvent extends NodeEvent {
   readonly kind: 'repairing';
   readonly key: string;
@@ -275,21 +288,24 @@ export interface RepairingEvent extends NodeEvent {
   readonly version: Version;
 }
 
-/** A tombstone whose grace is over is gone from the storage of `node`. */
+/** `node` purged a tombstone whose grace period had ended. */
 export interface PurgedEvent extends NodeEvent {
   readonly kind: 'purged';
   readonly key: string;
   readonly version: Version;
 }
 
-/** `node` compared a list of keys of another replica with its own: so many were not the same. */
+/**
+ * Anti-entropy: `node` compared a list of keys with another replica and found `differing`
+ * mismatches.
+ */
 export interface SyncedEvent extends NodeEvent {
   readonly kind: 'synced';
   readonly with: NodeName;
   readonly differing: number;
 }
 
-/** `node`, which had lost what it stored, has all of it from the others: another replica may be lost. */
+/** `node` finished restoring its lost data from other replicas, so redundancy is back to normal. */
 export interface RebuiltEvent extends NodeEvent {
   readonly kind: 'rebuilt';
 }
@@ -310,94 +326,97 @@ export interface PeerFailedEvent extends NodeEvent {
   readonly rejection: string;
 }
 
-/** `node` goes by another version of the operator's ring. */
+/** `node` adopted a new version of the operator's ring. */
 export interface RingChangedEvent extends NodeEvent {
   readonly kind: 'ringChanged';
-  /** Rises with each version. */
+  /** Increases with each ring version. */
   readonly epoch: number;
-  /** 32 bits over the tokens of its rings and whose they are. */
+  /** A 32-bit checksum of the tokens and their owners. */
   readonly checksum: number;
-  /** Who made the version, and in which of its lives. */
+  /** The node that created this version. `boot` is that node's boot number. */
   readonly coordinator: NodeName;
   readonly boot: number;
-  /** Owners now that were none at the start; owners at the start that are none now. */
+  /** Current owners that were not owners in the initial ring. */
   readonly added: readonly NodeName[];
+  /** Initial owners that are no longer owners. */
   readonly taken: readonly NodeName[];
-  /** Of owners that have the tokens of another node in the place of their own: whose. */
+  /** Owners that replaced another node and use that node's tokens. */
   readonly places: readonly PlaceOfNode[];
-  /** Who is to come or to go: the first does now, the others wait for their turn. */
+  /** Nodes that are joining or leaving. The first is in progress and the others are queued. */
   readonly moving: readonly NodeName[];
-  /** Of those who are to come: the owner whose place each takes, where it takes one's. */
+  /** Joining nodes that will replace an existing owner. */
   readonly replacing: readonly PlaceOfNode[];
 }
 
-/** A node that takes, or has taken, the place of another on the ring. */
+/** A replacement on the ring: `node` takes over the tokens of the node `of`. */
 export interface PlaceOfNode {
   readonly node: NodeName;
   readonly of: NodeName;
 }
 
-/** `node` did not carry out an operator's command about `member`, or gave it up. */
+/** `node` rejected or abandoned an operator's ring change for `member`. */
 export interface MoveRefusedEvent extends NodeEvent {
   readonly kind: 'moveRefused';
   readonly member: MemberName;
   readonly reason: Refusal;
 }
 
-/** `node` read back so many records from its log after a start; `recalled` says which. */
+/**
+ * `node` recovered `records` records from its WAL at startup. A `recalled` event follows for each.
+ */
 export interface RecoveredEvent extends NodeEvent {
   readonly kind: 'recovered';
   readonly records: number;
 }
 
-/** A record that `node` read back, right after `recovered`. */
+/** A record that `node` recovered. These events directly follow `recovered`. */
 export interface RecalledEvent extends NodeEvent {
   readonly kind: 'recalled';
   readonly key: string;
   readonly version: Version;
 }
 
-/** The log of `node` is to forget a key: from here on it may be gone. */
+/** `node` began removing a key from its storage. From now on, the key may not survive a restart. */
 export interface RemovingEvent extends NodeEvent {
   readonly kind: 'removing';
   readonly key: string;
 }
 
-/** The end of the log of `node`, from this offset on, was no whole entry, and was cut off. */
+/** The WAL of `node` ended in an incomplete entry and was truncated at `offset`. */
 export interface TornTailEvent extends NodeEvent {
   readonly kind: 'tornTail';
   readonly offset: number;
   readonly bytes: number;
 }
 
-/** A file of `node` is damaged from this offset on: the node starts with nothing of its storage. */
+/** A file of `node` is corrupt from `offset` on, so the node starts with empty storage. */
 export interface StorageDamagedEvent extends NodeEvent {
   readonly kind: 'storageDamaged';
   readonly file: LogFile;
   readonly offset: number;
 }
 
-/** A file of `node` is in a later version of the format than the program knows: the node ends. */
+/** A file of `node` has a newer format version than this release supports, so the node exits. */
 export interface StorageNewerEvent extends NodeEvent {
   readonly kind: 'storageNewer';
   readonly file: LogFile;
   readonly version: number;
 }
 
-/** The disk of `node` failed to do something, of a file where one is named: the node ends. */
+/** A disk operation on `node` failed, so the node exits. `file` names the affected file, if any. */
 export interface DiskFailedEvent extends NodeEvent {
   readonly kind: 'diskFailed';
   readonly operation: DiskOperation['kind'];
   readonly file: string;
 }
 
-/** `node` begins to write a snapshot of so many records, or has one in the place of its log. */
+/** `node` began writing a snapshot of `records` records, or finished one that replaces its WAL. */
 export interface SnapshotEvent extends NodeEvent {
   readonly kind: 'snapshotBegun' | 'snapshotTaken';
   readonly records: number;
 }
 
-/** What happened, told apart by its `kind`. */
+/** Any event of a run, discriminated by `kind`. */
 export type SimulationEvent =
   | LifeEvent
   | CommandEvent
@@ -447,7 +466,7 @@ export type SimulationEvent =
 /** The name of a kind of event. */
 export type EventKind = SimulationEvent['kind'];
 
-/** The events of some kinds. */
+/** The event types with the given kinds. */
 export type EventOf<K extends EventKind> = Narrowed<SimulationEvent, K>;
 
 type Narrowed<E, K> = E extends { readonly kind: infer Own }
@@ -456,11 +475,11 @@ type Narrowed<E, K> = E extends { readonly kind: infer Own }
     : E & { readonly kind: Own & K }
   : never;
 
-/** The event that a sink was shown, as a value of its own. */
+/** Converts a reusable event view into a standalone event object. */
 export function eventOf(view: EventView): SimulationEvent {
   const { id, time, cause, kind } = view;
   const node = view.node === 0 ? undefined : nodeName(view.node);
-  // Told apart by its kind, which types cannot follow through a table.
+  // The compiler cannot tell that the details match `kind`, hence the cast.
   return { kind, id, time, node, cause, ...detailsOf(view) } as SimulationEvent;
 }
 
@@ -496,7 +515,7 @@ function detailsOf(view: EventView): object {
   }
 }
 
-/** A client's operation, or what an operator wants of the ring. */
+/** Converts a client operation or an operator's ring command. */
 function commandOf(command: { readonly kind: string }): object {
   if (command.kind === 'operation') return namedFields(command);
   const fields: Partial<MoveCommandEvent> = nodeMessages.plain(command);
@@ -528,7 +547,7 @@ function namedFields(recorded: Readonly<Record<string, unknown>>): object {
   );
 }
 
-/** An address, or who has whose place. */
+/** A field value that refers to nodes: an address or a replacement. */
 type Named = Address | Place;
 
 function namesOf(named: Named | readonly Named[]): unknown {
@@ -537,7 +556,7 @@ function namesOf(named: Named | readonly Named[]): unknown {
   return named.map(namesOf);
 }
 
-/** The name of the type of the message that an event is about. */
+/** The type name of the message that an event refers to. */
 export function typeOf({ c: number, messages = nodeMessages }: EventView): string {
   return messages.nameOf(number);
 }

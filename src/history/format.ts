@@ -1,10 +1,10 @@
-/** What every file that is written for later reading says of itself. */
+/** Validates the format name and version that every saved file declares. */
 
 import { InputError, onOneLine } from '../scenario/input-error';
 
 /**
- * @param oldest the first version that is still read
- * @throws InputError for a value of another format, or of a newer version of it
+ * @param oldest the oldest version that is still supported
+ * @throws InputError if the value has a different format or an unsupported version
  */
 export function requireFormat(
   place: string,
@@ -14,23 +14,24 @@ export function requireFormat(
   oldest = version,
 ): void {
   const given = (value ?? {}) as { readonly format?: unknown; readonly version?: unknown };
-  if (given.format !== format) throw new InputError(place, `not of the format "${format}"`);
+  if (given.format !== format) throw new InputError(place, `expected the format "${format}"`);
   const { version: other } = given;
-  if (!Number.isSafeInteger(other)) throw new InputError(place, 'needs a version, a whole number');
+  if (!Number.isSafeInteger(other)) throw new InputError(place, '"version" must be an integer');
   if (Number(other) >= oldest && Number(other) <= version) return;
-  const age = Number(other) > version ? 'is newer than' : 'is none of';
+  const [age, fix] =
+    Number(other) > version ? ['new', 'upgrade ringsim'] : ['old', 'run the scenario again'];
   throw new InputError(
     place,
-    `version ${Number(other)} of the format "${format}" ${age} what this ringsim reads: ${version}`,
+    `version ${Number(other)} of the format "${format}" is too ${age} for this ringsim, which uses version ${version}; ${fix}`,
   );
 }
 
-/** @throws InputError for text that is no JSON */
+/** @throws InputError if the text is not valid JSON */
 export function parsedJson(place: string, json: string): unknown {
   try {
     return JSON.parse(json) as unknown;
   } catch (error) {
     const why = error instanceof Error ? onOneLine(error.message).slice(0, 120) : '';
-    throw new InputError(place, `not JSON: ${why}`);
+    throw new InputError(place, `invalid JSON: ${why}`);
   }
 }

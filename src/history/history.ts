@@ -1,4 +1,4 @@
-/** The events of a run that are kept, in typed arrays: a fold, an iterable and a thing to ask. */
+/** Stores a run's events compactly in typed arrays, for iteration and queries. */
 
 import type { NodeName } from '../node/address';
 import { InputError } from '../scenario/input-error';
@@ -6,18 +6,18 @@ import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/events';
 import { type EventKind, type EventOf, eventOf, type SimulationEvent } from './event';
 
 /**
- * Which events are kept. `outcomes`: what nodes, members and operations came to. `protocol`: timers
- * and storage as well. `messages`: every message as well.
+ * Which events a history keeps. `outcomes` keeps node, membership and operation events. `protocol`
+ * adds commands, timers and storage acknowledgments. `messages` adds every message.
  */
 export type EventLevel = 'outcomes' | 'protocol' | 'messages';
 
-/** Which events `where` picks: those that fit everything that is given. */
+/** A filter for {@link History.where}. An event must match every field that is set. */
 export interface EventFilter<K extends EventKind = EventKind> {
   /** One kind, or several. */
   readonly kind?: K | readonly K[];
-  /** The node on which it happened. */
+  /** The node on which the event happened. */
   readonly node?: NodeName;
-  /** The key that it is about. */
+  /** The key that the event refers to. */
   readonly key?: string;
 }
 
@@ -73,34 +73,34 @@ const OUTCOMES = [
   'snapshotTaken',
 ];
 const PROTOCOL = [...OUTCOMES, 'command', 'timer', 'stored'];
-/** The kinds of each level: those of the last are all there are. */
+/** The event kinds kept at each level. `messages` includes all kinds. */
 export const EVENT_LEVELS: Readonly<Record<EventLevel, readonly string[]>> = {
   outcomes: OUTCOMES,
   protocol: PROTOCOL,
   messages: [...PROTOCOL, 'sent', 'delivered', 'lost', 'dropped'],
 };
 
-/** Events that are kept; those after them are counted. */
+/** Maximum number of events kept. Later events are only counted. */
 export const KEPT_MAX = 10_000_000;
 
-/** What is kept of an event beside its data: the place of its kind, and its numbers. */
+/** Numbers stored per event: the index of its kind and seven numeric fields. */
 const NUMBERS = 8;
 const CHUNK_EVENTS = 1024;
 
-/** What happened in a run: the events that were kept, oldest first. */
+/** The recorded events of a run, oldest first. */
 export class History implements EventSink, Iterable<SimulationEvent> {
   /**
    * The kinds that are kept.
    * @internal
    */
   readonly kinds: readonly string[];
-  /** The place of each of them. */
+  /** Maps each kind to its index in `kinds`. */
   private readonly places: ReadonlyMap<string, number>;
   private left = 0;
-  /** The numbers of an event side by side, of so many events a chunk. */
+  /** The numeric fields of all events, packed consecutively, CHUNK_EVENTS events per chunk. */
   private readonly chunks: Float64Array[] = [];
   private readonly datas: unknown[] = [];
-  /** As of all events of a run. */
+  /** The message catalog, which is the same for every event of a run. */
   private messages: EventView['messages'];
 
   /** @internal */
@@ -110,18 +110,21 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   ) {
     if (!Object.hasOwn(EVENT_LEVELS, level)) {
       const allowed = Object.keys(EVENT_LEVELS).join(', ');
-      throw new InputError('events', `cannot be ${JSON.stringify(level)}: one of ${allowed}`);
+      throw new InputError(
+        'events',
+        `unknown level ${JSON.stringify(level)}; use one of ${allowed}`,
+      );
     }
     this.kinds = EVENT_LEVELS[level];
     this.places = new Map(this.kinds.map((kind, place) => [kind, place]));
   }
 
-  /** How many events are kept. */
+  /** The number of events kept. */
   get length(): number {
     return this.datas.length;
   }
 
-  /** Events of the kept kinds that came when there was no more room: beyond the first 10 million. */
+  /** The number of events discarded because the history had reached its limit of 10 million. */
   get leftOut(): number {
     return this.left;
   }
@@ -149,7 +152,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   }
 
   /**
-   * One of the kept events, by its place from 0.
+   * Returns the event at a zero-based index.
    * @internal
    */
   at(place: number): SimulationEvent | undefined {
@@ -162,8 +165,8 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   }
 
   /**
-   * The events that fit a filter, in their order: all of them for `{}`.
-   * @throws InputError for a kind that is not kept
+   * Returns the events that match a filter, in order. `{}` matches all events.
+   * @throws InputError if the filter names a kind that this history does not keep
    */
   where<K extends EventKind = EventKind>(filter: EventFilter<K>): EventOf<K>[] {
     const { kind, node, key } = filter;
@@ -182,19 +185,20 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   }
 
   /**
-   * @throws InputError for a kind that is not kept, or does not exist
+   * @throws InputError if a kind is unknown, or is not kept at this level
    * @internal
    */
   requireKept(kinds: readonly string[]): void {
     const missing = kinds.find((kind) => !this.kinds.includes(kind));
     if (missing === undefined) return;
-    const allowed = `${this.kinds.join(', ')}; or give the simulation events: 'messages'`;
-    throw new InputError('events', `${JSON.stringify(missing)} is not kept; kept are ${allowed}`);
+    const fix = `use one of ${this.kinds.join(', ')}, or create the simulation with events: 'messages'`;
+    throw new InputError('events', `${JSON.stringify(missing)} events are not recorded; ${fix}`);
   }
 
   /**
-   * Shows a fold the kept events of its kinds, as if it had watched the run.
-   * @param from the place of the first of them, and `to` that after the last
+   * Replays the stored events into a sink, as if it had been attached to the run.
+   * @param from index of the first event to replay
+   * @param to index after the last event to replay
    * @internal
    */
   show<T extends EventSink>(sink: T, from = 0, to = this.length): T {

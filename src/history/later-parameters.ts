@@ -1,13 +1,14 @@
 /**
- * Parameters that a membership protocol has got since runs were first kept. Such runs lack them: they are read with
- * the values that held before, and are the same to a digest with or without these.
+ * Backward compatibility for membership parameters that were added after the saved run format.
+ * Older saved runs lack them, so they are loaded with the legacy values. Digests ignore a parameter
+ * that has its legacy value.
  */
 
 import type { MembershipOptions, Parameter, ParameterValue } from '../node/membership/parameters';
 import { PROTOCOLS, type Protocols, usersProtocolOf } from '../node/membership/protocols';
 import type { Scenario } from '../scenario/scenario';
 
-/** What held before, by name. */
+/** The legacy value of each added parameter, as `[name, value]` pairs. */
 function before(membership: MembershipOptions, protocols: Protocols): [string, ParameterValue][] {
   const protocol = usersProtocolOf(membership) ?? protocols.get(membership.protocol);
   const all = Object.entries<Parameter>(protocol?.parameters ?? {});

@@ -1,22 +1,23 @@
 /**
- * From when to when an operation lasts: a client's from its asking to its answer, whatever attempts that
- * takes; a scripted one, which is tried once, as its coordinator sees it.
+ * Defines when an operation starts and ends. A client operation lasts from `asked` to `answered`,
+ * including retries. A scripted operation has a single attempt and lasts from `invoked` to
+ * `completed`.
  */
 
 import type { CompletedEvent } from '../node/store/store-events';
 import type { RequestId } from '../node/store/store-messages';
 
-/** The kind of event that it begins with. */
 export function beginOf({ client }: RequestId): string {
   return client > 0 ? 'asked' : 'invoked';
 }
 
-/** The kind of event that it ends with. */
 export function endOf({ client }: RequestId): string {
   return client > 0 ? 'answered' : 'completed';
 }
 
-/** Whether the end of an attempt is one for whoever asked: a client asks again where it says little. */
+/**
+ * Whether an attempt's result is final. A client retries after an unknown outcome or `wrong epoch`.
+ */
 export function isAnswer({ client, outcome, reason }: CompletedEvent): boolean {
   return outcome !== 'unknown' && (client === 0 || reason !== 'wrong epoch');
 }

@@ -1,4 +1,4 @@
-/** Clients' operations and what became of them. */
+/** Reconstructs client operations and their outcomes from a run's history. */
 
 import type { RunRecord } from './run';
 import { isAnswer } from './operation-span';
@@ -9,40 +9,43 @@ import type { OperationName } from '../node/store/store-messages';
 import type { EventSink, EventView } from '../node/events';
 import type { History } from './history';
 
-/** An operation that a step, code or a client of the workload asked for. */
+/** An operation issued by a scenario step, by library code, or by a workload client. */
 export interface ClientOperation {
   /**
-   * The name of its step: `T1` of the course's tests, `step 1` of one that was asked for in code. Of a
-   * client of the workload `client 3, request 7`.
+   * The step's name, such as `T1` in a course test or `step 1` for an operation issued from code.
+   * For a workload client, a name such as `client 3, request 7`.
    */
   readonly id: string;
-  /** The client of the workload, from 1; not given for a step. */
+  /** The workload client's number, starting at 1. Absent for a step. */
   readonly client?: number;
-  /** Its number, from 1: among all steps (the course's transID), or among those of its client. */
+  /**
+   * The request number, starting at 1. Steps share one sequence (the course's transID), and each
+   * client has its own.
+   */
   readonly request: number;
   readonly operation: OperationName;
   readonly key: string;
-  /** What was to be written or, once a read is through, what was read. */
+  /** The value to write or, once a read has completed, the value read. */
   readonly value: string;
-  /** Of a put that is ok: the value that it took the place of; undefined where there was none. */
+  /** For a successful put, the previous value; undefined if there was none. */
   readonly replaced?: string | undefined;
   /**
-   * The node it went through; undefined where that one was down, and so nothing was done. A client of the
-   * workload may ask several: it is the one that answered, or else the last.
+   * The coordinating node; undefined if it was down, in which case the operation had no effect. If
+   * a workload client tried several nodes, this is the one that responded, or else the last one.
    */
   readonly coordinator: NodeName | undefined;
-  /** The tick in which it was asked for. */
+  /** The tick at which the operation was issued. */
   readonly invokedAt: number;
-  /** The tick in which it ended; undefined where it never did. */
+  /** The tick at which the operation ended; undefined if it never did. */
   readonly completedAt: number | undefined;
   /**
-   * `ok`; `fail`, certainly without effect; `unknown`, which may have happened or may yet, and
-   * which every operation is that has not ended.
+   * `ok` if the operation succeeded, `fail` if it certainly had no effect, and `unknown` if it may
+   * have taken effect or still may. An unfinished operation is always `unknown`.
    */
   readonly outcome: Outcome;
 }
 
-/** The operations of a run so far, in the order in which they were asked for. */
+/** The operations of a run so far, in the order in which they were issued. */
 export function operationsOf({ plan }: RunRecord, events: History): ClientOperation[] {
   const told = events.show(new ToldOfOperations());
   const ofSteps = plan.operations.map(({ id, request, operation, key, value, coordinator, at }) => {
@@ -58,13 +61,13 @@ export function operationsOf({ plan }: RunRecord, events: History): ClientOperat
     const end = told.answered.get(name) ?? UNENDED;
     return withEnd(asked, told.coordinators.get(name), end, told.completed.get(name)?.replaced);
   });
-  // Of one tick the steps come first.
+  // The sort is stable, so steps precede client operations of the same tick.
   return [...ofSteps, ...ofClients].sort((a, b) => a.invokedAt - b.invokedAt);
 }
 
 type Asked = Omit<ClientOperation, 'coordinator' | 'completedAt' | 'outcome' | 'replaced'>;
 
-/** What a coordinator tells of an operation, or its client. */
+/** The payload of an operation event, with its tick. */
 interface Told extends CompletedEvent {
   readonly time: number;
 }
@@ -85,18 +88,23 @@ function withEnd(
   };
 }
 
-/** A client that found nobody goes on asking. */
+/**
+ * An unfinished client operation is unknown even without a coordinator, because the client retries.
+ */
 const UNENDED = { outcome: 'unknown' } as const;
 
-/** What events tell of operations. */
+/** Collects the events of all operations. */
 class ToldOfOperations implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
-  /** Those of clients, in their order. */
+  /** Client operations, in the order issued. */
   readonly asked: Told[] = [];
-  /** By request: who took it on, and how that ended. Where several did, the one with an answer, or the last. */
+  /**
+   * The coordinator of each request: the one that gave the final result, or else the last one
+   * tried.
+   */
   readonly coordinators = new Map<RequestName, Address>();
   readonly completed = new Map<RequestName, Told>();
-  /** How those of clients ended for them. */
+  /** The result of each client operation, as the client saw it. */
   readonly answered = new Map<RequestName, Told>();
 
   on({ kind, node, time, data }: EventView): void {

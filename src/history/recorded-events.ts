@@ -1,4 +1,4 @@
-/** Compares a run, as it happens, with the lines that were written of an earlier one. */
+/** Compares a run in progress with the event log of an earlier run. */
 
 import { InputError, onOneLine } from '../scenario/input-error';
 import type { EventSink, EventView } from '../node/events';
@@ -6,23 +6,24 @@ import { EventLines, type EventsHeader, readEventLine } from './event-lines';
 
 /** The first line that differs. */
 export interface DifferentLine {
-  /** As it was written; undefined where the earlier run had ended. */
+  /** The line in the earlier log; undefined if the earlier run had already ended. */
   readonly before: string | undefined;
-  /** As it is now; undefined where this run has ended. */
+  /** The line from this run; undefined if this run has already ended. */
   readonly now: string | undefined;
 }
 
-/** How the lines came to their end. */
+/** How the earlier log ended. */
 export type LinesEnd =
-  /** With the line that counts events; or without it, for the file was cut off. */
+  /** The log has its footer. */
   | 'complete'
+  /** The log is truncated: it has no footer. */
   | 'cut off'
-  /** At a line that is none of such a file: where, and what is wrong. */
+  /** The log has an invalid line. `damage` gives its location and the error. */
   | { readonly damage: string };
 
 export class RecordedEvents implements EventSink {
   readonly kinds: readonly string[];
-  /** Undefined until there is one. */
+  /** The first difference, once one is found. */
   difference: DifferentLine | undefined;
   /** Undefined while there are more lines. */
   end: LinesEnd | undefined;
@@ -30,8 +31,8 @@ export class RecordedEvents implements EventSink {
   private isHeader = true;
 
   /**
-   * @param next gives the lines after the header, one by one, with their places; then undefined;
-   *   or throws an InputError
+   * @param next returns the next line after the header with its location, or undefined at the end
+   * of the file; may throw an InputError
    */
   constructor(
     header: EventsHeader,
@@ -48,12 +49,12 @@ export class RecordedEvents implements EventSink {
     if (!this.isDone) this.lines.on(event);
   }
 
-  /** True once nothing more can be found. */
+  /** True once a difference is found or the earlier log has ended. */
   get isDone(): boolean {
     return this.difference !== undefined || this.end !== undefined;
   }
 
-  /** The run is complete: whatever the earlier one had on top is a difference. */
+  /** Call when the run ends. Any event left in the earlier log counts as a difference. */
   finish(): void {
     if (this.isDone) return;
     const before = this.nextEvent();
@@ -62,12 +63,15 @@ export class RecordedEvents implements EventSink {
 
   private compare(now: string): void {
     const before = this.nextEvent();
-    // What is not in the file cannot be compared.
+    // The earlier log may have ended early, leaving nothing to compare with.
     if (before === undefined || before === now) return;
     this.difference = { before: onOneLine(before), now };
   }
 
-  /** Undefined at the end, whatever that is; thrown here an error would be taken for a node's. */
+  /**
+   * Returns undefined at the end of the log. Input errors also end it: if thrown from a sink, they
+   * would be blamed on a node.
+   */
   private nextEvent(): string | undefined {
     try {
       const found = this.next();

@@ -1,4 +1,4 @@
-/** The scenario that runs a run again: its draws and rules are those that its plan came to. */
+/** Builds a scenario that replays a run, with all random choices and rules already resolved. */
 
 import type { RunRecord } from './run';
 import type { FaultStep } from '../scenario/fault-plan';
@@ -6,15 +6,15 @@ import type { Scenario } from '../scenario/scenario';
 import type { OperationStep } from '../scenario/script';
 
 /**
- * A scenario whose steps are those of the plan. With one of them removed, the others come at their
- * times, on their nodes and through their coordinators all the same.
+ * Turns the run's plan into explicit steps. If one step is then removed, the others keep their
+ * times, target nodes and coordinators.
  */
 export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 'plan'>): Scenario {
   const { workload } = scenario;
   const clients = 'clients' in workload ? { clients: workload.clients } : {};
   const operations = plan.operations.map((operation): OperationStep => {
     const { request: _request, coordinator: found, asked, ...step } = operation;
-    // Where nobody took it on, whom the step names was down; or everybody was, who would be drawn.
+    // No coordinator was found if the requested node was down, or if no node was up to pick from.
     const coordinator = found ?? asked;
     return { ...step, ...(coordinator === undefined ? {} : { coordinator }) };
   });

@@ -1,4 +1,6 @@
-/** The value of a finished run: scenario and seed replay it, the rest says what it came to. */
+/**
+ * The record of a finished run. The scenario and seed reproduce it; the other fields are results.
+ */
 
 import type { ResolvedFault } from '../scenario/fault-plan';
 import type { Scenario } from '../scenario/scenario';
@@ -6,15 +8,15 @@ import type { NetworkCounts } from '../simulation/emulnet';
 import type { CheckPoint } from '../node/fingerprint';
 import type { Announcement, ResolvedOperation } from '../scenario/script';
 
-/** The version of this format: raised with every change that a reader must know of. */
+/** The format version. Increase it with every change that affects readers. */
 export const RUN_VERSION = 4;
 
-/** A run as a plain value, for files and comparisons. */
+/** A finished run as plain data, suitable for saving and comparing. */
 export interface RunRecord {
   readonly version: typeof RUN_VERSION;
   readonly scenario: Scenario;
   readonly seed: string;
-  /** What happened when and to whom, with draws and rules resolved. */
+  /** The operations and faults that were executed, with random choices and rules resolved. */
   readonly plan: {
     readonly announcements: readonly Announcement[];
     readonly operations: readonly ResolvedOperation[];
@@ -23,10 +25,10 @@ export interface RunRecord {
   readonly counts: {
     readonly events: number;
     readonly network: NetworkCounts;
-    /** Clients' requests that found 10,000 others waiting for a node that was paused. */
+    /** Client requests dropped because 10,000 others were already queued for a paused node. */
     readonly commandsDropped: number;
   };
-  /** 16 hexadecimal digits: two runs with the same one were the same run. */
+  /** A hash of all events, as 16 hexadecimal digits. Identical runs have the same fingerprint. */
   readonly fingerprint: string;
   readonly checkPoints: readonly CheckPoint[];
 }

@@ -1,4 +1,4 @@
-/** A run as it is kept in a file: what was run, what it came to, and whether it was edited since. */
+/** The saved run format: the inputs, the results, and digests that reveal manual edits. */
 
 import { type RunRecord, RUN_VERSION } from './run';
 import type { Expected } from './verdict';
@@ -21,14 +21,14 @@ import { withLaterParameters, withoutLaterParameters } from './later-parameters'
 import { replayScenario } from './replay-scenario';
 
 const RUN_FORMAT = 'ringsim run';
-/** A run of more bytes is neither written nor read. */
+/** Maximum size of a saved run, for both writing and reading. */
 export const RUN_BYTES_MAX = 32 << 20;
 
-/** What a run came to, beside the run itself. */
+/** The check results and event log statistics that are saved with a run. */
 export interface Account {
   readonly verdicts: readonly Verdict[];
   readonly expected: readonly Expected[];
-  /** How much of the run is in events.ndjson. */
+  /** Describes which events are in events.ndjson. */
   readonly events: {
     readonly level: EventLevel;
     readonly kept: number;
@@ -36,12 +36,12 @@ export interface Account {
   };
 }
 
-/** What the file holds. */
+/** The contents of a saved run file. */
 export interface SavedRun extends RunRecord, Account {
   readonly format: typeof RUN_FORMAT;
   /** The version of ringsim that made the run. */
   readonly ringsim: string;
-  /** Of what was run, as it was: a file that was edited no longer fits them. */
+  /** Digests taken when the run was saved: `world` of the scenario and seed, `plan` of the plan. */
   readonly digests: { readonly world: string; readonly plan: string };
 }
 
@@ -50,13 +50,13 @@ export function savedRun(run: RunRecord, account: Account, ringsim: string): Sav
   return { format: RUN_FORMAT, ...run, ringsim, ...account, digests: digestsOf(run) };
 }
 
-/** What of a saved run is not as it was when it was saved. */
+/** Reports which parts of a saved run were edited after it was saved. */
 export function editsOf(saved: SavedRun): { readonly world: boolean; readonly plan: boolean } {
   const { world, plan } = digestsOf(saved);
   return { world: world !== saved.digests.world, plan: plan !== saved.digests.plan };
 }
 
-/** The steps, by id, in which two plans differ. */
+/** Lists the steps that were removed, added or changed between two plans. */
 export function differingSteps(before: RunRecord['plan'], after: RunRecord['plan']): string[] {
   const old = stepsOf(before);
   const young = stepsOf(after);
@@ -84,7 +84,7 @@ function digestsOf({ scenario, seed, plan }: RunRecord): SavedRun['digests'] {
 
 const fingerprint: Shape = (value, place) => {
   if (typeof value === 'string' && /^[0-9a-f]{16}$/.test(value)) return;
-  throw new InputError(place, 'needs 16 hexadecimal digits');
+  throw new InputError(place, 'must be 16 hexadecimal digits');
 };
 const verdictWord = oneOf('pass', 'fail', 'unknown');
 const verdict = object<Verdict>({
@@ -131,10 +131,10 @@ const savedShape = (protocols: Protocols): Shape =>
   });
 
 /**
- * Reads what `savedRun` made back from JSON, by whomever it was edited.
- * @param place the file
- * @param protocols those that it may name
- * @throws InputError for anything that could not be run: the place in the file, and what is allowed
+ * Parses and validates a saved run, which may have been edited by hand.
+ * @param place the file name, for error messages
+ * @param protocols the membership protocols that the run may use
+ * @throws InputError with the location and the allowed values, if the run is invalid
  */
 export function readSavedRun(
   place: string,
@@ -157,14 +157,14 @@ export function readSavedRun(
   return saved;
 }
 
-/** A step that was added by hand is its own rule. */
+/** Fills in the `rule` of fault steps that were added by hand, using the step's own action. */
 function withRules(saved: SavedRun): SavedRun {
   const { faults, ...plan } = saved.plan;
   const ruled = faults.map((step) => Object.assign({ rule: actionOf(step) }, step));
   return { ...saved, plan: { ...plan, faults: ruled } };
 }
 
-/** A user's protocol is code, which no file holds. */
+/** Reattaches a custom protocol's code, which a saved run cannot contain. */
 function withProtocols(saved: SavedRun, protocols: Protocols): SavedRun {
   const { cluster } = saved.scenario;
   const membership = withProtocol(cluster.membership, protocols);

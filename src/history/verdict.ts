@@ -1,57 +1,62 @@
 import type { Expectation } from '../scenario/expectation';
 import { convertTicks, lengthInWords } from '../scenario/time-words';
 
-/** What a check comes to. */
+/** The result of a check. */
 export interface Verdict {
   readonly check: string;
-  /** `unknown` where the run ended before it could be told, or had nothing to judge. */
+  /** `unknown` means undecided: the run ended too early, or there was nothing to check. */
   readonly verdict: 'pass' | 'fail' | 'unknown';
-  /** What was found, in words. */
+  /** A human-readable description of what the check found. */
   readonly reason: string;
-  /** Ids of events that show it, at most ten. */
+  /** IDs of up to ten events that support the verdict. */
   readonly evidence: readonly number[];
 }
 
-/** A verdict, with what is yet to be said of it where it is `unknown`. */
+/**
+ * A verdict before {@link finalizeVerdict}. Its reason gives times as `tick 150` or `700 ticks` and
+ * quotes all user data as JSON, so that the times can be converted.
+ */
 export interface Judged extends Verdict {
-  /** It could be told in a run of so many ticks. */
+  /** For an undecided check, the run length in ticks that would decide it. */
   readonly neededTicks?: number;
-  /** True where nothing that any protocol could have done would have failed the check. */
+  /** True if the run had nothing to check, so that no protocol could have failed. */
   readonly isEmpty?: true;
 }
 
-/** Whether more can be said of a verdict than its reason: it did not pass, and had something to judge. */
+/** Whether `explain` can give more detail: the check failed, or is undecided and has evidence. */
 export function isExplained({ verdict, evidence }: Verdict): boolean {
   return verdict === 'fail' || (verdict === 'unknown' && evidence.length > 0);
 }
 
-/** An expectation with what came of it. */
+/** One of a scenario's expectations, with its result. */
 export interface Expected {
   readonly expectation: Expectation;
-  /** True where the check is there to fail. */
+  /** True if the check is listed under `expectFailure`. */
   readonly isToFail: boolean;
   readonly verdict: Verdict;
-  /** `pass` where it is as expected; `unknown` where that cannot be told. */
+  /**
+   * `pass` if the verdict is the expected one, `fail` if it is the opposite, `unknown` if
+   * undecided.
+   */
   readonly result: Verdict['verdict'];
 }
 
 export const EVIDENCE_MAX = 10;
-/** So many problems are said in words; the others are counted. */
+/** Maximum number of problems described in a reason. The rest are only counted. */
 export const NAMED_MAX = 3;
 
-/** A passed check. */
 export function pass(check: string, reason: string): Verdict {
   return { check, verdict: 'pass', reason, evidence: [] };
 }
 
-/** @param what there was none of, such as `read` */
+/** @param what completes the reason "no ...", such as `reads to check` */
 export function nothingToJudge(check: string, what: string): Judged {
   return { check, verdict: 'unknown', reason: `no ${what}`, evidence: [], isEmpty: true };
 }
 
 /**
- * A check that something speaks against: `problems` in words, not empty, with their events.
- * @param count how many there were in all, where not all are given
+ * Builds a failed or undecided verdict from a non-empty list of problems and their events.
+ * @param count the total number of problems, if `problems` lists only some of them
  */
 export function against(
   check: string,
@@ -66,17 +71,17 @@ export function against(
   return { check, verdict, reason, evidence: evidence.slice(0, EVIDENCE_MAX) };
 }
 
-/** Something that is wrong, and that time may yet mend. */
+/** A problem that the cluster may still resolve, given enough time. */
 export interface OpenProblem {
   readonly inWords: string;
-  /** The event that shows it; 0 where none does. */
+  /** ID of the event that shows the problem, or 0 if there is none. */
   readonly event: number;
-  /** In a run of so many ticks it is wrong for good; Infinity where that cannot be told. */
+  /** The run length in ticks at which the problem becomes a failure; Infinity if it never does. */
   readonly decidedAt: number;
 }
 
 /**
- * A check that these speak against: it fails where one of them is wrong for good.
+ * Fails the check if any problem is past its deadline, and otherwise leaves it undecided.
  * @param now the first tick that was not run
  */
 export function againstInTime(check: string, now: number, found: readonly OpenProblem[]): Judged {
@@ -91,7 +96,9 @@ export function againstInTime(check: string, now: number, found: readonly OpenPr
   return neededTicks === 0 ? verdict : { ...verdict, neededTicks };
 }
 
-/** A verdict whole. @param tickMicros of the scenario */
+/**
+ * Converts times to the scenario's unit and, if the run was too short, says how long it must be.
+ */
 export function asAsked(
   { neededTicks, isEmpty: _, ...verdict }: Judged,
   tickMicros?: number,
@@ -99,10 +106,12 @@ export function asAsked(
   const reason = convertTicks(verdict.reason, tickMicros);
   if (neededTicks === undefined) return { ...verdict, reason };
   const length = lengthInWords(neededTicks, tickMicros);
-  return { ...verdict, reason: `${reason} (too early to tell: needs a run of ${length})` };
+  return { ...verdict, reason: `${reason} (too early to decide: needs a run of ${length})` };
 }
 
-/** The same of a check that nobody asked for: one that had nothing to judge found nothing wrong. */
+/**
+ * Like {@link finalizeVerdict}, but for a default check, which passes if it had nothing to check.
+ */
 export function asGiven(judged: Judged, tickMicros?: number): Verdict {
   const verdict = asAsked(judged, tickMicros);
   return judged.isEmpty === true ? { ...verdict, verdict: 'pass' } : verdict;

@@ -1,13 +1,13 @@
-/** Lengths of time as a person reads them. */
+/** Formats simulated times and durations for display. */
 
-/** So many digits are said of a time, which its division may blur beyond. */
+/** Significant digits to print. Later digits are floating-point noise from the division. */
 const DIGITS = 12;
-/** From so many seconds on a length is told in whole ones. */
+/** Minimum run lengths of at least this many seconds are rounded up to whole seconds. */
 const WHOLE_FROM = 10;
 
 /**
- * `700 ticks`; where a tick has a length `60 s`, `2.5 ms` or `40 us`.
- * @param tickMicros microseconds that a tick stands for, if any
+ * Formats a duration: `60 s`, `2.5 ms` or `40 us` if ticks have a length, otherwise `700 ticks`.
+ * @param tickMicros tick length in microseconds, if the scenario has one
  */
 export function ticksInWords(ticks: number, tickMicros: number | undefined): string {
   if (tickMicros === undefined) return `${ticks} tick${ticks === 1 ? '' : 's'}`;
@@ -16,7 +16,7 @@ export function ticksInWords(ticks: number, tickMicros: number | undefined): str
   return micros >= 1000 ? `${rounded(micros / 1000)} ms` : `${rounded(micros)} us`;
 }
 
-/** A length that a run is to have at least: whole seconds where it is long. */
+/** Formats a minimum run length, rounding long ones up to whole seconds. */
 export function lengthInWords(ticks: number, tickMicros: number | undefined): string {
   const seconds = (ticks * (tickMicros ?? 0)) / 1_000_000;
   return seconds >= WHOLE_FROM ? `${Math.ceil(seconds)} s` : ticksInWords(ticks, tickMicros);

@@ -1,27 +1,27 @@
-/** What a run failed by, in words that are the same for every seed that fails alike. */
+/** Reduces a failure to a signature that is the same for all seeds that fail the same way. */
 
 import type { Judgement } from '../experiment/judge';
 import { InputError } from '../scenario/input-error';
 import { ProgramError } from '../simulation/at-work';
 
-/** Two runs failed alike where both parts are equal. */
+/** Two runs failed the same way if both fields are equal. */
 export interface Failure {
-  /** The check or, of a scenario of the course, the test that fell short; `crash` for a run that threw. */
+  /** The name of the failed check or course test, or `crash` if the run threw an exception. */
   readonly check: string;
-  /** Why, with `…` for what differs from seed to seed: numbers, values, names of nodes and keys. */
+  /** The reason, with `…` in place of numbers, times, node names, keys and values. */
   readonly reason: string;
 }
 
-/** The first that fell short; undefined where nothing did, or where that cannot be told. */
+/** The signature of the first failed check; undefined if every check passed or is undecided. */
 export function failureOf({ shortfalls }: Pick<Judgement, 'shortfalls'>): Failure | undefined {
   const first = shortfalls.find(({ isOpen }) => !isOpen);
   return first && { check: first.name, reason: inGeneral(first.reason) };
 }
 
-/** The failure of a run that threw this. */
+/** The signature of a run that threw an exception. */
 export function crashOf(thrown: unknown): Failure {
   const cause = thrown instanceof ProgramError ? thrown.cause : thrown;
-  // What a user's protocol threw is told in words already.
+  // An error from a custom protocol already has a readable description.
   if (cause instanceof InputError) return { check: 'crash', reason: inGeneral(cause.problem) };
   const what = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
   return { check: 'crash', reason: inGeneral(what) };
@@ -31,10 +31,10 @@ const VALUES = /"(?:[^"\\]|\\.)*"/gs;
 const NODES = /\b[cn]\d+(?:, [cn]\d+)*(?: and \d+ more)?\b/g;
 const TIMES = /\btick \d+\b|\b\d+(?:\.\d+)? (?:ticks?|us|ms|s)\b/g;
 const NUMBERS = /\d+(?:\.\d+)?/g;
-/** Words that tell one from several. */
+/** Maps singular forms to plural, so that the count does not affect the signature. */
 const SINGULARS: Readonly<Record<string, string>> = { has: 'have', lacks: 'lack', time: 'times' };
 
-/** A reason may name several problems: the first of them. */
+/** Keeps only the first problem in a reason and masks its seed-specific details. */
 function inGeneral(reason: string): string {
   const [first = ''] = reason.replace(VALUES, '…').split('; ');
   return first

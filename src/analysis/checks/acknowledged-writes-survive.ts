@@ -1,4 +1,7 @@
-/** Durability: no read that begins after a write was acknowledged gives an older value, or none. */
+/**
+ * Durability check: a read that starts after a write was acknowledged must not return an older
+ * value or find the key missing.
+ */
 
 import type { Ledger } from './ledger';
 import { noStaleReads } from './stale-reads';

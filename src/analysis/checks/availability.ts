@@ -1,9 +1,11 @@
 /**
- * Availability: the share of operations, of those that ended, that were answered: carried out, or
- * refused by the state of their key (a read, update or delete of a key that is not there, a create of
- * one that is). One that a full disk or the want of a quorum refused was not, nor was one of unknown
- * end. Scripted operations count as their coordinator saw them, clients' as they did. In a window those
- * count that began in it, whenever they ended: an outage is that of the operations that ran into it.
+ * Availability check: the fraction of finished operations that were answered. An operation is
+ * answered if it succeeded or was rejected because the key was missing or already existed. Other
+ * failures (disk full, no quorum) and unknown outcomes count as unanswered.
+ *
+ * A scripted operation counts as its coordinator saw it, and a client operation as the client saw
+ * it. A time window selects operations by start time, so an outage is charged to the operations
+ * that ran into it.
  */
 
 import type { Address } from '../../node/address';
@@ -16,17 +18,20 @@ import type { CheckOptions } from '../../scenario/shapes';
 
 const CHECK = 'availability';
 const BY_STATE: readonly Reason[] = ['no such key', 'exists'];
-/** A client lives on, whatever becomes of nodes. */
+/** Placeholder owner for client operations, which outlive any node crash. */
 const CLIENT = 0;
 
 export class Availability implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered', 'crashed', 'stopped'];
-  /** Operations under way, each with the node that it ends with. */
+  /** In-flight operations, each mapped to the node whose crash would abandon it. */
   private readonly open = new Map<RequestName, Address>();
   private ended = 0;
   private answered = 0;
 
-  /** @param onUnanswered is shown the end of each operation that was not answered and whose coordinator is there */
+  /**
+   * @param onUnanswered called with the final event of each unanswered operation, unless a
+   * coordinator crash abandoned it
+   */
   constructor(
     private readonly options: CheckOptions['availability'],
     private readonly onUnanswered?: (event: EventView) => void,
@@ -40,7 +45,7 @@ export class Availability implements EventSink {
     }
     const told = data as CompletedEvent;
     const isOfClient = kind === 'asked' || kind === 'answered';
-    // A client's operation is invoked once an attempt; what counts is what the client was told.
+    // A client operation is invoked once per attempt. Count only what the client saw.
     if (isOfClient !== told.client > 0) return;
     const id = idOf(told);
     if (kind === 'asked' || kind === 'invoked') {
@@ -52,7 +57,7 @@ export class Availability implements EventSink {
     }
   }
 
-  /** Of the operations that ended, from 0 to 1; undefined where none did. */
+  /** The fraction of finished operations that were answered, or undefined if none finished. */
   share(): number | undefined {
     return this.ended === 0 ? undefined : this.answered / this.ended;
   }
@@ -65,7 +70,7 @@ export class Availability implements EventSink {
     const window = ` that began between tick ${firstTick ?? 0} and ${end}`;
     const which = `operations${isPart ? window : ''}`;
     const reason = `${answered} of ${ended} ${which} were answered`;
-    if (ended === 0) return nothingToJudge(CHECK, 'operation ended');
+    if (ended === 0) return nothingToJudge(CHECK, 'operations finished');
     if (answered >= options.atLeast * ended) return pass(CHECK, reason);
     return against(CHECK, 'fail', [reason], []);
   }
@@ -75,7 +80,7 @@ export class Availability implements EventSink {
     return time >= firstTick && time <= lastTick;
   }
 
-  /** Nobody will ever tell what became of the scripted operations of a node that is gone. */
+  /** Counts the scripted operations of a coordinator that went down as unanswered. */
   private abandon(node: Address): void {
     for (const [id, coordinator] of this.open) {
       if (coordinator !== node) continue;

@@ -1,7 +1,7 @@
 /**
- * Which nodes hold the value of a key that was last acknowledged: a fold over a run's events. Every
- * event tells the version of what it is about, and whoever has the acknowledged version or a newer
- * one holds it: a newer one is of a write that was asked for and that nobody has heard the end of.
+ * Tracks which nodes hold the last acknowledged value of each key. A node holds the value if it
+ * stores that version or a newer one, since a newer version comes from a write that has not been
+ * acknowledged yet.
  */
 
 import type { Address } from '../../node/address';
@@ -18,23 +18,23 @@ import type {
 import type { EventSink, EventView } from '../../node/events';
 import { RightNodes } from './right-nodes';
 
-/** What became of a key. */
+/** Replication state of one key. */
 export interface KeyCopies {
-  /** The newest version that was acknowledged; NO_VERSION before there is one. */
+  /** The newest acknowledged version, or NO_VERSION before the first write. */
   acknowledged: Version;
-  /** False before the first acknowledged write, and where the newest is a delete. */
+  /** False before the first acknowledged write, or if the newest write is a delete. */
   isWritten: boolean;
-  /** The id of the event that acknowledged it. */
+  /** ID of the event that acknowledged the newest write. */
   writtenBy: number;
-  /** From when on it is as good as deleted, by clocks that are right. */
+  /** The tick at which the value expires, assuming correct clocks. */
   expiresAt: number;
-  /** The newest version that each node has stored, up or down. */
+  /** The newest version stored on each node, including nodes that are down. */
   readonly held: Map<Address, Version>;
-  /** Since when not all nodes that are to hold it do; undefined while all of them do. */
+  /** The tick since which a live replica has lacked the value; undefined if none lacks it. */
   shortSince: number | undefined;
-  /** The last tick in which a node stored it or gave it up. */
+  /** The last tick at which a node stored or dropped the key. */
   changedAt: number;
-  /** The longest time that it was short of copies and then had them again, in ticks. */
+  /** The longest period of under-replication that has since ended, in ticks. */
   longestShort: number;
 }
 
@@ -57,24 +57,27 @@ export class Copies implements EventSink {
     'invoked',
   ];
   readonly keys = new Map<string, KeyCopies>();
-  /** The last tick in which something came back, from which on copies can be made again. */
+  /**
+   * The last tick at which a node started or resumed, or a fault or ring change took effect. Repair
+   * time is measured from this tick.
+   */
   lastReturn = 0;
-  /** The last tick in which a node went down: copies are to be where none was before. */
+  /** The last tick at which a node went down, which can assign its keys to new replicas. */
   lastFailure = 0;
-  /** Whether a node that was up was removed: where rings follow views, they were no longer one. */
+  /** True if a live node was removed while rings follow membership views, so rings diverged. */
   wasApart = false;
-  /** True once a clock, or a disk, was changed. */
+  /** True once a fault has changed the clock or disk of any node. */
   areClocksOff = false;
   private readonly up = new Set<Address>();
-  /** How long what a node is writing is to stay, by client and request, where not for good. */
+  /** TTLs of in-flight writes, by coordinator and then by client and request number. */
   private readonly ttls = new Map<Address, Map<string, number>>();
-  /** The storage that each node started with last. */
+  /** The storage ID that each node last started with. */
   private readonly storages = new Map<Address, number>();
   private readonly right: RightNodes;
 
   /**
-   * @param wanted nodes that are to hold a key
-   * @param plan how the ring is laid out, and whose it is
+   * @param replicaCount number of nodes that should hold each key
+   * @param plan the token layout and the owners of the ring
    */
   constructor(
     wanted: number,
@@ -114,21 +117,21 @@ export class Copies implements EventSink {
     }
   }
 
-  /** The nodes that are up and hold a key, in rising order. */
+  /** The live nodes that hold the key's acknowledged value, in ascending order. */
   holders(key: string): Address[] {
     const copies = this.keys.get(key);
     if (copies === undefined) return [];
     return [...this.up].filter((node) => holds(copies, node)).sort((a, b) => a - b);
   }
 
-  /** The nodes that are up and are to hold a key, but do not, in rising order. */
+  /** The live replicas that lack the key's acknowledged value, in ascending order. */
   lacking(key: string): Address[] {
     const copies = this.keys.get(key);
     const lacking = this.right.of(key).filter((node) => this.lacks(copies, node));
     return lacking.sort((a, b) => a - b);
   }
 
-  /** The nodes that are to hold a key and do not, up or down, in rising order. */
+  /** All replicas, up or down, that lack the key's acknowledged value, in ascending order. */
   without(key: string): Address[] {
     const copies = this.keys.get(key);
     const without = this.right
@@ -137,13 +140,13 @@ export class Copies implements EventSink {
     return without.sort((a, b) => a - b);
   }
 
-  /** The nodes that are up and are to hold a key, in rising order. */
+  /** The key's live replicas, in ascending order. */
   rightNodes(key: string): Address[] {
     const right = this.right.of(key).filter((node) => this.up.has(node));
     return right.sort((a, b) => a - b);
   }
 
-  /** The nodes that are up and have something under a key, in rising order. */
+  /** The live nodes that store any version of the key, in ascending order. */
   keepers(key: string): Address[] {
     const keepers = this.keys.get(key)?.held.keys() ?? [];
     return [...keepers].filter((node) => this.up.has(node)).sort((a, b) => a - b);
@@ -158,7 +161,7 @@ export class Copies implements EventSink {
   }
 
   private onStart({ node, time, b: storage }: EventView): void {
-    // Another storage than before: what it had was destroyed.
+    // A different storage ID means that the node's previous data was destroyed.
     if (this.storages.get(node) !== storage) {
       for (const { held } of this.keys.values()) held.delete(node);
     }
@@ -169,7 +172,7 @@ export class Copies implements EventSink {
   }
 
   private onRingChanged(told: RingChangedEvent, time: number): void {
-    // Copies are to be where none was before.
+    // The new ring may assign keys to nodes that have no copy yet.
     this.lastReturn = time;
     this.right.onRingChanged(told);
     for (const [key, copies] of this.keys) this.measure(key, copies, time);
@@ -216,14 +219,14 @@ export class Copies implements EventSink {
     this.measure(told.key, copies, time);
   }
 
-  /** A node tells by `recalled` events, which follow, what its storage still has. */
+  /** Clears the node's keys. The `recalled` events that follow list the keys it recovered. */
   private onRecovered(node: Address, time: number): void {
     for (const [key, copies] of this.keys) {
       if (copies.held.delete(node)) this.measure(key, copies, time);
     }
   }
 
-  /** What is no longer there was a tombstone: whatever it took the place of is not to be there either. */
+  /** Purging a tombstone means that every version it superseded should be gone too. */
   private onPurged(node: Address, key: string, version: Version): void {
     const copies = this.of(key);
     copies.held.delete(node);
@@ -238,7 +241,7 @@ export class Copies implements EventSink {
     this.ttls.set(node, ttls.set(`${client} ${request}`, options.ttlTicks));
   }
 
-  /** How long what an operation wrote is to stay. */
+  /** Removes and returns the TTL of a completed write, or Infinity if it has none. */
   private takeTtl(node: Address, { client, request }: CompletedEvent): number {
     const ttls = this.ttls.get(node);
     if (ttls === undefined) return Infinity;
@@ -275,7 +278,7 @@ export class Copies implements EventSink {
     return copies;
   }
 
-  /** Notes since when a key has too few copies. */
+  /** Records when the key becomes under-replicated and when it recovers. */
   private measure(key: string, copies: KeyCopies, time: number): void {
     const isThere = copies.isWritten && time < copies.expiresAt;
     const isShort = isThere && this.right.of(key).some((node) => this.lacks(copies, node));
@@ -287,7 +290,6 @@ export class Copies implements EventSink {
   }
 }
 
-/** True for a write that was carried out. */
 function isDone({ operation, outcome }: ServedEvent | CompletedEvent): boolean {
   return operation !== 'read' && outcome === 'ok';
 }

@@ -1,4 +1,4 @@
-/** No read that begins after a delete was acknowledged gives a value from before it. */
+/** Checks that a read that starts after an acknowledged delete never returns the deleted value. */
 
 import type { Ledger } from './ledger';
 import { noStaleReads } from './stale-reads';

@@ -1,4 +1,4 @@
-/** How soon whoever failed was noticed, and how fast that went round. */
+/** Checks how quickly node failures are detected, and how quickly all nodes learn of them. */
 
 import type { Detection, MeasuredFailure } from '../measures/detection';
 import { disseminationTicks } from '../measures/figures';
@@ -15,14 +15,14 @@ import {
 
 type DetectionTime = Extract<Expectation, { readonly check: 'detectionTime' }>;
 
-/** Something about a failure that is to take so many ticks at most. */
+/** A time limit on one phase of detecting a failure. */
 interface Wanted {
   readonly failure: MeasuredFailure;
   readonly what: string;
   readonly atMost: number;
-  /** The tick in which it begins; undefined where it did not. */
+  /** The tick at which the phase began; undefined if it has not begun. */
   readonly since: number | undefined;
-  /** Ticks; undefined where it is not over. */
+  /** The duration of the phase in ticks; undefined if it has not finished. */
   readonly took: number | undefined;
 }
 
@@ -34,7 +34,7 @@ export function detectionTime(detection: Detection, now: number, wanted: Detecti
     const common = { failure, since: failure.at };
     return [
       { ...common, what: `the first ${of}`, atMost: firstTicks ?? Infinity, took: first },
-      { ...common, what: `${of} by all`, atMost: allTicks ?? Infinity, took: all },
+      { ...common, what: `${of} by all nodes`, atMost: allTicks ?? Infinity, took: all },
     ];
   });
   const given = asked.filter(({ atMost }) => atMost < Infinity);
@@ -46,14 +46,14 @@ export function disseminationTime(detection: Detection, now: number, atMost: num
   const asked = detection.failures().map((failure): Wanted => {
     const { first } = failure.removed;
     const since = first === undefined ? undefined : failure.at + first;
-    const what = 'from the first removal to the last';
+    const what = 'dissemination of the removal';
     return { failure, what, atMost, since, took: disseminationTicks(failure) };
   });
   return inTime('disseminationTime', asked, now);
 }
 
 function inTime(check: string, asked: readonly Wanted[], now: number): Judged {
-  // Of a node that came back before its time was up there is nothing to tell.
+  // Skip nodes that restarted before their deadline: the outcome can no longer be observed.
   const told = asked.filter(
     (each) => each.took !== undefined || each.failure.returnedAt === undefined || isLate(each, now),
   );
@@ -61,12 +61,12 @@ function inTime(check: string, asked: readonly Wanted[], now: number): Judged {
   if (late.length > 0) return against(check, 'fail', late.map(inWords), []);
   const open = told.filter(({ took }) => took === undefined);
   if (open.length > 0) return againstInTime(check, now, open.map(asOpen));
-  if (told.length === 0) return nothingToJudge(check, 'failure to judge');
+  if (told.length === 0) return nothingToJudge(check, 'failures to check');
   const [{ what, took }] = [...told].sort((a, b) => b.took! - a.took!) as [Wanted];
-  return pass(check, `${what} took ${took} ticks at most`);
+  return pass(check, `${what} took at most ${took} ticks`);
 }
 
-/** Whether it took too long, or takes that long already. */
+/** Whether the phase exceeded its limit, whether or not it has finished. */
 function isLate({ failure, atMost, since, took }: Wanted, now: number): boolean {
   if (took !== undefined) return took > atMost;
   return since !== undefined && (failure.returnedAt ?? now) - since > atMost;
@@ -78,6 +78,6 @@ function asOpen(wanted: Wanted): OpenProblem {
 }
 
 function inWords({ failure: { node, at }, what, atMost, took }: Wanted): string {
-  const soFar = took === undefined ? 'is not over' : `took ${took} ticks`;
-  return `${nodeName(node)}, which failed at tick ${at}: ${what} ${soFar}, ${atMost} ticks at most`;
+  const soFar = took === undefined ? 'did not finish' : `took ${took} ticks`;
+  return `${nodeName(node)} failed at tick ${at}: ${what} ${soFar} (limit: ${atMost} ticks)`;
 }

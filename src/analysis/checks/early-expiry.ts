@@ -1,11 +1,10 @@
-/** How early a value may expire in a scenario whose clocks go wrong. */
-
 import type { Address } from '../../node/address';
 import type { Scenario } from '../../scenario/scenario';
 
 /**
- * An upper bound in ticks, or Infinity. The clock guard masks the worst clock, so the bound follows
- * from the second worst.
+ * Returns an upper bound, in ticks, on how early clock faults can make a value expire, or Infinity
+ * if there is no bound. The clock guard masks the worst clock, so the bound follows from the second
+ * worst.
  */
 export function earlyExpiryTicks({ cluster, faults, durationTicks }: Scenario): number {
   const { store, nodes } = cluster;
@@ -19,8 +18,9 @@ export function earlyExpiryTicks({ cluster, faults, durationTicks }: Scenario): 
     for (const node of step.clock.nodes) errors.set(node, (errors.get(node) ?? 0) + ticks);
   }
   const [, secondWorst = 0] = [...errors.values()].sort((a, b) => b - a);
-  // A trusted clock is within the maximum of an estimate, which has an error of its own.
+  // A trusted clock is within maxClockOffset of the estimated cluster time, and that estimate has
+  // an error of its own.
   const trustedError = secondWorst + 2 * store.maxClockOffsetTicks!;
-  // A slow clock may stamp the value, and a fast one expire it.
+  // A slow clock may timestamp the value and a fast clock may expire it, so the error counts twice.
   return 2 * trustedError;
 }

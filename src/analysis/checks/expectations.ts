@@ -1,4 +1,4 @@
-/** The checks that a scenario names under `expect` and `expectFailure`, told by a run's events. */
+/** Evaluates the checks that a scenario lists under `expect` and `expectFailure`. */
 
 import type { RunRecord } from '../../history/run';
 import { Detection } from '../measures/detection';
@@ -25,7 +25,7 @@ interface Asked {
 }
 
 export class Expectations {
-  /** What has to watch the run: the folds that these checks need. */
+  /** The event sinks that these checks need attached to the run. */
   readonly sinks: readonly EventSink[];
   private readonly all: readonly Asked[];
 
@@ -39,7 +39,7 @@ export class Expectations {
     this.sinks = folds.sinks;
   }
 
-  /** Whether nothing speaks against any check, nor would in a longer run unless something went wrong anew. */
+  /** True if no check has failed and none needs a longer run to be decided. */
   areAtRest(run: RunRecord, now: number): boolean {
     return this.all.every(({ judge }) => {
       const { verdict, neededTicks } = judge(run, now);
@@ -48,7 +48,7 @@ export class Expectations {
   }
 
   /**
-   * What came of each, those that are to hold first.
+   * Returns the result of every check, with `expect` entries before `expectFailure` entries.
    * @param now the first tick that was not run
    */
   finish(run: RunRecord, now = this.scenario.durationTicks): Expected[] {
@@ -61,7 +61,7 @@ export class Expectations {
   }
 }
 
-/** Has the folds that a check needs made, and says what they come to. */
+/** Registers the sinks that a check needs and returns a function that evaluates the check. */
 export function judgeOf(expectation: Expectation, scenario: Scenario, folds: Folds): StoreJudge {
   const within = 'withinTicks' in expectation ? expectation.withinTicks : undefined;
   const settleTicks = within ?? settleTicksOf(scenario);

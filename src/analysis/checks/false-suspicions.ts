@@ -1,4 +1,4 @@
-/** Accuracy of suspicions: how often a node suspected one that was up. */
+/** Accuracy check: limits how often a live node is suspected. */
 
 import type { Detection } from '../measures/detection';
 import { against, type Judged, nothingToJudge, pass } from '../../history/verdict';
@@ -9,8 +9,8 @@ export function falseSuspicions(
   { falseSuspicions: found, hasTwo }: Detection,
   atMost: number,
 ): Judged {
-  if (!hasTwo) return nothingToJudge(CHECK, 'node to suspect: never were two up');
-  const reason = `a node that was up was suspected ${found} time${found === 1 ? '' : 's'}`;
+  if (!hasTwo) return nothingToJudge(CHECK, 'nodes to suspect: at most one node was ever up');
+  const reason = `a live node was suspected ${found} time${found === 1 ? '' : 's'}`;
   if (found <= atMost) return pass(CHECK, reason);
-  return against(CHECK, 'fail', [`${reason}, more than ${atMost}`], []);
+  return against(CHECK, 'fail', [`${reason} (limit: ${atMost})`], []);
 }

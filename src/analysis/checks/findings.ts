@@ -1,4 +1,4 @@
-/** What a check finds wrong in the course of a run, however often: the first are kept, the others counted. */
+/** Collects the violations that a check finds. Keeps the first few and counts the rest. */
 
 import {
   against,
@@ -10,15 +10,15 @@ import {
 } from '../../history/verdict';
 
 export class Findings {
-  /** Whether anything came that could have been wrong. */
+  /** True once the check has seen an event that could have been a violation. */
   hasJudged = false;
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
   private count = 0;
 
   /**
-   * @param problem in words
-   * @param events the ids of events that show it, the most telling first
+   * @param problem a description of the violation
+   * @param events IDs of the events that show it, most relevant first
    */
   add(problem: string, ...events: readonly number[]): void {
     this.count++;
@@ -27,8 +27,8 @@ export class Findings {
   }
 
   /**
-   * @param passed the reason where nothing was found
-   * @param what there was nothing to judge without
+   * @param passed the reason to report if there are no violations
+   * @param what what the run lacked if nothing was checked, such as `reads to check`
    */
   verdict(check: string, passed: string, what: string): Judged {
     if (this.count === 0) return this.hasJudged ? pass(check, passed) : nothingToJudge(check, what);

@@ -1,18 +1,20 @@
-/** The nodes that came up in each other's views, as their `knewAll` events tell one after the other. */
+/**
+ * Tracks the nodes that started with each other in their views, as reported by `knewAll` events.
+ */
 
 import type { Address } from '../../node/address';
 
 export class FirstViews {
   private readonly nodes = new Set<Address>();
 
-  /** One more came up so; returns those that did before. */
+  /** Adds a node and returns the nodes that were added before it. */
   add(node: Address): Address[] {
     const before = [...this.nodes];
     this.nodes.add(node);
     return before;
   }
 
-  /** One more came up so; returns those that from now on are to know the subject. */
+  /** Adds `node` and returns the nodes whose views gain `subject` as a result. */
   addTo(subject: Address, node: Address): Address[] {
     if (node === subject) return [...this.add(node), node];
     this.nodes.add(node);

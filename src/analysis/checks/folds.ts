@@ -1,4 +1,4 @@
-/** The folds that the checks of a scenario need: each is made once, where it is first asked for. */
+/** Creates the event sinks that checks need, on first use, and shares them between checks. */
 
 import { ringPlan, type Scenario } from '../../scenario/scenario';
 import type { EventSink } from '../../node/events';
@@ -10,7 +10,7 @@ import { QuorumsKeepAcknowledged } from './quorums-keep-acknowledged';
 import { WritesReachQuorum } from './writes-reach-quorum';
 
 export class Folds {
-  /** Those that were asked for: they have to watch the run. */
+  /** The sinks created so far. The caller must attach them to the run. */
   readonly sinks: EventSink[] = [];
   private readonly made = new Map<unknown, EventSink>();
 
@@ -20,13 +20,13 @@ export class Folds {
     return this.once(Fold, () => new Fold());
   }
 
-  /** One that is of this check alone. */
+  /** Registers a sink that is not shared with other checks. */
   add<T extends EventSink>(fold: T): T {
     this.sinks.push(fold);
     return fold;
   }
 
-  /** @param wanted nodes that are to hold a key */
+  /** @param replicaCount number of nodes that should hold each key */
   copies(wanted: number): Copies {
     return this.once(wanted, () => new Copies(wanted, ringPlan(this.cluster)));
   }
@@ -40,7 +40,7 @@ export class Folds {
     return this.once(Forgotten, () => new Forgotten(store?.graceTicks ?? Infinity));
   }
 
-  /** A fold that asks which tombstones may be forgotten. */
+  /** Returns the shared instance of a sink that depends on the purge tracker. */
   withForgotten<T extends EventSink>(Fold: new (forgotten: Forgotten) => T): T {
     const forgotten = this.forgotten();
     return this.once(Fold, () => new Fold(forgotten));

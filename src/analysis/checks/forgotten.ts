@@ -1,6 +1,6 @@
 /**
- * What need not be known to anybody any more, since it was deleted, or has expired, and its grace is over:
- * whatever is as old as the newest of a key that a replica has forgotten, or may be about to forget.
+ * Tracks which versions replicas are allowed to have purged. Once a delete or an expired value has
+ * outlived its grace period, no replica needs to store that version or any older one.
  */
 
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
@@ -10,30 +10,30 @@ import { idOf, type RequestName } from '../../history/request-id';
 
 type Purged = Extract<StoreEvent, { kind: 'purged' }>;
 
-/** A write that ends by itself. */
+/** A delete or a write with a TTL, which replicas eventually purge. */
 interface Ending {
   readonly version: Version;
-  /** From this time on replicas may forget it. */
+  /** The first tick at which replicas may purge the version. */
   readonly from: number;
 }
 
-/** Of one key. */
+/** Purge deadlines of one key. */
 interface Endings {
-  /** The newest that replicas may forget by now. */
+  /** The newest version whose deadline has passed. */
   over: Version;
-  /** Those that they may not yet, in the order in which they will. */
+  /** Future deadlines, earliest first. */
   readonly coming: Ending[];
 }
 
 export class Forgotten implements EventSink {
   readonly kinds = ['purged', 'invoked', 'completed'];
-  /** Per key the newest that is gone from a replica's storage. */
+  /** For each key, the newest version that some replica has purged. */
   private readonly gone = new Map<string, Version>();
   private readonly endings = new Map<string, Endings>();
-  /** How long values are to stay that are being written, by request. */
+  /** TTLs of in-flight writes. */
   private readonly ttls = new Map<RequestName, number>();
 
-  /** @param graceTicks for so long tombstones are kept; Infinity for good */
+  /** @param graceTicks how long tombstones are kept; Infinity if they are never purged */
   constructor(private readonly graceTicks: number) {}
 
   on({ data }: EventView): void {
@@ -43,14 +43,14 @@ export class Forgotten implements EventSink {
     else if ((told.options?.ttlTicks ?? 0) > 0) this.ttls.set(idOf(told), told.options!.ttlTicks);
   }
 
-  /** The newest that is gone from a replica's storage; NO_VERSION where none is. */
+  /** The newest version of the key that some replica has purged, or NO_VERSION. */
   of(key: string): Version {
     return this.gone.get(key) ?? NO_VERSION;
   }
 
-  /** Whether this version of the key, or a newer one, may be forgotten at a time. */
+  /** Whether this version of the key, or a newer one, may have been purged by `time`. */
   has(key: string, version: Version, time: number): boolean {
-    // By now storage may be at it.
+    // Past the deadline, a purge may be in progress even though no event has reported it yet.
     const over = newestOver(this.endings.get(key), time);
     return compareVersions(this.of(key), version) >= 0 || compareVersions(over, version) >= 0;
   }

@@ -1,4 +1,4 @@
-/** Who took one node into its view, and when: a fold over a run's events. */
+/** Tracks which nodes added a given node (the subject) to their views, and when. */
 
 import type { Address } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
@@ -6,13 +6,13 @@ import { FirstViews } from './first-views';
 
 export class Joining implements EventSink {
   readonly kinds = ['started', 'crashed', 'stopped', 'knewAll', 'joined', 'returned'];
-  /** When the node started last; undefined where it never did. */
+  /** The tick of the subject's latest start; undefined if it never started. */
   startedAt: number | undefined;
-  /** When it failed; undefined where it is up. */
+  /** The tick at which the subject failed; undefined while it is up. */
   failedAt: number | undefined;
-  /** When each of the other nodes that are up started. */
+  /** The start tick of every other live node. */
   readonly others = new Map<Address, number>();
-  /** When each node first took it into its view, in its present or last life: itself included. */
+  /** When each node, including the subject, first added the subject's latest boot to its view. */
   readonly joinedAt = new Map<Address, number>();
 
   private readonly first = new FirstViews();

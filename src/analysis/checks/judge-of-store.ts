@@ -1,4 +1,4 @@
-/** What a scenario expects of its store, told by the folds that have seen the run. */
+/** Builds the evaluator for each store check. */
 
 import type { RunRecord } from '../../history/run';
 import type { Expectation } from '../../scenario/expectation';
@@ -19,7 +19,9 @@ import { StorageKeepsAcknowledged } from './storage-keeps-acknowledged';
 import type { Judged } from '../../history/verdict';
 import { VersionsNeverFall } from './versions-never-fall';
 
-/** Says what came of a check, once its folds have seen the run; `now` is the first tick not run. */
+/**
+ * Evaluates a check after its sinks have seen the run. `now` is the first tick that was not run.
+ */
 export type StoreJudge = (run: RunRecord, now: number) => Judged;
 
 type OfMembership =
@@ -34,14 +36,14 @@ type OfMembership =
 
 export type StoreExpectation = Exclude<Expectation, { readonly check: OfMembership }>;
 
-/** How long what was lost may be missing. */
+/** How long the cluster may take to restore missing replicas. */
 interface Patience {
   readonly settleTicks: number;
-  /** So much longer, where nodes that are up were removed. */
+  /** Extra time allowed if live nodes were removed from views. */
   readonly mergeTicks: number;
 }
 
-/** Folds that say themselves what they have found. */
+/** Checks whose sink takes no arguments and produces its own verdict. */
 const INVARIANTS = {
   readsWereWritten: ReadsWereWritten,
   versionsNeverFall: VersionsNeverFall,

@@ -1,10 +1,12 @@
 /**
- * What clients wrote and read, a key at a time: a fold over a run's events that finds every read
- * whose answer the acknowledged writes rule out (a regular register: Lamport, 1986). A value is
- * ruled out where another write began after it had ended, and was acknowledged before the read
- * began. A write whose end is unknown may take effect at any later time, so it never rules out and
- * is never ruled out. Scripted operations count as their coordinator saw them, clients' as they did.
- * A value that was to stay for a while may be gone when that is over, by the clocks of the nodes.
+ * Detects stale reads by modeling each key as a regular register (Lamport, 1986). A value is
+ * superseded if another write began after its write ended and was acknowledged before the read
+ * began. A write with an unknown outcome may take effect at any later time, so it never supersedes
+ * a value and is never superseded. A value with a TTL may be missing once the TTL has elapsed on
+ * the nodes' clocks.
+ *
+ * A scripted operation counts as its coordinator saw it, and a client operation as the client saw
+ * it.
  */
 
 import type { Address } from '../../node/address';
@@ -13,31 +15,31 @@ import type { OperationName, OperationOptions } from '../../node/store/store-mes
 import type { EventSink, EventView } from '../../node/events';
 import { idOf, type RequestName } from '../../history/request-id';
 
-/** A read that gave what it must not. */
+/** A read that returned a superseded value, or one that was never written. */
 export interface StaleRead {
-  /** The event of its answer. */
+  /** ID of the event that completed the read. */
   readonly event: number;
   readonly time: number;
   readonly key: string;
-  /** What it gave; undefined for nothing. */
+  /** The value returned; undefined if the key was not found. */
   readonly value: string | undefined;
-  /** The event of the acknowledgement that rules it out; 0 where it was certainly never written. */
+  /** ID of the event that acknowledged the superseding write; 0 if the value was never written. */
   readonly ruledOutBy: number;
-  /** True where that was a delete. */
+  /** True if the superseding write was a delete. */
   readonly byDelete: boolean;
 }
 
-/** All that wrote one value, or deleted. */
+/** Summarizes all writes of one value to a key, or all deletes of the key. */
 interface Writes {
-  /** How many are under way. */
+  /** Number of these writes that are in flight. */
   open: number;
-  /** When the last that was acknowledged ended. */
+  /** The tick of the latest acknowledgment. */
   endedAt: number;
-  /** The first tick in which what they wrote may have expired, by clocks that are right. */
+  /** The first tick at which the value may have expired, assuming correct clocks. */
   expiresFrom: number;
 }
 
-/** The acknowledged write of a key that began last. */
+/** Of a key's acknowledged writes, the one that began last. */
 interface Newest {
   readonly begunAt: number;
   readonly event: number;
@@ -45,22 +47,22 @@ interface Newest {
 }
 
 interface Key {
-  /** Writes by what they wrote; undefined for deletes and for the time before any write. */
+  /** Writes by value. The `undefined` entry covers deletes and the initial absence of the key. */
   readonly writes: Map<string | undefined, Writes>;
-  /** What may yet be written, by those whose end is unknown: undefined by a delete. */
+  /** Values of writes with an unknown outcome; `undefined` stands for a delete. */
   readonly unknown: Set<string | undefined>;
-  /** `expiresFrom` of what those whose end is unknown may have written. */
+  /** The earliest `expiresFrom` among writes with an unknown outcome. */
   unknownExpiresFrom: number;
-  /** Operations under way, the first of them first. */
+  /** In-flight operations, oldest first. */
   readonly open: Map<RequestName, Open>;
   newest: Newest;
-  /** True once values were dropped that nobody may read any more. */
+  /** True once a superseded value has been pruned from `writes`. */
   hasForgotten: boolean;
-  /** True once values were dropped that may yet be read. */
+  /** True once a value has been evicted from `unknown`, although a read may still return it. */
   hasLostUnknown: boolean;
 }
 
-/** A value whose write ended, nobody knows how. */
+/** The value of a write with an unknown outcome. */
 interface UnknownValue {
   readonly key: Key;
   readonly value: string;
@@ -68,10 +70,10 @@ interface UnknownValue {
 
 interface Open {
   readonly told: Told;
-  /** The node it was put to. */
+  /** The node that received the operation. */
   readonly node: Address;
   readonly begunAt: number;
-  /** The newest acknowledged write when it began. */
+  /** The newest acknowledged write at the time the operation began. */
   readonly newest: Newest;
 }
 
@@ -85,30 +87,33 @@ interface Told {
   readonly options?: OperationOptions;
 }
 
-/** Stale reads of each kind that are kept; the rest are counted. */
+/** Maximum number of stale reads kept of each kind. The rest are only counted. */
 const KEPT_MAX = 1000;
-/** Values of unknown writes that are remembered; the oldest makes room. */
+/** Maximum number of writes with an unknown outcome to remember. The oldest is evicted. */
 export const UNKNOWN_MAX = 10_000;
 const NOTHING: Newest = { begunAt: -1, event: 0, isDelete: false };
 
 export class Ledger implements EventSink {
   readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped', 'changed'];
   readonly staleReads: StaleRead[] = [];
-  /** How many there were, ruled out by writes and by deletes. */
+  /** Total stale reads, by the kind of operation that superseded the value. */
   readonly staleCounts = { byWrite: 0, byDelete: 0 };
-  /** Whether any read of a key came after an acknowledged write of it, or after a delete. */
+  /** Whether any read followed an acknowledged write, or delete, of its key. */
   readonly hasJudged = { byWrite: false, byDelete: false };
-  /** Reads that gave what is ruled out, or a value of an unknown write that had to make room. */
+  /** Reads that look stale but may have returned a value that was evicted from `unknown`. */
   readonly openCounts = { byWrite: 0, byDelete: 0 };
-  /** Reads that gave nothing where a value may have expired by a clock that is not right. */
+  /** Reads that found no value when a skewed clock may have expired it early. */
   openByClocks = 0;
-  /** True once a clock, or a disk, was changed. */
+  /** True once a fault has changed the clock or disk of any node. */
   private areClocksOff = false;
   private readonly keys = new Map<string, Key>();
-  /** The oldest first. */
+  /** Eviction queue, oldest first. */
   private readonly unknown: UnknownValue[] = [];
 
-  /** @param earlyExpiryTicks how early wrong clocks may expire a value; earlier is a lost write */
+  /**
+   * @param earlyExpiryTicks how early skewed clocks can expire a value; a value that disappears
+   * earlier is a lost write
+   */
   constructor(private readonly earlyExpiryTicks = Infinity) {}
 
   on(event: EventView): void {
@@ -122,13 +127,13 @@ export class Ledger implements EventSink {
     }
     const told = event.data as Told;
     const isClients = event.kind === 'asked' || event.kind === 'answered';
-    // A client's operation is invoked once an attempt; what counts is what the client saw.
+    // A client operation is invoked once per attempt. Count only what the client saw.
     if (isClients !== told.client > 0) return;
     if (event.kind === 'asked' || event.kind === 'invoked') this.begin(event, told);
     else this.end(event, told, told.outcome!);
   }
 
-  /** Nobody will ever tell what became of the scripted operations of a node that is gone. */
+  /** Gives the scripted operations of a coordinator that went down an unknown outcome. */
   private abandon(event: EventView): void {
     for (const { open } of this.keys.values()) {
       for (const { told, node } of [...open.values()]) {
@@ -167,7 +172,7 @@ export class Ledger implements EventSink {
     const isDelete = told.operation === 'delete';
     const written = isDelete ? undefined : told.value;
     const writes = key.writes.get(written);
-    // What a client asked for is what was written, so they are there.
+    // `begin` created this entry for the same value, so it should always exist.
     if (writes === undefined) return;
     writes.open--;
     if (outcome === 'unknown') {
@@ -209,7 +214,7 @@ export class Ledger implements EventSink {
     this.staleReads.push({ event: id, time, key: told.key, value, ruledOutBy, byDelete });
   }
 
-  /** Drops what no read that is under way, or yet to come, may give. */
+  /** Prunes values that no in-flight or future read may return. */
   private forget(key: Key): void {
     const { writes, open, newest } = key;
     const [first] = open.values();
@@ -217,16 +222,16 @@ export class Ledger implements EventSink {
     for (const [written, all] of writes) {
       if (mayStand(all, oldest)) continue;
       writes.delete(written);
-      // That there was nothing at first is no value.
+      // The `undefined` entry stands for an absent key, not for a written value.
       if (written !== undefined) key.hasForgotten = true;
     }
   }
 
-  /** A write of unknown end may take effect at any later time: what it wrote always stands. */
+  /** Remembers a write with an unknown outcome. Any later read may return its value. */
   private keepUnknown(key: Key, written: string | undefined): void {
     if (key.unknown.has(written)) return;
     key.unknown.add(written);
-    // Deletes are but one entry of a key.
+    // Deletes take only one entry per key, so they never need eviction.
     if (written === undefined) return;
     this.unknown.push({ key, value: written });
     if (this.unknown.length <= UNKNOWN_MAX) return;
@@ -253,13 +258,16 @@ export class Ledger implements EventSink {
   }
 }
 
-/** True where a value may be what a key holds although a write begun at `newest` was acknowledged. */
+/**
+ * Whether the key may still hold this value after a write that began at tick `newest` was
+ * acknowledged.
+ */
 function mayStand(writes: Writes | undefined, newest: number): boolean {
   if (writes === undefined) return false;
   return writes.open > 0 || writes.endedAt >= newest;
 }
 
-/** The first tick in which a value that a key may hold since `newest` may have expired. */
+/** The earliest possible expiry among the values that the key may have held since tick `newest`. */
 function firstExpiry({ writes, unknownExpiresFrom }: Key, newest: number): number {
   const standing = [...writes.values()].filter((all) => mayStand(all, newest));
   return Math.min(unknownExpiresFrom, ...standing.map(({ expiresFrom }) => expiresFrom));

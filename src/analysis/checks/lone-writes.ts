@@ -1,16 +1,16 @@
 /**
- * Which of clients' writes had their keys to themselves: no other write of the key was under way, nor had one
- * before ended without being acknowledged, nor was a value to expire. What such a write takes the place of is
- * the same for whoever carries it out.
+ * Tracks uncontended client writes. A write is uncontended if no other write of its key was in
+ * flight, ended without an acknowledgment, or had a TTL. Every attempt at an uncontended write must
+ * replace the same previous value.
  */
 
 import type { RequestName } from '../../history/request-id';
 import type { CompletedEvent, InvokedEvent } from '../../node/store/store-events';
 
 export class LoneWrites {
-  /** Per key the writes that are under way. */
+  /** In-flight writes by key. */
   private readonly open = new Map<string, Set<RequestName>>();
-  /** Keys of which something may be with some replicas and not with others. */
+  /** Keys whose replicas may disagree. */
   private readonly uncertain = new Set<string>();
   private readonly lone = new Set<RequestName>();
 
@@ -18,7 +18,10 @@ export class LoneWrites {
     return this.lone.has(name);
   }
 
-  /** Of a script's writes it is not told when they have ended for good. */
+  /**
+   * Marks the key as uncertain after a write with a TTL, or after a scripted write, which has no
+   * `answered` event to mark its end.
+   */
   onInvoked({ client, key, options }: Pick<InvokedEvent, 'client' | 'key' | 'options'>): void {
     if (client !== 0 && (options?.ttlTicks ?? 0) === 0) return;
     this.uncertain.add(key);
@@ -40,7 +43,6 @@ export class LoneWrites {
     if (others?.size === 0) this.open.delete(key);
   }
 
-  /** No more is asked about a write. */
   forget(name: RequestName): void {
     this.lone.delete(name);
   }

@@ -1,4 +1,4 @@
-/** Accuracy: nobody takes a node that is up out of its view (Chandra and Toueg, 1996). */
+/** Accuracy check (Chandra and Toueg, 1996): no node removes a live node from its view. */
 
 import { type Address, nodeName } from '../../node/address';
 import { named } from './named';
@@ -10,7 +10,7 @@ const CHECK = 'noFalseRemovals';
 interface Allowed {
   /** Nodes that may be removed. */
   readonly except?: readonly Address[];
-  /** How often others may be. */
+  /** Number of false removals tolerated for all other nodes. */
   readonly atMost?: number;
 }
 
@@ -18,16 +18,17 @@ export function noFalseRemovals(
   { falseRemovals, hasMet }: Views,
   { except = [], atMost = 0 }: Allowed = {},
 ): Judged {
-  if (!hasMet) return nothingToJudge(CHECK, 'view to judge: nobody ever had another node in it');
+  if (!hasMet) return nothingToJudge(CHECK, 'views to check: no node ever learned of another');
   const found = falseRemovals.filter(({ member }) => !except.includes(member));
   if (found.length <= atMost) {
-    const count = found.length === 0 ? 'no' : `${found.length} times a`;
-    const but = except.length === 0 ? '' : `, but for ${named(except)}`;
-    return pass(CHECK, `${count} node that was up was removed${but}`);
+    const removals = `false removal${found.length === 1 ? '' : 's'}`;
+    const count = found.length === 0 ? 'no live node was removed' : `${found.length} ${removals}`;
+    const but = except.length === 0 ? '' : `, not counting ${named(except)}`;
+    return pass(CHECK, `${count}${but}`);
   }
   const problems = found.map(
     ({ time, observer, member }) =>
-      `${nodeName(observer)} removed ${nodeName(member)}, which was up, at tick ${time}`,
+      `${nodeName(observer)} removed the live node ${nodeName(member)} at tick ${time}`,
   );
   const events = found.map(({ event }) => event);
   return against(CHECK, 'fail', problems, events);

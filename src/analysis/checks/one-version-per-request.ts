@@ -1,8 +1,8 @@
 /**
- * However often a client asks for the same thing, it is done once (I9): all answers to one request tell
- * the same version and, of a put, the same value that it took the place of, as far as they tell one. Where
- * another write of the key was under way as well, or has never been acknowledged, one attempt may
- * have heard of it and another not: then the versions alone count. A script asks once.
+ * Idempotency check: a client request takes effect once, however often it is retried. All
+ * successful responses to a request must report the same version. For an uncontended put, they must
+ * also report the same replaced value; under contention, only some attempts may have seen the other
+ * write. Scripted operations are never retried, so they are not checked.
  */
 
 import { compareVersions } from '../../node/store/record';
@@ -14,10 +14,10 @@ import { idOf, type RequestName } from '../../history/request-id';
 import type { Judged } from '../../history/verdict';
 
 const CHECK = 'oneVersionPerRequest';
-/** Writes that are remembered although their clients have an answer; the oldest makes room. */
+/** Maximum number of answered writes to remember. The oldest is evicted. */
 const ANSWERED_MAX = 10_000;
 
-/** The first answer to a request. */
+/** A successful response to a request. */
 interface Answer {
   readonly told: CompletedEvent;
   readonly event: number;
@@ -25,9 +25,9 @@ interface Answer {
 
 export class OneVersionPerRequest implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
-  /** The writes to which there may be answers yet, with the first that there was. */
+  /** Writes that may still get responses, each with its first successful response. */
   private readonly writes = new Map<RequestName, Answer | undefined>();
-  /** Those whose clients have one: whom else they asked may still answer. */
+  /** Writes that the client has a response to. Other coordinators may still respond. */
   private readonly answered = new Set<RequestName>();
   private readonly lone = new LoneWrites();
   private readonly findings = new Findings();
@@ -46,8 +46,8 @@ export class OneVersionPerRequest implements EventSink {
   verdict(): Judged {
     return this.findings.verdict(
       CHECK,
-      'no request was carried out twice, or answered differently',
-      'write to judge: none of a client was acknowledged',
+      'no request was applied twice or got conflicting responses',
+      'writes to check: no client write was acknowledged',
     );
   }
 
@@ -59,8 +59,8 @@ export class OneVersionPerRequest implements EventSink {
       const difference = differenceOf(first.told, answer.told, this.lone.has(name));
       if (difference === undefined) return;
       const { request, client, operation } = answer.told;
-      const what = `request ${request} of client ${client}, a ${operation}`;
-      this.findings.add(`${what}, ${difference}`, answer.event, first.event);
+      const what = `request ${request} of client ${client} (${operation})`;
+      this.findings.add(`${what} ${difference}`, answer.event, first.event);
     }
   }
 
@@ -80,10 +80,10 @@ export class OneVersionPerRequest implements EventSink {
   }
 }
 
-/** How two answers to one request differ, in words. */
+/** Describes how two responses to the same request conflict, or returns undefined if they agree. */
 function differenceOf(a: CompletedEvent, b: CompletedEvent, isLone: boolean): string | undefined {
-  if (compareVersions(a.version, b.version) !== 0) return 'was carried out as two writes';
+  if (compareVersions(a.version, b.version) !== 0) return 'was applied as two separate writes';
   if (!isLone || a.replaced === undefined || b.replaced === undefined) return undefined;
   const [before, after] = [a, b].map(({ replaced }) => JSON.stringify(replaced));
-  return before === after ? undefined : `was told to have replaced ${before}, then ${after}`;
+  return before === after ? undefined : `reported replacing ${before}, then ${after}`;
 }

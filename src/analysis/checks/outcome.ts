@@ -1,4 +1,4 @@
-/** What scripted operations came to: a fold over a run's events. */
+/** Checks that a scripted operation had the expected outcome. */
 
 import type { RunRecord } from '../../history/run';
 import type { CompletedEvent, Outcome } from '../../node/store/store-events';
@@ -17,7 +17,7 @@ const CHECK = 'outcome';
 
 export class ScriptedOutcomes implements EventSink {
   readonly kinds = ['completed'];
-  /** By the number of the operation in the run. */
+  /** Keyed by request number. */
   private readonly ends = new Map<number, End>();
 
   on({ id, data }: EventView): void {
@@ -29,13 +29,14 @@ export class ScriptedOutcomes implements EventSink {
     const { operation, is, value } = expected;
     const step = plan.operations.find(({ id }) => id === operation);
     if (step === undefined) {
-      return nothingToJudge(CHECK, `operation ${JSON.stringify(operation)} was begun`);
+      return nothingToJudge(CHECK, `operation ${JSON.stringify(operation)} was started`);
     }
     const end = this.ends.get(step.request);
-    // Nothing was done where its coordinator was down; what never ended is not known.
+    // An operation fails if its coordinator was down. If it never completed, its outcome is
+    // unknown.
     const outcome = end?.outcome ?? (step.coordinator === undefined ? 'fail' : 'unknown');
     const what = end?.outcome === 'ok' ? JSON.stringify(end.value) : end?.reason;
-    const found = `${JSON.stringify(operation)} came to ${outcome}${what === undefined ? '' : ` (${what})`}`;
+    const found = `operation ${JSON.stringify(operation)} had outcome ${outcome}${what === undefined ? '' : ` (${what})`}`;
     const isRight = outcome === is && (value === undefined || end?.value === value);
     if (isRight) return pass(CHECK, found);
     return against(CHECK, 'fail', [found], end === undefined ? [] : [end.event]);

@@ -1,8 +1,10 @@
 /**
- * Whoever is asked for a key, somebody among them has what was acknowledged last: fewer of its replicas lack that
- * write than are enough for a read (I8, whether or not anybody reads). While owners come and go, two rings answer,
- * and nothing is judged; nor is a replica that has lost what it stored, which answers nothing until it is rebuilt.
- * Where that write is a delete, and forgotten, none of them has the value before it.
+ * Checks that every possible read quorum holds the latest acknowledged write of each key, whether
+ * or not a client reads it. In other words, fewer than R replicas may lack the write. If that write
+ * is a purged delete, no replica may still hold the deleted value.
+ *
+ * The check pauses during ring changes, when two rings serve requests. It also ignores a replica
+ * that lost its storage, because that replica serves no reads until it is rebuilt.
  */
 
 import type { Address } from '../../node/address';
@@ -20,22 +22,22 @@ const CHECK = 'quorumsKeepAcknowledged';
 export class QuorumsKeepAcknowledged implements EventSink {
   readonly kinds: readonly string[];
   private readonly findings = new Findings();
-  /** Of whom something may be missing since the tick before; undefined for all keys. */
+  /** Keys that changed since the last check. An `undefined` entry means all keys. */
   private readonly changed = new Set<string | undefined>();
-  /** Those that something was found of: it stays so for a while. */
+  /** Keys already reported. A violation persists for a while, so each key is reported once. */
   private readonly found = new Set<string>();
-  /** Per key the last acknowledged value that does not expire. */
+  /** For each key, the last acknowledged version that has no TTL. */
   private readonly values = new Map<string, Version>();
   private readonly storages = new Map<Address, number>();
-  /** Who has lost what it had stored, and is not rebuilt. */
+  /** Nodes that lost their storage and have not been rebuilt yet. */
   private readonly lost = new Set<Address>();
   private epoch = 1;
   private isMoving = false;
   private time = 0;
 
   /**
-   * @param copies of this check alone, which shows them each event once it has judged what was before
-   * @param forgotten likewise
+   * Both trackers must be private to this check. It forwards each event to them only after it has
+   * checked the state of the previous tick.
    */
   constructor(
     private readonly readQuorum: number,
@@ -46,7 +48,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
   }
 
   on(event: EventView): void {
-    // What is told in one tick belongs together: a log that is read back tells one key after the other.
+    // Check only between ticks: WAL replay reports keys one at a time within a single tick.
     if (event.time !== this.time) this.judge();
     this.time = event.time;
     const { kind, node } = event;
@@ -62,7 +64,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
   verdict(): Judged {
     this.judge();
     const passed = 'every quorum had the latest acknowledged write of each key';
-    return this.findings.verdict(CHECK, passed, 'acknowledged write to judge');
+    return this.findings.verdict(CHECK, passed, 'acknowledged writes to check');
   }
 
   private onStarted(node: Address, storage: number): void {
@@ -100,14 +102,14 @@ export class QuorumsKeepAcknowledged implements EventSink {
     if (without.length === 0) return undefined;
     const name = JSON.stringify(key);
     const value = this.values.get(key);
-    // What is older still may be a tombstone, which does no harm.
+    // Look only for the last value: an even older version may be a harmless tombstone.
     const isOutdated = value !== undefined && compareVersions(value, this.forgotten.of(key)) < 0;
     const having = without.filter((node) => isOutdated && isSame(held.get(node), value));
     if (having.length > 0)
-      return `${named(having)} had what a forgotten delete of ${name} outdated`;
+      return `although its tombstone had been purged, ${named(having)} still held the deleted value of ${name}`;
     if (without.length < this.readQuorum) return undefined;
     if (this.forgotten.has(key, acknowledged, this.time)) return undefined;
-    return `${named(without)}, enough for a read, lacked the latest acknowledged write of ${name}`;
+    return `a read quorum (${named(without)}) lacked the latest acknowledged write of ${name}`;
   }
 }
 

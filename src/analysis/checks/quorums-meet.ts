@@ -1,7 +1,7 @@
 /**
- * What a read hears meets what a write that was acknowledged before it has reached, whatever became of the
- * ring in between (I8): of the replicas that answered a read one has the newest write of its key that
- * was acknowledged before the read began, or something newer, so that what it gives is no older.
+ * Checks that read and write quorums intersect, even across ring changes. At least one replica that
+ * responds to a read must have the newest write that was acknowledged before the read began, or a
+ * newer version.
  */
 
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
@@ -17,7 +17,7 @@ const CHECK = 'quorumsMeet';
 
 interface Write {
   readonly version: Version;
-  /** Of its acknowledgement; 0 before the first. */
+  /** ID of the event that acknowledged the write; 0 if there is no write yet. */
   readonly event: number;
 }
 
@@ -25,9 +25,9 @@ const NONE: Write = { version: NO_VERSION, event: 0 };
 
 export class QuorumsMeet implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
-  /** Per key the newest write that was acknowledged. */
+  /** The newest acknowledged write of each key. */
   private readonly acknowledged = new Map<string, Write>();
-  /** That, as it was when a read that is under way began. */
+  /** For each in-flight read, the newest acknowledged write at the time the read began. */
   private readonly floors = new Map<RequestName, Write>();
   private readonly findings = new Findings();
 
@@ -41,7 +41,7 @@ export class QuorumsMeet implements EventSink {
 
   verdict(): Judged {
     const passed = 'every read reached a replica with the latest acknowledged write';
-    const what = 'read to judge: none came after an acknowledged write of its key';
+    const what = 'reads to check: no read followed an acknowledged write of its key';
     return this.findings.verdict(CHECK, passed, what);
   }
 
@@ -64,8 +64,8 @@ export class QuorumsMeet implements EventSink {
     if (floor !== NONE) this.findings.hasJudged = true;
     if (compareVersions(version, floor.version) >= 0) return;
     if (this.forgotten.has(key, floor.version, time)) return;
-    const what = `a read of ${JSON.stringify(key)} that ended at tick ${time}`;
-    const problem = `no replica that answered ${what} had the write acknowledged before it`;
+    const what = `a read of ${JSON.stringify(key)} at tick ${time}`;
+    const problem = `${what} reached no replica with the latest acknowledged write`;
     this.findings.add(problem, event, floor.event);
   }
 }

@@ -1,7 +1,8 @@
 /**
- * A read that begins after another of its key has ended gives the same version or a newer one (I4's
- * monotone quorum reads). What `acknowledgedWritesSurvive` and `deletesStayDeleted` say of writes that
- * ended this says of those that somebody has seen. Of two reads that found nothing neither is older: they say the same.
+ * Monotonic reads check: a read that begins after another read of the same key has ended must
+ * return the same version or a newer one. This extends `acknowledgedWritesSurvive` and
+ * `deletesStayDeleted` from acknowledged writes to any write that a read has observed. Two reads
+ * that both find no value count as equal.
  */
 
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
@@ -17,15 +18,14 @@ const CHECK = 'readsAreMonotone';
 
 interface Seen {
   readonly version: Version;
-  /** Whether there was a value. */
+  /** False if the key was not found. */
   readonly isValue: boolean;
-  /** The event of the read that gave it; 0 before the first. */
+  /** ID of the event that completed the read; 0 if there is no read yet. */
   readonly event: number;
 }
 
-/** A read under way. */
 interface Read {
-  /** The newest that a read had given when it began. */
+  /** The newest result of any read of the key that ended before this read began. */
   readonly floor: Seen;
   gave: Seen | undefined;
 }
@@ -34,7 +34,7 @@ const NOTHING: Seen = { version: NO_VERSION, isValue: false, event: 0 };
 
 export class ReadsAreMonotone implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
-  /** Per key the newest that a read which has ended gave. */
+  /** For each key, the newest result of a finished read. */
   private readonly newest = new Map<string, Seen>();
   private readonly reads = new Map<RequestName, Read>();
   private readonly findings = new Findings();
@@ -49,7 +49,7 @@ export class ReadsAreMonotone implements EventSink {
       this.reads.set(name, { floor: this.newest.get(told.key) ?? NOTHING, gave: undefined });
     }
     const read = this.reads.get(name);
-    // What comes after the first answer tells a client nothing.
+    // Ignore responses that arrive after the client has its result.
     if (read === undefined) return;
     if (kind === 'completed' && read.gave === undefined && isAnswer(told)) {
       read.gave = { version: told.version, isValue: told.outcome === 'ok', event: id };
@@ -60,7 +60,7 @@ export class ReadsAreMonotone implements EventSink {
 
   verdict(): Judged {
     const passed = 'no read returned an older value than an earlier one';
-    const what = 'read to judge: none came after another of its key had found something';
+    const what = 'reads to check: no read followed a read that found the same key';
     return this.findings.verdict(CHECK, passed, what);
   }
 
@@ -73,7 +73,7 @@ export class ReadsAreMonotone implements EventSink {
     const what = outcome === 'ok' ? JSON.stringify(value) : 'nothing';
     const where = `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}`;
     this.findings.add(
-      `${where}, which is older than what an earlier read returned`,
+      `${where}, which is older than the result of an earlier read`,
       event,
       floor.event,
     );

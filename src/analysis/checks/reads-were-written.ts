@@ -1,4 +1,4 @@
-/** No read gives a value that no coordinator was asked to write under its key (I1). */
+/** Checks that every value returned by a read was submitted to a coordinator for that key. */
 
 import type { CompletedEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
@@ -23,7 +23,7 @@ export class ReadsWereWritten implements EventSink {
     }
     if (operation !== 'read' || kind !== endOf(told) || told.outcome === 'unknown') return;
     this.findings.hasJudged = true;
-    // Nothing is no value.
+    // A failed read returns no value to check.
     if (told.outcome === 'fail') return;
     if (this.written.has(key, value)) return;
     const what = `a read of ${JSON.stringify(key)} returned ${JSON.stringify(value)}`;
@@ -31,6 +31,6 @@ export class ReadsWereWritten implements EventSink {
   }
 
   verdict(): Judged {
-    return this.findings.verdict(CHECK, 'every value that was read was written', 'read to judge');
+    return this.findings.verdict(CHECK, 'every value read had been written', 'reads to check');
   }
 }

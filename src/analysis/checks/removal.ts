@@ -1,19 +1,20 @@
-/** Who took one node out of its view, and when: a fold over a run's events. */
+/** Tracks which nodes removed a given node (the subject) from their views, and when. */
 
 import type { Address } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
 import { FirstViews } from './first-views';
 
-/** What begins and ends the life of a node. */
 const LIFE = ['started', 'crashed', 'stopped'];
 
 export class Removal implements EventSink {
   readonly kinds = [...LIFE, 'knewAll', 'joined', 'returned', 'removed', 'left'];
-  /** The tick in which the node failed last; undefined where it never did, or is up again. */
+  /** The tick at which the subject failed; undefined if it never failed or has restarted. */
   failedAt: number | undefined;
-  /** Nodes that are up and have had it in their view in its present or last life. */
+  /** Live nodes that have had the subject in their views. */
   readonly observers = new Set<Address>();
-  /** When each of them removed it for good, its failure or a mistake being the reason. */
+  /**
+   * When each observer removed the subject, rightly or not. Cleared if the observer adds it again.
+   */
   readonly removedAt = new Map<Address, number>();
 
   private readonly first = new FirstViews();
@@ -42,7 +43,7 @@ export class Removal implements EventSink {
       return;
     }
     this.failedAt = kind === 'started' ? undefined : time;
-    // Whoever had removed it by mistake has nothing to notice when it fails.
+    // A node that had already removed the subject by mistake cannot detect this failure.
     if (kind === 'started') return;
     for (const observer of this.removedAt.keys()) this.observers.delete(observer);
     this.removedAt.clear();

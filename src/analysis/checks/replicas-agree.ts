@@ -1,6 +1,6 @@
 /**
- * In the end, after all has healed and gone quiet, the replicas of every key have one and the same version of
- * it, tombstones included, and nobody else keeps it (I3).
+ * Convergence check: once faults have healed and the cluster is quiet, all replicas of a key store
+ * the same version, including tombstones, and no other node stores the key.
  */
 
 import type { Address } from '../../node/address';
@@ -20,8 +20,8 @@ const CHECK = 'replicasAgree';
 
 /**
  * @param now the first tick that was not run
- * @param settleTicks so long may it take until replicas are alike again
- * @param mergeTicks and so much longer, where nodes that are up were removed
+ * @param settleTicks time allowed for replicas to converge
+ * @param mergeTicks extra time allowed if live nodes were removed from views
  */
 export function replicasAgree(
   copies: Copies,
@@ -39,13 +39,13 @@ export function replicasAgree(
       problems.push({ inWords, event: i === 0 ? kept.writtenBy : 0, decidedAt });
     }
   }
-  if (copies.keys.size === 0) return nothingToJudge(CHECK, 'key to judge: none was asked for');
+  if (copies.keys.size === 0) return nothingToJudge(CHECK, 'keys to check: no key was written');
   if (problems.length === 0)
-    return pass(CHECK, `the replicas of every key (${copies.keys.size}) agree`);
+    return pass(CHECK, `the replicas of every key agree (${copies.keys.size} checked)`);
   return againstInTime(CHECK, now, problems);
 }
 
-/** The keys whose replicas are not alike, in the order in which they came up. */
+/** The keys whose replicas disagree, in order of first appearance. */
 export function differingKeys(copies: Copies, forgotten: Forgotten): string[] {
   return [...copies.keys]
     .filter(([key, kept]) => problemsOf(copies, forgotten, key, kept).length > 0)
@@ -67,13 +67,13 @@ function problemsOf(
     return compareVersions(versionOf(node), versionOf(first)) !== 0;
   });
   const missing = first === undefined ? [] : right.filter((node) => !held.has(node));
-  // Whoever has nothing may be the first to have forgotten the tombstone that others have.
+  // A replica without the key may simply have purged the tombstone before the others.
   const isForgotten = compareVersions(versionOf(first), forgotten.of(key)) === 0;
   return [
-    ...(strays.length > 0 ? [`${named(strays)} kept ${name}, though not a replica of it`] : []),
-    ...(missing.length > 0 && !isForgotten ? [`${named(missing)} had nothing under ${name}`] : []),
+    ...(strays.length > 0 ? [`${named(strays)} stored ${name} despite not owning it`] : []),
+    ...(missing.length > 0 && !isForgotten ? [`${named(missing)} had no copy of ${name}`] : []),
     ...(different.length > 0
-      ? [`${named(different)} had another version of ${name} than ${named([first!])}`]
+      ? [`${named(different)} had a different version of ${name} than ${named([first!])}`]
       : []),
   ];
 }

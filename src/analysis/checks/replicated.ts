@@ -1,6 +1,6 @@
 /**
- * Replication: in the end every acknowledged value is on the nodes that are to hold it: the first so
- * many on the ring, those of them that are up.
+ * Replication check: every acknowledged value eventually reaches all live nodes in its preference
+ * list.
  */
 
 import type { Copies } from './copies';
@@ -17,8 +17,8 @@ const CHECK = 'replicated';
 
 /**
  * @param now the first tick that was not run
- * @param settleTicks so long may it take until a lost copy is made again
- * @param mergeTicks and so much longer, where nodes that are up were removed
+ * @param settleTicks time allowed to restore a missing copy
+ * @param mergeTicks extra time allowed if live nodes were removed from views
  */
 export function replicated(
   copies: Copies,
@@ -33,23 +33,23 @@ export function replicated(
     if (!isWritten || expiresAt <= now) continue;
     keys++;
     if (shortSince === undefined) continue;
-    // By a clock that is not right it may have expired there.
+    // With a skewed clock, the value may have legitimately expired on that replica.
     const isInDoubt = copies.areClocksOff && expiresAt < Infinity;
-    // What has only just come back cannot hold, or give, anything yet.
+    // A node that has only just returned needs time to send or receive copies.
     const since = Math.max(shortSince, copies.lastReturn);
     const decidedAt = isInDoubt ? Infinity : since + openTicks + 1;
     problems.push({ inWords: lacks(copies, key), event: writtenBy, decidedAt });
   }
-  if (keys === 0) return nothingToJudge(CHECK, 'key to judge: none has an acknowledged value');
-  if (problems.length === 0) return pass(CHECK, `every key (${keys}) is on its nodes`);
+  if (keys === 0) return nothingToJudge(CHECK, 'keys to check: no key has an acknowledged value');
+  if (problems.length === 0) return pass(CHECK, `every key is fully replicated (${keys} checked)`);
   return againstInTime(CHECK, now, problems);
 }
 
-/** `n3 lacks "k", which n1, n2 have`. */
+/** Returns text such as `n3 lacks "k", which n1, n2 have`. */
 function lacks(copies: Copies, key: string): string {
   const lacking = copies.lacking(key);
   const holders = copies.holders(key);
-  const who = holders.length === 0 ? 'nobody' : named(holders);
+  const who = holders.length === 0 ? 'no live node' : named(holders);
   const have = holders.length > 1 ? 'have' : 'has';
   const lack = lacking.length > 1 ? 'lack' : 'lacks';
   return `${named(lacking)} ${lack} ${JSON.stringify(key)}, which ${who} ${have}`;

@@ -1,6 +1,6 @@
 /**
- * Which nodes are to hold a key: the first so many on the ring, which is the operator's where there
- * is one, and else of the nodes that are up, whoever is in whose view.
+ * Computes which nodes should hold each key. Uses the operator's ring if there is one, and
+ * otherwise a ring of all live nodes, regardless of membership views.
  */
 
 import type { Address } from '../../node/address';
@@ -11,7 +11,7 @@ export class RightNodes {
   private readonly ring: NewestRing;
   private readonly known = new Map<string, readonly Address[]>();
 
-  /** @param count nodes that are to hold a key; where the ring has fewer, all */
+  /** @param count replicas per key; a ring with fewer nodes uses all of them */
   constructor(
     private readonly count: number,
     plan: RingPlan,
@@ -19,17 +19,17 @@ export class RightNodes {
     this.ring = new NewestRing(plan);
   }
 
-  /** Other nodes are up than before. */
+  /** Must be called whenever the set of live nodes changes. */
   onUp(up: Iterable<Address>): void {
     if (this.ring.onUp(up)) this.known.clear();
   }
 
-  /** A node has learnt of a version of the operator's ring. */
+  /** Must be called whenever a node adopts a version of the operator's ring. */
   onRingChanged(event: RingChangedEvent): void {
     if (this.ring.onRingChanged(event)) this.known.clear();
   }
 
-  /** The nodes that are to hold a key, the primary first: on the operator's ring some may be down. */
+  /** The key's replicas, primary first. On an operator's ring, some of them may be down. */
   of(key: string): readonly Address[] {
     const known = this.known.get(key);
     if (known !== undefined) return known;

@@ -1,4 +1,4 @@
-/** What every run is checked for, whatever its scenario says, and what the scenario itself expects. */
+/** Runs the default checks that apply to every run, plus the scenario's own expectations. */
 
 import type { RunRecord } from '../../history/run';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/expectation';
@@ -18,7 +18,7 @@ const OF_MEMBERSHIP: readonly Expectation[] = [
 const REPLICATED: Expectation = { check: 'replicated' };
 
 export class RunChecks {
-  /** What has to watch the run. */
+  /** The event sinks to attach to the run. */
   readonly sinks: readonly EventSink[];
   private readonly common: readonly StoreJudge[];
   private readonly own: Expectations;
@@ -33,7 +33,7 @@ export class RunChecks {
     this.sinks = [...folds.sinks, ...this.own.sinks];
   }
 
-  /** What the checks of a complete run came to: those that all runs have, and the scenario's own. */
+  /** Returns the default checks' results in `verdicts` and the scenario's own in `expected`. */
   finish(run: RunRecord): {
     readonly verdicts: readonly Verdict[];
     readonly expected: readonly Expected[];

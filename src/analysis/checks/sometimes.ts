@@ -1,4 +1,4 @@
-/** What is to happen in some of many runs: each run tells whether it did. */
+/** Coverage check: records whether an event that should occur in some runs occurred in this one. */
 
 import type { EventSink, EventView } from '../../node/events';
 import { type EventPattern, fits } from '../../scenario/fault-plan';
@@ -6,7 +6,7 @@ import { type Judged, pass } from '../../history/verdict';
 
 export class Sometimes implements EventSink {
   readonly kinds: readonly string[];
-  /** The first event of the pattern. */
+  /** ID of the first matching event. */
   private first: number | undefined;
 
   constructor(private readonly pattern: EventPattern) {
@@ -17,7 +17,7 @@ export class Sometimes implements EventSink {
     if (this.first === undefined && fits(event, this.pattern)) this.first = event.id;
   }
 
-  /** It passes either way, with evidence where it happened. */
+  /** Always passes. The evidence is the first matching event, if there was one. */
   verdict(): Judged {
     const { first, pattern } = this;
     const passed = pass(

@@ -1,9 +1,10 @@
-/** Reads that gave what acknowledged writes, or deletes, rule out: as a verdict. */
-
 import { type Ledger, type StaleRead, UNKNOWN_MAX } from './ledger';
 import { against, type Judged, nothingToJudge, pass } from '../../history/verdict';
 
-/** @param byDelete of those that deletes rule out, or of the others */
+/**
+ * Builds a verdict from the detected stale reads: those of deleted values if `byDelete` is true,
+ * otherwise all others.
+ */
 export function noStaleReads(check: string, ledger: Ledger, byDelete: boolean): Judged {
   const { staleReads, openCounts, openByClocks } = ledger;
   const stale = staleReads.filter((read) => read.byDelete === byDelete);
@@ -16,7 +17,7 @@ export function noStaleReads(check: string, ledger: Ledger, byDelete: boolean): 
     const write = byDelete ? 'delete' : 'write';
     return nothingToJudge(
       check,
-      `read to judge: none came after an acknowledged ${write} of its key`,
+      `reads to check: no read followed an acknowledged ${write} of its key`,
     );
   }
   if (stale.length === 0) return pass(check, 'no read was stale');
@@ -30,11 +31,11 @@ export function noStaleReads(check: string, ledger: Ledger, byDelete: boolean): 
 }
 
 function inDoubt(reads: number): string {
-  return `${readsInWords(reads)} cannot be judged: more than ${UNKNOWN_MAX} writes have an unknown outcome`;
+  return `${readsInWords(reads)} cannot be checked: more than ${UNKNOWN_MAX} writes have an unknown outcome`;
 }
 
 function inDoubtByClocks(reads: number): string {
-  return `${readsInWords(reads)} cannot be judged: values expire by clocks, and clocks were changed`;
+  return `${readsInWords(reads)} cannot be checked: a clock fault may have expired values early`;
 }
 
 function readsInWords(reads: number): string {

@@ -1,7 +1,8 @@
 /**
- * What a replica's storage has acknowledged is there again when it is read back after a start (I10), on the
- * same disk, of which no bit has turned over. Only storage that is a log tells what it read back.
- * A node that was restored from a backup must not replicate while it lacks what it had acknowledged.
+ * Durability check for storage: every acknowledged record is recovered after a restart on the same
+ * disk, unless the disk suffered bit rot. Only WAL storage reports what it recovered. In addition,
+ * a node restored from a backup must not rejoin replication while it lacks records that it had
+ * acknowledged.
  */
 
 import { nodeName } from '../../node/address';
@@ -16,21 +17,22 @@ const CHECK = 'storageKeepsAcknowledged';
 
 interface Stored {
   readonly version: Version;
-  /** The event that told it. */
+  /** ID of the event that reported the version. */
   readonly event: number;
 }
 
 interface Machine {
-  /** Names its disk; another one is empty. */
+  /** The storage ID. A new ID means an empty disk. */
   readonly storage: number;
-  /** Whether bits on it have turned over: then it may find itself damaged, and be empty. */
+  /** True after bit rot, when the node may detect corruption and start empty. */
   isRotten: boolean;
-  /** What was acknowledged, and not asked to be removed. */
+  /** Acknowledged records that have not been removed since. */
   readonly stored: Map<string, Stored>;
-  /** Of that what is to be read back yet, after how many records. */
+  /** Acknowledged records that the current recovery has not replayed yet. */
   readonly missing: Map<string, Stored>;
+  /** Number of `recalled` events still expected. */
   toCome: number;
-  /** The event that began to tell what was read back. */
+  /** ID of the `recovered` event that began the current recovery. */
   readBack: number;
 }
 
@@ -62,8 +64,8 @@ export class StorageKeepsAcknowledged implements EventSink {
   }
 
   verdict(): Judged {
-    const passed = 'what storage acknowledged was there after every start';
-    const what = 'log to judge: none with records was recovered';
+    const passed = 'every acknowledged record survived every restart';
+    const what = 'recoveries to check: no node replayed a WAL with acknowledged records';
     return this.findings.verdict(CHECK, passed, what);
   }
 
@@ -81,7 +83,10 @@ export class StorageKeepsAcknowledged implements EventSink {
     this.machines.set(node, { storage, ...nothing });
   }
 
-  /** A bit that turned over in the last entry cannot be told from a torn one: it is cut off. */
+  /**
+   * Stops tracking a disk with bit rot: a corrupt last entry looks like a torn write and is
+   * legitimately truncated.
+   */
   private onChanged({ node, data }: EventView): void {
     const { text } = data as { readonly text: string };
     const machine = this.machines.get(node);
@@ -105,7 +110,7 @@ export class StorageKeepsAcknowledged implements EventSink {
       case 'recalled':
         this.onRecalled(machine, event, told.key, told.version);
         break;
-      // From here on it may be gone.
+      // After any of these events, the key may legitimately be missing.
       case 'removing':
       case 'handedOff':
       case 'purged':
@@ -121,12 +126,12 @@ export class StorageKeepsAcknowledged implements EventSink {
     }
   }
 
-  /** A copy proves that a peer has admitted the node. */
+  /** Called when a node receives a copy, which proves that a peer has admitted it. */
   private judgeRollback({ stored }: Machine, { id, node, time }: EventView): void {
     for (const [key, { version, event }] of this.rolledBack.get(node) ?? []) {
       const now = stored.get(key);
       if (now !== undefined && compareVersions(now.version, version) >= 0) continue;
-      const what = `${nodeName(node)} ran from a backup without the acknowledged ${JSON.stringify(key)}`;
+      const what = `${nodeName(node)} rejoined from a backup that lacked the acknowledged write of ${JSON.stringify(key)}`;
       this.findings.add(`${what} at tick ${time}`, id, event);
     }
     this.rolledBack.delete(node);
@@ -159,8 +164,8 @@ export class StorageKeepsAcknowledged implements EventSink {
   private endIfAllCame({ toCome, missing, readBack }: Machine, node: number, time: number): void {
     if (toCome > 0) return;
     for (const [key, { event }] of missing) {
-      const what = `${nodeName(node)} lost the acknowledged ${JSON.stringify(key)}`;
-      this.findings.add(`${what}, as its recovery at tick ${time} shows`, readBack, event);
+      const what = `${nodeName(node)} did not recover the acknowledged write of ${JSON.stringify(key)}`;
+      this.findings.add(`${what} when it restarted at tick ${time}`, readBack, event);
     }
     missing.clear();
   }

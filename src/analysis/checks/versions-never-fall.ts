@@ -1,6 +1,6 @@
 /**
- * Whatever is merged, a replica's version of a key never falls (I7), until it gives the key up or starts
- * again, when its storage says what is there.
+ * Checks that a replica's version of a key never decreases. Tracking resets when the replica drops
+ * the key or restarts.
  */
 
 import { nodeName } from '../../node/address';
@@ -14,13 +14,13 @@ const CHECK = 'versionsNeverFall';
 
 interface Held {
   readonly version: Version;
-  /** The event that told it. */
+  /** ID of the event that reported the version. */
   readonly event: number;
 }
 
 export class VersionsNeverFall implements EventSink {
   readonly kinds = ['started', 'served', 'copied', 'handedOff', 'purged'];
-  /** Per node the version that it was last told to have of each key. */
+  /** The last reported version, by node and key. */
   private readonly held = new Map<number, Map<string, Held>>();
   private readonly findings = new Findings();
 
@@ -40,8 +40,8 @@ export class VersionsNeverFall implements EventSink {
   }
 
   verdict(): Judged {
-    const passed = "no replica's version of a key fell";
-    const what = 'version to judge: no replica told of one key twice';
+    const passed = "no replica's version of a key decreased";
+    const what = 'versions to check: no replica reported the same key twice';
     return this.findings.verdict(CHECK, passed, what);
   }
 
@@ -51,13 +51,13 @@ export class VersionsNeverFall implements EventSink {
     key: string,
     version: Version,
   ): void {
-    // What a read, or a refusal, did not find may be on its way out.
+    // A read or a rejected write may miss a key whose removal has not been reported yet.
     if (compareVersions(version, NO_VERSION) === 0) return;
     const before = held.get(key);
     if (before !== undefined) this.findings.hasJudged = true;
     if (before !== undefined && compareVersions(version, before.version) < 0) {
       const whose = `${nodeName(node)}'s version of ${JSON.stringify(key)}`;
-      this.findings.add(`${whose} fell at tick ${time}`, id, before.event);
+      this.findings.add(`${whose} decreased at tick ${time}`, id, before.event);
     }
     held.set(key, { version, event: id });
   }

@@ -1,20 +1,20 @@
-/** Who is up and who is in whose view: a fold over a run's events. */
+/** Tracks which nodes are up and what each node's membership view contains. */
 
 import type { EventSink, EventView } from '../../node/events';
 import { FirstViews } from './first-views';
 
-/** A node's present life, or its last. */
+/** A node's current or most recent boot. */
 export interface Life {
   readonly startedAt: number;
-  /** Undefined while it is up. */
+  /** Undefined while the node is up. */
   failedAt: number | undefined;
-  /** The id of its last event of starting or failing. */
+  /** ID of the node's latest start or failure event. */
   changedBy: number;
-  /** Who is in its view, and since when. */
+  /** Maps each member of the view to the tick at which it was added. */
   readonly view: Map<number, number>;
 }
 
-/** A node took one that was up out of its view. */
+/** The removal of a live node from an observer's view. */
 export interface FalseRemoval {
   readonly event: number;
   readonly time: number;
@@ -22,16 +22,16 @@ export interface FalseRemoval {
   readonly member: number;
 }
 
-/** The removal of a node that had failed that took the longest. */
+/** The slowest removal of a failed node by any observer. */
 export interface SlowestRemoval {
-  /** The event of the removal or, where the node came back before, of its start. */
+  /** ID of the removal event, or of the start event if the node restarted first. */
   readonly event: number;
   readonly observer: number;
   readonly failedAt: number;
   readonly ticks: number;
 }
 
-/** False removals that are kept; the rest are counted. */
+/** Maximum number of false removals kept. The rest are only counted. */
 const KEPT_MAX = 1000;
 
 export class Views implements EventSink {
@@ -52,13 +52,13 @@ export class Views implements EventSink {
   readonly lives = new Map<number, Life>();
   readonly falseRemovals: FalseRemoval[] = [];
   falseRemovalCount = 0;
-  /** Whether any node ever failed, or left; and whether one ever had another in its view. */
+  /** Whether any node has crashed or stopped. */
   hasFailed = false;
+  /** Whether any node has had another node in its view. */
   hasMet = false;
-  /** Per node that failed, the longest that anybody up kept it in view since then. */
+  /** For each failed node, the longest time that a live observer kept it in view. */
   readonly slowestRemovals = new Map<number, SlowestRemoval>();
-  /** The last tick in which a node started, failed, was paused, resumed, or was removed by mistake,
-   * or in which the plan changed something else. */
+  /** The tick of the latest start, failure, pause, resume, false removal or other fault. */
   lastChange = 0;
   private readonly first = new FirstViews();
 
@@ -98,13 +98,16 @@ export class Views implements EventSink {
     }
   }
 
-  /** The nodes that are up, in rising order. */
+  /** The live nodes, in ascending order. */
   up(): number[] {
     const all = [...this.lives].filter(([, { failedAt }]) => failedAt === undefined);
     return all.map(([node]) => node).sort((a, b) => a - b);
   }
 
-  /** The event since which a node that is up is not in the view of another: a removal, or a start. */
+  /**
+   * ID of the removal or start event since which `member` has been missing from the observer's
+   * view.
+   */
   apartSince(observer: number, member: number): number {
     const removal = this.falseRemovals.findLast((one) => {
       return one.observer === observer && one.member === member;
@@ -122,14 +125,14 @@ export class Views implements EventSink {
     view.set(node, time);
   }
 
-  /** True where the life of a member that an observer knows is the one that it is living. */
+  /** True if the member is up and the observer knows its current boot, not an earlier one. */
   private isAliveTo({ view }: Life, member: number): boolean {
     const life = this.lives.get(member);
     if (life === undefined || life.failedAt !== undefined) return false;
     return (view.get(member) ?? -1) >= life.startedAt;
   }
 
-  /** Until now the observer had the member in view, if it had. */
+  /** Records how long the observer kept a failed member in its view. */
   private noteRemoval({ id, time }: EventView, observer: number, member: number): void {
     const failedAt = this.lives.get(member)?.failedAt;
     if (failedAt === undefined || !this.lives.get(observer)!.view.has(member)) return;

@@ -1,6 +1,7 @@
 /**
- * A write is acknowledged only when its quorum of distinct nodes has stored it (I2): W, or as many as the
- * operation asked for. A hint, which no read asks for, is no copy.
+ * Checks that a write is acknowledged only after a quorum of distinct nodes has stored it. The
+ * quorum is W unless the operation specifies its own. Hints do not count, because reads never
+ * consult them.
  */
 
 import type { Address } from '../../node/address';
@@ -14,11 +15,10 @@ import type { Judged } from '../../history/verdict';
 
 const CHECK = 'writesReachQuorum';
 
-/** A write under way. */
 interface Write {
-  /** What those had of its key that carried it out, whoever's attempt it was. */
+  /** The version on each node that applied the write, across all attempts. */
   readonly stored: Map<Address, Version>;
-  /** As many are to have it. */
+  /** Number of nodes that must store the write. */
   readonly quorum: number;
 }
 
@@ -28,7 +28,6 @@ export class WritesReachQuorum implements EventSink {
   private readonly findings = new Findings();
   private acknowledged = 0;
 
-  /** @param writeQuorum W */
   constructor(private readonly writeQuorum: number) {}
 
   on({ kind, id, node, time, data }: EventView): void {
@@ -37,7 +36,7 @@ export class WritesReachQuorum implements EventSink {
     const name = idOf(told);
     if (kind === beginOf(told)) this.writes.set(name, this.begun(told as InvokedEvent));
     const write = this.writes.get(name);
-    // What comes after the answer of a client's other attempt tells nobody anything.
+    // Ignore attempts that complete after the client has its result.
     if (write === undefined) return;
     if (kind === 'served') onServed(write, node, told as ServedEvent);
     else if (kind === 'completed') this.onCompleted(write, id, time, told as CompletedEvent);
@@ -45,8 +44,8 @@ export class WritesReachQuorum implements EventSink {
   }
 
   verdict(): Judged {
-    const passed = `every acknowledged write (${this.acknowledged}) was stored by its quorum`;
-    return this.findings.verdict(CHECK, passed, 'acknowledged write to judge');
+    const passed = `every acknowledged write reached its quorum (${this.acknowledged} checked)`;
+    return this.findings.verdict(CHECK, passed, 'acknowledged writes to check');
   }
 
   private begun({ options }: InvokedEvent): Write {
@@ -63,11 +62,14 @@ export class WritesReachQuorum implements EventSink {
     if (outcome !== 'ok') return;
     this.acknowledged++;
     this.findings.hasJudged = true;
-    // A replica that has acknowledged has it, or something newer.
+    // A replica that acknowledged the write stores this version or a newer one.
     const having = [...stored.values()].filter((each) => compareVersions(each, version) >= 0);
     if (having.length >= quorum) return;
-    const what = `a ${operation} of ${JSON.stringify(key)} was acknowledged at tick ${time}`;
-    this.findings.add(`${what}, stored by ${having.length} of ${quorum} nodes`, event);
+    const what = `the ${operation} of ${JSON.stringify(key)} was acknowledged at tick ${time}`;
+    this.findings.add(
+      `${what}, but only ${having.length} of the required ${quorum} nodes had stored it`,
+      event,
+    );
   }
 }
 

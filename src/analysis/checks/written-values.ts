@@ -1,15 +1,15 @@
 /**
- * Which values were ever written, in a fixed amount of memory, however many: a Bloom filter (1970). What
- * was written is always among them. What was not is taken for it less than once in 100,000 where a
- * million were, which is why it may clear a read, never accuse one.
+ * A fixed-size Bloom filter (Bloom, 1970) of all written key-value pairs. It has no false
+ * negatives, so it never flags a valid read. With a million values, the false positive rate is
+ * below 1 in 100,000.
  */
 
 import { murmur3 } from '../../node/ring/murmur3';
 
-/** Eight megabytes of bits. */
+/** Filter size in bits (8 MiB). */
 const BITS = 0x400_0000;
 const BITS_PER_VALUE = 4;
-/** So many bits are kept by their numbers: a short run takes less time than to clear room for all. */
+/** The first bits go into a Set, because zeroing the full array takes longer than a short run. */
 const FEW_BITS = 16_384;
 
 export class WrittenValues {

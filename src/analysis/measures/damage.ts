@@ -1,4 +1,4 @@
-/** What nodes find wrong with their storage when they read it back, and mend: a fold over a run's events. */
+/** Collects disk errors, storage corruption and replica rebuilds. */
 
 import type { Address } from '../../node/address';
 import type { DiskOperation } from '../../node/host';
@@ -6,39 +6,39 @@ import type { LogFile } from '../../node/storage/log-files';
 import type { StorageEvent } from '../../node/storage/storage-events';
 import type { EventSink, EventView } from '../../node/events';
 
-/** A node's disk failed to do something, and the node ended. */
+/** A disk error that stopped a node. */
 export interface FailedDisk {
   readonly node: Address;
   readonly at: number;
-  /** What it failed to do. */
+  /** The disk operation that failed. */
   readonly operation: DiskOperation['kind'];
 }
 
-/** A file did not hold what was written: its node set aside all that it had stored. */
+/** A corrupt file, which made its node quarantine all of its stored data. */
 export interface DamagedFile {
   readonly node: Address;
-  /** It was read back in this tick. */
+  /** The tick at which recovery found the corruption. */
   readonly at: number;
   readonly file: LogFile;
 }
 
-/** The end of a log was no whole entry, and was cut off. */
+/** An incomplete entry at the end of a WAL, which recovery truncated. */
 export interface TornTail {
   readonly node: Address;
-  /** It was read back in this tick. */
+  /** The tick at which recovery found the entry. */
   readonly at: number;
-  /** How many were cut off, 1 or more. */
+  /** Number of bytes truncated, at least 1. */
   readonly bytes: number;
 }
 
-/** A replica that had come back with nothing, by damage or a wipe, has from others what it had. */
+/** A replica that lost its data to corruption or a wipe and restored it from other replicas. */
 export interface RebuiltReplica {
   readonly node: Address;
-  /** It was complete in this tick. */
+  /** The tick at which the rebuild finished. */
   readonly at: number;
 }
 
-/** What was wrong with nodes' storage, each list in the order in which it was found. */
+/** The storage problems of a run. Each list is in chronological order. */
 export interface Damage {
   readonly failedDisks: readonly FailedDisk[];
   readonly damagedFiles: readonly DamagedFile[];

@@ -1,11 +1,10 @@
 /**
- * How fast failures are noticed, and how often a node that is up is taken for failed: a fold over a
- * run's events.
+ * Measures how quickly failures are detected and how often live nodes are mistaken for failed.
  *
- * The observers of a failure are the nodes that were up when it happened and have been ever since:
- * one that goes down before it noticed is none any more. All of them are taken to have known the node,
- * for who knows whom would be a table of all pairs; so one that never did, or had removed it by mistake
- * before, is counted as missing. Who removes a node that it did not suspect noticed it by that.
+ * The observers of a failure are the nodes that were up when it happened and have stayed up since.
+ * Every observer is assumed to have known the failed node, because tracking views would take
+ * quadratic memory. An observer that never knew the node, or had already removed it by mistake,
+ * therefore counts as missing. A removal without a prior suspicion also counts as a suspicion.
  */
 
 import type { Address } from '../../node/address';
@@ -13,22 +12,22 @@ import type { EventSink, EventView } from '../../node/events';
 import { NodeSet } from './node-set';
 import { type Noticed, Noticing } from './noticing';
 
-/** A node that went down without a word, and how that was noticed. */
+/** A node crash and the times at which other nodes detected it. */
 export interface MeasuredFailure {
   readonly node: Address;
-  /** In this tick. */
+  /** The tick of the crash. */
   readonly at: number;
-  /** Nodes that were up then. */
+  /** Number of nodes that were up at the time of the crash. */
   readonly observers: number;
-  /** The tick in which it came up again: what was not noticed by then no longer can be. */
+  /** The tick at which the node restarted, which ends the measurement. */
   readonly returnedAt?: number;
-  /** When others suspected it. */
+  /** When other nodes suspected the crashed node. */
   readonly suspected: Noticed;
-  /** When they took it out of their views. */
+  /** When other nodes removed it from their views. */
   readonly removed: Noticed;
 }
 
-/** What ends with a failure: nobody notices it any more once the node is up again. */
+/** A failure whose detection is being measured. The result is frozen when the node restarts. */
 class Failure {
   readonly suspicion: Noticing;
   readonly removal: Noticing;
@@ -49,7 +48,7 @@ class Failure {
     this.ended ??= { ...this.measured(), returnedAt };
   }
 
-  /** It is nothing to this node any more. */
+  /** Stops waiting for an observer to detect this failure. */
   lose(observer: Address): void {
     this.suspicion.lose(observer);
     this.removal.lose(observer);
@@ -63,7 +62,9 @@ class Failure {
   }
 }
 
-/** Failures that are followed at once, with two bits a node each; more are only counted. */
+/**
+ * Maximum number of failures tracked at once, at two bits per node each. The rest are only counted.
+ */
 const FOLLOWED_MAX = 1000;
 
 export class Detection implements EventSink {
@@ -77,19 +78,19 @@ export class Detection implements EventSink {
     'removed',
     'left',
   ];
-  /** How often a node suspected one that was up, and did not take it for its earlier life. */
+  /** Number of suspicions of live nodes, excluding those that refer to an earlier boot. */
   falseSuspicions = 0;
-  /** How often a node removed such a one. */
+  /** Number of removals of live nodes, excluding those that refer to an earlier boot. */
   falseRemovals = 0;
-  /** Whether there was ever a node to suspect, and another to do so. */
+  /** Whether at least two nodes were ever up at the same time. */
   hasTwo = false;
-  /** Failures that came when 1,000 others had not been noticed by all. */
+  /** Number of crashes left untracked because the tracking limit was reached. */
   leftOut = 0;
   private readonly up = new NodeSet();
   private readonly crashes: Failure[] = [];
-  /** Of each node that went down, the last time. */
+  /** The latest failure of each node. */
   private readonly latest = new Map<Address, Failure>();
-  /** Those that not all have noticed. */
+  /** Failures that some observers have not detected yet. */
   private readonly open = new Set<Failure>();
 
   constructor(private readonly followedMax = FOLLOWED_MAX) {}
@@ -100,7 +101,7 @@ export class Detection implements EventSink {
     else this.onMember(kind, node, (data as { readonly member: Address }).member, time);
   }
 
-  /** The failures that were followed, in the order in which they happened. */
+  /** The tracked crashes, in chronological order. */
   failures(): MeasuredFailure[] {
     return this.crashes.map((failure) => failure.measured());
   }
@@ -140,7 +141,7 @@ export class Detection implements EventSink {
     if (failure !== undefined) this.closeIfOver(failure);
   }
 
-  /** Something about a node that is up, or that is in its earlier life to the observer. */
+  /** Handles an event about a live member. The observer may still be reporting its earlier boot. */
   private onLive(kind: string, observer: Address, earlier: Failure | undefined): void {
     const isEarlier = earlier?.removal.isPending(observer) === true;
     if (kind === 'suspected') {

@@ -1,20 +1,19 @@
-/** What a run's measures come to in one number each, for tables over many runs. */
+/** Reduces a run's measurements to single numbers, for tables that compare many runs. */
 
 import type { Measures } from './measures';
 import type { MeasuredFailure } from './detection';
 import { medianOf } from './median';
 
-/** What a figure counts. */
 export type Unit = 'ticks' | 'times' | 'a node and second' | '% of operations';
 
 interface Figure {
   readonly name: string;
   readonly unit: Unit;
-  /** Undefined where there was nothing to measure; Infinity for what never happened. */
+  /** Returns undefined if there was nothing to measure, or Infinity if the event never happened. */
   readonly of: (measures: Measures) => number | undefined;
 }
 
-/** The figures, in the order in which they are shown. */
+/** All metrics, in display order. */
 export const FIGURES = [
   ofFailures('first suspicion', ({ suspected }) => suspected.first),
   ofFailures('all suspect', ({ suspected }) => suspected.all),
@@ -37,13 +36,16 @@ export const FIGURES = [
 
 export type FigureName = (typeof FIGURES)[number]['name'];
 
-/** The time from the first removal of a node that failed to the last; undefined before that. */
+/** Ticks from the first to the last removal of a failed node; undefined until all have happened. */
 export function disseminationTicks({ removed }: MeasuredFailure): number | undefined {
   const { first, all } = removed;
   return first === undefined || all === undefined ? undefined : all - first;
 }
 
-/** The median of a run's failures, but for those where the node came back first. */
+/**
+ * Defines a metric as the median over a run's failures, skipping nodes that restarted before they
+ * were detected.
+ */
 function ofFailures<const Name extends string>(
   name: Name,
   ticksOf: (failure: MeasuredFailure) => number | undefined,

@@ -1,6 +1,6 @@
 /**
- * What became of the hints that nodes kept for others: a fold over a run's events. It goes by what
- * nodes tell: of hints that a loss of power took, unsynced, they tell nothing, and these count as left.
+ * Counts hints by final state. Unsynced hints lost in a power failure produce no event, so they
+ * count as `left`.
  */
 
 import type { Address } from '../../node/address';
@@ -8,19 +8,21 @@ import { compareVersions, type Version } from '../../node/store/record';
 import type { StoreEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
 
-/** Hints, all nodes together: `stored` is the sum of the others. */
+/** Hinted handoff totals across all nodes. `stored` is the sum of the other fields. */
 export interface HintCounts {
-  /** Each version that a node kept for a replica counts once. */
+  /** Hints stored. Each version that a node stored for a replica counts once. */
   readonly stored: number;
-  /** The replica has it, or something newer. */
+  /** Hints whose target replica now has that version or a newer one. */
   readonly delivered: number;
-  /** Given up: as old as tombstones get, or for a replica that left the ring. */
+  /**
+   * Hints dropped because they outlived the tombstone grace period or their target left the ring.
+   */
   readonly expired: number;
-  /** A newer one took its place. */
+  /** Hints superseded by a newer hint for the same key and replica. */
   readonly replaced: number;
-  /** Gone with all that its keeper had stored: the disk was wiped, or found to be damaged. */
+  /** Hints lost because the disk that held them was wiped or corrupt. */
   readonly lost: number;
-  /** Still kept at the end. */
+  /** Hints still stored at the end of the run. */
   readonly left: number;
 }
 
@@ -29,7 +31,7 @@ type OfHint = Extract<StoreEvent, { readonly kind: 'hinted' | 'hintDelivered' | 
 export class HintFates implements EventSink {
   readonly kinds = ['started', 'storageDamaged', 'hinted', 'hintDelivered', 'hintExpired'];
   private readonly ended = { delivered: 0, expired: 0, replaced: 0, lost: 0 };
-  /** The versions that each node keeps, by replica and key. */
+  /** The hinted versions on each node, by target replica and key. */
   private readonly kept = new Map<Address, Map<string, Version>>();
   private readonly storages = new Map<Address, number>();
 
@@ -62,7 +64,7 @@ export class HintFates implements EventSink {
     const name = `${told.home} ${told.key}`;
     const before = ofNode.get(name);
     if (told.kind === 'hinted') {
-      // One that is asked for anew, by another attempt, is the same.
+      // A retry that stores the same version again is not a new hint.
       const isNew = before === undefined || compareVersions(before, told.version) !== 0;
       if (before !== undefined && isNew) this.ended.replaced++;
       ofNode.set(name, told.version);

@@ -1,4 +1,4 @@
-/** Everything that is measured of a run's membership and store: folds over its events. */
+/** Collects all membership and store measurements of a run. */
 
 import type { Scenario } from '../../scenario/scenario';
 import type { EventSink } from '../../node/events';
@@ -6,24 +6,24 @@ import { Detection, type MeasuredFailure } from './detection';
 import { type KindCount, type MessageLoad, messageLoad, UpTime } from './message-load';
 import { type StoreMeasures, StoreMeasuring } from './store-measures';
 
-/** What was measured of a run. Times are in ticks. */
+/** The measurements of a run. Times are in ticks. */
 export interface Measures {
-  /** Nodes that went down without a word, in that order, and how that was noticed. */
+  /** Node crashes in chronological order, with their detection times. */
   readonly failures: readonly MeasuredFailure[];
-  /** Failures that came when 1,000 others had not been noticed by all: they were not followed. */
+  /** Number of crashes left untracked because 1,000 earlier failures were still being detected. */
   readonly failuresLeftOut: number;
-  /** How often a node suspected one that was up: each that does so counts. */
+  /** Number of times that a live node was suspected, counted once per suspecting node. */
   readonly falseSuspicions: number;
-  /** How often a node removed one that was up. */
+  /** Number of times that a node removed a live node from its view. */
   readonly falseRemovals: number;
-  /** What a node sends a second, and what was sent of each kind of message. */
+  /** Network traffic per node per second, in total and by message kind. */
   readonly load: MessageLoad;
   /** Undefined for a scenario without a store. */
   readonly store?: StoreMeasures;
 }
 
 export class Measuring {
-  /** What has to watch the run. */
+  /** The event sinks to attach to the run. */
   readonly sinks: readonly EventSink[];
   private readonly detection = new Detection();
   private readonly upTime = new UpTime();
@@ -35,7 +35,7 @@ export class Measuring {
   }
 
   /**
-   * @param sent what was sent of each kind
+   * @param sent message counts by kind
    * @param now the first tick that was not run
    */
   finish(sent: readonly KindCount[], now = this.scenario.durationTicks): Measures {

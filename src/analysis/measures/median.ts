@@ -1,16 +1,16 @@
-/** Medians of samples, with intervals that hold whatever the distribution is. */
+/** Sample medians and proportions with distribution-free confidence intervals. */
 
-/** A sample's median and where that of the distribution lies, by 95 %. */
+/** A sample median with its 95% confidence interval. */
 export interface MedianInterval {
   readonly median: number;
-  /** Undefined for fewer than six values, which tell nothing by 95 %. */
+  /** Undefined for fewer than six values, which are too few for 95% confidence. */
   readonly interval: readonly [low: number, high: number] | undefined;
 }
 
 /**
- * The interval is that of order statistics: the distribution's median lies below the k-th smallest of n
- * values with the probability that of n fair coins fewer than k show heads. Infinity stands for
- * "never" and has its rank like any other value.
+ * Computes the interval from order statistics: the true median lies below the k-th smallest of n
+ * values with the probability that fewer than k of n fair coins show heads. Infinity stands for
+ * "never" and is ranked like any other value.
  * @param sample at least one value, none of them NaN
  */
 export function medianInterval(sample: readonly number[]): MedianInterval {
@@ -21,21 +21,21 @@ export function medianInterval(sample: readonly number[]): MedianInterval {
   return { median: medianOf(rising), interval };
 }
 
-/** @param rising at least one value, the smallest first */
+/** @param sorted at least one value, in ascending order */
 export function medianOf(rising: readonly number[]): number {
   const low = rising[Math.floor((rising.length - 1) / 2)]!;
   const high = rising[Math.floor(rising.length / 2)]!;
   return low === high ? low : (low + high) / 2;
 }
 
-/** The share of intervals that may miss, on each side. */
+/** Probability mass in each tail of a 95% interval. */
 const TAIL = 0.025;
-/** The normal distribution has this share beyond so many deviations. */
+/** The z-score that leaves `TAIL` in the upper tail of a normal distribution. */
 const DEVIATIONS = 1.959963984540054;
-/** Above this 2^-n is no number any more, and the normal approximation is as good. */
+/** Above this sample size, 2^-n soon underflows and the normal approximation is accurate enough. */
 const EXACT_MAX = 1000;
 
-/** The largest k with P(fewer than k heads of n) within the tail; 0 where there is none. */
+/** The largest k for which P(fewer than k heads in n tosses) <= TAIL, or 0 if there is none. */
 export function rankOfLow(n: number): number {
   if (n > EXACT_MAX) return Math.floor((n - DEVIATIONS * Math.sqrt(n)) / 2);
   let heads = 1;
@@ -48,11 +48,12 @@ export function rankOfLow(n: number): number {
   }
 }
 
-/** Where a probability lies, by 95 %, of which a sample has this share (Wilson, 1927). */
+/** The 95% Wilson score interval (Wilson, 1927) for `successes` out of `trials`. */
 export function shareInterval(some: number, all: number): readonly [low: number, high: number] {
   const square = DEVIATIONS * DEVIATIONS;
   const share = some / all;
-  // Exact at the ends, which the sums below miss by a rounding.
+  // The bounds 0 and 1 are special-cased below, because the formula misses them by a rounding
+  // error.
   const middle = share + square / (2 * all);
   const half = DEVIATIONS * Math.sqrt((share * (1 - share)) / all + square / (4 * all * all));
   const scale = 1 + square / all;

@@ -1,33 +1,33 @@
-/** What nodes send, by kind of message, a node and a second. */
+/** Measures network traffic per node per second, by message kind. */
 
 import type { EventSink, EventView } from '../../node/events';
 
-/** Messages of one kind. */
+/** Totals for one kind of message. */
 export interface KindCount {
   readonly kind: string;
-  /** How many were sent, those that were lost or dropped included. */
+  /** Number of messages sent, including those that were lost or dropped. */
   readonly sent: number;
-  /** Their size, encoded. */
+  /** Total encoded size in bytes. */
   readonly bytes: number;
 }
 
-/** What a node sends a second, on average over all the time that nodes were up. */
+/** Traffic sent per node per second, averaged over the time that nodes were up. */
 export interface PerNodeSecond {
   readonly messages: number;
   readonly bytes: number;
 }
 
-/** What was sent. In a scenario whose ticks have no length a tick stands for a second. */
+/** The network traffic of a run. If the scenario has no tick length, a tick counts as a second. */
 export interface MessageLoad {
-  /** The time that each node was up, in seconds, all nodes together. */
+  /** Total uptime of all nodes, in seconds. */
   readonly nodeSeconds: number;
-  /** Of all kinds together; 0 where no node was ever up. */
+  /** The rate for all message kinds together; 0 if no node was ever up. */
   readonly perNodeSecond: PerNodeSecond;
-  /** Of each kind that was sent at all. */
+  /** Totals and rates for each kind that was sent at least once. */
   readonly kinds: readonly (KindCount & { readonly perNodeSecond: PerNodeSecond })[];
 }
 
-/** How long nodes are up: a fold over a run's events. */
+/** Sums the uptime of all nodes. */
 export class UpTime implements EventSink {
   readonly kinds = ['started', 'crashed', 'stopped'];
   private up = 0;
@@ -40,7 +40,7 @@ export class UpTime implements EventSink {
     this.up += kind === 'started' ? 1 : -1;
   }
 
-  /** Ticks that nodes were up until `now`, all nodes together. */
+  /** Total uptime of all nodes until `now`, in ticks. */
   nodeTicks(now: number): number {
     return this.ticks + this.up * (now - this.since);
   }
@@ -48,7 +48,7 @@ export class UpTime implements EventSink {
 
 const MICROS_PER_SECOND = 1_000_000;
 
-/** @param tickMicros how many microseconds a tick is; undefined for one without a length */
+/** @param tickMicros tick length in microseconds; one second by default */
 export function messageLoad(
   sent: readonly KindCount[],
   nodeTicks: number,

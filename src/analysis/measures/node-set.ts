@@ -1,4 +1,4 @@
-/** A set of nodes, a bit each. */
+/** A set of nodes, stored as a bitmap. */
 
 import type { Address } from '../../node/address';
 
@@ -8,7 +8,6 @@ export class NodeSet {
   private words = new Int32Array(1);
   private count = 0;
 
-  /** How many nodes are in it. */
   get size(): number {
     return this.count;
   }
@@ -25,12 +24,12 @@ export class NodeSet {
     this.count++;
   }
 
-  /** Returns false for a node that was not in it. */
+  /** Returns false if the node was not in the set. */
   delete(node: Address): boolean {
     if (!this.has(node)) return false;
     this.words[Math.floor(node / BITS)]! &= ~(1 << (node % BITS));
     this.count--;
-    // One that is empty often stays so.
+    // Release the memory: an empty set usually stays empty.
     if (this.count === 0) this.words = new Int32Array(1);
     return true;
   }

@@ -1,17 +1,20 @@
-/** How the observers of one failure notice it, one after the other. */
+/** Tracks the observers of one failure as they detect it. */
 
 import type { Address } from '../../node/address';
 import type { NodeSet } from './node-set';
 
-/** When observers noticed a failure, in ticks after it. */
+/** When observers detected a failure. Times are in ticks after the failure. */
 export interface Noticed {
-  /** How many observers did. */
+  /** Number of observers that detected the failure. */
   readonly by: number;
-  /** How many were up all the time, and did not. */
+  /** Number of observers that stayed up but did not detect the failure. */
   readonly missing: number;
-  /** When the first did; undefined where none did. */
+  /** Time of the first detection; undefined if there was none. */
   readonly first: number | undefined;
-  /** When the last did, once all had that were up all the time; undefined before. */
+  /**
+   * Time of the last detection; undefined until every observer that stayed up has detected the
+   * failure.
+   */
   readonly all: number | undefined;
 }
 
@@ -20,18 +23,18 @@ export class Noticing {
   private first: number | undefined;
   private last: number | undefined;
 
-  /** @param pending the observers, which this set is for from now on */
+  /** @param pending the observers; this object takes ownership of the set and modifies it */
   constructor(
     private readonly failedAt: number,
     private readonly pending: NodeSet,
   ) {}
 
-  /** True for an observer that did not notice yet. */
+  /** True if the observer has not detected the failure yet. */
   isPending(observer: Address): boolean {
     return this.pending.has(observer);
   }
 
-  /** True where nobody is left to notice. */
+  /** True if no observer is still pending. */
   get isOver(): boolean {
     return this.pending.size === 0;
   }
@@ -43,12 +46,11 @@ export class Noticing {
     this.last = time - this.failedAt;
   }
 
-  /** An observer is none any more. */
+  /** Stops waiting for an observer, for example because it went down. */
   lose(observer: Address): void {
     this.pending.delete(observer);
   }
 
-  /** What it came to so far. */
   noticed(): Noticed {
     const { by, first, isOver, pending } = this;
     return { by, missing: pending.size, first, all: isOver ? this.last : undefined };

@@ -1,4 +1,4 @@
-/** Who was still to join or leave the operator's ring when the run ended: a fold over a run's events. */
+/** Tracks the nodes that were still waiting to join or leave the ring when the run ended. */
 
 import type { Address } from '../../node/address';
 import type { RingChangedEvent } from '../../node/ring/ring-events';
@@ -6,7 +6,7 @@ import type { EventSink, EventView } from '../../node/events';
 
 export class PendingMoves implements EventSink {
   readonly kinds = ['ringChanged'];
-  /** By the newest state of the ring that any node went by, first whoever was moving. */
+  /** Taken from the newest ring version that any node used. The active move comes first. */
   all: readonly Address[] = [];
   private epoch = 0;
 

@@ -1,4 +1,4 @@
-/** What theory says of a scenario's figures, where it says anything. */
+/** Theoretical predictions for a scenario's metrics, for the protocols that have a model. */
 
 import { exponentialSilence, normalSilence } from '../predictions/accrual';
 import { allToAllLoad, gossipLoad, heartbeatDetection } from '../predictions/gossip';
@@ -13,7 +13,7 @@ import type { SwimOptions } from '../../node/membership/swim/swim-options';
 import type { Scenario } from '../../scenario/scenario';
 import type { FigureName } from './figures';
 
-/** Where the median of a figure is to be, in its unit: ticks, or messages a second. */
+/** The expected range of a metric's median, in ticks or in messages per node per second. */
 export interface Prediction {
   readonly low: number;
   readonly high: number;
@@ -21,11 +21,11 @@ export interface Prediction {
 
 export type Predictions = Readonly<Partial<Record<FigureName, Prediction>>>;
 
-/** For a node that crashes at any instant, in a cluster that nothing else ails but some loss. */
+/** Assumes that one node crashes at a random time and that message loss is the only other fault. */
 export function predicted(scenario: Scenario): Predictions {
   if (scenario.cluster.nodes === 1) return {};
   const { messages, ...others } = ofMembership(scenario);
-  // Theory says nothing of what a store sends beside that.
+  // The models do not cover store traffic, so omit the message rate if there is a store.
   const isAll = messages !== undefined && scenario.cluster.store === undefined;
   return isAll ? { ...others, messages } : others;
 }
@@ -41,7 +41,7 @@ function ofMembership(scenario: Scenario): Predictions {
     case 'phi':
       return ofPhi(membership, scenario);
     default:
-      // A protocol of somebody's own.
+      // Custom protocols have no model.
       return {};
   }
 }
@@ -84,7 +84,7 @@ function ofSwim(options: SwimOptions, scenario: Scenario): Predictions {
   };
 }
 
-/** The last heartbeat was up to a period before the crash, and the one before where it was lost. */
+/** The last heartbeat arrives up to one period before the crash, or two if one was lost. */
 function ofPhi(options: PhiOptions, scenario: Scenario): Predictions {
   const { nodes } = scenario.cluster;
   const { periodTicks, removeTicks } = options;
@@ -98,12 +98,12 @@ function ofPhi(options: PhiOptions, scenario: Scenario): Predictions {
   };
 }
 
-/** Each heartbeat that is lost makes the interval a period longer. */
+/** The silence that triggers suspicion. Each lost heartbeat lengthens an interval by one period. */
 function silenceOf(options: PhiOptions, loss: number): Prediction {
   const { distribution, threshold, periodTicks, minDeviationTicks, pauseTicks } = options;
   if (distribution === 'exponential') {
-    // An interval of two periods is a sample or not, as its messages were under way; the first sample
-    // is such a one, and there are twenty or more.
+    // Whether a two-period interval is sampled depends on message delays. The first sample is
+    // always two periods long, and there are at least twenty samples.
     const doubled = loss / (1 + loss) + 1 / 20;
     const most = exponentialSilence(threshold, periodTicks * (1 + doubled));
     return range(exponentialSilence(threshold, periodTicks), most);
@@ -124,7 +124,7 @@ function range(low: number, high: number): Prediction {
   return { low, high };
 }
 
-/** @param sent by all nodes in so many ticks */
+/** @param sent messages sent by all nodes in `ticks` ticks */
 function aNodeAndSecond(sent: number, ticks: number, scenario: Scenario): Prediction {
   const { cluster, tickMicros = 1_000_000 } = scenario;
   const seconds = (ticks * tickMicros) / 1_000_000;

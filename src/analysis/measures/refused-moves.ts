@@ -1,17 +1,17 @@
-/** Commands of an operator that came to nothing: a fold over a run's events. */
+/** Collects the ring changes that were rejected or abandoned. */
 
 import type { Address } from '../../node/address';
 import type { Refusal, RingEvent } from '../../node/ring/ring-events';
 import type { EventSink, EventView } from '../../node/events';
 
-/** A node did not carry out an operator's command, or gave up what it had begun by one. */
+/** An operator's ring change that a node rejected or abandoned. */
 export interface RefusedMove {
-  /** The node that was commanded. */
+  /** The node that received the command. */
   readonly node: Address;
-  /** Who was to come or to go. */
+  /** The node that would have joined or left the ring. */
   readonly member: Address;
   readonly reason: Refusal;
-  /** The tick of the refusal. */
+  /** The tick of the rejection. */
   readonly at: number;
 }
 
@@ -19,7 +19,7 @@ type Refused = Extract<RingEvent, { readonly kind: 'moveRefused' }>;
 
 export class RefusedMoves implements EventSink {
   readonly kinds = ['moveRefused'];
-  /** In the order in which they were refused. */
+  /** In chronological order. */
   readonly all: RefusedMove[] = [];
 
   on({ node, time: at, data }: EventView): void {

@@ -1,5 +1,3 @@
-/** Everything that is measured of a run's store. */
-
 import type { Address } from '../../node/address';
 import type { EventSink } from '../../node/events';
 import { type Damage, DamageFound } from './damage';
@@ -7,12 +5,12 @@ import { type HintCounts, HintFates } from './hint-counts';
 import { PendingMoves } from './pending-moves';
 import { type RefusedMove, RefusedMoves } from './refused-moves';
 
-/** What was measured of a run's store. Times are in ticks. */
+/** The store measurements of a run. Times are in ticks. */
 export interface StoreMeasures {
   readonly damage: Damage;
-  /** Commands of an operator that came to nothing, in that order. */
+  /** Operator commands that were rejected or abandoned, in chronological order. */
   readonly refusedMoves: readonly RefusedMove[];
-  /** Nodes that were still to join or leave the operator's ring, first whoever was moving. */
+  /** Nodes still waiting to join or leave the ring when the run ended, the active one first. */
   readonly pendingMoves: readonly Address[];
   readonly hints: HintCounts;
 }
@@ -22,7 +20,7 @@ export class StoreMeasuring {
   private readonly moves = new RefusedMoves();
   private readonly pending = new PendingMoves();
   private readonly hints = new HintFates();
-  /** What has to watch the run. */
+  /** The event sinks to attach to the run. */
   readonly sinks: readonly EventSink[] = [this.damage, this.moves, this.pending, this.hints];
 
   finish(): StoreMeasures {

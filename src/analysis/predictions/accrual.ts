@@ -1,18 +1,19 @@
 /**
- * After what silence accrual detection suspects a node whose heartbeats came regularly (Hayashibara,
- * Defago, Yared and Katayama, 2004). Times are in the unit of the mean interval.
+ * Predicts how long a node with regular heartbeats must be silent before an accrual failure
+ * detector suspects it (Hayashibara, Defago, Yared and Katayama, 2004). Results have the same unit
+ * as the mean interval.
  */
 
 import { ln } from '../../node/membership/fan-out';
 
-/** Where intervals are taken to be exponential, as in Cassandra: phi ln 10 times the mean. */
+/** For exponentially distributed intervals, as in Cassandra: phi * ln(10) * mean. */
 export function exponentialSilence(threshold: number, mean: number): number {
   return threshold * ln(10) * mean;
 }
 
 /**
- * Where they are taken to be normal, as in Akka: mean + pause + y deviations, with the y at which
- * Akka's approximation of the tail, 1 / (1 + e^(y (1.5976 + 0.070566 y^2))), is 10^-threshold.
+ * For normally distributed intervals, as in Akka: mean + pause + y * deviation, where y makes
+ * Akka's tail approximation, 1 / (1 + e^(y (1.5976 + 0.070566 y^2))), equal to 10^-threshold.
  * @param threshold 3 or more
  */
 export function normalSilence(
@@ -21,9 +22,9 @@ export function normalSilence(
   deviation: number,
   pause: number,
 ): number {
-  // 10^threshold is so large that the 1 beside it does not count.
+  // 10^threshold is large enough to ignore the 1 in the denominator.
   const odds = threshold * ln(10);
-  // Newton's method: the cubic rises everywhere, and is convex from 0 on.
+  // Newton's method converges because the cubic is increasing, and convex for y >= 0.
   let y = odds / SLOPE;
   for (let i = 0; i < STEPS; i++) {
     y -= (y * (SLOPE + CURVATURE * y * y) - odds) / (SLOPE + 3 * CURVATURE * y * y);

@@ -1,46 +1,51 @@
-/** What gossip comes to: rounds, misses, loads. */
+/** Analytical model of gossip: rounds to converge, miss probability and message load. */
 
 import { ln } from '../../node/membership/fan-out';
 import { exp } from './powers';
 
 /**
- * Rounds until news is everywhere that each node, once it has it, pushes to b others a round:
- * log_{b+1} N + ln N / b, and up to about one more (Pittel, On spreading a rumor, 1987).
+ * Rounds until an update reaches all N nodes if each informed node pushes it to b others per round:
+ * log_{b+1} N + ln N / b, plus up to about one (Pittel, "On Spreading a Rumor", 1987).
  */
 export function gossipRounds(nodes: number, fanOut: number): number {
   return ln(nodes) / ln(fanOut + 1) + ln(nodes) / fanOut;
 }
 
 /**
- * The probability that some node never hears of news that each node sends `copies` times, a share
- * `loss` of them being lost: about N e^(-copies (1 - loss)), and 1 at most,
- * for the copies that reach a node are nearly Poisson distributed.
+ * The probability that some node misses an update that every node sends `copies` times, if a
+ * fraction `loss` of messages is lost. The number of copies that reach a node is approximately
+ * Poisson distributed, which gives N e^(-copies (1 - loss)), capped at 1.
  */
 export function missed(nodes: number, copies: number, loss: number): number {
   return Math.min(1, nodes * exp(-copies * (1 - loss)));
 }
 
-/** Heartbeats that a cluster sends a period where every node sends its own to all others. */
+/** Messages per period in the whole cluster if every node sends a heartbeat to every other node. */
 export function allToAllLoad(nodes: number): number {
   return nodes * (nodes - 1);
 }
 
-/** The same where every node sends its table, in so many parts, each to b others. */
+/**
+ * Messages per period in the whole cluster if every node gossips its table, split into `parts`
+ * messages, to `fanOut` peers.
+ */
 export function gossipLoad(nodes: number, fanOut: number, parts = 1): number {
   return nodes * fanOut * parts;
 }
 
-/** When gossiped heartbeats tell that a node has failed, in periods after its crash. */
+/**
+ * When the first and the last node detect a crash by heartbeat gossip, in periods after the crash.
+ */
 export interface HeartbeatDetection {
   readonly first: readonly [low: number, high: number];
   readonly all: readonly [low: number, high: number];
 }
 
 /**
- * Its last heartbeat was up to a period before the crash, and a silence is noticed up to a period late:
- * so the first notice it after the removal time, give or take a period, and the last when that
- * heartbeat's spread, all but the first round of it, is over, too, which may take a round more than
- * `gossipRounds`.
+ * The last heartbeat is sent up to one period before the crash, and a timeout is noticed up to one
+ * period late. The first detection therefore comes after the removal timeout, plus or minus one
+ * period. The last detection also waits for that heartbeat to spread beyond its first round, which
+ * may take one round more than `gossipRounds`.
  */
 export function heartbeatDetection(
   nodes: number,

@@ -1,6 +1,9 @@
-/** Powers and exponentials by + and * alone, which are the same on every engine. */
+/**
+ * Powers and exponentials built from basic arithmetic, so that results are identical on every
+ * JavaScript engine.
+ */
 
-/** @param exponent a whole number, 0 or more */
+/** @param exponent a non-negative integer */
 export function power(base: number, exponent: number): number {
   let result = 1;
   let square = base;
@@ -14,7 +17,7 @@ export function power(base: number, exponent: number): number {
 const HALVINGS = 10;
 const TERMS = 12;
 
-/** e to the power of x, which is not so large that the result is none. */
+/** Computes e^x. `x` must be small enough that the result does not overflow. */
 export function exp(x: number): number {
   const steps = Math.ceil(Math.abs(x)) + 1;
   const small = x / (steps * (1 << HALVINGS));

@@ -1,13 +1,13 @@
 /**
- * What probing one member a period comes to (Das, Gupta and Motivala, SWIM, 2002). Members are all
- * nodes, the one that probes included; times are in periods.
+ * Analytical model of SWIM probing, in which each node probes one member per period (Das, Gupta and
+ * Motivala, 2002). `members` includes the probing node. Times are in periods.
  */
 
 import { power } from './powers';
 
 /**
- * The mean number of rounds until a node that crashed is first pinged, where all nodes draw whom they
- * ping and do so at the same instants: 1 / (1 - (1 - 1/(N-1))^(N-1)), towards e / (e - 1). SWIM, 3.1.
+ * The mean number of rounds until a crashed node is first pinged, if all nodes pick random targets
+ * in lockstep: 1 / (1 - (1 - 1/(N-1))^(N-1)), which tends to e / (e - 1). SWIM, section 3.1.
  */
 export function firstPingRounds(members: number): number {
   const others = members - 1;
@@ -15,16 +15,18 @@ export function firstPingRounds(members: number): number {
 }
 
 /**
- * The mean time until a node that crashed is first pinged, where each node goes through the others in
- * an order that it shuffles anew for each pass (SWIM, 4.3), all at phases of their own.
+ * The mean time until a crashed node is first pinged, if nodes probe round-robin with independent
+ * phases and reshuffle the order for each pass. SWIM, section 4.3.
  */
 export function firstPing(members: number): number {
   const others = members - 1;
-  // Nobody waits for more than two passes; in large clusters next to nobody for so many periods.
+  // The wait never exceeds two passes, and in large clusters it almost never exceeds PERIODS_MAX.
   return integral((t) => unpinged(t, others), Math.min(2 * others, PERIODS_MAX));
 }
 
-/** The time by which a crashed node has been pinged with this probability, 0..1: 0.5 for the median. */
+/**
+ * The time by which a crashed node has been pinged with the given probability (0.5 for the median).
+ */
 export function firstPingBy(probability: number, members: number): number {
   const others = members - 1;
   let low = 0;
@@ -40,7 +42,7 @@ export function firstPingBy(probability: number, members: number): number {
 const PERIODS_MAX = 40;
 const STEPS = 4000;
 
-/** From 0, by Simpson's rule. */
+/** Integrates `f` from 0 to `to` with Simpson's rule. */
 function integral(f: (t: number) => number, to: number): number {
   const step = to / STEPS;
   let sum = f(0) + f(to);
@@ -48,14 +50,15 @@ function integral(f: (t: number) => number, to: number): number {
   return (sum * step) / 3;
 }
 
-/** The probability that none of so many others has pinged a node for t periods. */
+/** The probability that none of `others` nodes pings a given node within `t` periods. */
 function unpinged(t: number, others: number): number {
   return power(unpingedByOne(t / others), others);
 }
 
 /**
- * The same for one of them, t being in its passes through the members. It stands anywhere in a pass,
- * evenly; it meets the node at a place in that pass and at one in the next, evenly and independently.
+ * The probability that a single prober does not ping a given node within `t` passes. The prober's
+ * position in its pass and the target's positions in this pass and the next are uniform and
+ * independent.
  */
 function unpingedByOne(t: number): number {
   if (t >= 1) return power(2 - t, 3) / 6;
@@ -64,9 +67,9 @@ function unpingedByOne(t: number): number {
 }
 
 /**
- * The probability that a probe of a live member ends in a suspicion, where each message is lost with
- * probability `loss`: neither ping and ack, nor any of k times four messages by way of others, gets
- * through. (1 - q^2)(1 - q^4)^k with q = 1 - loss. SWIM, 3.2.
+ * The probability that probing a live member ends in a suspicion, if each message is lost with
+ * probability `loss`. The direct probe (two messages) and all k indirect probes (four messages
+ * each) must fail: (1 - q^2)(1 - q^4)^k, where q = 1 - loss. SWIM, section 3.2.
  */
 export function falseSuspicion(loss: number, indirect: number): number {
   const q = 1 - loss;
@@ -74,9 +77,9 @@ export function falseSuspicion(loss: number, indirect: number): number {
 }
 
 /**
- * Messages that a probe of a live member takes, on average: ping and, where it arrives, ack; and where
- * that fails, by way of k others, each message sent where the one before it arrived.
- * 1 + q + (1 - q^2) k (1 + q + q^2 + q^3). SWIM, 3.1.
+ * The mean number of messages needed to probe a live member: a direct ping and its ack, plus k
+ * indirect probes if that fails. Each message is sent only if the previous one arrived, which gives
+ * 1 + q + (1 - q^2) k (1 + q + q^2 + q^3). SWIM, section 3.1.
  */
 export function messagesPerProbe(loss: number, indirect: number): number {
   const q = 1 - loss;

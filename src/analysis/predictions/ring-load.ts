@@ -1,44 +1,47 @@
 /**
- * What share of a ring a node's tokens give it. The shares of N nodes with V uniform tokens each are those
- * of N V spacings, V at a time: each is Beta(V, V (N - 1)).
+ * Analytical model of ring ownership. With N nodes and V uniformly random tokens per node, a node's
+ * share of the ring is the sum of V of the N V spacings and follows Beta(V, V (N - 1)).
  */
 
 import { power } from './powers';
 
-/** Of the shares of all nodes: their deviation over their mean. */
+/** The coefficient of variation (standard deviation over mean) of the nodes' shares. */
 export function shareDeviation(nodes: number, tokens: number): number {
   return Math.sqrt((nodes - 1) / (nodes * tokens + 1));
 }
 
-/** How much of the mean the largest of the shares is, on average, where nodes have one token: H_N. */
+/**
+ * The expected ratio of the largest share to the mean with one token per node: the harmonic number
+ * H_N.
+ */
 export function meanPeakOfOneToken(nodes: number): number {
   let sum = 0;
   for (let n = 1; n <= nodes; n++) sum += 1 / n;
   return sum;
 }
 
-/** Of keys that change their primary when one node more comes: 1 / (N + 1), all to it. */
+/** The fraction of keys whose primary changes when a node joins: 1 / (N + 1). */
 export function movedByJoin(nodes: number): number {
   return 1 / (nodes + 1);
 }
 
-/** Copies to be made when one node more comes, over all keys: N' / (N + 1), all on it. */
+/** The fraction of keys that a joining node must copy: min(replicas, N + 1) / (N + 1). */
 export function copiedByJoin(nodes: number, replicas: number): number {
   return Math.min(replicas, nodes + 1) / (nodes + 1);
 }
 
-/** The share below which a node's lies with this probability, between 0 and 1. */
+/** The quantile of a node's share at `probability`, which is between 0 and 1. */
 export function shareQuantile(nodes: number, tokens: number, probability: number): number {
-  // Halving comes close to the whole ring, and never there.
+  // Bisection would approach 1 without reaching it.
   if (nodes === 1) return 1;
   return solve((share) => shareBelow(nodes, tokens, share) - probability);
 }
 
 /**
- * Between what, times the mean, the largest share lies with a probability of nine in ten or more. Shares
- * are negatively associated: by the product of their distributions it is below the low end once in
- * twenty times at most, which is a bound that few come near; by their sum above the high end as often,
- * which is close: hardly ever are two shares above it.
+ * An interval that contains the ratio of the largest share to the mean with at least 90%
+ * probability. Shares are negatively associated, so the product of their CDFs gives a loose 5%
+ * bound at the low end. The union bound gives 5% at the high end and is tight, because two shares
+ * rarely exceed it together.
  */
 export function peakBand(nodes: number, tokens: number): readonly [low: number, high: number] {
   const low = solve((share) => power(shareBelow(nodes, tokens, share), nodes) - 0.05);
@@ -46,7 +49,7 @@ export function peakBand(nodes: number, tokens: number): readonly [low: number, 
   return [Math.max(1, nodes * low), nodes * high];
 }
 
-/** Where a rising function of a share is 0. */
+/** Finds the root of an increasing function on [0, 1] by bisection. */
 function solve(rising: (share: number) => number): number {
   let low = 0;
   let high = 1;
@@ -59,8 +62,9 @@ function solve(rising: (share: number) => number): number {
 }
 
 /**
- * The probability that a node's share is below one: that of V or more of N V - 1 uniform tokens below it
- * (the order statistic's), by the ratios of binomial terms from the largest on, without a power.
+ * The CDF of a node's share, which equals the probability that at least V of N V - 1 uniform tokens
+ * fall below `share`. Sums binomial terms outward from the mode using their ratios, which avoids
+ * computing powers.
  */
 function shareBelow(nodes: number, tokens: number, share: number): number {
   if (nodes === 1 || share <= 0 || share >= 1) return share >= 1 ? 1 : 0;

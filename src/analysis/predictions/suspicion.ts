@@ -1,35 +1,41 @@
 /**
- * How long a suspicion lasts (hashicorp/memberlist, `util.go` and `suspicion.go`; Dadgar, Phillips and
- * Currey, Lifeguard, 2017). Times are in whatever unit the probe interval is given in.
+ * Analytical model of the suspicion timeout (hashicorp/memberlist, `util.go` and `suspicion.go`;
+ * Dadgar, Phillips and Currey, Lifeguard, 2017). Times have the same unit as the probe interval.
  */
 
 import { ln } from '../../node/membership/fan-out';
 import { firstPing, firstPingBy } from './probing';
 
-/** What a suspicion's time-out depends on. */
+/** The inputs to the suspicion timeout. */
 export interface SuspicionSettings {
-  /** Nodes of the cluster, 2 or more. */
+  /** Cluster size, at least 2. */
   readonly members: number;
   readonly probeInterval: number;
   /** memberlist's SuspicionMult: 4 in its LAN preset, 6 for a WAN, 3 locally. */
   readonly mult: number;
-  /** memberlist's SuspicionMaxTimeoutMult: 6; 1 for a time-out that never changes, as in SWIM. */
+  /** memberlist's SuspicionMaxTimeoutMult: 6 by default, or 1 for a fixed timeout as in SWIM. */
   readonly maxMult: number;
 }
 
-/** memberlist counts thousandths of the scale; what is within this of the next is taken for it. */
+/**
+ * memberlist truncates the scale to thousandths. This epsilon keeps floating-point error from
+ * truncating an exact value downward.
+ */
 const ROUNDING = 1e-9;
 
-/** The shortest: mult * max(1, log10 N) * interval, to whole thousandths of the logarithm. */
+/**
+ * The minimum timeout: mult * max(1, log10 N) * interval, with the logarithm truncated to
+ * thousandths.
+ */
 export function minimumSuspicion({ members, probeInterval, mult }: SuspicionSettings): number {
   const scale = Math.max(1, ln(members) / ln(10));
   return (mult * Math.floor(1000 * scale + ROUNDING) * probeInterval) / 1000;
 }
 
 /**
- * The time-out once so many others have confirmed the suspicion:
- * max(min, max - (max - min) ln(c + 1) / ln(k + 1)), where k = mult - 2 confirmations are waited for,
- * or none where there are fewer than k nodes besides the two that it is about. Lifeguard, 3.
+ * The timeout after c other nodes have confirmed the suspicion: max(min, max - (max - min) ln(c +
+ * 1) / ln(k + 1)). The expected number of confirmations, k, is mult - 2, or 0 if fewer than k nodes
+ * exist besides the suspect and its accuser. Lifeguard, section 3.
  */
 export function suspicionAfter(confirmations: number, settings: SuspicionSettings): number {
   const { members, mult, maxMult } = settings;
@@ -41,16 +47,19 @@ export function suspicionAfter(confirmations: number, settings: SuspicionSetting
 }
 
 /**
- * The mean time from a crash, nothing being lost, until somebody declares the node dead: the first
- * ping, the end of that probe's interval, when it is suspected, and the shortest time-out, for the
- * probes of others confirm it meanwhile.
+ * The mean time from a crash until some node declares it dead, without message loss. It is the sum
+ * of the wait for the first ping, one probe interval, and the minimum timeout, since other nodes
+ * confirm the suspicion in the meantime.
  */
 export function firstDead(settings: SuspicionSettings): number {
   const { members, probeInterval } = settings;
   return (firstPing(members) + 1) * probeInterval + minimumSuspicion(settings);
 }
 
-/** The time by which that has happened with this probability: 0.5 for the median. */
+/**
+ * The time by which a crashed node is declared dead with the given probability (0.5 for the
+ * median).
+ */
 export function firstDeadBy(probability: number, settings: SuspicionSettings): number {
   const { members, probeInterval } = settings;
   return (firstPingBy(probability, members) + 1) * probeInterval + minimumSuspicion(settings);

@@ -1,11 +1,11 @@
-/** Where keys are kept in a ring of given nodes. */
+/** Reports which nodes of a ring store the given keys. */
 
 import { idAndPort } from '../../node/address';
 import type { TokenRing } from '../../node/ring/token-ring';
 
 /**
- * A key, its slot, and the first three of the nodes that keep it: `3:0`, or null where there are fewer,
- * or fewer replicas.
+ * A key, its ring position, and its first three replicas as addresses such as `3:0`. A replica is
+ * null if the key has fewer than three.
  */
 export interface Placement {
   readonly key: string;
@@ -15,7 +15,7 @@ export interface Placement {
   readonly tertiary: string | null;
 }
 
-/** @param replicas of a key, N */
+/** @param replicas the replication factor */
 export function placements(
   keys: readonly string[],
   ring: TokenRing,

@@ -1,4 +1,7 @@
-/** What a ring gives its nodes, beside what tokens give on average, and what a change of it moves. */
+/**
+ * Computes each node's share of a ring, the theoretical values, and the data moved by a ring
+ * change.
+ */
 
 import { type Address, nodeName } from '../../node/address';
 import { type Arc, positionsIn } from '../../node/ring/arcs';
@@ -12,58 +15,58 @@ import {
   shareQuantile,
 } from '../predictions/ring-load';
 
-/** Shares are of all positions, from 0 to 1. */
+/** Shares are fractions of the ring, from 0 to 1. */
 export interface NodeLoad {
   readonly node: string;
-  /** Of the positions whose primary it is, and of those of which it has a copy. */
+  /** The share for which the node is the primary. */
   readonly primary: number;
+  /** The share for which the node is any replica. */
   readonly copies: number;
 }
 
-/** An arc of positions with the same replicas. */
+/** A token range whose positions all have the same replicas. */
 export interface ArcShare extends Arc {
   readonly share: number;
 }
 
-/** What a figure should be for nodes whose tokens are placed by chance. */
+/** Expected values for randomly placed tokens. Shares are relative to the mean share. */
 export interface LoadTheory {
-  /** Deviation over mean of the primaries' shares. */
+  /** Coefficient of variation of the primary shares. */
   readonly deviation: number;
-  /** Over the mean: a node's share lies between the two nine times in ten. */
+  /** The 5th and 95th percentiles of a node's share. */
   readonly ofNode: readonly [low: number, high: number];
-  /**
-   * Over the mean: the largest share is above the high end once in twenty times, below the low end,
-   * which is a bound, more rarely.
-   */
+  /** The largest share exceeds `high` with 5% probability and falls below `low` with at most 5%. */
   readonly ofLargest: readonly [low: number, high: number];
-  /** Over the mean: the largest on average; null where nodes have more than one token. */
+  /** The expected largest share; null if nodes have more than one token. */
   readonly meanOfLargest: number | null;
 }
 
 export interface RingLoad {
   readonly loads: readonly NodeLoad[];
-  /** Of the primaries' shares: the largest over the mean, and deviation over mean. */
+  /** The largest primary share divided by the mean. */
   readonly peakToMean: number;
+  /** Coefficient of variation of the primary shares. */
   readonly deviation: number;
-  /** Of the copies' shares: the largest over the mean. */
+  /** The largest replica share divided by the mean. */
   readonly copiesPeakToMean: number;
   readonly theory: LoadTheory;
 }
 
-/** What a node's coming or going moves. */
+/** The data moved when a node joins or leaves. */
 export interface RingMove {
   readonly node: string;
   readonly change: 'joins' | 'leaves';
-  /** Shares of all positions: that have another primary, and copies that have to be made. */
+  /** The fraction of the ring whose primary changes. */
   readonly moved: number;
+  /** The fraction of the ring that must be copied to a new replica. */
   readonly copied: number;
-  /** What those are on average. */
+  /** The theoretical means of `moved` and `copied`. */
   readonly expected: { readonly moved: number; readonly copied: number };
-  /** Of some keys: how many there are, how many have another primary, and copies to be made. */
+  /** Counts for a sample of keys: its size, keys with a new primary, and new copies. */
   readonly keys: { readonly all: number; readonly moved: number; readonly copied: number };
-  /** Of the keys that have another primary those to which the node is neither the old nor the new. */
+  /** Number of sample keys whose primary moved between two other nodes. */
   readonly movedElsewhere: number;
-  /** Copies that each key has from then on: no more than there are nodes. */
+  /** Copies per key after the change, limited by the number of nodes. */
   readonly copies: number;
 }
 
@@ -94,7 +97,7 @@ export function ringLoad(ring: TokenRing, tokens: number, replicas: number): Rin
   };
 }
 
-/** The arcs of a ring, from position 0 on. */
+/** The ring's token ranges, starting at position 0. */
 export function ringArcs(ring: TokenRing): ArcShare[] {
   const { size } = ring.space;
   return cutArcs([{ first: 0, last: size - 1 }], [ring]).map(({ first, last }) => {
@@ -102,12 +105,11 @@ export function ringArcs(ring: TokenRing): ArcShare[] {
   });
 }
 
-/** The nodes that keep what is in an arc, the primary first. */
+/** The replicas of a token range, primary first. */
 export function ownersOf(ring: TokenRing, { last }: ArcShare, replicas: number): string[] {
   return ring.listAt(last, replicas).map(({ address }) => nodeName(address));
 }
 
-/** Which node comes or goes. */
 export type RingChange = { readonly joins: Address } | { readonly leaves: Address };
 
 export function ringAfter(before: TokenRing, change: RingChange): TokenRing {
@@ -118,7 +120,7 @@ export function ringAfter(before: TokenRing, change: RingChange): TokenRing {
   );
 }
 
-/** @param keys of which it is counted how many move */
+/** @param keys number of sample keys to place */
 export function ringMove(
   before: TokenRing,
   change: RingChange,
@@ -128,9 +130,9 @@ export function ringMove(
   const joins = 'joins' in change;
   const address = joins ? change.joins : change.leaves;
   const after = ringAfter(before, change);
-  // A node that leaves moves what it moved when it came.
+  // A leaving node moves the same ranges that it would move by joining.
   const others = Math.min(before.owners.length, after.owners.length);
-  // Where so few are left that each of them has a copy already, nobody makes one.
+  // If every remaining node already has a copy of everything, a departure copies nothing.
   const areMade = joins || others >= replicas;
   return {
     node: nodeName(address),

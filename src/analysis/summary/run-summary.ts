@@ -1,21 +1,22 @@
-/** What a person is told of a finished run: figures first, the verdict last. */
+/** Formats the summary that is printed after a run. */
 
 import type { RunRecord } from '../../history/run';
 import type { Latency, OutcomesOfOperations } from '../checks/operations';
 import type { Measures } from '../measures/measures';
+import { DROP_REASONS, type DropReason } from '../../node/events';
 import type { Scenario } from '../../scenario/scenario';
 import { measureRows } from './measure-rows';
 import { ticksInWords } from '../../scenario/time-words';
 
 export type { OutcomesOfOperations };
 
-/** `read.conf: 10 nodes, membership and store` and the like: what runs. */
+/** Returns a title such as `read: 10 nodes, membership and store`. */
 export function titleOf({ name, cluster }: Scenario): string {
   const parts = cluster.store === undefined ? 'membership' : 'membership and store';
   return `${name}: ${cluster.nodes} node${cluster.nodes === 1 ? '' : 's'}, ${parts}`;
 }
 
-/** A line each, `name: value`, aligned. */
+/** Returns one aligned `name value` line per statistic. */
 export function summaryLines(
   run: RunRecord,
   operations: OutcomesOfOperations,
@@ -39,20 +40,30 @@ export function summaryLines(
   return rows.map(([name, value]) => `${name.padEnd(13)} ${value}`);
 }
 
-/** What the summary must say of how nodes started. */
+/** Describes the start schedule, unless all nodes start in the first tick. */
 function startsInWords({ cluster, tickMicros }: Scenario): string {
   const { nodes, ticks } = cluster.starts;
   if (ticks === 1) return '';
   if (tickMicros !== undefined) return `, all started within ${ticksInWords(ticks, tickMicros)}`;
   const rate = nodes / ticks;
-  return `, started ${rate} a tick instead of 4: all are up by tick ${ticks}`;
+  return `, started ${rate} per tick instead of 4, so that all are up by tick ${ticks}`;
 }
+
+const DROP_LABELS: Readonly<Record<DropReason, string>> = {
+  'too large': 'too large',
+  'network full': 'network full',
+  'nobody there': 'receiver down',
+  'unknown kind': 'unknown kind',
+  cut: 'link down',
+  'link full': 'link full',
+  'mailbox full': 'mailbox full',
+};
 
 function messagesInWords({ counts }: RunRecord): string {
   const { sent, duplicated, lost, dropped } = counts.network;
   const all = Object.values(dropped).reduce((sum, count) => sum + count, 0);
-  const reasons = Object.entries(dropped).filter(([, count]) => count > 0);
-  const why = reasons.map(([reason, count]) => `${count} ${reason}`).join(', ');
+  const reasons = DROP_REASONS.filter((reason) => dropped[reason] > 0);
+  const why = reasons.map((reason) => `${dropped[reason]} ${DROP_LABELS[reason]}`).join(', ');
   const twice = duplicated === 0 ? '' : `, plus ${duplicated} duplicates`;
   return `${sent} sent${twice}, of which ${lost} lost, ${all} dropped${why === '' ? '' : ` (${why})`}`;
 }
@@ -83,30 +94,30 @@ function operationRows(
     });
 }
 
-/** `p50 2, p95 2, p99 3 ticks`; where a tick has a length each with its unit. */
+/** Returns `p50 2, p95 2, p99 3 ticks`, or gives each percentile a unit if ticks have a length. */
 function latencyInWords({ p50, p95, p99 }: Latency, tickMicros: number | undefined): string {
   if (tickMicros === undefined) return `p50 ${p50}, p95 ${p95}, p99 ${p99} ticks`;
   const [half, most, nearlyAll] = [p50, p95, p99].map((ticks) => ticksInWords(ticks, tickMicros));
   return `p50 ${half}, p95 ${most}, p99 ${nearlyAll}`;
 }
 
-/** Of draws and of idle steps so many are named; the rest are counted. */
+/** Maximum number of random values or ineffective steps listed. The rest are only counted. */
 const NAMED_MAX = 10;
 
-/** What the seed drew from the ranges of a file for the whole run, in one line; none where there are none. */
+/** Returns one line with the values that the seed picked from the scenario's ranges, if any. */
 export function drawnLines(drawn: Readonly<Record<string, string>>): string[] {
   const draws = Object.entries(drawn).map(([path, value]) => `${path} ${value}`);
   if (draws.length === 0) return [];
   const more = draws.length - NAMED_MAX;
   const rest = more > 0 ? `, and ${more} more` : '';
-  return [`${'drawn'.padEnd(13)} ${draws.slice(0, NAMED_MAX).join(', ')}${rest}`];
+  return [`${'random values'.padEnd(13)} ${draws.slice(0, NAMED_MAX).join(', ')}${rest}`];
 }
 
-/** What of the plan did nothing, in one line; none where every step did something. */
+/** Returns one line that lists the fault steps that had no effect, if any. */
 export function idleLines(steps: readonly Readonly<Record<'id' | 'why', string>>[]): string[] {
   if (steps.length === 0) return [];
   const named = steps.slice(0, NAMED_MAX).map(({ id, why }) => `${id} (${why})`);
   const more = steps.length - named.length;
   const rest = more > 0 ? `; and ${more} more` : '';
-  return [`steps that did nothing: ${named.join('; ')}${rest}`];
+  return [`steps that had no effect: ${named.join('; ')}${rest}`];
 }

@@ -1,21 +1,23 @@
-/** What is kept of a log has a bound, however long the log is. */
+/** Bounds the memory that grading uses, however long the log is. */
 
 import type { LogEntry } from '../dbg-log';
 
-/** In bytes, about. A thousand nodes of which half fail take three quarters of it with removals. */
+/**
+ * Approximate limit. The removals of a 1,000-node run in which half fail use three quarters of it.
+ */
 const BYTES_MAX = 1 << 26;
-/** Distinct names, or texts with names, that are kept apart: a run has a thousand nodes at most. */
+/** Maximum number of distinct node names or join texts tracked. A run has at most 1,000 nodes. */
 export const NAMES_MAX = 4096;
 
 export class Budget {
-  /** Lines that were not kept. */
+  /** Number of lines discarded because the budget was exhausted. */
   beyond = 0;
   private left = BYTES_MAX;
 
-  /** @param overhead what a kept line takes beside its text, in bytes */
+  /** @param overhead bytes that a stored line uses in addition to its text */
   constructor(private readonly overhead: number) {}
 
-  /** False, and counted, for a line for which there is no room. */
+  /** Reserves memory for a line. If it does not fit, counts it as discarded and returns false. */
   takes({ text }: LogEntry): boolean {
     const size = 4 * text.length + this.overhead;
     if (size > this.left) {
@@ -27,7 +29,7 @@ export class Budget {
   }
 }
 
-/** What a row says of lines that were not kept. */
+/** Returns a suffix for a rubric row that reports discarded lines, or an empty string. */
 export function inWords(beyond: number): string {
-  return beyond === 0 ? '' : `, and ${beyond} lines more than are kept`;
+  return beyond === 0 ? '' : `, and ${beyond} more lines over the grader's limit`;
 }

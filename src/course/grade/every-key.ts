@@ -1,4 +1,4 @@
-/** Create and delete: every key has its four lines. */
+/** Grades the create and delete tests, which require four success lines per key. */
 
 import { COURSE_TIMES } from '../timeline';
 import { inWords } from './budget';
@@ -13,10 +13,10 @@ import {
 import { missingOutcomes, operationPattern, type Pattern } from './store-patterns';
 
 const SERVERS = 3;
-/** Lines that name a key, servers' and coordinator's, if all goes well. */
+/** A successful operation logs one line per server and one on the coordinator. */
 const LINES_PER_OPERATION = SERVERS + 1;
 const INVALID_KEY = 'invalidKey';
-/** Each key is looked for in each line; the course has a hundred. */
+/** Limits the quadratic search for every key in every line. The course uses 100 operations. */
 const OPERATIONS_MAX = 1000;
 
 export function createRows(lines: StoreLines): RubricRow[] {
@@ -27,15 +27,15 @@ export function createRows(lines: StoreLines): RubricRow[] {
 export function deleteRows(lines: StoreLines): RubricRow[] {
   const deletion = { operation: 'delete', time: COURSE_TIMES.t1 };
   const valid = lines.operations.filter(({ key }) => key !== INVALID_KEY);
-  // One operation is taken to be that of the invalid key, whether it is there or not.
+  // One operation is assumed to be the delete of the invalid key, whether or not it was logged.
   const count = Math.max(0, lines.operations.length - 1);
   return [everyKey(deletion, valid, count, lines), invalidDelete(deletion, lines)];
 }
 
 /**
- * Success lines are four for each operation, and exactly four name each key.
- * @param operations those whose keys are looked for
- * @param count for how many there are to be lines
+ * Requires four success lines per operation in total, and exactly four that contain each key.
+ * @param operations the operations whose keys to search for
+ * @param count the number of operations that must have success lines
  */
 function everyKey(
   asked: Pattern,
@@ -44,27 +44,27 @@ function everyKey(
   { successes, fails, beyond }: StoreLines,
 ): RubricRow {
   const needed = LINES_PER_OPERATION * count;
-  // Where the counts are wrong there is no need to look for keys, however many there are.
+  // If the total is already wrong, skip the expensive search for keys.
   const isSearched = successes.length === needed && beyond === 0 && count <= OPERATIONS_MAX;
   const wrong = isSearched
     ? operations.filter(({ key }) => naming(key, successes).length !== LINES_PER_OPERATION)
     : [];
   const names = wrong.slice(0, 3).map(({ key }) => key);
-  const but = wrong.length === 0 ? '' : `, not ${LINES_PER_OPERATION} for ${names.join(', ')}`;
-  const of = count <= OPERATIONS_MAX ? '' : ` of ${operations.length} operations`;
+  const but = wrong.length === 0 ? '' : `, but not ${LINES_PER_OPERATION} for ${names.join(', ')}`;
+  const of = count <= OPERATIONS_MAX ? '' : ` for ${operations.length} operations`;
   const words = {
     test: asked.operation,
     of: 3,
     expected:
       count === 0
-        ? 'operations, and 4 success lines for each'
+        ? 'at least one operation, with 4 success lines for each'
         : `${Math.min(needed, LINES_PER_OPERATION * OPERATIONS_MAX)} success lines, ${LINES_PER_OPERATION} for each key`,
     found: `${successes.length} success lines${of}${but}${inWords(beyond)}`,
   };
   const isEarned = isSearched && count > 0 && wrong.length === 0;
   return row(words, isEarned ? words.of : 0, (lines) => {
     explainKeys(asked, operations, successes, lines);
-    // As many as operations less one: that of the invalid key is not there.
+    // `count` assumes one operation on the invalid key, so a surplus means that it is missing.
     if (operations.length > count) {
       lines.missing.add(operationPattern({ ...asked, key: INVALID_KEY, value: '' }));
     }
@@ -85,13 +85,13 @@ function explainKeys(
   const named = new Set(operations.map(({ key }) => key));
   for (const [key, lines] of byKey) {
     if (named.has(key)) continue;
-    // All that an operation leaves is there, so what lacks is the line of the operation.
+    // All the outcome lines are present, so only the operation line is missing.
     if (lines.length === LINES_PER_OPERATION) missing.add(operationPattern({ ...asked, key }));
     else addEntries(instead, lines);
   }
   if (operations.length === 0) missing.add(operationPattern(asked));
   for (const { entry, key, value } of operations) {
-    // Of operations with one key the first is right.
+    // If several operations use the same key, all but the first are unexpected.
     if (!named.delete(key)) {
       instead.addEntry(entry);
       continue;
@@ -120,7 +120,7 @@ function invalidDelete(asked: Pattern, { successes, fails, beyond }: StoreLines)
       for (const line of missingOutcomes(pattern, 'fail', SERVERS, lines)) missing.add(line);
     }
     addEntries(instead, naming(INVALID_KEY, successes));
-    // Fails of other keys: the course deletes only keys that there are.
+    // Failures for other keys are unexpected, because the course deletes only existing keys.
     addEntries(
       instead,
       fails.filter((line) => !lines.includes(line)),

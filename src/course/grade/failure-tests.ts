@@ -1,6 +1,7 @@
 /**
- * T1 to T5 of read and update. The graders take the operations of a log in the order of their times:
- * each test has the time from its operation to the next, T4 and T5 all that is left.
+ * Grades tests T1 to T5 of the read and update scenarios. Like the course's graders, it sorts the
+ * logged operations by time. Each test's window lasts until the next operation, except that T4 and
+ * T5 extend to the end of the log.
  */
 
 import { COURSE_TIMES } from '../timeline';
@@ -20,11 +21,11 @@ const INVALID_KEY = 'invalidKey';
 interface FailureTest {
   readonly test: string;
   readonly of: number;
-  /** When the course's programs ask. */
+  /** The tick at which the course's programs issue the operation. */
   readonly time: number;
-  /** How many lines it may have. */
+  /** The line counts that earn the points. */
   readonly allowed: readonly number[];
-  /** Servers that log one of these lines beside the coordinator. */
+  /** Number of servers expected to log the result, in addition to the coordinator. */
   readonly servers: number;
   readonly result: 'success' | 'fail';
   readonly what: string;
@@ -32,7 +33,7 @@ interface FailureTest {
 
 const { t1, t2, t3part1, t3part2, t4 } = COURSE_TIMES;
 const PASSES = { result: 'success', what: 'success lines with its key and value' } as const;
-/** In the order of their operations. */
+/** In the order in which their operations are issued. */
 const TESTS: readonly FailureTest[] = [
   { test: 'T1', of: 3, time: t1, allowed: [3, 4], servers: 3, ...PASSES },
   { test: 'T2', of: 9, time: t2, allowed: [3], servers: 2, ...PASSES },
@@ -59,14 +60,14 @@ const TESTS: readonly FailureTest[] = [
 ];
 const [T4, T5] = [4, 5];
 
-/** What a test is about. */
+/** The operation and log lines that a test examines. */
 interface Subject {
   readonly asked: Pattern;
-  /** The lines that count, of any time. */
+  /** The lines that count toward the test, before filtering by time window. */
   readonly counted: readonly OutcomeLine[];
-  /** Others that may be there. */
+  /** Other lines that are allowed in the window. */
   readonly beside: readonly OutcomeLine[];
-  /** Why no line counts, whatever the log has. */
+  /** If set, the reason why no line can count. */
   readonly problem?: string | undefined;
 }
 
@@ -77,7 +78,7 @@ export function failureRows(operation: 'read' | 'update', lines: StoreLines): Ru
   return TESTS.map((test, i) => failureRow(test, i, times, subjects[i]!, lines));
 }
 
-/** All but T5 are about the key of T1 and, where they are to succeed, its value. */
+/** T1 to T4 use the key of T1. Those that must succeed also use its value. */
 function subjectsOf(
   operation: 'read' | 'update',
   times: readonly number[],
@@ -95,13 +96,13 @@ function subjectsOf(
     beside: naming(INVALID_KEY, all),
     problem: isFound
       ? undefined
-      : `no one key, for ${ofT1.length} operations have ${times[0]} in them`,
+      : `no unique key, because ${ofT1.length} operation lines contain ${times[0]}`,
   };
   const timeOut = {
-    // A read that fails has no value to log.
+    // A failed read logs no value.
     asked: { operation, key, value: operation === 'read' ? '' : value },
     counted: naming(lines.operationsWith(times[2])[0]?.key, lines.fails),
-    // The one live replica may answer.
+    // The one surviving replica may still log a success.
     beside: passing.filter(({ folded }) => folded.includes('server')),
   };
   const invalid = {
@@ -128,13 +129,13 @@ function failureRow(
   const found = within(from, to, counted);
   const inLog = () => {
     if (from === undefined) return 'no operation';
-    if (to === undefined) return 'no next operation, which ends its time';
+    if (to === undefined) return 'no later operation to end the time window of this test';
     return problem ?? `${found.length}`;
   };
   const words = {
     test,
     of,
-    expected: `${allowed.join(' or ')} ${what} from ${from ?? time}`,
+    expected: `${allowed.join(' or ')} ${what} from time ${from ?? time}`,
     found: inLog() + inWords(lines.beyond),
   };
   const isEarned = allowed.includes(found.length) && lines.beyond === 0;
@@ -142,7 +143,7 @@ function failureRow(
     const [least = 0] = allowed;
     const most = allowed.at(-1) ?? 0;
     explainOperations(asked.operation, place, lines.operations, explanation);
-    // A time-out may come at any time.
+    // A timeout can be logged at any tick.
     const pattern = { ...asked, time: servers === 0 ? undefined : (from ?? time) };
     const lacking = missingOutcomes(pattern, result, servers, found);
     for (const line of lacking.slice(0, Math.max(0, least - found.length))) {
@@ -157,7 +158,7 @@ function failureRow(
   });
 }
 
-/** Operations that are not there, or too many, move the times of the tests after them. */
+/** Reports missing and extra operations, which shift the time windows of all later tests. */
 function explainOperations(
   operation: string,
   place: number,

@@ -1,4 +1,4 @@
-/** The course's points for a log. */
+/** Grades a dbg.log against the course rubric. */
 
 import type { LogEntry } from '../dbg-log';
 import type { Rubric } from '../../scenario/scenario';
@@ -6,20 +6,20 @@ import { MembershipGrader } from './membership-rubric';
 import type { RubricRow } from './rubric-row';
 import { StoreGrader } from './store-rubric';
 
-/** The points of a log: a row for each test, and their sums. */
+/** A log's grade: one row per test, and the total `points` out of `of`. */
 export interface Grade {
   readonly rows: readonly RubricRow[];
   readonly points: number;
   readonly of: number;
 }
 
-/** What a grade depends on: any of the course's scenarios, for one. */
+/** The parts of a course scenario that grading depends on. */
 export interface Graded {
   readonly rubric: Rubric;
   readonly cluster: { readonly nodes: number };
 }
 
-/** Is given a log's entries in their order, then asked for the grade. */
+/** Call `add` with each log entry in order, then call `grade`. */
 export class Grader {
   private readonly grader: MembershipGrader | StoreGrader;
 

@@ -1,16 +1,16 @@
-/** Who logged whom as joined. */
+/** Tracks which nodes logged which other nodes as joined. */
 
 import type { LogEntry } from '../dbg-log';
 import { NAMES_MAX } from './budget';
 import { LineSample } from './line-sample';
 import type { NodeNames } from './node-names';
 
-/** A set of small numbers, a bit each: a thousand nodes have a million pairs. */
+/** A bitset of small integers. It must be compact, because 1,000 nodes form a million pairs. */
 class NumberSet {
   size = 0;
   private bits = new Uint8Array(16);
 
-  /** False where it was there already. */
+  /** Returns false if the number was already in the set. */
   add(number: number): boolean {
     const byte = number >>> 3;
     if (byte >= this.bits.length) {
@@ -37,11 +37,13 @@ interface Observer {
 }
 
 export class Joins {
-  /** Lines that were not kept, for their names are too many. */
+  /** Number of lines discarded because the log has too many distinct names. */
   beyond = 0;
-  /** Those of or about a node that there is not, and those of another form. */
+  /** Lines that are malformed or refer to a node that does not exist. */
   readonly strange = new LineSample();
-  /** Fields 4 to 7 of the lines, which are those of the rule, by number. */
+  /**
+   * Assigns a number to each distinct text in fields 4 to 7, which the course's grader compares.
+   */
   private readonly texts = new Map<string, number>();
   private readonly observers = new Map<string, Observer>();
 
@@ -64,14 +66,14 @@ export class Joins {
     if (isNew && !this.isRight(address, fields)) this.strange.addEntry(entry);
   }
 
-  /** How many pairs of a node and a joined one there are, at how many nodes. */
+  /** Counts the distinct (observer, joined node) pairs and the distinct observers. */
   counts(): { pairs: number; observers: number } {
     let pairs = 0;
     for (const { texts } of this.observers.values()) pairs += texts.size;
     return { pairs, observers: this.observers.size };
   }
 
-  /** Either all pairs, oneself included; or else as many nodes as there are have all others. */
+  /** True if every node logged every node, either including or excluding itself. */
   areComplete(): boolean {
     const { nodes } = this;
     if (this.beyond > 0) return false;
@@ -80,7 +82,10 @@ export class Joins {
     return all.filter(({ others }) => others.size === nodes - 1).length === nodes;
   }
 
-  /** The lines that both rules need: a node need not log itself, unless it is alone. */
+  /**
+   * Adds the required join lines that are missing. A node need not log itself unless it is the only
+   * node.
+   */
   addMissing(lines: LineSample): void {
     const names = this.names.all();
     const numbers = names.map((name) => this.texts.get(textOf(name)));
@@ -95,7 +100,7 @@ export class Joins {
     }
   }
 
-  /** Of a node, about a node. */
+  /** True if the line is well formed and both its author and its subject are cluster nodes. */
   private isRight(address: string, fields: readonly string[]): boolean {
     const [, member = ''] = fields;
     const isAboutNode = this.names.has(member) && fields.join(' ') === textOf(member);
@@ -121,7 +126,7 @@ export class Joins {
   }
 }
 
-/** What a right line says, but for its time. */
+/** The expected text of a join line, without the time. */
 function textOf(member: string): string {
   return `Node ${member} joined at`;
 }

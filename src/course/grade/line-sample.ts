@@ -1,4 +1,4 @@
-/** Lines of a log as they are shown: the first few, and how many there are. */
+/** Samples log lines for display: keeps the first few and counts the rest. */
 
 import { dbgLogLine, type LogEntry } from '../dbg-log';
 import { onOneLine } from '../../scenario/input-error';
@@ -9,11 +9,11 @@ const LENGTH_MAX = 200;
 /** A line of a log, shortened and without control characters. */
 export interface ShownLine {
   readonly text: string;
-  /** Where it stands in the file, from 1, if that is known. */
+  /** The 1-based line number in the file, if known. */
   readonly line?: number;
 }
 
-/** Some lines of a log: how many, and the first three. */
+/** A set of log lines, given as a count and the first three lines. */
 export interface Lines {
   readonly count: number;
   readonly first: readonly ShownLine[];
@@ -23,7 +23,6 @@ export class LineSample implements Lines {
   count = 0;
   readonly first: ShownLine[] = [];
 
-  /** A line as it stands in a file. */
   add(text: string, line?: number): void {
     this.count++;
     if (this.first.length >= SHOWN_MAX) return;
@@ -34,19 +33,19 @@ export class LineSample implements Lines {
     this.add(lineOf(entry), entry.line);
   }
 
-  /** The lines of a sample that was taken earlier. */
+  /** Merges another sample into this one. */
   addAll({ count, first }: Lines): void {
     for (const { text, line } of first) this.add(text, line);
     this.count += count - first.length;
   }
 }
 
-/** An entry's line without the line break before it. */
+/** Formats an entry as a log line, without the leading line break. */
 export function lineOf(entry: LogEntry): string {
   return dbgLogLine(entry).slice(1);
 }
 
-/** Something from a log: not too long, on one line, harmless to a terminal. */
+/** Truncates text from a log and escapes control characters, so that it is safe to print. */
 export function shown(text: string): string {
   return onOneLine(text.length > LENGTH_MAX ? `${text.slice(0, LENGTH_MAX)}...` : text);
 }

@@ -1,6 +1,6 @@
 /**
- * The course's 30 points of a membership scenario (MP1's grader), read off a dbg.log. Its numbers
- * are for ten nodes; other sizes are graded by the same rules for their number of nodes.
+ * Grades a membership scenario's dbg.log out of 30 points, like the course's MP1 grader. That
+ * grader assumes ten nodes; this one scales the same rules to any cluster size.
  */
 
 import type { LogEntry } from '../dbg-log';
@@ -16,13 +16,13 @@ export interface MembershipRubric {
   readonly drops: boolean;
 }
 
-/** When the course's failures happen. */
+/** The tick at which nodes fail in the course's scenarios. */
 const FAILURE_TICK = 100;
 
 export class MembershipGrader {
   private readonly names: NodeNames;
   private readonly joins: Joins;
-  /** The failed nodes, each with the first line that says so. */
+  /** Maps each failed node to the first line that reports its failure. */
   private readonly failed = new Map<string, LogEntry>();
   private readonly removals = new Removals();
 
@@ -46,7 +46,7 @@ export class MembershipGrader {
   rows(): RubricRow[] {
     const { failures, drops } = this.rubric;
     const completeness = failures === 'single' ? this.completeness() : this.completenessOfMany();
-    // Where messages are dropped false removals cost nothing, and the rest counts for more.
+    // With message loss, accuracy is not graded and the other two tests are worth 15 points each.
     if (drops) return [scaled(this.join(), 15), scaled(completeness, 15)];
     const accuracy = failures === 'single' ? this.accuracy() : this.accuracyOfMany();
     return [this.join(), completeness, accuracy];
@@ -56,7 +56,7 @@ export class MembershipGrader {
     const { nodes, joins } = this;
     const { pairs, observers } = joins.counts();
     const expected = `all ${nodes} nodes log all ${nodes} as joined: ${nodes * nodes} pairs`;
-    const found = `${pairs} pairs at ${observers} nodes${inWords(joins.beyond)}`;
+    const found = `${pairs} pairs on ${observers} nodes${inWords(joins.beyond)}`;
     const points = joins.areComplete() ? 10 : 0;
     return row({ test: 'join', of: 10, expected, found }, points, ({ missing, instead }) => {
       joins.addMissing(missing);
@@ -69,7 +69,7 @@ export class MembershipGrader {
     const needed = this.nodes - 1;
     const lines = failed === undefined ? 0 : this.removals.countNaming(failed);
     const expected = `${needed} nodes log ${failed ?? 'the failed node'} as removed`;
-    const found = failed === undefined ? this.failuresInWords() : `${lines} do`;
+    const found = failed === undefined ? this.failuresInWords() : `${lines} such lines`;
     const points = failed !== undefined && lines >= needed ? 10 : 0;
     return row({ test: 'completeness', of: 10, expected, found }, points, (lines) => {
       this.explainFailures(lines, 1);
@@ -78,7 +78,7 @@ export class MembershipGrader {
     });
   }
 
-  /** Beyond the course's rule, a node that is alone need not be removed. */
+  /** Unlike the course's grader, this does not require a removal in a single-node cluster. */
   private accuracy(): RubricRow {
     const { removals } = this;
     const failed = this.onlyFailed();
@@ -88,12 +88,14 @@ export class MembershipGrader {
     const points = isRemoved && wrong === 0 && removals.beyond === 0 ? 10 : 0;
     const found = () => {
       if (failed === undefined) return this.failuresInWords();
-      const names = new Set(this.removalsWithout(failed).map(({ name }) => name || 'nobody'));
+      const names = new Set(
+        this.removalsWithout(failed).map(({ name }) => name || 'an unnamed node'),
+      );
       const others = [...names].slice(0, 3).join(', ');
-      const removed = isRemoved ? 'no other removed' : `${failed} is not removed`;
+      const removed = isRemoved ? 'no other node removed' : `no removal of ${failed}`;
       return (wrong === 0 ? removed : `${others} removed`) + inWords(removals.beyond);
     };
-    const expected = 'the failed node is removed, and no other';
+    const expected = 'only the failed node is removed';
     return row({ test: 'accuracy', of: 10, expected, found: found() }, points, (lines) => {
       this.explainFailures(lines, 1);
       if (failed !== undefined && !isRemoved) this.addMissingRemovals(lines.missing, [failed]);
@@ -101,7 +103,7 @@ export class MembershipGrader {
     });
   }
 
-  /** The failed node; where a single failure is graded, and several nodes failed, there is none. */
+  /** The failed node, or undefined unless exactly one node failed. */
   private onlyFailed(): string | undefined {
     const [first] = this.failed.keys();
     return this.failed.size === 1 ? first : undefined;
@@ -111,13 +113,13 @@ export class MembershipGrader {
     return this.failed.size === 0 ? 'no failed node' : `${this.failed.size} failed nodes`;
   }
 
-  /** Removals in whose lines a node has no part. */
+  /** Removal lines that neither come from `node` nor name it. */
   private removalsWithout(node: string | undefined): Removal[] {
     const all = [...this.removals.all()];
     return all.filter(({ observer, name }) => observer !== node && name !== node);
   }
 
-  /** The nodes that are to fail: half of all. */
+  /** The number of nodes expected to fail: half of the cluster. */
   private get toFail(): number {
     return Math.floor(this.nodes / 2);
   }
@@ -135,13 +137,16 @@ export class MembershipGrader {
     });
   }
 
-  /** For each failed node, the removals of others: those of the other failed, each once. */
+  /**
+   * For each failed node, the lines that do not name it must number one per survivor and other
+   * failed node.
+   */
   private accuracyOfMany(): RubricRow {
     const { removals } = this;
     const needed = (this.nodes - this.toFail) * Math.max(0, this.toFail - 1);
     const isExact = (node: string) =>
       removals.beyond === 0 && removals.count - removals.countNaming(node) === needed;
-    const expected = `for each of ${this.toFail} failed nodes ${needed} removals of others`;
+    const expected = `for each of ${this.toFail} failed nodes, ${needed} removals of other nodes`;
     return this.share('accuracy', expected, isExact, ({ missing, instead }) => {
       this.addMissingRemovals(missing, [...this.failed.keys()]);
       const seen = new Set<string>();
@@ -154,7 +159,7 @@ export class MembershipGrader {
     });
   }
 
-  /** Ten points, an equal share for each node that is to fail. */
+  /** Splits ten points equally among the nodes that are expected to fail. */
   private share(
     test: string,
     expected: string,
@@ -164,7 +169,7 @@ export class MembershipGrader {
     const { toFail } = this;
     const count = Math.min([...this.failed.keys()].filter(isGood).length, toFail);
     const points = toFail === 0 ? 10 : Math.floor((10 * count) / toFail);
-    const found = `true of ${count}${inWords(this.removals.beyond)}`;
+    const found = `this for ${count} of them${inWords(this.removals.beyond)}`;
     return row({ test, of: 10, expected, found }, points, (lines) => {
       this.explainFailures(lines, toFail);
       explain(lines);
@@ -175,7 +180,7 @@ export class MembershipGrader {
     return !this.failed.has(node) && this.names.has(node);
   }
 
-  /** @param count how many nodes are to fail */
+  /** @param count the number of nodes expected to fail */
   private explainFailures({ missing, instead }: Explanation, count: number): void {
     const sign = this.rubric.failures === 'multi' ? ' = ' : '=';
     const text = ` A [${FAILURE_TICK}] Node failed at time${sign}${FAILURE_TICK}`;
@@ -195,7 +200,7 @@ export class MembershipGrader {
     }
   }
 
-  /** Removals that name none of the failed. */
+  /** Adds the removals of nodes that did not fail. */
   private addFalse(instead: LineSample): void {
     for (const { name, text, line } of this.removals.all()) {
       if (!this.failed.has(name)) instead.add(text, line);

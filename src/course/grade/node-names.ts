@@ -1,14 +1,14 @@
 /**
- * The addresses of a cluster's nodes as a log writes them: the course's programs give each node a
- * port, 0 or another, and graders look for the address as it stands there.
+ * Learns node addresses as a log spells them. Student programs may use port 0 or any other port,
+ * and the graders match the address literally.
  */
 
 import { dottedBytes } from '../../node/address';
 
 export class NodeNames {
-  /** By the address without its port; undefined for a node that has not logged anything yet. */
+  /** Maps a host to its logged address, or to undefined if the node has not logged anything yet. */
   private readonly written: Map<string, string | undefined>;
-  /** What nodes are taken to have that log nothing. */
+  /** The port assumed for nodes that log nothing. */
   private port = ':0';
 
   constructor(nodes: number) {
@@ -16,7 +16,7 @@ export class NodeNames {
     this.written = new Map(hosts.map((host) => [host, undefined]));
   }
 
-  /** Takes note of the address of a line. */
+  /** Records the address of a log line. */
   see(address: string): void {
     const host = hostOf(address);
     if (!this.written.has(host) || this.written.get(host) !== undefined) return;

@@ -1,10 +1,10 @@
-/** Which of the course's scenarios a log is of, where nobody says. */
+/** Infers which course scenario produced a log when the user does not specify one. */
 
 import type { LogEntry } from '../dbg-log';
 import type { Rubric } from '../../scenario/scenario';
 import { COURSE_TESTS, type CourseTest } from '../../scenario/script';
 
-/** The scenarios that the course ships, all of ten nodes. */
+/** The scenarios that ship with the course. All have ten nodes. */
 export const COURSE_RUBRICS = {
   singlefailure: { part: 'membership', failures: 'single', drops: false },
   multifailure: { part: 'membership', failures: 'multi', drops: false },
@@ -18,8 +18,8 @@ export const COURSE_NODES = 10;
 export type CourseName = keyof typeof COURSE_RUBRICS;
 
 /**
- * The course's two assignments, 90 points each. The scenarios are in the order in which the scripts
- * that hand them in number their logs: `dbg.0.log`, `dbg.1.log` and so on.
+ * The course's two assignments, worth 90 points each. Scenarios are listed in the order in which
+ * the submission scripts number their logs: `dbg.0.log`, `dbg.1.log` and so on.
  */
 export const ASSIGNMENTS = {
   membership: ['singlefailure', 'multifailure', 'msgdropsinglefailure'],
@@ -30,30 +30,33 @@ export const ASSIGNMENT_POINTS = 90;
 
 export interface Recognised {
   readonly name: CourseName;
-  /** What it was recognised by, in words. */
+  /** A description of the evidence for this choice. */
   readonly why: string;
 }
 
 const NAMES = Object.keys(COURSE_RUBRICS) as CourseName[];
 const OPERATION = new RegExp(`(${COURSE_TESTS.join('|')}) OPERATION`, 'i');
 
-/** Of the two the one with more rows is taken, so that nobody gains by a false removal. */
-const DROPS = 'that messages were dropped, its name or --scenario must say';
+/**
+ * Single-failure logs look the same with and without message loss. The stricter rubric is the
+ * default, so that false removals do not go unpenalized.
+ */
+const DROPS = 'if messages were dropped, say so in the file name or with --scenario';
 
-/** The one scenario that is among the words of a name, as in `dbg.read.log`. */
+/** Returns the scenario named in a file name such as `dbg.read.log`, if it names exactly one. */
 export function namedIn(name: string): CourseName | undefined {
   const words = name.toLowerCase().split(/[^a-z]+/);
   const named = NAMES.filter((scenario) => words.includes(scenario));
   return named.length === 1 ? named[0] : undefined;
 }
 
-/** The number of a log that was to be handed in, which tells its scenario once its part is known. */
+/** Returns the index in a submission log name such as `dbg.2.log`. */
 export function numberIn(name: string): number | undefined {
   const [, digit] = /^dbg\.([0-9])\.log$/i.exec(name) ?? [];
   return digit === undefined ? undefined : Number(digit);
 }
 
-/** Is given a log's entries, then asked. */
+/** Call `add` with each log entry, then call `scenario`. */
 export class Recogniser {
   private readonly operations = new Set<CourseTest>();
   private failed: string | undefined;
@@ -71,20 +74,21 @@ export class Recogniser {
   }
 
   /**
-   * Every store run creates, so what tells one is another operation. A log without one may be
-   * that of a read, say, that ended early: there its name goes before what is in it, so that
-   * nobody gains by what is missing.
-   * @param named the scenario that the log's name tells, if any
-   * @param number the number in its name, if any
+   * Every store run contains creates, so only another kind of operation identifies the test. A log
+   * with only creates may come from a read test that ended early. In that case the file name takes
+   * precedence, so that an incomplete log is not graded as a complete create test.
+   * @param named the scenario in the log's file name, if any
+   * @param number the index in the log's file name, if any
    */
   scenario(named: CourseName | undefined, number?: number): Recognised | undefined {
     const [test, ...more] = [...this.operations].filter((operation) => operation !== 'CREATE');
     if (test !== undefined && more.length === 0) {
       return { name: test.toLowerCase() as CourseName, why: `it has ${test} operations` };
     }
-    if (named !== undefined) return { name: named, why: 'its name says so' };
+    if (named !== undefined) return { name: named, why: 'the file name says so' };
     const numbered = this.numbered(number);
-    if (numbered !== undefined) return { name: numbered, why: `it is number ${number}` };
+    if (numbered !== undefined)
+      return { name: numbered, why: `it is submission log number ${number}` };
     if (test !== undefined) return undefined;
     if (this.operations.size > 0) return { name: 'create', why: 'it has only CREATE operations' };
     if (this.failed === undefined || this.isStore) return undefined;
@@ -93,7 +97,9 @@ export class Recogniser {
       : { name: 'multifailure', why: 'several nodes fail' };
   }
 
-  /** Whoever numbers logs otherwise has some that are of no such run: their number tells nothing. */
+  /**
+   * Maps a submission index to its scenario, unless the log's contents contradict that scenario.
+   */
   private numbered(number = NaN): CourseName | undefined {
     if (this.isStore || this.operations.size > 0) return ASSIGNMENTS.store[number];
     const name = ASSIGNMENTS.membership[number];

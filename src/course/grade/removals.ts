@@ -1,4 +1,4 @@
-/** The distinct `removed` lines of a log, and whom they name. */
+/** Collects the distinct `removed` lines of a log and the nodes that they name. */
 
 import type { LogEntry } from '../dbg-log';
 import { Budget } from './budget';
@@ -6,10 +6,10 @@ import { lineOf } from './line-sample';
 
 const ADDRESS = /-?[0-9]{1,3}(?:\.-?[0-9]{1,3}){3}:-?[0-9]+/g;
 
-/** A line, taken apart. */
+/** A parsed removal line. */
 export interface Removal {
   readonly observer: string;
-  /** Who was removed; empty where the line names nobody. */
+  /** The address of the removed node; empty if the line names none. */
   readonly name: string;
   readonly text: string;
   readonly line: number | undefined;
@@ -17,7 +17,7 @@ export interface Removal {
 
 export class Removals {
   private readonly budget = new Budget(64);
-  /** Each with its number in the file. */
+  /** Maps each distinct line to its line number. */
   private readonly lines = new Map<string, number | undefined>();
   private readonly naming = new Map<string, number>();
 
@@ -30,7 +30,7 @@ export class Removals {
     }
   }
 
-  /** Lines that were not kept, for they are too many. */
+  /** Number of lines discarded because the memory budget was exhausted. */
   get beyond(): number {
     return this.budget.beyond;
   }
@@ -39,7 +39,7 @@ export class Removals {
     return this.lines.size;
   }
 
-  /** How many lines name a node, be it as the one that was removed or as the one that logged it. */
+  /** Counts the lines that name a node, either as the removed node or as the author. */
   countNaming(name: string): number {
     return this.naming.get(name) ?? 0;
   }

@@ -1,21 +1,21 @@
 import { type Lines, LineSample, shown } from './line-sample';
 
-/** One row of a rubric, graded. */
+/** The result of one test in a rubric. */
 export interface RubricRow {
   readonly test: string;
   readonly points: number;
   readonly of: number;
-  /** What full points need, in words. */
+  /** A description of what earns full points. */
   readonly expected: string;
-  /** What the log has. */
+  /** A description of what the log contains. */
   readonly found: string;
-  /** Lines that full points need and that are not there; none where no point is lost. */
+  /** Required lines that the log lacks. Empty if the test earned full points. */
   readonly missing: Lines;
-  /** Lines that stand there instead: wrong ones, or too many. */
+  /** Wrong or extra lines that the log contains instead. */
   readonly instead: Lines;
 }
 
-/** The lines that explain lost points, put together only where some are lost. */
+/** The lines that explain lost points. Collected only if points were lost. */
 export interface Explanation {
   readonly missing: LineSample;
   readonly instead: LineSample;
@@ -23,7 +23,7 @@ export interface Explanation {
 
 type Words = Pick<RubricRow, 'test' | 'of' | 'expected' | 'found'>;
 
-/** @param explain adds the lines that cost points */
+/** @param explain adds the missing and unexpected lines; called only if points were lost */
 export function row(
   { test, of, expected, found }: Words,
   points: number,

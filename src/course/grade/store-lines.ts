@@ -1,18 +1,18 @@
-/** The lines of a store's log that the rubric looks at, kept as far as there is room. */
+/** Collects the log lines that the store rubric examines, within a memory budget. */
 
 import type { LogEntry } from '../dbg-log';
 import type { CourseTest } from '../../scenario/script';
 import { Budget } from './budget';
 import { lineOf, type LineSample } from './line-sample';
 
-/** An outcome's line. */
+/** A success or failure line. */
 export interface OutcomeLine {
   readonly entry: LogEntry;
-  /** In small letters: the course's graders look for all but keys and values without regard to case. */
+  /** The text in lowercase. The course's graders ignore case except in keys and values. */
   readonly folded: string;
 }
 
-/** An operation's line. */
+/** A line that logs the start of an operation. */
 export interface OperationLine {
   readonly entry: LogEntry;
   readonly key: string;
@@ -34,7 +34,7 @@ export class StoreLines {
     const { operation } = this;
     const folded = entry.text.toLowerCase();
     if (folded.includes(`${operation} operation`)) {
-      // OP OPERATION KEY: k VALUE: v: fields 7 and 9 of the line.
+      // In `OP OPERATION KEY: k VALUE: v`, the key and value are fields 7 and 9 of the full line.
       const [, , , key = '', , value = ''] = entry.text.split(' ', 6);
       if (this.budget.takes(entry)) this.operations.push({ entry, key, value });
     } else if (folded.includes(`${operation} success`)) {
@@ -44,19 +44,19 @@ export class StoreLines {
     }
   }
 
-  /** Lines that were not kept, for they are too many. */
+  /** Number of lines discarded because the memory budget was exhausted. */
   get beyond(): number {
     return this.budget.beyond;
   }
 
-  /** The operations whose line has a time, looked for anywhere in it. */
+  /** The operations whose line contains `time` anywhere, as the course's graders match it. */
   operationsWith(time: number | undefined): OperationLine[] {
     if (time === undefined) return [];
     return this.operations.filter(({ entry }) => lineOf(entry).includes(String(time)));
   }
 }
 
-/** The lines that hold a word; none where there is no word to look for. */
+/** The lines that contain `word`. An undefined or empty word matches nothing. */
 export function naming(word: string | undefined, lines: readonly OutcomeLine[]): OutcomeLine[] {
   if (word === undefined || word === '') return [];
   return lines.filter(({ entry }) => entry.text.includes(word));

@@ -1,14 +1,14 @@
-/** What the lines of an operation look like where all goes well, for a student to compare. */
+/** Builds examples of correct log lines that students can compare with their own. */
 
 import type { OutcomeLine } from './store-lines';
 
-/** What is not known is called as in the course: A, t, n, k, v. */
+/** Unknown parts are printed with the course's placeholders: A, t, n, k and v. */
 export interface Pattern {
   readonly operation: string;
-  /** The operation's tick; undefined where that of its outcome is open. */
+  /** The operation's tick; undefined if the outcome may be logged at any tick. */
   readonly time?: number | undefined;
   readonly key?: string | undefined;
-  /** Empty where there is none. */
+  /** Empty if the line has no value. */
   readonly value?: string | undefined;
 }
 
@@ -23,7 +23,7 @@ export function operationPattern({
   return ` A [${at}] ${operation.toUpperCase()} OPERATION KEY: ${key}${part} at time: ${at}`;
 }
 
-/** The lines of the coordinator and so many servers that none of those found can be. */
+/** Returns patterns for the coordinator and server lines that `found` lacks. */
 export function missingOutcomes(
   pattern: Pattern,
   result: 'success' | 'fail',
@@ -39,7 +39,7 @@ export function missingOutcomes(
   ];
 }
 
-/** A hop takes a tick: servers log one after the operation, the coordinator one later. */
+/** Each hop takes one tick, so servers log one tick after the operation and the coordinator two. */
 function outcomePattern(
   role: 'server' | 'coordinator',
   { operation, time = NaN, key = 'k', value = 'v' }: Pattern,

@@ -1,4 +1,4 @@
-/** The course's points of a store scenario (MP2's grader), read off a dbg.log. */
+/** Grades a store scenario's dbg.log like the course's MP2 grader. */
 
 import type { LogEntry } from '../dbg-log';
 import type { CourseTest } from '../../scenario/script';
