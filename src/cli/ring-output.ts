@@ -50,7 +50,7 @@ export function ringLines(found: FoundRing, load: RingLoad, moves: readonly Ring
 
 export function ringFacts({ ring: of, hash, tokens }: FoundRing): string {
   const placed = tokens === 1 ? '' : ` with ${tokens} tokens each`;
-  return `${count(of.owners.length, 'node')}${placed} on a ring of ${of.space.size} positions, hashed with ${hash}`;
+  return `${count(of.owners.length, 'node')}${placed} on a ring of ${of.space.size} positions (hash function: ${hash})`;
 }
 
 function arcLines(found: FoundRing): string[] {
