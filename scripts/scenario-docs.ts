@@ -1,6 +1,7 @@
 /**
- * What is made from the keys of scenario files: `docs/scenarios.md`, `scenario.schema.json`, and the types
- * and shapes in `src/scenario`. And the tables of `docs/protocols.md` and `docs/results.md`.
+ * Entry point of `make schema`. Generates the scenario reference, the JSON Schema, the input types
+ * and the validators from the key declarations, and updates the tables of the protocol and result
+ * pages.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -23,15 +24,15 @@ const KINDS = nodeMessages
 
 const HEAD = `# Scenario files
 
-A scenario in YAML says what runs, what goes wrong and what must hold. With the first line of this example, editors
-that know JSON Schema complete and check a file. (This page is generated from the schema by \`make schema\`.)
+A scenario file describes a cluster, its workload, the faults to inject and the checks to run. The first line of this
+example enables completion and validation in editors. \`make schema\` generates this page.
 
 \`\`\`yaml
 # yaml-language-server: $schema=../scenario.schema.json
 name: a minority is cut off and heals
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
-# The seed draws one latency for the whole run. For one each message:
+# A range is sampled once per run. To vary latency per message, use a distribution:
 # latency: { distribution: uniform, min: 1ms, max: 20ms }
 network: { latency: 1ms..20ms, loss: 1% }
 workload: { clients: 3, ratePerClient: 50/s, keys: 20 }
@@ -50,93 +51,88 @@ expect:
 ./Application init my-scenario
 \`\`\`
 
-\`validate\` reports every error in a file without running it. \`init\` writes a scenario with comments and a jest
-test of it. [commands.md](commands.md#run) has the exit codes of \`run\`.
+\`validate\` reports every error in a file without running it. \`init\` writes a commented scenario and a jest test.
+See [commands.md](commands.md#run) for the exit codes of \`run\`.
 
-- **Times** have a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\` or \`7 ticks\`. A time that is not a whole number of
-  ticks is refused; defaults are rounded up.
-- **Rates** are \`50/s\` or \`1/20ms\`, **sizes** \`1400B\`, \`4KiB\` or \`1MB\`, **percentages** \`2.5%\`.
-- **Ranges** such as \`1ms..20ms\` may stand for any of these, and for whole numbers. The seed draws a setting once per
-  run. A range in a fault step is drawn each time the step happens, so with
-  \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\` every session has its own length. \`run\` prints what
-  was drawn once in its summary, and as \`drawn\` in its JSON. For a new latency for each message, give \`latency\` a
-  \`distribution\`.
-- **Random draws** are independent. Each range has its own random stream, named for its step, operation or check and
-  not for its place, so an addition to the file changes no other draw.
-- **Text** stays text: the keys \`007\`, \`1e3\` and \`yes\` are neither numbers nor truth values.
-- **Nodes** are \`n3\`, \`3:0\` or \`3.0.0.0:0\`.
-- **Names**: a step without an \`id\` is named for its action and trigger, such as \`crash at 12s\`. A second step with the
-  same name becomes \`crash at 12s (2)\`; give such steps an \`id\`, because random draws depend on the name.
-- **Kinds of messages** that a \`link\` step can name: ${KINDS}, and those of your own protocol.
-- **Size**: a file has at most ${BYTES} bytes and ${WORDS} words and signs, enough for some 8,000 fault steps. Lists
-  and maps are nested at most some thirty deep.
+## Syntax
 
-**The ring.** With \`cluster.ring: operator\` the nodes that start by themselves own the ring, up or down, so any two
-strict quorums of a key (\`r + w > n\`) overlap. With \`auto\` the members in a node's view own it: while views differ,
-quorums may not overlap, and a read may miss an acknowledged write. On the operator's ring \`addOwner\` and \`removeOwner\`
-change the owners. Most owners have to agree, so any nodes can receive commands at any time: in a partition the side
-with fewer owners carries out its commands when the partition has healed. Changes take place one at a time, and the
-others wait for their turn. A newcomer that is down for 150 times \`offerRetry\` (30 s) is removed again, so that the next
-change can begin; the event \`moveRefused\` reports it. \`./Application ring\` shows a ring.
+- **Times** need a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\` or \`7 ticks\`. They must be a multiple of \`tick\`;
+  defaults are rounded up.
+- **Rates** look like \`50/s\` or \`1/20ms\`, **sizes** like \`1400B\`, \`4KiB\` or \`1MB\`, and **percentages** like \`2.5%\`.
+- **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. The seed samples a setting once per run, and \`run\`
+  reports the value (\`drawn\` in JSON). Ranges in a repeating step are sampled on each occurrence:
+  \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.
+- **Random streams** are named after their key, step, operation or check, so adding to a file changes no other sample.
+- **Step ids** default to the action and trigger: \`crash at 12s\`, then \`crash at 12s (2)\`. Give such duplicates an \`id\`
+  to keep their samples independent of their order.
+- **Strings** are never converted: \`007\`, \`1e3\` and \`yes\` are valid store keys.
+- **Nodes** are written \`n3\`, \`3:0\` or \`3.0.0.0:0\`.
+- **Message kinds** for \`link\` steps are ${KINDS}, plus those of a custom protocol.
+- **Limits**: ${BYTES} bytes, ${WORDS} YAML tokens (about 8,000 fault steps) and about 30 levels of nesting.
 
-**\`replicated\`** looks at the end of the run. Let clients end earlier (\`workload.to\`), because the last writes need a
-moment to be copied.
+## Behavior
 
-**Retries.** A coordinator gives each attempt of a write a new version. If the first attempt was carried out and the
-second reaches fewer than \`w\` replicas, the second may later replace writes and deletes that were acknowledged in
-between. With \`workload.stamp: client\` all attempts are one write, whatever clocks, crashes and losses do:
-\`testcases/retries.yaml\`.
+**Ring ownership.** Under the \`operator\` policy, strict quorums (\`r + w > n\`) always intersect. Under \`auto\`, a read
+can miss an acknowledged write while views differ. \`addOwner\` and \`removeOwner\` need a majority of the owners, so the
+minority side of a partition applies its commands after the partition heals. Changes run one at a time. A joining node
+that stays down for 150 times \`offerRetry\` (30 s) is removed, with a \`moveRefused\` event, so that the next change can
+start. \`./Application ring\` prints a ring.
 
-**Twins.** Each of the six scenarios in \`testcases/twins/\` differs from its namesake in \`testcases/\` in one wrong setting.
-\`expectFailure\` names the check that fails on every seed, which shows that the checks work.
+**Retries.** By default, each attempt of a write gets a new version. If the first attempt succeeds and a retry reaches
+fewer than \`w\` replicas, the retry can later overwrite writes acknowledged in between. \`workload.stamp: client\`
+prevents this; see \`testcases/retries.yaml\`.
+
+**Negative tests.** Each scenario in \`testcases/twins/\` breaks one setting of the same-named scenario in \`testcases/\`.
+Its \`expectFailure\` names the check that then fails on every seed.
 `;
 
-/** Where the nodes of an action are described, once for all of them. */
+/** Title of the section that documents the node selectors shared by all actions. */
 const NODES = 'Nodes';
-const NODES_IS = 'How a step names its nodes. Give exactly one of these, besides `of`.';
+const NODES_IS =
+  'Select nodes with `n3`, `[n1, n2]`, `random`, `introducers`, or a map with exactly one of these selectors. Put the options of an action in the same map: `crash: { nodes: n3, wipe: true }`.';
+const TOP_LEVEL = 'Top level';
 
-/** Longer lists of words are told by what is about each of them. */
+/** Enumerations with more values than this are not listed in the value column. */
 const ENUM_MAX = 4;
 
-/** The text of docs/scenarios.md. */
+/** Returns the text of the scenario reference page. */
 export function scenarioDocs(schema: Schema): string {
   const link = mapIn(itemOf(schema.properties!['faults']!))!.properties!['link']!;
   const nodes = mapIn(mapIn(link)!.properties!['from']!)!;
-  const targets = Object.keys(nodes.properties!);
+  const selectors = Object.keys(nodes.properties!);
   const text: string[] = [HEAD];
-  const describe = (path: string, is: string, { properties = {}, required = [] }: Schema) => {
-    const keys = Object.keys(properties);
-    const hasNodes = path !== NODES && targets.every((key) => keys.includes(key));
-    const own = keys.filter((key) => !hasNodes || !targets.includes(key));
-    const also = hasNodes
-      ? `\n\nNodes: \`n3\`, \`random\`, \`introducers\`, \`[n1, n2]\`, or one of the keys of [${NODES}](#nodes).`
-      : '';
-    text.push(`## ${path}\n\n${is}${also}\n`);
-    if (own.length > 0) text.push(tableOf(own, properties, required));
-    for (const key of own) {
+  const describe = (path: string, map: Schema) => {
+    const { properties = {}, required = [] } = map;
+    const keys = Object.keys(properties).filter(
+      (key) => !selectsNodes(map) || !selectors.includes(key),
+    );
+    if (keys.length === 0) return;
+    text.push(`## ${path}\n`, tableOf(keys, properties, required));
+    for (const key of keys) {
       const field = properties[key]!;
-      const map = mapIn(itemOf(field));
-      // What names nodes has its own section, and so have the checks.
-      if (map === undefined || isNodes(map, targets) || key === 'expectFailure') continue;
-      const inside = field.type === 'array' ? `${key}[]` : key;
-      const name = path === 'The file' ? inside : `${path}.${inside}`;
-      describe(name, field['x-is'] ?? '', map);
+      const inner = mapIn(itemOf(field));
+      const segment = field.type === 'array' ? `${key}[]` : key;
+      const name = path === TOP_LEVEL ? segment : `${path}.${segment}`;
+      if (inner !== undefined && !DOCUMENTED_ELSEWHERE.includes(name)) describe(name, inner);
     }
   };
-  describe('The file', 'The keys of the top level.', schema);
-  describe(NODES, NODES_IS, nodes);
+  describe(TOP_LEVEL, schema);
+  text.push(`## ${NODES}\n\n${NODES_IS}\n`, tableOf(selectors, nodes.properties!, []));
   return text.join('\n');
 }
 
-function isNodes({ properties = {} }: Schema, targets: readonly string[]): boolean {
-  return Object.keys(properties).length === targets.length && 'replicas' in properties;
+/** Maps that have the same keys as an earlier section. */
+const DOCUMENTED_ELSEWHERE = ['expectFailure[]', 'faults[].link.latency'];
+
+function selectsNodes(schema: Schema): boolean {
+  return mapIn(schema)?.properties?.['noReplicaOf'] !== undefined;
 }
 
 function itemOf(schema: Schema): Schema {
   return schema.items ?? schema;
 }
 
-/** The map that a value is, or may be. */
+/** Returns the schema itself if it is a map, or else its first alternative that is one. */
 function mapIn(schema: Schema): Schema | undefined {
   if (schema.properties !== undefined) return schema;
   return schema.anyOf?.map(mapIn).find((found) => found !== undefined);
@@ -153,7 +149,7 @@ function tableOf(
     return row([`\`${key}\``, field['x-is'] ?? '', valueOf(field), given]);
   });
   return [
-    row(['key', 'what it is', 'value', 'default']),
+    row(['Key', 'Description', 'Value', 'Default']),
     row(['-', '-', '-', '-']),
     ...rows,
     '',
@@ -164,22 +160,23 @@ function row(cells: readonly string[]): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-/** What a value may be, in words. */
+/** Summarizes the accepted values for the value column. */
 function valueOf(schema: Schema): string {
+  if (selectsNodes(schema)) return `[nodes](#${NODES.toLowerCase()})`;
   if (schema.anyOf !== undefined) return [...new Set(schema.anyOf.map(valueOf))].join(', or ');
-  if (schema.enum !== undefined && schema.enum.length > ENUM_MAX) return 'a name';
+  if (schema.enum !== undefined && schema.enum.length > ENUM_MAX) return 'name';
   if (schema.enum !== undefined) return schema.enum.map((word) => `\`${word}\``).join(', ');
-  if (schema.items !== undefined) return `list of ${valueOf(schema.items)}`;
+  if (schema.items !== undefined) return `list (${valueOf(schema.items)})`;
   if (schema.properties !== undefined) return 'map';
-  if (schema.type === 'boolean') return '`true`, `false`';
+  if (schema.type === 'boolean') return 'boolean';
   const range = schema['x-range'];
   const unit = schema['x-unit'];
-  if (unit === undefined && range === undefined) return 'text';
+  if (unit === 'node') return unit;
+  if (unit === undefined && range === undefined) return 'string';
   if (unit === undefined) return range!;
   return range === undefined || unit === '%' ? (range ?? unit) : `${unit}, ${range}`;
 }
 
-/** Writes all of them into the folder above. */
 if (require.main === module) {
   const schema = jsonSchema();
   const top = join(__dirname, '..');

@@ -1,55 +1,56 @@
-/** Clients as a workload: how many, how busy, on which keys, and how patient. */
+/** Options for the simulated clients that generate load. */
 
 import { type Address, clientAddress } from '../node/address';
 
 /**
- * Who coordinates operations: the node that a client asks, each client itself, or a server that all of them ask,
- * which is no node.
+ * Where operations are coordinated: on the node that a client contacts, in each client, or on one
+ * shared server outside the cluster.
  */
 export type CoordinatorRole = 'node' | 'client' | 'server';
 
-/** What the clients of a run do. Times are whole numbers of ticks. */
+/** The client load of a run. Times are in ticks. */
 export interface ClientsOptions {
-  /** Clients, 1 to 1000. Client c asks node c, from the first again where there are fewer nodes. */
+  /** Number of clients, 1 to 1000. Client i contacts node i first, wrapping around if needed. */
   readonly count: number;
   /**
-   * `open`: operations come at their own pace, answered or not; `closed`: the next comes a while
-   * after the last has ended.
+   * In an `open` loop, operations start regardless of responses. In a `closed` loop, a client waits
+   * for each operation to end before it schedules the next.
    */
   readonly loop: 'open' | 'closed';
   /**
-   * The mean time between two operations of a client, or from an end to the next: 1 or more, not
-   * always whole.
+   * Mean time between a client's operations (open loop), or from the end of one to the start of the
+   * next (closed loop). At least 1; may be fractional.
    */
   readonly intervalTicks: number;
-  /** How many keys there are (`k1`, `k2`, ...), and whether some are asked for more than others. */
+  /** Number of keys (`k1`, `k2` and so on) and their popularity distribution. */
   readonly keys: { readonly count: number; readonly distribution: 'uniform' | 'zipf' };
-  /** Shares of the operations; their sum is 1. */
+  /** Share of each operation type. The shares must add up to 1. */
   readonly mix: {
     readonly read: number;
     readonly update: number;
     readonly delete: number;
     readonly put?: number;
   };
-  /** How long what they store is to stay, 1 or more; for good unless given. */
+  /** Time to live of written values, at least 1. Default: no expiry. */
   readonly ttlTicks?: number;
   /**
-   * Who gives a write its version: its coordinator (unless given), anew for each attempt, or the client,
-   * by the wall clock of its node, once for all attempts, so that none of them is another write.
+   * Source of write versions. The `coordinator` (default) assigns a new version to each attempt.
+   * The `client` assigns one version to all attempts, from its node's wall clock, which makes
+   * retries idempotent.
    */
   readonly stamp?: 'coordinator' | 'client';
-  /** How long a client waits for an answer, 1 or more. */
+  /** Timeout per attempt, at least 1. */
   readonly timeoutTicks: number;
-  /** How often it asks again, through another node and under the same number, 0 or more. */
+  /** Maximum number of retries. Each goes to another node, with the same request number. */
   readonly retries: number;
-  /** How long it waits before that, twice as long each time, 0 or more. */
+  /** Delay before the first retry. It doubles with each further retry. */
   readonly backoffTicks: number;
-  /** Operations begin from the first tick to the last, both included. */
+  /** Operations start from `firstTick` through `lastTick`, inclusive. */
   readonly firstTick: number;
   readonly lastTick: number;
 }
 
-/** How many operations clients ask for, on average; fewer where each waits for the last to end. */
+/** Returns the expected number of operations. A closed loop issues fewer. */
 export function operationsOf({
   count,
   intervalTicks,
@@ -59,10 +60,12 @@ export function operationsOf({
   return (count * (lastTick - firstTick + 1)) / intervalTicks;
 }
 
-/** The server that all clients ask, or what coordinates a script's operations as its client. */
+/**
+ * Address of the shared coordinator server, or of the client that coordinates scripted operations.
+ */
 export const COORDINATOR: Address = clientAddress(0);
 
-/** The clients of a run: `c1` and on, and `COORDINATOR` where nodes do not coordinate. */
+/** Returns the client addresses of a run, including `COORDINATOR` unless nodes coordinate. */
 export function clientsOf(
   coordinator: CoordinatorRole,
   clients: ClientsOptions | undefined,

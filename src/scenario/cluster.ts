@@ -1,4 +1,4 @@
-/** Scenarios built in code: what is not given is as in the course's runs. */
+/** Builds and validates a `Scenario` from options in ticks. Defaults match the course's runs. */
 
 import type { FaultStep } from './fault-plan';
 import type { Address } from '../node/address';
@@ -17,7 +17,7 @@ import { type ErrorLocation, fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { membershipOptions, requireMembership } from './membership';
 import { requireMoves } from './moves';
-import { oneOf, requireFields, requireNodes, whole } from './require';
+import { NEEDS_STORE, oneOf, requireFields, requireNodes, whole } from './require';
 import { requireClients } from './require-clients';
 import { requireFaults, requireHealed } from './require-faults';
 import { requireNetwork } from './require-network';
@@ -32,56 +32,63 @@ import { expectations } from './scenario-shape';
 import { disk as fields } from './shapes';
 import { type GivenStorage, requireStorage, storageOptions } from './storage';
 
-/** What `cluster` takes. Every time is a whole number of ticks. */
+/** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {
-  /** Shown in messages; `cluster` unless given. */
+  /** Name shown in messages. Default: `cluster`. */
   readonly name?: string;
-  /** Nodes n1, n2, ...: 1 to 1,000,000. */
+  /** Number of nodes, from 1 to 1,000,000. They are named n1, n2 and so on. */
   readonly nodes: number;
-  /** How long the run is: ticks 0 .. durationTicks - 1, at most 2,147,483,647; 700 unless given. */
+  /** Length of the run, at most 2,147,483,647. Ticks are numbered from 0. Default: 700. */
   readonly durationTicks?: number;
   /**
-   * `joining` unless given. With `converged` all nodes but those of `later` are up at tick 0 and in
-   * each other's views; for swim and lifeguard.
+   * With `converged` (swim and lifeguard only), all nodes except those in `later` start at tick 0
+   * with complete views. Default: `joining`.
    */
   readonly start?: 'joining' | 'converged';
   /**
-   * So many nodes start in so many ticks, in rising order from tick 0. Unless given, four a tick
-   * or, where that would leave nodes unstarted after tick 40, all in 40 ticks.
+   * Start rate: `nodes` nodes every `ticks` ticks, n1 first. Default: 4 per tick, or faster if
+   * needed to start all nodes by tick 40.
    */
   readonly starts?: { readonly nodes: number; readonly ticks: number };
-  /** Who comes first within a tick: whoever was ready first (unless given), or the highest node. */
+  /** Order of nodes within a tick: by `arrival` (default), or highest node first (`falling`). */
   readonly nodeOrder?: 'arrival' | 'falling';
   /**
-   * A protocol and some of its parameters. Gossiped heartbeats: introducer n1, period 1, TFAIL 5,
-   * TREMOVE 20, join retry 5 unless given; what others have by default is in docs/scenarios.md.
+   * Membership protocol and its parameters. Default: gossiped heartbeats with introducer n1, period
+   * 1, TFAIL 5, TREMOVE 20 and join retry 5. The scenario reference lists the defaults of other
+   * protocols.
    */
   readonly membership?: GivenOptions;
-  /** `true` for three replicas with quorums of two; without it nodes keep membership only. */
+  /**
+   * Enables the store. `true` means three replicas with quorums of two. By default, nodes run only
+   * membership.
+   */
   readonly store?: boolean | Partial<StoreOptions>;
-  /** A delay of 1 and no other trouble, 3983 bytes a message, 30,000 or four a node in flight unless given. */
+  /**
+   * Default: a delay of 1 tick, no loss, 3983 bytes per message, and a limit of 30,000 messages in
+   * flight (or 4 per node if that is more).
+   */
   readonly network?: Partial<NetworkOptions>;
-  /** What nodes keep their records in: memory, unless given, or a log on a disk of files. */
+  /** Storage engine: memory (default) or a write-ahead log on a simulated disk. */
   readonly storage?: GivenStorage;
-  /** Latency 0 and a million records unless given. */
+  /** Default: no latency and a capacity of 10 million records. */
   readonly disk?: Partial<DiskOptions>;
-  /** What clients do, or one of the course's tests; nothing unless given. */
+  /** Client operations, or one of the course's tests. Default: none. */
   readonly workload?: Scenario['workload'];
   readonly faults?: readonly FaultStep[];
-  /** How many microseconds a tick stands for, in what is printed; 1000 is a millisecond. */
+  /** Length of a tick in microseconds, used to print times. */
   readonly tickMicros?: number;
   /**
-   * Who owns what: whoever is in a node's view, at once (`auto`, unless given), or the nodes that
-   * start by themselves, whatever becomes of them (`operator`); or more of the ring.
+   * Ring settings, or only the ownership policy. With `auto` (default), the members in each node's
+   * view own the ring. With `operator`, the initial nodes own it, up or down.
    */
   readonly ring?: GivenRing;
-  /** The node that a client asks unless given; the others need the operator's ring. */
+  /** Default: `node`. The other roles need the `operator` ring policy. */
   readonly coordinator?: CoordinatorRole;
-  /** Nodes that do not start by themselves but by a step of the plan. */
+  /** Nodes that stay down until a `start` step. */
   readonly later?: readonly Address[];
-  /** Checks that are to hold; none unless given. */
+  /** Checks that must pass. Default: none. */
   readonly expect?: readonly Expectation[];
-  /** Checks that are to fail; none unless given. */
+  /** Checks that must fail. Default: none. */
   readonly expectFailure?: readonly Expectation[];
 }
 
@@ -94,9 +101,9 @@ const STARTS_PER_TICK = 4;
 const LAST_START_TICK = 40;
 
 /**
- * A scenario of one cluster.
- * @param protocols those that it may name
- * @throws InputError for a value that is not allowed: which, and what is
+ * Builds a scenario, filling in defaults.
+ * @param protocols the membership protocols that the options may select
+ * @throws InputError for the first invalid option
  */
 export function cluster(
   options: ClusterOptions & Pick<Scenario['cluster'], 'preset'>,
@@ -162,8 +169,8 @@ function storeOptions(given: ClusterOptions['store'], replicas: number): StoreOp
 }
 
 /**
- * Whether the values of a scenario make sense together.
- * @throws InputError for one that does not: which, and what is allowed
+ * Validates a complete scenario, including rules that involve several sections.
+ * @throws InputError for the first invalid value
  */
 export function requireSense(scenario: Scenario): void {
   const { cluster: built, network, disk, workload, faults, durationTicks } = scenario;
@@ -200,11 +207,14 @@ export function requireSense(scenario: Scenario): void {
   requireTellable('expect', scenario.expect, built.nodes);
   requireTellable('expectFailure', scenario.expectFailure, built.nodes);
   if (scenario.expectFailure.some(({ check }) => check === 'sometimes')) {
-    throw new InputError('expectFailure', 'sometimes decides nothing in one run: it cannot fail');
+    throw new InputError(
+      'expectFailure',
+      '`sometimes` cannot fail in a single run: list it under `expect`',
+    );
   }
 }
 
-/** Whether checks can be told in a cluster of so many nodes. */
+/** Rejects checks that track every node's view if the cluster is too large for that. */
 function requireTellable(
   place: ErrorLocation,
   expected: readonly Expectation[],
@@ -212,21 +222,25 @@ function requireTellable(
 ): void {
   const untold = expected.find(({ check }) => needsAllPairs(check));
   if (untold === undefined || nodes <= PAIRS_NODES_MAX) return;
-  const instead = 'detectionTime, disseminationTime, falseSuspicions and messageLoad do not';
-  const why = `needs to know who knows whom, for ${PAIRS_NODES_MAX} nodes at most; ${instead}`;
+  const instead = 'use detectionTime, disseminationTime, falseSuspicions or messageLoad instead';
+  const why = `tracks every node's view and supports at most ${PAIRS_NODES_MAX} nodes; ${instead}`;
   throw new InputError(place, `${untold.check} ${why}`);
 }
 
 function requireStart({ start, starts, nodes, membership }: Scenario['cluster']): void {
   if (start === 'joining') return;
-  // JavaScript lets other words through.
-  if ((start as string) !== 'converged') throw new InputError('start', 'is joining or converged');
+  // JavaScript callers can pass any string.
+  if ((start as string) !== 'converged')
+    throw new InputError('start', 'must be joining or converged');
   if (protocolOf(membership).views === undefined) {
-    const which = `${membership.protocol} nodes join: swim and lifeguard start converged`;
+    const which = `${membership.protocol} cannot start converged: use swim or lifeguard`;
     throw new InputError('start', which);
   }
   if (starts.ticks > 1 || starts.nodes < nodes) {
-    throw new InputError('starts', 'where all nodes start converged, they do so at once');
+    throw new InputError(
+      'starts',
+      'cannot be staggered with `start: converged`, which starts all nodes at once',
+    );
   }
 }
 
@@ -234,29 +248,28 @@ function requireCoordinator({ cluster: built, workload }: Scenario): void {
   const { coordinator = 'node', store, ring } = built;
   oneOf('coordinator', coordinator, ['node', 'client', 'server']);
   if (coordinator === 'node') return;
-  if (store === undefined)
-    throw new InputError('coordinator', 'needs a store: what it coordinates are its operations');
+  if (store === undefined) throw new InputError('coordinator', NEEDS_STORE);
   if ('course' in workload) {
-    throw new InputError('coordinator', "the course's tests go through nodes");
+    throw new InputError('coordinator', "must be node for the course's tests");
   }
   if (ring.policy === 'auto') {
-    const why = 'whoever is no member hears of no views: needs the ring of the operator';
-    throw new InputError('coordinator', `${coordinator}: ${why}`);
+    const why = 'needs the `operator` ring policy, because it has no membership view';
+    throw new InputError('coordinator', `a ${coordinator} coordinator ${why}`);
   }
   if (store.quorum === 'sloppy') {
-    const why = 'whoever is no member hears of no failures: needs a quorum that is not sloppy';
-    throw new InputError('coordinator', `${coordinator}: ${why}`);
+    const why = 'cannot use sloppy quorums, because it has no failure detector';
+    throw new InputError('coordinator', `a ${coordinator} coordinator ${why}`);
   }
   if (store.hints !== undefined && !isThroughNodes(workload)) {
-    const why = 'whoever is no node has no disk to keep them on';
+    const why = 'only nodes have a disk to store hints';
     throw new InputError(
       fieldAt('store', 'hints'),
-      `nobody keeps any with coordinator ${coordinator}: ${why}`,
+      `cannot be used with coordinator ${coordinator}: ${why}`,
     );
   }
 }
 
-/** Whether nodes coordinate something, whoever coordinates the rest. */
+/** True if a scripted operation names a node as its coordinator. */
 function isThroughNodes(workload: Scenario['workload']): boolean {
   return (
     'operations' in workload &&

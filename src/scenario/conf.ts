@@ -1,4 +1,4 @@
-/** The course's `.conf` files: `KEY: value` lines, in any order, into a scenario. */
+/** Reads the course's `.conf` files, which consist of `KEY: value` lines in any order. */
 
 import { closest, distance } from 'fastest-levenshtein';
 import type { FaultStep } from './fault-plan';
@@ -8,27 +8,27 @@ import { InputError, onOneLine } from './input-error';
 import type { CourseScenario, Rubric } from './scenario';
 import { textOf } from './text-encoding';
 
-/** What the course's tables are made for. */
+/** The node limit of the course's original framework. */
 const NODES_MAX = 1000;
 export const CONF_BYTES_MAX = 65_536;
 export const PARTS = ['membership', 'store'] as const;
-/** A part of the course: which half of a node a run is about. */
+/** The part of the course assignment that a run tests. */
 export type Part = (typeof PARTS)[number];
 
-/** What a file came to. */
+/** The result of reading a `.conf` file. */
 export interface ReadScenario {
   readonly scenario: CourseScenario;
-  /** What was put up with, a line each. */
+  /** One line for each setting that was ignored. */
   readonly warnings: readonly string[];
 }
 
-/** What an old fork writes. */
+/** Key names used by an older fork of the course's framework. */
 const ALIASES: ReadonlyMap<string, ConfKey> = new Map([['NODES', 'MAX_NNB']]);
 
 const KEYS = ['MAX_NNB', 'SINGLE_FAILURE', 'DROP_MSG', 'MSG_DROP_PROB', 'CRUD_TEST'] as const;
 export type ConfKey = (typeof KEYS)[number];
 const MEMBERSHIP_KEYS: readonly ConfKey[] = ['SINGLE_FAILURE', 'DROP_MSG', 'MSG_DROP_PROB'];
-/** A word further than this from every known one is not taken for a slip of the pen. */
+/** Maximum edit distance at which an unknown key is treated as a typo. */
 const SLIP_MAX = 4;
 
 interface Entry {
@@ -41,14 +41,17 @@ interface Entry {
 type Settings = ReadonlyMap<ConfKey, Entry>;
 
 /**
- * Reads a `.conf` file's bytes.
- * @param file its path, for messages; its last part without `.conf` names the scenario
- * @param part which part to run, where the keys alone are not to decide
- * @throws InputError, `file:line:column: what is wrong, what is allowed`
+ * Parses one of the course's `.conf` files.
+ * @param file the path for error messages; its base name without `.conf` names the scenario
+ * @param part the part to run; by default, inferred from the file's keys
+ * @throws InputError with a message in the form `file:line:column: problem`
  */
 export function readConf(file: string, bytes: Uint8Array, part?: Part): ReadScenario {
   if (bytes.length > CONF_BYTES_MAX) {
-    throw new InputError(`${file}:1:1`, `larger than ${CONF_BYTES_MAX} bytes: not a scenario`);
+    throw new InputError(
+      `${file}:1:1`,
+      `too large: a .conf file is limited to ${CONF_BYTES_MAX} bytes`,
+    );
   }
   const { settings, lines } = parse(file, textOf(file, bytes));
   const reader = new SettingReader(file, settings, lines);
@@ -61,7 +64,7 @@ export function readConf(file: string, bytes: Uint8Array, part?: Part): ReadScen
     const place = `${file}:${crud.line}:${crud.keyColumn}`;
     warnings.push(`${place}: CRUD_TEST is ignored in a membership run (--part store runs it)`);
   }
-  // Both parts are read, so that a bad value never passes because the other part was chosen.
+  // Read the keys of both parts, so that an invalid value is reported whichever part runs.
   const nodes = reader.whole('MAX_NNB', 1, NODES_MAX);
   const membership = readMembership(reader, chosen === 'membership');
   const test = reader.oneOf('CRUD_TEST', COURSE_TESTS, chosen === 'store');
@@ -94,12 +97,15 @@ function parse(file: string, text: string): { settings: Settings; lines: number 
     const earlier = settings.get(key);
     if (earlier !== undefined) {
       const place = `${file}:${setting.line}:${setting.keyColumn}`;
-      throw new InputError(place, `${key} is given twice, first in line ${earlier.line}`);
+      throw new InputError(place, `duplicate key ${key}, first set on line ${earlier.line}`);
     }
     settings.set(key, setting);
   }
   if (settings.size === 0) {
-    throw new InputError(`${file}:1:1`, `empty: needs MAX_NNB and more, see testcases/create.conf`);
+    throw new InputError(
+      `${file}:1:1`,
+      'empty file: see testcases/create.conf for the required keys',
+    );
   }
   return { settings, lines: lines.length };
 }
@@ -107,12 +113,18 @@ function parse(file: string, text: string): { settings: Settings; lines: number 
 function parseLine(file: string, content: string, line: number): [ConfKey, Entry] {
   const control = content.search(/[^\P{Cc}\t]/u);
   if (control >= 0) {
-    throw new InputError(`${file}:${line}:${control + 1}`, 'a control character: not a text file');
+    throw new InputError(
+      `${file}:${line}:${control + 1}`,
+      'unexpected control character; is this a text file?',
+    );
   }
   const match = /^(\s*)([^\s:]+)(\s*:\s*)/.exec(content);
   if (match === null) {
     const column = content.search(/\S/) + 1;
-    throw new InputError(`${file}:${line}:${column}`, `expected "KEY: value", ${KEYS.join(', ')}`);
+    throw new InputError(
+      `${file}:${line}:${column}`,
+      `expected "KEY: value", where KEY is one of ${KEYS.join(', ')}`,
+    );
   }
   const [start, indent = '', word = '', colon = ''] = match;
   const value = content
@@ -131,11 +143,11 @@ function parseLine(file: string, content: string, line: number): [ConfKey, Entry
 function unknownKey(word: string): string {
   const known = closest(word.toUpperCase(), KEYS);
   const isSlip = distance(word.toUpperCase(), known) <= SLIP_MAX;
-  const hint = isSlip ? `did you mean ${known}?` : `known are ${KEYS.join(', ')}`;
+  const hint = isSlip ? `did you mean ${known}?` : `expected one of ${KEYS.join(', ')}`;
   return `unknown key ${shown(word)}, ${hint}`;
 }
 
-/** Reads values of their kinds; where one is wrong or missing, says so at its place. */
+/** Reads typed values, reporting invalid or missing ones with their line and column. */
 class SettingReader {
   constructor(
     private readonly file: string,
@@ -144,7 +156,7 @@ class SettingReader {
   ) {}
 
   whole(key: ConfKey, min: number, max: number): number {
-    const allowed = `a whole number from ${min} to ${max}`;
+    const allowed = `an integer from ${min} to ${max}`;
     const setting = this.required(key, allowed);
     const value = /^[0-9]{1,15}$/.test(setting.value) ? Number(setting.value) : NaN;
     if (!(value >= min && value <= max)) throw this.wrong(key, setting, allowed);
@@ -182,22 +194,22 @@ class SettingReader {
   private required(key: ConfKey, allowed: string): Entry {
     const setting = this.settings.get(key);
     if (setting !== undefined) return setting;
-    throw new InputError(`${this.file}:${this.lines}:1`, `${key} is missing: ${allowed}`);
+    throw new InputError(`${this.file}:${this.lines}:1`, `${key} is missing: expected ${allowed}`);
   }
 
   private wrong(key: ConfKey, { line, valueColumn, value }: Entry, allowed: string): InputError {
     const place = `${this.file}:${line}:${valueColumn}`;
-    return new InputError(place, `${key} cannot be ${shown(value)}: ${allowed}`);
+    return new InputError(place, `${key} cannot be ${shown(value)}: expected ${allowed}`);
   }
 }
 
-/** A word from a file as it is shown in a message: short, and on one line. */
+/** Truncates and quotes text for an error message. */
 function shown(word: string): string {
   const short = word.length > 40 ? `${word.slice(0, 40)}...` : word;
   return JSON.stringify(short);
 }
 
-/** The course's fixed numbers. */
+/** Times fixed by the course's specification. */
 const FAILURE_TICK = 100;
 const FIRST_LOSS_TICK = 51;
 const LAST_LOSS_TICK = 300;

@@ -1,4 +1,4 @@
-/** The fault plan: what goes wrong when, as data. Every time is a whole number of ticks. */
+/** The types of a fault plan. All times are in whole ticks. */
 
 import type { Address } from '../node/address';
 import type { EventView } from '../node/events';
@@ -7,16 +7,16 @@ import type { Faults } from './shapes';
 
 export { REPLICA_RANKS, type ReplicaRank, type Target } from './target';
 
-/** When a step happens. */
+/** Determines when a fault step runs. */
 export type Trigger =
-  /** In this tick. */
+  /** Once, in this tick. */
   | { readonly at: number }
-  /** In tick `first` and every `every` ticks, 1 or more, after it, up to `last`. */
+  /** Every `every` ticks (at least 1), from tick `first` through `last`. */
   | { readonly every: number; readonly first: number; readonly last: number }
-  /** `after` ticks, 1 or more, after each of the first `times` events that fit. */
+  /** `after` ticks (at least 1) after each of the first `times` matching events. */
   | { readonly when: EventPattern; readonly after: number; readonly times: number };
 
-/** Events of a kind and, where given, on a node, about a member or a key. */
+/** Matches events by kind and, optionally, by node, member or key. */
 export interface EventPattern {
   readonly kind: string;
   readonly node?: Address;
@@ -24,7 +24,7 @@ export interface EventPattern {
   readonly key?: string;
 }
 
-/** Whether an event of its kind is one of a pattern. */
+/** True if an event matches the pattern's filters. The caller must have checked its kind. */
 export function fits({ node, data }: EventView, pattern: EventPattern): boolean {
   const { member, key } = (data ?? {}) as { readonly member?: Address; readonly key?: string };
   return (
@@ -34,7 +34,7 @@ export function fits({ node, data }: EventView, pattern: EventPattern): boolean 
   );
 }
 
-/** What a step does. With `for` it is undone so many ticks, 1 or more, later. */
+/** The fault that a step injects. With `for`, it is undone after that many ticks (at least 1). */
 export type Action = Faults[keyof Faults];
 
 const INCIDENTS = ['backup', 'restore', 'clone', 'changeAddress'] as const;
@@ -46,35 +46,34 @@ export function isIncident(action: Action): action is Incident {
   return INCIDENTS.some((name) => name in action);
 }
 
-/** One thing that goes wrong. */
+/** One step of a fault plan: a trigger, an action and an id. */
 export type FaultStep = Trigger & Action & StepName & Drawn;
 
-/** What names a step. */
+/** The id of a fault step, and the lines that it prints. */
 export interface StepName {
-  /** Its name, of no other step: its draws come from a stream of this name. */
+  /** Unique id, which also names the step's random stream. */
   readonly id: string;
-  /** Lines for the operator, said for each node that goes down. */
+  /** Lines to print for each node that the step takes down. */
   readonly announce?: readonly string[];
 }
 
-/** What of a step is another each time that it happens. */
+/** The parts of a repeating step that vary between occurrences. */
 export interface Drawn {
-  /** Numbers that are drawn anew each time, whatever their fields say. */
+  /** Numeric fields that are sampled again on each occurrence, overriding the stored values. */
   readonly ranges?: readonly FieldRange[];
 }
 
 /**
- * A step as it happened: when, and which nodes its rules came to. Steps of these alone, given
- * again, are the same plan. What a `for` or a `restartAfter` brought is a step of its own.
+ * A step as it ran, with a concrete time and concrete nodes. A plan of resolved steps reproduces
+ * the original faults. The effects of `for` and `restartAfter` appear as separate steps.
  */
 export type ResolvedFault = Action &
   StepName & {
     readonly at: number;
-    /** The action as it was given. */
+    /** The original action, before its target was resolved. */
     readonly rule: Action;
   };
 
-/** The fields of a step that are not of its action. */
 const NOT_THE_ACTION = [
   'id',
   'announce',
@@ -89,7 +88,7 @@ const NOT_THE_ACTION = [
   'times',
 ];
 
-/** What a step does, without its name and its trigger. */
+/** Returns a step's action, without its id and trigger. */
 export function actionOf(step: FaultStep | ResolvedFault): Action {
   const fields = Object.entries(step).filter(([name]) => !NOT_THE_ACTION.includes(name));
   return Object.fromEntries(fields) as unknown as Action;

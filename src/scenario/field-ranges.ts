@@ -1,27 +1,26 @@
-/** Numbers of a step that are drawn anew each time that it happens. */
+/** Numeric fields of a fault step that are sampled again on each occurrence. */
 
-/** The number in a field: `['crash', 'random']`. */
+/** The range of a numeric field, identified by its path, such as `['crash', 'random']`. */
 export interface FieldRange {
   readonly field: readonly string[];
   readonly low: number;
   readonly high: number;
 }
 
-/** Fields that need not be whole numbers. */
 const FRACTIONS = ['loss', 'duplicate', 'reorder', 'meanTicks'];
 
 export function isFraction({ field }: FieldRange): boolean {
   return FRACTIONS.includes(field.at(-1)!);
 }
 
-/** What of a step does not happen anew each time. */
+/** Trigger fields that are fixed for the whole run. */
 const ONCE = ['at', 'first', 'last', 'times'];
 
 export function isOfEachTime({ field }: FieldRange): boolean {
   return !ONCE.includes(field[0]!);
 }
 
-/** Where two steps that are the same but for their numbers differ. */
+/** Returns a range for each number that differs between two otherwise identical steps. */
 export function rangesBetween(least: unknown, most: unknown): FieldRange[] {
   if (typeof least === 'number' && typeof most === 'number') {
     return least === most ? [] : [{ field: [], low: least, high: most }];
@@ -34,13 +33,13 @@ export function rangesBetween(least: unknown, most: unknown): FieldRange[] {
   );
 }
 
-/** The number in a field; undefined where there is none. */
+/** Returns the number at a path, or undefined if the value there is not a number. */
 export function numberIn(step: unknown, field: readonly string[]): number | undefined {
   const found = field.reduce((value, name) => new Map(fieldsOf(value)).get(name), step);
   return typeof found === 'number' ? found : undefined;
 }
 
-/** A copy with these numbers in the fields of its ranges. */
+/** Returns a copy of the step with each range's field set to `numberOf(range)`. */
 export function withNumbers<T>(
   step: T,
   ranges: readonly FieldRange[],

@@ -1,62 +1,71 @@
-/** Scenarios that go on: each call gives another scenario, with a step more. */
+/** Types of the fluent API, in which each call returns a new scenario with one more fault step. */
 
 import type { Scenario } from './scenario';
 import type { EventWords } from './timed-words';
 import type { Duration, TargetWords } from './value-words';
 import type { ActionWords, EveryWords, NamingWords, WhenWords } from './words';
 
-/** What adds a step to a scenario, in the words of scenario files; the former stays as it was. */
+/**
+ * Methods that add a fault step, using scenario file syntax. The original scenario is unchanged.
+ */
 export interface Steps {
   /**
-   * A step at this time: `.at('10s').crash('n3')`.
-   * @throws InputError where the options were in ticks and more than `name`, `nodes` and `ring`
+   * Adds a step that runs once: `.at('10s').crash('n3')`.
+   * @throws InputError if the scenario was built from options in ticks other than `name`, `nodes`
+   * and `ring`
    */
   at(time: Duration, naming?: NamingWords): HealableStep;
   /**
-   * A step again and again: `.every('5s', { from: '20s' }).pause({ random: 1, for: '1s' })`.
-   * @throws InputError as for `at`
+   * Adds a repeating step: `.every('5s', { from: '20s' }).pause({ random: 1, for: '1s' })`.
+   * @throws InputError in the same cases as `at`
    */
   every(time: Duration, more?: EveryWords & NamingWords): Step;
   /**
-   * A step when an event happens: `.when('removed', { after: '1s' }).start('n3')`.
-   * @throws InputError as for `at`
+   * Adds a step that an event triggers: `.when('removed', { after: '1s' }).start('n3')`.
+   * @throws InputError in the same cases as `at`
    */
   when(event: EventWords, more?: WhenWords & NamingWords): Step;
 }
 
-/** A scenario to which steps can be added. It is plain data: what adds them is not enumerable. */
+/**
+ * A scenario with methods that add steps. The methods are non-enumerable, so it remains plain data.
+ */
 export interface FluentScenario extends Scenario, Steps {}
 
-/** A scenario whose last step is a partition or a link, which can be ended. */
+/** A scenario whose last step is a partition or link change that can be healed. */
 export interface HealableScenario extends FluentScenario {
   /**
-   * The step ends at this time: as `for` says how long it lasts.
-   * @throws InputError for a time that is not after the step's or not in the run, and beside `for`
+   * Ends the last step at the given time, as an alternative to `for`.
+   * @throws InputError if the time is not between the step and the end of the run, or the step has
+   * `for`
    */
   heal(time: Duration): FluentScenario;
 }
 
-/** A method for each fault, by its name, which takes what a scenario file has after that. */
+/** One method per fault action, taking the same value as that key in a scenario file. */
 type FaultMethods = { readonly [K in keyof ActionWords]: (what: ActionWords[K]) => FluentScenario };
 
 /**
- * What a step does. Each method gives the scenario with the step; what is wrong is an InputError, a line
- * for each thing.
+ * Selects the action of a step. Each method returns the extended scenario, or throws an InputError
+ * with one line per problem.
  */
 export interface Step extends Omit<FaultMethods, 'partition'> {
-  /** No group of nodes reaches another: groups, or those with more to be said. */
+  /**
+   * Drops all messages between groups of nodes. Takes the groups, or a map with `groups` and
+   * options.
+   */
   partition(groups: ActionWords['partition'] | readonly TargetWords[]): FluentScenario;
 }
 
-/** A step at a time, so that what it cuts can be healed at another. */
+/** A step with a fixed time, whose partition or link change can be healed at a later time. */
 export interface HealableStep extends Step {
-  /** As of any step; `.heal('25s')` after it ends it. */
+  /** Partitions the network. Chain `.heal('25s')` to end the partition. */
   partition(groups: ActionWords['partition'] | readonly TargetWords[]): HealableScenario;
-  /** As of any step; `.heal('25s')` after it ends it. */
+  /** Changes network links. Chain `.heal('25s')` to undo the change. */
   link(link: ActionWords['link']): HealableScenario;
 }
 
-/** Gives an object methods that nobody sees who looks at its data. */
+/** Adds non-enumerable methods to an object. */
 export function withHidden<T extends object, M extends object>(data: T, methods: M): T & M {
   const entries = Object.entries(methods) as [string, unknown][];
   const properties = Object.fromEntries(entries.map(([name, value]) => [name, { value }]));

@@ -1,8 +1,11 @@
 import { type ErrorLocation, type FieldLocation, toFieldLocation } from './field-location';
 
-/** What moves a cursor, breaks a line or turns its direction, spelled out. */
+/**
+ * Escapes control characters, line separators and bidirectional marks, so that text is safe to
+ * print.
+ */
 export function onOneLine(text: string): string {
-  // Nearly all text is plain, which is told in a fraction of the time.
+  // Fast path for printable ASCII.
   if (/^[ -~]*$/.test(text)) return text;
   return text.replace(
     /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,
@@ -10,7 +13,7 @@ export function onOneLine(text: string): string {
   );
 }
 
-/** What is wrong with something a person gave us: one line, no stack. */
+/** An error in user input. It is reported as a single line, without a stack trace. */
 export class InputError extends Error {
   override readonly name = 'InputError';
 
@@ -35,28 +38,28 @@ export class InputError extends Error {
   }
 }
 
-/** Characters of a person's word that a message shows. */
+/** Maximum number of characters of user input to quote in a message. */
 const SHOWN_MAX = 40;
 
 export function shortened(word: string): string {
   return word.length > SHOWN_MAX ? `${word.slice(0, SHOWN_MAX)}...` : word;
 }
 
-/** Several things that are wrong with what a person gave us: a line each. */
+/** Several input errors, one per line of the message. */
 export class InputErrors extends InputError {
-  /** @param lines in the form of an InputError: `file:line:column: what is wrong` */
+  /** @param lines messages in the form `file:line:column: problem` */
   constructor(lines: readonly string[]) {
     super('', '');
     this.message = lines.map(onOneLine).join('\n');
   }
 }
 
-/** A word from a file as it is shown in a message: short. */
+/** Truncates and quotes user input for an error message. */
 export function shown(word: string): string {
   return JSON.stringify(shortened(word));
 }
 
-/** `a, b or c` */
+/** Formats alternatives as `a, b or c`. */
 export function choiceOf(words: readonly unknown[]): string {
   const last = words.slice(-1).join('');
   return words.length < 2 ? last : `${words.slice(0, -1).join(', ')} or ${last}`;

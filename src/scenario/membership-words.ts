@@ -1,4 +1,4 @@
-/** The words of scenario files for membership, as types: made from the options of the protocols. */
+/** Input types for membership, derived from each protocol's options. */
 
 import type { HeartbeatOptions } from '../node/membership/heartbeat';
 import type { PhiOptions } from '../node/membership/phi/phi';
@@ -6,25 +6,27 @@ import type { UsersName } from '../node/membership/protocols';
 import type { SwimOptions } from '../node/membership/swim/swim-options';
 import type { Count, Duration, NodeWord } from './value-words';
 
-/** What a file has for a parameter: a time with its unit, under a name without `Ticks`. */
+/**
+ * Input type of a protocol's parameters. Times have units, and their names drop the `Ticks` suffix.
+ */
 export type ParameterWords<Options> = {
   readonly [
     K in Exclude<keyof Options, 'introducers'> & string as K extends `${infer Word}Ticks` ? Word : K
   ]?: K extends `${string}Ticks` ? Duration : Options[K] extends number ? Count : Options[K];
 };
 
-/** Whom to join through. */
+/** Input type for the seed nodes of a protocol. */
 export interface IntroducerWords {
-  /** Nodes that others join through; n1 unless given. */
+  /** Seed nodes that other nodes join through. Default: n1. */
   readonly introducers?: readonly NodeWord[];
 }
 
-/** How nodes learn of each other, by the names of the protocols; docs/scenarios.md has the defaults. */
+/** The parameters of each built-in protocol. The scenario reference lists their defaults. */
 export interface MembershipWordsOf {
   readonly heartbeat: ParameterWords<HeartbeatOptions>;
   readonly swim: ParameterWords<SwimOptions>;
   readonly lifeguard: ParameterWords<SwimOptions> & {
-    /** What Serf has by default for a network of this kind, or memberlist alone; `serf` unless given. */
+    /** Parameter defaults, taken from a Serf or memberlist profile. Default: `serf`. */
     readonly preset?:
       | 'serf'
       | 'serf-wan'
@@ -32,7 +34,7 @@ export interface MembershipWordsOf {
       | 'memberlist'
       | 'memberlist-wan'
       | 'memberlist-local'
-      /** The same as those of Serf. */
+      /** Aliases for the Serf profiles. */
       | 'lan'
       | 'wan'
       | 'local';
@@ -40,13 +42,16 @@ export interface MembershipWordsOf {
   readonly phi: ParameterWords<PhiOptions>;
 }
 
-/** A protocol of your own, by the name that `membershipProtocol` gives, with any of its parameters. */
+/**
+ * Selects a custom protocol, by the `name` that `membershipProtocol` returns, and sets its
+ * parameters.
+ */
 export interface UsersMembershipWords extends IntroducerWords {
   readonly protocol: UsersName;
   readonly [parameter: string]: unknown;
 }
 
-/** A protocol, heartbeats unless given, with any of its parameters. */
+/** A membership protocol (`heartbeat` by default) and its parameters. */
 export type MembershipWords =
   | UsersMembershipWords
   | (MembershipWordsOf['heartbeat'] & IntroducerWords & { readonly protocol?: 'heartbeat' })

@@ -1,4 +1,4 @@
-/** A scenario's membership protocol and its parameters: defaults, and what is allowed. */
+/** Defaults and validation for the options of a membership protocol. */
 
 import type { Address } from '../node/address';
 import {
@@ -23,22 +23,20 @@ import { timeOf } from './yaml/quantities';
 const TICKS_MAX = 0x7fff_ffff;
 const DEFAULT_PROTOCOL = 'heartbeat';
 
-/** Some of the parameters of a protocol, by their names in a scenario. */
+/** Partial protocol options, keyed by their `Scenario` field names. */
 export type GivenMembership = {
   readonly protocol?: string;
   readonly introducers?: readonly Address[];
 } & Readonly<Record<string, unknown>>;
 
-/** How a file calls a parameter: a time has a unit there, and need not say that it is in ticks. */
+/** Returns a parameter's key in scenario files, which drops the `Ticks` suffix. */
 export function fileWord(parameter: string): string {
   return parameter.replace(/Ticks$/, '');
 }
 
 /**
- * All options of a protocol. A parameter that is not given is as in the course's runs or, where they
- * do not have it, as in a file, a tick being a millisecond.
- * @param protocols those that it may name
- * @throws InputError for a protocol that there is not
+ * Fills in the defaults of a protocol's options.
+ * @throws InputError if the protocol is unknown
  */
 export function membershipOptions(
   given: GivenMembership = {},
@@ -53,7 +51,10 @@ export function membershipOptions(
   return withProtocol(options, protocols);
 }
 
-/** A parameter's value where nothing is said of it; a time in ticks. */
+/**
+ * Returns a parameter's default. A time uses the course's value if there is one, and otherwise
+ * assumes 1 ms ticks.
+ */
 export function ticksByDefault(parameter: Parameter): ParameterValue {
   if (parameter.kind !== 'time') return parameter.default;
   if (parameter.inCourse !== undefined) return parameter.inCourse;
@@ -68,14 +69,14 @@ function protocolNamed(name: unknown, protocols: Protocols): AnyProtocol {
   const hint = hintOf(String(name), [...protocols.keys()]);
   throw new InputError(
     fieldAt('membership', 'protocol'),
-    `there is no ${JSON.stringify(name)}, ${hint}`,
+    `unknown protocol ${JSON.stringify(name)}, ${hint}`,
   );
 }
 
 /**
- * Whether the options of a membership protocol make sense.
- * @param roundTripTicks no message is answered sooner
- * @throws InputError for one that does not: which, and what is allowed
+ * Validates the options of a membership protocol.
+ * @param roundTripTicks the minimum network round-trip time
+ * @throws InputError for the first invalid option
  */
 export function requireMembership(
   options: MembershipOptions,
@@ -85,7 +86,7 @@ export function requireMembership(
   const { protocol: name, introducers } = options;
   const protocol = usersProtocolOf(options) ?? protocolNamed(name, PROTOCOLS);
   if (introducers.length === 0)
-    throw new InputError(fieldAt('membership', 'introducers'), 'needs one or more');
+    throw new InputError(fieldAt('membership', 'introducers'), 'needs at least one node');
   requireNodes(fieldAt('membership', 'introducers'), introducers, nodes);
   for (const given of Object.keys(options)) {
     if (given === 'protocol' || given === 'introducers' || given in protocol.parameters) continue;
@@ -100,7 +101,7 @@ export function requireMembership(
   throw new InputError(fieldAt('membership', problem.parameter), problem.text);
 }
 
-/** @throws InputError for a value that a parameter cannot have */
+/** @throws InputError if the value does not match the parameter's declaration */
 export function requireParameter(place: ErrorLocation, value: unknown, declared: Parameter): void {
   switch (declared.kind) {
     case 'time':
@@ -112,13 +113,19 @@ export function requireParameter(place: ErrorLocation, value: unknown, declared:
     case 'number': {
       const { min, max } = declared;
       if (Number.isFinite(value) && Number(value) >= min && Number(value) <= max) return;
-      throw new InputError(place, `cannot be ${String(value)}: a number from ${min} to ${max}`);
+      throw new InputError(
+        place,
+        `cannot be ${String(value)}: expected a number from ${min} to ${max}`,
+      );
     }
     case 'flag':
       if (typeof value === 'boolean') return;
-      throw new InputError(place, `cannot be ${String(value)}: true or false`);
+      throw new InputError(place, `cannot be ${String(value)}: expected true or false`);
     case 'word':
       if (declared.words.includes(value as string)) return;
-      throw new InputError(place, `cannot be ${String(value)}: ${declared.words.join(' or ')}`);
+      throw new InputError(
+        place,
+        `cannot be ${String(value)}: expected ${declared.words.join(' or ')}`,
+      );
   }
 }

@@ -1,31 +1,32 @@
-/** What a run of a scenario takes of the machine's memory, by what its nodes keep: of each other, and keys. */
+/** Estimates the memory that a run needs for membership views and keys. */
 
 import { protocolOf } from '../node/membership/protocols';
 import { operationsOf } from './clients';
 import { needsStore, PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';
 
-/** Bytes, roughly. */
+/** Approximate sizes in bytes. */
 export interface MemoryEstimate {
-  /** JavaScript's own objects, for which it has a limit. */
+  /** JavaScript objects, which count toward the heap limit. */
   readonly objects: number;
-  /** All. */
+  /** Total, including typed arrays. */
   readonly all: number;
-  /** Of the objects those of keys, and how many keys they are. */
+  /** The part of `objects` that keys use. */
   readonly ofKeys: number;
+  /** Expected number of distinct keys. */
   readonly keys: number;
 }
 
 const PROGRAM_BYTES = 80e6;
-/** The simulator's part of a node: its host, its timers, its mail. */
+/** Simulator overhead per node: its host, timers and message queue. */
 const NODE = { objects: 300, columns: 500 };
-/** Of a protocol that does not say: a small object for each member that a node knows. */
+/** Size of a view entry, for protocols that provide no estimate. */
 const MEMBER_BYTES = 64;
-/** Of a check that knows who knows whom. */
+/** Size per pair of nodes, for checks that track every view. */
 const PAIR_BYTES = 50;
-/** Of a node on a node's ring. */
+/** Size of one owner in one node's copy of the ring. */
 const OWNER_BYTES = 40;
-/** Of a key on each of its replicas, and for the checks of what became of it. */
+/** Size of one replica of a key, and of the state that checks keep per key. */
 const RECORD_BYTES = 330;
 const CHECKED_KEY_BYTES = 1200;
 
@@ -48,12 +49,15 @@ export function estimatedMemory(scenario: Scenario): MemoryEstimate {
 
 const HALVINGS = 10;
 
-/** How many keys clients choose at all, where they choose each as often as the others. */
+/**
+ * Returns the expected number of distinct keys that clients use, assuming a uniform distribution.
+ */
 function keysChosen({ workload }: Scenario): number {
   const clients = 'clients' in workload ? workload.clients : undefined;
   if (clients === undefined) return 0;
   const { count } = clients.keys;
-  // By so many choices each key is missed with the chance exp(-choices / count).
+  // A key is never chosen with probability exp(-operations / count). Repeated squaring approximates
+  // this, because Math.exp differs between engines.
   let missed = Math.max(0, 1 - operationsOf(clients) / count / (1 << HALVINGS));
   for (let i = 0; i < HALVINGS; i++) missed *= missed;
   return Math.round(count * (1 - missed));

@@ -1,4 +1,4 @@
-/** Whether the steps that add and remove owners of the operator's ring find anything to add or remove. */
+/** Finds `addOwner` and `removeOwner` steps that the ring would reject. */
 
 import type { FaultStep } from './fault-plan';
 import { type Address, nodeName } from '../node/address';
@@ -6,32 +6,30 @@ import { itemAt } from './field-location';
 import { InputError } from './input-error';
 import { type Scenario, startingNodes } from './scenario';
 
-/** A step whose command would be refused. */
 export interface IdleMove {
-  /** Its place in the plan. */
+  /** Index of the step in the fault plan. */
   readonly index: number;
   readonly action: Move['action'];
   readonly problem: string;
-  /** True where it is refused whenever it comes, false where what it needs is only planned for later. */
+  /** True if no ordering of the steps can succeed; false if the step only comes too early. */
   readonly isAlways: boolean;
 }
 
-/** Who comes, or goes, by a step. */
 interface Move {
   readonly action: 'addOwner' | 'removeOwner';
   readonly member: Address;
-  /** Whether it goes because another takes its place. */
+  /** True if the member is removed because another node replaces it. */
   readonly isReplaced: boolean;
 }
 
-/** @throws InputError for a step that adds who is an owner all along, or removes who never is one */
+/** @throws InputError if a step changes the owners in a way that can never succeed */
 export function requireMoves(scenario: Scenario): void {
   const idle = idleMoves(scenario).find(({ isAlways }) => isAlways);
   if (idle === undefined) return;
   throw new InputError(itemAt('faults', scenario.faults[idle.index]!.id), idle.problem);
 }
 
-/** The steps before which none of the plan does the opposite, though it would have to. */
+/** Returns the steps that add an existing owner, remove a non-owner, or leave too few owners. */
 export function idleMoves({ faults, cluster }: Scenario): IdleMove[] {
   const owners = new Set(startingNodes(cluster));
   const earliest = earliestMoves(faults);
@@ -52,7 +50,7 @@ export function idleMoves({ faults, cluster }: Scenario): IdleMove[] {
   });
 }
 
-/** When each member is added, or removed, at the earliest. */
+/** The earliest tick at which each member is added or removed. */
 type EarliestMoves = Readonly<Record<Move['action'], ReadonlyMap<Address, number>>>;
 
 function earliestMoves(faults: readonly FaultStep[]): EarliestMoves {
@@ -69,7 +67,7 @@ function earliestMoves(faults: readonly FaultStep[]): EarliestMoves {
   return earliest;
 }
 
-/** Why a removal is refused whatever comes before it: even with all who may have come too few would be left. */
+/** Describes a removal that leaves too few owners even if every earlier addition succeeds. */
 function tooFewProblem(
   step: FaultStep,
   { action, member, isReplaced }: Move,
@@ -82,7 +80,7 @@ function tooFewProblem(
   let most = owners.size;
   for (const [added, at] of addOwner) if (at <= latest && !owners.has(added)) most++;
   if (most > replicas) return undefined;
-  return `the ring would have ${most - 1} owners without ${nodeName(member)}, and a key has ${replicas} replicas`;
+  return `removing ${nodeName(member)} would leave ${most - 1} owners, but each key needs ${replicas} replicas`;
 }
 
 function movesOf(step: FaultStep): Move[] {
@@ -107,7 +105,7 @@ function latestOf(step: FaultStep): number {
 
 function problemOf({ action, member }: Move, isAlways: boolean): string {
   const [is, undoes] =
-    action === 'addOwner' ? ['is an owner from the start', 'removes'] : ['is no owner', 'adds'];
-  const why = isAlways ? `no step ${undoes} it` : `what ${undoes} it comes later`;
+    action === 'addOwner' ? ['is already an owner', 'removes'] : ['is not an owner', 'adds'];
+  const why = isAlways ? `no step ${undoes} it` : `the step that ${undoes} it comes later`;
   return `${nodeName(member)} ${is}, and ${why}`;
 }

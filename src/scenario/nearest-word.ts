@@ -1,11 +1,11 @@
-/** What somebody meant who misspelt a word. */
+/** Spelling suggestions for error messages. */
 
 import { closest, distance } from 'fastest-levenshtein';
 
-/** A word further than this from every known one is not taken for a slip of the pen. */
+/** Maximum edit distance at which a word is treated as a typo. */
 const SLIP_MAX = 2;
 
-/** The known word that is nearest, where that is near enough for a slip of the pen. */
+/** Returns the closest known word if the input looks like a typo of it. */
 export function nearestWord(word: string, known: readonly string[]): string | undefined {
   if (known.length === 0) return undefined;
   const found = closest(word, known);
@@ -13,21 +13,24 @@ export function nearestWord(word: string, known: readonly string[]): string | un
   return distance(word, found) <= slipMax || isMixedUp(word, found) ? found : undefined;
 }
 
-/** A swap counts as two changes, which are too many for a short word: `rnu` means `run`. */
+/**
+ * Detects transpositions such as `rnu` for `run`, whose edit distance of 2 is too high for a short
+ * word.
+ */
 function isMixedUp(word: string, found: string): boolean {
   const letters = (text: string) => Array.from(text).sort().join('');
   return distance(word, found) <= SLIP_MAX && letters(word) === letters(found);
 }
 
-/** How many of the names to choose from a message shows. */
+/** Maximum number of valid names to list in a message. */
 const NAMES_SHOWN = 10;
 
-/** Which of the names that there are somebody may have meant. */
+/** Returns a "did you mean" suggestion, or else a list of the valid names. */
 export function hintOf(name: string, names: readonly string[]): string {
   const meant = nearestWord(name, names);
   if (meant !== undefined) return `did you mean ${meant}?`;
-  if (names.length === 0) return 'there are none';
+  if (names.length === 0) return 'none are defined';
   const more = names.length - NAMES_SHOWN;
   const rest = more > 0 ? ` and ${more} more` : '';
-  return `there are ${names.slice(0, NAMES_SHOWN).join(', ')}${rest}`;
+  return `expected one of ${names.slice(0, NAMES_SHOWN).join(', ')}${rest}`;
 }

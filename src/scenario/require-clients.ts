@@ -1,22 +1,20 @@
-/** Whether a workload of clients makes sense for a scenario. */
-
 import type { ClientsOptions } from './clients';
 import { fieldAt } from './field-location';
 import { InputError } from './input-error';
-import { between, requireFields, whole } from './require';
+import { between, NEEDS_STORE, requireFields, whole } from './require';
 import type { Scenario } from './scenario';
 import { clients as fields } from './shapes';
 
 const TICKS_MAX = 0x7fff_ffff;
-/** How far from 1 the sum of the shares may be, which decimal fractions seldom hit. */
+/** Rounding tolerance when checking that shares add up to 1. */
 const SLACK = 1e-9;
 
-/** @throws InputError for a value that cannot be: which, and what is allowed */
+/** @throws InputError if the client options are invalid for the scenario */
 export function requireClients(clients: ClientsOptions, scenario: Scenario): void {
   const place = fieldAt('workload', 'clients');
   const last = scenario.durationTicks - 1;
   if (scenario.cluster.store === undefined) {
-    throw new InputError(place, 'clients need a store: store: true');
+    throw new InputError(place, NEEDS_STORE);
   }
   between(fieldAt(place, 'intervalTicks'), clients.intervalTicks, 1, TICKS_MAX);
   whole(fieldAt(place, 'firstTick'), clients.firstTick, 0, last);

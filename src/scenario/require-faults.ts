@@ -1,4 +1,4 @@
-/** Whether a fault plan makes sense for a cluster. */
+/** Validates a fault plan against its cluster. */
 
 import { type FieldRange, isFraction, isOfEachTime, numberIn, withNumbers } from './field-ranges';
 import { type Action, type FaultStep, isIncident, type Target } from './fault-plan';
@@ -35,10 +35,10 @@ export const EVENT_KINDS = [
   ...Object.keys(RENAMED_EVENTS),
 ];
 const TICKS_MAX = 0x7fff_ffff;
-/** Times that a step may happen, all told. */
+/** Maximum number of occurrences of one step. */
 const OCCURRENCES_MAX = 100_000;
 
-/** @throws InputError for a step that cannot be: its id, the field and what is allowed */
+/** @throws InputError for the first invalid step, naming its id and field */
 export function requireFaults(steps: readonly FaultStep[], limits: Limits): void {
   const ids = new Set<string>();
   for (const [index, step] of steps.entries()) {
@@ -63,33 +63,36 @@ function requireRange(place: ErrorLocation, range: FieldRange, step: FaultStep):
   if (!isOfEachTime(range) || numberIn(step, field) === undefined) {
     throw new InputError(
       withDetail(place, 'ranges'),
-      `${JSON.stringify(name)} is nothing to draw anew`,
+      `${JSON.stringify(name)} is not a number that can be sampled per occurrence`,
     );
   }
   if (isFraction(range)) between(withDetail(place, name), low, -Infinity, high);
   else for (const end of [low, high]) whole(withDetail(place, name), end, low, high);
 }
 
-/** The step with what it may come to at most: whatever is drawn lies between, and fits as these do. */
+/** Returns the step with its ranges at their extremes. If these are valid, every sample is. */
 function extremesOf(step: FaultStep): FaultStep[] {
   const { ranges = [] } = step;
   if (ranges.length === 0) return [step];
   const least = withNumbers(step, ranges, ({ low }) => low);
   const most = withNumbers(step, ranges, ({ high }) => high);
-  // One that is to be less than another is so, too, where it alone is high.
+  // Raising one range at a time catches violations of ordering rules such as min <= max.
   return [least, most, ...ranges.map((range) => withNumbers(least, [range], ({ high }) => high))];
 }
 
-/** @throws InputError for a step that heals what no step of the plan does */
+/**
+ * @throws InputError if a `heal` step refers to no partition or link, or an id collides with a
+ * derived one
+ */
 export function requireHealed(steps: readonly FaultStep[]): void {
   const changes = steps.filter((step) => 'partition' in step || 'link' in step);
   const ids = new Set(changes.map(({ id }) => id));
-  // In a plan that was resolved occurrences are steps, which the name of the first step heals, too.
+  // In a resolved plan, each occurrence is its own step, which the original step's id also heals.
   const healable = new Set(changes.flatMap(({ id }) => healingNames(id)));
   for (const step of steps) {
     if (!('heal' in step) || healable.has(step.heal)) continue;
     if (healingNames(step.heal).some((name) => ids.has(name))) continue;
-    const problem = `there is no step ${JSON.stringify(step.heal)} of partitions or links`;
+    const problem = `no partition or link has the id ${JSON.stringify(step.heal)}`;
     throw new InputError(itemAt('faults', step.id), problem);
   }
   const byId = new Map(steps.map((step) => [step.id, step]));
@@ -98,12 +101,12 @@ export function requireHealed(steps: readonly FaultStep[]): void {
       .map((name) => byId.get(name))
       .find((step) => step !== undefined && isMadeBy(step, id));
     if (maker === undefined) continue;
-    const problem = `${JSON.stringify(id)} is what a part of it will be called`;
+    const problem = `the id ${JSON.stringify(id)} is reserved for a step derived from this one`;
     throw new InputError(itemAt('faults', maker.id), problem);
   }
 }
 
-/** True for names that the occurrences of a step, and what undoes them, will have. */
+/** True if `name` is the derived id of an occurrence of the step, or of a step that undoes it. */
 function isMadeBy(step: FaultStep, name: string): boolean {
   if (!name.startsWith(`${step.id} `)) return false;
   const isRepeated = !('at' in step);
@@ -124,14 +127,14 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
     whole(withDetail(place, 'first'), step.first, 0, last);
     whole(withDetail(place, 'last'), step.last, step.first, last);
     const count = Math.floor((step.last - step.first) / step.every) + 1;
-    whole(withDetail(place, 'times that it happens'), count, 1, OCCURRENCES_MAX);
+    whole(withDetail(place, 'number of occurrences'), count, 1, OCCURRENCES_MAX);
   } else {
     const { kind, node, member } = step.when;
     if (!EVENT_KINDS.includes(kind)) {
       const allowed = EVENT_KINDS.join(', ');
       throw new InputError(
         withDetail(place, 'when'),
-        `no event is ${JSON.stringify(kind)}: ${allowed}`,
+        `unknown event ${JSON.stringify(kind)}, expected one of ${allowed}`,
       );
     }
     requireHosts(withDetail(place, 'when'), [node ?? 1, member ?? 1], limits);
@@ -143,7 +146,7 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
 function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): void {
   if (isIncident(step) && limits.preset === undefined)
     throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
-  // A client neither says goodbye nor has a disk.
+  // These faults apply only to nodes: clients are not members and have no disk.
   const struck =
     'leave' in step || 'disk' in step || 'forceRemove' in step || isIncident(step)
       ? { ...limits, clients: [] }
@@ -158,15 +161,13 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
     shape(fields[name], withDetail(place, name));
   }
   if ('lose' in step) {
-    if (!('at' in step)) throw new InputError(place, 'lose needs at: the tick of the message');
+    if (!('at' in step))
+      throw new InputError(place, '`lose` needs `at`, the tick when the message is sent');
     requireHosts(place, [step.lose.from, step.lose.to], limits);
   }
   if ('addOwner' in step) {
     if (step.replaces === step.addOwner) {
-      throw new InputError(
-        withDetail(place, 'replaces'),
-        'is another owner: no node replaces itself',
-      );
+      throw new InputError(withDetail(place, 'replaces'), 'a node cannot replace itself');
     }
     requireMove(place, [step.addOwner, step.replaces, step.by], limits);
   }
@@ -177,7 +178,7 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
   if ('link' in step) requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
 }
 
-/** @throws InputError for a kind of message that no node sends */
+/** @throws InputError for an unknown message kind */
 function requireMessages(
   place: ErrorLocation,
   named: readonly string[],
@@ -189,10 +190,10 @@ function requireMessages(
   const unknown = named.find((name) => !known.includes(name));
   if (unknown === undefined) return;
   const asked = JSON.stringify(shortened(unknown));
-  throw new InputError(place, `there is no message ${asked}: ${hintOf(unknown, known)}`);
+  throw new InputError(place, `unknown message kind ${asked}, ${hintOf(unknown, known)}`);
 }
 
-/** Only the operator's ring is changed by command. */
+/** Validates an ownership change, which needs the `operator` ring policy. */
 function requireMove(
   place: ErrorLocation,
   named: readonly (Address | undefined)[],
@@ -204,10 +205,10 @@ function requireMove(
     nodes,
   );
   if (ring.policy === 'operator') return;
-  throw new InputError(place, "a ring that follows the view has no operator: ring: 'operator'");
+  throw new InputError(place, 'changing owners needs the `operator` ring policy');
 }
 
-/** What happens to files needs a node that has some. */
+/** Validates the options of crash and disk faults, some of which need a write-ahead log. */
 function requireFiles(
   place: ErrorLocation,
   step: Extract<Action, { readonly crash: Target } | { readonly disk: Target }>,
@@ -223,24 +224,22 @@ function requireFiles(
         };
   const asked = Object.entries(ofFiles).find(([, value]) => value !== undefined);
   if (asked !== undefined && storage?.kind !== 'log') {
-    const why = "memory is never synced, and loses nothing: storage: { kind: 'log' }";
+    const why = "needs storage: { kind: 'log' }, because memory storage has no files";
     throw new InputError(withDetail(place, asked[0]), why);
   }
   if (!('disk' in step)) return;
   if (step.restartAfter !== undefined && step.fails === undefined) {
-    throw new InputError(
-      withDetail(place, 'restartAfter'),
-      'is of nodes whose disk fails: needs fails',
-    );
+    throw new InputError(withDetail(place, 'restartAfter'), 'applies only with `fails`');
   }
   if (step.bytes === undefined) return;
-  if (step.rot === undefined) throw new InputError(withDetail(place, 'bytes'), 'are those of rot');
+  if (step.rot === undefined)
+    throw new InputError(withDetail(place, 'bytes'), 'applies only with `rot`');
   const [from, to] = step.bytes;
   whole(withDetail(place, 'bytes'), to, from, TICKS_MAX);
 }
 
 function requireGroups(place: ErrorLocation, groups: readonly Target[]): void {
-  if (groups.length < 2) throw new InputError(place, 'a partition needs two groups or more');
+  if (groups.length < 2) throw new InputError(place, 'a partition needs at least two groups');
   const taken = new Set<Address>();
   for (const group of groups) {
     const named = 'nodes' in group ? group.nodes : [];
@@ -265,7 +264,7 @@ function requireTarget(place: ErrorLocation, target: Target, limits: Limits): vo
   if (ring.hash !== 'course') {
     throw new InputError(
       withDetail(place, 'slots'),
-      "are those of the course's hash; name the nodes",
+      'applies only with the `course` hash; list the nodes instead',
     );
   }
   for (const slot of target.slots) whole(withDetail(place, 'slots'), slot, 0, RING_SIZE - 1);

@@ -1,5 +1,3 @@
-/** Whether the settings of the network make sense. */
-
 import type { MembershipOptions } from '../node/membership/parameters';
 import { protocolOf } from '../node/membership/protocols';
 import type { Delay } from '../simulation/delay';
@@ -12,8 +10,8 @@ import { network as fields } from './shapes';
 const TICKS_MAX = 0x7fff_ffff;
 
 /**
- * @param membership whose messages have to fit
- * @throws InputError for a setting that is not allowed: which, and what is
+ * @param membership the protocol whose messages must fit in `maxMessageBytes`
+ * @throws InputError for the first invalid option
  */
 export function requireNetwork(network: NetworkOptions, membership: MembershipOptions): void {
   requireDelay(fieldAt('network', 'delay'), network.delay);
@@ -27,7 +25,7 @@ export function requireNetwork(network: NetworkOptions, membership: MembershipOp
   );
 }
 
-/** @throws InputError for what is no distribution, or one of impossible ticks */
+/** @throws InputError if the distribution is unknown or its parameters are out of range */
 export function requireDelay(place: ErrorLocation, delay: Delay): void {
   switch (delay.distribution) {
     case 'constant':
@@ -48,10 +46,13 @@ export function requireDelay(place: ErrorLocation, delay: Delay): void {
       whole(fieldAt(place, 'slowTicks'), delay.slowTicks, delay.maxTicks, TICKS_MAX);
       return;
     default: {
-      // JavaScript lets other things through, a plain number of ticks for one.
+      // JavaScript callers can pass anything, such as a plain number of ticks.
       const given = JSON.stringify(delay);
       const kinds = 'constant, uniform, exponential or tail';
-      throw new InputError(place, `cannot be ${given}: needs a distribution, ${kinds}`);
+      throw new InputError(
+        place,
+        `cannot be ${given}: expected an object whose distribution is ${kinds}`,
+      );
     }
   }
 }

@@ -1,4 +1,4 @@
-/** What clients are to ask: whether a scenario's store can be asked for it. */
+/** Validates scripted operations against the scenario's store. */
 
 import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../node/store/record';
 import type { StoreOptions } from '../node/store/store';
@@ -7,28 +7,27 @@ import { utf8Length } from '../node/utf8';
 import type { OperationStep } from './script';
 import { type ErrorLocation, fieldAt, itemAt, withDetail } from './field-location';
 import { InputError, shortened } from './input-error';
-import { requireNodes, whole } from './require';
+import { NEEDS_STORE, requireNodes, whole } from './require';
 import type { Scenario } from './scenario';
 
 const TICKS_MAX = 0x7fff_ffff;
 const OPERATIONS = fieldAt('workload', 'operations');
 
-/** What of an operation says which others it has to meet. */
+/** The fields of an operation that determine which quorums it must intersect. */
 export type OwnQuorum = Pick<OperationStep, 'id' | 'operation' | 'quorum'>;
 
-/** Operations that store no value, so that there is nothing whose time could be up. */
+/** True for operations that store no value, and so cannot have a TTL. */
 export function isWithoutValue(operation: OperationStep['operation']): boolean {
   return operation === 'read' || operation === 'delete';
 }
 
-/** Why such operations have no time to live. */
-export const NO_LIFETIME = 'belongs to what stores a value: create, update or put';
+export const NO_LIFETIME = 'applies only to create, update and put';
 
-/** @throws InputError for a script that cannot be run in the scenario */
+/** @throws InputError for the first operation that the scenario cannot run */
 export function requireOperations(operations: readonly OperationStep[], scenario: Scenario): void {
   const { cluster: built, durationTicks } = scenario;
   if (operations.length > 0 && built.store === undefined) {
-    throw new InputError(OPERATIONS, 'need a store: store: true');
+    throw new InputError(OPERATIONS, NEEDS_STORE);
   }
   requireIds(OPERATIONS, operations, durationTicks);
   for (const [index, step] of operations.entries()) {
@@ -38,8 +37,8 @@ export function requireOperations(operations: readonly OperationStep[], scenario
 }
 
 /**
- * Whether those that say their own R and W meet each other, too.
- * @throws InputError where they do not, though the store is strict
+ * Checks that per-operation read and write quorums intersect each other.
+ * @throws InputError if they do not and the store uses strict quorums
  */
 export function requireMeeting(
   operations: readonly OwnQuorum[],
@@ -56,11 +55,11 @@ export function requireMeeting(
   if (read.quorum + write.quorum > replicas) return;
   const sum = `${read.quorum} + ${write.quorum} <= ${replicas}`;
   const both = `${shortened(read.id)} and ${shortened(write.id)}`;
-  const why = `the store is strict: R + W > N, and here ${sum}`;
-  throw new InputError(OPERATIONS, `quorum of ${both}: ${why}`);
+  const why = `strict quorums need R + W > N, but ${sum}`;
+  throw new InputError(OPERATIONS, `quorums of ${both}: ${why}`);
 }
 
-/** @throws InputError for an operation that no store of the scenario's carries out */
+/** @throws InputError if the operation is invalid for the cluster */
 export function requireOperation(
   place: ErrorLocation,
   { operation, key, value, coordinator, quorum, ttlTicks }: Omit<OperationStep, 'id' | 'at'>,
@@ -76,7 +75,9 @@ export function requireOperation(
   if (coordinator !== undefined) requireNodes(place, [coordinator], nodes);
 }
 
-/** Whether an operation may have this R or W of its own. */
+/**
+ * Validates a per-operation quorum against the store's quorum for the opposite kind of operation.
+ */
 function requireOwnQuorum(
   place: ErrorLocation,
   operation: OperationStep['operation'],
@@ -87,29 +88,31 @@ function requireOwnQuorum(
   const other = operation === 'read' ? writeQuorum : readQuorum;
   if (quorum !== 'strict' || own + other > replicas) return;
   const sum = `${own} + ${other} <= ${replicas}`;
-  throw new InputError(place, `the store is strict: R + W > N, and here ${sum}`);
+  throw new InputError(place, `strict quorums need R + W > N, but ${sum}`);
 }
 
-/** Whether a store takes a key and a value. */
 function requireKeyAndValue(place: ErrorLocation, key: string, value: string): void {
-  // JavaScript lets other things through.
+  // JavaScript callers can pass any type.
   for (const text of [key, value] as unknown[]) {
-    if (typeof text !== 'string') throw new InputError(place, 'keys and values are text');
+    if (typeof text !== 'string') throw new InputError(place, 'keys and values must be strings');
   }
   if (/\p{Surrogate}/u.test(key + value)) {
-    throw new InputError(place, 'holds half a surrogate pair: keys and values are Unicode text');
+    throw new InputError(
+      place,
+      'contains an unpaired surrogate: keys and values must be valid Unicode',
+    );
   }
   if (key.startsWith(INTERNAL_KEY_PREFIX)) {
     throw new InputError(
       place,
-      'a key cannot begin with U+0000: what nodes store beside records does',
+      'a key cannot start with U+0000, which is reserved for system records',
     );
   }
-  whole(withDetail(place, 'bytes of the key'), utf8Length(key), 1, KEY_BYTES_MAX);
-  whole(withDetail(place, 'bytes of the value'), byteLength(value), 0, VALUE_BYTES_MAX);
+  whole(withDetail(place, 'key length in bytes'), utf8Length(key), 1, KEY_BYTES_MAX);
+  whole(withDetail(place, 'value length in bytes'), byteLength(value), 0, VALUE_BYTES_MAX);
 }
 
-/** Steps draw from streams that are named for them, so no two may have one id. */
+/** Validates times and ids. Ids must be unique because they name random streams. */
 function requireIds(
   place: ErrorLocation,
   steps: readonly { readonly id: string; readonly at: number }[],

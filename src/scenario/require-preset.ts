@@ -3,7 +3,9 @@ import {} from './field-location';
 import { InputError } from './input-error';
 import { type Scenario, startingNodes } from './scenario';
 
-/** Every node greets every other, so the cost of a run grows with the square of this number. */
+/**
+ * Every pair of nodes performs a handshake, so the cost of a run is quadratic in the node count.
+ */
 const NODES_MAX = 1000;
 
 /** @throws InputError if a scenario combines the production preset with a setting that `serve` cannot have */

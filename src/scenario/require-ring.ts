@@ -1,5 +1,3 @@
-/** Whether a ring can be, alone and in its cluster. */
-
 import type { Address } from '../node/address';
 import type { RingSettings } from '../node/ring/ring-settings';
 import type { StoreOptions } from '../node/store/store';
@@ -9,7 +7,6 @@ import { requireFields } from './require';
 import { COURSE_REPLICAS } from './ring';
 import { ring as fields } from './shapes';
 
-/** The parts of a cluster that its ring has to fit. */
 interface RingOfCluster {
   readonly ring: RingSettings;
   readonly store: StoreOptions | undefined;
@@ -17,22 +14,22 @@ interface RingOfCluster {
   readonly later: readonly Address[];
 }
 
-/** @throws InputError for settings of which there is no ring, or that contradict each other */
+/** @throws InputError if the ring settings are invalid or conflict with the rest of the cluster */
 export function requireRing({ ring, store, nodes, later }: RingOfCluster): void {
   requireFields('ring', ring, fields);
   if (ring.hash === 'course' && ring.tokens > 1) {
-    const problem =
-      "cannot be more than 1: the course's hash gives a node one of 512 slots; murmur3 gives tokens";
+    const problem = 'must be 1 with the `course` hash; use `murmur3` for more tokens per node';
     throw new InputError(fieldAt('ring', 'tokens'), problem);
   }
   if (ring.policy === 'auto') requireAuto(ring);
-  // The course's three copies are asked of any number of nodes.
+  // The course uses three replicas even in smaller clusters, so `auto` always allows three.
   const owners = nodes - new Set(later).size;
   const isGrowing = store?.startsSmall === true;
   const most =
     ring.policy === 'auto' ? Math.max(nodes, COURSE_REPLICAS) : isGrowing ? nodes : owners;
   if (store?.rebalance === false && ring.pending !== 'none') {
-    const problem = 'nothing moves while a movement is pending: needs pending none';
+    const problem =
+      'cannot be false unless ring.pending is none, because pending replicas would get no data';
     throw new InputError(fieldAt('store', 'rebalance'), problem);
   }
   if (store !== undefined && store.replicas > most) {
@@ -43,9 +40,9 @@ export function requireRing({ ring, store, nodes, later }: RingOfCluster): void 
   }
 }
 
-/** Where a ring follows views, what they say holds at once. */
+/** An `auto` ring changes as soon as the view does, so it has no pending ranges. */
 function requireAuto({ pending, streamFrom }: RingSettings): void {
-  const why = 'a ring that follows the view has changed at once: needs policy operator';
+  const why = 'that needs the `operator` ring policy, because an `auto` ring changes instantly';
   if (pending !== 'none')
     throw new InputError(fieldAt('ring', 'pending'), `cannot be ${pending}: ${why}`);
   if (streamFrom !== 'any')

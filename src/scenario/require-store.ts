@@ -1,17 +1,15 @@
-/** Whether the settings of a store can be, alone and together. */
-
 import type { StoreOptions } from '../node/store/store';
 import { fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { requireFields, whole } from './require';
 import { store as fields } from './shapes';
 
-/** A request to a replica lists all whom its coordinator asks: so many have room in the list. */
+/** Capacity of the list of target replicas that each replica request carries. */
 export const REPLICAS_MAX = 255;
-/** What holds unless given, in the course's ticks. */
+/** Default store timing, in course ticks. */
 export const COURSE_STORE = { operationTimeoutTicks: 10, offerRetryTicks: 5 };
 
-/** @throws InputError for settings that cannot be: which, and the rule that they break */
+/** @throws InputError if the store options are invalid or conflict with each other */
 export function requireStore(store: StoreOptions): void {
   requireFields('store', store, fields);
   const { replicas, readQuorum, writeQuorum, quorum, hints } = store;
@@ -19,21 +17,21 @@ export function requireStore(store: StoreOptions): void {
   whole(fieldAt('store', 'writeQuorum'), writeQuorum, 1, replicas);
   if (quorum === 'strict' && readQuorum + writeQuorum <= replicas) {
     const sum = `${readQuorum} + ${writeQuorum} <= ${replicas}`;
-    const rule = `R + W > N, so that what is read meets what was written: here ${sum}`;
+    const rule = `R + W > N so that read and write quorums intersect, but ${sum}`;
     throw new InputError(fieldAt('store', 'quorum'), `strict needs ${rule}`);
   }
   if (quorum === 'sloppy' && hints === undefined) {
-    const why = 'sloppy needs hints: what stands in for a replica keeps its writes as hints';
+    const why = 'sloppy needs `hints`, because a fallback node stores writes as hints';
     throw new InputError(fieldAt('store', 'quorum'), why);
   }
   if (store.clockGuard === true && store.maxClockOffsetTicks === undefined) {
     throw new InputError(
       fieldAt('store', 'clockGuard'),
-      'needs maxClockOffset, the skew that it tolerates',
+      'needs maxClockOffset, the maximum clock skew to tolerate',
     );
   }
   if (hints?.countTowardW === true && quorum !== 'sloppy') {
-    const why = 'a hint is in the place of a replica only where the quorum is sloppy';
+    const why = 'applies only with `quorum: sloppy`';
     throw new InputError(fieldAt('store', 'hints', 'countTowardW'), why);
   }
 }

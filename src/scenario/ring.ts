@@ -1,4 +1,4 @@
-/** How a scenario says what its ring is like. */
+/** Ring options and their defaults. */
 
 import { COURSE_RING, type RingSettings, TOKENS } from '../node/ring/ring-settings';
 import { fieldAt } from './field-location';
@@ -7,45 +7,48 @@ import { oneOf } from './shape';
 export const COURSE_REPLICAS = 3;
 
 export const RING_PRESETS = ['course', 'dstore'] as const;
-/** Settings of a ring under one name: the course's, or a naive one without replicas (`dstore`). */
+/** Named ring defaults: the course's ring, or a naive one without replication (`dstore`). */
 export type RingPreset = (typeof RING_PRESETS)[number];
 
-/** What `cluster` takes of a ring, beside the policy in one word. */
+/** Detailed ring options for `cluster`. */
 export interface RingChoices {
   /**
-   * What the others are unless given: `course` has the course's hash; `dstore` MurmurHash3 with one token
-   * a node, the operator's policy and, where the store does not say otherwise, one copy of each key.
+   * Defaults for the other options. `course` uses the course's hash. `dstore` uses MurmurHash3, one
+   * token per node, the `operator` policy and, by default, one replica per key.
    */
   readonly preset?: RingPreset;
   /**
-   * Who owns what: whoever is in a node's view, at once (`auto`), or the nodes that start by themselves
-   * and whom `addOwner` and `removeOwner` steps add and remove (`operator`).
+   * With `auto`, the members in each node's view own the ring. With `operator`, the initial nodes
+   * own it until `addOwner` and `removeOwner` steps change the owners.
    */
   readonly policy?: 'auto' | 'operator';
-  /** The course's on 512 slots (unless given), or MurmurHash3 on 2^32. */
+  /** The course's hash with 512 slots (default), or 32-bit MurmurHash3. */
   readonly hash?: 'course' | 'murmur3';
-  /** Tokens of a node: 1 with the course's hash, 1 to 1024, 150 unless given, with `murmur3`. */
+  /** Tokens per node: always 1 with `course`; 1 to 1024 with `murmur3` (default 150). */
   readonly tokens?: number;
-  /** Of owners on one token the lower address comes first (unless given), or whoever a node knew first. */
+  /** Order of owners with the same token: lowest address first (default), or first seen. */
   readonly ties?: 'address' | 'arrival';
-  /** What writes do while ranges move; `none` unless given. */
+  /** How writes treat pending replicas while ranges move. Default: `none`. */
   readonly pending?: 'none' | 'inflate' | 'slot';
-  /** Whom new replicas have their copies from; `any` unless given. */
+  /** Source that a new replica streams from. Default: `any`. */
   readonly streamFrom?: 'any' | 'replaced';
-  /** Whether replicas refuse requests made by another ring than theirs; `off` unless given. */
+  /** Whether replicas reject requests made under a different ring version. Default: `off`. */
   readonly epochCheck?: 'on' | 'off';
 }
 
-/** A policy in one word, or more of the ring. */
+/** An ownership policy, or detailed ring options. */
 export type GivenRing = RingSettings['policy'] | RingChoices;
 
-/** A scenario's ring: its settings and, where it was named, the preset. */
+/** A scenario's ring settings, with the preset if one was selected. */
 export interface NamedRing extends RingSettings {
-  /** Says how many copies a key would have where nodes keep no store. */
+  /** Determines the number of replicas when the scenario has no store. */
   readonly preset?: RingPreset;
 }
 
-/** @throws InputError for words that would be lost: JavaScript lets any through */
+/**
+ * @throws InputError if `epochCheck` or `preset` is invalid, which the conversion would otherwise
+ * hide
+ */
 export function ringSettings(given: GivenRing = 'auto'): NamedRing {
   if (typeof given === 'string') return { ...COURSE_RING, policy: given };
   const { epochCheck = 'off', ...choices } = given;
@@ -67,7 +70,6 @@ export function presetOf(given: GivenRing | undefined): RingPreset | undefined {
   return typeof given === 'object' ? given.preset : undefined;
 }
 
-/** Copies of a key where the store does not say. */
 export function defaultReplicas(preset: RingPreset | undefined): number {
   return preset === 'dstore' ? 1 : COURSE_REPLICAS;
 }

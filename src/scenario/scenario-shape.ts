@@ -1,6 +1,6 @@
 /**
- * What a scenario looks like in a file that holds one as it was resolved. A field that is added to a
- * scenario is added here, or this does not compile.
+ * Validators for the structure of a scenario in a saved run. This file fails to compile if a field
+ * of `Scenario` has no validator.
  */
 
 import type { FieldRange } from './field-ranges';
@@ -52,7 +52,6 @@ const faultStep = chosen((value, place) => {
   return object({ ...NAMED, ranges, ...trigger, ...onlyOf(faults, value, place) });
 });
 
-/** A step of a plan as it happened. */
 export const resolvedFault: Shape = chosen((value, place) => {
   const own: FieldsOf<Pick<ResolvedFault, 'at'> & Partial<Pick<ResolvedFault, 'rule'>>> = {
     at: natural,
@@ -61,7 +60,6 @@ export const resolvedFault: Shape = chosen((value, place) => {
   return object({ ...NAMED, ...own, ...onlyOf(faults, value, place) });
 });
 
-/** A scripted operation as it happened. */
 export const resolvedOperation = object<ResolvedOperation>({
   ...operation,
   asked: optional(natural),
@@ -93,7 +91,6 @@ const EXPECTATIONS: Readonly<Record<string, Shape>> = Object.fromEntries(
   Object.entries(checks).map(([check, fields]) => [check, object({ check: text, ...fields })]),
 );
 
-/** Checks with their parameters. */
 export const expectations = list<Expectation>(
   chosen((value, place) => wordOf(EXPECTATIONS, 'check', value, place)),
 );
@@ -124,10 +121,7 @@ const STORAGES: Readonly<Record<string, Shape>> = {
   log: object<LogOptions>({ ...log, kind: oneOf('log') }),
 };
 const storage = chosen((value, place) => wordOf(STORAGES, 'kind', value, place));
-/**
- * A scenario as it was resolved; whether it makes sense is `requireSense`'s to say.
- * @param protocols those that it may name
- */
+/** Validates only the structure of a saved scenario; `validateScenario` checks its consistency. */
 export const scenarioShapeWith = (protocols: Protocols): Shape =>
   object<Scenario>({
     name: text,
@@ -155,5 +149,5 @@ export const scenarioShapeWith = (protocols: Protocols): Shape =>
     rubric: optional(chosen((value, place) => wordOf(RUBRICS, 'part', value, place))),
   });
 
-/** One that names no protocols but ours. */
+/** The validator with only the built-in membership protocols. */
 export const scenarioShape = scenarioShapeWith(PROTOCOLS);

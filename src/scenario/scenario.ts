@@ -1,5 +1,3 @@
-/** A scenario: everything about a run but its seed, as one plain value, whatever file it is from. */
-
 import type { FaultStep } from './fault-plan';
 import type { Address } from '../node/address';
 import type { MembershipOptions } from '../node/membership/parameters';
@@ -14,55 +12,57 @@ import type { CourseTest, Script } from './script';
 import type { Expectation } from './expectation';
 import type { NamedRing } from './ring';
 
-/** What the course gives points for. */
+/** Identifies the course's grading criteria for a run. */
 export type Rubric =
   | { readonly part: 'membership'; readonly failures: 'single' | 'multi'; readonly drops: boolean }
   | { readonly part: 'store'; readonly test: CourseTest };
 
-/** Everything about a run but its seed. */
+/** The complete description of a run except for its seed, as plain data. */
 export interface Scenario {
   readonly name: string;
-  /** How many microseconds a tick stands for; undefined where a tick is the course's unit of time. */
+  /** Length of a tick in microseconds, or undefined for the course's abstract ticks. */
   readonly tickMicros: number | undefined;
-  /** Ticks 0 .. durationTicks - 1 are run. */
+  /** Length of the run. Ticks are numbered from 0. */
   readonly durationTicks: number;
   readonly cluster: {
     /** With `production`, nodes also run the bootstrap, peer admission and request routing of `serve`. */
     readonly preset?: 'production';
-    /** Nodes 1 .. nodes. */
+    /** Number of nodes; their addresses start at 1. */
     readonly nodes: number;
-    /** Whether nodes join, or those that start by themselves are all in each other's views at tick 0. */
+    /**
+     * With `converged`, the initial nodes start at tick 0 with complete views instead of joining.
+     */
     readonly start: 'joining' | 'converged';
-    /** So many nodes start in so many ticks, in rising order from tick 0. */
+    /** Start rate: `nodes` nodes every `ticks` ticks, n1 first. */
     readonly starts: { readonly nodes: number; readonly ticks: number };
-    /** Nodes that do not start by themselves: steps of the plan start them. */
+    /** Nodes that stay down until a `start` step. */
     readonly later: readonly Address[];
     readonly nodeOrder: 'arrival' | 'falling';
-    /** The protocol and, beside its name, all its parameters. */
+    /** The protocol name and all its parameters. */
     readonly membership: MembershipOptions;
-    /** Undefined for a run of membership alone. */
+    /** Undefined if nodes run only membership. */
     readonly store: StoreOptions | undefined;
-    /** What nodes keep their records in; memory unless given. */
+    /** Storage engine. Default: memory. */
     readonly storage?: StorageOptions | undefined;
-    /** Who owns what: whoever is in a node's view, or whom the operator said, and by which hash. */
+    /** Ownership policy, hash and other key placement settings. */
     readonly ring: NamedRing;
-    /** The node that a client asks unless given. */
+    /** Default: `node`. */
     readonly coordinator?: CoordinatorRole;
   };
   readonly network: NetworkOptions;
   readonly disk: DiskOptions;
-  /** The course's timeline of a test, whose keys the seed draws, or a script. */
+  /** One of the course's tests, whose keys depend on the seed, or a script. */
   readonly workload: { readonly course: CourseTest } | Script;
   readonly faults: readonly FaultStep[];
-  /** Checks that are to hold. */
+  /** Checks that must pass. */
   readonly expect: readonly Expectation[];
-  /** Checks that are to fail: what the scenario is there to show. */
+  /** Checks that must fail, for scenarios that demonstrate an anomaly. */
   readonly expectFailure: readonly Expectation[];
-  /** Undefined for a scenario that is not of the course. */
+  /** Undefined unless this is one of the course's scenarios. */
   readonly rubric: Rubric | undefined;
 }
 
-/** One that the course gives points for. */
+/** A scenario that can be graded by the course's rubric. */
 export interface CourseScenario extends Scenario {
   readonly rubric: Rubric;
 }
@@ -72,19 +72,18 @@ export function startTick({ cluster }: Scenario, node: number): number {
   return Math.floor(((node - 1) * cluster.starts.ticks) / cluster.starts.nodes);
 }
 
-/** How the ring is laid out; the operator's has at its start the nodes that start by themselves. */
+/** Returns the ring's token space and, under the `operator` policy, its initial owners. */
 export function ringPlan(cluster: Scenario['cluster']): RingPlan {
   const owners = cluster.ring.policy === 'auto' ? undefined : startingNodes(cluster);
   return { space: ringSpace(cluster.ring), owners };
 }
 
-/** The nodes that start by themselves. */
+/** Returns the nodes that are not in `later`. */
 export function startingNodes({ nodes, later }: Scenario['cluster']): Address[] {
   const others = new Set(later);
   return allNodes(nodes).filter((node) => !others.has(node));
 }
 
-/** n1 and on. */
 export function allNodes(nodes: number): Address[] {
   return Array.from({ length: nodes }, (_, i) => i + 1);
 }

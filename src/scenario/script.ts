@@ -1,52 +1,52 @@
-/** What clients do in a run, as data: operations one by one, or one of the course's tests. */
+/** The types of a workload: scripted operations, announcements and the course's tests. */
 
 import type { Address } from '../node/address';
 import type { OperationName } from '../node/store/store-messages';
 import type { ClientsOptions } from './clients';
 
 export const COURSE_TESTS = ['CREATE', 'READ', 'UPDATE', 'DELETE'] as const;
-/** Which of the course's store tests. */
+/** The name of one of the course's store tests. */
 export type CourseTest = (typeof COURSE_TESTS)[number];
 
-/** One operation of a client. */
+/** A scripted client operation. */
 export interface OperationStep {
   readonly id: string;
-  /** The tick, 0 or more; operations come last in it. */
+  /** Start tick. Operations run after all other events of their tick. */
   readonly at: number;
   readonly operation: OperationName;
   readonly key: string;
-  /** The value to store; for read and delete the one that is expected, if any, for the log. */
+  /** The value to store. For read and delete, the expected value, which is only logged. */
   readonly value: string;
-  /** The node that it goes through; drawn from those that are up where none is given. */
+  /** Node that receives the request. Default: a random live node. */
   readonly coordinator?: Address;
-  /** Replicas that have to answer it, in the place of R or W. */
+  /** Overrides R or W for this operation. */
   readonly quorum?: number;
-  /** How long what is stored is to stay, 1 or more; for good unless given. */
+  /** Time to live of the value, at least 1. Default: no expiry. */
   readonly ttlTicks?: number;
-  /** Lines for the operator, said before it. */
+  /** Lines to print before the operation. */
   readonly announce?: readonly string[];
 }
 
-/** Lines for the operator, said before the operations of their tick. */
+/** Lines to print before the operations of a tick. */
 export interface Announcement {
   readonly at: number;
   readonly lines: readonly string[];
 }
 
-/** What clients do in a run, and what is said of it. */
+/** A workload of scripted operations, announcements and optional client load. */
 export interface Script {
   readonly announcements: readonly Announcement[];
   readonly operations: readonly OperationStep[];
-  /** Clients that go on by themselves, beside those operations. */
+  /** Clients that generate load in addition to the scripted operations. */
   readonly clients?: ClientsOptions;
 }
 
-/** An operation as it happened. */
+/** A scripted operation as it ran. */
 export interface ResolvedOperation extends Omit<OperationStep, 'coordinator'> {
-  /** The node it went through; undefined where that one, or every one, was down. */
+  /** The node that received it, or undefined if the requested node (or every node) was down. */
   readonly coordinator: Address | undefined;
-  /** The node that was asked for, be it down; not given where one was to be drawn. */
+  /** The requested node, even if it was down. Absent if the node was chosen at random. */
   readonly asked?: Address;
-  /** Its request number, the course's transID. */
+  /** Request number (`transID` in the course's logs). */
   readonly request: number;
 }

@@ -1,16 +1,16 @@
 /**
- * What values read from a file must look like: a small language of shapes. A shape refuses what does
- * not fit it by its path; whether the values make sense together is for others to say.
+ * Composable validators for the structure of parsed JSON. They check types and limits and report
+ * the path of an invalid value; rules that involve several values are checked elsewhere.
  */
 
 import { type ErrorLocation, fieldAt } from './field-location';
 import { choiceOf, InputError } from './input-error';
 
-/** @throws InputError for a value that does not fit, undefined where there is none */
+/** @throws InputError if the value is invalid. A missing value is passed as undefined. */
 export type Shape = (value: unknown, place: ErrorLocation) => void;
-/** One that fits a T: to the compiler a shape of something else is another thing. */
+/** A validator for type `T`. The phantom `of` field lets the compiler tell validators apart. */
 export type ShapeOf<T> = Shape & { readonly of?: (value: T) => T };
-/** A shape for every field of a T. */
+/** A validator for each field of `T`. */
 export type FieldsOf<T> = { readonly [K in keyof Required<T>]: ShapeOf<T[K]> };
 type Fields = Readonly<Record<string, Shape>>;
 
@@ -18,7 +18,7 @@ const SHOWN_MAX = 40;
 const WHOLE_MAX = 0x7fff_ffff;
 
 export const text: ShapeOf<string> = (value, place) => {
-  if (typeof value !== 'string') refuse(place, value, 'text');
+  if (typeof value !== 'string') refuse(place, value, 'a string');
 };
 
 export const flag: ShapeOf<boolean> = (value, place) => {
@@ -39,16 +39,17 @@ export function between(min: number, max: number): ShapeOf<number> {
 export function whole(min: number, max = WHOLE_MAX): ShapeOf<number> {
   return (value, place) => {
     const fits = Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
-    if (!fits) refuse(place, value, `a whole number from ${min} to ${max}`);
+    if (!fits) refuse(place, value, `an integer from ${min} to ${max}`);
   };
 }
 
-/** A whole number, 0 or more, that has 31 bits: a tick, a node, a count. */
+/** A non-negative 31-bit integer, such as a tick or a node address. */
 export const natural = whole(0);
 
-/** A whole number that is exact, 0 or more: a count of events or bytes. */
+/** A non-negative safe integer, such as a number of events or bytes. */
 export const count: ShapeOf<number> = (value, place) => {
-  if (!Number.isSafeInteger(value) || Number(value) < 0) refuse(place, value, 'a count');
+  if (!Number.isSafeInteger(value) || Number(value) < 0)
+    refuse(place, value, 'a non-negative integer');
 };
 
 export function oneOf<T extends string | number | boolean>(...allowed: readonly T[]): ShapeOf<T> {
@@ -77,7 +78,7 @@ export function pair<T>(shape: ShapeOf<T>): ShapeOf<readonly [T, T]> {
   };
 }
 
-/** A value for each of any number of names. */
+/** An object with arbitrary keys whose values all match one validator. */
 export function table(shape: Shape): Shape {
   return (value, place) => {
     for (const [name, each] of Object.entries(asObject(value, place))) {
@@ -86,7 +87,7 @@ export function table(shape: Shape): Shape {
   };
 }
 
-/** Exactly these fields. */
+/** An object with these fields and no others. */
 export function object<T>(fields: FieldsOf<NoInfer<T>>): ShapeOf<T> {
   const shapes = fields as Fields;
   return (value, place) => {
@@ -94,20 +95,20 @@ export function object<T>(fields: FieldsOf<NoInfer<T>>): ShapeOf<T> {
     for (const name of Object.keys(given)) {
       if (Object.hasOwn(shapes, name)) continue;
       const allowed = Object.keys(shapes).join(', ');
-      throw new InputError(child(place, name), `there is no such field; there are ${allowed}`);
+      throw new InputError(child(place, name), `unknown field, expected one of ${allowed}`);
     }
     for (const [name, shape] of Object.entries(shapes)) shape(given[name], child(place, name));
   };
 }
 
-/** Whichever shape a value asks for. */
+/** A validator that is selected by inspecting the value. */
 export function chosen(choose: (value: unknown, place: ErrorLocation) => Shape): Shape {
   return (value, place) => {
     choose(value, place)(value, place);
   };
 }
 
-/** What stands in a table under the only one of its names that a value has as a field. */
+/** Returns the choice whose name is a field of the value. Exactly one name must match. */
 export function onlyOf<T>(
   choices: Readonly<Record<string, T>>,
   value: unknown,
@@ -120,7 +121,7 @@ export function onlyOf<T>(
   throw new InputError(place, `needs exactly one of ${allowed}`);
 }
 
-/** What stands in a table under the word in a value's field. */
+/** Returns the choice that the value's discriminator field names. */
 export function wordOf<T>(
   choices: Readonly<Record<string, T>>,
   field: string,
@@ -144,11 +145,11 @@ function child(place: ErrorLocation, name: string): ErrorLocation {
 }
 
 function refuse(place: ErrorLocation, value: unknown, allowed: string): never {
-  if (value === undefined) throw new InputError(place, `is missing: ${allowed}`);
-  throw new InputError(place, `cannot be ${shown(value)}: ${allowed}`);
+  if (value === undefined) throw new InputError(place, `is missing: expected ${allowed}`);
+  throw new InputError(place, `cannot be ${shown(value)}: expected ${allowed}`);
 }
 
-/** Never the whole of it, which may be large and deep. */
+/** Summarizes a value for an error message without serializing large or deep structures. */
 function shown(value: unknown): string {
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object' && value !== null) return 'an object';

@@ -1,9 +1,12 @@
 /**
- * Names of what steps bring: `cut` happens as `cut #2` where it happens often, and what undoes that is
- * `cut #2 heal`.
+ * Ids derived from a fault step's id: the second occurrence of `cut` is `cut #2`, and the step that
+ * undoes that occurrence is `cut #2 heal`.
  */
 
-/** The names by which a step may heal a change of links: the change's own, and what is before each ` #` in it. */
+/**
+ * Returns the ids that a `heal` step may use for a link change: its own, and each prefix before `
+ * #`.
+ */
 export function healingNames(id: string): string[] {
   const names = [id];
   for (let i = id.indexOf(' #'); i >= 0; i = id.indexOf(' #', i + 1)) names.push(id.slice(0, i));
@@ -13,7 +16,7 @@ export function healingNames(id: string): string[] {
 const UNDOING = /( heal| resume| restart)$/;
 const NUMBER = / #[0-9]+$/;
 
-/** What a step may be called that brings what has this name. */
+/** Returns the ids of the steps that this id could be derived from. */
 export function stepNames(id: string): string[] {
   const done = id.replace(UNDOING, '');
   return [done, done.replace(NUMBER, '')];

@@ -1,31 +1,30 @@
-/** Which nodes something strikes. */
-
 import type { Address } from '../node/address';
 
-/** The replicas of a key by rank. */
 export const REPLICA_RANKS = ['primary', 'secondary', 'tertiary'] as const;
-/** A replica of a key, clockwise from its position. */
+/** A replica's rank, counted clockwise from the key's position on the ring. */
 export type ReplicaRank = (typeof REPLICA_RANKS)[number];
 
-/** Which nodes a step strikes: but for those that are named, of the nodes that are up by then. */
+/**
+ * Selects the nodes that a fault affects. Except for `nodes`, selectors consider only live nodes.
+ */
 export type Target =
-  /** Those with these addresses. */
+  /** Specific nodes. */
   | { readonly nodes: readonly Address[] }
-  /** One node, drawn. */
+  /** One random node. */
   | { readonly draw: 'one' }
-  /** Half of all nodes, rounded down, in a row from a drawn one in the lower half. */
+  /** Half of all nodes (rounded down), consecutive from a random node in the lower half. */
   | { readonly draw: 'half' }
-  /** So many nodes, drawn. */
+  /** This many random nodes. */
   | { readonly random: number }
-  /** A replica of a key. */
+  /** A replica of the key `of`, by rank. */
   | { readonly replica: ReplicaRank; readonly of: string }
-  /** So many replicas of a key, drawn. */
+  /** This many random replicas of the key `of`. */
   | { readonly replicas: number; readonly of: string }
-  /** The node with the lowest address that is no replica of the key. */
+  /** The lowest node that is not a replica of the key. */
   | { readonly noReplicaOf: string }
-  /** Whoever took on the latest operation on the key. */
+  /** The coordinator of the latest operation on the key. */
   | { readonly coordinatorOf: string }
   /** The introducers. */
   | { readonly introducers: true }
-  /** The nodes whose slots lie from the first to the second, clockwise, both included. */
+  /** The nodes in the ring slots `[from, to]`, clockwise and inclusive. */
   | { readonly slots: readonly [number, number] };

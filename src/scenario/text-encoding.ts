@@ -1,6 +1,6 @@
 /**
- * Text files, by the encoding that they begin with: UTF-8, or the UTF-16 that Windows calls Unicode
- * and its PowerShell writes by `>`. All text that is read from files goes through here.
+ * Decodes text files in UTF-8 or in UTF-16, which Windows PowerShell writes when redirecting
+ * output. All text that ringsim reads from files passes through here.
  */
 
 import { InputError } from './input-error';
@@ -9,7 +9,10 @@ type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 const UTF_8_MARK = [0xef, 0xbb, 0xbf];
 
-/** By the byte-order mark; without one, a zero beside the first letter is a half of it in UTF-16. */
+/**
+ * Detects the encoding from the byte-order mark or, without one, from a zero byte in the first
+ * character.
+ */
 function encodingOf([first = 1, second = 1]: Uint8Array): Encoding {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
@@ -17,15 +20,15 @@ function encodingOf([first = 1, second = 1]: Uint8Array): Encoding {
 }
 
 /**
- * The text of a whole file, without its mark.
- * @throws InputError, `file:line:column: what is wrong`, for bytes that are none
+ * Decodes a whole file, dropping any byte-order mark.
+ * @throws InputError with the line and column of the first invalid byte sequence
  */
 export function textOf(file: string, bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    // The place of the first character that could not be read.
+    // Decode leniently to locate the first invalid character.
     const [before = ''] = new TextDecoder(encoding).decode(bytes).split('\ufffd', 1);
     const lines = before.split(/\r\n|\n|\r/);
     const place = `${file}:${lines.length}:${lines.at(-1)!.length + 1}`;
@@ -36,15 +39,18 @@ export function textOf(file: string, bytes: Uint8Array): string {
 
 const NOTHING = new Uint8Array();
 
-/** Turns a file that comes in pieces into UTF-8 without a mark. What is no text is replaced. */
+/**
+ * Converts a stream of chunks to UTF-8 without a byte-order mark. Invalid UTF-16 is replaced with
+ * U+FFFD.
+ */
 export class Utf8Converter {
-  /** The first bytes, until there are as many as a mark may have. */
+  /** Buffers the first bytes until there are enough to detect a byte-order mark. */
   private start: Uint8Array | undefined = NOTHING;
-  /** Where the file is not UTF-8. */
+  /** Set only if the input is not UTF-8. */
   private decoder: InstanceType<typeof TextDecoder> | undefined;
   private readonly encoder = new TextEncoder();
 
-  /** What the next bytes come to; of UTF-8 these bytes themselves. */
+  /** Converts the next chunk. UTF-8 input is returned without copying. */
   add(bytes: Uint8Array): Uint8Array {
     if (this.start === undefined) return this.converted(bytes);
     const start = this.start.length === 0 ? bytes : Uint8Array.from([...this.start, ...bytes]);
@@ -53,7 +59,7 @@ export class Utf8Converter {
     return NOTHING;
   }
 
-  /** What is left when the last bytes have come. */
+  /** Returns any buffered output at the end of the input. */
   finish(): Uint8Array {
     const short = this.start === undefined ? NOTHING : this.begin(this.start);
     const rest = this.encoder.encode(this.decoder?.decode());

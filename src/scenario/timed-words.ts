@@ -1,6 +1,6 @@
 /**
- * The words of scenario files as types, for scenarios that are built in code. `yaml/schema.ts` says
- * which of them are allowed; a test holds that these types are the same.
+ * Input types for building scenarios in code with scenario file syntax. A test checks that they
+ * have the same keys as the schema.
  */
 
 import type { Duration } from './value-words';
@@ -18,67 +18,67 @@ import type {
   WorkloadWords,
 } from './words';
 
-/** What `partition` takes. */
+/** Input type of the `partition` action. */
 export type PartitionWords = ActionWords['partition'];
-/** What `link` takes. */
+/** Input type of the `link` action. */
 export type LinkWords = ActionWords['link'];
-/** What `lose` takes. */
+/** Input type of the `lose` action. */
 export type LoseWords = ActionWords['lose'];
-/** What `addOwner` and `removeOwner` take. */
+/** Input type of the `addOwner` and `removeOwner` actions. */
 export type MoveWords = ActionWords['addOwner'];
 
-/** An event, by its kind or more closely. */
+/** An event kind, or a more specific event pattern. */
 export type EventWords = string | EventPatternWords;
 
-/** When a step happens. */
+/** Input type of a fault step's trigger. */
 export type TriggerWords =
   | { readonly at: Duration }
   | ({ readonly every: Duration } & EveryWords)
   | ({ readonly when: EventWords } & WhenWords);
 
-/** Exactly one of the fields. */
+/** An object with one of the fields of `T`. */
 export type OneOf<T> = { [K in keyof T]: Readonly<Pick<T, K>> }[keyof T];
 
-/** A step of the plan: a trigger, an action and, where it is to be called something, a name. */
+/** Input type of a fault step: a trigger, an action and an optional id. */
 export type StepWords = NamingWords & TriggerWords & OneOf<ActionWords>;
 
-/** How long after the last fault a check is to hold. */
+/** The deadline after the last fault by which a check must pass. */
 export type WithinWords = CheckWords['viewsAgree'];
 
-/** A check: its name or, where it takes something, with that. */
+/** A check: its bare name, or a map from its name to its parameters. */
 export type ExpectationWords = Exclude<keyof CheckWords, CheckWithWords> | OneOf<CheckWords>;
 
-/** The words of a scenario file, with what a file has under `cluster` beside the others. */
+/** The keys of a scenario file, with those of `cluster` moved to the top level. */
 export interface ScenarioWords extends ClusterWords {
-  /** Shown in messages; `cluster` unless given. */
+  /** Name shown in messages. Default: `cluster`. */
   readonly name?: string;
-  /** How long the run is; 60s unless given. */
+  /** Length of the run. Default: 60s. */
   readonly duration?: Duration;
-  /** The step of the simulated clock; 1ms unless given. */
+  /** Resolution of the simulated clock. Default: 1ms. */
   readonly tick?: Duration | 'course';
   readonly network?: NetworkWords;
   readonly disk?: DiskWords;
   readonly workload?: WorkloadWords;
-  /** What goes wrong, step by step; `at`, `every` and `when` add to it. */
+  /** Fault steps. The `at`, `every` and `when` methods append to this list. */
   readonly faults?: readonly StepWords[];
-  /** Checks that are to hold. */
+  /** Checks that must pass. */
   readonly expect?: readonly ExpectationWords[];
-  /** Checks that are to fail. */
+  /** Checks that must fail. */
   readonly expectFailure?: readonly ExpectationWords[];
 }
 
-/** Words that options in ticks do not have: by one of them options are known to be in words. */
+/** Keys that exist only in scenario file syntax, and so distinguish it from options in ticks. */
 export type TimedMark = 'duration' | 'tick' | 'replication' | 'order' | 'preset';
 export const MARKS: readonly TimedMark[] = ['duration', 'tick', 'replication', 'order', 'preset'];
 
 /**
- * What `cluster` takes in the words of scenario files: `duration`, `tick`, `replication`, `order` or `preset`, by
- * one of which it knows them, and any of the others.
+ * Options for `cluster` in scenario file syntax. At least one of `duration`, `tick`, `replication`,
+ * `order` and `preset` is required, so that `cluster` can recognize the syntax.
  */
 export type TimedOptions = ScenarioWords &
   { [K in TimedMark]: Required<Pick<ScenarioWords, K>> }[TimedMark];
 
-/** What is said in words in the place of an option in ticks. */
+/** Maps each option in ticks to its equivalent in scenario file syntax, for error messages. */
 export const INSTEAD: ReadonlyMap<string, string> = new Map([
   ['durationTicks', "duration: '60s'"],
   ['tickMicros', "tick: '1ms'"],

@@ -1,4 +1,4 @@
-/** Membership protocols that users bring: what they are made of, and whether it is all there. */
+/** Defines and validates user-supplied membership protocols. */
 
 import type { Address } from '../node/address';
 import type { Field } from '../node/fields';
@@ -18,38 +18,40 @@ import { nodeMessages } from '../node/node';
 import { InputError } from './input-error';
 import { fileWord, requireParameter, ticksByDefault } from './membership';
 
-/** A kind of message of a user's protocol. */
+/** Declares a message kind of a custom protocol. */
 export interface UsersMessage {
-  /** What it is on the wire: 224 to 255, each once. */
+  /** Type number on the wire: 224 to 255, unique within the protocol. */
   readonly number: number;
-  /** Its fields, `kind` aside, in the order in which they are encoded; made with `fields`. */
+  /** Fields other than `kind`, in encoding order. Create them with `fields`. */
   readonly fields: Readonly<Record<string, Field<never>>>;
 }
 
-/** What a node of a user's protocol is given: its parameters, times in ticks, and the introducers. */
+/**
+ * The options that a custom protocol receives: its parameters (times in ticks) and the introducers.
+ */
 export type UsersOptions = Readonly<Record<string, ParameterValue>> & {
   readonly introducers: readonly Address[];
 };
 
 /**
- * A membership protocol that is not one of ringsim's. What `create` gives is asked from outside, in the
- * order of events; it learns of the world by its host alone, is done when its handlers return, and keeps
- * nothing outside of itself. `docs/protocols.md` builds one.
+ * A custom membership protocol. ringsim calls the object that `create` returns once per event. That
+ * object must interact with the world only through its host, finish its work before each handler
+ * returns, and keep no state outside itself.
  */
 export interface UsersProtocol<Options = UsersOptions> extends Promises<Options> {
-  /** What scenarios call it: a word of letters and digits. */
+  /** The name that scenarios use: up to 31 letters, digits and dashes, starting with a letter. */
   readonly name: string;
-  /** The kinds of its messages, by name. */
+  /** Message kinds by name. */
   readonly messages: Readonly<Record<string, UsersMessage>>;
-  /** Its parameters, by name; a time whose name ends in `Ticks` lacks that in scenario files. */
+  /** Parameters by name. In scenario files, a name drops its `Ticks` suffix. */
   readonly parameters: Readonly<Record<string, Parameter>>;
-  /** What is wrong with values that are each allowed; undefined if nothing. */
+  /** Checks that individually valid options are consistent. Returns undefined if they are. */
   problem?(options: Options, nodes: number): ParameterProblem | undefined;
-  /** A node's membership, made at each of its boots. */
+  /** Creates a node's membership instance. Called on every boot. */
   create(host: Host, options: Options, listener: MembershipListener): Membership;
 }
 
-/** A user's protocol of which all is there. */
+/** A custom protocol that has passed validation. */
 export interface KnownProtocol<Options = UsersOptions> extends UsersProtocol<Options> {
   readonly name: UsersName;
 }
@@ -59,10 +61,10 @@ const NUMBER_MAX = 255;
 const PLACE = 'protocol';
 
 /**
- * A user's protocol, looked at: `cluster` takes its `name` as that of a protocol, and
- * `loadScenario` where it is among the `protocols`.
+ * Validates a custom protocol. Pass the result's `name` to `cluster`, or list the result under
+ * `protocols` in `loadScenario`.
  *
- * @throws InputError for what is missing or not allowed
+ * @throws InputError if a required member is missing or invalid
  */
 export function membershipProtocol<Options = UsersOptions>(
   protocol: UsersProtocol<Options>,
@@ -72,30 +74,31 @@ export function membershipProtocol<Options = UsersOptions>(
 }
 
 /**
- * What scenarios may name: our protocols and these.
- * @throws InputError for one that is not a protocol, or has the name of another
+ * Returns the built-in protocols plus the given custom ones.
+ * @throws InputError if a protocol is invalid or its name is taken
  */
 export function protocolsWith(users: readonly unknown[] = []): Protocols {
   if (users.length === 0) return PROTOCOLS;
   const all = new Map(PROTOCOLS);
   for (const user of users) {
     const [name, protocol] = knownProtocol(user, PLACE);
-    if (all.has(name)) throw new InputError(`${PLACE}.name`, `there is a ${name} already`);
+    if (all.has(name))
+      throw new InputError(`${PLACE}.name`, `a protocol named ${name} already exists`);
     all.set(name, protocol);
   }
   return all;
 }
 
 /**
- * What a user gave as a protocol, by its name.
- * @param origin what it is from, for messages
- * @throws InputError for what is missing or not allowed
+ * Validates a custom protocol and adapts it to the internal interface.
+ * @param origin the protocol's source, for error messages
+ * @throws InputError if a required member is missing or invalid
  */
 export function knownProtocol(given: unknown, origin: string): [string, AnyProtocol] {
   const messages = requireProtocol(given, origin);
   const protocol = given as UsersProtocol<unknown>;
   const { name, parameters } = protocol;
-  /** What a function of its own says, asked before there is a run. */
+  /** Calls user code before the run starts, reporting an exception as an input error. */
   const said = <T>(part: string, ask: () => T): T => {
     try {
       return ask();
@@ -111,8 +114,8 @@ export function knownProtocol(given: unknown, origin: string): [string, AnyProto
   ): number => {
     const ticks: unknown = said(part, () => protocol[part]?.(options, nodes) ?? 0);
     if (Number.isSafeInteger(ticks) && Number(ticks) >= 0) return Number(ticks);
-    const allowed = 'a whole number of ticks, 0 or more';
-    throw new InputError(`${origin}: ${part}`, `gave ${String(ticks)}: ${allowed}`);
+    const allowed = 'expected a non-negative integer number of ticks';
+    throw new InputError(`${origin}: ${part}`, `returned ${String(ticks)}: ${allowed}`);
   };
   const known = {
     messages,
@@ -127,27 +130,29 @@ export function knownProtocol(given: unknown, origin: string): [string, AnyProto
     create: (host: Host, options: unknown, listener: MembershipListener) =>
       new HeldToContract(protocol.create(host, options, listener)),
   };
-  // Its parameters are checked before any options reach it.
+  // The cast is safe because options are validated against `parameters` before the protocol sees
+  // them.
   return [name, known as unknown as AnyProtocol];
 }
 
-/** @returns the catalogue of its messages */
+/** Validates a protocol and returns its message catalog. */
 function requireProtocol(given: unknown, origin: string): Catalogue {
   const refuse = (part: string, problem: string): never => {
     throw new InputError(part === '' ? origin : `${origin}: ${part}`, problem);
   };
-  if (typeof given !== 'object' || given === null) refuse('', 'is no protocol: an object');
+  if (typeof given !== 'object' || given === null) refuse('', 'a protocol must be an object');
   const { name, messages, parameters, ...rest } = given as Readonly<Record<string, unknown>>;
   if (typeof name !== 'string' || !/^[a-z][a-z0-9-]{0,30}$/i.test(name)) {
-    refuse('name', 'needs a word of up to 31 letters, digits and dashes');
+    refuse('name', 'must start with a letter and have at most 31 letters, digits and dashes');
   }
-  if (PROTOCOLS.has(name as string)) refuse('name', `there is a ${String(name)} already`);
+  if (PROTOCOLS.has(name as string))
+    refuse('name', `a protocol named ${String(name)} already exists`);
   for (const method of ['noticeTicks', 'create']) {
-    if (typeof rest[method] !== 'function') refuse(method, 'needs a function');
+    if (typeof rest[method] !== 'function') refuse(method, 'must be a function');
   }
   for (const [parameter, declared] of Object.entries(tableOf(parameters, 'parameters', refuse))) {
     if (['protocol', 'introducers', 'preset'].includes(parameter)) {
-      refuse(`parameters.${parameter}`, 'every protocol has one already');
+      refuse(`parameters.${parameter}`, 'this name is reserved');
     }
     const place = `${origin}: parameters.${parameter}`;
     requireDeclared(place, declared as Parameter);
@@ -160,34 +165,41 @@ type Refuse = (part: string, problem: string) => never;
 
 function tableOf(value: unknown, part: string, refuse: Refuse): Readonly<Record<string, unknown>> {
   if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
-  return refuse(part, 'needs an object, which may be empty');
+  return refuse(part, 'must be an object, which may be empty');
 }
 
 const KINDS: readonly string[] = ['time', 'count', 'number', 'flag', 'word'];
 
-/** A parameter whose default is one of the values that it allows. */
+/** Validates a parameter declaration, including its default. */
 function requireDeclared(place: string, declared: Parameter): void {
   const { kind, what } = (declared as Partial<Parameter> | undefined) ?? {};
   if (kind === undefined || !KINDS.includes(kind)) {
-    throw new InputError(`${place}.kind`, `needs one of ${KINDS.join(', ')}`);
+    throw new InputError(`${place}.kind`, `must be one of ${KINDS.join(', ')}`);
   }
-  if (typeof what !== 'string') throw new InputError(`${place}.what`, 'needs what it is, as text');
+  if (typeof what !== 'string')
+    throw new InputError(`${place}.what`, 'must be a string that describes the parameter');
   if (declared.kind === 'word' && !Array.isArray(declared.words)) {
-    throw new InputError(`${place}.words`, 'needs a list of words');
+    throw new InputError(`${place}.words`, 'must be a list of the allowed values');
   }
   for (const limit of limitsOf(declared)) {
-    if (!Number.isFinite(limit)) throw new InputError(place, 'needs min and max as numbers');
+    if (!Number.isFinite(limit)) throw new InputError(place, 'min and max must be numbers');
   }
   requireParameter(`${place}.default`, ticksByDefault(declared), declared);
 }
 
-/** A word of files that one of our protocols has means the same kind of value in all of them. */
+/**
+ * All protocols share one schema, so a key that a built-in protocol also has must be of the same
+ * kind.
+ */
 function requireOwnWord(place: string, parameter: string, declared: Parameter): void {
   const word = fileWord(parameter);
   for (const [protocol, { parameters }] of PROTOCOLS) {
     for (const [name, known] of Object.entries<Parameter>(parameters)) {
       if (fileWord(name) !== word || isLike(known, declared)) continue;
-      throw new InputError(place, `${protocol} has a \`${word}\` of another kind`);
+      throw new InputError(
+        place,
+        `conflicts with the \`${word}\` parameter of ${protocol}, which has a different kind`,
+      );
     }
   }
 }
@@ -208,17 +220,17 @@ function catalogueOf(messages: Readonly<Record<string, unknown>>, refuse: Refuse
   for (const [kind, declared] of Object.entries(messages)) {
     const { number, fields } = (declared as Partial<UsersMessage> | null) ?? {};
     const part = `messages.${kind}`;
-    if (ours.includes(kind)) refuse(part, 'ringsim has a message of that name');
+    if (ours.includes(kind)) refuse(part, 'a built-in message already has this name');
     const isInRange = Number.isInteger(number) && number! >= NUMBER_MIN && number! <= NUMBER_MAX;
     if (!isInRange || numbers.has(number)) {
-      const allowed = `a whole number from ${NUMBER_MIN} to ${NUMBER_MAX}, each once`;
+      const allowed = `expected a unique integer from ${NUMBER_MIN} to ${NUMBER_MAX}`;
       refuse(`${part}.number`, `cannot be ${String(number)}: ${allowed}`);
     }
     numbers.add(number);
     for (const [field, type] of Object.entries(tableOf(fields, `${part}.fields`, refuse))) {
       const { size, digest, write, read } = (type as Partial<Field<unknown>> | null) ?? {};
       const isWhole = [size, digest, write, read].every((each) => typeof each === 'function');
-      if (!isWhole) refuse(`${part}.fields.${field}`, 'needs a type, one that `fields` makes');
+      if (!isWhole) refuse(`${part}.fields.${field}`, 'must be a field type from `fields`');
     }
   }
   return Catalogue.of(messages as Parameters<typeof Catalogue.of>[0]);

@@ -1,4 +1,4 @@
-/** What those values of a scenario look like that have several forms: `shape.ts` has the plain ones. */
+/** Validators for addresses, delays and fault targets in saved scenarios. */
 
 import type { Address } from '../node/address';
 import type { Delay } from '../simulation/delay';
@@ -36,7 +36,7 @@ export const delay: ShapeOf<Delay> = chosen((value, place) =>
   wordOf(DELAYS, 'distribution', value, place),
 );
 
-/** By the key that says which nodes. */
+/** One validator per selector key. */
 export const targets: Readonly<Record<string, Shape>> = {
   nodes: object({ nodes: list(natural) }),
   draw: object({ draw: oneOf('one', 'half') }),

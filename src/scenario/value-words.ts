@@ -1,53 +1,53 @@
-/** Values as scenario files write them, as types. */
+/** Input types for values in scenario file syntax. */
 
 import type { NodeName } from '../node/address';
 import type { ReplicaRank } from './target';
 
-/** Units of time; a tick is what the simulated clock moves by. */
+/** A unit of time. A tick is one step of the simulated clock. */
 export type TimeUnit = 'us' | 'ms' | 's' | 'min' | 'h' | 'tick' | 'ticks';
-/** Two values, the lower one first, with two points between: the seed draws from what lies between. */
+/** A range `low..high`, from which the seed samples a value. */
 export type RangeText = `${number}${string}..${number}${string}`;
 
-/** `15s`, `2.5ms`, `7 ticks`; or a range from which one is drawn, `5s..10s`. */
+/** A duration such as `15s`, `2.5ms` or `7 ticks`, or a range such as `5s..10s`. */
 export type Duration = `${number}${TimeUnit}` | `${number} ${TimeUnit}` | RangeText;
-/** `2.5%`; or a range from which one is drawn, `1%..5%`. */
+/** A percentage such as `2.5%`, or a range such as `1%..5%`. */
 export type Percentage = `${number}%` | `${number} %` | RangeText;
-/** So many in a time, `50/s`, `1/20ms`; or a range from which one is drawn, `10/s..50/s`. */
+/** A rate such as `50/s` or `1/20ms`, or a range such as `10/s..50/s`. */
 export type Rate = `${number}/${string}`;
-/** `1400B`, `4KiB`; or a range from which one is drawn, `1kB..4kB`. */
+/** A size such as `1400B` or `4KiB`, or a range such as `1kB..4kB`. */
 export type Size = `${number}${'B' | 'kB' | 'MB' | 'KiB' | 'MiB'}` | RangeText;
-/** A whole number; or a range from which one is drawn, `1..5`. */
+/** An integer, or a range such as `1..5`. */
 export type Count = number | `${number}` | RangeText;
-/** A node: `n3`, or as in the course's files `3:0` or `3.0.0.0:0`. */
+/** A node: `n3`, or `3:0` or `3.0.0.0:0` in the course's notation. */
 export type NodeWord = NodeName | `${number}:0` | `${number}.${number}.${number}.${number}:0`;
-/** What takes nothing: `{}`. */
+/** The empty object, for checks without parameters. */
 export type NoWords = Readonly<Record<string, never>>;
 
-/** Nodes, by one of these keys: of those that are up, save those that are named. */
+/** Selects nodes by one key. Except for `nodes`, selectors consider only live nodes. */
 export type TargetMap =
-  /** This node, or these. */
+  /** Specific nodes. */
   | { readonly nodes: NodeWord | readonly NodeWord[] }
-  /** So many, drawn. */
+  /** This many random nodes. */
   | { readonly random: Count }
-  /** A replica of a key. */
+  /** A replica of the key `of`, by rank. */
   | { readonly replica: ReplicaRank; readonly of: string }
-  /** So many replicas of a key, drawn. */
+  /** This many random replicas of the key `of`. */
   | { readonly replicas: Count; readonly of: string }
-  /** The lowest node that is no replica of this key. */
+  /** The lowest node that is not a replica of this key. */
   | { readonly noReplicaOf: string }
-  /** Whoever took on the latest operation on this key. */
+  /** The coordinator of the latest operation on this key. */
   | { readonly coordinatorOf: string }
   /** The introducers. */
   | { readonly introducers: true }
-  /** Those in the slots of the ring from the first to the second, clockwise, 0 to 511. */
+  /** The nodes in the ring slots `[from, to]` (0 to 511), clockwise and inclusive. */
   | { readonly slots: readonly [Count, Count] }
-  /** The course's draws: one node, or half of them in a row. */
+  /** The course's random choice: one node, or a consecutive half of the nodes. */
   | { readonly draw: 'one' | 'half' };
 
-/** Nodes: in short, or by a key that says which. */
+/** The nodes that a fault affects, as a shorthand or a selector map. */
 export type TargetWords = NodeWord | 'random' | 'introducers' | readonly NodeWord[] | TargetMap;
 
-/** How long messages are under way: always the same, or by a distribution. */
+/** Message delay: a constant or a distribution. */
 export type LatencyWords =
   | Duration
   | { readonly distribution: 'constant'; readonly delay: Duration }
@@ -57,8 +57,8 @@ export type LatencyWords =
       readonly distribution: 'tail';
       readonly min: Duration;
       readonly max: Duration;
-      /** The messages that take longer than `max` ... */
+      /** Share of messages that take longer than `max`. */
       readonly slowShare: Percentage;
-      /** ... and the longest that they take. */
+      /** Maximum delay of those slow messages. */
       readonly slow: Duration;
     };

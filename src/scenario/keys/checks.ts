@@ -1,4 +1,4 @@
-/** The checks of `expect` and `expectFailure`, with what each takes. */
+/** The checks available under `expect` and `expectFailure`, with their parameters. */
 
 import { shown } from '../input-error';
 import { EVENT_KINDS } from '../require-faults';
@@ -7,14 +7,16 @@ import { count, duration, moment, node, nodeCount, rate, share, text, word } fro
 import type { Kind } from './kind';
 import { type Keys, list, map } from './map';
 
-/** What a check has to know: who knows whom, keys and values, or no more than sums. */
+/**
+ * The data a check needs: every node's membership view, store contents, or only aggregate counts.
+ */
 type Subject = 'views' | 'store' | 'sums';
 
 interface Check extends Kind<object, object> {
   readonly looksAt: Subject;
-  /** Keys that it needs. */
+  /** Parameters that must all be given. */
   readonly required: readonly string[];
-  /** Keys of which it needs one or more. */
+  /** Parameters of which at least one must be given. */
   readonly needsSome: readonly string[];
 }
 
@@ -29,7 +31,7 @@ function check(
   return { ...parameters, looksAt, required: Object.keys(required), needsSome };
 }
 
-/** A check of what happens from `from` to `to`: the one is not after the other. */
+/** Extends a check that has a time window to reject `from` after `to`. */
 function inTime(whole: Check): Check {
   return {
     ...whole,
@@ -47,15 +49,18 @@ function inTime(whole: Check): Check {
 }
 
 const settled = {
-  within: duration('... within so long after the last fault.', { min: 0, becomes: 'withinTicks' }),
-  after: word('What `within` counts from.', ['lastFault'], {
+  within: duration('Deadline for the condition, counted from the last fault.', {
+    min: 0,
+    becomes: 'withinTicks',
+  }),
+  after: word('Starting point of `within`.', ['lastFault'], {
     without: 'lastFault',
     becomes: false,
   }),
 };
 
 const operation: Kind<string, string> = {
-  ...text('The id of the operation.'),
+  ...text('Id of the operation.'),
   build: (id, { values, operations }, path) => {
     if (operations?.has(id) === false) {
       const problem = `no operation has the id ${shown(id)}${values.hintOf(id, [...operations])}`;
@@ -66,10 +71,10 @@ const operation: Kind<string, string> = {
 };
 
 const event: Kind<string, string> = {
-  ...text('The kind of event, such as removed or crashed.', { becomes: 'kind' }),
+  ...text('Event kind, such as `removed` or `crashed`.', { becomes: 'kind' }),
   build: (kind, { values }, path) => {
     if (!EVENT_KINDS.includes(kind)) {
-      values.report(path, `no event is called ${shown(kind)}${values.hintOf(kind, EVENT_KINDS)}`);
+      values.report(path, `unknown event ${shown(kind)}${values.hintOf(kind, EVENT_KINDS)}`);
     }
     return kind;
   },
@@ -78,26 +83,26 @@ const event: Kind<string, string> = {
 export const CHECKS = {
   viewsAgree: check(
     'views',
-    'At the end every live node has exactly the live nodes in its view ...',
+    "At the end, every live node's view contains exactly the live nodes.",
     {},
     settled,
   ),
-  failedRemoved: check('views', 'Failed nodes are in no view ...', {}, settled),
+  failedRemoved: check('views', 'Failed nodes are removed from every view.', {}, settled),
   noFalseRemovals: check(
     'views',
-    'No live node was removed.',
+    'No live node is removed.',
     {},
     {
       except: list('Nodes that may be removed.', node('A node that may be removed.')),
-      atMost: count('How often it may happen.', { without: 0 }),
+      atMost: count('Number of false removals to tolerate.', { without: 0 }),
     },
   ),
   replicated: check(
     'store',
-    'At the end every acknowledged value is on as many nodes as it should be ...',
+    'At the end, every acknowledged value is fully replicated. Stop clients early (`workload.to`) so that the last writes can replicate.',
     {},
     {
-      copies: nodeCount('How many nodes keep each key.', {
+      copies: nodeCount('Required copies of each key.', {
         min: 1,
         max: REPLICAS_MAX,
         without: '`replication.n`',
@@ -107,92 +112,102 @@ export const CHECKS = {
   ),
   acknowledgedWritesSurvive: check(
     'store',
-    'No read that begins after a write was acknowledged returns an older value, or nothing.',
+    'A read that starts after an acknowledged write returns that value or a newer one.',
   ),
   deletesStayDeleted: check(
     'store',
-    'No read that begins after a delete was acknowledged returns a value from before it.',
+    'A read that starts after an acknowledged delete never returns an older value.',
   ),
-  readsWereWritten: check('store', 'No read returns a value that nobody wrote.'),
+  readsWereWritten: check('store', 'Reads return only values that were written.'),
   writesReachQuorum: check(
     'store',
-    'A write is acknowledged only when its quorum of distinct nodes has stored it.',
+    'A write is acknowledged only after a quorum of distinct nodes has stored it.',
   ),
   replicasAgree: check(
     'store',
-    'At the end all replicas of a key have the same version, and no other node keeps it ...',
+    'At the end, all replicas of a key hold the same version, and no other node holds the key.',
     {},
     settled,
   ),
   readsAreMonotone: check(
     'store',
-    'A read that begins after another read of its key has ended returns the same version or a newer one.',
+    'A read never returns an older version than an earlier, completed read.',
   ),
-  versionsNeverFall: check('store', 'No replica replaces its version of a key by an older one.'),
+  versionsNeverFall: check('store', 'No replica overwrites a version with an older one.'),
   quorumsMeet: check(
     'store',
-    'The quorum of a read overlaps that of every write acknowledged before it, also while the ring changes.',
+    'Every read quorum intersects the quorums of earlier acknowledged writes, even during ring changes.',
   ),
   quorumsKeepAcknowledged: check(
     'store',
-    'At any time so few replicas of a key lack its latest acknowledged write that every read would find it, whether or not anybody reads.',
+    'At all times, every possible read quorum holds the latest acknowledged write.',
   ),
-  oneVersionPerRequest: check('store', 'A request that a client repeats is carried out once.'),
+  oneVersionPerRequest: check('store', 'A retried request is applied only once.'),
   storageKeepsAcknowledged: check(
     'store',
-    'A restarted node reads back everything that its log has acknowledged.',
+    'A restarted node recovers every write that its WAL acknowledged.',
   ),
   availability: inTime(
     check(
       'store',
-      'This share of the operations that ended was answered: carried out, or refused because of the key (a read, update or delete of a missing key, a create of an existing one). Operations that failed for a full disk or a missing quorum, or got no answer, do not count as answered.',
-      { atLeast: share('At least this share.') },
+      'Enough completed operations succeed. "Not found" and "already exists" count as successes; a full disk, a missed quorum or a timeout does not.',
+      { atLeast: share('Minimum success rate.') },
       {
-        from: moment('Only of operations that began at this time or later ...', {
+        from: moment('Ignore operations that start before this time.', {
           without: 'the start',
           becomes: 'firstTick',
         }),
-        to: moment('... and not after this.', { without: 'the end', becomes: 'lastTick' }),
+        to: moment('Ignore operations that start after this time.', {
+          without: 'the end',
+          becomes: 'lastTick',
+        }),
       },
     ),
   ),
-  messageLoad: check('sums', 'Average number of messages that each node sends.', {
-    atMost: rate('At most this.'),
+  messageLoad: check('sums', 'Limits the average message rate per node.', {
+    atMost: rate('Maximum rate.'),
   }),
   detectionTime: check(
     'sums',
-    'Crashed nodes are removed, or suspected, within this time.',
+    'Limits the time to detect a crashed node.',
     {},
     {
-      first: duration('Time until the first node does ...', { min: 0, becomes: 'firstTicks' }),
-      all: duration('... and by the last of those that were up all the time.', {
+      first: duration('Maximum time until the first node detects it.', {
+        min: 0,
+        becomes: 'firstTicks',
+      }),
+      all: duration('Maximum time until every node that stayed up detects it.', {
         min: 0,
         becomes: 'allTicks',
       }),
-      of: word('What is meant.', ['removal', 'suspicion'], { without: 'removal' }),
+      of: word('Event that counts as detection.', ['removal', 'suspicion'], { without: 'removal' }),
     },
     ['first', 'all'],
   ),
-  disseminationTime: check('sums', 'Time from the first removal of a failed node to the last.', {
-    atMost: duration('At most this.', { min: 0, becomes: 'atMostTicks' }),
-  }),
-  falseSuspicions: check('sums', 'How often a node suspected a live one.', {
-    atMost: count('At most this many.'),
+  disseminationTime: check(
+    'sums',
+    'Limits the time from the first to the last removal of a failed node.',
+    {
+      atMost: duration('Maximum time.', { min: 0, becomes: 'atMostTicks' }),
+    },
+  ),
+  falseSuspicions: check('sums', 'Limits how often live nodes are suspected.', {
+    atMost: count('Maximum count.'),
   }),
   outcome: check(
     'store',
-    'An operation ends with this outcome and, if given, this value.',
-    { operation, is: word('How it ends.', ['ok', 'fail', 'unknown']) },
-    { value: text('The value that was read or written.') },
+    'A scripted operation ends with the given outcome.',
+    { operation, is: word('Expected outcome.', ['ok', 'fail', 'unknown']) },
+    { value: text('Expected value read or written.') },
   ),
   sometimes: check(
     'sums',
-    'This happens now and then. One run decides nothing, but a whole `search` in which it never did fails.',
+    'An event occurs in at least one run of a `search`. A single run cannot fail this check.',
     { event },
     {
-      node: node('Only on this node.'),
-      member: node('Only about this node.'),
-      key: text('Only about this key.'),
+      node: node('Match only events on this node.'),
+      member: node('Match only events about this node.'),
+      key: text('Match only events about this key.'),
     },
   ),
 };

@@ -1,4 +1,4 @@
-/** `cluster`: the nodes and what they run. */
+/** The `cluster` section of a scenario file. */
 
 import type { Protocols } from '../../node/membership/protocols';
 import { NODES_MAX } from '../cluster';
@@ -9,54 +9,50 @@ import { replication } from './replication';
 import { ring } from './ring';
 import { storage } from './storage';
 
-const nodes = count('Nodes n1, n2, ...', { min: 1, max: NODES_MAX });
+const nodes = count('Number of nodes, named n1, n2 and so on.', { min: 1, max: NODES_MAX });
 
 const others = {
   preset: word(
-    '`production` runs the nodes as `serve` does: with its default settings, which other keys override, and with bootstrap, peer admission and request routing.',
+    '`production` simulates `serve`: its default settings (other keys override them), bootstrap, peer admission and request routing.',
     ['production'],
     { without: 'none' },
   ),
   replication,
   storage,
   start: word(
-    'Whether nodes join, or start `converged`: all but those of `later` are up and know each other (swim and lifeguard).',
+    '`converged` skips joining: all nodes except those in `later` start with complete views (swim and lifeguard only).',
     ['joining', 'converged'],
     { usually: 'joining' },
   ),
   starts: map(
-    'How fast nodes start.',
+    'Rate at which nodes start, n1 first.',
     {
-      nodes: count('This many nodes start ...', { min: 1, max: NODES_MAX }),
-      in: duration('... in so long, n1 first.', { becomes: 'ticks' }),
+      nodes: count('Nodes started per interval.', { min: 1, max: NODES_MAX }),
+      in: duration('Length of the interval.', { becomes: 'ticks' }),
     },
     {},
-    { usually: 'four a tick, or all in 40 ticks' },
+    { usually: '4 per tick, or faster to finish in 40 ticks' },
   ),
-  later: list(
-    'Nodes that do not start by themselves; `start` steps bring them up.',
-    node('A node that does not start by itself.'),
-  ),
+  later: list('Nodes that stay down until a `start` step.', node('A node that starts later.')),
   ring,
   coordinator: word(
-    'Who coordinates operations: the node that a client asks, each client itself (`client`), or a server that all clients ask (`server`). Neither client nor server is a member of the cluster.',
+    'Where operations are coordinated: on the contacted node, in each client, or on one shared server outside the cluster.',
     ['node', 'client', 'server'],
     { without: 'node' },
   ),
   order: word(
-    'Order within a tick: first come, first served, or the highest node first.',
+    'Order in which nodes run within a tick: by arrival, or highest node first (`falling`).',
     ['arrival', 'falling'],
     { usually: 'arrival', becomes: 'nodeOrder' },
   ),
 };
 
-/** All keys, by their names. */
 export const CLUSTER_KEYS = ['nodes', 'membership', ...Object.keys(others)];
 
-/** What there is with any protocol of membership. */
-export const cluster = map('The nodes and what they run.', {}, others);
+/** The keys that do not depend on the available membership protocols. */
+export const cluster = map('Nodes and their settings.', {}, others);
 
-/** @param protocols those that a file may name */
+/** The complete section, whose `membership` key accepts the given protocols. */
 export function clusterWith(protocols: Protocols) {
   return map(cluster.is, { nodes }, { membership: membership(protocols), ...others });
 }

@@ -1,4 +1,4 @@
-/** `disk`: the storage of each node. */
+/** The `disk` section of a scenario file. */
 
 import { count, duration } from './kinds';
 import { map } from './map';
@@ -6,20 +6,20 @@ import { map } from './map';
 const RECORDS_MAX = 10_000_000;
 
 export const disk = map(
-  'The storage of each node.',
+  "Each node's simulated disk.",
   {},
   {
-    latency: duration('How long an operation takes; 0s is memory.', {
+    latency: duration('Duration of a disk operation.', {
       min: 0,
       default: '0s',
       becomes: 'latencyTicks',
     }),
-    fsync: duration('How much longer an fsync takes.', {
+    fsync: duration('Additional duration of an fsync.', {
       min: 0,
       without: '0s',
       becomes: 'fsyncTicks',
     }),
-    maxRecords: count('Number of records that fit; further writes fail.', {
+    maxRecords: count('Capacity in records; further writes fail.', {
       max: RECORDS_MAX,
       default: RECORDS_MAX,
     }),

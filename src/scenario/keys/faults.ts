@@ -1,4 +1,4 @@
-/** The faults of `faults`: what a step may do, with what each takes. */
+/** The actions that a fault step can perform, with their parameters. */
 
 import { FILES } from '../../node/storage/log-files';
 import { DISK_ERRORS } from '../../simulation/disk';
@@ -22,126 +22,118 @@ import { groups, nodeTarget, target } from './target';
 
 const DRIFT_PPM_MAX = 900_000;
 
-const undone = duration('It ends after this time.');
-const wipe = flag('Their stored data is lost.');
-const moved = node('The node that joins or leaves the ring.');
-const by = node('The node that receives the command; default: the lowest live owner.');
+const undone = duration('Duration of the fault.');
+const wipe = flag('Erase the disk before starting.');
+const moved = node('Node that joins or leaves the ring.');
+const by = node('Node that receives the command.', { without: 'lowest live owner' });
 const ifOutdated = flag(
-  'Skip a node unless every other node has recorded a later state of it. Only then is an old copy certain to be detected.',
+  'Skip a node unless all other nodes have recorded a newer state of it, which guarantees that a stale copy is detected.',
 );
 
 export const FAULTS = {
-  crash: onNodes(target('Nodes crash.'), {
-    restartAfter: duration('They restart after this time ...'),
-    wipe: flag('Their stored data is lost: they restart with an empty disk.'),
+  crash: onNodes(target('Crashes nodes.'), {
+    restartAfter: duration('Delay before the nodes restart.'),
+    wipe: flag('Erase the disk before restarting.'),
     unsynced: word(
-      'The power fails: files lose everything that was not synced (`lost`), or all but a random part of its beginning (`torn`). Without it only the process dies.',
+      'Simulate a power failure: files lose all unsynced data (`lost`) or keep a random prefix of it (`torn`). By default only the process dies.',
       ['lost', 'torn'],
     ),
   }),
-  start: onNodes(target('Nodes start: again (a restart), or for the first time (a join).'), {
+  start: onNodes(target('Starts or restarts nodes.'), {
     wipe,
   }),
-  leave: onNodes(nodeTarget('Nodes leave: they say goodbye and stop.')),
+  leave: onNodes(nodeTarget('Stops nodes gracefully, notifying their peers.')),
   pause: onNodes(
-    target(
-      'Nodes are paused: their timers and messages wait. A node that several pauses hold goes on when the last of them has ended.',
-    ),
+    target('Pauses nodes, delaying their timers and messages until all overlapping pauses end.'),
     { for: undone },
   ),
   resume: onNodes(
-    target(
-      'Paused nodes go on, whatever pauses hold them. A step with the id `p resume` ends the pause `p` alone.',
-    ),
+    target('Ends all pauses of the nodes. A step with the id `p resume` ends only the pause `p`.'),
   ),
   partition: onKey(
-    'No message gets from one group to another.',
+    'Drops all messages between groups of nodes.',
     'groups',
-    groups('Groups of nodes; nodes in no group are not affected.'),
-    { oneWay: flag('Only messages from the first group to the others are lost.'), for: undone },
+    groups('Groups to separate; unlisted nodes are unaffected.'),
+    { oneWay: flag('Drop only messages from the first group to the others.'), for: undone },
   ),
   link: settings(
-    'Links change; of several changes the latest wins.',
+    'Changes network links. If changes overlap, the latest wins.',
     {
-      latency: latency('How long their messages take.', { becomes: 'delay' }),
-      loss: share('Messages that are lost.'),
-      duplicate: share('Share of messages that are duplicated.'),
-      reorder: share('Share of messages that are delayed a second time.'),
-      capacity: count('Messages in flight on each link; further ones are dropped.', { min: 1 }),
-      cut: flag('No message gets through.'),
-      hold: flag('Messages wait, in order, until no step holds the link.'),
+      latency: latency('Message delay, in the format of `network.latency`.', { becomes: 'delay' }),
+      loss: share('Probability that a message is lost.'),
+      duplicate: share('Probability that a message is duplicated.'),
+      reorder: share('Probability that a message is delayed twice.'),
+      capacity: count('Maximum messages in flight per link; the excess is dropped.', { min: 1 }),
+      cut: flag('Drop all messages.'),
+      hold: flag('Queue messages in order until no step holds the link.'),
     },
     {
-      from: target('Links from these nodes ...', { without: 'all' }),
-      to: target('... to these.', { without: 'all' }),
-      messages: list(
-        'Only these kinds of messages, such as `[ping, ack]`.',
-        text('A kind of message.'),
-        { without: 'all' },
-      ),
+      from: target('Senders to affect.', { without: 'all' }),
+      to: target('Receivers to affect.', { without: 'all' }),
+      messages: list('Message kinds to affect, such as `[ping, ack]`.', text('A message kind.'), {
+        without: 'all',
+      }),
       for: undone,
     },
   ),
-  heal: only(placedText('Undoes the `partition` or `link` of the step with this id.')),
+  heal: only(placedText('Undoes the `partition` or `link` step with this id.')),
   lose: only(
     map(
-      'One message is lost.',
-      { from: host('Its sender.'), to: host('Its receiver.') },
+      'Drops one message.',
+      { from: host('Sender.'), to: host('Receiver.') },
       {
-        order: count('Which of the messages sent over that link in that tick; the first is 0.', {
+        order: count('Zero-based index among the messages sent on that link in that tick.', {
           default: 0,
         }),
       },
     ),
-    { at: 'when the message is sent' },
+    { at: 'the time when the message is sent' },
   ),
   clock: onNodes(
-    target('Clocks of nodes go wrong.'),
+    target('Skews the clocks of nodes.'),
     {
-      drift: partsPerMillion('They run fast by this much, or slow if it is below 0.', {
+      drift: partsPerMillion('Clock drift; negative values run slow.', {
         most: DRIFT_PPM_MAX,
         becomes: 'driftPpm',
       }),
-      step: shift('The wall clock jumps by this much; timers do not notice.', {
+      step: shift('Jump of the wall clock; timers are unaffected.', {
         becomes: 'stepTicks',
       }),
     },
     { changes: ['drift', 'step'] },
   ),
-  addOwner: onOne('The operator adds an owner to the ring.', 'node', moved, {
+  addOwner: onOne('Adds an owner to the ring.', 'node', moved, {
     replaces: node(
-      'The owner, up or down, whose place on the ring it takes: nobody else has to copy anything.',
+      'Owner (up or down) whose tokens the new node takes over, so that no other node streams in data.',
     ),
     by,
   }),
-  removeOwner: onOne('The operator removes an owner from the ring.', 'node', moved, { by }),
+  removeOwner: onOne('Removes an owner from the ring.', 'node', moved, { by }),
   forceRemove: onNodes(
-    nodeTarget(
-      'The operator force-removes dead owners, which needs no majority. Writes that only they stored are lost.',
-    ),
+    nodeTarget('Removes dead owners without a majority. Writes that only they stored are lost.'),
     { by },
   ),
   disk: onNodes(
-    nodeTarget('Disks of nodes go wrong.'),
+    nodeTarget('Injects disk faults.'),
     {
-      slow: duration('Every operation takes this much longer; 0s ends it.', {
+      slow: duration('Extra latency per operation; `0s` clears it.', {
         min: 0,
         becomes: 'slowTicks',
       }),
-      slowSync: duration('Every sync takes this much longer; 0s ends it.', {
+      slowSync: duration('Extra latency per fsync; `0s` clears it.', {
         min: 0,
         becomes: 'slowSyncTicks',
       }),
       fails: list(
-        'What fails from now on: writes, of which only a part is written, syncs, or reads; `[]` ends it. A node whose disk fails ends itself.',
-        word('What fails.', DISK_ERRORS),
+        'Operations that fail from now on; `[]` clears them. Failed writes are partial. A node exits when its disk fails.',
+        word('A disk operation.', DISK_ERRORS),
       ),
-      restartAfter: duration('A node that ends itself meanwhile restarts after this time.'),
-      full: flag('The disk is full; `full: false` ends it.'),
-      rot: word('A random bit of this file on the disk flips ...', FILES),
+      restartAfter: duration('Delay before restarting a node that exited because of `fails`.'),
+      full: flag('Make the disk full; `false` clears it.'),
+      rot: word('File in which to flip a random bit.', FILES),
       bytes: pair(
-        '... in one of the bytes from the first to the second; in any unless given.',
-        count('An offset in the file.'),
+        'First and last offset at which `rot` may flip the bit. By default, the whole file.',
+        count('A byte offset in the file.'),
         'offsets',
       ),
     },
@@ -158,7 +150,7 @@ export const FAULTS = {
     ),
     { ifOutdated },
   ),
-  clone: onNodes(nodeTarget('Starts the backups of running nodes beside them, on another port.'), {
+  clone: onNodes(nodeTarget('Starts copies of running nodes from their backups, on other ports.'), {
     ifOutdated,
   }),
   changeAddress: onNodes(

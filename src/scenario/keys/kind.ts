@@ -1,84 +1,83 @@
 /**
- * A key of scenario files is declared once, as a kind of value with what is said of it: how a file's
- * value is read, what becomes of it in a scenario, and the way back. `kinds.ts` has the kinds of single
- * values, `map.ts` what holds them; the other files here have the keys, part by part, as a file has them.
- * `make schema` makes types, shapes and documents from them, and the compiler holds those against what the
- * engine takes.
+ * Each key of a scenario file is declared once, as a `ValueKind`: how to parse its value, convert
+ * it to a `Scenario` field and write it back. `make schema` generates the input types, validators,
+ * JSON Schema and reference page from these declarations, and the compiler checks the result
+ * against the simulator's option types.
  */
 
 import type * as z from 'zod';
 import type { Path } from '../yaml/tree';
 import type { Setting } from '../yaml/setting';
 
-/** A value as a file has it: numbers and truth values as such, all else in words. */
+/** A scalar as written in a file. Quantities with units are strings. */
 export type Written = string | number | boolean;
 
-/** What is said of a key beside its kind. */
 export interface About {
-  /** What it is called in a scenario, where that is another name; false where a scenario has nothing for it. */
+  /**
+   * Name of the `Scenario` field if it differs from the key, or false if there is no such field.
+   */
   readonly becomes?: string | false;
-  /** What it is where a file does not say. */
+  /** Default that the file reader fills in. */
   readonly default?: Written;
-  /** What `cluster` makes of it where a file does not say, in words. */
+  /** Documents a default that is filled in elsewhere, usually by `cluster()`. */
   readonly usually?: Written;
-  /** What holds where a file does not say, and a scenario neither: in words, or as it would be written. */
+  /** Documents the behavior when the key is omitted and the `Scenario` field stays unset. */
   readonly without?: Written;
 }
 
-/** A number of ticks as a file has it: `15s`. */
+/** Formats a number of ticks for a file, such as `15s`. */
 export type InWords = (ticks: number) => string;
 
-/** What a value looks like, of which its types are made: a single one, a map, or a list. */
+/** The structure of a value (scalar, map or list), from which its types are generated. */
 export type Form = SingleForm | MapForm | { readonly item: Kind; readonly isPair?: true };
 
 export interface SingleForm {
-  /** Its type where code says it in the words of files: `Duration`. */
+  /** Source text of the input type, such as `Duration`. */
   readonly type: string;
-  /** What it is checked by in a kept scenario, in the names of `shape.ts`: `natural`. */
+  /** Source text of the validator for saved scenarios, such as `natural`. */
   readonly shape: string;
 }
 
 export interface MapForm {
   readonly keys: readonly Key[];
-  /** The type of what may stand for the map ... */
+  /** Input type of a shorthand that may replace the map. */
   readonly short?: string;
-  /** ... and the key that this is, if it is one. */
+  /** The key that the shorthand sets, if any. */
   readonly under?: string;
-  /** The type of a map whose keys are among these. */
+  /** Input type that the map's own keys are intersected with. */
   readonly among?: string;
 }
 
-/** A key of a map. */
 export interface Key {
   readonly name: string;
   readonly kind: Kind;
   readonly isRequired: boolean;
 }
 
-/** A value of a file, and what becomes of it in a scenario. */
+/** Converts between a value in a file (`Read`) and a field of a `Scenario` (`Built`). */
 export interface Kind<Read = unknown, Built = unknown> {
-  /** What the key is, in a sentence. */
+  /** One-line description for editors and the reference page. */
   readonly is: string;
   readonly about: About;
   readonly form: Form;
-  /** Reads it: text becomes quantities, ranges are still ranges. Editors and documents follow it, too. */
+  /** Parses text into quantities, leaving ranges unresolved. Also the source of the JSON Schema. */
   readonly schema: z.ZodType<Read>;
-  /** What a scenario has for it: whole ticks, one value of a range. */
+  /** Converts a parsed value to its `Scenario` form: rescales times to ticks and samples ranges. */
   build(found: Read, setting: Setting, path: Path): Built;
-  /** What a scenario has where a file does not say; undefined without a `default`. */
+  /** Returns the value of an omitted key, or undefined if the key has no `default`. */
   byDefault(setting: Setting, path: Path): Built | undefined;
-  /** What a file has for what a scenario has. */
+  /** The inverse of `build`. */
   write(built: Built, inWords: InWords): unknown;
 }
 
-/** What holds where a file does not say, as editors and documents tell it. */
+/** Returns the default to show in editors and the reference page. */
 export function unlessGiven(about: About): Written | undefined {
   const given = about.default ?? about.usually ?? about.without;
-  // Of an empty text there is nothing to tell.
+  // An empty string is not worth documenting.
   return given === '' ? undefined : given;
 }
 
-/** What a scenario calls a key; undefined where it has nothing for it. */
+/** Returns the name of the key's `Scenario` field, or undefined if it has none. */
 export function nameOf({ name, kind }: Key): string | undefined {
   const { becomes = name } = kind.about;
   return becomes === false ? undefined : becomes;

@@ -1,4 +1,4 @@
-/** The kinds of single values in scenario files. */
+/** The scalar value kinds of scenario files: durations, rates, sizes, nodes and so on. */
 
 import { type Address, nodeName, parseAddress } from '../../node/address';
 import { shortened } from '../input-error';
@@ -28,11 +28,11 @@ interface Limits extends About {
 }
 
 interface TimeLimits extends Limits {
-  /** The default in ticks, where a tick is the course's and has no length. */
+  /** The default under `tick: course`, where ticks have no length. */
   readonly inCourse?: number;
 }
 
-/** The whole text of a leaf as a value, or as two of them with `..` between: a range. */
+/** Parses a leaf as a single value or as a range `low..high`. */
 function ranged<T>(
   found: Leaf,
   limits: { readonly min: number; readonly max: number },
@@ -46,7 +46,7 @@ function ranged<T>(
   return low === undefined || high === undefined ? undefined : { path, text, low, high, ...limits };
 }
 
-/** A range of which nothing is known: it is neither more nor less than any limit. */
+/** Placeholder for an invalid range. Its ends are NaN, so it violates no limit. */
 function unknownRange<T>(of: T): (path: Path) => Ranged<T> {
   return (path) => ({ path, text: '', low: of, high: of, min: 0, max: TICKS_MAX });
 }
@@ -67,20 +67,20 @@ const RANGE_HINT = 'or a range such as';
 
 const SIGNED_TIMES = new RegExp(orRange(`-?${PATTERNS.time}`));
 
-/** What a length of time is, whatever becomes of it. */
+/** The parts shared by all duration kinds. */
 function time({ min = 1, max = TICKS_MAX, inCourse, ...about }: TimeLimits) {
   return {
     unit: 'time',
     allowed: `a duration such as 15s or 2.5ms, ${RANGE_HINT} 5s..10s`,
-    range: min === 0 ? '0 or more' : `${min} tick or more`,
+    range: min === 0 ? '0 or more' : `at least ${min} tick`,
     json: { type: 'string', pattern: orRange(PATTERNS.time) },
     read: (found: Leaf) => ranged(found, { min, max }, timeOf),
     unknown: unknownTime,
     rule: (text: string) => {
-      if (/^[0-9.]+$/.test(text)) return `it has no unit, write ${shortened(text)}s`;
-      // Of these only what has a minus is not read.
+      if (/^[0-9.]+$/.test(text)) return `add a unit, such as ${shortened(text)}s`;
+      // If the text matches this pattern but did not parse, it is negative.
       if (!SIGNED_TIMES.test(text)) return undefined;
-      return min === 0 ? '0 or more' : 'more than 0';
+      return min === 0 ? 'must not be negative' : 'must be positive';
     },
     byDefault: ({ values }: Setting, path: Path) => {
       if (about.default === undefined) return undefined;
@@ -92,13 +92,13 @@ function time({ min = 1, max = TICKS_MAX, inCourse, ...about }: TimeLimits) {
   };
 }
 
-/** The shape of a whole number, as code. */
+/** Returns the source text of an integer validator. */
 function wholeShape(min: number, max: number): string {
   if (max < TICKS_MAX) return `whole(${min}, ${max})`;
   return min === 0 ? 'natural' : `whole(${min})`;
 }
 
-/** A length of time, in whole ticks. */
+/** A duration that must be a whole number of ticks. */
 export function duration(is: string, about: TimeLimits = {}) {
   return single<Ranged<Time>, number>(is, about, {
     ...time(about),
@@ -107,7 +107,7 @@ export function duration(is: string, about: TimeLimits = {}) {
   });
 }
 
-/** A length of time that is a mean: it need not be whole ticks. */
+/** A mean duration, which may be a fractional number of ticks. */
 export function mean(is: string, about: TimeLimits = {}) {
   return single<Ranged<Time>, number>(is, about, {
     ...time(about),
@@ -116,7 +116,7 @@ export function mean(is: string, about: TimeLimits = {}) {
   });
 }
 
-/** A time of the run, up to its last tick. */
+/** A point in time, no later than the last tick of the run. */
 export function moment(is: string, about: TimeLimits = {}) {
   return single<Ranged<Time>, number>(is, about, {
     ...time({ min: 0, ...about }),
@@ -125,21 +125,21 @@ export function moment(is: string, about: TimeLimits = {}) {
   });
 }
 
-/** Until when something goes on: to the last tick of the run unless given. */
+/** An end time that defaults to the last tick of the run. */
 export function end(is: string, about: About = {}) {
-  const told = { ...about, usually: 'the end' };
+  const options: About = { ...about, usually: 'the end' };
   return {
-    ...moment(is, told),
+    ...moment(is, options),
     byDefault: ({ durationTicks }: Setting) => durationTicks - 1,
   };
 }
 
-/** A length of time forward or, with a minus, back. */
+/** A duration that may be negative. */
 export function shift(is: string, about: About = {}) {
   return single<Ranged<Time>, number>(is, about, {
     unit: 'time',
     allowed: 'a duration such as 3s or -3s',
-    range: 'any',
+    range: 'may be negative',
     json: { type: 'string', pattern: `^-?${PATTERNS.time}$` },
     read: (found) =>
       ranged(found, { min: -TICKS_MAX, max: TICKS_MAX }, (text) => {
@@ -155,11 +155,11 @@ export function shift(is: string, about: About = {}) {
   });
 }
 
-/** So many in a time: in a scenario in a thousand ticks. */
+/** A rate, stored as a count per 1,000 ticks. */
 export function rate(is: string, about: About = {}) {
   return single<Ranged<Rate>, number>(is, about, {
     unit: 'rate',
-    range: 'more than 0',
+    range: 'positive',
     allowed: `a rate such as 50/s or 1/20ms, ${RANGE_HINT} 10/s..50/s`,
     json: { type: 'string', pattern: orRange(PATTERNS.rate) },
     read: (found) => ranged(found, { min: 0, max: TICKS_MAX }, rateOf),
@@ -171,7 +171,7 @@ export function rate(is: string, about: About = {}) {
   });
 }
 
-/** So many in a time: in a scenario the ticks from one to the next. */
+/** A rate, stored as the number of ticks between occurrences. */
 export function interval(is: string, about: About = {}): Kind<Ranged<Rate>, number> {
   return {
     ...rate(is, about),
@@ -180,7 +180,6 @@ export function interval(is: string, about: About = {}): Kind<Ranged<Rate>, numb
   };
 }
 
-/** A number that need not be whole. */
 export function decimal(is: string, about: Limits = {}) {
   const { min = 0, max = TICKS_MAX } = about;
   const pattern = '[0-9]{1,15}(?:\\.[0-9]{1,15})?';
@@ -200,7 +199,7 @@ export function decimal(is: string, about: Limits = {}) {
   });
 }
 
-/** A percentage: in a scenario 0 to 1. */
+/** A percentage, stored as a fraction from 0 to 1. */
 export function share(is: string, about: About = {}) {
   return single<Ranged<number>, number>(is, about, {
     unit: '%',
@@ -217,13 +216,12 @@ export function share(is: string, about: About = {}) {
   });
 }
 
-/** A whole number. */
 export function count(is: string, about: Limits = {}) {
   const { min = 0, max = TICKS_MAX } = about;
   const pattern = '-?[0-9]{1,15}';
   return single<Ranged<number>, number>(is, about, {
     range: `${min} to ${max}`,
-    allowed: `a whole number from ${min} to ${max}, ${RANGE_HINT} ${min}..${max}`,
+    allowed: `an integer from ${min} to ${max}, ${RANGE_HINT} ${min}..${max}`,
     json: { type: ['integer', 'string'], minimum: min, maximum: max, pattern: orRange(pattern) },
     read: (found) =>
       ranged(found, { min, max }, (text) => {
@@ -237,7 +235,7 @@ export function count(is: string, about: Limits = {}) {
   });
 }
 
-/** So many of the nodes that there are. */
+/** A count that cannot exceed the number of nodes. */
 export function nodeCount(is: string, about: Limits = {}): Kind<Ranged<number>, number> {
   return {
     ...count(is, about),
@@ -245,13 +243,13 @@ export function nodeCount(is: string, about: Limits = {}): Kind<Ranged<number>, 
   };
 }
 
-/** So many parts in a million, less than 0, too. */
+/** A signed integer with the unit `ppm`. */
 export function partsPerMillion(is: string, about: About & { readonly most: number }) {
   const limits = { min: -about.most, max: about.most };
   return single<Ranged<number>, number>(is, about, {
     unit: 'ppm',
     range: `${limits.min} to ${limits.max}`,
-    allowed: `a whole number from ${limits.min}ppm to ${limits.max}ppm, ${RANGE_HINT} ${limits.min}ppm..${limits.max}ppm`,
+    allowed: `an integer from ${limits.min}ppm to ${limits.max}ppm, ${RANGE_HINT} ${limits.min}ppm..${limits.max}ppm`,
     json: { type: 'string', pattern: orRange('-?[0-9]{1,15}ppm') },
     read: (found) =>
       ranged(found, limits, (text) => {
@@ -266,7 +264,7 @@ export function partsPerMillion(is: string, about: About & { readonly most: numb
   });
 }
 
-/** In a scenario bytes. */
+/** A size, stored in bytes. */
 export function size(is: string, about: Limits = {}) {
   const { min = 1, max = TICKS_MAX } = about;
   return single<Ranged<number>, number>(is, about, {
@@ -294,10 +292,10 @@ function within(
   return value !== undefined && value >= min && value <= max ? value : undefined;
 }
 
-/** Any text, as it stands there: `007`, `1e3` and `yes`, too. */
+/** Verbatim text: `007`, `1e3` and `yes` stay strings. */
 export function text(is: string, about: About = {}) {
   return single<string, string>(is, about, {
-    allowed: 'any text',
+    allowed: 'a string',
     json: { type: ['string', 'number', 'boolean'] },
     read: (found) => found(),
     unknown: () => '',
@@ -307,14 +305,14 @@ export function text(is: string, about: About = {}) {
   });
 }
 
-/** What a scenario has as a file does. */
+/** Conversions for values that are the same in a file and in a `Scenario`. */
 const asItIs = { build: <T>(found: T) => found, write: <T>(built: T) => built };
 
 export function word<const W extends string>(is: string, words: readonly W[], about: About = {}) {
   const quoted = words.map((each) => `'${each}'`);
   return single<W, W>(is, about, {
     json: { enum: words },
-    allowed: words.length === 1 ? `only ${words[0]!}` : `one of ${words.join(', ')}`,
+    allowed: words.length === 1 ? `the value ${words[0]!}` : `one of ${words.join(', ')}`,
     read: (found) => words.find((known) => known === found()),
     unknown: () => words[0]!,
     hint: (given) => nearestWord(given, words),
@@ -324,7 +322,7 @@ export function word<const W extends string>(is: string, words: readonly W[], ab
   });
 }
 
-/** `false` unless said otherwise. */
+/** A boolean, documented as `false` by default. */
 export function flag(is: string, about: About = { without: false }) {
   const words = new Map([
     ['true', true],
@@ -341,15 +339,16 @@ export function flag(is: string, about: About = { without: false }) {
   });
 }
 
-/** `on` or `off`: in a scenario a truth value. */
+/** `on` or `off`. `cluster()` converts it to a boolean. */
 export function onOff(is: string, about: About = {}): Kind<'on' | 'off'> {
   const { form, ...plain } = word(is, ['on', 'off'], about);
   const write = (built: unknown) => (built === true ? 'on' : 'off');
   return { ...plain, write, form: { ...(form as SingleForm), shape: 'flag' } };
 }
 
-/** What a node and a client, which is named like one, have in common. */
+/** The parts shared by node and client addresses. */
 const named = {
+  unit: 'node',
   allowed: 'a node such as n3',
   range: 'n1 to the last node',
   json: {
@@ -366,7 +365,7 @@ const named = {
   shape: 'address',
 };
 
-/** A node, in any of its three spellings. */
+/** A node, written as `n3`, `3:0` or `3.0.0.0:0`. */
 export function node(is: string, about: About = {}) {
   return single<Placed<Address>, Address>(is, about, {
     ...named,
@@ -382,7 +381,7 @@ export function host(is: string, about: About = {}) {
   });
 }
 
-/** A node, or one of the words that stand for some. */
+/** A node, or a keyword that selects nodes. */
 export function nodeOr<const W extends string>(is: string, words: readonly W[], about: About = {}) {
   return single<Placed<Address | W>, Address | W>(is, about, {
     allowed: `a node such as n3, or ${words.join(' or ')}`,
@@ -400,10 +399,10 @@ export function nodeOr<const W extends string>(is: string, words: readonly W[], 
   });
 }
 
-/** Text that is looked up: where it stands is told with what is wrong with it. */
+/** Text that refers to something else. It keeps its path, to report a failed lookup. */
 export function placedText(is: string, about: About = {}) {
   return single<Placed<string>, string>(is, about, {
-    allowed: 'any text',
+    allowed: 'a string',
     json: { type: ['string', 'number', 'boolean'] },
     read: (found) => ({ path: found.path, value: found() }),
     unknown: (path) => ({ path, value: '' }),
@@ -414,12 +413,12 @@ export function placedText(is: string, about: About = {}) {
   });
 }
 
-/** How long a tick is, in microseconds; undefined for the course's unit of time. */
+/** The tick length in microseconds, or undefined for `course`. */
 export function tickLength(is: string, about: About = {}) {
   return single<{ readonly micros: number | undefined }, number | undefined>(is, about, {
     unit: 'time',
     range: '10us to 1s, or course',
-    allowed: "a duration from 10us to 1s, or course: the course's unit of time",
+    allowed: 'a duration from 10us to 1s, or course (ticks without a length)',
     json: { type: 'string', pattern: `^(?:course|${PATTERNS.time})$` },
     read: (found) => {
       if (found() === 'course') return { micros: undefined };

@@ -1,4 +1,4 @@
-/** How long messages take: always the same, or by a distribution. */
+/** Message latency: a constant or a distribution. */
 
 import * as z from 'zod';
 import type { Delay } from '../../simulation/delay';
@@ -10,7 +10,7 @@ import type { Ranged, Values } from '../yaml/values';
 import { type About, type InWords, type Kind, unlessGiven } from './kind';
 import { duration, share, word } from './kinds';
 
-/** The keys of each distribution of delays. */
+/** The parameters of each distribution. */
 const DISTRIBUTIONS = {
   constant: ['delay'],
   uniform: ['min', 'max'],
@@ -19,27 +19,25 @@ const DISTRIBUTIONS = {
 } as const;
 
 export const latencySchema = z.union([
-  duration('The same for every message.').schema,
+  duration('Constant delay of every message.').schema,
   map(
     {
-      distribution: word('The distribution.', ['constant', 'uniform', 'exponential', 'tail'])
+      distribution: word('Distribution of delays.', ['constant', 'uniform', 'exponential', 'tail'])
         .schema,
     },
     {
-      delay: duration('Of constant: every delay.').schema,
-      min: duration('Of uniform and tail: the least delay.').schema,
-      max: duration(
-        'Of uniform: the longest delay. Of tail: the longest delay of all but the slow messages.',
-      ).schema,
-      floor: duration('Of exponential: the least delay.').schema,
-      mean: duration('Of exponential: the mean delay; need not be whole ticks.').schema,
-      slowShare: share('Of tail: the share of slow messages.').schema,
-      slow: duration('Of tail: the longest delay of slow messages.').schema,
+      delay: duration('Delay of every message (`constant`).').schema,
+      min: duration('Minimum delay (`uniform`, `tail`).').schema,
+      max: duration('Maximum delay (`uniform`), or that of normal messages (`tail`).').schema,
+      floor: duration('Minimum delay (`exponential`).').schema,
+      mean: duration('Mean delay, which may be fractional (`exponential`).').schema,
+      slowShare: share('Share of slow messages (`tail`).').schema,
+      slow: duration('Maximum delay of slow messages (`tail`).').schema,
     },
   ),
 ]);
 
-/** @param about with the default in ticks, where a tick is the course's and has no length */
+/** `inCourse` is the default under `tick: course`, where ticks have no length. */
 export function latency(
   is: string,
   { inCourse, ...about }: About & { readonly inCourse?: number } = {},
@@ -60,7 +58,6 @@ export function latency(
   };
 }
 
-/** @param path where the document says it, for messages */
 export function buildLatency(
   document: z.output<typeof latencySchema>,
   values: Values,
@@ -74,7 +71,7 @@ export function buildLatency(
   const wanted: readonly string[] = DISTRIBUTIONS[distribution];
   const keys = Object.keys(given(all));
   for (const key of keys.filter((name) => !wanted.includes(name))) {
-    const problem = `not for ${distribution}, which has ${wanted.join(', ')}`;
+    const problem = `does not apply to ${distribution}, whose keys are ${wanted.join(', ')}`;
     values.report([...path, key], problem, [...path, 'distribution']);
   }
   const missing = wanted.filter((name) => !keys.includes(name));
@@ -84,7 +81,8 @@ export function buildLatency(
   }
   const ticks = (range: Ranged<Time> | undefined, least = 1) => {
     const found = made(range, (each) => values.ticks(each)) ?? least;
-    if (found < least) values.report(range!.path, `less than what comes before it`);
+    if (found < least)
+      values.report(range!.path, 'out of order: delays must satisfy min <= max <= slow');
     return found;
   };
   switch (distribution) {
@@ -97,7 +95,7 @@ export function buildLatency(
     case 'exponential': {
       const floorTicks = ticks(floor);
       const meanTicks = made(mean, (found) => values.mean(found)) ?? floorTicks;
-      if (meanTicks < floorTicks) values.report(mean!.path, 'the mean is less than the floor');
+      if (meanTicks < floorTicks) values.report(mean!.path, 'must be at least `floor`');
       return { distribution, floorTicks, meanTicks };
     }
     case 'tail': {
@@ -110,7 +108,6 @@ export function buildLatency(
   }
 }
 
-/** As a file has it. */
 export function writeLatency(delay: Delay, ticks: InWords): object | string {
   switch (delay.distribution) {
     case 'constant':

@@ -1,4 +1,4 @@
-/** Kinds of values that hold others: maps of keys, and lists. */
+/** The container value kinds: maps and lists. */
 
 import * as z from 'zod';
 import type { Path } from '../yaml/tree';
@@ -20,14 +20,13 @@ export type Keys = Readonly<Record<string, Kind>>;
 
 type ReadOf<K extends Kind> = z.output<K['schema']>;
 
-/** What is read of a map of keys that must be there and keys that may. */
+/** The parsed form of a map with required keys `R` and optional keys `O`. */
 type ReadMap<R extends Keys, O extends Keys> = {
   readonly [K in keyof R]: ReadOf<R[K]>;
 } & { readonly [K in keyof O]?: ReadOf<O[K]> | undefined };
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** A map of keys that must be there and keys that may. */
 export function map<R extends Keys, O extends Keys>(
   is: string,
   required: R,
@@ -50,7 +49,7 @@ export function map<R extends Keys, O extends Keys>(
   };
 }
 
-/** A map that may be said by one of its keys alone: `5%` for `{ probability: 5% }`. */
+/** A map that also accepts one key's value as a shorthand: `5%` for `{ probability: 5% }`. */
 export function inShort<Short, Read extends object, Built>(
   short: Kind<Short>,
   under: keyof Read & string,
@@ -66,7 +65,7 @@ export function inShort<Short, Read extends object, Built>(
   };
 }
 
-/** Whether it is one value, or a list of them, and no map. */
+/** True if a parsed value is a scalar or a list rather than a map. */
 export function isShort(found: unknown): boolean {
   return typeof found !== 'object' || Array.isArray(found) || (found !== null && 'path' in found);
 }
@@ -88,7 +87,7 @@ export function list<Read, Built>(
   };
 }
 
-/** From one to another. */
+/** A two-element list `[from, to]`. */
 export function pair<Read, Built>(is: string, item: Kind<Read, Built>, what: string) {
   const all = list(is, item);
   const error = `needs two ${what}: [from, to]`;
@@ -99,7 +98,7 @@ export function pair<Read, Built>(is: string, item: Kind<Read, Built>, what: str
   };
 }
 
-/** What a scenario has for keys of a map, under its names for them. */
+/** Builds the `Scenario` fields for a map's keys, filling in defaults. */
 export function buildKeys(
   keys: readonly Key[],
   found: Values,
@@ -118,7 +117,7 @@ export function buildKeys(
   return Object.fromEntries(built);
 }
 
-/** What a file has for them, under its own names. */
+/** The inverse of `buildKeys`. */
 export function writeKeys(keys: readonly Key[], built: object, inWords: InWords): object {
   const values = built as Values;
   const written = keys.flatMap((key) => {

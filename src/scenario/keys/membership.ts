@@ -1,4 +1,4 @@
-/** `membership`: a protocol and its parameters, which it declares itself. */
+/** The `membership` key. Each protocol declares its own parameters. */
 
 import type * as z from 'zod';
 import { type Address, nodeName } from '../../node/address';
@@ -23,17 +23,16 @@ import type { Placed, Ranged, Values } from '../yaml/values';
 import type { InWords, Kind } from './kind';
 
 const PATH: Path = ['cluster', 'membership'];
-/** Words that are no parameters. */
+/** Keys that are not protocol parameters. */
 const OTHERS = ['protocol', 'preset', 'introducers'];
 
-/** What is in the file, by word. */
+/** Parsed values by file key. */
 type Given = Readonly<Record<string, unknown>>;
 
 type Found = z.output<ReturnType<typeof membershipSchema>>;
 
-/** @param protocols those that a file may name */
 export function membership(protocols: Protocols): Kind<Found, MembershipOptions> {
-  const is = 'How nodes learn of each other.';
+  const is = 'Membership protocol and its parameters.';
   const usually = 'heartbeat';
   return {
     is,
@@ -46,7 +45,6 @@ export function membership(protocols: Protocols): Kind<Found, MembershipOptions>
   };
 }
 
-/** As a file has it. */
 export function writeMembership(options: MembershipOptions, inWords: InWords): object {
   const { protocol, introducers } = options;
   const { parameters } = protocolOf(options);
@@ -100,12 +98,12 @@ function refuseOthers(
     if (given[word] === undefined) continue;
     const isKnown = word === 'preset' ? presets !== undefined : OTHERS.includes(word);
     if (isKnown || words.includes(word)) continue;
-    const problem = `not for ${name}, which has ${words.join(', ')}`;
+    const problem = `does not apply to ${name}, whose keys are ${words.join(', ')}`;
     values.report([...PATH, word], problem, [...PATH, 'protocol']);
   }
 }
 
-/** Times are in ticks of a millisecond. */
+/** Returns the parameter values of the selected preset. Its times are in milliseconds. */
 function presetOf(given: Given, { presets = {} }: AnyProtocol): Readonly<Record<string, unknown>> {
   const preset = given['preset'] as string | undefined;
   return preset === undefined ? {} : { ...presets[preset] };
@@ -131,7 +129,7 @@ function valueOf(
   }
 }
 
-/** In the course's ticks the course's numbers hold. */
+/** Under `tick: course`, a parameter's `inCourse` value replaces its default. */
 function defaultTicks(
   { inCourse }: Extract<Parameter, { kind: 'time' }>,
   byDefault: unknown,

@@ -1,4 +1,4 @@
-/** `network`: what happens to messages. */
+/** The `network` section of a scenario file. */
 
 import { count, end, moment, share, size } from './kinds';
 import { latency } from './latency';
@@ -7,46 +7,45 @@ import { inShort, map } from './map';
 const IN_FLIGHT_MAX = 10_000_000;
 
 export const network = map(
-  'Delay and loss of messages.',
+  'Message delay and loss.',
   {},
   {
-    latency: latency('How long messages take.', {
+    latency: latency('Message delay: a constant or a distribution.', {
       default: '1ms',
       inCourse: 1,
       becomes: 'delay',
     }),
     loss: inShort(
-      share('Messages that are lost.'),
+      share('Probability that a message is lost.'),
       'probability',
       map(
-        'Share of messages that are lost.',
-        { probability: share('Messages that are lost ...') },
+        'Message loss, optionally limited to a time window.',
+        { probability: share('Probability that a message is lost.') },
         {
-          from: moment('... from this time on ...', { default: '0s', becomes: 'firstTick' }),
-          to: end('... to this, included.', { becomes: 'lastTick' }),
+          from: moment('Start of the window.', { default: '0s', becomes: 'firstTick' }),
+          to: end('End of the window, inclusive.', { becomes: 'lastTick' }),
         },
         { without: '0%' },
       ),
     ),
-    duplicate: share('Share of messages that are duplicated.', { without: '0%' }),
-    reorder: share(
-      'Share of messages that are delayed a second time, so that later ones overtake them.',
-      { without: '0%' },
-    ),
-    linkCapacity: count('Messages in flight on a link; further ones are dropped.', {
+    duplicate: share('Probability that a message is duplicated.', { without: '0%' }),
+    reorder: share('Probability that a message is delayed twice, so that later ones overtake it.', {
+      without: '0%',
+    }),
+    linkCapacity: count('Maximum messages in flight per link; the excess is dropped.', {
       min: 1,
       max: IN_FLIGHT_MAX,
       without: 'no limit',
     }),
     maxMessageSize: size(
-      'A larger message is dropped; one that carries a value is cut into parts, and is lost with any of them.',
+      'Larger messages are dropped. Those that carry a value are fragmented instead, and are lost if any fragment is.',
       {
         max: 1_000_000,
         usually: '3983B',
         becomes: 'maxMessageBytes',
       },
     ),
-    maxInFlight: count('Messages in flight in the whole network; further ones are dropped.', {
+    maxInFlight: count('Maximum messages in flight in total; the excess is dropped.', {
       min: 1,
       max: IN_FLIGHT_MAX,
       usually: 30_000,

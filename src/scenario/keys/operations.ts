@@ -1,4 +1,4 @@
-/** `workload.operations` and `workload.announcements`: what happens one by one. */
+/** The scripted parts of a workload: `workload.operations` and `workload.announcements`. */
 
 import { KEY_BYTES_MAX } from '../../node/store/record';
 import { OPERATIONS } from '../../node/store/store-messages';
@@ -9,39 +9,36 @@ import { MadeNames } from '../yaml/made-names';
 import { count, duration, moment, node, text, word } from './kinds';
 import { list, map } from './map';
 
-export const lines = list(
-  'Lines for the operator, said when it happens.',
-  text('A line for the operator.'),
-);
+export const lines = list('Lines to print when this step runs.', text('A line to print.'));
 
 export const operation = map(
-  'An operation.',
+  'A scripted operation.',
   {
-    at: moment('When.'),
+    at: moment('Start time.'),
     operation: word(
-      'The operation: `create` a new key, `read`, `update` or `delete` an existing one, or `put`, which writes either. `create` is no lock: of two at the same time the second may replace the first, though most replicas refused it.',
+      '`create` needs a new key, `read`, `update` and `delete` an existing one, and `put` accepts either. `create` is not a lock: a concurrent `create` may overwrite it.',
       OPERATIONS,
     ),
-    key: text(`The key: 1 to ${KEY_BYTES_MAX} bytes of UTF-8.`),
+    key: text(`Key, 1 to ${KEY_BYTES_MAX} bytes of UTF-8.`),
   },
   {
     value: text(
-      `What is stored, 1 MB at most; for read and delete what is expected, for the log.`,
+      'Value to store, at most 1 MB. For `read` and `delete`, the expected value, which is only logged.',
       { default: '' },
     ),
-    coordinator: node('The node that receives it; default: a random live one.'),
-    quorum: count('Number of replicas that must answer, instead of `r` or `w`; at most `n`.', {
+    coordinator: node('Node that receives the request.', { without: 'a random live node' }),
+    quorum: count('Quorum for this operation, at most `n`.', {
       min: 1,
       max: REPLICAS_MAX,
       without: '`r` or `w`',
     }),
-    ttl: duration('How long the value is kept.', { without: 'forever', becomes: 'ttlTicks' }),
-    id: text('A unique name.', { usually: 'made of the other keys' }),
+    ttl: duration('Time to live of the value.', { without: 'no expiry', becomes: 'ttlTicks' }),
+    id: text('Unique id.', { usually: 'derived from the other keys' }),
     announce: lines,
   },
 );
 
-const all = list('Single operations, in addition to those of clients.', operation);
+const all = list('Scripted operations, in addition to those of `clients`.', operation);
 
 export const operations: typeof all = {
   ...all,
@@ -52,7 +49,7 @@ export const operations: typeof all = {
       const place = [...path, i];
       const id = each.id ?? ids.make(`${each.operation} ${each.key} at ${each.at.text}`);
       if (each.id !== undefined && !ids.take(id)) {
-        values.report([...place, 'id'], `two have the id ${shown(id)}`);
+        values.report([...place, 'id'], `two operations have the id ${shown(id)}`);
       }
       values.name(place, id);
       if (each.ttl !== undefined && isWithoutValue(each.operation)) {
@@ -63,8 +60,12 @@ export const operations: typeof all = {
   },
 };
 
-const announcement = map('Lines at a time.', { at: moment('When.'), lines }, {});
-const announced = list('Lines for the operator.', announcement);
+const announcement = map(
+  'Lines to print at a given time.',
+  { at: moment('Time to print the lines.'), lines },
+  {},
+);
+const announced = list('Lines to print during the run.', announcement);
 
 export const announcements: typeof announced = {
   ...announced,

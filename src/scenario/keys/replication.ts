@@ -1,4 +1,4 @@
-/** `replication`: the key-value store. */
+/** The `replication` section, which configures the key-value store. */
 
 import { COURSE_STORE, REPLICAS_MAX } from '../require-store';
 import { defaultReplicas } from '../ring';
@@ -11,34 +11,31 @@ const REPLICAS = { min: 1, max: REPLICAS_MAX };
 const MEMORY_BYTES_MAX = 0x100_0000_0000;
 
 const hints = map(
-  'Other nodes keep writes for replicas that missed them, and deliver them later.',
+  'Hinted handoff: nodes keep writes for replicas that missed them, and deliver them later.',
   {},
   {
     window: duration(
-      'No hint is made for a replica that has been down for this long. Hints are kept as long as tombstones.',
-      // In the course's ticks as long as the course waits for stabilization twice over.
+      'Downtime after which a replica gets no new hints. Hints expire with `tombstoneGrace`.',
+      // In course ticks: twice the time that the course allows for stabilization.
       { default: '10s', inCourse: 100, becomes: 'windowTicks' },
     ),
-    countTowardW: flag(
-      'Whether a hint counts toward `w` in place of its replica (to show why not: S11).',
-      { default: false },
-    ),
+    countTowardW: flag('Count hints toward `w`. Unsafe; see anomaly S11.', { default: false }),
   },
   { without: 'none' },
 );
 
 const antiEntropy = map(
-  'Nodes compare the keys that both keep, and send each other the newest versions.',
+  'Background repair: replicas compare their shared keys and exchange newer versions.',
   {},
   {
     kind: word(
-      'What nodes compare: lists of all keys and versions (full), or digests of ranges of the ring, then of the parts that differ (merkle).',
+      'Compare complete lists of keys and versions (`full`) or Merkle trees (`merkle`).',
       ['full', 'merkle'],
       { default: 'merkle' },
     ),
-    every: duration('How often a node begins a comparison, with one other node in turn.', {
+    every: duration('Interval between rounds, each with the next peer.', {
       default: '1s',
-      // As many as the course's nodes take to remove one that failed.
+      // In course ticks: the time to remove a failed node (TREMOVE).
       inCourse: 20,
       becomes: 'everyTicks',
     }),
@@ -47,75 +44,72 @@ const antiEntropy = map(
 );
 
 const settings = map(
-  'The key-value store; without it nodes keep membership only.',
+  'Enables the key-value store. Without it, nodes run only membership.',
   {},
   {
-    n: count('Replicas of a key.', { ...REPLICAS, usually: 3, becomes: 'replicas' }),
-    r: count('Number of replicas that must answer a read; at most `n`.', {
+    n: count('Replicas per key.', { ...REPLICAS, usually: 3, becomes: 'replicas' }),
+    r: count('Read quorum, at most `n`.', {
       ...REPLICAS,
       usually: 2,
       becomes: 'readQuorum',
     }),
-    w: count('Number of replicas that must acknowledge a write; at most `n`.', {
+    w: count('Write quorum, at most `n`.', {
       ...REPLICAS,
       usually: 2,
       becomes: 'writeQuorum',
     }),
-    timeout: duration('A coordinator gives up after this time.', {
+    timeout: duration('Coordinator timeout for an operation.', {
       default: '500ms',
       inCourse: COURSE_STORE.operationTimeoutTicks,
       becomes: 'operationTimeoutTicks',
     }),
-    offerRetry: duration(
-      'Copies and hints that were not acknowledged are sent again after this time.',
-      {
-        default: '200ms',
-        inCourse: COURSE_STORE.offerRetryTicks,
-        becomes: 'offerRetryTicks',
-      },
-    ),
+    offerRetry: duration('Retry interval for unacknowledged copies and hints.', {
+      default: '200ms',
+      inCourse: COURSE_STORE.offerRetryTicks,
+      becomes: 'offerRetryTicks',
+    }),
     quorum: word(
-      'strict: only the replicas of a key count, and `r` + `w` must be more than `n`; sloppy: the next node on the ring stands in for a replica that seems to be down, and keeps a hint for it (needs `hints`).',
+      "`strict` counts only a key's replicas and requires `r + w > n`. `sloppy` lets the next node on the ring hold a hint for a replica that is down (needs `hints`).",
       ['strict', 'sloppy'],
-      { without: 'only the replicas, with any `r` and `w`' },
+      { without: 'replicas only, any `r` and `w`' },
     ),
     startsSmall: flag(
-      'Whether a ring that has fewer owners than `r` or `w` is served by all that it has, as while a cluster grows from one node.',
+      'Cap `r` and `w` at the number of owners, so that a cluster can grow from one node.',
       { without: false },
     ),
     readRepair: word(
-      'Replicas that answer a read with an old version are sent the newest one: after the read (async), or before it ends (blocking).',
+      'Update stale replicas after a read (`async`) or before it returns (`blocking`).',
       ['none', 'async', 'blocking'],
       { without: 'none' },
     ),
     readFrom: word(
-      'Whom a coordinator asks for a read at first: all replicas, or a quorum of them, and the others where that does not answer at once.',
+      'Replicas that a read contacts first. With `quorum`, the rest are contacted only if needed.',
       ['all', 'quorum'],
       { without: 'all' },
     ),
     hints,
     antiEntropy,
     clock: word(
-      "Which clock stamps versions: the coordinator's wall clock, or a hybrid clock. A hybrid clock is never behind a version that it has seen, so a write after a read is always newer.",
+      'Clock for version timestamps. With a hybrid logical clock, a write is newer than any version that its coordinator has seen.',
       ['wall', 'hybrid'],
       { without: 'wall' },
     ),
     maxClockOffset: duration(
-      'Versions that are further ahead of the clock of a replica than this are refused, so that one wrong clock does not put the others ahead.',
-      { without: 'any', becomes: 'maxClockOffsetTicks' },
+      'Replicas reject versions further ahead of their clock than this, which contains the effect of a bad clock.',
+      { without: 'no limit', becomes: 'maxClockOffsetTicks' },
     ),
     clockGuard: flag(
-      'Whether nodes compare clocks. A node that differs from most owners by more than `maxClockOffset` stops stamping writes and expiring keys until it agrees again.',
+      'A node stops timestamping writes and expiring keys while its clock differs from most owners by more than `maxClockOffset`.',
       { without: false },
     ),
     ties: word(
-      'Which of two writes with the same timestamp wins: decided by their actors, the same on all nodes, or the one that came last (to show why not: S05).',
+      'Tie-breaker for equal timestamps. `actor` is the same on all nodes; `arrival` is unsafe (anomaly S05).',
       ['actor', 'arrival'],
       { without: 'actor' },
     ),
     tombstoneGrace: duration(
-      'Tombstones and expired values are forgotten this long after the write, or once every replica has heard of them.',
-      { without: 'never', becomes: 'graceTicks' },
+      'Minimum age, counted from the write, at which tombstones and expired values are purged. Purging also waits until every replica has seen them.',
+      { without: 'never purge', becomes: 'graceTicks' },
     ),
     maxMemory: {
       ...size(
@@ -126,14 +120,14 @@ const settings = map(
       form: { type: 'Size', shape: `whole(1, ${MEMORY_BYTES_MAX})` },
     },
     forgetUnheard: flag(
-      'Whether tombstones are forgotten although a replica has not heard of them (true to show why not: S08).',
+      'Purge tombstones without waiting for every replica. Unsafe; see anomaly S08.',
       { without: false },
     ),
-    dedupe: flag('Whether a repeated request changes nothing (false to show why: S15).', {
+    dedupe: flag('Apply a retried request only once. `false` is unsafe; see anomaly S15.', {
       without: true,
     }),
     rebalance: flag(
-      'Whether keys are copied to their new replicas when the ring changes (false to show why: S23).',
+      'Copy keys to their new replicas when the ring changes. `false` is unsafe; see anomaly S23.',
       { without: true },
     ),
   },
@@ -146,13 +140,11 @@ export const replication: typeof settings = {
     const { values, ringPreset } = setting;
     const built = settings.build(others, setting, path);
     const { replicas = defaultReplicas(ringPreset) } = built as { readonly replicas?: number };
-    const unlessGiven =
-      ringPreset === undefined ? ' unless given' : ` by the preset ${ringPreset} of the ring`;
-    const isGiven = others.n !== undefined;
-    const whose = `n is ${replicas}${isGiven ? '' : unlessGiven}`;
-    const quorum = (found: typeof r, letter: string) =>
-      made(found, (each) => values.count(each, replicas, `for ${letter} <= N and ${whose}`)) ??
-      Math.min(2, replicas);
-    return { ...built, replicas, readQuorum: quorum(r, 'R'), writeQuorum: quorum(w, 'W') };
+    const defaultSource =
+      ringPreset === undefined ? ' by default' : ` with ring preset ${ringPreset}`;
+    const reason = `because n is ${replicas}${others.n === undefined ? defaultSource : ''}`;
+    const quorum = (found: typeof r) =>
+      made(found, (each) => values.count(each, replicas, reason)) ?? Math.min(2, replicas);
+    return { ...built, replicas, readQuorum: quorum(r), writeQuorum: quorum(w) };
   },
 };

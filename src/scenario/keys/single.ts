@@ -1,31 +1,30 @@
-/** What all kinds of single values have in common: a text is read, or refused with what is allowed. */
+/** Shared parsing, error messages and JSON Schema annotations for scalar values. */
 
 import * as z from 'zod';
 import { shown } from '../input-error';
 import { isLeaf, type Leaf, type Path } from '../yaml/tree';
 import { type About, type Kind, unlessGiven, type Written } from './kind';
 
-/** A kind of single value. */
 export interface Single<Read, Built> extends Pick<Kind<Read, Built>, 'build' | 'write'> {
   readonly type: string;
   readonly shape: string;
-  /** What may be written, in words. */
+  /** Describes the valid values; follows "expected" in error messages. */
   readonly allowed: string;
   readonly unit?: string;
   readonly range?: string;
   readonly json: Meta;
-  /** Undefined for what is not allowed. */
+  /** Returns undefined for invalid text. */
   readonly read: (leaf: Leaf) => Read | undefined;
-  /** What stands in for a value that is wrong: a number is NaN. */
+  /** Placeholder for an invalid value, so that validation can continue. Numbers use NaN. */
   readonly unknown: (path: Path) => Read;
   readonly hint?: (text: string) => string | undefined;
-  /** The rule that a text breaks, where it is one of the right form. */
+  /** Explains why text that is nearly valid was rejected, such as a missing unit. */
   readonly rule?: (text: string) => string | undefined;
-  /** The default, where that is not what a file with its text would be. */
+  /** Overrides the usual way to get the default, which is to parse the `default` option. */
   readonly byDefault?: Kind<Read, Built>['byDefault'];
 }
 
-/** What an editor is told of a value: JSON Schema. */
+/** JSON Schema keywords for a scalar. */
 interface Meta {
   readonly type?: string | string[];
   readonly enum?: readonly (string | boolean)[];
@@ -34,7 +33,6 @@ interface Meta {
   readonly maximum?: number;
 }
 
-/** @param is what the key is, in a sentence */
 export function single<Read, Built>(
   is: string,
   about: About,
@@ -60,7 +58,7 @@ export function single<Read, Built>(
 function schemaOf<Read, Built>(is: string, about: About, kind: Single<Read, Built>) {
   const { allowed, read, unknown, hint, rule, unit = '', range, json } = kind;
   const scalar = z.custom<Leaf>(isLeaf, {
-    error: ({ input }) => (input === undefined ? `is missing: ${allowed}` : `needs ${allowed}`),
+    error: ({ input }) => `${input === undefined ? 'is missing: ' : ''}expected ${allowed}`,
     params: { isForm: true },
   });
   return scalar
@@ -69,7 +67,7 @@ function schemaOf<Read, Built>(is: string, about: About, kind: Single<Read, Buil
       if (value !== undefined) return value;
       const broken = rule?.(found());
       const meant = hint?.(found());
-      const better = meant === undefined ? allowed : `did you mean ${meant}?`;
+      const better = meant === undefined ? `expected ${allowed}` : `did you mean ${meant}?`;
       const why = broken ?? better;
       context.addIssue({ code: 'custom', message: `cannot be ${shown(found())}: ${why}` });
       return z.NEVER;
@@ -83,7 +81,7 @@ function schemaOf<Read, Built>(is: string, about: About, kind: Single<Read, Buil
     });
 }
 
-/** What a key is, for editors and, under keys that begin with x, for the documentation. */
+/** Returns a key's JSON Schema `description`, plus the `x-` keywords for the reference page. */
 export function description(is: string, about: About, allowed?: string): object {
   const given = unlessGiven(about);
   const sentences = [is, allowed, given === undefined ? undefined : `Default: ${given}.`];
@@ -94,10 +92,10 @@ export function description(is: string, about: About, allowed?: string): object 
   };
 }
 
-/** The schema's own `default` would be lost, since what is read is something else. */
+/** Carries the JSON Schema `default` through zod, which drops it from schemas that transform. */
 export const LITERAL_DEFAULT = 'x-literal-default';
 
-/** A default that an editor may fill in, which one that is put in words is not. */
+/** Annotates a default that is a valid literal, not prose, so that editors can insert it. */
 function literalDefault<Read, Built>(about: About, { read, json }: Single<Read, Built>): object {
   const given = unlessGiven(about);
   if (given === undefined || Array.isArray(json.type) !== (typeof given === 'number')) return {};

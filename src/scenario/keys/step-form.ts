@@ -1,4 +1,4 @@
-/** The forms that a fault step takes in a file, for the faults to be declared by. */
+/** Helpers that declare the file syntax of a fault action. */
 
 import * as z from 'zod';
 import { described, map as schemaOf } from '../yaml/fields';
@@ -6,26 +6,31 @@ import type { Form, Key, Kind } from './kind';
 import { type Keys, keysOf, map, schemasOf } from './map';
 import { ONE_TARGET, SHORT, TARGETS } from './target';
 
-/** In a scenario what it strikes is under the fault's own name, and what more is said of it beside that. */
+/**
+ * A fault action. In a `Scenario`, its subject (usually the target nodes) is stored under the
+ * action's name, with its options as sibling fields.
+ */
 export interface Fault extends Needs {
   readonly is: string;
   readonly struck: Kind;
   readonly more: readonly Key[];
-  /** What a file has. */
+  /** Structure of the action in a file. */
   readonly form: Form;
   readonly schema: z.ZodType;
-  /** The key of what it strikes in a map with more; none where that has keys of its own in the map. */
+  /**
+   * The key that holds the subject. Absent if the subject's own keys are mixed with the options.
+   */
   readonly under?: string;
 }
 
 interface Needs {
-  /** Without any of these keys it changes nothing. */
+  /** The action has no effect unless at least one of these keys is given. */
   readonly changes?: readonly string[];
-  /** Why it can only come at a given time; any trigger will do unless given. */
+  /** If set, the action needs an `at` trigger, and this text explains what the time means. */
   readonly at?: string;
 }
 
-/** Strikes nodes, which a file names in short or, with more to say, in a map. */
+/** An action on nodes, written as a target shorthand or as a map of target keys and options. */
 export function onNodes(struck: Kind, more: Keys = {}, needs: Needs = {}): Fault {
   const { is } = struck;
   const full = schemaOf({}, { ...TARGETS, ...schemasOf(more) }, [ONE_TARGET]);
@@ -41,13 +46,13 @@ export function onNodes(struck: Kind, more: Keys = {}, needs: Needs = {}): Fault
   };
 }
 
-/** Strikes what a file has under a key. */
+/** An action whose subject is under a single key of its map. */
 export function onKey(is: string, under: string, struck: Kind, more: Keys): Fault {
   const { form, schema } = map(is, { [under]: struck }, more);
   return { is, struck, under, more: keysOf(more, false), form, schema };
 }
 
-/** The same, where what it strikes may also stand alone. */
+/** Like `keyedFault`, but the subject alone is also accepted as a shorthand. */
 export function onOne(is: string, under: string, struck: Kind, more: Keys): Fault {
   const full = onKey(is, under, struck, more);
   const short = 'type' in struck.form ? struck.form.type : '';
@@ -55,14 +60,14 @@ export function onOne(is: string, under: string, struck: Kind, more: Keys): Faul
   return { ...full, form: { ...full.form, short }, schema };
 }
 
-/** Brings about settings. */
+/** An action whose subject is a set of changed settings. */
 export function settings(is: string, changed: Keys, more: Keys): Fault {
   const { form, schema } = map(is, {}, { ...more, ...changed });
   const changes = Object.keys(changed);
   return { is, struck: map(is, {}, changed), more: keysOf(more, false), form, schema, changes };
 }
 
-/** Has no more to it than what it strikes. */
+/** An action without options. */
 export function only<Read>(
   struck: Kind<Read>,
   needs: Needs = {},

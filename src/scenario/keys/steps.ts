@@ -1,4 +1,4 @@
-/** What each step of `faults` has beside its fault: a name, and when it happens. */
+/** The keys of a fault step other than its action: its id and trigger options. */
 
 import { count, duration, moment, node, placedText, text } from './kinds';
 import { map } from './map';
@@ -6,24 +6,21 @@ import { lines } from './operations';
 
 const OCCURRENCES_MAX = 100_000;
 
-/** What a step is called, and what is said of it. */
 export const naming = {
-  id: text('A unique name; what the step draws at random depends on it.', {
-    without: 'made of the action and the trigger',
+  id: text("Unique id, which also seeds the step's random choices.", {
+    without: 'action and trigger',
   }),
   announce: lines,
 };
 
-/** Of a step that happens again and again. */
 export const ofEvery = {
-  from: moment('Of `every`: the first time.', { without: 'that of `every`' }),
-  to: moment('Of `every`: not after this.', { without: 'the end' }),
+  from: moment('With `every`: time of the first occurrence.', { without: 'one interval' }),
+  to: moment('With `every`: latest time of an occurrence.', { without: 'the end' }),
 };
 
-/** Of a step that happens when an event does. */
 export const ofWhen = {
-  after: duration('Of `when`: how long after the event.', { without: '1 tick' }),
-  times: count('Of `when`: only for this many events, the first ones.', {
+  after: duration('With `when`: delay after the event.', { without: '1 tick' }),
+  times: count('With `when`: maximum number of occurrences.', {
     min: 1,
     max: OCCURRENCES_MAX,
     without: 1,
@@ -31,11 +28,11 @@ export const ofWhen = {
 };
 
 export const event = map(
-  'An event.',
-  { event: placedText('The kind of event, such as removed or crashed.') },
+  'An event pattern.',
+  { event: placedText('Event kind, such as `removed` or `crashed`.') },
   {
-    node: node('Only events on this node.'),
-    member: node('Only events about this node.'),
-    key: text('Only events about this key.'),
+    node: node('Match only events on this node.'),
+    member: node('Match only events about this node.'),
+    key: text('Match only events about this key.'),
   },
 );

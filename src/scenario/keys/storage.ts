@@ -1,4 +1,4 @@
-/** `storage`: what nodes keep their records in. */
+/** The `storage` section, which selects the storage engine. */
 
 import { LOG_DEFAULTS } from '../../node/storage/storage-options';
 import type { Path } from '../yaml/tree';
@@ -11,33 +11,33 @@ const { fsync, batchRecords, checksum, snapshotEvery, renameBeforeTruncate } = L
 const BATCH_TIME = '10ms';
 
 const settings = map(
-  'How nodes store their records.',
+  'Storage engine.',
   {
     kind: word(
-      'Stable storage that loses nothing it acknowledged (`memory`), or a log of all changes in files, with snapshots (`log`).',
+      'Ideal storage that never loses an acknowledged write (`memory`), or a write-ahead log (WAL) with snapshots (`log`).',
       ['memory', 'log'],
     ),
   },
   {
     fsync: word(
-      'When the log is synced: before each acknowledgement (`always`), before many acknowledgements at once (`batch`), or not at all, so that a power failure loses acknowledged writes (`never`).',
+      'Sync the WAL before each acknowledgment (`always`) or by group commit (`batch`). With `never`, a power failure loses acknowledged writes.',
       ['always', 'batch', 'never'],
       { usually: fsync },
     ),
-    batchTime: duration('Of `batch`: how long changes are collected ...', {
+    batchTime: duration('With `fsync: batch`: maximum wait before a sync.', {
       usually: BATCH_TIME,
       becomes: 'batchTicks',
     }),
-    batchRecords: count('... or so many, whatever comes first.', {
+    batchRecords: count('With `fsync: batch`: number of changes that triggers a sync.', {
       min: 1,
       max: 100_000,
       usually: batchRecords,
     }),
-    checksum: flag('Whether checksums are verified when the log is read back.', {
+    checksum: flag('Verify checksums during WAL replay.', {
       usually: checksum,
     }),
     snapshotEvery: count(
-      'Number of changes after which a snapshot is taken; with many records, half as many as those.',
+      'Changes between snapshots; raised to half the record count if that is larger.',
       {
         min: 1,
         max: 10_000_000,
@@ -45,7 +45,7 @@ const settings = map(
       },
     ),
     renameBeforeTruncate: flag(
-      'Whether a snapshot is in place before the log is emptied; otherwise there is a moment without either.',
+      'Install the snapshot before truncating the WAL. With `false`, a crash in between loses data.',
       { usually: renameBeforeTruncate },
     ),
   },
@@ -57,11 +57,11 @@ export const storage: typeof settings = {
   build: (found, setting, path) => {
     const { values, hasStore } = setting;
     if (!hasStore) {
-      values.report(path, `without a store there are no records: ${STORE_HINT}`, STORE_PATH);
+      values.report(path, `needs a store: ${STORE_HINT}`, STORE_PATH);
     }
     refuseMisplaced(found, setting, path);
     const built = settings.build(found, setting, path);
-    // In ticks of the course, which have no length, `cluster` knows how long a batch takes.
+    // Under `tick: course`, ticks have no length, so `cluster()` supplies the batch time.
     const isUsual = found.fsync === 'batch' && found.batchTime === undefined;
     if (!isUsual || values.tickMicros === undefined) return built;
     return { ...built, batchTicks: values.defaultTicks([...path, 'batchTime'], BATCH_TIME) };
@@ -74,7 +74,7 @@ export const storage: typeof settings = {
 
 type Found = Parameters<typeof settings.build>[0];
 
-/** Keys of a log beside memory, and those of a batch where there is none. */
+/** Rejects WAL keys with `kind: memory`, and batch keys without `fsync: batch`. */
 function refuseMisplaced({ kind, ...others }: Found, { values }: Setting, path: Path): void {
   const { batchTime, batchRecords: records, fsync: synced } = others;
   const [misplaced, home, basis] =
@@ -82,6 +82,6 @@ function refuseMisplaced({ kind, ...others }: Found, { values }: Setting, path: 
       ? [others, 'kind: log', 'kind']
       : [synced === 'batch' ? {} : { batchTime, batchRecords: records }, 'fsync: batch', 'fsync'];
   for (const name of Object.keys(given(misplaced))) {
-    values.report([...path, name], `belongs to \`${home}\``, [...path, basis]);
+    values.report([...path, name], `applies only with \`${home}\``, [...path, basis]);
   }
 }

@@ -1,4 +1,4 @@
-/** How a file names the nodes that something strikes. */
+/** The file syntax for selecting the nodes that a fault affects. */
 
 import * as z from 'zod';
 import { type Address, nodeName } from '../../node/address';
@@ -17,12 +17,12 @@ import { list as listOf } from './map';
 
 const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);
 
-/** What a map names nodes by: one of these. */
+/** The mutually exclusive selector keys. */
 const BY = {
-  nodes: described(nodes, 'This node, or these: `n3`, `[n1, n2]`.'),
-  random: count('This many random live nodes.', { min: 1, max: NODES_MAX }).schema,
-  replica: word('A live replica of the key `of`.', REPLICA_RANKS).schema,
-  replicas: count('This many random replicas of the key `of`.', { min: 1, max: REPLICAS_MAX })
+  nodes: described(nodes, 'Specific nodes: `n3` or `[n1, n2]`.'),
+  random: count('Number of random live nodes.', { min: 1, max: NODES_MAX }).schema,
+  replica: word('A live replica of the key `of`, by rank.', REPLICA_RANKS).schema,
+  replicas: count('Number of random replicas of the key `of`.', { min: 1, max: REPLICAS_MAX })
     .schema,
   noReplicaOf: text('The lowest node that is not a replica of this key.').schema,
   coordinatorOf: text('The coordinator of the latest operation on this key.').schema,
@@ -31,23 +31,21 @@ const BY = {
     list(count('A slot of the ring.', { max: RING_SIZE - 1 }).schema).length(2, {
       error: 'needs two slots: [from, to]',
     }),
-    'A range of tokens: nodes in the slots from the first to the second, clockwise, both included.',
+    'Nodes in the ring slots `[from, to]`, clockwise and inclusive.',
   ),
-  draw: word("The course's random choice: one node, or half of the nodes in a row.", [
+  draw: word("The course's random choice: one node, or a consecutive half of the nodes.", [
     'one',
     'half',
   ]).schema,
 };
 
-/** The keys of a map that names nodes. */
-export const TARGETS = { ...BY, of: text('The key of `replica` or `replicas`.').schema };
+export const TARGETS = { ...BY, of: text('The key for `replica` or `replicas`.').schema };
 
-/** A map that names nodes has one of these, and maybe `of`. */
 export const ONE_TARGET: OneOf = { what: 'target', keys: Object.keys(BY), atLeast: 1 };
 
-/** Nodes in short: `n3`, `random`, `introducers`, `[n1, n2]`. */
+/** Target shorthands: `n3`, `random`, `introducers`, `[n1, n2]`. */
 export const SHORT = [
-  nodeOr('A node, a random one, or the introducers.', ['random', 'introducers']).schema,
+  nodeOr('A node, a random node, or the introducers.', ['random', 'introducers']).schema,
   list(node('A node.').schema),
 ] as const;
 
@@ -55,7 +53,7 @@ const schema = z.union([...SHORT, map({}, TARGETS, [ONE_TARGET])]);
 
 type Named = z.output<typeof schema>;
 
-/** Nodes, and clients where they are hosts of their own. */
+/** A target that may include clients. */
 export function target(is: string, about: About = {}): Kind<Named, Target> {
   return {
     is,
@@ -68,7 +66,7 @@ export function target(is: string, about: About = {}): Kind<Named, Target> {
   };
 }
 
-/** Nodes alone. */
+/** A target that excludes clients. */
 export function nodeTarget(is: string): Kind<Named, Target> {
   const hosts = target(is);
   return {
@@ -77,12 +75,12 @@ export function nodeTarget(is: string): Kind<Named, Target> {
   };
 }
 
-/** Groups of nodes that have none in common. */
+/** Two or more disjoint groups of nodes. */
 export function groups(is: string): Kind<readonly Named[], readonly Target[]> {
   const all = listOf(is, target('Nodes of a group.'));
   return {
     ...all,
-    schema: described(list(schema).min(2, { error: 'needs two groups or more' }), is),
+    schema: described(list(schema).min(2, { error: 'needs at least two groups' }), is),
     build: (found, setting, path) => {
       refuseOverlap(found.map(namedIn), setting);
       return all.build(found, setting, path);
@@ -90,7 +88,7 @@ export function groups(is: string): Kind<readonly Named[], readonly Target[]> {
   };
 }
 
-/** The nodes that a target names. */
+/** Returns the nodes that a target lists explicitly. */
 function namedIn(document: Named): readonly Placed<Address>[] {
   if (Array.isArray(document)) return document;
   if (!('path' in document)) return made(document.nodes, namedIn) ?? [];
@@ -117,26 +115,27 @@ function targetOf(document: Named, setting: Setting, path: Path): Target {
   if (coordinatorOf !== undefined) return { coordinatorOf };
   if (slots !== undefined) return { slots: [values.count(slots[0]!), values.count(slots[1]!)] };
   if (draw !== undefined) return { draw };
-  if (document.introducers !== true) values.report(path, 'names no nodes');
+  if (document.introducers !== true) values.report(path, 'selects no nodes');
   return { introducers: true };
 }
 
-/** The key of a replica. */
+/** Returns the value of `of`, which must be given exactly when the target selects replicas. */
 function keyOf(of: string | undefined, isNeeded: boolean, values: Values, path: Path): string {
-  if (isNeeded && of === undefined) values.report(path, 'needs `of`: the key of the replica');
+  if (isNeeded && of === undefined)
+    values.report(path, 'needs `of`, the key whose replicas to select');
   if (!isNeeded && of !== undefined) {
-    values.report([...path, 'of'], 'belongs to `replica` or `replicas`', [...path, 'nodes']);
+    values.report([...path, 'of'], 'applies only with `replica` or `replicas`', [...path, 'nodes']);
   }
   return of ?? '';
 }
 
-/** What looks for nodes by a key. */
+/** Selectors that find nodes by a stored key, and so need a store. */
 const BY_KEY = ['replica', 'replicas', 'noReplicaOf', 'coordinatorOf'];
 
 function requireStore(document: object, { values, hasStore }: Setting, path: Path): void {
   const name = BY_KEY.find((each) => each in document);
   if (name === undefined || hasStore) return;
-  values.report([...path, name], `without a store there are no keys: ${STORE_HINT}`, STORE_PATH);
+  values.report([...path, name], `needs a store: ${STORE_HINT}`, STORE_PATH);
 }
 
 function refuseOverlap(groups: readonly (readonly Placed<Address>[])[], { values }: Setting): void {

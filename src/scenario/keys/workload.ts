@@ -1,4 +1,4 @@
-/** `workload`: what clients do. */
+/** The `workload` section of a scenario file. */
 
 import type { ClientsOptions } from '../clients';
 import type { Scenario } from '../scenario';
@@ -15,19 +15,19 @@ const CLIENTS_MAX = 1000;
 const KEYS = 20;
 const KEYS_MAX = 1_000_000;
 const RETRIES_MAX = 20;
-/** When nodes know each other. */
+/** Default start time of clients, late enough for membership to converge. */
 const FROM = '5s';
-/** Shares that were meant to add up to 1 do so but for this. */
+/** Rounding tolerance when checking that shares add up to 1. */
 const SLACK = 1e-9;
 
 const keys = inShort(
-  count('Number of keys k1, k2, ..., all equally popular.', { min: 1, max: KEYS_MAX }),
+  count('Number of keys, chosen uniformly.', { min: 1, max: KEYS_MAX }),
   'count',
   map(
-    'The keys of the clients.',
-    { count: count('Number of keys k1, k2, ...', { min: 1, max: KEYS_MAX }) },
+    'Keys that clients use.',
+    { count: count('Number of keys, named k1, k2 and so on.', { min: 1, max: KEYS_MAX }) },
     {
-      distribution: word('zipf: the first are asked for most.', ['uniform', 'zipf'], {
+      distribution: word('Key popularity; `zipf` favors the first keys.', ['uniform', 'zipf'], {
         default: 'uniform',
       }),
     },
@@ -36,13 +36,13 @@ const keys = inShort(
 );
 
 const shares = map(
-  'Shares of the operations, 100% in all.',
+  'Operation mix; must add up to 100%.',
   {},
   {
-    read: share('Reads.', { default: '0%' }),
-    update: share('Updates.', { default: '0%' }),
-    delete: share('Deletes.', { default: '0%' }),
-    put: share('Share of puts, which write new and existing keys.', { without: '0%' }),
+    read: share('Share of reads.', { default: '0%' }),
+    update: share('Share of updates.', { default: '0%' }),
+    delete: share('Share of deletes.', { default: '0%' }),
+    put: share('Share of puts (create or update).', { without: '0%' }),
   },
   { usually: '{ read: 50%, update: 50% }' },
 );
@@ -53,68 +53,73 @@ const mix: typeof shares = {
     const built = shares.build(found, setting, path);
     const sum = Object.values(built as ClientsOptions['mix']).reduce((all, each) => all + each, 0);
     if (Math.abs(sum - 1) > SLACK) {
-      setting.values.report(path, `adds up to ${Math.round(sum * 1e6) / 1e4}%, not to 100%`);
+      setting.values.report(
+        path,
+        `must add up to 100%, but adds up to ${Math.round(sum * 1e6) / 1e4}%`,
+      );
     }
     return built;
   },
 };
 
 const ofClients = {
-  ratePerClient: interval(
-    'Open loop: how many operations a client sends, whether they are answered or not.',
-    { becomes: false },
-  ),
-  thinkTime: mean('Closed loop: average time from the end of an operation to the next.', {
+  ratePerClient: interval('Open loop: request rate of each client, independent of responses.', {
+    becomes: false,
+  }),
+  thinkTime: mean('Closed loop: mean pause between operations.', {
     becomes: false,
   }),
   keys,
   mix,
-  ttl: duration('How long values that clients write are kept.', {
-    without: 'forever',
+  ttl: duration('Time to live of written values.', {
+    without: 'no expiry',
     becomes: 'ttlTicks',
   }),
   stamp: word(
-    'Who stamps the version of a write: its coordinator, anew for each attempt, or the client, once for all attempts.',
+    'Source of write versions: the coordinator (one per attempt) or the client (one for all attempts).',
     ['coordinator', 'client'],
     { without: 'coordinator' },
   ),
-  timeout: duration('How long a client waits for an answer.', {
+  timeout: duration('Client timeout per attempt.', {
     default: '1s',
     becomes: 'timeoutTicks',
   }),
-  retries: count('How often it retries, at another node if there is one.', {
+  retries: count('Maximum retries, each on another node if possible.', {
     max: RETRIES_MAX,
     default: 3,
   }),
-  backoff: duration('How long it waits before a retry; doubled each time.', {
+  backoff: duration('Delay before a retry; doubles each time.', {
     min: 0,
     default: '100ms',
     becomes: 'backoffTicks',
   }),
-  from: moment('When clients begin ...', {
-    usually: `${FROM}, when nodes know each other; 0s in shorter runs`,
+  from: moment('Time when clients start.', {
+    usually: `${FROM} (0s in shorter runs)`,
     becomes: 'firstTick',
   }),
-  to: end('... to this, included.', { becomes: 'lastTick' }),
+  to: end('Latest start of an operation.', { becomes: 'lastTick' }),
 };
 
-const howMany = count('Clients c1, c2, ... on hosts of their own; client c asks node c first.', {
-  min: 1,
-  max: CLIENTS_MAX,
-  becomes: 'count',
-});
+const howMany = count(
+  'Number of clients, named c1, c2 and so on. c1 contacts n1 first, c2 contacts n2.',
+  {
+    min: 1,
+    max: CLIENTS_MAX,
+    becomes: 'count',
+  },
+);
 
-export const clients = map('Clients that go on by themselves.', { clients: howMany }, ofClients);
+export const clients = map('Clients that generate load.', { clients: howMany }, ofClients);
 
 const settings = map(
-  'What clients do.',
+  'Client load and scripted operations.',
   {},
   {
     clients: howMany,
     ...ofClients,
     operations,
     announcements,
-    course: word("One of the course's tests; it stands alone.", COURSE_TESTS),
+    course: word("One of the course's tests; excludes all other workload keys.", COURSE_TESTS),
   },
   {},
   [{ what: 'pace', keys: ['ratePerClient', 'thinkTime'], atLeast: 0 }],
@@ -131,11 +136,11 @@ export const workload: Kind<Found, Workload> = {
     const { course, operations: single = [], announcements: told = [], ...asked } = found;
     const isOfClients = Object.keys(given(asked)).length > 0;
     if (!hasStore && (isOfClients || single.length > 0 || course !== undefined)) {
-      values.report(path, `clients ask a store: ${STORE_HINT}`, STORE_PATH);
+      values.report(path, `needs a store: ${STORE_HINT}`, STORE_PATH);
     }
     if (course !== undefined) {
       if (Object.keys(given(found)).length > 1) {
-        values.report([...path, 'course'], 'is given alone: it is all that happens');
+        values.report([...path, 'course'], 'cannot be combined with other workload keys');
       }
       return { course };
     }
@@ -161,9 +166,9 @@ export const workload: Kind<Found, Workload> = {
 function buildClients(asked: Found, setting: Setting, path: Path): ClientsOptions {
   const { values, durationTicks } = setting;
   const { clients: all, ratePerClient, thinkTime, ...others } = asked;
-  if (all === undefined) values.report(path, 'needs `clients`: how many there are');
+  if (all === undefined) values.report(path, 'needs `clients`, the number of clients');
   if (ratePerClient === undefined && thinkTime === undefined) {
-    values.report(path, 'needs `ratePerClient` or `thinkTime`: how busy clients are');
+    values.report(path, 'needs `ratePerClient` or `thinkTime` to set the request rate');
   }
   const intervalTicks =
     made(ratePerClient, (found) => ofClients.ratePerClient.build(found, setting, path)) ??

@@ -1,4 +1,4 @@
-/** What a fault step of a scenario file does: `keys/faults.ts` has the faults that there are. */
+/** Converts the action of a fault step between its file form and its `Scenario` form. */
 
 import { choiceOf } from '../input-error';
 import type { Action } from '../fault-plan';
@@ -14,7 +14,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 export const FAULT_NAMES = Object.keys(FAULTS) as readonly FaultName[];
 
-/** @param path that of the step */
+/** @param path the path of the step, not of the action */
 export function buildAction(step: object, path: Path, setting: Setting): Action {
   const name = FAULT_NAMES.find((key) => key in step)!;
   const found = (step as Fields)[name] as object | undefined;
@@ -26,9 +26,9 @@ export function buildAction(step: object, path: Path, setting: Setting): Action 
   }
   const { struck, under, more, changes, at }: Fault = FAULTS[name];
   const fields = isShort(found) ? {} : (found as Fields);
-  if (at !== undefined && !('at' in step)) values.report(place, `needs \`at\`: ${at}`);
+  if (at !== undefined && !('at' in step)) values.report(place, `needs \`at\`, ${at}`);
   if (changes?.some((key) => fields[key] !== undefined) === false) {
-    values.doubt(place, `changes nothing without ${choiceOf(changes.map((key) => `\`${key}\``))}`);
+    values.doubt(place, `has no effect without ${choiceOf(changes.map((key) => `\`${key}\``))}`);
   }
   const isUnder = under !== undefined && !isShort(found);
   const built = isUnder
@@ -37,7 +37,6 @@ export function buildAction(step: object, path: Path, setting: Setting): Action 
   return { [name]: built, ...buildKeys(more, fields, setting, place) } as unknown as Action;
 }
 
-/** As a file has it. */
 export function writeAction(action: Action, inWords: InWords): object {
   const name = FAULT_NAMES.find((key) => key in action)!;
   const { struck, under, more }: Fault = FAULTS[name];

@@ -1,4 +1,4 @@
-/** A scenario file whose values are all of the right kinds into a scenario, its ranges drawn. */
+/** Builds a `Scenario` from a file that has passed the schema, sampling its ranges. */
 
 import type { GivenOptions, Protocols } from '../../node/membership/protocols';
 import { clientsOf } from '../clients';
@@ -18,10 +18,9 @@ import type { Setting } from './setting';
 import type { Values } from './values';
 
 /**
- * @param name what the scenario is called where the file does not say
- * @param values where what makes no sense is reported; then there is no scenario
- * @param protocols those that it may name
- * @throws InputError for what only the scenario as a whole shows
+ * @param name the scenario's name if the file has none
+ * @param values collects problems; if there are any, the result is undefined
+ * @throws InputError if validation of the complete scenario fails
  */
 export function buildScenario(
   document: ScenarioDocument,
@@ -70,7 +69,7 @@ export function buildScenario(
   return scenario;
 }
 
-/** The ids of scripted operations; undefined where the seed draws them. */
+/** Returns the ids of the scripted operations, or undefined if they depend on the seed. */
 function operationsOf(workload: ClusterOptions['workload']): ReadonlySet<string> | undefined {
   if (workload === undefined) return new Set();
   return 'course' in workload ? undefined : new Set(workload.operations.map(({ id }) => id));

@@ -1,9 +1,8 @@
-/** What an editor tells at a place of a scenario file: which words may stand there, and what a key means. */
+/** Autocompletion and hover text for scenario files, derived from the JSON Schema. */
 
 import { isMap, isScalar, isSeq, parseDocument, type Scalar } from 'yaml';
 import { jsonSchema, type JsonSchema } from './schema';
 
-/** A word that may stand at a place. */
 export interface Suggestion {
   readonly word: string;
   readonly isKey: boolean;
@@ -11,24 +10,24 @@ export interface Suggestion {
 }
 
 export interface Completion {
-  /** Where in the text the word begins that is being typed. */
+  /** Offset at which the word being typed starts. */
   readonly from: number;
   readonly suggestions: readonly Suggestion[];
 }
 
-/** A scalar, and what the schema has for it. */
+/** The schema context of a scalar. */
 interface Place {
-  /** What it may be; of a key, what its map may be. */
+  /** The schemas that the scalar may match. For a key, those of the enclosing map. */
   readonly forms: readonly JsonSchema[];
-  /** Of a key: all keys of its map. */
+  /** If the scalar is a key: all keys present in its map. */
   readonly keys?: readonly string[];
 }
 
 type Wanted = (scalar: Scalar) => boolean;
 
-/** Stands for the word that is being typed: no text has this character. */
+/** A private-use character that replaces the word being typed, to find it after parsing. */
 const MARK = '\uF8FF';
-/** Characters before a place that are looked at: no word is longer. */
+/** Number of characters examined before the cursor; longer than any key or keyword. */
 const WORD_MAX = 100;
 
 export function completionAt(text: string, at: number): Completion {
@@ -36,21 +35,22 @@ export function completionAt(text: string, at: number): Completion {
   const typed = /[\w-]*$/.exec(line)![0].replace(/^-+/, '');
   const from = at - typed.length;
   const rest = text.slice(at).replace(/^[\w-]+/, '');
-  // Without a colon a word that begins a line would go on with the text above.
+  // Without a colon, YAML would parse a word at the start of a line as continuing the previous
+  // value.
   const beginsLine = /^[ -]*$/.test(line.slice(0, line.length - typed.length));
   const colon = beginsLine && !/^ *:/.test(rest) ? ':' : '';
   const marked = `${text.slice(0, from)}${MARK}${colon}${rest}`;
   const place = placeOf(marked, ({ value }) => value === MARK);
   if (place === undefined) return { from, suggestions: [] };
   const { forms, keys } = place;
-  // The first word of a line may also be all that a value is.
+  // A lone word on a line may be either the first key of a map or a scalar value.
   const words = keys === undefined || (beginsLine && keys.length === 1) ? wordsFor(forms) : [];
   const isNew = ({ word }: Suggestion) => !words.some((other) => other.word === word);
   const newKeys = keys === undefined ? [] : keysFor(forms, keys).filter(isNew);
   return { from, suggestions: [...newKeys, ...words] };
 }
 
-/** What the key at a place means, or the key whose value is there. */
+/** Returns the description of the key at an offset, or of the key whose value is there. */
 export function meaningAt(text: string, at: number): string | undefined {
   let name = '';
   const place = placeOf(text, ({ value, range }) => {
@@ -58,7 +58,7 @@ export function meaningAt(text: string, at: number): string | undefined {
     return range !== undefined && range !== null && range[0] <= at && at < range[1];
   });
   if (place === undefined) return undefined;
-  // A check's name alone means what it does as a key.
+  // A check written as a bare name has the same description as the check's key.
   const ofName = meaningOf(under(place.forms, name));
   return ofName ?? (place.keys === undefined ? meaningOf(place.forms) : undefined);
 }
@@ -89,7 +89,7 @@ function firstOf<T, R>(items: readonly T[], find: (item: T) => R | undefined): R
   return undefined;
 }
 
-/** A schema and, where a value may have several forms, each of them. */
+/** Returns a schema and, recursively, all its `anyOf` alternatives. */
 function formsOf(schema: JsonSchema): readonly JsonSchema[] {
   return [schema, ...(schema.anyOf ?? []).flatMap(formsOf)];
 }

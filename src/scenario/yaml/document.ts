@@ -1,4 +1,4 @@
-/** YAML text into plain lists, maps and leaves, each with its place in the file. */
+/** Parses YAML into a tree of lists, maps and leaves, recording the offset of each value. */
 
 import { Composer, CST, isAlias, isScalar, isSeq, Lexer, LineCounter, Parser } from 'yaml';
 import type { Document, ParsedNode, Scalar, YAMLMap } from 'yaml';
@@ -7,13 +7,13 @@ import type { Leaf, Path, Problem, Tree } from './tree';
 
 export { isLeaf, type Path, type Problem, type Tree } from './tree';
 
-/** Deeper and richer texts are refused, in seconds: an alias may stand for much. */
+/** These limits bound parsing time, since aliases can expand exponentially. */
 const DEPTH_MAX = 64;
 export const WORDS_MAX = 250_000;
 export const VALUES_MAX = 125_000;
-/** What stands between words and signs, or before the text of a word. */
+/** Token types that do not count toward the limit. `scalar` is only a marker before the text. */
 const NO_WORDS: readonly (string | null)[] = ['space', 'newline', 'comment', 'scalar'];
-/** Parts of a path that a message shows. */
+/** Maximum number of path segments shown in an alias error. */
 const DEPTH_TOLD = 8;
 
 interface Place {
@@ -21,9 +21,8 @@ interface Place {
   readonly value: number;
 }
 
-/** What a text came to. */
 export class YamlDocument {
-  /** What is no YAML, or more of it than a scenario needs. */
+  /** Syntax errors and exceeded limits. */
   readonly problems: Problem[] = [];
   readonly tree: Tree;
   private readonly lines = new LineCounter();
@@ -37,12 +36,12 @@ export class YamlDocument {
     this.tree = document === undefined ? undefined : this.walk(document.contents, []);
   }
 
-  /** Where in the text: its value or, where it has none, what holds it. */
+  /** Returns a problem's offset in the text. For a missing value, uses its closest ancestor. */
   offsetOfProblem({ path, offset, isOfKey = false }: Problem): number {
     return offset ?? this.offsetOf(path, isOfKey);
   }
 
-  /** `line:column`, both from 1. */
+  /** Formats an offset as `line:column`, both 1-based. */
   lineAndColumn(offset: number): string {
     const { line, col } = this.lines.linePos(offset);
     return `${line}:${col}`;
@@ -54,11 +53,12 @@ export class YamlDocument {
     return (ofKey ? place.key : undefined) ?? place.value;
   }
 
-  /** The first document, where the text is well formed. */
+  /** Returns the YAML document, or undefined after recording a problem. */
   private compose(text: string): Document.Parsed | undefined {
     const tokens = this.parse(text);
     if (tokens === undefined) return undefined;
-    // All scalars are text; twins among keys are found here, in less time.
+    // The failsafe schema keeps all scalars as strings. `walkMap` finds duplicate keys faster than
+    // the composer.
     const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false });
     const [document, another] = withoutStacks(() => [
       ...composer.compose(tokens, true, text.length),
@@ -69,12 +69,15 @@ export class YamlDocument {
       this.problems.push({ path: [], ...syntaxProblem(errors, this.openings.unclosed) });
     } else if (another !== undefined) {
       const [offset] = another.range;
-      this.problems.push({ path: [], offset, text: 'a second document: one scenario a file' });
+      this.problems.push({ path: [], offset, text: 'a file may contain only one YAML document' });
     }
     return this.problems.length === 0 ? document : undefined;
   }
 
-  /** Stops before there is so much that whatever looks at the tokens runs out of stack, or of time. */
+  /**
+   * Tokenizes the text, stopping early if its size or depth could exhaust the stack or take too
+   * long.
+   */
   private parse(text: string) {
     const parser = new Parser(this.lines.addNewLine);
     const tokens = [];
@@ -87,8 +90,8 @@ export class YamlDocument {
       const isRich = words > WORDS_MAX;
       if (!isRich && parser.stack.length <= DEPTH_MAX) continue;
       const problem = isRich
-        ? `more than ${WORDS_MAX} words and signs`
-        : 'too many lists and maps in each other';
+        ? `too large: more than ${WORDS_MAX} YAML tokens`
+        : 'lists and maps are nested too deeply';
       this.problems.push({ path: [], offset: parser.offset, text: problem });
       return undefined;
     }
@@ -101,13 +104,14 @@ export class YamlDocument {
     if (isAlias(node)) {
       const target = this.anchors.get(node.source);
       if (target !== undefined && path.length <= DEPTH_MAX) return this.walk(target, path);
-      const problem = target === undefined ? 'no such anchor' : 'is in itself, or too deep';
+      const problem =
+        target === undefined ? 'no such anchor' : 'alias is circular or nested too deeply';
       this.refuse(path.slice(0, DEPTH_TOLD), node.range[0], problem);
       return undefined;
     }
     if (++this.values > VALUES_MAX) {
-      // Once is enough.
-      const problem = `more than ${VALUES_MAX} values`;
+      // Report only the first value over the limit.
+      const problem = `too large: more than ${VALUES_MAX} values`;
       if (this.values === VALUES_MAX + 1) this.refuse([], node.range[0], problem);
       return undefined;
     }
@@ -120,7 +124,7 @@ export class YamlDocument {
     return this.walkMap(node, path);
   }
 
-  /** An alias means the latest of the nodes before it that have its name. */
+  /** Records an anchor. An alias refers to the last preceding anchor with its name. */
   private remember(node: ParsedNode): void {
     const { anchor, range } = node as ParsedNode & { readonly anchor?: string };
     if (anchor === undefined) return;
@@ -129,18 +133,18 @@ export class YamlDocument {
   }
 
   private walkMap(node: YAMLMap.Parsed, path: Path): Tree {
-    // Without a prototype `__proto__` is a key like any other.
+    // A null prototype makes `__proto__` an ordinary key.
     const fields = Object.create(null) as Record<string, Tree>;
     for (const { key, value } of node.items) {
       const offset = key.range[0];
       if (!isScalar(key)) {
-        this.refuse(path, offset, 'a key is a word');
+        this.refuse(path, offset, 'a key must be a string');
         continue;
       }
       const name = textOf(key);
       const inside = [...path, name];
       if (name in fields) {
-        this.refuse(inside, offset, 'is given twice');
+        this.refuse(inside, offset, 'duplicate key');
         continue;
       }
       this.places.set(JSON.stringify(inside), { key: offset, value: offset });
@@ -154,7 +158,7 @@ export class YamlDocument {
   }
 }
 
-/** There may be as many errors as signs: where each was made is not kept. */
+/** Disables stack traces during a call, because malformed input can create one error per token. */
 function withoutStacks<T>(work: () => T): T {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 0;

@@ -1,4 +1,4 @@
-/** What a scenario file expects of its outcome: `keys/checks.ts` has the checks that there are. */
+/** Converts `expect` and `expectFailure` between their file form and their `Scenario` form. */
 
 import * as z from 'zod';
 import { type Expectation, needsStore } from '../expectation';
@@ -10,7 +10,7 @@ import { map } from './fields';
 import { type Setting, STORE_HINT, STORE_PATH } from './setting';
 
 type CheckName = Expectation['check'];
-/** Under its name what a check takes. */
+/** A map from a check's name to its parameters. */
 type Parameters = Readonly<Partial<Record<CheckName, object | undefined>>>;
 
 const names = Object.keys(CHECKS) as CheckName[];
@@ -25,7 +25,6 @@ export const expectationSchema = z.union([
 
 export type ExpectationDocument = CheckName | Parameters;
 
-/** A check at its place in the file. */
 interface Placed {
   readonly path: Path;
   readonly check: CheckName;
@@ -35,7 +34,7 @@ interface Placed {
 type ListName = 'expect' | 'expectFailure';
 type Lists<T> = Readonly<Record<ListName, readonly T[]>>;
 
-/** The checks that are to hold and those that are to fail: no check twice in both of them. */
+/** Builds both lists of checks, rejecting duplicates within and across them. */
 export function buildExpectations(
   documents: Lists<ExpectationDocument>,
   setting: Setting,
@@ -47,7 +46,7 @@ export function buildExpectations(
   return { expect: expect.map(build), expectFailure: expectFailure.map(build) };
 }
 
-/** A check as a file has it: its name or, where it takes something, with that. */
+/** Writes a check as its bare name, or as a map if it has parameters. */
 export function writeExpectation({ check, ...built }: Expectation, inWords: InWords): unknown {
   const parameters = CHECKS[check].write(built, inWords) as object;
   return Object.keys(parameters).length === 0 ? check : { [check]: parameters };
@@ -61,7 +60,9 @@ function placed(documents: Lists<ExpectationDocument>, name: ListName): Placed[]
   });
 }
 
-/** What is about the file, and not about what it says. */
+/**
+ * Fields of parsed values that do not affect a check's meaning, ignored when finding duplicates.
+ */
 const NOT_SAID = ['path', 'text', 'min', 'max', 'after'];
 
 function refuseTwins(all: readonly Placed[], { values }: Setting): void {
@@ -71,7 +72,8 @@ function refuseTwins(all: readonly Placed[], { values }: Setting): void {
       NOT_SAID.includes(key) ? undefined : value,
     );
     const twin = seen.get(said);
-    if (twin !== undefined) values.report(path, `${check} is there twice, and says the same`, twin);
+    if (twin !== undefined)
+      values.report(path, `${check} is listed twice with the same parameters`, twin);
     seen.set(said, twin ?? path);
   }
 }
@@ -80,7 +82,7 @@ function buildExpectation({ path, check, parameters }: Placed, setting: Setting)
   const { values, hasStore } = setting;
   values.name(path, check);
   if (needsStore(check) && !hasStore) {
-    values.report(path, `${check} looks at a store: ${STORE_HINT}`, STORE_PATH);
+    values.report(path, `${check} needs a store: ${STORE_HINT}`, STORE_PATH);
   }
   const lacking = lackingIn(check, parameters);
   if (lacking !== '') values.report(path, `${check} needs ${lacking}`);
@@ -88,7 +90,10 @@ function buildExpectation({ path, check, parameters }: Placed, setting: Setting)
   return { check, ...built } as Expectation;
 }
 
-/** What a check does without that it needs: one that is only named has no parameters at all. */
+/**
+ * Describes a check's missing parameters, or returns ''. The schema cannot catch these when the
+ * check is a bare name.
+ */
 function lackingIn(check: CheckName, parameters: object): string {
   const { required, needsSome } = CHECKS[check];
   const isLacking = (key: string) => !(key in parameters);

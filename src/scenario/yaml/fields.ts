@@ -1,7 +1,7 @@
-/** Schemas of maps and lists in scenario files. */
+/** Zod schemas for maps and lists, with readable error messages. */
 
 import * as z from 'zod';
-// By its own path: a bundle for browsers would have all of `z.core`, with its many languages.
+// Imported directly: using `z.core` would pull all of zod's locales into the browser bundle.
 import { _check as checkThat } from 'zod/v4/core';
 import { description, LITERAL_DEFAULT } from '../keys/single';
 import { shortened, shown } from '../input-error';
@@ -12,12 +12,12 @@ export { LITERAL_DEFAULT };
 
 type Default = string | number | boolean;
 
-/** What a map must have one of. */
+/** A group of mutually exclusive keys. */
 export interface OneOf {
-  /** What the keys are: `action`. */
+  /** The noun that error messages use for these keys, such as `action`. */
   readonly what: string;
   readonly keys: readonly string[];
-  /** One of them, or one at most. */
+  /** 1 if a key of the group is required, 0 if the group is optional. */
   readonly atLeast: 0 | 1;
 }
 
@@ -26,12 +26,12 @@ const UNKNOWN = 'unrecognized_keys';
 type Fields = Readonly<Record<string, z.ZodType>>;
 type Optional<F extends Fields> = { [K in keyof F]: z.ZodOptional<F[K]> };
 
-/** What is said of an unknown key of a map. */
+/** Returns the error message for an unknown key of a map. */
 type Unknown = (key: string, given: Readonly<Record<string, Tree>>, known: string[]) => string;
 
 /**
- * A map of keys that must be there and keys that may, with one of each of the groups.
- * @param unknown what is said of other keys, where there is more to say than the nearest word
+ * A strict map with required keys, optional keys and groups of mutually exclusive keys.
+ * @param unknown replaces the default "did you mean" message for unknown keys
  */
 export function map<R extends Fields, O extends Fields>(
   required: R,
@@ -45,15 +45,16 @@ export function map<R extends Fields, O extends Fields>(
   const schema = z.strictObject(shape, {
     error: (issue) => {
       if (issue.code === 'invalid_type') {
-        const needed = issue.input === undefined ? 'is missing: it has' : 'needs';
-        return known.length === 0 ? 'has no parameters' : `${needed} keys, of ${known.join(', ')}`;
+        if (known.length === 0) return 'takes no parameters';
+        const prefix = issue.input === undefined ? 'is missing: ' : '';
+        return `${prefix}expected a map with the keys ${known.join(', ')}`;
       }
-      // A line for each of them.
+      // One line per key; `problemsOf` splits them again.
       const given = issue.input as Readonly<Record<string, Tree>>;
       return issue.keys.map((key) => unknown(key, given, known)).join('\n');
     },
   });
-  // Even where other things are wrong: all problems are told at once.
+  // Runs even if other checks have failed, so that all problems are reported at once.
   const check = checkThat<object | undefined>(
     ({ value, issues }) => {
       if (value === undefined || issues.some(isNoMap)) return;
@@ -63,13 +64,13 @@ export function map<R extends Fields, O extends Fields>(
       for (const { what, keys, atLeast } of groups) {
         const found = keys.filter((key) => key in value);
         if (found.length > 1) {
-          const message = `has ${found.join(' and ')}: one ${what} only`;
+          const message = `has ${found.join(' and ')}, but only one ${what} is allowed`;
           const params = { mend: { spare: found.at(-1) } };
           issues.push({ code: 'custom', input: value, message, params });
         }
-        // An unknown word is likely to be what is missing.
+        // An unknown key is probably a misspelling of the missing one, and is already reported.
         if (found.length < atLeast && !hasUnknown) {
-          const message = `has no ${what}: one of ${keys.join(', ')}`;
+          const message = `has no ${what}: add one of ${keys.join(', ')}`;
           const params = { mend: { lacks: keys[0] } };
           issues.push({ code: 'custom', input: value, message, params });
         }
@@ -80,12 +81,12 @@ export function map<R extends Fields, O extends Fields>(
   return schema.check(check).meta(exclusive(groups));
 }
 
-/** Whether it is about the map itself, which is none. */
+/** True if the issue says that the value is not a map at all. */
 function isNoMap({ code, path = [] }: z.core.$ZodRawIssue): boolean {
   return code === 'invalid_type' && path.length === 0;
 }
 
-/** The last group of which a map has none. */
+/** Returns the last required group that has no key in the map. */
 function missing(input: object, groups: readonly OneOf[]): OneOf | undefined {
   const given = Object.keys(input);
   return groups.findLast(
@@ -93,15 +94,16 @@ function missing(input: object, groups: readonly OneOf[]): OneOf | undefined {
   );
 }
 
-/** @param group what the key is likely to be one of */
+/** @param group the group that the key was probably meant to belong to */
 export function unknownKey(key: string, known: readonly string[], group?: OneOf): string {
   const { what, keys } = group ?? { what: 'key', keys: known };
   const meant = nearestWord(key, keys) ?? nearestWord(key, known);
-  const hint = meant === undefined ? `known are ${keys.join(', ')}` : `did you mean ${meant}?`;
+  const hint =
+    meant === undefined ? `expected one of ${keys.join(', ')}` : `did you mean ${meant}?`;
   return `unknown ${what} ${shown(key)}, ${hint}`;
 }
 
-/** For editors. */
+/** Expresses the groups as JSON Schema constraints, for editors. */
 function exclusive(groups: readonly OneOf[]): Record<string, unknown> {
   const rules = groups.map(({ keys, atLeast }) => {
     const each = keys.map((key) => ({ required: [key] }));
@@ -113,11 +115,11 @@ function exclusive(groups: readonly OneOf[]): Record<string, unknown> {
 export function list<S extends z.ZodType>(item: S) {
   return z.array(item, {
     error: ({ input }) =>
-      isLeaf(input) ? `needs a list: [${shortened(input())}]` : 'needs a list',
+      isLeaf(input) ? `expected a list, such as [${shortened(input())}]` : 'expected a list',
   });
 }
 
-/** What a list or a map is, for editors and the documentation. */
+/** Attaches a description and a documented default to a schema. */
 export function described<S extends z.ZodType>(schema: S, is: string, given?: Default): S {
   return schema.meta({
     ...schema.meta(),

@@ -1,18 +1,17 @@
-/** Names of steps and operations: those that a file gives, and those that are made where it gives none. */
-
+/** Tracks the explicit ids of steps or operations, and generates unique ids for the rest. */
 export class MadeNames {
   private readonly taken = new Set<string>();
-  /** The next copy of each name to be tried, so that many of one name do not take long. */
+  /** The next suffix to try for each name, which avoids quadratic time when many share a name. */
   private readonly copies = new Map<string, number>();
 
-  /** False for a name that is taken; takes it in any case. */
+  /** Reserves a name. Returns false if it was already taken. */
   take(name: string): boolean {
     const isFree = !this.taken.has(name);
     this.taken.add(name);
     return isFree;
   }
 
-  /** Takes a name that is free: `crash at 5s`, `crash at 5s (2)`. */
+  /** Reserves and returns a unique variant of a name: `crash at 5s`, then `crash at 5s (2)`. */
   make(name: string): string {
     let copy = this.copies.get(name) ?? 1;
     const nth = () => (copy === 1 ? name : `${name} (${copy})`);

@@ -1,4 +1,4 @@
-/** What a scenario file may say of membership: made from what the protocols declare. */
+/** The schema of `cluster.membership`, derived from the parameters that the protocols declare. */
 
 import * as z from 'zod';
 import type { Parameter } from '../../node/membership/parameters';
@@ -7,30 +7,29 @@ import { fileWord } from '../membership';
 import { count, decimal, duration, flag, node, word } from '../keys/kinds';
 import { described, list, map } from './fields';
 
-/** A word of the file, and what each of the protocols that have it says of it. */
+/** The declarations of one file key, from every protocol that has it. */
 type Uses = readonly { readonly protocol: string; readonly parameter: Parameter }[];
 
-/** @param protocols those that a file may name */
 export function membershipSchema(protocols: Protocols) {
   const names = [...protocols.keys()];
   const presets = [...protocols.values()].flatMap((each) => Object.keys(each.presets ?? {}));
   const fields = Array.from(usesByWord(protocols), ([name, uses]) => [name, fieldOf(uses)]);
   return z.union([
-    word('The protocol.', names).schema,
+    word('Protocol name.', names).schema,
     map(
       {},
       {
-        protocol: word('The protocol.', names, { default: 'heartbeat' }).schema,
+        protocol: word('Protocol name.', names, { default: 'heartbeat' }).schema,
         preset: word(
-          'Of lifeguard: what Serf has by default for a network of this kind, or memberlist alone.',
+          "lifeguard: Parameter defaults, taken from Serf's or memberlist's LAN, WAN or local profile.",
           presets,
           { default: 'serf' },
         ).schema,
         introducers: described(
-          list(node('A node that others join through.').schema).min(1, {
-            error: 'needs one or more',
+          list(node('A seed node.').schema).min(1, {
+            error: 'needs at least one node',
           }),
-          'Nodes that others join through.',
+          'Seed nodes that other nodes join through.',
           'n1',
         ),
         ...(Object.fromEntries(fields) as Readonly<Record<string, z.ZodType>>),
@@ -69,12 +68,12 @@ function fieldOf(uses: Uses): z.ZodType {
   }
 }
 
-/** What each protocol says, said once where they say the same. */
+/** Joins the protocols' descriptions of a key, merging identical ones. */
 function isWhat(uses: Uses): string {
   const sayings = new Set(uses.map(({ parameter }) => parameter.what));
   return Array.from(sayings, (what) => {
     const who = uses.filter(({ parameter }) => parameter.what === what);
-    return `Of ${who.map(({ protocol }) => protocol).join(', ')}: ${what}`;
+    return `${who.map(({ protocol }) => protocol).join(', ')}: ${what}`;
   }).join(' ');
 }
 
@@ -85,7 +84,7 @@ function defaultOf(uses: Uses) {
   return { default: each.join(', ') };
 }
 
-/** The widest that any of them allows; each protocol's own limits are looked at later. */
+/** Returns the widest limits among the protocols. Each protocol's own limits are checked later. */
 function limitsOf(uses: Uses): { min?: number; max?: number } {
   const [first] = uses;
   if (first === undefined || !('min' in first.parameter)) return {};

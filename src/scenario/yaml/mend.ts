@@ -1,35 +1,38 @@
-/** What is put in the place of what is wrong in a file, so that the rest can be read. */
+/**
+ * Error recovery: replaces invalid parts of a tree with placeholders, so that the rest can be
+ * validated.
+ */
 
 import { isLeaf, type Leaf, type Path, type Problem, type Tree } from './tree';
 
 type Fields = Record<string, Tree>;
 
-/** A map in the place of a value that cannot be a leaf; what it lacks is put in by and by. */
+/** Placeholder for a value that must be a map. Later attempts add its missing keys. */
 const NO_KEYS: Tree = Object.freeze({});
 
 /**
- * A copy of a tree in which something else stands where a problem is: a leaf of which nothing is known,
- * then, where that is found to be wrong in its turn, a map, then a list. A key that should not be there
- * is taken out. Items of lists keep their places.
+ * Returns a copy of the tree with a placeholder at the problem's path. Repeated calls for one path
+ * try a leaf, then a map, then a list. Unknown and conflicting keys are removed. List elements keep
+ * their indexes.
  */
 export function mended(tree: Tree, problem: Problem): Tree {
   const path = placeOf(problem);
-  // Nothing can stand for all there is.
+  // The root cannot be replaced.
   if (path.length === 0) return tree;
   if (isTakenOut(problem)) return changed(tree, path, () => undefined);
   return changed(tree, path, (found) => instead(found, path));
 }
 
 /**
- * Whether what is said of a mended tree may be so for want of what was mended: of itself or what is in
- * it, of what holds a key that is gone, or of what was concluded from it.
+ * True if a problem may be only a side effect of recovering from another: it lies within the
+ * replaced value, contains a removed key, or was inferred from either.
  */
 export function restsOn({ path, basis }: Problem, mend: Problem): boolean {
   const place = placeOf(mend);
   if (place.length === 0) return false;
   if (isWithin(path, place)) return true;
   if (isTakenOut(mend) && isWithin(place, path)) return true;
-  // Any key of a map may be meant by one that it should not have.
+  // A removed key may be a misspelling of any other key of its map.
   const meant = isTakenOut(mend) ? place.slice(0, -1) : place;
   return basis !== undefined && (isWithin(meant, basis) || isWithin(basis, meant));
 }
@@ -49,7 +52,7 @@ function isWithin(path: Path, outer: Path): boolean {
 
 function instead(found: Tree, path: Path): Tree {
   if (isLeaf(found) && found.isStandIn === true) return NO_KEYS;
-  // No list of ours needs more than two items.
+  // No list in the schema requires more than two elements.
   return found === NO_KEYS ? [standIn([...path, 0]), standIn([...path, 1])] : standIn(path);
 }
 
@@ -57,14 +60,17 @@ function standIn(path: Path): Leaf {
   return Object.assign(() => '', { path, isStandIn: true } as const);
 }
 
-/** With something else at a path, or nothing; the same where its way is no longer there. */
+/**
+ * Returns a copy with the value at a path replaced or removed. Stops if the path reaches a leaf or
+ * a missing value early.
+ */
 function changed(tree: Tree, [key, ...rest]: Path, change: (found: Tree) => Tree): Tree {
   if (key === undefined) return change(tree);
   if (tree === undefined || isLeaf(tree)) return tree;
   const found = (tree as Fields)[key];
   const value = changed(found, rest, change);
   if (Array.isArray(tree)) return (tree as readonly Tree[]).with(Number(key), value);
-  // Without a prototype `__proto__` is a key like any other.
+  // A null prototype makes `__proto__` an ordinary key.
   const copy = Object.assign(Object.create(null) as Fields, tree);
   if (value === undefined) Reflect.deleteProperty(copy, key);
   else copy[key] = value;

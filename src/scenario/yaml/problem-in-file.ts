@@ -1,10 +1,8 @@
-/** What is wrong with a scenario as code builds it, at the place where a file says it. */
-
 import type { InputError } from '../input-error';
 import { fileWord } from '../membership';
 import type { Path, Problem } from './tree';
 
-/** The parts of a scenario that a file has elsewhere. */
+/** The file path of each top-level field that validation errors can name. */
 const PARTS: Readonly<Record<string, Path>> = {
   network: ['network'],
   disk: ['disk'],
@@ -28,7 +26,7 @@ const OF_THE_CLUSTER = [
   'storage',
 ];
 
-/** What a file calls otherwise, beyond that times there are not in ticks. */
+/** File keys that differ from their `Scenario` field by more than the `Ticks` suffix. */
 const WORDS: Readonly<Record<string, string>> = {
   replicas: 'n',
   readQuorum: 'r',

@@ -1,4 +1,4 @@
-/** What a schema found wrong, in words and with its place. */
+/** Converts zod issues to problems with paths. */
 
 import type * as z from 'zod';
 import type { Path, Problem } from './tree';
@@ -6,7 +6,9 @@ import type { Path, Problem } from './tree';
 type Issue = z.core.$ZodIssue;
 type MapMend = Pick<Problem, 'lacks' | 'spare'>;
 
-/** A problem for each thing that is wrong; of a value that may have several forms, in its own. */
+/**
+ * For a union, reports only the issues of the alternative whose form (scalar, list or map) matches.
+ */
 export function problemsOf(issues: readonly Issue[], base: Path = []): Problem[] {
   return issues.flatMap((issue): Problem[] => {
     const path = [...base, ...(issue.path as Path)];
@@ -19,18 +21,18 @@ export function problemsOf(issues: readonly Issue[], base: Path = []): Problem[]
     if (form !== undefined) return problemsOf(form, path);
     const wanted = issue.errors.flatMap((each) => each.filter(isWrongForm));
     const texts = new Set(
-      wanted.map(({ message }) => message.replace(/^(needs|is missing:( it has)?) /, '')),
+      wanted.map(({ message }) => message.replace(/^(is missing: )?expected /, '')),
     );
-    return [{ path, text: `needs ${[...texts].join('; or ')}` }];
+    return [{ path, text: `expected ${[...texts].join('; or ')}` }];
   });
 }
 
-/** What would mend it, where that is a key of the value. */
+/** Returns the key that error recovery should add or remove, if the issue names one. */
 function mendOf(issue: Issue): MapMend {
   return issue.code === 'custom' ? ((issue.params?.['mend'] ?? {}) as MapMend) : {};
 }
 
-/** Whether it says that the value itself is no leaf, no list or no map. */
+/** True if the issue says that the value has the wrong form (scalar, list or map). */
 function isWrongForm(issue: Issue): boolean {
   if (issue.path.length > 0) return false;
   if (issue.code === 'custom') return issue.params?.['isForm'] === true;

@@ -1,21 +1,20 @@
 /**
- * Quantities with their units, as scenario files have them: `15s`, `1%`, `50/s`, `4KiB`. Decimal
- * points are moved in the text, not by arithmetic, so that what is written is the nearest number.
+ * Parses and formats quantities with units: `15s`, `1%`, `50/s`, `4KiB`. Powers of ten are applied
+ * by changing the exponent in the text, because multiplication would add rounding errors.
  */
 
-/** A length of time: of the simulated clock, or in the ticks that it moves by. */
+/** A duration in simulated microseconds or in ticks. */
 export type Time = { readonly micros: number } | { readonly ticks: number };
 
-/** So many in a length of time. */
 export interface Rate {
   readonly count: number;
   readonly per: Time;
 }
 
-/** Digits, as many as the shortest text of a number may have; no sign. */
+/** An unsigned number, with enough digits for the shortest representation of any double. */
 const NUMBER = '[0-9]{1,21}(?:\\.[0-9]{1,25})?(?:e[+-]?[0-9]{1,3})?';
 
-/** What a unit is in the smaller ones: so often ten to the power of the shift. */
+/** A unit equals `factor * 10^shift` base units (microseconds or bytes). */
 interface Unit {
   readonly factor: number;
   readonly shift: number;
@@ -39,7 +38,7 @@ const SIZES: ReadonlyMap<string, Unit> = new Map([
 
 const TIME_UNIT = `${[...TIMES.keys()].join('|')}|ticks?`;
 
-/** What the quantities look like, for those who check text before it is read. */
+/** Regular expression sources, for the JSON Schema. */
 export const PATTERNS = {
   time: `${NUMBER} ?(?:${TIME_UNIT})`,
   rate: `${NUMBER}/(?:${NUMBER})? ?(?:${TIME_UNIT})`,
@@ -52,13 +51,16 @@ const RATE = new RegExp(`^(${NUMBER})/(${NUMBER})? ?(${TIME_UNIT})$`);
 const SIZE = new RegExp(`^(${NUMBER}) ?(${[...SIZES.keys()].join('|')})$`);
 const SHARE = new RegExp(`^(${NUMBER}) ?%$`);
 
-/** `15s`, `1.5ms`, `7 ticks`; undefined for anything else. */
+/** Parses `15s`, `1.5ms` or `7 ticks`. Returns undefined for invalid text. */
 export function timeOf(text: string): Time | undefined {
   const [, number, unit] = TIME.exec(text) ?? [];
   return number === undefined ? undefined : inUnit(number, unit!);
 }
 
-/** `50/s`, `1/20ms`, `3/1000 ticks`; undefined for anything else, and for none or in no time. */
+/**
+ * Parses `50/s`, `1/20ms` or `3/1000 ticks`. Returns undefined if invalid or if either part is
+ * zero.
+ */
 export function rateOf(text: string): Rate | undefined {
   const [, count, number = '1', unit] = RATE.exec(text) ?? [];
   if (count === undefined) return undefined;
@@ -67,7 +69,7 @@ export function rateOf(text: string): Rate | undefined {
   return isSome ? { count: Number(count), per } : undefined;
 }
 
-/** `4KiB` in bytes; undefined for anything else. */
+/** Parses a size such as `4KiB` into bytes. Returns undefined for invalid text. */
 export function bytesOf(text: string): number | undefined {
   const [, number, unit] = SIZE.exec(text) ?? [];
   if (number === undefined) return undefined;
@@ -75,22 +77,22 @@ export function bytesOf(text: string): number | undefined {
   return factor * shifted(number, shift);
 }
 
-/** `1.5%` as 0.015; undefined for anything else. */
+/** Parses `1.5%` as 0.015. Returns undefined for invalid text. */
 export function shareOf(text: string): number | undefined {
   const [, number] = SHARE.exec(text) ?? [];
   return number === undefined ? undefined : shifted(number, -2);
 }
 
-/** The share as `shareOf` reads it, to the last bit. */
+/** Formats a fraction as a percentage that parses back to exactly the same number. */
 export function shareText(share: number): string {
   const plain = `${shifted(String(share), 2)}%`;
   return shareOf(plain) === share ? plain : `${shiftedText(String(share), 2)}%`;
 }
 
-/** A number of ticks, in the largest unit of which it is a whole number. */
+/** Formats ticks in the largest unit that gives an integer. */
 export function timeText(ticks: number, tickMicros: number | undefined): string {
   const micros = ticks * (tickMicros ?? NaN);
-  // Beyond these a product is not exact.
+  // Fall back to ticks if they have no length or the product is inexact.
   if (!Number.isSafeInteger(micros)) return `${ticks} tick${ticks === 1 ? '' : 's'}`;
   if (micros === 0) return '0s';
   const units = [...TIMES].reverse();
@@ -110,7 +112,7 @@ function shifted(number: string, places: number): number {
   return Number(shiftedText(number, places));
 }
 
-/** A number's text with its point moved so many places to the right. */
+/** Multiplies a number by 10^places by changing the exponent in its text. */
 function shiftedText(number: string, places: number): string {
   const [mantissa = '', exponent = '0'] = number.split('e');
   return `${mantissa}e${Number(exponent) + places}`;

@@ -1,4 +1,4 @@
-/** What a scenario file says, as a tree, into the scenarios that seeds make of it. */
+/** Validates a parsed scenario file and turns it into a function from seed to `Scenario`. */
 
 import { isOfEachTime, rangesBetween, withNumbers } from '../field-ranges';
 import type { FaultStep } from '../fault-plan';
@@ -16,40 +16,38 @@ import { problemsOf } from './problems';
 import { type ScenarioDocument, type scenarioSchema, scenarioSchemaWith } from './schema';
 import { type Chooser, type Draw, drawnBy, LEAST, MOST, Values } from './values';
 
-/** Problems that are told; of the rest only their number. */
+/** Maximum number of problems to print; the rest are only counted. */
 const TOLD_MAX = 50;
-/** Microseconds in a tick, where nothing is said of it. */
+/** Default tick length. */
 const TICK_MICROS = 1000;
 
-/** A tree, and where it is from. */
 export interface Source {
   readonly tree: Tree;
-  /** What was found wrong on the way to the tree. */
+  /** Problems found while producing the tree. */
   readonly problems: readonly Problem[];
-  /** The file or function that it came to. */
+  /** The file or function name to use in error messages. */
   readonly place: string;
-  /** What the scenario is called where the tree does not say. */
+  /** The scenario's name if the tree has none. */
   readonly name: string;
-  /** What it may name. */
+  /** The membership protocols that the scenario may select. */
   readonly protocols: Protocols;
-  /** Problems as lines, each with its place. */
+  /** Formats problems as lines, each prefixed with its location. */
   readonly linesOf: (problems: readonly Problem[]) => readonly string[];
 }
 
-/** A tree that was read. */
 export interface ReadTree {
   /**
-   * The scenario that a seed makes of it, which draws from the ranges.
-   * @throws InputErrors where only the values that it draws make no sense together
+   * Builds the scenario for a seed, which samples the ranges.
+   * @throws InputErrors if the sampled values conflict
    */
   readonly scenarioFor: (seed: string) => Scenario;
-  /** What that seed drew once, for the whole run. */
+  /** Returns the values that a seed samples once for the whole run. */
   readonly drawnFor: (seed: string) => readonly Draw[];
-  /** What makes sense, and is hardly meant. */
+  /** Settings that are valid but probably unintended. */
   readonly doubts: readonly Problem[];
 }
 
-/** @throws InputErrors for all that is wrong, in the source's words for places */
+/** @throws InputErrors listing every problem, formatted by the source */
 export function readTree(written: Source): ReadTree {
   const source = { ...written, tree: withPreset(written.tree) };
   const schema = scenarioSchemaWith(source.protocols);
@@ -60,7 +58,7 @@ export function readTree(written: Source): ReadTree {
     throw refusal(source, [...problems, ...problemsOfTheRest(source, schema, problems)]);
   }
   const document = read.data;
-  // Whatever a seed draws lies between these.
+  // Validate both extremes, since every sampled value lies between them.
   const least = built(source, document, LEAST);
   const most = built(source, document, MOST);
   const ends = [least.scenario.faults, most.scenario.faults] as const;
@@ -83,10 +81,10 @@ export function readTree(written: Source): ReadTree {
   return { scenarioFor: (seed) => build(seed).scenario, drawnFor, doubts: least.doubts };
 }
 
-/** What a step that happens often has once, in the words of files. */
+/** Keys of a repeating step that are sampled once per run rather than per occurrence. */
 const OF_ALL_TIMES: readonly unknown[] = ['from', 'to', 'times'];
 
-/** A step that may happen often keeps its ranges, and draws each time; of another the seed has drawn. */
+/** Attaches ranges to a repeating step, which samples them on each occurrence. */
 function drawnAnew(step: FaultStep, least: FaultStep, most: FaultStep): FaultStep {
   if ('at' in step || ('when' in step && step.times === 1)) return step;
   const ranges = rangesBetween(least, most).filter(isOfEachTime);
@@ -94,7 +92,7 @@ function drawnAnew(step: FaultStep, least: FaultStep, most: FaultStep): FaultSte
   return { ...withNumbers(step, ranges, ({ low }) => low), ranges };
 }
 
-/** A key that is missing where something else was read in its place is no problem of its own. */
+/** Drops "is missing" problems that are explained by another problem, such as a misspelled key. */
 function withoutConsequences(problems: readonly Problem[]): readonly Problem[] {
   const isMissing = ({ text }: Problem) => text.startsWith('is missing');
   const causes = problems.filter((problem) => !isMissing(problem));
@@ -109,7 +107,7 @@ function withoutConsequences(problems: readonly Problem[]): readonly Problem[] {
   });
 }
 
-/** All problems, but for more than anybody reads. */
+/** Combines problems into one error, truncating a long list. */
 export function refusal(
   { place, linesOf }: Pick<Source, 'place' | 'linesOf'>,
   problems: readonly Problem[],
@@ -120,10 +118,10 @@ export function refusal(
   return new InputErrors(more > 0 ? [...told, `${place}: ${more} more problems`] : told);
 }
 
-/** How often something else is put in the place of what is wrong, so that the rest is read. */
+/** Maximum rounds of error recovery. */
 const ATTEMPTS = 10;
 
-/** What makes no sense together in the rest, whatever the values are that are wrong. */
+/** Replaces invalid values with placeholders to find further problems in the rest of the tree. */
 function problemsOfTheRest(
   source: Source,
   schema: typeof scenarioSchema,
@@ -132,7 +130,7 @@ function problemsOfTheRest(
   let { tree } = source;
   let found = wrong;
   const mends: Problem[] = [];
-  // Of more, no more is told.
+  // Stop once there are more problems than would be printed.
   for (let attempt = 0; attempt < ATTEMPTS && found.length <= TOLD_MAX; attempt++) {
     for (const problem of found) tree = mended(tree, problem);
     mends.push(...found);
@@ -145,7 +143,7 @@ function problemsOfTheRest(
     try {
       buildScenario(read.data, '', values, source.protocols);
     } catch (error) {
-      // What only the scenario as a whole shows may be for want of what is not known.
+      // Ignore whole-scenario errors, which the placeholders may have caused.
       if (!(error instanceof InputError)) throw error;
     }
     return values.problems.filter((problem) => !mends.some((mend) => restsOn(problem, mend)));
@@ -157,7 +155,7 @@ function valuesFor({ tick }: ScenarioDocument, chooser: Chooser): Values {
   return new Values(tick === undefined ? TICK_MICROS : tick.micros, chooser);
 }
 
-/** @param finish what is still to be done */
+/** @param finish a final transformation, whose input errors are also reported against the source */
 function built(
   source: Source,
   document: ScenarioDocument,
@@ -170,7 +168,7 @@ function built(
     const { doubts, drawn } = values;
     if (scenario !== undefined) return { scenario: finish(scenario), doubts, drawn };
   } catch (error) {
-    // What only the scenario as a whole shows.
+    // Whole-scenario validation names `Scenario` fields, so map them back to file keys.
     if (!(error instanceof InputError)) throw error;
     const { path, text } = problemInFile(error);
     values.report(path, text);

@@ -1,4 +1,4 @@
-/** Scenario files in YAML. */
+/** Reads YAML scenario files. */
 
 import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import { InputErrors } from '../input-error';
@@ -10,28 +10,26 @@ import type { Problem } from './tree';
 import { pathText } from './values';
 import { type Override, settingAt, withSettings } from './vary';
 
-/** Larger files are refused. */
 export const YAML_BYTES_MAX = 1_048_576;
 
-/** A scenario file that was read. */
 export interface ReadYaml {
   /**
-   * The scenario that a seed makes of it, which draws from the ranges.
-   * @throws InputErrors where only the values that it draws make no sense together
+   * Builds the scenario for a seed, which samples the ranges.
+   * @throws InputErrors if the sampled values conflict
    */
   readonly scenarioFor: (seed: string) => Scenario;
-  /** What that seed drew once, for the whole run: `{ 'network.latency': '13 ms' }`. */
+  /** Returns the values that a seed samples once per run: `{ 'network.latency': '13 ms' }`. */
   readonly drawnFor: (seed: string) => Readonly<Record<string, string>>;
-  /** What makes sense, and is hardly meant, a line each. */
+  /** One line for each setting that is valid but probably unintended. */
   readonly warnings: readonly string[];
 }
 
 /**
- * Reads a scenario file's bytes.
- * @param file its path, for messages; its last part names the scenario where the file does not
- * @param settings what is to stand in the file in the place of what does
- * @param protocols those that it may name
- * @throws InputErrors, `file:line:column: path: what is wrong, what is allowed`, a line each
+ * Parses and validates a scenario file.
+ * @param file the path for error messages; its base name is the default scenario name
+ * @param settings overrides of values in the file
+ * @param protocols the membership protocols that the file may select
+ * @throws InputErrors with one `file:line:column: path: problem` line for each problem
  */
 export function readYaml(
   file: string,
@@ -40,7 +38,9 @@ export function readYaml(
   protocols: Protocols = PROTOCOLS,
 ): ReadYaml {
   if (bytes.length > YAML_BYTES_MAX) {
-    throw new InputErrors([`${file}:1:1: larger than ${YAML_BYTES_MAX} bytes: not a scenario`]);
+    throw new InputErrors([
+      `${file}:1:1: too large: a scenario file is limited to ${YAML_BYTES_MAX} bytes`,
+    ]);
   }
   const yaml = new YamlDocument(textOf(file, bytes));
   const { problems } = yaml;
@@ -54,7 +54,11 @@ export function readYaml(
     linesOf: (found) => linesOf(file, yaml, found, settings),
   };
   if (tree === undefined) {
-    const empty = { path: [], offset: 0, text: 'empty: needs `duration` and `cluster`' };
+    const empty = {
+      path: [],
+      offset: 0,
+      text: 'empty file: a scenario needs `duration` and `cluster`',
+    };
     throw refusal(source, problems.length > 0 ? problems : [empty]);
   }
   const { scenarioFor, drawnFor, doubts } = readTree(source);
@@ -66,7 +70,7 @@ export function readYaml(
   };
 }
 
-/** A line each, in the order of the text. */
+/** Formats problems as lines, sorted by their position in the file. */
 function linesOf(
   file: string,
   yaml: YamlDocument,

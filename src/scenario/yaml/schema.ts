@@ -1,7 +1,4 @@
-/**
- * What a scenario file may say: each key with its kind, what it is, and what it is unless given.
- * What a file says becomes a scenario in `build.ts`.
- */
+/** The top-level schema of scenario files, and its JSON Schema form. */
 
 import * as z from 'zod';
 import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
@@ -17,36 +14,40 @@ import { described, list, LITERAL_DEFAULT, map } from './fields';
 const schemaOf = (protocols: Protocols) =>
   map(
     {
-      duration: duration('How long the run is.').schema,
+      duration: duration('Length of the run.').schema,
       cluster: clusterWith(protocols).schema,
     },
     {
-      name: text('The name of the scenario.', { default: 'that of the file' }).schema,
-      tick: tickLength('The step of the simulated clock.', { default: '1ms' }).schema,
+      name: text('Scenario name.', { default: 'the file name' }).schema,
+      tick: tickLength('Resolution of the simulated clock.', { default: '1ms' }).schema,
       network: network.schema,
       disk: disk.schema,
       workload: workload.schema,
-      faults: described(list(stepSchema), 'What goes wrong, step by step, in any order.'),
-      expect: described(list(expectationSchema), 'Checks that must hold.'),
+      faults: described(
+        list(stepSchema),
+        'Fault steps, in any order. Each has one trigger and one action.',
+      ),
+      expect: described(list(expectationSchema), 'Checks that must pass.'),
       expectFailure: described(
         list(expectationSchema),
-        'Checks that must fail, for a scenario that shows a failure.',
+        'Checks that must fail, for scenarios that demonstrate an anomaly.',
       ),
     },
   );
 
-/** What a file may say that names no protocols but ours. */
+/** The schema with only the built-in membership protocols. */
 export const scenarioSchema = schemaOf(PROTOCOLS);
 
-/** @param protocols those that a file may name */
 export function scenarioSchemaWith(protocols: Protocols): typeof scenarioSchema {
   return protocols === PROTOCOLS ? scenarioSchema : schemaOf(protocols);
 }
 
-/** A scenario file as it was read: texts became quantities, ranges are still ranges. */
+/** A parsed scenario file: quantities are parsed, but ranges are not yet sampled. */
 export type ScenarioDocument = z.output<typeof scenarioSchema>;
 
-/** As much of JSON Schema as ours has; `x-...` is what its descriptions are made of. */
+/**
+ * The subset of JSON Schema that ringsim emits. The reference page is built from the `x-` keywords.
+ */
 export interface JsonSchema {
   readonly type?: string | string[];
   readonly description?: string;
@@ -62,7 +63,6 @@ export interface JsonSchema {
   readonly 'x-default'?: string;
 }
 
-/** The JSON Schema of scenario files. */
 export function jsonSchema(): JsonSchema {
   const schema = z.toJSONSchema(scenarioSchema, {
     io: 'input',
@@ -73,5 +73,5 @@ export function jsonSchema(): JsonSchema {
       Reflect.deleteProperty(each, LITERAL_DEFAULT);
     },
   });
-  return { ...(schema as JsonSchema), title: 'A scenario of ringsim' } as JsonSchema;
+  return { ...(schema as JsonSchema), title: 'ringsim scenario' } as JsonSchema;
 }

@@ -1,20 +1,18 @@
-/** What the parts of a scenario file are checked against. */
-
 import type { Hosts } from '../require';
 import type { RingPreset } from '../ring';
 import type { Path } from './tree';
 import type { Values } from './values';
 
+/** The scenario-wide facts that are needed to build and validate an individual key. */
 export interface Setting extends Hosts {
   readonly values: Values;
   readonly durationTicks: number;
   readonly ringPreset: RingPreset | undefined;
-  /** Whether the nodes keep keys and values. */
   readonly hasStore: boolean;
-  /** The ids of the scripted operations; undefined where the seed chooses them. */
+  /** Ids of the scripted operations, or undefined if they depend on the seed. */
   readonly operations?: ReadonlySet<string> | undefined;
 }
 
-/** What makes a store, and how to say so. */
+/** The key that enables the store, and the fix to suggest when it is missing. */
 export const STORE_PATH: Path = ['cluster', 'replication'];
-export const STORE_HINT = 'give the cluster `replication`, be it {}';
+export const STORE_HINT = 'add `replication: {}` under `cluster`';

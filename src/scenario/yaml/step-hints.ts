@@ -1,4 +1,4 @@
-/** What somebody may have meant by a key that steps of a plan do not have. */
+/** Suggestions for unknown keys in a fault step. */
 
 import * as z from 'zod';
 import { parseAddress } from '../../node/address';
@@ -7,7 +7,7 @@ import { isLeaf, type Tree } from './tree';
 import { shown } from '../input-error';
 import { type OneOf, unknownKey } from './fields';
 
-/** The words of other tools. */
+/** Action names from other tools, mapped to ringsim's. */
 const ALIASES: ReadonlyMap<string, string> = new Map([
   ['join', 'start'],
   ['restart', 'start'],
@@ -18,7 +18,7 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
 type Actions = Readonly<Record<string, z.ZodType>>;
 type Step = Readonly<Record<string, Tree>>;
 
-/** What is said of an unknown key of a step. */
+/** Returns the error message for an unknown key of a step. */
 export function unknownStepKey(
   key: string,
   step: Step,
@@ -39,15 +39,14 @@ export function unknownStepKey(
   if (lacks(trigger) && nearestWord(key, trigger.keys) !== undefined) {
     return unknownKey(key, known, trigger);
   }
-  // What has nodes or a map is what happens, never when or how often.
+  // A value that is a node, a list of nodes or a map suggests an action rather than a trigger.
   if (isActionLike(step[key])) return unknownKey(key, action.keys, action);
   if (insideOf.length > 0) {
-    return `unknown key ${shown(key)}, known only inside ${insideOf.join(', ')}`;
+    return `unknown key ${shown(key)}, valid only inside ${insideOf.join(', ')}`;
   }
   return unknownKey(key, known, [trigger, action].find(lacks));
 }
 
-/** The keys of an action's map. */
 function keysIn(schema: z.ZodType): string[] {
   const forms = schema instanceof z.ZodUnion ? schema.options : [schema];
   return forms.flatMap((form) => (form instanceof z.ZodObject ? Object.keys(form.shape) : []));

@@ -1,4 +1,4 @@
-/** What a scenario file may say of faults: steps, each with a trigger and an action. */
+/** The schema of a fault step: one trigger and one action. */
 
 import * as z from 'zod';
 import { FAULTS } from '../keys/faults';
@@ -8,17 +8,16 @@ import { event, naming, ofEvery, ofWhen } from '../keys/steps';
 import { described, map, type OneOf } from './fields';
 import { unknownStepKey } from './step-hints';
 
-/** What a step does, by its key. */
 const ACTIONS = Object.fromEntries(
   Object.entries(FAULTS).map(([name, { schema }]) => [name, schema]),
 ) as { readonly [K in keyof typeof FAULTS]: (typeof FAULTS)[K]['schema'] };
 
 const TRIGGERS = {
-  at: duration('At this time.', { min: 0 }).schema,
-  every: duration('At `from`, then again each time this long has passed, until `to`.').schema,
+  at: duration('Runs the step once, at this time.', { min: 0 }).schema,
+  every: duration('Repeats the step at this interval.').schema,
   when: described(
-    z.union([placedText('The kind of event.').schema, event.schema]),
-    'When an event happens: its kind, or a map.',
+    z.union([placedText('Event kind.').schema, event.schema]),
+    'Runs the step after an event, given by kind or as a pattern.',
   ),
 };
 

@@ -1,4 +1,4 @@
-/** The fault steps of a scenario file into a plan. */
+/** Builds the fault plan from the parsed steps of a scenario file. */
 
 import type { EventPattern, FaultStep, Trigger } from '../fault-plan';
 import { healingNames } from '../step-names';
@@ -37,7 +37,7 @@ export function buildFaults(
   return steps;
 }
 
-/** Names that are made of a step, which may be one that cannot be read. */
+/** Matches generated step ids, which may refer to a step that failed to parse. */
 const MADE = /^(partition|link) (at|every|when) /;
 
 function requireHealed(
@@ -46,18 +46,21 @@ function requireHealed(
   values: Values,
 ): void {
   const ids = steps.filter((step) => 'partition' in step || 'link' in step).map(({ id }) => id);
-  // So is called whatever has a name that cannot be read.
+  // A step whose id failed to parse has the placeholder id ''.
   const isUnsure = ids.includes('');
   const known = new Set(ids);
   for (const { heal } of documents) {
-    // What a repeated step did has a name of its own.
+    // Each occurrence of a repeating step has its own id, derived from the step's id.
     if (heal === undefined || healingNames(heal.value).some((name) => known.has(name))) continue;
     const problem = `no partition or link has the id ${shown(heal.value)}${values.hintOf(heal.value, ids)}`;
     values.report(heal.path, problem, isUnsure || MADE.test(heal.value) ? ['faults'] : undefined);
   }
 }
 
-/** `crash at 12s`: the same wherever among the steps it stands, for its draws depend on it. */
+/**
+ * Returns a default id such as `crash at 12s`. Ids name random streams, so they must not depend on
+ * the step's index.
+ */
 function nameOf(document: StepDocument): string {
   const action = FAULT_NAMES.find((key) => key in document)!;
   return `${action} ${triggerInWords(document)}`;
@@ -80,7 +83,11 @@ function triggerOf(document: StepDocument, path: Path, setting: Setting): Trigge
     const ticks = values.ticks(every);
     const from = made(document.from, (found) => values.ticks(found, last)) ?? ticks;
     const to = made(document.to, (found) => values.ticks(found, last)) ?? last;
-    if (from > to) values.report((document.from ?? every).path, 'it would not happen at all');
+    if (from > to)
+      values.report(
+        (document.from ?? every).path,
+        'the step would never run: its first occurrence is after `to` or the end of the run',
+      );
     return { every: ticks, first: from, last: to };
   }
   if (when === undefined) {
@@ -94,12 +101,12 @@ function triggerOf(document: StepDocument, path: Path, setting: Setting): Trigge
   };
 }
 
-/** Keys that belong to a trigger that the step does not have. */
+/** Rejects options of a trigger that the step does not use. */
 function refuseBeside(document: StepDocument, path: Path, values: Values): void {
   const keys = { from: 'every', to: 'every', after: 'when', times: 'when' } as const;
   for (const [key, trigger] of Object.entries(keys) as [keyof typeof keys, 'every' | 'when'][]) {
     if (document[key] === undefined || document[trigger] !== undefined) continue;
-    const problem = `belongs to \`${trigger}\`, which this step does not have`;
+    const problem = `applies only to steps with \`${trigger}\``;
     values.report([...path, key], problem, [...path, 'at']);
   }
 }
@@ -112,8 +119,8 @@ function patternOf(when: NonNullable<StepDocument['when']>, setting: Setting): E
   if (!EVENT_KINDS.includes(kind)) {
     const meant = nearestWord(kind, EVENT_KINDS);
     const hint =
-      meant === undefined ? `known are ${EVENT_KINDS.join(', ')}` : `did you mean ${meant}?`;
-    values.report(event.path, `no event is called ${shown(kind)}, ${hint}`);
+      meant === undefined ? `expected one of ${EVENT_KINDS.join(', ')}` : `did you mean ${meant}?`;
+    values.report(event.path, `unknown event ${shown(kind)}, ${hint}`);
   }
   return {
     kind,

@@ -1,33 +1,39 @@
-/** What is said of a text that is no YAML: one thing, for the rest mostly follows from it. */
+/**
+ * Reports YAML syntax errors. Only the first is reported, because later ones usually follow from
+ * it.
+ */
 
 import type { ErrorCode, YAMLError } from 'yaml';
 
-/** In words for those who write scenarios; elsewhere the parser's own. */
+/** Clearer messages for common errors. Other codes use the parser's own message. */
 const WORDS: Partial<Record<ErrorCode, string>> = {
-  TAB_AS_INDENT: 'a tab: indent with blanks',
-  BAD_INDENT: 'this line is not indented like those that it belongs to',
-  BLOCK_AS_IMPLICIT_KEY: 'a ": " within a value: is a colon, a blank or a { missing before it?',
-  BLOCK_IN_FLOW: 'no comma before the next key',
-  BAD_ALIAS: 'a & or a * without a name: text that begins with it needs quotes',
-  UNEXPECTED_TOKEN: 'this does not belong here',
+  TAB_AS_INDENT: 'indent with spaces, not tabs',
+  BAD_INDENT: 'this line is indented differently from its siblings',
+  BLOCK_AS_IMPLICIT_KEY:
+    'unexpected ": " inside a value; check for a missing colon, space or { before it',
+  BLOCK_IN_FLOW: 'missing comma before the next key',
+  BAD_ALIAS: 'text that starts with & or * must be quoted',
+  UNEXPECTED_TOKEN: 'unexpected token',
 };
-const NO_COLON = 'no ": " after the key';
-/** What is told rather than another that was found at the same place. */
+const NO_COLON = 'missing ": " after the key';
+/** Errors to prefer when several are reported at the same offset. */
 const CLEAREST: readonly ErrorCode[] = ['TAB_AS_INDENT', 'BAD_SCALAR_START', 'BAD_ALIAS'];
 
-/** What the lexer gives before a scalar without quotes, and where it gives up a bracket. */
+/**
+ * Control tokens that the lexer emits before a plain scalar and at an unterminated flow collection.
+ */
 const SCALAR = '\u001f';
 const GIVEN_UP = '\u0018';
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']' };
 
-/** Follows the brackets and quotes of a text. */
+/** Tracks brackets and quotes to find one that is never closed. */
 export class Openings {
-  /** Where the first is that is never closed. */
+  /** Offset of the first unclosed bracket or quote. */
   unclosed: number | undefined;
   private readonly open: { readonly closing: string; readonly offset: number }[] = [];
   private isScalar = false;
 
-  /** @param lexeme a piece of the text, as yaml's lexer gives it */
+  /** @param lexeme the next token from the `yaml` package's lexer */
   add(lexeme: string, offset: number): void {
     const isText = this.isScalar;
     this.isScalar = lexeme === SCALAR;
@@ -43,14 +49,14 @@ export class Openings {
     if (isQuote && (lexeme.length === 1 || !lexeme.endsWith(lexeme[0]!))) this.unclosed ??= offset;
   }
 
-  /** What is open still is never closed. */
+  /** Marks any bracket that is still open as unclosed. */
   end(): void {
     this.unclosed ??= this.open.at(-1)?.offset;
     this.open.length = 0;
   }
 }
 
-/** The first thing that is wrong, and where. */
+/** Returns the earliest syntax error and its offset. */
 export function syntaxProblem(
   errors: readonly YAMLError[],
   unclosed: number | undefined,
@@ -58,15 +64,15 @@ export function syntaxProblem(
   const first = errors.reduce((least, { pos }) => Math.min(least, pos[0]), Infinity);
   const there = errors.filter(({ pos }) => pos[0] === first);
   if (unclosed !== undefined && unclosed <= first) {
-    return { offset: unclosed, text: 'not YAML: what begins here is not closed' };
+    return { offset: unclosed, text: 'invalid YAML: this bracket or quote is never closed' };
   }
   const error = there.find(({ code }) => CLEAREST.includes(code)) ?? there[0]!;
-  // A value that goes on in the next line, which has a key: that line is in too far.
+  // A value that continues onto a line with a key means that the line is indented too far.
   const tooFar = there.find(({ code }) => code === 'MULTILINE_IMPLICIT_KEY');
   if (error.code === 'BLOCK_AS_IMPLICIT_KEY' && tooFar !== undefined) {
-    return { offset: tooFar.pos[1] - 1, text: `not YAML: ${WORDS.BAD_INDENT!}` };
+    return { offset: tooFar.pos[1] - 1, text: `invalid YAML: ${WORDS.BAD_INDENT!}` };
   }
-  // Two codes say this, and one of them other things as well.
+  // A missing colon has two error codes, one of which is ambiguous, so match on the message.
   const words = error.message.startsWith('Implicit') ? NO_COLON : WORDS[error.code];
-  return { offset: first, text: `not YAML: ${words ?? error.message}` };
+  return { offset: first, text: `invalid YAML: ${words ?? error.message}` };
 }

@@ -1,4 +1,4 @@
-/** Scenarios that are built in code in the words of scenario files, by what reads those. */
+/** Implements the fluent API by passing its options through the scenario file reader. */
 
 import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import {
@@ -21,27 +21,26 @@ import { readTree, refusal } from './read-tree';
 import { scenarioSchema } from './schema';
 import { drawnBy, pathText, Values } from './values';
 
-/** How long the run is where nothing is said of it, which a file must. */
+/** Default run length. Only code has one; files must specify `duration`. */
 const DURATION = '60s';
 const PLACE = 'cluster';
 
 type Fields = Readonly<Record<string, Tree>>;
 
-/** What was said so far, as a file of the same would be read, and what draws from ranges. */
+/** The options and steps so far, as the tree of the equivalent file, and the seed for ranges. */
 interface Said {
   readonly document: Fields;
   readonly seed: string;
   readonly protocols: Protocols;
 }
 
-/** What a file has under `cluster`, and what beside it. */
+/** Options that are top-level keys in a file rather than keys of `cluster`. */
 const BESIDE = Object.keys(scenarioSchema.shape).filter((key) => key !== 'cluster');
 
 /**
- * @param options in the words of scenario files, those of `cluster` beside the others
- * @param seed what draws from ranges
- * @param protocols those that it may name
- * @throws InputErrors for all that is wrong, `path: what is wrong, what is allowed`, a line each
+ * @param options the keys of a scenario file, with those of `cluster` moved to the top level
+ * @param seed the seed that samples ranges
+ * @throws InputErrors with one `path: problem` line for each problem
  */
 export function timedScenario(
   options: object,
@@ -63,7 +62,7 @@ export function timedScenario(
 function unknownOption(key: string): string {
   const instead = INSTEAD.get(key);
   if (instead === undefined) return unknownKey(key, [...CLUSTER_KEYS, ...BESIDE]);
-  return `counts in ticks, which \`duration\` does not: give ${instead}`;
+  return `cannot be mixed with options in scenario file syntax: use ${instead} instead`;
 }
 
 function fluent(said: Said, problems: readonly Problem[] = []): FluentScenario {
@@ -77,7 +76,7 @@ function fluent(said: Said, problems: readonly Problem[] = []): FluentScenario {
   return withHidden(read.scenarioFor(seed), steps);
 }
 
-/** An action's method for each action that there is. */
+/** Returns an object with one method per fault action. */
 function methodsOf(act: (name: string, what: unknown) => FluentScenario): unknown {
   const entries = FAULT_NAMES.map((name) => [name, (what?: unknown) => act(name, what)]);
   return Object.fromEntries(entries);
@@ -99,14 +98,14 @@ function healableStep(said: Said, trigger: object): HealableStep {
 function withStep({ document, ...said }: Said, trigger: object, name: string, what: unknown): Said {
   const faults = (document['faults'] ?? []) as readonly Tree[];
   const given = name === 'partition' && Array.isArray(what) ? { groups: what as unknown } : what;
-  // What is undefined is not there, and an action that is not there is another problem.
+  // Use null, because an undefined action would be omitted and then reported as missing.
   const step = treeOf({ ...trigger, [name]: given ?? null }, ['faults', faults.length]);
   return { document: { ...document, faults: [...faults, step] }, ...said };
 }
 
-const HEAL_TIME = duration('When the step is undone.').schema;
+const HEAL_TIME = duration('Time when the step is undone.').schema;
 
-/** The same with a last step that lasts until a time. */
+/** Returns the scenario with its last step ending at the given time. */
 function healed({ document, ...said }: Said, name: string, built: Scenario, time: unknown) {
   const steps = document['faults'] as readonly Fields[];
   const last = steps.length - 1;
@@ -117,7 +116,7 @@ function healed({ document, ...said }: Said, name: string, built: Scenario, time
   values.name(['faults', last], built.faults[last]!.id);
   const read = HEAL_TIME.safeParse(treeOf(time, path));
   const problems = problemsOf(read.error?.issues ?? [], path);
-  if ('for' in action) values.report(path, 'stands beside `for`: one of them only');
+  if ('for' in action) values.report(path, 'cannot be combined with `for`');
   const { at } = built.faults[last] as { readonly at: number };
   const until = read.success
     ? values.ticks({ ...read.data, min: at + 1 }, built.durationTicks - 1)
@@ -129,7 +128,9 @@ function healed({ document, ...said }: Said, name: string, built: Scenario, time
   return fluent({ document: { ...document, faults }, ...said });
 }
 
-/** A line each, without the `cluster` that a file has around what in code stands beside the others. */
+/**
+ * Formats problems without the `cluster.` prefix, since in code those options are at the top level.
+ */
 function linesOf(problems: readonly Problem[]): string[] {
   return problems.map(({ path, text }) => {
     const place = pathText(path[0] === 'cluster' && path.length > 1 ? path.slice(1) : path);

@@ -1,16 +1,16 @@
 /** The format-independent input to the schema: a tree of maps, lists and scalar leaves. */
 
-/** Keys and indices that lead to a value: `faults`, 0, `at`. */
+/** Keys and indexes that lead to a value, such as `['faults', 0, 'at']`. */
 export type Path = readonly (string | number)[];
 
 /**
- * A scalar: gives its text as it was written, whatever that looks like, so that `007` stays `007`.
- * It is a function because to a schema every object is a map.
+ * A scalar. Calling it returns the original text, so `007` stays `007`.
+ * It is a function because zod would treat any object as a map.
  */
 export interface Leaf {
   (): string;
   readonly path: Path;
-  /** True for what stands in for a value that is wrong: any kind of value may be it, none is known. */
+  /** Marks a placeholder for an invalid value. Every scalar kind accepts it. */
   readonly isStandIn?: true;
 }
 
@@ -18,20 +18,21 @@ export function isLeaf(value: unknown): value is Leaf {
   return typeof value === 'function';
 }
 
-/** `undefined` where there is a key without a value. */
+/** `undefined` represents a key without a value. */
 export type Tree = Leaf | readonly Tree[] | { readonly [key: string]: Tree } | undefined;
 
-/** Something wrong, and what is. */
+/** A validation error or warning. */
 export interface Problem {
   readonly path: Path;
-  /** Where no value has this path: where it is in the text. */
+  /** Offset in the text, for problems whose path does not lead to a value. */
   readonly offset?: number;
-  /** True where the key is wrong, not its value. */
+  /** True if the key is invalid, rather than its value. */
   readonly isOfKey?: boolean;
-  /** The key that the map there lacks, or has beside another of which it should have one only. */
+  /** A key that error recovery should add to the map at `path`. */
   readonly lacks?: string;
+  /** A key that conflicts with another, which error recovery should remove. */
   readonly spare?: string;
-  /** What else this was concluded from. */
+  /** The path of another value that this problem was inferred from. */
   readonly basis?: Path;
   readonly text: string;
 }

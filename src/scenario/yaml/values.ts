@@ -1,4 +1,6 @@
-/** Quantities of a scenario file as numbers: in ticks, and with one value drawn from each range. */
+/**
+ * Resolves parsed quantities to numbers: converts times to ticks, checks limits and samples ranges.
+ */
 
 import type { Address } from '../../node/address';
 import { RandomRoot } from '../../simulation/random';
@@ -10,36 +12,36 @@ import type { Path, Problem } from './tree';
 import { given } from './given';
 import { type Rate, type Time, timeOf, timeText } from './quantities';
 
-/** A value of a range that the seed draws from; a single value is a range of one. */
+/** A range to sample from. For a single value, `low` equals `high`. */
 export interface Ranged<T> {
   readonly path: Path;
-  /** As it was written. */
+  /** The original text. */
   readonly text: string;
   readonly low: T;
   readonly high: T;
-  /** What is allowed: ticks for a time, else the number's own unit. */
+  /** Inclusive limits: in ticks for a time, otherwise in the value's own unit. */
   readonly min: number;
   readonly max: number;
 }
 
-/** A value with where it stands. */
+/** A value and its path in the file. */
 export interface Placed<T> {
   readonly path: Path;
   readonly value: T;
 }
 
-/** Chooses from a range: a whole number, or any number where the range is not of whole ones. */
+/** Picks an integer or a real number from a range. */
 export interface Chooser {
-  /** @param name of the range, of no other */
+  /** @param name uniquely identifies the range */
   whole(name: string, low: number, high: number): number;
   between(name: string, low: number, high: number): number;
 }
 
-/** The least, or the most, of every range. */
+/** Samplers that always pick the lower or the upper end. */
 export const LEAST: Chooser = { whole: (_, low) => low, between: (_, low) => low };
 export const MOST: Chooser = { whole: (_, _low, high) => high, between: (_, _low, high) => high };
 
-/** What a seed draws: from a stream for each range, so that one more changes no other draw. */
+/** Samples each range from its own random stream, so adding a range changes no other value. */
 export function drawnBy(seed: string): Chooser {
   const root = new RandomRoot(seed);
   const stream = (name: string) => root.stream(`range ${name}`);
@@ -49,7 +51,7 @@ export function drawnBy(seed: string): Chooser {
   };
 }
 
-/** `faults[2].for` */
+/** Formats a path, such as `faults[2].for`. */
 export function pathText(path: Path): string {
   return suffixText(path).replace(/^\./, '');
 }
@@ -58,20 +60,19 @@ function suffixText(path: Path): string {
   return path.map((part) => (typeof part === 'number' ? `[${part}]` : `.${part}`)).join('');
 }
 
-/** So many problems of a file are told with a hint: to look for what was meant takes long among many names. */
+/** Limits suggestions per file, because the search is slow when there are many names. */
 const HINTS_MAX = 50;
 
-/** A range, and what came of it. */
+/** The value sampled from a range. */
 export interface Draw {
   readonly path: Path;
   readonly value: string;
 }
 
-/** What is in a file, and where. */
 type Written = Pick<Ranged<unknown>, 'path' | 'text'>;
 type InWords = (value: number) => string;
 
-/** So many digits are told of what need not be a whole number. */
+/** Significant digits shown for a fractional value. */
 const DIGITS = 6;
 
 function rounded(value: number): number {
@@ -79,13 +80,15 @@ function rounded(value: number): number {
 }
 
 export class Values {
-  /** What was found wrong. Such a value is NaN, which is neither more nor less than others. */
+  /**
+   * Validation errors. An invalid value resolves to NaN, so later comparisons report nothing more.
+   */
   readonly problems: Problem[] = [];
-  /** What makes sense, and is hardly meant. */
+  /** Settings that are valid but probably unintended. */
   readonly doubts: Problem[] = [];
-  /** What was drawn from ranges, in the words of files. */
+  /** The sampled values, formatted with units. */
   readonly drawn: Draw[] = [];
-  /** By path as JSON, and how many have each of them. */
+  /** Stream names of list elements by JSON-encoded path, and the number of uses of each name. */
   private readonly names = new Map<string, string>();
   private readonly namesakes = new Map<string, number>();
   private hints = 0;
@@ -96,8 +99,8 @@ export class Values {
   ) {}
 
   /**
-   * Gives an item of a list a name by which its ranges are drawn, so that it may stand anywhere in the
-   * list. Where several have one name, the second is `, 2` and so on.
+   * Names the random streams of a list element, so that its samples do not depend on its index.
+   * Repeated names get the suffix `, 2`, `, 3` and so on.
    */
   name(path: Path, name: string): void {
     const named = `${pathText(path.slice(0, -1))}[${JSON.stringify(name)}`;
@@ -106,12 +109,12 @@ export class Values {
     this.names.set(JSON.stringify(path), count === 1 ? `${named}]` : `${named}, ${count}]`);
   }
 
-  /** @param basis what else it was concluded from */
+  /** @param basis the path of another value that the problem was inferred from */
   report(path: Path, text: string, basis?: Path): void {
     this.problems.push({ path, text, ...given({ basis }) });
   }
 
-  /** Which of the names that there are somebody may have meant, to end a problem with. */
+  /** Returns a "did you mean" suffix for an error message, or '' once the limit is reached. */
   hintOf(name: string, names: readonly string[]): string {
     return ++this.hints > HINTS_MAX ? '' : `, ${hintOf(name, names)}`;
   }
@@ -120,13 +123,14 @@ export class Values {
     this.doubts.push({ path, text });
   }
 
-  /** Whole ticks. */
+  /** Resolves a time to a whole number of ticks. */
   ticks(range: Ranged<Time>, max = range.max): number {
     const low = this.inTicks(range, range.low);
     const high = this.inTicks(range, range.high);
     if (!Number.isInteger(low) || !Number.isInteger(high)) {
       const tick = timeText(1, this.tickMicros);
-      if (!Number.isNaN(low + high)) this.refuse(range, `no whole number of ticks of ${tick}`);
+      if (!Number.isNaN(low + high))
+        this.refuse(range, `must be a multiple of the tick length, ${tick}`);
       return NaN;
     }
     if (!this.isWithin(range, low, high, max)) return NaN;
@@ -134,8 +138,8 @@ export class Values {
   }
 
   /**
-   * The ticks of a default, which the file does not say: rounded up to whole ones.
-   * @param path where the file would say it
+   * Converts a default duration to ticks, rounding up.
+   * @param path the path of the omitted key
    */
   defaultTicks(path: Path, text: string): number {
     const time = timeOf(text)!;
@@ -144,14 +148,14 @@ export class Values {
     if (this.tickMicros === undefined) {
       this.report(
         path,
-        'is missing: it has no default in ticks of the course, which have no length',
+        'is missing: it has no default with `tick: course`, so specify it in ticks',
       );
       return NaN;
     }
     return Math.ceil(time.micros / this.tickMicros);
   }
 
-  /** Ticks that need not be whole, 1 or more. */
+  /** Resolves a time to a possibly fractional number of ticks, at least 1. */
   mean(range: Ranged<Time>): number {
     const low = this.inTicks(range, range.low);
     const high = this.inTicks(range, range.high);
@@ -159,25 +163,26 @@ export class Values {
     return this.between(range, low, high, (ticks) => this.timeInWords(ticks));
   }
 
-  /** The ticks from one to the next, on average, 1 or more. */
+  /** Resolves a rate to the mean number of ticks between occurrences, at least 1. */
   interval(range: Ranged<Rate>): number {
     const longest = this.perTicks(range, range.low) / range.low.count;
     const shortest = this.perTicks(range, range.high) / range.high.count;
     if (Number.isNaN(shortest + longest)) return NaN;
-    if (shortest < 1) this.refuse(range, `more than one in ${timeText(1, this.tickMicros)}`);
-    else if (shortest > longest) this.refuse(range, 'the first of a range is the lower one');
-    else if (longest > range.max) this.refuse(range, `less than one in ${range.max} ticks`);
+    if (shortest < 1)
+      this.refuse(range, `must be at most one per tick (${timeText(1, this.tickMicros)})`);
+    else if (shortest > longest) this.refuse(range, 'the lower end of a range must come first');
+    else if (longest > range.max) this.refuse(range, `must be at least one per ${range.max} ticks`);
     return this.between(range, shortest, longest, (ticks) => this.rateInWords(1 / ticks));
   }
 
-  /** So many in a thousand ticks. */
+  /** Resolves a rate to a count per 1,000 ticks. */
   perThousand(range: Ranged<Rate>): number {
     const low = range.low.count / (this.perTicks(range, range.low) / 1000);
     const high = range.high.count / (this.perTicks(range, range.high) / 1000);
     return this.between(range, low, high, (count) => this.rateInWords(count / 1000));
   }
 
-  /** A share, 0..1. */
+  /** Resolves a real number, usually a fraction from 0 to 1. */
   share(range: Ranged<number>): number {
     const { low, high } = range;
     if (!this.isWithin(range, low, high, range.max)) return NaN;
@@ -185,8 +190,8 @@ export class Values {
   }
 
   /**
-   * A whole number.
-   * @param rule why it is `max` at most
+   * Resolves an integer.
+   * @param rule explains the limit `max` in the error message
    */
   count(range: Ranged<number>, max = range.max, rule?: string): number {
     const { low, high } = range;
@@ -195,12 +200,12 @@ export class Values {
     return this.chosen(range, low, high, (count) => `${count}${unit}`);
   }
 
-  /** A node of so many. */
+  /** Returns the address, reporting a problem unless it is one of the nodes. */
   node(placed: Placed<Address>, nodes: number): Address {
     return this.host(placed, { nodes, clients: [] });
   }
 
-  /** A node or a client of those that there are. */
+  /** Returns the address, reporting a problem unless it is an existing node or client. */
   host({ path, value }: Placed<Address>, hosts: Hosts): Address {
     const why = Number.isNaN(value) ? undefined : whyNoHost(value, hosts);
     if (why !== undefined) this.report(path, why);
@@ -231,7 +236,10 @@ export class Values {
     return `${rounded((perTick * 1_000_000) / this.tickMicros)}/s`;
   }
 
-  /** `faults["crash at 5s"].crash.restartAfter`, or where it stands if it is in nothing with a name. */
+  /**
+   * Returns a range's stream name, such as `faults["crash at 5s"].crash.restartAfter`. Outside
+   * named list elements, this is the plain path.
+   */
   private nameOf(path: Path): string {
     for (let length = path.length; length > 0; length--) {
       const name = this.names.get(JSON.stringify(path.slice(0, length)));
@@ -243,7 +251,7 @@ export class Values {
   private inTicks(range: Written, time: Time): number {
     if ('ticks' in time) return time.ticks;
     if (this.tickMicros !== undefined) return time.micros / this.tickMicros;
-    this.refuse(range, 'ticks of the course have no length: give it in ticks, such as 5 ticks');
+    this.refuse(range, 'with `tick: course`, times must be in ticks, such as 5 ticks');
     return NaN;
   }
 
@@ -261,15 +269,15 @@ export class Values {
     const because = rule === undefined ? '' : `, ${rule}`;
     const inWords = (limit: number) =>
       typeof range.low === 'number' ? `${limit}` : timeText(limit, this.tickMicros);
-    if (low > high) this.refuse(range, 'the first of a range is the lower one');
-    else if (low < range.min) this.refuse(range, `${inWords(range.min)} or more`);
-    else if (high > max) this.refuse(range, `${inWords(max)} at most${because}`);
+    if (low > high) this.refuse(range, 'the lower end of a range must come first');
+    else if (low < range.min) this.refuse(range, `must be at least ${inWords(range.min)}`);
+    else if (high > max) this.refuse(range, `must be at most ${inWords(max)}${because}`);
     else return true;
     return false;
   }
 
   private refuse({ path, text }: Written, why: string): void {
-    // Both ends of a range may have the same to be said of them.
+    // Both ends of a range can produce the same message; report it once.
     const problem = `cannot be ${shown(text)}: ${why}`;
     if (this.problems.at(-1)?.text !== problem) this.report(path, problem);
   }

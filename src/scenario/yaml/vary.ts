@@ -1,4 +1,4 @@
-/** Other values in the place of some that a scenario file has, before it is read. */
+/** Applies `--vary` overrides to the tree of a scenario file before it is validated. */
 
 import { InputError } from '../input-error';
 import { cluster } from '../keys/cluster';
@@ -8,13 +8,13 @@ import { workload } from '../keys/workload';
 import { isLeaf, type Path, type Tree } from './tree';
 import { pathText } from './values';
 
-/** A value, or a new one, at a path of the file. */
+/** Replaces or adds the value at a path. */
 export interface Override {
   readonly path: Path;
   readonly text: string;
 }
 
-/** What may be one word in a file, and the key that the word then stands for. */
+/** Maps each path that accepts a scalar shorthand to the key that the shorthand sets. */
 const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
   ['cluster.membership', 'protocol'],
   ...Object.entries({ cluster, network, workload }).flatMap(([part, { form }]) => {
@@ -26,8 +26,8 @@ const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The tree with the settings in it, the later ones last.
- * @throws InputError where a path leads through a value, or to an item that a list does not have
+ * Returns the tree with the overrides applied in order.
+ * @throws InputError if a path passes through a scalar or has an index out of range
  */
 export function withSettings(tree: Tree, settings: readonly Override[]): Tree {
   return settings.reduce((made, { path, text }) => {
@@ -36,7 +36,7 @@ export function withSettings(tree: Tree, settings: readonly Override[]): Tree {
   }, tree);
 }
 
-/** The setting that a value at this path is from, if it is from one. */
+/** Returns the override that supplied the value at a path, if any. */
 export function settingAt(path: Path, settings: readonly Override[]): Override | undefined {
   return settings.findLast((setting) => setting.path.every((part, i) => part === path[i]));
 }
@@ -48,11 +48,14 @@ function withValue(tree: Tree, path: Path, depth: number, value: Tree): Tree {
     const items = Array.isArray(tree) ? (tree as readonly Tree[]) : [];
     if (key >= items.length) {
       const count = `${items.length} item${items.length === 1 ? '' : 's'}`;
-      throw refusal(path, `${pathText(path.slice(0, depth))} has ${count}, from [0]`);
+      throw refusal(
+        path,
+        `index out of range: ${pathText(path.slice(0, depth))} has ${count}, and indexes start at 0`,
+      );
     }
     return items.map((item, i) => (i === key ? withValue(item, path, depth + 1, value) : item));
   }
-  // Without a prototype `__proto__` is a key like any other.
+  // A null prototype makes `__proto__` an ordinary key.
   const fields = Object.assign(Object.create(null), fieldsOf(tree, path, depth)) as Fields;
   fields[key] = withValue(fields[key], path, depth + 1, value);
   return fields;
@@ -60,11 +63,12 @@ function withValue(tree: Tree, path: Path, depth: number, value: Tree): Tree {
 
 type Fields = Record<string, Tree>;
 
-/** The keys of what is there, if anything is. */
+/** Returns the value as a map, expanding a shorthand if necessary. */
 function fieldsOf(tree: Tree, path: Path, depth: number): Fields {
   if (tree === undefined) return {};
   const here = pathText(path.slice(0, depth));
-  if (Array.isArray(tree)) throw refusal(path, `${here} is a list: ${here}[0] is its first item`);
+  if (Array.isArray(tree))
+    throw refusal(path, `${here} is a list: add an index, such as ${here}[0]`);
   if (!isLeaf(tree)) return tree as Fields;
   const word = SHORT_FORMS.get(here);
   if (word !== undefined) return { [word]: tree };

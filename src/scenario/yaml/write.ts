@@ -1,4 +1,4 @@
-/** A scenario as the text of a file that reads as an equal one. */
+/** Serializes a `Scenario` to YAML that reads back as an equal scenario. */
 
 import { Document, visit } from 'yaml';
 import { withNumbers } from '../field-ranges';
@@ -15,18 +15,18 @@ import { writeExpectation } from './expectations';
 import { given } from './given';
 import { timeText } from './quantities';
 
-/** Maps and lists of so much text stand in one line. */
+/** Maps and lists up to this length are written on one line. */
 const LINE_MAX = 96;
 
 /**
- * The text of a file that reads as this scenario, its `rubric` left out: points are for `.conf` files.
- * Every value is written, defaults too, so that they may change.
+ * Omits `rubric`, which only `.conf` files have. Writes defaults explicitly, so that the file keeps
+ * its meaning if they change.
  */
 export function yamlText(scenario: Scenario): string {
   return textOfWords(wordsOf(scenario));
 }
 
-/** A scenario as a file has it, before it is text: all of it, defaults too. */
+/** Converts a scenario to a plain object with the keys of a scenario file, including defaults. */
 export function wordsOf(scenario: Scenario): object {
   const { name, tickMicros, durationTicks, cluster: built } = scenario;
   const { network, disk, workload, faults } = scenario;
@@ -51,7 +51,7 @@ export function wordsOf(scenario: Scenario): object {
 
 type Ticks = (ticks: number) => string;
 
-/** Short lists and maps in one line each, the long ones item by item. */
+/** Formats short lists and maps in flow style and long ones in block style. */
 export function textOfWords(words: object): string {
   const document = new Document(words, { aliasDuplicateObjects: false });
   visit(document, {
@@ -76,7 +76,7 @@ function stepOf(step: FaultStep, ticks: Ticks): object {
   return withRanges(least, most) as object;
 }
 
-/** What is the same in both, and of what is not a range from the one to the other. */
+/** Merges two objects of the same structure, writing values that differ as `low..high` ranges. */
 function withRanges(least: unknown, most: unknown): unknown {
   if (typeof least !== 'object' || least === null) {
     return least === most ? least : `${String(least)}..${String(most)}`;
