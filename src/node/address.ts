@@ -1,28 +1,31 @@
 /**
- * The address of a node: its id, a whole number from 1 to 2^31 - 1. The port of the
- * course's six-byte addresses is always 0 and exists only in print and on the wire.
+ * A node's address: an integer id from 1 to 2^31 - 1. The course's six-byte addresses also have a
+ * port, which is always 0 and appears only in output and on the wire.
  */
 export type Address = number;
 
 export const ADDRESS_MAX = 0x7fffffff;
 
-/** Clients of a store at most, beside `c0`. */
+/** Maximum number of clients, not counting `c0`. */
 export const CLIENTS_MAX = 1000;
-/** The address of `c0`: beyond those of a cluster's nodes, so that their number changes no client's. */
+/**
+ * The address of `c0`. It lies above all node addresses, so client addresses do not depend on the
+ * cluster size.
+ */
 const FIRST_CLIENT = 0x80_0000;
 
-/** The name of a node that can be a member: `n3` for the node with address 3. */
+/** The name of a cluster node, such as `n3` for address 3. */
 export type MemberName = `n${number}`;
 
-/** A node's name, or a client's: `c1`. */
+/** The name of a cluster node (`n3`) or a client (`c1`). */
 export type NodeName = MemberName | `c${number}`;
 
-/** How an operator names a node, `n3`, or a client, `c1`. */
+/** Formats an address as a node name (`n3`) or a client name (`c1`). */
 export function nodeName(address: Address): NodeName {
   return isClient(address) ? `c${clientNumber(address)}` : `n${address}`;
 }
 
-/** The address of a client, by its number from 0. */
+/** Returns the address of a client. Client numbers start at 0. */
 export function clientAddress(number: number): Address {
   return FIRST_CLIENT + number;
 }
@@ -35,19 +38,22 @@ export function isClient(address: Address): boolean {
   return address >= FIRST_CLIENT && address <= FIRST_CLIENT + CLIENTS_MAX;
 }
 
-/** How the course's stdout names a node: `3:0`. */
+/** Formats an address for the course's stdout, such as `3:0`. */
 export function idAndPort(address: Address): string {
   return `${address}:0`;
 }
 
-/** How the course's logs name a node, by the bytes of its little-endian id: 257 is `1.1.0.0:0`. */
+/**
+ * Formats an address for the course's logs, as the little-endian bytes of its id: 257 is
+ * `1.1.0.0:0`.
+ */
 export function dottedBytes(address: Address): string {
   return `${address & 255}.${(address >>> 8) & 255}.${(address >>> 16) & 255}.${address >>> 24}:0`;
 }
 
 /**
- * Reads any of the three spellings of a node, `n3`, `3:0` and `3.0.0.0:0`, and that of a client, `c1`.
- * Returns undefined for anything else, ids out of range and ports other than 0 included.
+ * Parses a node address (`n3`, `3:0` or `3.0.0.0:0`) or a client name (`c1`). Returns undefined for
+ * invalid input, including an id out of range or a nonzero port.
  */
 export function parseAddress(text: string): Address | undefined {
   const client = /^c(0|[1-9][0-9]{0,3})$/.exec(text);
@@ -64,7 +70,9 @@ export function parseAddress(text: string): Address | undefined {
   return inRange(bytes.reduceRight((id, byte) => id * 256 + byte, 0));
 }
 
-/** The same for an address in a log: other programs give their nodes other ports. */
+/**
+ * Like `parseAddress`, but ignores the port, because logs of other programs may use nonzero ports.
+ */
 export function parseLoggedAddress(text: string): Address | undefined {
   return parseAddress(text.replace(/:-?[0-9]{1,5}$/, ':0'));
 }

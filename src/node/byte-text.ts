@@ -1,25 +1,30 @@
 /**
- * Values: bytes, or text. Text whose characters are all below U+0100 takes a byte for each: whoever has bytes gives
- * them as such text, and gets them back. Other text takes its UTF-8.
+ * The wire encoding of stored values, which are binary data or text. A string with all characters
+ * below U+0100 is encoded as Latin-1, so binary data round-trips at one byte per character. Other
+ * strings are encoded as UTF-8.
  */
 
 import { type ByteReader, type Field, requireWhole } from './fields';
 import { utf8Length } from './utf8';
 
-/** In the place of a length: how the text is written follows, in a byte, and the length, in four. */
+/**
+ * Length value that marks the long header, in which a 1-byte encoding and a 4-byte length follow.
+ */
 const LONG = 0xffff;
 const LONG_HEADER_BYTES = 7;
 const NARROW = 0;
 const WIDE = 1;
-/** V8 tests a one-byte string against this without reading it. */
+/** V8 rejects a one-byte string against this pattern without scanning it. */
 const WIDE_CHARACTER = /[\u0100-\uffff]/;
 
-/** How many bytes a text takes, without those that say how many. */
+/** The encoded size of a value in bytes, excluding the header. */
 export function byteLength(value: string): number {
   return WIDE_CHARACTER.test(value) ? utf8Length(value) : value.length;
 }
 
-/** At most maxBytes bytes; lone surrogates have none and are refused. */
+/**
+ * A field for values of up to `maxBytes` bytes. Rejects lone surrogates, which UTF-8 cannot encode.
+ */
 export function byteText(maxBytes: number): Field<string> {
   return {
     size: (value) => {
@@ -49,7 +54,7 @@ export function byteText(maxBytes: number): Field<string> {
   };
 }
 
-/** Undefined for anything but the one form that a text has. */
+/** Returns undefined unless the input is the canonical encoding of a value. */
 function readValue(reader: ByteReader, maxBytes: number): string | undefined {
   const short = reader.u16();
   const form = short === LONG ? reader.u8() : NARROW;

@@ -1,25 +1,28 @@
 /**
- * The history of a run. Every event has an id (1, 2, ...), a time, a node and a cause: the event
- * that was being handled when this one came about. All go into the fingerprint; those that a sink
- * asked for by kind are shown to it as they happen.
+ * The event log of a run. Each event has an id (1, 2, ...), a time, a node and a cause, which is
+ * the event that was being handled when it occurred. Every event is added to the fingerprint and
+ * passed to the sinks that subscribed to its kind.
  */
 
 import { Fingerprint } from './fingerprint';
 import type { Catalogue } from './message';
 
-/** What the kernel itself records; protocols add kinds of their own from 32 on. */
+/** Events that the simulation kernel records. Protocol events are numbered from 32. */
 export const KERNEL_EVENTS = {
-  /** A node came up; a = boot, b = storageId. */
+  /** A node started; a = boot, b = storageId. */
   started: 1,
-  /** A node went down without a word; a = boot. */
+  /** A node crashed; a = boot. */
   crashed: 2,
-  /** A message was handed to the network; a = receiver, b = bytes, c = type, data = the message. */
+  /** A message was sent; a = receiver, b = bytes, c = type, data = the message. */
   sent: 3,
-  /** It arrived; a = sender, b = id of its `sent`, c = type. */
+  /** A message was delivered; a = sender, b = id of its `sent` event, c = type. */
   delivered: 4,
-  /** It was lost, by chance or by plan; a = receiver, b = id of its `sent`, c = type. */
+  /**
+   * A message was lost, at random or by a fault; a = receiver, b = id of its `sent` event, c =
+   * type.
+   */
   lost: 5,
-  /** It met a limit, a cut or nobody; a = receiver, b = its DROP_REASONS, c = type. */
+  /** A message was dropped; a = receiver, b = index into DROP_REASONS, c = type. */
   dropped: 6,
   /** A timer fired; data = its name, a = its number. */
   timer: 7,
@@ -27,30 +30,30 @@ export const KERNEL_EVENTS = {
   stored: 8,
   /** A client's request reached a node; data = the request. */
   command: 9,
-  /** Something worth a line that no node did; data = `{ text }`. */
+  /** An annotation that no node caused; data = `{ text }`. */
   note: 10,
   /** A node was paused; a = boot. */
   paused: 11,
-  /** It resumed; a = boot. */
+  /** A paused node resumed; a = boot. */
   resumed: 12,
-  /** A node went down of its own accord, having said so; a = boot. */
+  /** A node stopped gracefully; a = boot. */
   stopped: 13,
-  /** Something else about the world was changed; data = `{ step, text }`. */
+  /** A fault step changed the environment in some other way; data = `{ step, text }`. */
   changed: 14,
-  /** A client's program came up, or a coordinator that is no node; a = boot. */
+  /** A client or standalone coordinator started; a = boot. */
   clientStarted: 17,
-  /** It went down without a word; a = boot. */
+  /** A client or standalone coordinator crashed; a = boot. */
   clientCrashed: 18,
 } as const;
 
-/** Kinds that had other names before, by those: programs and files still use them. */
+/** Maps former event names, which user code and saved files may still use, to the current names. */
 export const RENAMED_EVENTS: Readonly<Record<string, string>> = {
   outsiderStarted: 'clientStarted',
 };
 
 export const FIRST_PROTOCOL_EVENT = 32;
 
-/** Why a message was dropped, in the order of their numbers. */
+/** Reasons for dropping a message. Events store the index, so the order must not change. */
 export const DROP_REASONS = [
   'too large',
   'network full',
@@ -63,32 +66,41 @@ export const DROP_REASONS = [
 /** Why a message was dropped. */
 export type DropReason = (typeof DROP_REASONS)[number];
 
-/** An event as a sink sees it. The object is reused and must not be kept; `data` may be. */
+/**
+ * An event as passed to a sink. The object is reused, so do not retain it; `data` may be retained.
+ */
 export interface EventView {
   readonly id: number;
   /** The simulator's clock, in ticks. */
   readonly time: number;
-  /** The address of the node it happened on; 0 for none. */
+  /** The address of the node on which the event occurred, or 0 if there is none. */
   readonly node: number;
   readonly kind: string;
-  /** The id of the event that brought it about; 0 for the scenario itself. */
+  /** The id of the event that caused this one, or 0 if the scenario caused it. */
   readonly cause: number;
   readonly a: number;
   readonly b: number;
   readonly c: number;
-  /** What a protocol recorded, or the message that was sent: never changed. Undefined for other kernel events. */
+  /**
+   * The event's immutable payload, such as a protocol event or a sent message; undefined if it has
+   * none.
+   */
   readonly data: unknown;
-  /** What nodes say to each other; undefined for a view that was made by hand. */
+  /**
+   * The catalog for describing messages. Undefined if the event did not come from an event log that
+   * has one.
+   */
   readonly messages?: Catalogue;
 }
 
-/** Folds, log writers and statistics: whatever wants to see events of some kinds. */
+/**
+ * A subscriber to events of certain kinds, such as a check, a log writer or a statistics collector.
+ */
 export interface EventSink {
   readonly kinds: readonly string[];
   on(event: EventView): void;
 }
 
-/** A kind of events. */
 interface Numbered {
   readonly name: string;
   readonly number: number;
@@ -98,9 +110,9 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 export class EventLog {
   readonly fingerprint = new Fingerprint();
-  /** The tick that new events belong to; kept by the simulation. */
+  /** The timestamp for new events. The simulation advances it. */
   time = 0;
-  /** The event being handled; 0 outside any. */
+  /** The id of the event being handled, or 0 if there is none. */
   cause = 0;
   private lastId = 0;
   private readonly names: string[] = [];
@@ -108,9 +120,9 @@ export class EventLog {
   private readonly view: Mutable<EventView>;
 
   /**
-   * @param recorded the kinds that protocols record, with their numbers, 32..255
-   * @param messages what they send, where events are to be told in words
-   * @param isCompared false where no run is held against this one: its events go into no fingerprint then
+   * @param recorded the protocols' event kinds, numbered from 32 to 255
+   * @param messages the protocols' message catalog, needed to describe events as text
+   * @param isCompared false to skip fingerprinting, if the run will not be compared with another
    */
   constructor(
     recorded: readonly Numbered[],
@@ -132,27 +144,29 @@ export class EventLog {
     for (const [name, number] of Object.entries(KERNEL_EVENTS)) this.names[number] = name;
     for (const { name, number } of recorded) {
       if (number < FIRST_PROTOCOL_EVENT || this.names[number] !== undefined) {
-        throw new Error(`event kind ${name} cannot have number ${number}`);
+        throw new Error(
+          `event kind ${name} cannot have number ${number}: use an unused number from ${FIRST_PROTOCOL_EVENT} to 255`,
+        );
       }
       this.names[number] = name;
     }
   }
 
-  /** How many events there were. */
+  /** The number of events emitted so far. */
   get count(): number {
     return this.lastId;
   }
 
-  /** Shows the sink every later event of its kinds; throws for a kind that does not exist. */
+  /** Passes all later events of the sink's kinds to the sink. Throws if a kind is unknown. */
   subscribe(sink: EventSink): void {
     for (const kind of sink.kinds) {
       const number = this.names.indexOf(RENAMED_EVENTS[kind] ?? kind);
-      if (number < 0) throw new Error(`there is no event kind ${kind}`);
+      if (number < 0) throw new Error(`unknown event kind ${kind}`);
       this.sinks[number]!.push(sink);
     }
   }
 
-  /** Adds an event and returns its id. The digest stands for content that a, b, c do not hold. */
+  /** Emits an event and returns its id. The digest covers any content that is not in a, b and c. */
   emit(
     kind: number,
     node: number,

@@ -1,7 +1,7 @@
 /**
- * What is done with objects of declared fields. Each kind of object gets functions of its own that
- * name its fields one by one. A loop over the names that all kinds shared would look every field up
- * by name, and call what it cannot know: that takes three times as long.
+ * Generates the size, digest, write and read functions for an object with declared fields. Each
+ * object type gets its own code that accesses fields by name. A generic loop over the fields would
+ * be megamorphic and three times slower.
  */
 
 interface Field<D, W, R> {
@@ -19,8 +19,8 @@ export interface FieldByField<T, D, W, R> {
 }
 
 /**
- * What the fields come to, in their order.
- * @param kind of the objects that are read, where they name it
+ * Compiles a codec that processes the fields in declaration order.
+ * @param kind if given, `read` sets it as the `kind` property of each decoded object
  */
 export function fieldByField<T, D, W, R>(
   fields: Readonly<Record<string, Field<D, W, R>>>,
@@ -36,7 +36,7 @@ export function fieldByField<T, D, W, R>(
     write: (value, writer) => { ${each((name, i) => `field${i}.write(value[${name}], writer);`).join(' ')} },
     read: (reader) => ({ ${[...kindOf, ...each((name, i) => `${name}: field${i}.read(reader)`)].join(', ')} }),
   };`;
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- nothing but declared names
+  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- built only from quoted field names
   const make = new Function('fields', body) as (types: unknown) => FieldByField<T, D, W, R>;
   return make(Object.values(fields));
 }

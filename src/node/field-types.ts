@@ -1,10 +1,10 @@
-/** The types that fields of messages can have, under one name for whoever declares messages. */
+/** The public namespace of field types for user-defined messages. */
 
 import { address, counter, listOf, oneOf, struct, text, unsigned } from './fields';
 
 /**
- * The types that fields of messages can have. Each says how many bytes a value takes and what is
- * allowed; a value out of its bounds is refused where it is encoded.
+ * Field types for declaring messages. Each type defines its encoded size and its valid values.
+ * Encoding a value that is out of range throws an error.
  *
  * ```ts
  * const beat = {
@@ -14,18 +14,18 @@ import { address, counter, listOf, oneOf, struct, text, unsigned } from './field
  * ```
  */
 export const fields = {
-  /** A node's address, 1 and on: 6 bytes. */
+  /** A node address. Takes 6 bytes. */
   address,
-  /** A whole number from 0 to 2^53 - 1: 8 bytes. */
+  /** An integer from 0 to 2^53 - 1. Takes 8 bytes. */
   counter,
-  /** A whole number from 0 to a most of up to 2^32 - 1: 1, 2 or 4 bytes. */
+  /** An integer from 0 to a given maximum of at most 2^32 - 1. Takes 1, 2 or 4 bytes. */
   unsigned,
-  /** One of some words: a byte. */
+  /** One of a fixed list of strings. Takes 1 byte. */
   oneOf,
-  /** Text of so many bytes of UTF-8 at most: 2 bytes more. */
+  /** A UTF-8 string with a maximum length in bytes. Adds a 2-byte length prefix. */
   text,
-  /** So many values of a type at most: 2 bytes more. */
+  /** A list with a maximum number of items of one type. Adds a 2-byte length prefix. */
   listOf,
-  /** An object of fields. */
+  /** An object with typed fields. */
   struct,
 } as const;

@@ -1,13 +1,16 @@
-/** The types a declared field can have: each knows its size, digest and wire form. */
+/** Field types for messages and events. Each type defines its size, digest and wire encoding. */
 
 import { nodeName } from './address';
 import { fieldByField } from './field-by-field';
 import { narrowText, utf8Bytes, utf8Length, utf8Text } from './utf8';
 
-/** Bound once: in a jest sandbox every look-up of a global is slow. */
+/** Cached because global lookups are slow in Jest's sandbox. */
 const { imul } = Math;
 
-/** A running digest of content: two 32-bit lanes. One changed word always changes a lane. */
+/**
+ * An incremental, non-cryptographic hash with two 32-bit lanes. Changing one word always changes a
+ * lane.
+ */
 export class Digest {
   low = 0;
   high = 0;
@@ -17,7 +20,7 @@ export class Digest {
     this.high = 0x85ebca6b | 0;
   }
 
-  /** Adds a whole number of at most 32 bits. The shift brings its top bits down among the others. */
+  /** Adds an integer of up to 32 bits. The xorshift mixes the high bits into the low ones. */
   add(word: number): void {
     const low = imul(this.low ^ word, 0x2c1b3c6d);
     const high = imul(this.high ^ word, 0x297a2d39);
@@ -31,7 +34,7 @@ export class Digest {
     this.add(Math.floor(value / 0x1_0000_0000));
   }
 
-  /** Adds 32-bit words with one multiplication a word, four chains side by side. */
+  /** Adds 32-bit words using four independent chains, at one multiplication per word. */
   addWords(words: Int32Array, start: number, end: number): void {
     let a = end - start;
     let b = 0;
@@ -55,7 +58,9 @@ export class Digest {
     for (let i = whole; i < end; i++) this.add(words[i]!);
   }
 
-  /** Adds a text's length and its code units; the lanes are local, for texts are most of what is said. */
+  /**
+   * Adds a string's length and code units. Strings dominate hashing time, so the loop uses locals.
+   */
   addText(text: string): void {
     this.add(text.length);
     let { low, high } = this;
@@ -77,12 +82,15 @@ function zeros(bytes: number): Uint8Array {
   return new Uint8Array(bytes);
 }
 
-/** Writes little-endian into a buffer of known size: byte by byte, for a view of each message takes longer to make. */
+/**
+ * Writes little-endian values to a fixed-size buffer. Creating a DataView per message would be
+ * slower.
+ */
 export class ByteWriter {
   private readonly content: Uint8Array;
   private position = 0;
 
-  /** @param allocate gives so many bytes, whatever is in them */
+  /** @param allocate returns a buffer of the given size, which need not be zeroed */
   constructor(size: number, allocate: Allocate = zeros) {
     this.content = allocate(size);
   }
@@ -107,7 +115,7 @@ export class ByteWriter {
     this.position = position + 4;
   }
 
-  /** Text whose characters are all below U+0100, in a byte each. */
+  /** Writes one byte per character. All characters must be below U+0100. */
   narrow(text: string): void {
     const { content, position } = this;
     for (let i = 0; i < text.length; i++) content[position + i] = text.charCodeAt(i);
@@ -121,15 +129,17 @@ export class ByteWriter {
     this.position += bytes.length;
   }
 
-  /** The bytes written; throws if they are not exactly as many as were announced. */
+  /** Returns the buffer. Throws unless it was filled exactly. */
   bytes(): Uint8Array {
     const { content, position } = this;
     if (position === content.length) return content;
-    throw new Error(`encoded ${position} bytes where ${content.length} were announced`);
+    throw new Error(`encoded ${position} bytes, but the computed size was ${content.length}`);
   }
 }
 
-/** Reads little-endian. Past the end it reads zeros and is no longer intact. */
+/**
+ * Reads little-endian values. Reading past the end returns zeros and marks the input as invalid.
+ */
 export class ByteReader {
   private position = 0;
   private end: number;
@@ -139,24 +149,24 @@ export class ByteReader {
     this.end = content.length;
   }
 
-  /** Goes on with the bytes from `start` up to `end`, whatever came of others. */
+  /** Resets the reader to the bytes from `start` to `end`, and clears any earlier error. */
   goTo(start: number, end: number): void {
     this.position = start;
     this.end = end;
     this.damaged = false;
   }
 
-  /** True if everything asked for was there and nothing is left over. */
+  /** Whether all reads were valid and consumed the input exactly. */
   intact(): boolean {
     return !this.damaged && this.position === this.end;
   }
 
-  /** Marks the content as out of its declared bounds. */
+  /** Marks the input as invalid, for example because a value is out of range. */
   refuse(): void {
     this.damaged = true;
   }
 
-  /** How many bytes are left: the bound of every length that the content announces. */
+  /** The number of unread bytes. Every decoded length must be checked against it. */
   remaining(): number {
     return this.end - this.position;
   }
@@ -180,12 +190,14 @@ export class ByteReader {
     return (low | (content[position + 3]! << 24)) >>> 0;
   }
 
-  /** The next bytes, of which there must be so many, as text; undefined where they are none. */
+  /**
+   * Reads UTF-8, or returns undefined if it is malformed. The caller must check `remaining` first.
+   */
   utf8(bytes: number): string | undefined {
     return utf8Text(this.next(bytes));
   }
 
-  /** The next bytes, of which there must be so many, as a character each. */
+  /** Reads one character per byte. The caller must check `remaining` first. */
   narrow(bytes: number): string {
     return narrowText(this.next(bytes));
   }
@@ -202,17 +214,23 @@ export class ByteReader {
   }
 }
 
-/** A field's type. `size`, `write` and `read` agree: what was written reads back equal. */
+/**
+ * The codec for one field of a message. `read` must return a value equal to the one passed to
+ * `write`.
+ */
 export interface Field<T> {
-  /** Encoded, in bytes. */
+  /** Returns the encoded size in bytes. */
   size(value: T): number;
-  /** Adds every part of the value. */
+  /** Adds the entire value to a digest. */
   digest(value: T, digest: Digest): void;
-  /** Throws a RangeError for a value out of the declared bounds. */
+  /** Encodes the value. Throws a RangeError if it is out of range. */
   write(value: T, writer: ByteWriter): void;
-  /** Refuses what is out of bounds. */
+  /** Decodes a value. Marks the reader as invalid if the value is out of range. */
   read(reader: ByteReader): T;
-  /** The value for people and files: plain data, nodes by name. As it is, unless given. */
+  /**
+   * Converts the value to plain data for display and export, with nodes given by name. By default
+   * the value is used unchanged.
+   */
   plain?(value: T): unknown;
 }
 
@@ -220,7 +238,7 @@ export function plainValue<T>(field: Field<T>, value: T): unknown {
   return field.plain === undefined ? value : field.plain(value);
 }
 
-/** A whole number from 0 to max, in as many bytes as `max` needs (1, 2 or 4). */
+/** An integer from 0 to `max`, encoded in 1, 2 or 4 bytes as `max` requires. */
 export function unsigned(max: number): Field<number> {
   requireWhole(max, 0xffff_ffff);
   const bytes = max <= 0xff ? 1 : max <= 0xffff ? 2 : 4;
@@ -243,7 +261,7 @@ export function unsigned(max: number): Field<number> {
   };
 }
 
-/** A count or a time: a whole number from 0 to 2^53 - 1, in 8 bytes. */
+/** An integer from 0 to 2^53 - 1, such as a count or a time, encoded in 8 bytes. */
 export const counter: Field<number> = {
   size: () => 8,
   digest: (value, digest) => {
@@ -257,14 +275,15 @@ export const counter: Field<number> = {
   read: (reader) => {
     const low = reader.u32();
     const high = reader.u32();
-    // What has been a double once stays one, in an object of its own: small numbers are kept from that.
+    // Avoid floating-point arithmetic for small values, because V8 would box the result as a
+    // double.
     const value = high === 0 ? low : low + high * 0x1_0000_0000;
     if (value > Number.MAX_SAFE_INTEGER) reader.refuse();
     return value;
   },
 };
 
-/** An address as the course writes it: 4 bytes of id and 2 bytes of port, which is 0. */
+/** An address in the course's format: a 4-byte id and a 2-byte port that is always 0. */
 export const address: Field<number> = {
   size: () => 6,
   digest: (value, digest) => {
@@ -283,9 +302,9 @@ export const address: Field<number> = {
   plain: nodeName,
 };
 
-/** One of a fixed list of words, in one byte. */
+/** One of a fixed list of strings, encoded in one byte. */
 export function oneOf<T extends string>(...words: readonly T[]): Field<T> {
-  // A loop compares a few words sooner than a native call begins.
+  // For short lists, a loop is faster than calling Array.prototype.indexOf.
   const indexOf = (value: T) => {
     for (let i = 0; i < words.length; i++) if (words[i] === value) return i;
     return -1;
@@ -297,7 +316,7 @@ export function oneOf<T extends string>(...words: readonly T[]): Field<T> {
     },
     write: (value, writer) => {
       const index = indexOf(value);
-      if (index < 0) throw new RangeError(`${value} is none of ${words.join(', ')}`);
+      if (index < 0) throw new RangeError(`${value} is not one of ${words.join(', ')}`);
       writer.u8(index);
     },
     read: (reader) => {
@@ -309,7 +328,9 @@ export function oneOf<T extends string>(...words: readonly T[]): Field<T> {
   };
 }
 
-/** Text of at most maxBytes bytes of UTF-8; lone surrogates have no such form and are refused. */
+/**
+ * A string of up to `maxBytes` bytes of UTF-8. Rejects lone surrogates, which UTF-8 cannot encode.
+ */
 export function text(maxBytes: number): Field<string> {
   requireWhole(maxBytes, 0xffff);
   return {
@@ -373,7 +394,10 @@ export function struct<T extends object>(fields: {
   };
 }
 
-/** A last field that may be missing: where it is, it takes no bytes and changes no digest. */
+/**
+ * An optional field, which must come last in a message. If absent, it adds no bytes and does not
+ * affect the digest.
+ */
 export function optional<T>(field: Field<T>): Field<T | undefined> {
   return {
     size: (value) => (value === undefined ? 0 : field.size(value)),
@@ -388,7 +412,7 @@ export function optional<T>(field: Field<T>): Field<T | undefined> {
   };
 }
 
-/** A length that the content announces, cut to what the rest of the content can hold. */
+/** Validates a decoded length against `max` and the remaining input. Returns 0 if it is invalid. */
 function boundedLength(
   announced: number,
   max: number,
@@ -400,9 +424,9 @@ function boundedLength(
   return 0;
 }
 
-/** @throws RangeError for anything but a whole number from 0 to max */
+/** @throws RangeError unless `value` is an integer from 0 to `max` */
 export function requireWhole(value: number, max: number): void {
   if (!Number.isSafeInteger(value) || value < 0 || value > max) {
-    throw new RangeError(`${value} is not a whole number from 0 to ${max}`);
+    throw new RangeError(`${value} is not an integer from 0 to ${max}`);
   }
 }

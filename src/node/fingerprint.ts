@@ -1,22 +1,22 @@
 /**
- * The rolling fingerprint of a run: a 64-bit hash over every event in order, with check points,
- * so that the first difference of two runs is found by bisection.
+ * The fingerprint of a run: a rolling 64-bit hash of all events in order. Periodic checkpoints
+ * allow a binary search for the point at which two runs diverge.
  */
 
-/** Bound once: in a jest sandbox every look-up of a global is slow. */
+/** Cached because global lookups are slow in Jest's sandbox. */
 const { imul } = Math;
 
-/** The fingerprint as it stood after an event. */
+/** The value of a run's fingerprint after a given number of events. */
 export interface CheckPoint {
-  /** How many events had been added. */
+  /** The number of events hashed so far. */
   readonly events: number;
-  /** The tick of the last of them. */
+  /** The tick of the last hashed event. */
   readonly time: number;
-  /** 16 hexadecimal digits. */
+  /** The fingerprint as 16 hexadecimal digits. */
   readonly fingerprint: string;
 }
 
-/** When there are this many check points every second one is dropped and the distance doubles. */
+/** At this many checkpoints, every other one is dropped and the interval between them doubles. */
 const CHECK_POINTS_MAX = 128;
 const FIRST_DISTANCE = 1024;
 
@@ -29,9 +29,9 @@ export class Fingerprint {
   private points: CheckPoint[] = [];
 
   /**
-   * Adds one event. Within an event the words are independent products, so that the processor
-   * overlaps them, the halves of a digest in different sums, so that
-   * neither can make up for the other; across events each lane is a chain, so that order counts.
+   * Adds one event. Its words are multiplied independently, so that the CPU can overlap the work.
+   * The two digest halves go into different sums, so that they cannot cancel each other. Each lane
+   * is chained across events, so that the hash depends on their order.
    */
   add(
     kindAndNode: number,
@@ -61,17 +61,17 @@ export class Fingerprint {
     if (--this.untilCheckPoint === 0) this.checkPoint(time);
   }
 
-  /** How many events were added. */
+  /** The number of events added. */
   get events(): number {
     return this.added;
   }
 
-  /** Half of it as a number, for whoever compares it after each event. */
+  /** The low 32 bits, for cheap comparison after every event. */
   get half(): number {
     return this.low;
   }
 
-  /** 16 hexadecimal digits. */
+  /** Formats the fingerprint as 16 hexadecimal digits. */
   toString(): string {
     return hex(this.high) + hex(this.low);
   }

@@ -1,19 +1,19 @@
 /**
- * A map by strings that grows a part at a time: a Map of a million keys moves all of them at once when it grows,
- * which takes longer than a node may be at one thing. Here a Map that holds much bursts into sixteen, by the next
- * bits of the keys' hashes (a burst trie; Heinz, Zobel and Williams, 2002).
+ * A string-keyed map that grows incrementally. A native Map with a million keys rehashes all of
+ * them at once, which blocks a node for too long. Here a full Map splits into 16 children by the
+ * next bits of the key hash (a burst trie; Heinz, Zobel and Williams, 2002).
  */
 
 import { murmur3 } from './ring/murmur3';
 
-/** With more keys a Map bursts; all do at about the same time, so that large ones would move many keys at once. */
+/** A leaf splits above this size. It is small because all leaves fill up at about the same time. */
 const KEYS_MAX = 1_024;
 const HASH_BITS = 32;
 const BITS = 4;
 const PARTS = 1 << BITS;
 
 interface Part<V> {
-  /** Empty once it has burst. */
+  /** Empty once this node has split. */
   readonly entries: Map<string, V>;
   parts: readonly Part<V>[] | undefined;
 }
@@ -42,7 +42,7 @@ export class HashTrie<V> {
     if (entries.size > KEYS_MAX) this.burst(key);
   }
 
-  /** Returns false for a key that is not there. */
+  /** Returns false if the key was not present. */
   delete(key: string): boolean {
     const isDeleted = this.entriesFor(key).delete(key);
     if (isDeleted) this.count--;
@@ -50,8 +50,9 @@ export class HashTrie<V> {
   }
 
   /**
-   * All that is there, in the order in which it was added unless there is much. Of what comes meanwhile some is
-   * shown, and only a key that is deleted and added again may be shown twice.
+   * Iterates over all entries, in insertion order until the first split. Entries added during
+   * iteration may or may not be visited. A key is visited twice only if it is deleted and added
+   * again.
    */
   [Symbol.iterator](): Generator<readonly [string, V], void> {
     return entriesOf(this.whole);
@@ -62,7 +63,7 @@ export class HashTrie<V> {
   }
 
   private entriesFor(key: string): Map<string, V> {
-    // Of few keys no hash is needed.
+    // Until the first split, there is no need to hash the key.
     return this.whole.parts === undefined ? this.whole.entries : this.partFor(key).part.entries;
   }
 
@@ -74,10 +75,10 @@ export class HashTrie<V> {
     return { part, shift };
   }
 
-  /** Has the part of a key burst. */
+  /** Splits the leaf that contains a key. */
   private burst(key: string): void {
     const { part, shift } = this.partFor(key);
-    // Nothing tells keys apart that all have one hash.
+    // Keys with identical hashes cannot be split any further.
     if (shift === HASH_BITS) return;
     const parts = Array.from({ length: PARTS }, () => emptyPart<V>());
     for (const [each, value] of part.entries) {
@@ -100,13 +101,13 @@ function* entriesOf<V>(part: Part<V>): Generator<readonly [string, V], void> {
   const { size } = part.entries;
   const shown: string[] = [];
   for (const entry of part.entries) {
-    // It ends, however much comes.
+    // Stop at the initial size, so that concurrent inserts cannot prolong the iteration forever.
     if (shown.length === size) break;
     shown.push(entry[0]);
     yield entry;
   }
   if (part.parts === undefined) return;
-  // If the part burst meanwhile, repeating its keys could double the size of a snapshot.
+  // If the leaf split during iteration, repeating its keys could double the size of a snapshot.
   const skipped = new Set(shown);
   for (const each of part.parts) {
     for (const entry of entriesOf(each)) if (!skipped.has(entry[0])) yield entry;

@@ -1,46 +1,52 @@
-/** All that a node can see of the world. Nothing in `protocol/` reaches past this file. */
+/** The interface between a node and its environment. Protocol code performs all I/O through it. */
 
 import type { Address } from './address';
 import type { Message, RecordedEvent } from './message';
 import type { StoredRecord } from './store/record';
 
-/** The two halves of a node. Within a tick every membership timer runs before every store timer. */
+/** The two layers of a node. Within a tick, all membership timers fire before any store timer. */
 export type Layer = 'membership' | 'store';
 
-/** A timer is declared once, as a constant beside the code that handles it. */
+/** A type of timer. Declare each kind once, as a constant next to its handler. */
 export interface TimerKind {
   readonly name: string;
   readonly layer: Layer;
 }
 
-/** Names a pending timer for `cancel`; never reused while the timer is pending. */
+/** Identifies a timer for `cancel`. An id is never reused while its timer is pending. */
 export type TimerId = number;
 
-/** A source of chance that belongs to one node and to nobody else. */
+/** A node's private random number generator. */
 export interface Random {
-  /** A whole number, uniform in 0..bound-1; bound is a whole number from 1 to 2^32. */
+  /**
+   * Returns a uniformly distributed integer from 0 to bound - 1. `bound` must be an integer from 1
+   * to 2^32.
+   */
   below(bound: number): number;
 }
 
 /**
- * What a node may ask of its storage, of records by key or of files. Results come back through
- * `Program.onDisk`, in the order in which the operations were submitted.
+ * A storage operation on records or files. Results are delivered to `Program.onDisk` in submission
+ * order.
  */
 export type DiskOperation = RecordOperation | FileOperation;
 
-/** What a disk of records does: one is durable once it is acknowledged. */
+/** An operation on a record-based disk. It is durable once acknowledged. */
 export type RecordOperation =
   | { readonly kind: 'write'; readonly key: string; readonly value: StoredRecord }
   | { readonly kind: 'remove'; readonly key: string }
   | { readonly kind: 'scan' };
 
 /**
- * What a disk of files does. What is acknowledged is seen by all later operations, whatever becomes
- * of the process; a loss of power it survives once the file was synced, and, as to how files are
- * called and which there are, once the names were. The bytes must never change afterwards.
+ * An operation on a file-based disk. An acknowledged operation is visible to all later ones and
+ * survives a process crash. To survive a power loss, file contents need `fsync`, and creations,
+ * renames and deletions need `fsyncNames`. Submitted bytes must not be modified afterward.
  */
 export type FileOperation =
-  /** Adds to the end of a file, or makes one; or gives it this content, in the place of any other. */
+  /**
+   * `append` adds bytes to a file and `writeFile` replaces its contents. Both create a missing
+   * file.
+   */
   | { readonly kind: 'append' | 'writeFile'; readonly file: string; readonly bytes: Uint8Array }
   /** Rewrites bytes that the file already has at `offset` (0 by default), so that the next fsync includes them. */
   | {
@@ -57,16 +63,16 @@ export type FileOperation =
     }
   /** Makes a file's content durable, or deletes the file. */
   | { readonly kind: 'fsync' | 'unlink'; readonly file: string }
-  /** Cuts a file down to so many bytes. */
+  /** Truncates a file to `size` bytes. */
   | { readonly kind: 'truncate'; readonly file: string; readonly size: number }
-  /** Calls a file by another name, whatever had that, in one step. */
+  /** Renames a file atomically, replacing any existing file with the new name. */
   | { readonly kind: 'rename'; readonly file: string; readonly to: string }
-  /** Sees to it that the names of all files survive. */
+  /** Fsyncs the directory, which makes all file creations, renames and deletions durable. */
   | { readonly kind: 'fsyncNames' };
 
 /**
- * What became of a disk operation. A scan lists every record, in the order of first writing; the
- * reading of a file gives its bytes, none where there is no such file.
+ * The result of a disk operation. A scan returns all records in insertion order. A read returns the
+ * file's bytes, or undefined if the file does not exist.
  */
 export type DiskResult =
   | {
@@ -77,8 +83,8 @@ export type DiskResult =
       readonly size?: number | undefined;
     }
   /**
-   * Nothing more fits: of what was being written a beginning may be there. Or something else went wrong, and
-   * what the operation was to bring about is there, or not, or in part.
+   * `full` means that the disk is full; a prefix of the data may have been written. `failed` is any
+   * other error; the operation may have taken effect fully, partly or not at all.
    */
   | {
       readonly ok: false;
@@ -87,69 +93,78 @@ export type DiskResult =
       readonly code?: string | undefined;
     };
 
-/** Names a submitted disk operation until its result arrives. */
+/** Identifies a submitted disk operation until its result arrives. */
 export type DiskToken = number;
 
 /** A node's storage. */
 export interface Disk {
-  /** Submits an operation. It takes effect at the moment its result is delivered, never earlier. */
+  /** Submits an operation. It takes effect when its result is delivered, never earlier. */
   submit(operation: DiskOperation): DiskToken;
 }
 
 /**
- * What a node has. Every number is a safe integer. Timers, mail and disk results of an
- * earlier boot never reach a later one.
+ * A node's environment: network, clocks, timers, disk and randomness. All numbers are safe
+ * integers. Timers, messages and disk results of an earlier boot are never delivered to a later
+ * one.
  */
 export interface Host {
   readonly self: Address;
   /**
-   * 1 at the first start, one more at each restart: never 1 again, whatever becomes of the storage, for a node
-   * has lost nothing in its first life.
+   * The boot number: 1 on the first start, and higher after each restart. It never returns to 1,
+   * even if the storage is wiped, because a node on boot 1 assumes that it has lost no data.
    */
   readonly boot: number;
-  /** Names this node's storage; new after the storage was wiped. */
+  /** Identifies this node's storage. It changes when the storage is wiped. */
   readonly storageId: number;
-  /** The largest encoded message that `send` carries, in bytes. */
+  /** The largest encoded message that `send` accepts, in bytes. */
   readonly maxMessageBytes: number;
-  /** Ticks on a clock that never steps back. Drives timers and durations. */
+  /** Returns the monotonic clock in ticks. Use it for timeouts and durations. */
   monotonicNow(): number;
-  /** Ticks on a clock that may step. Serves versions only. */
+  /** Returns the wall clock in ticks. It may jump, so use it only for timestamps. */
   wallNow(): number;
-  /** Sends and forgets: failure is silence. The message must never change afterwards. */
+  /**
+   * Sends a message without any delivery guarantee or error report. The message must not be
+   * modified afterward.
+   */
   send(to: Address, message: Message): void;
   /**
-   * Calls `onTimer(kind, data)` after `delay` ticks, 0 or more, never during this call. Long work is done in parts,
-   * with timers of 0 between them: messages that have come are to have their turn first.
+   * Calls `onTimer(kind, data)` after `delay` ticks (0 or more), never synchronously. Split long
+   * tasks with zero-delay timers, which let pending messages be handled in between.
    */
   setTimer(delay: number, kind: TimerKind, data?: number): TimerId;
-  /** Cancels a pending timer; does nothing if it has fired or was cancelled. */
+  /** Cancels a timer. Does nothing if the timer has already fired or been canceled. */
   cancel(timer: TimerId): void;
   readonly disk: Disk;
   readonly random: Random;
-  /** Ends this boot on the spot, as a crash does: where to go on would do harm. */
+  /** Crashes the node immediately. Use it when continuing would be unsafe. */
   abort(): never;
   /** Adds an event to the run's history. */
   record(event: RecordedEvent): void;
 }
 
-/** What a node runs. Its life: constructed at each boot, started once, then called until it stops. */
+/**
+ * The code that a node runs. It is constructed on each boot, started once, and then receives
+ * events.
+ */
 export interface Program {
   start(): void;
-  /** The node is about to leave for good: what it sends now still goes out. */
+  /**
+   * Called before a graceful, permanent departure. Messages sent from this handler still go out.
+   */
   leave(): void;
-  /** Returns false for a message of a kind it does not know, which is then counted as dropped. */
+  /** Returns false for an unknown message kind. The message is then counted as dropped. */
   onMessage(from: Address, message: Message): boolean;
   onTimer(kind: TimerKind, data: number): void;
   onDisk(token: DiskToken, result: DiskResult): void;
-  /** A request from outside the cluster: a client's operation. */
+  /** Handles a request from outside the cluster, such as a client operation. */
   onCommand(command: Message): void;
   /**
-   * Reads a few words of what its next event will read, and changes nothing, so that they are in the
-   * processor's cache by then. What it returns means nothing.
+   * Reads state that the next event will need, to warm the CPU cache. Must have no side effects.
+   * The result is ignored.
    */
   prefetch?(): number;
-  /** The node's state as plain data, for people and tests. */
+  /** Returns the node's state as plain data, for debugging and tests. */
   inspect(): unknown;
-  /** What an operator wants to know of it. */
+  /** Returns a status summary for operators. */
   status?(): unknown;
 }

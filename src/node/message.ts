@@ -1,29 +1,28 @@
 /**
- * How a protocol declares what it says, once. A declaration gives each kind of message (and of
- * recorded event) its number and its typed fields; encoded size, digest, wire form and validation
- * all follow from it, and nothing else sizes or serialises.
+ * Declarations of messages and events. A declaration gives each kind a number and typed fields. Its
+ * encoded size, digest, wire format and validation are all derived from that declaration.
  */
 
 import type { Allocate, Field } from './fields';
 import { ByteReader, ByteWriter, type Digest, plainValue } from './fields';
 import { type FieldByField, fieldByField } from './field-by-field';
 
-/** A message or event: an immutable plain object named by its kind. */
+/** A message or event: an immutable plain object with a `kind` discriminator. */
 export interface Kinded {
   readonly kind: string;
 }
-/** What a node sends. */
+/** A message sent between nodes. */
 export type Message = Kinded;
-/** What a node adds to the run's history. */
+/** An event that a node records in the run's history. */
 export type RecordedEvent = Kinded;
 
 type Fields<T> = { readonly [K in Exclude<keyof T, 'kind'>]: Field<T[K]> };
 
-/** What is said of one kind: its number on the wire (1..255) and its fields in wire order. */
+/** Declares one kind: its wire number (1..255) and its fields in wire order. */
 export interface Declaration<T extends Kinded> {
   readonly number: number;
   readonly fields: Fields<T>;
-  /** Whether a network may cut it into parts where it is larger than the network's limit; it may not, unless given. */
+  /** Whether the network may fragment the message if it exceeds the size limit. Default: false. */
   readonly isDivisible?: boolean;
 }
 
@@ -49,19 +48,21 @@ export interface DeclaredKind extends Kind, FieldByField<Kinded, Digest, ByteWri
   readonly fieldTypes: readonly Field<unknown>[];
 }
 
-/** Bytes before the first field: the kind's number. */
+/** Size of the header, which holds the kind's number. */
 const KIND_BYTES = 1;
 
 export class Catalogue {
   private readonly byName = new Map<string, DeclaredKind>();
   private readonly byNumber = new Map<number, DeclaredKind>();
-  /** By the length of its name, the kind that was asked for last: mostly it is again. */
+  /** Lookup cache: the most recently used kind for each name length. */
   private readonly latest: (DeclaredKind | undefined)[] = [];
 
   private constructor(kinds: readonly DeclaredKind[]) {
     for (const kind of kinds) {
       if (!(Number.isInteger(kind.number) && kind.number >= 1 && kind.number <= 255)) {
-        throw new RangeError(`kind ${kind.name} has number ${kind.number}, not one of 1..255`);
+        throw new RangeError(
+          `kind ${kind.name} has number ${kind.number}, but numbers must be integers from 1 to 255`,
+        );
       }
       if (this.byName.has(kind.name) || this.byNumber.has(kind.number)) {
         throw new Error(`kind ${kind.name} (number ${kind.number}) is declared twice`);
@@ -71,7 +72,9 @@ export class Catalogue {
     }
   }
 
-  /** Declares the kinds of the union U. Numbers are 1..255 and never reused for another meaning. */
+  /**
+   * Declares the kinds of the union U. Numbers range from 1 to 255 and must never be reassigned.
+   */
   static of<U extends Kinded>(declarations: Declarations<U>): Catalogue {
     return new Catalogue(
       Object.entries(declarations as unknown as Record<string, AnyDeclaration>).map(
@@ -87,7 +90,7 @@ export class Catalogue {
     );
   }
 
-  /** One catalogue of several; throws if two declare the same name or number. */
+  /** Merges several catalogs. Throws if a name or number is declared twice. */
   static union(...catalogues: readonly Catalogue[]): Catalogue {
     return new Catalogue(catalogues.flatMap((catalogue) => [...catalogue.byName.values()]));
   }
@@ -96,22 +99,22 @@ export class Catalogue {
     return [...this.byName.values()];
   }
 
-  /** The number of a declared kind; throws for one that was never declared. */
+  /** Returns the number of a kind. Throws if the kind is not declared. */
   numberOf(name: string): number {
     return this.declared(name).number;
   }
 
-  /** All that is declared of a kind, for whoever needs several things of it at a time. */
+  /** Returns a kind's full declaration, so that callers can avoid repeated lookups. */
   kindOf({ kind }: Kinded): DeclaredKind {
     return this.declared(kind);
   }
 
-  /** What a kind of this number is called. */
+  /** Returns the name of the kind with this number. */
   nameOf(number: number): string {
     return this.byNumber.get(number)?.name ?? `#${number}`;
   }
 
-  /** What a message says, as plain data: its fields by name, without its kind. */
+  /** Converts a message's fields to plain data, omitting its kind. */
   plain(value: Kinded): Readonly<Record<string, unknown>> {
     const { fieldNames, fieldTypes } = this.declared(value.kind);
     const content = value as unknown as Readonly<Record<string, unknown>>;
@@ -131,8 +134,8 @@ export class Catalogue {
   }
 
   /**
-   * The wire form. Throws if a field is out of its bounds.
-   * @param allocate where there is a quicker way to get room than to ask for it each time
+   * Encodes a message. Throws if a field is out of range.
+   * @param allocate an optional faster allocator, such as a buffer pool
    */
   encode(value: Kinded, allocate?: Allocate): Uint8Array {
     const kind = this.declared(value.kind);
@@ -142,7 +145,7 @@ export class Catalogue {
     return writer.bytes();
   }
 
-  /** Reads the wire form; undefined for an unknown kind or damaged bytes. */
+  /** Decodes a message. Returns undefined for an unknown kind or malformed input. */
   decode(bytes: Uint8Array): Kinded | undefined {
     const reader = new ByteReader(bytes);
     const kind = this.byNumber.get(reader.u8());
@@ -152,13 +155,13 @@ export class Catalogue {
   }
 
   private declared(name: string): DeclaredKind {
-    // A protocol in plain JavaScript may give no name.
+    // A protocol written in JavaScript may omit the kind.
     if (typeof name === 'string') {
       const latest = this.latest[name.length];
       if (latest?.name === name) return latest;
     }
     const kind = this.byName.get(name);
-    if (kind === undefined) throw new Error(`kind ${name} is not in the catalogue`);
+    if (kind === undefined) throw new Error(`message or event kind ${name} is not declared`);
     this.latest[name.length] = kind;
     return kind;
   }

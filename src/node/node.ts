@@ -1,4 +1,4 @@
-/** A node: membership, and above it, where it is part of a store, the ring and the store. */
+/** A node: a membership protocol and, optionally, the ring and key-value store on top of it. */
 
 import { type Address, type NodeName, nodeName } from './address';
 import { ClockGuard, type ClockStatus } from './cluster/clock-guard';
@@ -29,9 +29,9 @@ import type { WorldOptions } from './store/replica';
 import { storeEvents } from './store/store-events';
 import { type Operation, type OperationOptions, storeMessages } from './store/store-messages';
 
-/** What an operator wants to know of a node. */
+/** A node's status, as shown to operators. */
 export interface NodeStatus {
-  /** Its view. */
+  /** The members in the node's view. */
   readonly members: readonly NodeName[];
   readonly ring?: RingStatus | undefined;
   readonly store?: StoreStatus | undefined;
@@ -41,9 +41,9 @@ export interface NodeStatus {
 
 export interface NodeOptions {
   readonly membership: MembershipOptions;
-  /** Undefined for a node that only keeps membership. */
+  /** Undefined for a node that runs only the membership protocol. */
   readonly store: (StoreOptions & WorldOptions) | undefined;
-  /** What records are kept in; memory unless given. */
+  /** The storage engine. By default, records are kept in memory. */
   readonly storage?: StorageOptions | undefined;
   readonly ring: RingOptions;
   /** Whether a peer runs a version without the clock guard. By default none does. */
@@ -75,10 +75,10 @@ export class Node implements Program {
   private readonly ring: RingPolicy | undefined;
   private readonly store: Store | undefined;
   private readonly clockGuard: ClockGuard | undefined;
-  /** Members that are neither suspected nor removed: whom the store asks, not who owns what. */
+  /** Members that are neither suspected nor removed. This affects routing, but not ownership. */
   private readonly believedUp = new Set<Address>();
 
-  /** @param views where the nodes of its cluster keep what they know of each other */
+  /** @param views the view storage shared by the nodes of a simulated cluster */
   constructor(
     private readonly host: Host,
     options: NodeOptions,
@@ -174,7 +174,7 @@ export class Node implements Program {
     return this.membership.prefetch?.() ?? this.membership.glance?.() ?? 0;
   }
 
-  /** However much is stored, it takes no longer. */
+  /** The cost does not depend on the amount of stored data. */
   status(): NodeStatus {
     return {
       members: [...this.membership.view.members()].sort((a, b) => a - b).map(nodeName),
@@ -189,12 +189,12 @@ export class Node implements Program {
     return this.ring?.facts?.();
   }
 
-  /** So many of the keys that are stored here, or some more, from a point of the ring on. */
+  /** Returns about `count` local keys, possibly more, starting at a ring position. */
   keysFrom(point: number, count: number): KeysFrom {
     return this.store!.keysFrom(point, count);
   }
 
-  /** Who is to coordinate the writes of a key. */
+  /** Returns the node that should coordinate writes to a key. */
   writerOf(key: string): Address {
     return this.store!.writerOf(key);
   }
@@ -249,7 +249,7 @@ export class Node implements Program {
     return !isRecovered || (isRebuilding && others.length === 0) ? undefined : others;
   }
 
-  /** A view that it did not come to by itself: all in it start together, in their first lives. */
+  /** Reports a converged initial view to the ring. All of its members are on their first boot. */
   private learnFirstView(ring: RingPolicy): void {
     const { view } = this.membership;
     if (view.size <= 1) return;
@@ -260,7 +260,9 @@ export class Node implements Program {
   }
 }
 
-/** The ring goes by who is in the view, the store also by who is believed to be there. */
+/**
+ * Creates the listener that forwards view changes to the ring, and liveness changes to the store.
+ */
 function followWith(
   ring: RingPolicy,
   up: Set<Address>,

@@ -1,18 +1,21 @@
-/** Text as UTF-8 bytes: what is hashed and sent, the same on every platform. */
+/** UTF-8 encoding and decoding, with fast paths for short ASCII strings. */
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-/** A function can be given so many, and more. */
+/** A safe number of arguments for a single function call. */
 const ARGUMENTS_MAX = 4096;
 const SHORT_MAX = 64;
 const SHORT_TO_READ_MAX = 32;
 
-/** The bytes of a text; throws a RangeError where it holds a lone surrogate. */
+/** Encodes a string as UTF-8. Throws a RangeError if it contains a lone surrogate. */
 export function utf8Bytes(text: string): Uint8Array {
   return (text.length <= SHORT_MAX ? asciiBytes(text) : undefined) ?? encoded(text);
 }
 
-/** Most keys are short and ASCII: a native call would cost more than their bytes. */
+/**
+ * Fast path: most keys are short ASCII strings, for which calling TextEncoder costs more than a
+ * loop.
+ */
 function asciiBytes(text: string): Uint8Array | undefined {
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < text.length; i++) {
@@ -24,12 +27,13 @@ function asciiBytes(text: string): Uint8Array | undefined {
 }
 
 function encoded(text: string): Uint8Array {
-  // Otherwise another character would be in its place.
-  if (/\p{Surrogate}/u.test(text)) throw new RangeError('text holds a lone surrogate');
+  // TextEncoder would silently substitute U+FFFD.
+  if (/\p{Surrogate}/u.test(text))
+    throw new RangeError('string contains a lone surrogate, which UTF-8 cannot encode');
   return encoder.encode(text);
 }
 
-/** How many bytes `utf8Bytes` gives, without making them. */
+/** Returns the UTF-8 length of a string without encoding it. */
 export function utf8Length(text: string): number {
   let length = 0;
   for (let i = 0; i < text.length; i++) {
@@ -37,13 +41,13 @@ export function utf8Length(text: string): number {
     if (unit < 0x80) length += 1;
     else if (unit < 0x800) length += 2;
     else if (unit >= 0xd800 && unit <= 0xdfff)
-      length += 2; // half of a pair of four bytes
+      length += 2; // A surrogate pair takes four bytes.
     else length += 3;
   }
   return length;
 }
 
-/** The text of UTF-8 bytes; undefined where they are not the shortest form of any. */
+/** Decodes UTF-8. Returns undefined for malformed input, including overlong encodings. */
 export function utf8Text(bytes: Uint8Array): string | undefined {
   const short = bytes.length <= SHORT_TO_READ_MAX ? asciiText(bytes) : undefined;
   if (short !== undefined) return short;
@@ -54,7 +58,7 @@ export function utf8Text(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** As for `asciiBytes`: for few bytes a native call takes longer. */
+/** Fast path for short ASCII input, for which calling TextDecoder costs more than a loop. */
 function asciiText(bytes: Uint8Array): string | undefined {
   const codes: number[] = [];
   for (const byte of bytes) {
@@ -70,13 +74,13 @@ function isAscii(bytes: Uint8Array): boolean {
   return true;
 }
 
-/** Characters below U+0100 from a byte each. */
+/** Decodes Latin-1: one character per byte. */
 export function narrowText(bytes: Uint8Array): string {
-  // Below U+0080 it is their UTF-8.
+  // ASCII is valid UTF-8, so the native decoder can be used.
   if (isAscii(bytes)) return decoder.decode(bytes);
   let text = '';
   for (let start = 0; start < bytes.length; start += ARGUMENTS_MAX) {
-    // Spreading would go through an iterator.
+    // Reflect.apply avoids the slow iterator that spread syntax would use.
     const codes = bytes.subarray(start, start + ARGUMENTS_MAX);
     text += Reflect.apply(String.fromCharCode, undefined, codes) as string;
   }

@@ -218,7 +218,7 @@ export class Admission {
     if (owners !== undefined) this.reportedOwners.set(sender.id, owners);
     for (const peer of peers) {
       if (peer.id === identity.id) this.ownRecords.set(sender.id, peer);
-      // A node's record of itself counts only through `hear`, which checks it.
+      // A peer's record of itself is accepted only through `observeProfile`, which validates it.
       else if (peer.id !== sender.id && peer.number !== identity.number) this.peers.learn(peer);
     }
     if (duplicate !== undefined) {

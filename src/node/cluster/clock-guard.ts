@@ -24,7 +24,7 @@ export interface ClockGuardView {
   isUp(peer: Address): boolean;
   /** Whether a peer runs a version that does not answer probes. */
   isLegacy(peer: Address): boolean;
-  /** The clock is trusted again, or for the first time. */
+  /** Called whenever the clock becomes trusted. */
   trusted(): void;
 }
 

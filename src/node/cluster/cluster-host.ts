@@ -13,11 +13,14 @@ export interface Endpoint extends Contact {
 
 /** A `Host` without an identity: the node determines its number, boot and peers itself. */
 export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 'send'> {
-  /** Leads to `onReply`, to `onDisconnected` or to nothing. A reply never reaches a later session. */
+  /**
+   * Sends a greeting, which results in `onReply`, `onDisconnected` or no callback. A reply never
+   * reaches a later session.
+   */
   greet(contact: Contact, greeting: Greeting): void;
   /** The message is lost if a different session listens at the address. */
   sendTo(endpoint: Endpoint, message: Message): void;
-  /** Leads to `onOwnMessage`, never during this call. */
+  /** Delivers the message to `onOwnMessage` asynchronously. */
   sendToSelf(message: Message): void;
   /** Replaces the stored identity atomically, retrying on errors. Calls `then` once it, or a later one, is durable. */
   save(identity: StoredIdentity, then?: () => void): void;

@@ -1,17 +1,20 @@
-/** Tells who has left a cluster for good: it was in it, and is neither there nor an owner any more. */
+/**
+ * Detects nodes that have left the cluster permanently: they are no longer in the view or on the
+ * ring.
+ */
 
 import { type Address, type NodeName, parseAddress } from '../address';
 import type { RecordedEvent } from '../message';
 import type { NodeStatus } from '../node';
 import type { RingStatus } from '../ring/ring-status';
 
-/** Events by which nodes come and go, or become owners and cease to be. */
+/** Events that can change the view or the set of owners. */
 const KINDS: readonly string[] = ['joined', 'removed', 'left', 'ringChanged'];
 
 export class Departures {
   private involved: ReadonlySet<NodeName> = new Set();
 
-  /** Whether somebody may have left by it. */
+  /** Whether an event may have caused a departure. */
   canFollow(event: RecordedEvent): boolean {
     return KINDS.includes(event.kind);
   }
@@ -21,7 +24,7 @@ export class Departures {
     this.involved = new Set([...this.involved, ...nodes]);
   }
 
-  /** Who has left since it was called last. */
+  /** Returns the nodes that have left since the previous call. */
   since({ members, ring }: NodeStatus): Address[] {
     const involved = new Set([...members, ...ownersOf(ring!)]);
     const gone = [...this.involved].filter((name) => !involved.has(name));

@@ -11,7 +11,9 @@ const HISTORY_MAX = 32;
 
 export class IdentityKeeper {
   readonly peers: PeerTable;
-  /** The boots that may be announced: a crash cannot undo them. */
+  /**
+   * The boots that may be announced to peers because they are on disk. Never ahead of `identity`.
+   */
   durable: Pick<Identity, 'boot' | 'history'>;
   /** Nothing is saved before the node is admitted, so a rejected copy stays unchanged. */
   private hasBooted = false;

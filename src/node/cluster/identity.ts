@@ -29,7 +29,7 @@ export interface Peer extends Contact {
   readonly storageId?: number | undefined;
   /** `Identity.restores` at the time of this record. */
   readonly restores?: number | undefined;
-  /** The peer stopped while it owned nothing, so it is no longer dialled. */
+  /** The peer stopped while it owned nothing, so it is no longer dialed. */
   readonly hasLeft?: boolean | undefined;
 }
 
@@ -86,7 +86,7 @@ export function forked(identity: Identity, name: string): Identity {
   return {
     ...identity,
     cluster: `${original}/${name}`,
-    // The copies were taken at different times, and must not take each other for rolled back.
+    // The backups were taken at different times, so they must not consider each other rolled back.
     restores: identity.restores + 1,
     address: undefined,
     claimedBy: undefined,

@@ -78,7 +78,7 @@ export class PeerTable {
     return lost;
   }
 
-  /** Stops dialling a peer until it greets this node again. */
+  /** Stops dialing a peer until it greets this node again. */
   markLeft(number: Address): void {
     const peer = this.records.get(number);
     if (peer !== undefined) this.put({ ...peer, hasLeft: true });

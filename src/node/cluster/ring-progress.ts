@@ -1,11 +1,13 @@
-/** How far a change of the ring is: one owner is told who has what it gains, and tells all others. */
+/**
+ * Streaming progress of a ring change. The leader collects it and broadcasts it to all other nodes.
+ */
 
 import { type Address, nodeName, parseAddress } from '../address';
 import { address, counter, listOf } from '../fields';
 import { Catalogue } from '../message';
 import type { RingStatus } from '../ring/ring-status';
 
-/** Who has all that it gains by the change that is under way in this epoch. */
+/** Lists the nodes that have finished streaming for the movement that is active in `epoch`. */
 export interface ProgressMessage {
   readonly kind: 'ringProgress';
   readonly epoch: number;
@@ -16,13 +18,13 @@ export const progressMessages = Catalogue.of<ProgressMessage>({
   ringProgress: { number: 242, fields: { epoch: counter, ready: listOf(address, 0xffff) } },
 });
 
-/** What a node has to tell, where it is that owner. */
+/** Returns the message to broadcast, or undefined if this node has collected no progress. */
 export function progressOf({ epoch, movement }: RingStatus): ProgressMessage | undefined {
   if (movement === undefined || movement.ready.length === 0) return undefined;
   return { kind: 'ringProgress', epoch, ready: movement.ready.map((name) => parseAddress(name)!) };
 }
 
-/** What a node knows itself, and what it was told last. */
+/** Merges the most recently received progress message into the local ring status. */
 export function withProgress(ring: RingStatus, told: ProgressMessage | undefined): RingStatus {
   const { epoch, movement } = ring;
   if (movement === undefined || told?.epoch !== epoch) return ring;

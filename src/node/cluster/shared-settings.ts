@@ -1,4 +1,6 @@
-/** The settings that all nodes of a cluster have to share: where they differ, quorums may not meet. */
+/**
+ * Settings that must match on all nodes of a cluster, because otherwise quorums may not intersect.
+ */
 
 import type { NodeOptions } from '../node';
 import type { RingSettings } from '../ring/ring-settings';
@@ -7,10 +9,12 @@ export interface NodeSettings extends Omit<NodeOptions, 'ring'> {
   readonly ring: RingSettings;
 }
 
-/** By their names in settings files. */
+/** Setting values, keyed by their names in the configuration file. */
 export type SharedSettings = Readonly<Record<string, string>>;
 
-/** What is stored depends on these: with others, reads would miss what was acknowledged. */
+/**
+ * Stored data depends on these settings. Changing them could make reads miss acknowledged writes.
+ */
 const PERMANENT = [
   'replication.n',
   'replication.r',
@@ -20,7 +24,7 @@ const PERMANENT = [
   'ring.tokens',
 ];
 
-/** Those that a cluster keeps from its first start on. */
+/** Returns the settings that cannot change after the cluster's first start. */
 export function permanentSettings(shared: SharedSettings): SharedSettings {
   return Object.fromEntries(PERMANENT.map((name) => [name, shared[name]!]));
 }

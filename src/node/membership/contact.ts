@@ -1,6 +1,6 @@
 /**
- * How a node finds its group: it asks its introducers to let it in, and goes on asking those that it
- * lacks for ever, which brings a lost introducer back and heals splits.
+ * Tracks a node's contact with its introducers (seed nodes). The node never stops sending join
+ * requests to introducers that are missing from its view, which re-adds them and heals partitions.
  */
 
 import type { Address } from '../address';
@@ -12,13 +12,15 @@ export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
 
 export interface ContactOptions {
   readonly introducers: readonly Address[];
-  /** Ticks between two requests, while none was answered and after that. */
+  /**
+   * Ticks between join requests until the node is in a group. After that, `removeTicks` applies.
+   */
   readonly joinRetryTicks: number;
   readonly removeTicks: number;
 }
 
 export class Contact {
-  /** True once a group is known: this node's own, or the one that answered. */
+  /** True once this node has started a group or received a join reply. */
   inGroup: boolean;
 
   constructor(
@@ -28,7 +30,7 @@ export class Contact {
     this.inGroup = options.introducers.includes(host.self);
   }
 
-  /** Records how this node comes up: with a group of its own, or asking for one. */
+  /** Records whether this node starts a group or tries to join one. */
   begin(): void {
     const { host, options } = this;
     const first = options.introducers.find((introducer) => introducer !== host.self);
@@ -44,7 +46,6 @@ export class Contact {
     });
   }
 
-  /** Sets the timer for the next time. */
   awaitNext(): void {
     const { joinRetryTicks, removeTicks } = this.options;
     this.host.setTimer(this.inGroup ? removeTicks : joinRetryTicks, CONTACT);

@@ -1,11 +1,14 @@
-/** A user's membership on a node: held to it that its handlers are over when they return. */
+/**
+ * Wraps a user-defined protocol and checks that its handlers are synchronous and return valid
+ * results.
+ */
 
 import type { Address } from '../address';
 import type { TimerKind } from '../host';
 import type { Message } from '../message';
 import type { Membership, View } from './membership';
 
-/** Whatever types say, what JavaScript returns may be anything. */
+/** Return types are `unknown` because a protocol written in JavaScript can return anything. */
 interface Handlers {
   start(): unknown;
   leave(): unknown;
@@ -36,7 +39,7 @@ export class HeldToContract implements Membership {
     const known = this.handlers.onMessage(from, message);
     requireOver('onMessage', known);
     if (typeof known === 'boolean') return known;
-    throw new TypeError(`onMessage returned ${String(known)}, not true or false`);
+    throw new TypeError(`onMessage returned ${String(known)}, but must return true or false`);
   }
 
   onTimer(kind: TimerKind, data: number): void {
@@ -50,5 +53,6 @@ export class HeldToContract implements Membership {
 
 function requireOver(handler: string, returned: unknown): void {
   const isPromise = typeof (returned as { readonly then?: unknown } | null)?.then === 'function';
-  if (isPromise) throw new TypeError(`${handler} returned a promise: it is not over yet`);
+  if (isPromise)
+    throw new TypeError(`${handler} returned a promise, but handlers must be synchronous`);
 }

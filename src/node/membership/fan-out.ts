@@ -1,30 +1,30 @@
 /**
- * How many random members each part of the table goes to in a period.
+ * Chooses the gossip fan-out: how many random members receive each chunk of the table per period.
  *
- * An observer wrongly removes a live member when nothing new of it arrives for the removal time.
- * All others have newer news of it before long, so a long gap means that, period after period,
- * none of the n-1 others happened to reach this observer. With a fan-out of k and a share p of
- * messages lost, that has probability q = (1 - k(1-p)/(n-1))^(n-1) a period, independently: the
- * share of gaps of g periods or more falls as q^(g - s). The offset s is what the last nodes wait
- * for any news, 1 + ln(n)/k periods: measured offsets lie below it. We take the smallest k with
+ * An observer falsely removes a live member if it gets no newer heartbeat for the removal timeout.
+ * All other nodes soon have a newer heartbeat, so a long gap means that none of the n-1 others
+ * reached the observer for several periods in a row. With fan-out k and message loss rate p, that
+ * happens independently in each period with probability q = (1 - k(1-p)/(n-1))^(n-1). The fraction
+ * of gaps of at least g periods therefore falls as q^(g - s), where s = 1 + ln(n)/k is the number
+ * of periods that an update needs to reach the last nodes (measured values are lower). We choose
+ * the smallest k with
  *
  *     n^2 * T * q^(R - F/2 - s) <= 1e-6,
  *
- * that is, less than one false removal in a million runs of T periods, where R is the removal
- * time, F the failure time, both in periods, and F/2 stands for the picks wasted on members
- * that have just died, up to half of them, until they are suspected. `docs/measurements.md` has the
- * measured tails beside this bound.
+ * which means less than one false removal in a million runs of T periods. R is the removal timeout
+ * and F the failure timeout, both in periods. F/2 allows for messages wasted on members that have
+ * crashed but are not yet suspected, which may be up to half of the cluster.
  */
 
-/** The longest course run; longer runs have proportionally more chances. */
+/** Length of the longest course run. The risk of a false removal grows linearly in longer runs. */
 const RUN_PERIODS = 3600;
 const RUNS = 1_000_000;
-/** The share of messages that may be lost without the bound being broken. */
+/** The message loss rate up to which the bound holds. */
 export const DESIGN_LOSS = 0.1;
 
 const LN2 = 0.6931471805599453;
 
-/** The natural logarithm of x > 0, by its series: Math.log is not the same on every engine. */
+/** Natural logarithm of x > 0, computed from its series because Math.log varies between engines. */
 export function ln(x: number): number {
   let mantissa = x;
   let twos = 0;
@@ -38,20 +38,20 @@ export function ln(x: number): number {
   return twos * LN2 + 2 * sum;
 }
 
-/** Periods that the last nodes to hear of something wait: the offset of the tail. */
+/** Periods that an update needs to reach the last nodes: s in the formula above. */
 export function offset(members: number, fanOut: number): number {
   return 1 + ln(members) / fanOut;
 }
 
-/** -ln of the probability that nobody reaches an observer in a period. */
+/** Returns -ln(q), where q is the probability that no gossip reaches an observer in one period. */
 export function reach(members: number, fanOut: number): number {
   const others = members - 1;
   return -others * ln(1 - (fanOut * (1 - DESIGN_LOSS)) / others);
 }
 
 /**
- * The fan-out for a view of so many members (itself included), at most all the others; 0 when
- * alone. Times are in gossip periods.
+ * Returns the fan-out for a view of `members` nodes, including this one. The result is at most
+ * `members - 1`. Timeouts are in gossip periods.
  */
 export function fanOutFor(members: number, failPeriods: number, removePeriods: number): number {
   const risk = ln(RUNS * RUN_PERIODS) + 2 * ln(members);

@@ -1,12 +1,12 @@
-/** What nodes running gossiped heartbeats say to each other. */
+/** Messages of the gossiped heartbeat protocol. The phi protocol reuses all but `gossip`. */
 
 import { ADDRESS_MAX, nodeName } from '../address';
 import { type Field, unsigned } from '../fields';
 import { Catalogue } from '../message';
 
 /**
- * Rows of [address, incarnation, heartbeat], one after the other: the words from `start` to `end`
- * of an array that may hold the rows of other messages too. Words once written never change.
+ * Consecutive [address, incarnation, heartbeat] rows, stored in `words` from `start` to `end`.
+ * Several messages may share the array, so words must not be modified once written.
  */
 export interface Rows {
   readonly words: Int32Array;
@@ -16,44 +16,46 @@ export interface Rows {
 export const ROW_WORDS = 3;
 
 export type HeartbeatMessage =
-  /** Let me in: sent to an introducer until it answers. */
+  /** Asks an introducer to add the sender. Retried until a reply arrives. */
   | { readonly kind: 'joinRequest'; readonly incarnation: number; readonly heartbeat: number }
-  /** The introducer's table, or the part of it that one message holds. */
+  /** One chunk of the introducer's member table. */
   | { readonly kind: 'joinReply'; readonly rows: Rows }
-  /** Some of the sender's table; the first row is its own. */
+  /** One chunk of the sender's member table. The first row describes the sender. */
   | { readonly kind: 'gossip'; readonly rows: Rows }
-  /** You were taken for dead: come back under an incarnation above this one. */
+  /** The receiver was removed and must rejoin with an incarnation higher than this one. */
   | { readonly kind: 'removalNotice'; readonly incarnation: number }
-  /** I go: sent to every member once. Whoever does not hear of it removes the sender in time. */
+  /** Sent once to every member on a graceful leave. Members that miss it time the sender out. */
   | { readonly kind: 'leaving'; readonly incarnation: number };
 
-/** As the course's 14 bytes: 4 of id, 2 of port, 8 of heartbeat, here split with the incarnation. */
+/**
+ * Matches the course's row size: id (4), port (2) and heartbeat (8, here shared with the
+ * incarnation).
+ */
 const ROW_BYTES = 14;
-/** Before the first row: the message's kind and the number of rows. */
+/** The message kind (1 byte) and the row count (2 bytes). */
 const HEADER_BYTES = 3;
 const MAX_ROWS = 0xffff;
 const INT31_MAX = 0x7fffffff;
 
-/** How many rows a message of so many bytes holds. */
 export function rowsThatFit(maxMessageBytes: number): number {
   return Math.min(MAX_ROWS, Math.floor((maxMessageBytes - HEADER_BYTES) / ROW_BYTES));
 }
 
-/** The smallest message that so many rows fit. */
+/** Size in bytes of a message with the given number of rows. */
 export function bytesForRows(rows: number): number {
   return HEADER_BYTES + rows * ROW_BYTES;
 }
 
-/** Words of a page: many messages share one, because small typed arrays are dear to make. */
+/** Many messages share one page, because allocating small typed arrays is expensive. */
 const PAGE_WORDS = 4096;
 
-/** Writes the rows of one message after another. */
+/** Writes the rows of consecutive messages into shared pages. */
 export class RowWriter {
   private words = new Int32Array(0);
   private start = 0;
   private end = 0;
 
-  /** Begins a message of at most so many rows. */
+  /** Starts a message and reserves space for up to `rows` rows. */
   begin(rows: number): void {
     const words = rows * ROW_WORDS;
     if (this.end + words > this.words.length) {

@@ -1,10 +1,10 @@
-/** Gossiped heartbeats, as scenarios name them. */
+/** Declares the `heartbeat` protocol and its scenario parameters. */
 
 import type { MembershipProtocol } from './membership-protocol';
 import { Heartbeat, type HeartbeatOptions, LEAST_MESSAGE_BYTES } from './heartbeat';
 import { heartbeatMessages } from './heartbeat-messages';
 
-/** Of a member in a node's table. */
+/** Estimated memory per member in a node's table. */
 const ROW_BYTES = 45;
 
 export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
@@ -12,41 +12,41 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
   leastMessageBytes: LEAST_MESSAGE_BYTES,
   parameters: {
     periodTicks: {
-      what: 'Time between two rounds of gossip.',
+      what: 'Interval between gossip rounds.',
       kind: 'time',
       min: 1,
       default: '1s',
       inCourse: 1,
     },
     failTicks: {
-      what: 'A member not heard of for so long is suspected.',
+      what: 'Time without a new heartbeat before a member is suspected.',
       kind: 'time',
       min: 1,
       default: '5s',
       inCourse: 5,
     },
     removeTicks: {
-      what: 'A member not heard of for so long is removed; `fail` or more.',
+      what: 'Time without a new heartbeat before a member is removed. Must be at least `fail`.',
       kind: 'time',
       min: 1,
       default: '20s',
       inCourse: 20,
     },
     joinRetryTicks: {
-      what: 'Time between two requests to join while none is answered.',
+      what: 'Interval between join requests until the node receives a reply.',
       kind: 'time',
       min: 1,
       default: '5s',
       inCourse: 5,
     },
     fanOut: {
-      what: 'To whom each round of gossip goes: as few random members as are safe, or all.',
+      what: 'Gossip targets per round: `auto` picks the fewest random members that keep false removals rare, and `all` sends to every member.',
       kind: 'word',
       words: ['auto', 'all'],
       default: 'auto',
     },
     incarnations: {
-      what: 'A restarted node is newer by its count of boots (`kept`) or its wall clock, or only once it is told that it was removed (`learned`), or never.',
+      what: 'How a restarted node gets a higher incarnation: from its boot count (`kept`), from its wall clock (`clock`), from a peer that reports its removal (`learned`), or not at all (`forgotten`).',
       kind: 'word',
       words: ['kept', 'clock', 'learned', 'forgotten'],
       default: 'kept',
@@ -56,9 +56,9 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
     removeTicks < failTicks
       ? { parameter: 'removeTicks', text: 'a member cannot be removed before it is suspected' }
       : undefined,
-  // In a silence of that length nobody is even suspected.
+  // A pause shorter than the failure timeout does not even cause a suspicion.
   patienceTicks: ({ failTicks }) => failTicks,
-  // What the fan-out is chosen for.
+  // The loss rate that the automatic fan-out is designed for.
   lossStood: 0.1,
   noticeTicks: ({ removeTicks, periodTicks }) => removeTicks + periodTicks,
   viewBytes: (_options, nodes) => ({ objects: 1000, columns: ROW_BYTES * nodes }),

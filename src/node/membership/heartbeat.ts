@@ -1,12 +1,12 @@
 /**
  * Membership by gossiped heartbeats (van Renesse, Minsky and Hayden, 1998; the course's MP1).
  *
- * Each period a node raises its own heartbeat and sends its table to a few random members, who
- * keep the larger heartbeat of each row. A member whose heartbeat has not risen for the failure
- * time is suspected: it is no longer gossiped about, so that only news travels, and one suspect a
- * period is told that this node is there, which heals partitions. After the removal time it is
- * removed, but its row stays: gossip as old as the removal never brings it back. A node
- * that hears it was removed returns under a newer incarnation.
+ * Each period, a node increments its heartbeat and sends its member table to a few random members,
+ * which keep the higher heartbeat of each row. A member whose heartbeat has not advanced for
+ * `failTicks` is suspected and left out of gossip, so that stale rows stop spreading. Each period
+ * the node also sends its own row to one suspect, which heals partitions. After `removeTicks` the
+ * member is removed, but its row remains so that old gossip cannot bring it back. A node that
+ * learns of its own removal rejoins with a higher incarnation.
  */
 
 import type { Address } from '../address';
@@ -28,51 +28,57 @@ import { firstOfBoot } from './incarnations';
 import { ALIVE, MemberTable, OWN_ROW, REMOVED, SUSPECTED } from './member-table';
 import type { MembershipListener, MemberState } from './membership';
 
-/** The parameters of gossiped heartbeats. */
+/** Parameters of the gossiped heartbeat protocol. */
 export interface HeartbeatOptions {
-  /** Contact addresses; a node that is one of them starts a group by itself. */
+  /** Seed nodes to join through. A node that is in this list starts a group on its own. */
   readonly introducers: readonly Address[];
-  /** Ticks between two rounds of gossip, 1 or more. */
+  /** Ticks between gossip rounds; at least 1. */
   readonly periodTicks: number;
-  /** Ticks without news until a member is suspected: TFAIL. */
+  /** Ticks without a new heartbeat before a member is suspected (the course's TFAIL). */
   readonly failTicks: number;
-  /** Ticks without news until a member is removed: TREMOVE. */
+  /** Ticks without a new heartbeat before a member is removed (the course's TREMOVE). */
   readonly removeTicks: number;
-  /** Ticks between two requests to join while none was answered. */
+  /** Ticks between join requests until the node receives a reply. */
   readonly joinRetryTicks: number;
-  /** To whom a round of gossip goes: as few random members as are safe (`fan-out.ts`), or all. */
+  /**
+   * Gossip targets per round: `auto` picks the fewest random members that keep false removals rare,
+   * and `all` sends to every member.
+   */
   readonly fanOut: 'auto' | 'all';
   /**
-   * What a restarted node's incarnation is by: the count of its boots, which it kept, or its wall clock;
-   * or it begins at 0 again, and learns from whoever removed it, or does not.
+   * How a restarted node chooses its incarnation. `kept` derives it from the persisted boot count,
+   * and `clock` from the wall clock. `learned` starts at 0 and raises it when a peer reports a
+   * removal. `forgotten` always uses 0.
    */
   readonly incarnations: 'kept' | 'clock' | 'learned' | 'forgotten';
 }
 
-/** Each message about a member holds the sender's row too. */
+/** A message must fit the sender's own row plus one other. */
 export const LEAST_MESSAGE_BYTES = bytesForRows(2);
 
 export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   private readonly table = new MemberTable();
-  /** Rows of the other members that are alive, as of the last look: the first `peerCount`. */
+  /** The first `peerCount` entries are the rows of the live peers, as of the last timeout check. */
   private peers = new Int32Array(0);
   private peerCount = 0;
-  /** The same rows, shuffled as they are drawn. */
+  /** A copy of `peers` that is shuffled in place to pick gossip targets. */
   private targets = new Int32Array(0);
-  /** Rows of the members that are suspected, as of the last look. */
+  /** Rows of the suspected members, as of the last timeout check. */
   private suspects: number[] = [];
   private readonly writer = new RowWriter();
-  /** The fan-out for a view of `fanOutOfSize`. */
+  /** Cached fan-out, valid while the view size equals `cachedViewSize`. */
   private fanOutNow = 0;
   private fanOutOfSize = 0;
-  /** Silences, in periods. */
+  /** `failTicks` and `removeTicks`, converted to periods. */
   private readonly failPeriods: number;
   private readonly removePeriods: number;
 
   constructor(host: Host, options: HeartbeatOptions, listener: MembershipListener) {
     super(host, options, listener);
     if (host.maxMessageBytes < LEAST_MESSAGE_BYTES) {
-      throw new RangeError(`a message of ${host.maxMessageBytes} bytes does not hold two rows`);
+      throw new RangeError(
+        `the message size limit of ${host.maxMessageBytes} bytes is too small: the heartbeat protocol needs at least ${LEAST_MESSAGE_BYTES}`,
+      );
     }
     const row = this.table.add(host.self);
     this.table.incarnation[row] = this.firstIncarnation(firstOfBoot(host.boot));
@@ -145,7 +151,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     if (this.suspects.length > 0) this.tellASuspect();
   }
 
-  /** Suspects and removes those not heard of for too long, and lists the others. */
+  /** Suspects or removes members that have timed out, and rebuilds `peers` and `suspects`. */
   private lookAtMembers(): void {
     const { table, failPeriods, removePeriods } = this;
     const { heartbeat, heardAt, size } = table;
@@ -168,7 +174,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     }
   }
 
-  /** Sends each part of the table to `fanOut` random members, each part to others. */
+  /** Sends each chunk of the table to `fanOut` random members, chosen separately for each chunk. */
   private gossip(): void {
     const fanOut = this.fanOut();
     const { targets, peerCount } = this;
@@ -186,8 +192,8 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   /**
-   * Sends one suspect this node's own row. Where two suspect each other, as after a partition, no
-   * other news would pass between them until both are removed.
+   * Sends this node's own row to one suspect. Without this, two nodes that suspect each other after
+   * a partition would exchange no messages until each had removed the other.
    */
   private tellASuspect(): void {
     const row = this.suspects[this.host.random.below(this.suspects.length)]!;
@@ -203,7 +209,9 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     return this.fanOutNow;
   }
 
-  /** Cuts the table into as few messages of equal size as hold it, this node's own row in each. */
+  /**
+   * Splits the table evenly over as few messages as possible. Each includes this node's own row.
+   */
   private forEachPart(use: (rows: Rows) => void): void {
     const capacity = rowsThatFit(this.host.maxMessageBytes) - 1;
     const count = Math.max(1, Math.ceil(this.peerCount / capacity));
@@ -224,7 +232,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     return writer.finish();
   }
 
-  /** Takes over whatever is newer than what this node knows. */
+  /** Applies every received row that is newer than the local one. */
   private merge({ words, start, end }: Rows): void {
     for (let i = start; i < end; i += ROW_WORDS) {
       i = this.mergeHeartbeats(words, i, end);
@@ -232,7 +240,10 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     }
   }
 
-  /** Merges rows up to the first that is not of a live member's known incarnation. */
+  /**
+   * Fast path for rows that can only advance a live member's heartbeat. Returns the offset of the
+   * first row that needs `mergeChange`, or `end`.
+   */
   private mergeHeartbeats(words: Int32Array, start: number, end: number): number {
     const { table } = this;
     const { address, aliveAs, heartbeat, heardAt } = table;
@@ -244,8 +255,8 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
       if (row < 0 || aliveAs[row] !== words[i + 1]) return i;
       const known = heartbeat[row]!;
       const told = words[i + 2]!;
-      // All ones where the heartbeat is news, else 0: every other row is, so a branch would be
-      // foretold wrongly half the time, and this is where a large cluster spends its time.
+      // The mask is all ones if the received heartbeat is newer, and 0 otherwise. This is the
+      // hottest loop in a large cluster, and a branch here would be mispredicted half the time.
       const news = (known - told) >> 31;
       heartbeat[row] = known ^ ((known ^ told) & news);
       heardAt[row]! ^= (heardAt[row]! ^ now) & news;
@@ -253,7 +264,10 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     return end;
   }
 
-  /** A row about a newcomer, a suspect, one that was removed, another incarnation, or this node. */
+  /**
+   * Slow path for a row about a new, suspected or removed member, a different incarnation, or this
+   * node.
+   */
   private mergeChange(member: Address, incarnation: number, heartbeat: number): void {
     const { table } = this;
     const row = table.find(member);
@@ -300,7 +314,9 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     table.setState(row, ALIVE);
   }
 
-  /** A suspect is alive after all; one that was removed is told so, and returns by itself. */
+  /**
+   * A newer heartbeat clears a suspicion. A removed member gets a removal notice and must rejoin.
+   */
   private hearAgain(row: number, heartbeat: number): void {
     const { table } = this;
     const member = table.address[row]!;
@@ -335,7 +351,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     this.listener.removed(member);
   }
 
-  /** A member goes: gossip of that incarnation never brings it back, as of one that was removed. */
+  /** Removes a member that is leaving. Later gossip about the same incarnation cannot re-add it. */
   protected handleLeave(member: Address, incarnation: number): void {
     const { table } = this;
     const row = table.find(member);
@@ -348,7 +364,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     this.listener.left(member);
   }
 
-  /** @param kept the first of this boot, where the count of boots was kept */
+  /** @param fromBootCount the incarnation derived from the persisted boot count */
   private firstIncarnation(kept: number): number {
     const { host, options } = this;
     switch (options.incarnations) {
@@ -375,7 +391,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     });
   }
 
-  /** A member that was removed asks to join under an incarnation that is over. */
+  /** Sends a removal notice if a removed member tries to join without a higher incarnation. */
   private tellOfRemoval(member: Address, row: number, incarnation: number): void {
     const known = this.table.incarnation[row]!;
     const isOver = this.table.stateOf(row) === REMOVED && incarnation <= known;

@@ -1,20 +1,20 @@
 /**
- * Incarnations by the count of boots: they start anew, and higher, at each, so that what an earlier
- * life said is always older.
+ * Derives incarnation numbers from the boot count. Each boot gets its own, higher block of numbers,
+ * so its messages always supersede those of earlier boots.
  */
 
 export const INCARNATION_MAX = 0x7fffffff;
-/** Half of all incarnations are for so many boots, with as many as a long life may use up in refutations ... */
+/** The first 16,384 boots get large blocks, which leaves room for many refutations in each boot. */
 const LONG_LIVES = 0x4000;
 const PER_LONG_LIFE = 0x1_0000;
-/** ... and half for those of a node that restarts all the time. */
+/** Later boots get small blocks, so that a node in a restart loop does not soon run out. */
 const PER_SHORT_LIFE = 0x200;
 const FIRST_SHORT = LONG_LIVES * PER_LONG_LIFE;
 
 /**
- * The first incarnation of a boot.
- * @param boot 1 or more
- * @throws RangeError for a boot that has none left, after two million
+ * Returns the first incarnation of a boot.
+ * @param boot the boot number, starting at 1
+ * @throws RangeError if the incarnations are exhausted, after about two million boots
  */
 export function firstOfBoot(boot: number): number {
   const earlier = boot - 1;
@@ -23,12 +23,14 @@ export function firstOfBoot(boot: number): number {
       ? earlier * PER_LONG_LIFE
       : FIRST_SHORT + (earlier - LONG_LIVES) * PER_SHORT_LIFE;
   if (first + PER_SHORT_LIFE - 1 <= INCARNATION_MAX) return first;
-  throw new RangeError(`boot ${boot}: no incarnations are left`);
+  throw new RangeError(
+    `boot ${boot}: this node has used up its incarnation numbers; replace it with a new node`,
+  );
 }
 
 /**
- * The life of a member that an incarnation belongs to, by its first incarnation. It is what the
- * listener is told: refutations are no concern of those who ask whether a member was restarted.
+ * Returns the first incarnation of the boot that `incarnation` belongs to. Listeners receive this
+ * value, so that they do not mistake a refutation for a restart.
  */
 export function lifeOf(incarnation: number): number {
   return incarnation - (incarnation % (incarnation < FIRST_SHORT ? PER_LONG_LIFE : PER_SHORT_LIFE));

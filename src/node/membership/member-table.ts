@@ -1,4 +1,6 @@
-/** The members a node has ever heard of, in typed columns; a row is never given up. */
+/**
+ * Every member that a node has ever known, stored in typed-array columns. Rows are never deleted.
+ */
 
 import type { Address } from '../address';
 
@@ -6,7 +8,7 @@ export const ALIVE = 1;
 export const SUSPECTED = 2;
 export const REMOVED = 3;
 
-/** The row of the node itself. */
+/** The row that describes the local node. */
 export const OWN_ROW = 0;
 
 const NO_ROW = -1;
@@ -14,20 +16,23 @@ export const NOT_ALIVE = -1;
 const FIRST_CAPACITY = 16;
 
 export class MemberTable {
-  /** Rows in use: 0 .. size-1, in the order in which the members were first heard of. */
+  /** Number of rows in use. Rows are in order of discovery. */
   size = 0;
   address = new Int32Array(FIRST_CAPACITY);
   incarnation = new Int32Array(FIRST_CAPACITY);
   heartbeat = new Int32Array(FIRST_CAPACITY);
-  /** The node's own heartbeat when this one last rose. */
+  /** The local node's heartbeat at the time this member's heartbeat last advanced. */
   heardAt = new Int32Array(FIRST_CAPACITY);
-  /** The incarnation of a member that is alive; NOT_ALIVE for any other, and for the node itself. */
+  /** Equals `incarnation` for live peers, and NOT_ALIVE for all other rows including OWN_ROW. */
   aliveAs = new Int32Array(FIRST_CAPACITY).fill(NOT_ALIVE);
   private state = new Uint8Array(FIRST_CAPACITY);
-  /** Open addressing by the address itself: ids are dense, so that they rarely collide. */
+  /**
+   * Open-addressing index from address to row. Addresses are dense, so they serve as their own
+   * hash.
+   */
   private index = new Int32Array(2 * FIRST_CAPACITY).fill(NO_ROW);
 
-  /** The row of an address, or -1. */
+  /** Returns the row of an address, or -1 if it is unknown. */
   find(address: Address): number {
     const { index } = this;
     const mask = index.length - 1;
@@ -41,7 +46,7 @@ export class MemberTable {
 
   /** Adds an address that is not in the table; returns its row. */
   add(address: Address): number {
-    // One row is kept free, so that the row after the last can be read.
+    // Keep one spare row, so that the merge loop can read one row past the end.
     if (this.size + 1 === this.address.length) this.grow();
     const row = this.size++;
     this.address[row] = address;

@@ -1,4 +1,4 @@
-/** What a membership protocol records for the history of a run. */
+/** Events that membership protocols record in the history of a run. */
 
 import { address, counter } from '../fields';
 import { Catalogue } from '../message';
@@ -15,17 +15,17 @@ export type MembershipEvent =
   | { readonly kind: 'left'; readonly member: number; readonly incarnation: number };
 
 export const membershipEvents = Catalogue.of<MembershipEvent>({
-  /** An introducer came up, and with it a group. */
+  /** An introducer started and formed a new group. */
   groupStarted: { number: 32, fields: {} },
-  /** A node came up and asked an introducer for the first time. */
+  /** A node started and sent its first join request. */
   joinTried: { number: 33, fields: { introducer: address } },
   joined: { number: 34, fields: { member: address, incarnation: counter } },
   returned: { number: 35, fields: { member: address, incarnation: counter } },
   suspected: { number: 36, fields: { member: address } },
   aliveAgain: { number: 37, fields: { member: address } },
   removed: { number: 38, fields: { member: address, incarnation: counter } },
-  /** A member said that it goes. */
+  /** A member announced that it is leaving. */
   left: { number: 39, fields: { member: address, incarnation: counter } },
-  /** A node came up in the view of all nodes of which this is said, which it knows: so many. */
+  /** A node started with a converged view of `members` nodes: all nodes that record this event. */
   knewAll: { number: 40, fields: { members: counter } },
 });

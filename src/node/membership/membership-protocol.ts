@@ -1,4 +1,4 @@
-/** What a membership protocol is to those who name it: its messages, its parameters, its maker. */
+/** The definition of a membership protocol: its messages, parameters, guarantees and factory. */
 
 import type { Address } from '../address';
 import type { Host } from '../host';
@@ -10,31 +10,33 @@ interface Introduced {
   readonly introducers: readonly Address[];
 }
 
-/** A value of a parameter that makes no sense beside the others. */
+/** A parameter value that conflicts with other parameters. */
 export interface ParameterProblem<Name extends string = string> {
   readonly parameter: Name;
-  /** What is wrong with it, and what is allowed. */
+  /** Explains the conflict and which values are allowed. */
   readonly text: string;
 }
 
-/** What a protocol guarantees, for checks and tests to verify, provided that messages arrive. */
+/**
+ * A protocol's guarantees, which checks and tests verify. They assume that messages are delivered.
+ */
 export interface Guarantees<Options> {
-  /** Ticks in which every member has noticed that one failed, at the latest. */
+  /** Maximum ticks until every member has detected a failure. */
   noticeTicks(options: Options, nodes: number): number;
-  /** Ticks for which a member may be paused without being removed; no guarantee without it. */
+  /** Ticks that a member can be paused without being removed. If omitted, nothing is guaranteed. */
   patienceTicks?(options: Options, nodes: number): number;
-  /** Ticks in which groups that removed each other merge, once they can; `noticeTicks` without it. */
+  /** Maximum ticks for the sides of a healed partition to merge. Default: `noticeTicks`. */
   mergeTicks?(options: Options, nodes: number): number;
-  /** The share of messages, 0..1, that may be lost without a live node being removed; 0 without it. */
+  /** Message loss rate, from 0 to 1, that causes no false removals. Default: 0. */
   readonly lossStood?: number;
 }
 
-/** The earlier name of `Guarantees`. */
+/** Former name of `Guarantees`, kept as an alias. */
 export type Promises<Options> = Guarantees<Options>;
 
-/** Where the nodes of one cluster keep their views, each of them seeing its own only. */
+/** Storage for the views of all nodes in one cluster. Each node can read only its own view. */
 export interface ViewStore {
-  /** A node went down: what it knew is gone. */
+  /** Discards the view of a node that went down. */
   forget(node: Address): void;
 }
 
@@ -42,41 +44,44 @@ export interface MembershipProtocol<
   Options extends Introduced,
   Views extends ViewStore = ViewStore,
 > extends Guarantees<Options> {
-  /** What its nodes say to each other. */
+  /** The messages that the protocol sends. */
   readonly messages: Catalogue;
   readonly parameters: Parameters<Omit<Options, 'introducers'>>;
-  /** Sets of values that others are known for; those of parameters that are given count. */
+  /** Named sets of parameter values from well-known systems. Explicit parameters override them. */
   readonly presets?: Readonly<Record<string, Partial<Options>>>;
-  /** Its nodes cannot run where messages may have fewer bytes than this; 1 without. */
+  /** The smallest message size limit, in bytes, that the protocol can run with. Default: 1. */
   readonly leastMessageBytes?: number;
   /**
-   * How many bytes its messages count as, where that is not the length of their encoding; undefined for those
-   * of others.
+   * Returns a function that overrides the size charged for the protocol's messages, which is
+   * normally their encoded length. That function returns undefined for messages of other protocols.
    */
   bytesOf?(options: Options): ((message: Message) => number | undefined) | undefined;
-  /** Of a user's: the module that it is from, for messages. */
+  /** For a user-defined protocol, the module that defines it. Used in error messages. */
   readonly origin?: string;
   /**
-   * What is wrong with values that are each allowed; undefined if nothing.
-   * @param roundTripTicks no message is answered sooner; 0 where that is not known
+   * Checks individually valid parameters against each other. Returns undefined if they are
+   * consistent.
+   * @param roundTripTicks the minimum network round-trip time, or 0 if unknown
    */
   problem(
     options: Options,
     nodes: number,
     roundTripTicks: number,
   ): ParameterProblem<keyof Options & string> | undefined;
-  /** About how many bytes the view of one node takes, in objects and in typed columns. */
+  /** Estimated memory of one node's view in bytes, split into objects and typed arrays. */
   viewBytes?(
     options: Options,
     nodes: number,
     start: 'joining' | 'converged',
   ): { readonly objects: number; readonly columns: number };
   /**
-   * Makes a place for the views of one cluster; without it each node keeps its own, and all join.
-   * @param converged nodes that are to come up in each other's views
-   * @param isShared whether what many nodes know is stored once: that saves memory, and nothing else
+   * Creates the view storage for one cluster. If omitted, each node stores its own view and must
+   * join.
+   * @param converged nodes that start with each other already in their views
+   * @param isShared whether to deduplicate state across nodes, which saves memory but never changes
+   * behavior
    */
   views?(converged: readonly Address[], isShared: boolean): Views;
-  /** @param views that of the cluster that the node is part of */
+  /** @param views the view storage of the node's cluster */
   create(host: Host, options: Options, listener: MembershipListener, views?: Views): Membership;
 }

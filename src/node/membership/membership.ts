@@ -1,52 +1,55 @@
-/** What every membership protocol is to the rest of a node. */
+/** The interface between a membership protocol and the rest of a node. */
 
 import type { Address } from '../address';
 import type { TimerKind } from '../host';
 import type { Message } from '../message';
 
-/** What an observer holds of a member. The removed are remembered, and are not in the view. */
+/** A member's state as seen by one node. Removed members are remembered but are not in the view. */
 export type MemberState = 'alive' | 'suspected' | 'removed';
 
-/** Told of every change of the view, as it happens. */
+/** Receives every change to the view as it happens. */
 export interface MembershipListener {
   /** A member entered the view, for the first time or again. */
   joined(member: Address, incarnation: number): void;
-  /** A member of the view was restarted: it is alive under a newer incarnation. */
+  /** A member that is in the view restarted and now has a higher incarnation. */
   returned(member: Address, incarnation: number): void;
-  /** A member was not heard of for too long. */
+  /** A member timed out and is suspected of having failed. */
   suspected(member: Address): void;
-  /** A suspected member was heard of again. */
+  /** A suspected member turned out to be alive. */
   aliveAgain(member: Address): void;
-  /** A member was taken out of the view: it is thought to be down. */
+  /** A member was declared failed and removed from the view. */
   removed(member: Address): void;
-  /** A member left the view of its own accord. */
+  /** A member left the group voluntarily. */
   left(member: Address): void;
 }
 
-/** The members a node believes in, itself included. */
+/** The members that a node considers alive or suspected, including itself. */
 export interface View {
   readonly size: number;
-  /** Undefined for an address that was never in the view. */
+  /** Returns a member's state, or undefined if it was never in the view. */
   stateOf(member: Address): MemberState | undefined;
   /** The members in the view, in the order in which they first joined it. */
   members(): Iterable<Address>;
 }
 
-/** Who a node believes is there, and how it comes to that: a new one at each boot. */
+/** A membership protocol running on one node. Each boot creates a new instance. */
 export interface Membership {
   readonly view: View;
-  /** The node is up: called once, before anything else. */
+  /** Starts the protocol. Called once, before any other handler. */
   start(): void;
-  /** Tells the others that this node goes. */
+  /** Announces to the other members that this node is leaving. */
   leave(): void;
-  /** Returns false for a message of a kind that is not this protocol's. */
+  /** Handles a message. Returns false if its kind does not belong to this protocol. */
   onMessage(from: Address, message: Message): boolean;
-  /** A timer that was set with this kind and number is due. */
+  /** Handles an expired timer. `kind` and `data` are the values passed to `Host.setTimer`. */
   onTimer(kind: TimerKind, data: number): void;
-  /** As a program's. */
+  /**
+   * Optional optimization: reads state that the next event will need, to warm the CPU cache. Must
+   * have no side effects. The result is ignored.
+   */
   prefetch?(): number;
-  /** The earlier name of `prefetch`. */
+  /** Former name of `prefetch`, kept as an alias. */
   glance?(): number;
-  /** The state as plain data. */
+  /** Returns the protocol's state as plain data, for debugging and tests. */
   inspect(): unknown;
 }

@@ -1,25 +1,30 @@
 /**
- * How a membership protocol declares its parameters, once: scenario files, their schema and
- * documentation, validation and comparisons all follow from it.
+ * Parameter declarations for membership protocols. Scenario parsing, the schema, the documentation,
+ * validation and comparisons are all derived from them.
  */
 
 import type { Address } from '../address';
 
-/** What is said of one parameter. */
+/** The declaration of one protocol parameter. */
 export type Parameter = {
-  /** What it does, in a sentence. */
+  /** A one-sentence description of the parameter. */
   readonly what: string;
-  /** What holds in runs that were kept before there was this parameter; those of today have all. */
+  /** The value to assume for saved runs that predate this parameter. */
   readonly before?: ParameterValue;
 } & (
   | {
-      /** A time: whole ticks in a scenario, with a unit in a file, where its name lacks `Ticks`. */
+      /**
+       * A duration. Scenario objects give it in whole ticks. Scenario files give it with a unit and
+       * drop the `Ticks` suffix from its name.
+       */
       readonly kind: 'time';
-      /** The least, in ticks: 0 or 1. */
+      /** The minimum in ticks: 0 or 1. */
       readonly min: number;
-      /** As it would be written in a file. */
+      /** The default, written as in a scenario file, such as `5s`. */
       readonly default: string;
-      /** In ticks, where a tick is the course's; as in the file, a tick being 1 ms, unless given. */
+      /**
+       * The default for course scenarios, in ticks. If omitted, `default` applies at 1 ms per tick.
+       */
       readonly inCourse?: number;
     }
   | {
@@ -29,7 +34,7 @@ export type Parameter = {
       readonly default: number;
     }
   | {
-      /** Any number, whole or not. */
+      /** A number that may have a fractional part. */
       readonly kind: 'number';
       readonly min: number;
       readonly max: number;
@@ -39,20 +44,20 @@ export type Parameter = {
   | { readonly kind: 'word'; readonly words: readonly string[]; readonly default: string }
 );
 
-/** What a parameter may be. */
+/** The value of a protocol parameter. */
 export type ParameterValue = number | boolean | string;
 
-/** By their names in a scenario. */
+/** Parameter declarations, keyed by the names that scenarios use. */
 export type Parameters<T> = { readonly [K in keyof T]: Parameter };
 
-/** A protocol by name; beside it, in what a scenario holds, stand all its parameters. */
+/** The membership settings of a scenario. The protocol's parameters are additional properties. */
 export interface MembershipOptions {
   readonly protocol: string;
-  /** Contact addresses; a node that is one of them starts a group by itself. */
+  /** Seed nodes to join through. A node that is in this list starts a group on its own. */
   readonly introducers: readonly Address[];
 }
 
-/** The value of a parameter; undefined where the protocol of the options does not have it. */
+/** Returns a parameter's value, or undefined if the selected protocol has no such parameter. */
 export function parameterOf(
   options: MembershipOptions,
   parameter: string,

@@ -1,4 +1,4 @@
-/** The membership protocols that scenarios can name. */
+/** The registry of membership protocols that scenarios can select. */
 
 import type { Address } from '../address';
 import { heartbeat } from './heartbeat-protocol';
@@ -10,50 +10,53 @@ import type { PhiOptions } from './phi/phi';
 import { lifeguard, swim } from './swim/swim-protocol';
 import type { SwimOptions } from './swim/swim-options';
 
-/** Any protocol, whose options are known to be its own because its parameters were checked. */
+/** A protocol with its options type erased. Validation ensures that the options match it. */
 export type AnyProtocol = MembershipProtocol<MembershipOptions>;
 export type Protocols = ReadonlyMap<string, AnyProtocol>;
 
-/** What a scenario says of membership. */
+/** Complete options of a built-in protocol. */
 export type KnownMembership =
   | ({ readonly protocol: 'heartbeat' } & HeartbeatOptions)
   | ({ readonly protocol: 'swim' | 'lifeguard' } & SwimOptions)
   | ({ readonly protocol: 'phi' } & PhiOptions);
 
-/** The name of a user's protocol, as `membershipProtocol` gives it. */
+/** The name of a user-defined protocol, as returned by `membershipProtocol`. */
 export type UsersName = string & { readonly ofProtocol: 'user' };
 
-/** A user's protocol and some of its parameters; times are whole ticks. */
+/**
+ * Selects a user-defined protocol and overrides some of its parameters. Durations are in whole
+ * ticks.
+ */
 export interface UsersMembership {
   readonly protocol: UsersName;
   readonly introducers?: readonly Address[];
   readonly [parameter: string]: unknown;
 }
 
-/** A protocol, heartbeats unless given, and some of its parameters. */
+/** Selects a protocol (`heartbeat` by default) and overrides some of its parameters. */
 export type GivenOptions =
   | ({ readonly protocol?: 'heartbeat' } & Partial<HeartbeatOptions>)
   | ({ readonly protocol: 'swim' | 'lifeguard' } & Partial<SwimOptions>)
   | ({ readonly protocol: 'phi' } & Partial<PhiOptions>)
   | UsersMembership;
 
-/** What a scenario may name without being given more. */
+/** The built-in protocols. */
 export const PROTOCOLS: Protocols = new Map(
   Object.entries({ heartbeat, swim, lifeguard, phi }) as unknown as [string, AnyProtocol][],
 );
 
 /**
- * Where options hold the protocol that a user gave. It is code, and no part of what a scenario says:
- * neither JSON nor whoever lists the parameters sees it, and copies of the options keep it.
+ * Key under which options carry a user-defined protocol. A symbol keeps the protocol's code out of
+ * JSON and parameter listings, but still survives object spread.
  */
-const USERS = Symbol('the protocol of a user');
+const USERS = Symbol('user-defined protocol');
 
-/** The protocol of a user that options are of; undefined where they are of one of ours. */
+/** Returns the user-defined protocol attached to the options, or undefined for a built-in one. */
 export function usersProtocolOf(options: object): AnyProtocol | undefined {
   return (options as { readonly [USERS]?: AnyProtocol })[USERS];
 }
 
-/** Options of this name that know their protocol. */
+/** Attaches the selected protocol to the options if it is user-defined. */
 export function withProtocol<T extends { readonly protocol: string }>(
   options: T,
   protocols: Protocols,
@@ -63,14 +66,14 @@ export function withProtocol<T extends { readonly protocol: string }>(
   return { ...options, [USERS]: protocol };
 }
 
-/** The protocol that options are of. */
 export function protocolOf(options: MembershipOptions): AnyProtocol {
   const protocol = usersProtocolOf(options) ?? PROTOCOLS.get(options.protocol);
-  if (protocol === undefined) throw new RangeError(`no membership protocol ${options.protocol}`);
+  if (protocol === undefined)
+    throw new RangeError(`unknown membership protocol ${options.protocol}`);
   return protocol;
 }
 
-/** The options where their protocol is gossiped heartbeats. */
+/** Returns the options if they select the heartbeat protocol, and undefined otherwise. */
 export function asHeartbeat(options: MembershipOptions): HeartbeatOptions | undefined {
   return options.protocol === 'heartbeat'
     ? (options as KnownMembership & HeartbeatOptions)

@@ -1,15 +1,15 @@
-/** Stretches of a ring's positions. */
+/** Set operations on token ranges. A normalized list of ranges is sorted and disjoint. */
 
 /**
- * The positions from `first` to `last`, both included. None goes past the end of the ring: what
- * does is two arcs.
+ * An inclusive range of ring positions. Ranges never wrap around; a wrapping range is split in two.
+ * Sets of node addresses use the same representation.
  */
 export interface Arc {
   readonly first: number;
   readonly last: number;
 }
 
-/** In rising order, with those that overlap or touch made one. */
+/** Sorts ranges and merges those that overlap or are adjacent. */
 export function mergeArcs(arcs: readonly Arc[]): Arc[] {
   const merged: Arc[] = [];
   for (const arc of [...arcs].sort((a, b) => a.first - b.first)) {
@@ -21,7 +21,7 @@ export function mergeArcs(arcs: readonly Arc[]): Arc[] {
   return merged;
 }
 
-/** The positions after `after`, clockwise, up to `upTo`; all of them where the two are the same. */
+/** The positions in (after, upTo], clockwise. Equal bounds mean the whole ring. */
 export function arcsBetween(after: number, upTo: number, size: number): Arc[] {
   if (after < upTo) return [{ first: after + 1, last: upTo }];
   const ends: Arc[] = [{ first: 0, last: upTo }];
@@ -29,7 +29,7 @@ export function arcsBetween(after: number, upTo: number, size: number): Arc[] {
   return ends;
 }
 
-/** True if a position is in one of the arcs, which are in rising order and apart (`mergeArcs`). */
+/** Whether a normalized list of ranges contains a position. */
 export function arcsHold(arcs: readonly Arc[], position: number): boolean {
   let low = 0;
   let high = arcs.length;
@@ -41,12 +41,12 @@ export function arcsHold(arcs: readonly Arc[], position: number): boolean {
   return low < arcs.length && arcs[low]!.first <= position;
 }
 
-/** How many positions the arcs have, which are apart. */
+/** The number of positions in a list of disjoint ranges. */
 export function positionsIn(arcs: readonly Arc[]): number {
   return arcs.reduce((sum, { first, last }) => sum + last - first + 1, 0);
 }
 
-/** The positions of arcs that are not in one more, in the order of the arcs. */
+/** Removes one range from a list of ranges, preserving their order. */
 export function arcsWithout(arcs: readonly Arc[], { first, last }: Arc): Arc[] {
   const rest: Arc[] = [];
   for (const arc of arcs) {
@@ -56,7 +56,7 @@ export function arcsWithout(arcs: readonly Arc[], { first, last }: Arc): Arc[] {
   return rest;
 }
 
-/** The positions that are in arcs of both lists, each in rising order and apart; so is the result. */
+/** The intersection of two normalized lists. The result is normalized too. */
 export function commonArcs(a: readonly Arc[], b: readonly Arc[]): Arc[] {
   const common: Arc[] = [];
   for (let i = 0, k = 0; i < a.length && k < b.length;) {

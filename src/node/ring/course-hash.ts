@@ -1,6 +1,6 @@
 /**
- * Where the course's programs place keys and nodes: libstdc++'s `std::hash<std::string>` on 64
- * bits (MurmurHash64A with the seed 0xc70f6907) modulo the ring's 512 slots.
+ * The hash that the course's programs use to place keys and nodes: libstdc++'s 64-bit
+ * `std::hash<std::string>` (MurmurHash64A with seed 0xc70f6907) modulo the ring's 512 slots.
  */
 
 import type { Address } from '../address';
@@ -23,14 +23,16 @@ export function positionOfKey(key: string): number {
   return hashLow(utf8Bytes(key)) & (RING_SIZE - 1);
 }
 
-/** The slot of a node, 0..511: of its little-endian id, read as C text up to the first zero byte. */
+/**
+ * The slot of a node, 0..511. Hashes its little-endian id as a C string, up to the first zero byte.
+ */
 export function positionOfNode(address: Address): number {
   const bytes: number[] = [];
   for (let rest = address; (rest & 255) !== 0; rest >>>= 8) bytes.push(rest & 255);
   return hashLow(bytes) & (RING_SIZE - 1);
 }
 
-/** The low half of the 64-bit hash, all that a ring of up to 2^32 slots needs. */
+/** The low 32 bits of the 64-bit hash, which suffice for a ring of up to 2^32 slots. */
 function hashLow(bytes: ArrayLike<number>): number {
   const hash = { high: 0, low: bytes.length };
   multiply(hash);
@@ -53,7 +55,7 @@ function hashLow(bytes: ArrayLike<number>): number {
   return hash.low;
 }
 
-/** Little-endian bytes from `at` on, as many as there are, at most `count`. */
+/** Reads `count` little-endian bytes at offset `at`, padding with zeros past the end. */
 function load(bytes: ArrayLike<number>, at: number, count: number): number {
   let value = 0;
   for (let i = 0; i < count; i++) value |= (bytes[at + i] ?? 0) << (8 * i);

@@ -1,4 +1,7 @@
-/** Finds what blocks or endangers the ring, and what a forced change could lose. */
+/**
+ * Diagnoses problems that block ring changes or reduce redundancy, and estimates the data that a
+ * forced change could lose.
+ */
 
 import type { Address } from '../address';
 import { positionsIn } from './arcs';
@@ -80,13 +83,13 @@ export function diagnose(facts: RingFacts): Problem[] {
 
 /** Fractions of the key space, from 0 to 1. */
 export interface Exposure {
-  /** A whole write quorum is gone, so acknowledged writes may be. Includes `lost`. */
+  /** A whole write quorum is gone, so acknowledged writes may be lost. Includes `lost`. */
   readonly atRisk: number;
   /** Every replica is gone. */
   readonly lost: number;
 }
 
-/** What may be lost with the owners that are down, already force-removed, or still rebuilding. */
+/** The data that may be lost because owners are down, force-removed or still rebuilding. */
 export function exposureOf(facts: RingFacts): Exposure {
   const isIntact = (node: Address) =>
     isServing(facts, node) && !facts.conditionsOf(node).includes('rebuilding');
@@ -113,7 +116,9 @@ function effectOfOutage(facts: RingFacts, down: readonly Address[]): Cause {
   return down.some((node) => isOwner(next, node)) ? 'ownerDown' : 'leaverDown';
 }
 
-/** Whether the live owners can decide a state, if necessary after regaining votes as in `ring-consensus.ts`. */
+/**
+ * Whether the live owners can decide a new state, if necessary after regaining their lost votes.
+ */
 function canDecide(facts: RingFacts): boolean {
   const voters = votersOf(facts.state);
   const voteless = nodesWith(facts, 'noVote');
@@ -122,7 +127,7 @@ function canDecide(facts: RingFacts): boolean {
   return 2 * able.length > voters.length - Math.min(voteless.length, 1);
 }
 
-/** A rebuild needs N - W + 1 intact replicas of each range, or else all of them (`store/rebuild.ts`). */
+/** A rebuild needs N - W + 1 intact replicas of each range, or else all replicas must be up. */
 function isRebuildStuck(facts: RingFacts): boolean {
   const { replicas, writeQuorum, isUp } = facts;
   const rebuilding = nodesWith(facts, 'rebuilding');

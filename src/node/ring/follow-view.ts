@@ -1,6 +1,6 @@
 /**
- * The course's ring policy: whoever is in the view owns its part of the ring, at once. Changes of
- * one tick make one new version, when the tick's membership work is done.
+ * The `auto` ring policy, used by the course: every member in the view immediately owns part of the
+ * ring. All view changes in one tick are batched into one ring version.
  */
 
 import { type Address, nodeName } from '../address';
@@ -11,13 +11,15 @@ import { RingVersion } from './ring-version';
 import type { Owner, TokenRing } from './token-ring';
 
 export class FollowView implements RingPolicy {
-  /** Nobody votes on it. */
+  /** Always true, because this policy does not use consensus. */
   readonly hasVotes = true;
   private version: RingVersion;
-  /** Members changed since that version: their incarnation, or undefined where removed. */
+  /**
+   * View changes since `version`: each member's new incarnation, or undefined if it was removed.
+   */
   private readonly changes = new Map<Address, number | undefined>();
 
-  /** @param empty the ring before anyone is on it */
+  /** @param empty a ring with no owners */
   constructor(
     private readonly host: Host,
     empty: TokenRing,
@@ -43,12 +45,12 @@ export class FollowView implements RingPolicy {
     this.change(member, undefined);
   }
 
-  /** What an earlier boot saw is not known. */
+  /** Versions from earlier boots cannot be reconstructed under this policy. */
   named(): undefined {
     return undefined;
   }
 
-  /** A view is not stored. */
+  /** This policy persists nothing, so there is nothing to recover. */
   recovered(): void {
     return;
   }
@@ -66,7 +68,7 @@ export class FollowView implements RingPolicy {
     this.onVersion(this.version);
   }
 
-  /** Nothing moves by anybody's command. */
+  /** This policy has no movements that wait for streaming. */
   streamed(): void {
     return;
   }

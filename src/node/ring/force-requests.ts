@@ -1,4 +1,6 @@
-/** Drives an operator's request for a forced change (`forced-change.ts`), and guards against removing live nodes. */
+/**
+ * Drives an operator's request for a forced ring change, and guards against removing live nodes.
+ */
 
 import type { Address } from '../address';
 import type { Host } from '../host';
@@ -9,7 +11,10 @@ import type { RingEvent } from './ring-events';
 import type { ForcePrepare, RingMessage } from './ring-messages';
 import { participantsOf } from './ring-state';
 
-/** Retry periods during which the named nodes are probed. A node that has just started believes all peers down. */
+/**
+ * Retry periods spent probing the nodes to remove, because a node that has just started considers
+ * all peers down.
+ */
 const PROBE_PERIODS = 2;
 /** Retry periods until a request is abandoned, so that it cannot take effect long after it was confirmed. */
 const TIMEOUT_PERIODS = 10;
@@ -23,7 +28,7 @@ interface Request {
   readonly members: readonly Address[];
   /** The newest epoch when the request was made. */
   readonly epoch: number;
-  /** Retry periods since then. */
+  /** Retry periods since the request was made. */
   age: number;
 }
 
@@ -74,7 +79,10 @@ export class ForceRequests {
     else this.abandon({ member, reason: 'it did not agree in time' });
   }
 
-  /** Each survivor checks its own view, since only the proposer may be cut off from a named node. */
+  /**
+   * Each survivor checks its own view, because the proposer may be the only node that cannot reach
+   * a named node.
+   */
   onPrepare(from: Address, prepare: ForcePrepare): void {
     const member = prepare.members.find(this.options.isUp);
     if (member === undefined) this.consensus.onMessage(from, prepare);

@@ -1,10 +1,11 @@
 /**
  * Forced ring changes: recovery after a majority of the owners has died or lost its votes.
  *
- * A forced state is decided by the ordinary Paxos instance with a different quorum: every remaining participant must
- * accept it. That quorum intersects every majority that has a live member, so no decision known to a survivor is
- * undone. The dead owners stay in the current ring while the survivors merge their copies (`store/streaming.ts`).
- * A token range that lost its quorum therefore stays unavailable until every surviving write is on a new quorum.
+ * A forced state is decided by the ordinary Paxos instance with a different quorum: every remaining
+ * participant must accept it. That quorum intersects every majority that has a live member, so no
+ * decision known to a survivor is undone. The dead owners stay in the current ring while the
+ * survivors merge their copies by streaming. A token range that lost its quorum therefore stays
+ * unavailable until every surviving write is on a new quorum.
  */
 
 import type { Address } from '../address';
@@ -32,8 +33,8 @@ export function instanceOf({ epoch, forced }: RingState): number {
 
 /**
  * The successor of a state in which `members` are force-removed. With no members, only the votes are reset.
- * Queued movements are cancelled. The active one continues if it can, because its pending replicas may hold the last
- * copy of a key.
+ * Queued movements are canceled. The active one continues if it can, because its pending replicas
+ * may hold the last copy of a key.
  */
 export function forcedState(
   state: RingState,

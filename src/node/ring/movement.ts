@@ -1,4 +1,7 @@
-/** The movement that a state tells of, as far as this node has heard who has what it gains by it. */
+/**
+ * Tracks the streaming progress of the active movement, which is the addition, removal or
+ * replacement of an owner.
+ */
 
 import type { Address } from '../address';
 import { forcedLeavers, ringOfOwners, type RingState, stateAfter, votersOf } from './ring-state';
@@ -6,12 +9,12 @@ import { gainersOf, type TokenRing } from './token-ring';
 
 export class Movement {
   private readonly streamed = new Set<Address>();
-  /** Who becomes a replica of anything by it; found when first asked for. */
+  /** Nodes that gain a token range in this movement. Computed lazily. */
   private gainers: ReadonlySet<Address> | undefined;
 
   /**
-   * @param initial the ring as it was set up
-   * @param replicas of a key
+   * @param initial the cluster's initial ring
+   * @param replicas the replication factor
    */
   constructor(
     private readonly state: RingState,
@@ -19,17 +22,19 @@ export class Movement {
     private readonly replicas: number,
   ) {}
 
-  /** Names it: the epoch in which it began. */
+  /** The epoch in which the movement began, which identifies it. */
   get since(): number {
     return this.state.since;
   }
 
-  /** Whether everybody who gains by it has what it gains. Whoever has heard of nobody need not find out who does. */
+  /**
+   * Whether all streaming has finished. Avoids computing `gainers` until some node has reported.
+   */
   get isDone(): boolean {
     return this.streamed.size > 0 && this.awaited.length === 0;
   }
 
-  /** Who has not said yet that it has all that it gains. */
+  /** Nodes that gain ranges and have not yet reported that streaming is complete. */
   get awaited(): readonly Address[] {
     const { state, initial, replicas } = this;
     // After a forced removal, replicas that gain no range still merge their copies.
@@ -42,7 +47,7 @@ export class Movement {
     return [...this.gainers].filter((gainer) => !this.streamed.has(gainer));
   }
 
-  /** Who has said so. */
+  /** Nodes that have reported that streaming is complete. */
   get ready(): readonly Address[] {
     return [...this.streamed];
   }
@@ -51,7 +56,7 @@ export class Movement {
     this.streamed.add(from);
   }
 
-  /** A node has come up again: it may have lost what it had. */
+  /** A restarted node may have lost the streamed data, so it must report again. */
   onReturn(member: Address): void {
     this.streamed.delete(member);
   }

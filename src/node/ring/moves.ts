@@ -1,6 +1,6 @@
 /**
- * What an operator's commands make of a state of the ring: movements are one at a time, and whoever is to come
- * or to go meanwhile waits for its turn.
+ * Validates operator commands and applies them to a ring state. Only one movement is active at a
+ * time; later additions and removals wait in a queue.
  */
 
 import type { Address } from '../address';
@@ -8,23 +8,22 @@ import type { Refusal } from './ring-events';
 import type { RingCommand } from './ring-messages';
 import { forcedLeavers, isOwner, ownersIn, type RingState, stateAfter } from './ring-state';
 
-/** Who is not to come or to go, and why. */
+/** A node that cannot be added or removed, and the reason. */
 export interface Refused {
   readonly member: Address;
   readonly reason: Refusal;
 }
 
-/** What comes of a command. */
 export interface Outcome {
-  /** The same one where nothing changes. */
+  /** Identical to the input state if nothing changed. */
   readonly state: RingState;
   readonly refused: readonly Refused[];
 }
 
 export class Moves {
   /**
-   * @param replicas of a key: so many owners have to be left
-   * @param fits whether a state can be told and stored
+   * @param replicas the replication factor, which is also the minimum number of owners
+   * @param fits whether a state is small enough to send and persist
    */
   constructor(
     private readonly replicas: number,
@@ -44,7 +43,7 @@ export class Moves {
     return { state, refused: [{ member, reason: 'the ring would not fit a message' }] };
   }
 
-  /** A member is not to come, or to go, after all: perhaps others cannot without that. */
+  /** Cancels a member's queued change, and rejects any other queued changes that depended on it. */
   without(state: RingState, member: Address): Outcome {
     const others = state.moving.filter((each) => each !== member);
     const none: Outcome = { state: { ...state, moving: [], replacing: [] }, refused: [] };
@@ -54,7 +53,7 @@ export class Moves {
     }, none);
   }
 
-  /** Who cannot come, or go, when all who wait have, and why. */
+  /** Validates a command against the ring that results once all queued changes have completed. */
   private refusalOf(state: RingState, command: RingCommand): Refused | undefined {
     const { kind, member } = command;
     const last = lastOf(state);
@@ -88,7 +87,7 @@ function withCommand(state: RingState, command: RingCommand): RingState {
   return { ...state, moving, replacing };
 }
 
-/** The command by which a member is to come, or to go. */
+/** Reconstructs the command that queued a member's change. */
 function commandFor(state: RingState, member: Address): RingCommand {
   if (isOwner(state, member)) return { kind: 'removeOwner', member };
   const replaced = state.replacing.find(({ node }) => node === member)?.of;
@@ -96,7 +95,7 @@ function commandFor(state: RingState, member: Address): RingCommand {
   return { kind: 'replaceOwner', member, replaced };
 }
 
-/** The state when all movements have ended. */
+/** The state after all queued movements have completed. */
 function lastOf(state: RingState): RingState {
   return state.moving.length === 0 ? state : lastOf(stateAfter(state));
 }

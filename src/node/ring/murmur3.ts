@@ -1,11 +1,11 @@
-/** MurmurHash3, x86, 32 bit (Appleby, 2011): places keys and tokens on a ring of 2^32. */
+/** MurmurHash3_x86_32 (Appleby, 2011), which places keys and tokens on a ring of 2^32 positions. */
 
 import { utf8Bytes } from '../utf8';
 
 const C1 = 0xcc9e2d51;
 const C2 = 0x1b873593;
 
-/** @returns 0 .. 2^32 - 1 */
+/** Hashes the UTF-8 encoding of a string to an unsigned 32-bit integer. */
 export function murmur3(text: string, seed = 0): number {
   const { length } = text;
   const whole = length & ~3;
@@ -25,12 +25,12 @@ export function murmur3(text: string, seed = 0): number {
     units |= unit;
     rest |= unit << (8 * (i - whole));
   }
-  // Of most keys each character is a byte: no list of them need be made.
+  // The loop above avoids an allocation but is valid only for ASCII, which covers most keys.
   if (units > 0x7f) return murmur3OfBytes(utf8Bytes(text), seed);
   return finish(hash ^ scramble(rest) ^ length);
 }
 
-/** @returns 0 .. 2^32 - 1 */
+/** Hashes bytes to an unsigned 32-bit integer. */
 export function murmur3OfBytes(bytes: ArrayLike<number>, seed = 0): number {
   const { length } = bytes;
   const whole = length & ~3;
@@ -40,13 +40,13 @@ export function murmur3OfBytes(bytes: ArrayLike<number>, seed = 0): number {
   return finish(hash ^ length);
 }
 
-/** Takes in four bytes. */
+/** Mixes one 4-byte block into the hash. */
 function mix(hash: number, word: number): number {
   const mixed = hash ^ scramble(word);
   return (Math.imul((mixed << 13) | (mixed >>> 19), 5) + 0xe6546b64) | 0;
 }
 
-/** Little-endian bytes from `at` on. */
+/** Reads `count` little-endian bytes at offset `at`. */
 function load(bytes: ArrayLike<number>, at: number, count: number): number {
   let word = 0;
   for (let i = 0; i < count; i++) word |= bytes[at + i]! << (8 * i);
@@ -58,7 +58,7 @@ function scramble(word: number): number {
   return Math.imul((mixed << 15) | (mixed >>> 17), C2);
 }
 
-/** Its last step, by which every bit of a word comes to depend on all others: 0 .. 2^32 - 1. */
+/** The finalizer (fmix32), which makes every output bit depend on every input bit. */
 export function finish(hash: number): number {
   let word = hash;
   word = Math.imul(word ^ (word >>> 16), 0x85ebca6b);

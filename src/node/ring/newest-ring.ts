@@ -1,6 +1,6 @@
 /**
- * Who owns what in a run, as seen from outside: on the operator's ring what the newest of its versions
- * says, whoever is up; else whoever is up, whoever is in whose view.
+ * The ring as seen by an outside observer of a run. Under the `operator` policy it is the newest
+ * version that any node has recorded. Under `auto` it consists of the nodes that are actually up.
  */
 
 import type { Address } from '../address';
@@ -10,10 +10,10 @@ import type { RingSpace } from './ring-space';
 import { ownersOf, ringOfOwners } from './ring-state';
 import type { TokenRing } from './token-ring';
 
-/** How a cluster's ring is laid out, and the operator's owners at its start. */
+/** A cluster's token space and initial owners. */
 export interface RingPlan {
   readonly space: RingSpace;
-  /** Undefined where the nodes that are up own all. */
+  /** Undefined under the `auto` policy, where every running node is an owner. */
   readonly owners: readonly Address[] | undefined;
 }
 
@@ -21,7 +21,7 @@ export class NewestRing {
   private ring: TokenRing;
   private readonly initial: TokenRing;
   private epoch = 1;
-  /** The nodes that are up, where the ring has not followed them yet. */
+  /** The running nodes, if they have changed since `ring` was last updated. */
   private up: readonly Address[] | undefined;
 
   constructor(private readonly plan: RingPlan) {
@@ -34,14 +34,14 @@ export class NewestRing {
     return this.ring;
   }
 
-  /** Other nodes are up than before; returns true where that is another ring. */
+  /** Sets the running nodes. Returns true if the ring depends on them. */
   onUp(up: Iterable<Address>): boolean {
     if (this.plan.owners !== undefined) return false;
     this.up = [...up];
     return true;
   }
 
-  /** A node has learnt of a version; returns true where none that was newer was told of. */
+  /** Applies a version that a node has recorded. Returns true if it is the newest so far. */
   onRingChanged(event: RingChangedEvent): boolean {
     if (event.epoch <= this.epoch) return false;
     this.epoch = event.epoch;

@@ -1,23 +1,25 @@
 /**
- * The operator's ring policy: who owns what was decided when the cluster was set up, and whoever is
- * down keeps its place (Dynamo, 2007, section 4.8: an administrator changes membership, since an outage
- * rarely means that a node is gone for good). Any two quorums of a key are then of the same replicas, whatever a
- * node's view is. One that returns under a newer incarnation may have lost what it stored: it is
- * another owner in the same place.
+ * The `operator` ring policy: ownership changes only on an operator's command, and a node that is
+ * down keeps its tokens (Dynamo, 2007, section 4.8: an outage rarely means permanent departure).
+ * All quorums of a key are therefore drawn from the same replicas, regardless of each node's view.
+ * A restarted node keeps its tokens but counts as a new owner, because it may have lost its data.
  *
- * Owners come and go by command, one at a time. The owners decide on each epoch by majority
- * (`ring-consensus.ts`): first on one of the present ring and that to be and, when all who gain by it have what
- * they gain, on that of the new ring and, where others wait for their turn (`moves.ts`), the next movement.
- * Where nothing is pending there is only the latter. Whoever is commanded proposes; what ends a movement is
- * seen to by the first owner that is up, to whom the others say what they have. Of two who take themselves for
- * that each may propose: one state is decided.
+ * Owners are added and removed one at a time, in two epochs that the owners decide by Paxos. The
+ * first epoch starts a movement, during which both the current and the next ring are in use. Once
+ * all new replicas have streamed their ranges, the second epoch switches to the next ring and
+ * starts the next queued movement, if any. With `pending: none`, the first epoch is skipped.
  *
- * Whoever is to come, and has been down for long, is taken back: what was written meanwhile is with enough of
- * the present owners, for an end of the movement would be the state that is decided in the place of this.
+ * The node that receives a command proposes it. The leader, which is the first live owner, collects
+ * streaming reports and proposes the end of the movement. Two nodes may both act as leader; this is
+ * safe because Paxos decides only one state per epoch.
  *
- * From the first epoch that was decided on nodes tell each other, one a period, the newest that they know: so
- * whoever was down or cut off hears of it. A node goes by a state once that is stored. So whoever has left one
- * never answers by it again, and what streams rest upon holds over restarts, too.
+ * A join is canceled if the joining node stays down for too long. No writes are lost: they also
+ * reached enough current owners, and the cancellation and the completion compete for the same
+ * epoch.
+ *
+ * After the first change, each node gossips its newest state to one member per retry period, so
+ * that nodes that were down or partitioned catch up. A node uses a state only after persisting it.
+ * It therefore never returns to an older ring, even after a restart, which streaming relies on.
  */
 
 import { type Address, nodeName } from '../address';
@@ -60,20 +62,20 @@ import { RingVersion } from './ring-version';
 import type { Owner, TokenRing } from './token-ring';
 
 export interface OperatorOptions {
-  /** The ring as it was set up. */
+  /** The cluster's initial ring. */
   readonly initial: TokenRing;
   readonly pending: PendingRule;
-  /** Replicas of a key: N. */
+  /** The replication factor, N. */
   readonly replicas: number;
-  /** Ticks after which what was not answered is said again, and one more node is told. */
+  /** Interval between retransmissions, and between gossip messages about the ring state. */
   readonly retryTicks: number;
   /** The members in this node's view. */
   readonly members: () => Iterable<Address>;
-  /** Whether this node believes that another is there. */
+  /** Whether this node considers a peer to be up. */
   readonly isUp: (node: Address) => boolean;
   /** Enables health reports and `facts`. */
   readonly store?: DiagnosedStore | undefined;
-  /** Stores what must outlive a restart; `then` is told whether it is there. One after the other, in order. */
+  /** Writes the ring state to disk and reports success to `then`. Writes must complete in order. */
   keep(ring: KeptRing, then: (isKept: boolean) => void): void;
 }
 
@@ -85,45 +87,53 @@ interface DiagnosedStore extends Pick<RingFacts, 'readQuorum' | 'writeQuorum'> {
   };
 }
 
-/** Time to say again what was not answered. */
+/** Periodic timer for retransmissions and gossip. */
 const RING_RETRY: TimerKind = { name: 'ringRetry', layer: 'store' };
-/** A newcomer is looked for so often, and then taken back: for 30 s, as in Cassandra, at 200 ms a look. */
+/**
+ * Retry periods that a joining node may be down before its join is canceled. At 200 ms per period
+ * this is 30 s, as in Cassandra.
+ */
 const LOOKS_MAX = 150;
-/** What a message says of a state's proposal beside the state, and more. */
+/** Upper bound on the bytes that a Paxos message adds to the state it carries. */
 const HEADER_BYTES = 100;
-/** A state fits what a log takes as one record, twice, and each byte may take two. */
+/** A WAL record must fit two states (decided and accepted), at up to two bytes per encoded byte. */
 const STATE_BYTES_MAX = 15_000;
 
-/** What this node wants the next state to be. */
+/** A state that this node proposes for the next epoch. */
 interface Wanted extends Outcome {
-  /** Whether it is what the first command asks for. */
+  /** Whether the state implements the first queued command. */
   readonly isCommand: boolean;
 }
 
 export class OperatorRing implements RingPolicy {
   private version: RingVersion;
-  /** The newest state that is stored; `version` follows it at the end of the tick. */
+  /**
+   * The newest durable state. Its epoch never decreases. `version` catches up at the end of the
+   * tick.
+   */
   private state: RingState;
-  /** The state that `version` is of. */
+  /** The state that `version` was built from. Never newer than `state`. */
   private shown: RingState;
   private readonly consensus: RingConsensus;
   private readonly moves: Moves;
   private readonly force: ForceRequests;
   private readonly health: HealthReports | undefined;
-  /** The newest incarnation of each member that has had more than one. */
+  /** The newest known incarnation of each member that has restarted. */
   private readonly incarnations = new Map<Address, number>();
   private hasChanged = false;
-  /** What operators have asked of this node, and nobody has decided yet. */
+  /** Operator commands, oldest first. Each stays queued until it is decided or rejected. */
   private readonly commands: RingCommand[] = [];
-  /** What this node has proposed to come after the newest state. */
+  /**
+   * This node's proposal for epoch `consensus.newest.epoch + 1`. Cleared when any state is decided.
+   */
   private proposed: Wanted | undefined;
   private movement: Movement | undefined;
-  /** Names the last movement that has brought this node all that it brings: the epoch in which it began. */
+  /** Start epoch of the latest movement for which this node has finished streaming. */
   private streamedSince = 0;
-  /** Who is told next: it has come up again. */
+  /** A restarted member that receives the next gossip message. */
   private returned: Address | undefined;
   private isAwake = false;
-  /** How often in a row whoever is to come was looked for in vain. */
+  /** Consecutive retry periods in which the joining node was down. */
   private looksWithout = 0;
   private isRecovered = false;
 
@@ -214,7 +224,7 @@ export class OperatorRing implements RingPolicy {
     if (member === this.host.self || (isNews && this.version.hasOwner(member))) this.change();
   }
 
-  /** Failures move nothing. */
+  /** Failures never change ownership. */
   removed(): void {
     return;
   }
@@ -269,7 +279,7 @@ export class OperatorRing implements RingPolicy {
       case 'ringRejected':
       case 'ringForgotten':
         this.force.onSeenUp(from);
-        // What comes before the storage is read back will be said again.
+        // Drop messages that arrive before recovery has finished; the sender retries.
         if (this.isRecovered) this.consensus.onMessage(from, message);
         return true;
       default:
@@ -281,7 +291,7 @@ export class OperatorRing implements RingPolicy {
     if (kind !== RING_RETRY) return false;
     this.host.setTimer(this.options.retryTicks, RING_RETRY);
     this.force.onRetry();
-    // Reports come first, because retrying a rejected write clears `isRefused`.
+    // Send health reports first, because retrying a failed write clears `hasWriteFailed`.
     this.health?.onRetry();
     this.consensus.onRetry();
     this.reportStreamed();
@@ -311,7 +321,7 @@ export class OperatorRing implements RingPolicy {
     }
   }
 
-  /** Goes by what it follows. */
+  /** Builds a ring version from the newest durable state and publishes it. */
   private show(): void {
     const { shown, state } = this;
     this.version = shown === state ? this.renewed() : this.versionOf(state);
@@ -331,7 +341,7 @@ export class OperatorRing implements RingPolicy {
     return conditions;
   }
 
-  /** Hears from now on who has what it gains by the movement that the newest state tells of. */
+  /** Starts tracking the state's movement, unless it is already being tracked. */
   private follow(state: RingState): void {
     if (this.movement?.since === state.since) return;
     this.looksWithout = 0;
@@ -371,7 +381,7 @@ export class OperatorRing implements RingPolicy {
     this.consensus.propose(state);
   }
 
-  /** What is to come after the newest state, as far as this node has a say in it. */
+  /** Returns the state that this node should propose next, if any. */
   private wanted(): Wanted | undefined {
     const { newest, isForgetful } = this.consensus;
     const unchanged = { state: newest, refused: [], isCommand: false };
@@ -388,7 +398,7 @@ export class OperatorRing implements RingPolicy {
     return { state, refused: [{ member, reason }, ...refused], isCommand: false };
   }
 
-  /** What the first command asks for that changes anything. */
+  /** Returns the result of the first command that changes the state, discarding those before it. */
   private commanded(): Outcome | undefined {
     const { newest } = this.consensus;
     for (let [command] = this.commands; command !== undefined; [command] = this.commands) {
@@ -424,12 +434,12 @@ export class OperatorRing implements RingPolicy {
       this.movement.onStreamed(from);
       this.proposeNext();
     } else {
-      // One of the two lags behind: the other tells it when it hears this.
+      // The two nodes disagree about the movement. Exchanging states updates whichever is behind.
       this.consensus.tell(from);
     }
   }
 
-  /** Says that it has all that the present movement brings it, once it has. */
+  /** Notifies the leader if this node has finished streaming for the active movement. */
   private reportStreamed(): void {
     const { since } = this.shown;
     if (!isMoving(this.shown) || this.streamedSince !== since) return;
@@ -441,7 +451,7 @@ export class OperatorRing implements RingPolicy {
     }
   }
 
-  /** The first owner that is up, as far as this node knows. */
+  /** The first owner that this node considers to be up. */
   private leader(): Address | undefined {
     const { newest } = this.consensus;
     for (const owner of addressesIn(newest.owners)) {
@@ -450,7 +460,10 @@ export class OperatorRing implements RingPolicy {
     return undefined;
   }
 
-  /** Counts how long whoever is to come has been down, as long as this node is not itself cut off from most owners. */
+  /**
+   * Counts how long the joining node has been down. Only a leader that sees a majority of the
+   * owners counts.
+   */
   private lookForNewcomer(): void {
     const { newest } = this.consensus;
     const { isUp } = this.options;
@@ -461,7 +474,7 @@ export class OperatorRing implements RingPolicy {
     this.looksWithout = 2 * voters.filter(isUp).length > voters.length ? this.looksWithout + 1 : 0;
   }
 
-  /** The one that has come up again or, by chance, any member. */
+  /** Sends the newest state to a recently restarted member, or else to a random one. */
   private tellOneMore(): void {
     if (this.consensus.newest.epoch === 1) return;
     const { self } = this.host;
@@ -471,7 +484,6 @@ export class OperatorRing implements RingPolicy {
     this.returned = undefined;
   }
 
-  /** From now on there is something to say again. */
   private wake(): void {
     if (!this.isAwake) this.host.setTimer(this.options.retryTicks, RING_RETRY);
     this.isAwake = true;
@@ -518,7 +530,7 @@ export class OperatorRing implements RingPolicy {
     return this.withIncarnations(ringOfOwners(this.options.initial, state));
   }
 
-  /** The same version, with the incarnations of which this node has heard since. */
+  /** Returns the current version, updated with the latest known incarnations. */
   private renewed(): RingVersion {
     const { epoch, current, next, name, forceRemoved } = this.version;
     const renewed = this.withIncarnations(current);

@@ -1,14 +1,14 @@
 /**
- * Paxos (Lamport, Paxos Made Simple, 2001, section 2.2): of all values that are proposed one is chosen, whoever
- * proposes at once, crashes or is cut off. A value is chosen once a majority of the acceptors has accepted it
- * under one number. Any two majorities have an acceptor in common, so whoever asks a majority first hears of
- * what may have been chosen, and proposes that.
+ * Single-decree Paxos (Lamport, Paxos Made Simple, 2001, section 2.2). At most one value is chosen,
+ * despite concurrent proposers, crashes and partitions. A value is chosen once a majority of
+ * acceptors has accepted it in the same ballot. Any two majorities intersect, so a proposer that
+ * first queries a majority learns of any value that may have been chosen, and proposes that value.
  */
 
 import type { Address } from '../address';
 import { invariant } from '../invariant';
 
-/** Numbers a proposal. No two are the same: a proposer that starts again does so in another boot. */
+/** A proposal number. Including the boot keeps ballots unique when a proposer restarts. */
 export interface Ballot {
   readonly round: number;
   readonly proposer: Address;
@@ -20,25 +20,25 @@ export interface Proposal<Value> {
   readonly value: Value;
 }
 
-/** What an acceptor must never forget: it is stored before anybody is told. */
+/** An acceptor's state. It must be durable before the acceptor responds. */
 export interface Vote<Value> {
-  /** It accepts nothing that has a lower number. */
+  /** The acceptor rejects all lower ballots. Never decreases. */
   readonly promised: Ballot;
-  /** The proposal with the highest number that it has accepted. */
+  /** The highest-numbered accepted proposal. Its ballot is never higher than `promised`. */
   readonly accepted?: Proposal<Value> | undefined;
 }
 
-/** Below 0 where a is lower than b, above 0 where it is higher, 0 for the same. */
+/** Returns a negative number if a < b, a positive number if a > b, and 0 if they are equal. */
 export function compareBallots(a: Ballot, b: Ballot): number {
   return a.round - b.round || a.proposer - b.proposer || a.boot - b.boot;
 }
 
-/** Of an acceptor that was asked for nothing yet: lower than every ballot. */
+/** An acceptor's initial state. Its promise is lower than every real ballot. */
 export const NO_VOTE: Vote<never> = { promised: { round: 0, proposer: 0, boot: 0 } };
 
 /**
- * Phase 1b: a promise to accept nothing that is numbered lower.
- * @returns the vote from then on; undefined where it has promised more
+ * Phase 1b: promises to reject all lower ballots.
+ * @returns the new acceptor state, or undefined if a higher ballot was already promised
  */
 export function afterPrepare<V>(vote: Vote<V>, ballot: Ballot): Vote<V> | undefined {
   if (compareBallots(ballot, vote.promised) < 0) return undefined;
@@ -46,15 +46,15 @@ export function afterPrepare<V>(vote: Vote<V>, ballot: Ballot): Vote<V> | undefi
 }
 
 /**
- * Phase 2b: a proposal is accepted, unless a higher number was promised.
- * @returns the vote from then on; undefined where it has promised more
+ * Phase 2b: accepts a proposal.
+ * @returns the new acceptor state, or undefined if a higher ballot was already promised
  */
 export function afterAccept<V>(vote: Vote<V>, proposal: Proposal<V>): Vote<V> | undefined {
   if (compareBallots(proposal.ballot, vote.promised) < 0) return undefined;
   return { promised: proposal.ballot, accepted: proposal };
 }
 
-/** Whether two votes of an acceptor are the same: no ballot has two proposals. */
+/** Compares ballots only, which is sufficient because a ballot has at most one value. */
 export function isSameVote<V>(a: Vote<V>, b: Vote<V>): boolean {
   const accepted = a.accepted?.ballot ?? NO_VOTE.promised;
   const other = b.accepted?.ballot ?? NO_VOTE.promised;
@@ -62,15 +62,15 @@ export function isSameVote<V>(a: Vote<V>, b: Vote<V>): boolean {
 }
 
 export class Proposer<Value> {
-  /** What the acceptors are to accept, once a majority of them has promised. */
+  /** The phase 2 proposal. Set once, when a quorum has promised, and never changed. */
   proposal: Proposal<Value> | undefined;
-  /** What those who promised had accepted before. */
+  /** The proposal that each promising acceptor had previously accepted, if any. */
   private readonly promises = new Map<Address, Proposal<Value> | undefined>();
   private readonly accepted = new Set<Address>();
 
   /**
-   * @param value is proposed where nothing may have been chosen yet
-   * @param quorum how many acceptors must answer in each phase; a majority by default
+   * @param value the value to propose if no promising acceptor has accepted one
+   * @param quorum how many acceptors must respond in each phase; a majority by default
    */
   constructor(
     readonly ballot: Ballot,
@@ -81,13 +81,15 @@ export class Proposer<Value> {
     invariant(2 * quorum > acceptors.length, 'any two Paxos quorums intersect');
   }
 
-  /** Who has not answered in the present phase. */
+  /** Acceptors that have not responded in the current phase. */
   get awaited(): readonly Address[] {
     const answered = this.proposal === undefined ? this.promises : this.accepted;
     return this.acceptors.filter((acceptor) => !answered.has(acceptor));
   }
 
-  /** Phase 2a: with the promises of a majority it is settled what is proposed; returns true when it is. */
+  /**
+   * Counts a promise. Returns true if it completes the quorum, which fixes the proposal (phase 2a).
+   */
   onPromise(from: Address, accepted: Proposal<Value> | undefined): boolean {
     this.promises.set(from, accepted);
     if (this.proposal !== undefined || this.promises.size < this.quorum) return false;
@@ -97,7 +99,9 @@ export class Proposer<Value> {
     return true;
   }
 
-  /** Returns true where the proposal is chosen: a majority has accepted it. */
+  /**
+   * Counts an acceptance. Returns true once a quorum has accepted, which means the value is chosen.
+   */
   onAccepted(from: Address): boolean {
     this.accepted.add(from);
     return this.accepted.size >= this.quorum;

@@ -1,13 +1,14 @@
 /**
- * The states of the ring, one for each epoch: the owners of one decide by majority upon the next, by an instance
- * of Paxos (`paxos.ts`), as a chain of configurations does in Vertical Paxos (Lamport et al., 2009). Whoever is
- * to come does not vote before it has: one that never does would be a vote against all that comes next, the end
- * of waiting for it included.
+ * Decides one ring state per epoch. The owners of each epoch run one Paxos instance to decide the
+ * next, forming a chain of configurations as in Vertical Paxos (Lamport et al., 2009). A joining
+ * node does not vote until it is an owner. Otherwise a node that never finishes joining would count
+ * against every later decision, including the cancellation of its own join.
  *
- * An owner that has lost its storage may have voted, and forgotten it. So it votes no more until a state is
- * decided that it has proposed since: what comes after that it cannot have voted upon before. It proposes one,
- * that changes nothing, to a majority of the others, which meets every majority that it may have been part of.
- * Where all owners have lost theirs nothing is left that a vote could undo, and they vote as in their first lives.
+ * An owner that has lost its storage may have lost votes too. It abstains until a state that it
+ * proposed after the loss is decided, because it cannot have voted in any later instance. It
+ * proposes a no-op state to a majority of the other owners, which intersects every majority that it
+ * may have belonged to. If all owners have lost their storage, there are no earlier decisions left
+ * to protect, and they vote as on their first boot.
  */
 
 import type { Address } from '../address';
@@ -37,11 +38,11 @@ import {
 import type { KeptRing } from './ring-text';
 
 export interface ConsensusOptions {
-  /** Stores what must outlive a restart; `then` is told whether it is there. One after the other, in order. */
+  /** Writes the ring state to disk and reports success to `then`. Writes must complete in order. */
   keep(ring: KeptRing, then: (isKept: boolean) => void): void;
-  /** Is told of each newer state, at once. */
+  /** Called as soon as a newer state is known to be decided. */
   decided(state: RingState): void;
-  /** Is told of it again when it is stored. */
+  /** Called when a decided state has become durable. */
   stored(state: RingState): void;
 }
 
@@ -51,26 +52,29 @@ export class RingConsensus {
    * and a vote is durable before any proposer learns of it.
    */
   private vote: Vote<RingState> = NO_VOTE;
-  /** False where it may have voted before and has forgotten how. */
+  /** False while this node may have lost earlier votes. */
   private isVoter = true;
-  /** Owners that have said so of themselves. */
+  /** Owners that have reported losing their votes. */
   private readonly forgetful = new Set<Address>();
   private proposer: Proposer<RingState> | undefined;
   /** The nodes that `proposer` removes by force. Defined only while `proposer` is a forced one. */
   private forcing: readonly Address[] | undefined;
   /** Whether any ballot of this node's proposal reached phase 2, from where another proposer may complete it. */
   hasSentAccept = false;
-  /** The highest round that was heard of in the present instance. */
+  /** The highest round seen in the current instance. This node's next ballot is higher. */
   private round = 0;
-  /** How often this proposer was overtaken by another, and for how many looks it gives way. */
+  /**
+   * Consecutive preemptions, which set the backoff exponent, and the retry periods left to back
+   * off.
+   */
   private overtaken = 0;
   private pause = 0;
-  /** What is stored. */
+  /** The latest state known to be durable. Its epoch never exceeds `newest.epoch`. */
   private kept: KeptRing;
-  /** Whether the disk did not take what was to be stored last. */
+  /** Whether the latest disk write failed and must be retried. */
   isRefused = false;
 
-  /** @param newest the newest state that is known to be decided */
+  /** @param newest the newest state known to be decided; its epoch never decreases */
   constructor(
     private readonly host: Host,
     public newest: RingState,
@@ -79,12 +83,12 @@ export class RingConsensus {
     this.kept = { state: newest, vote: NO_VOTE, isVoter: true };
   }
 
-  /** Whether this node is an owner that has forgotten how it has voted. */
+  /** Whether this node is an owner that may have lost its votes. */
   get isForgetful(): boolean {
     return !this.isVoter && this.isAcceptor;
   }
 
-  /** Whether this node has its vote, if it is an owner, and will still have it after a restart. */
+  /** False for an owner whose right to vote is not durable yet. */
   get hasVote(): boolean {
     return this.kept.isVoter || !this.isAcceptor;
   }
@@ -102,8 +106,8 @@ export class RingConsensus {
   }
 
   /**
-   * Goes on where an earlier boot ended.
-   * @param hasForgotten whether there may have been more than is there
+   * Restores the state persisted by an earlier boot.
+   * @param hasLostState whether the storage may have lost data
    */
   recover(kept: KeptRing | undefined, hasForgotten: boolean): void {
     this.kept = kept ?? { state: this.newest, vote: NO_VOTE, isVoter: !hasForgotten };
@@ -113,8 +117,9 @@ export class RingConsensus {
   }
 
   /**
-   * Proposes what is to come after the newest state, until something is decided. Of each epoch a node proposes one
-   * state in one boot, so that its name tells it from all others.
+   * Proposes a state for the next epoch, and retries until some state is decided. A node must
+   * propose at most one state per epoch and boot, so that (epoch, coordinator, boot) identifies the
+   * state.
    */
   propose(value: RingState): void {
     invariant(value.epoch === this.newest.epoch + 1, 'a proposal is for the next ring epoch');
@@ -141,7 +146,7 @@ export class RingConsensus {
     return this.forcing !== undefined;
   }
 
-  /** Acceptors that have not answered the current phase of this node's proposal. */
+  /** Acceptors that have not responded in the current phase of this node's proposal. */
   get awaited(): readonly Address[] {
     return this.proposer?.awaited ?? [];
   }
@@ -154,12 +159,15 @@ export class RingConsensus {
     this.pause = 0;
   }
 
-  /** Makes a live node answer: a prepare for a past epoch changes nothing and returns the newest state. */
+  /**
+   * Checks whether a node is alive. A prepare for a past epoch changes nothing but triggers a
+   * response.
+   */
   probe(node: Address): void {
     this.send(node, { kind: 'ringPrepare', epoch: 0, ballot: NO_VOTE.promised });
   }
 
-  /** Tells a node the newest state, or has that tell a newer one. */
+  /** Sends the newest state to a node, which responds with its own if that is newer. */
   tell(node: Address): void {
     this.send(node, { kind: 'ringState', ...this.newest });
   }
@@ -197,7 +205,7 @@ export class RingConsensus {
     }
   }
 
-  /** Says again what was not answered, and stores what did not fit. */
+  /** Retries a failed disk write and resends unanswered requests. */
   onRetry(): void {
     if (this.isRefused) this.store(() => undefined);
     if (this.proposer === undefined) return;
@@ -219,7 +227,7 @@ export class RingConsensus {
     this.ask();
   }
 
-  /** Asks whoever has not answered yet. */
+  /** Sends the current phase's request to every acceptor that has not responded. */
   private ask(): void {
     const { ballot, proposal, awaited } = this.proposer!;
     const epoch = this.newest.epoch + 1;
@@ -256,10 +264,10 @@ export class RingConsensus {
     }
   }
 
-  /** Whether this node has a vote on the state of an epoch. */
+  /** Whether this node may vote on an epoch. If not, notifies the proposer of the reason. */
   private isToVote(from: Address, epoch: number): boolean {
     if (epoch !== this.newest.epoch + 1) {
-      // One of the two does not know yet what was decided.
+      // One of the two nodes has missed a decision.
       this.tell(from);
       return false;
     }
@@ -267,7 +275,7 @@ export class RingConsensus {
     return !this.isSilent;
   }
 
-  /** @param then tells it to whoever asked, once it is stored */
+  /** @param then sends the response; called only once the vote is durable */
   private cast(vote: Vote<RingState>, then: () => void): void {
     invariant(
       compareBallots(vote.promised, this.vote.promised) >= 0,
@@ -283,7 +291,7 @@ export class RingConsensus {
     this.send(from, { kind: 'ringRejected', epoch, ballot, promised: this.vote.promised });
   }
 
-  /** Whether an answer is to what this node asks now. */
+  /** Whether a response belongs to this node's current ballot. */
   private isOwn({ epoch, ballot }: { readonly epoch: number; readonly ballot: Ballot }): boolean {
     const own = this.proposer?.ballot;
     const isBallot = own?.round === ballot.round && own.boot === ballot.boot;
@@ -311,7 +319,7 @@ export class RingConsensus {
     if (this.proposer !== undefined && wasSilent && mayVote) this.begin(this.proposer.value);
   }
 
-  /** Gives way to a higher number for a while, longer each time, lest two overtake each other for ever. */
+  /** Backs off exponentially, with jitter, so that dueling proposers do not livelock. */
   private onRejected({ round }: Ballot): void {
     this.round = Math.max(this.round, round);
     if (this.pause > 0) return;
@@ -320,8 +328,8 @@ export class RingConsensus {
   }
 
   /**
-   * A newer state is decided.
-   * @param concerned who is told by this node
+   * Adopts a newly decided state and starts the next Paxos instance.
+   * @param recipients the nodes to notify of the decision
    */
   private learn(state: RingState, concerned: readonly Arc[] = []): void {
     const { self, boot } = this.host;

@@ -1,4 +1,4 @@
-/** What the operator's ring records for the history of a run. */
+/** Events that the `operator` ring policy records in the history of a run. */
 
 import { address, counter, listOf, oneOf, unsigned } from '../fields';
 import type { Address } from '../address';
@@ -6,22 +6,24 @@ import { Catalogue } from '../message';
 import { COUNT_MAX, places } from './ring-messages';
 import type { Difference, Place } from './ring-state';
 
-/** This node goes by another state of the operator's ring: its owners are those of the start but for these. */
+/** A node switched to a new ring state. Owners are given as a difference from the initial ring. */
 export interface RingChangedEvent extends Difference {
   readonly kind: 'ringChanged';
   readonly epoch: number;
   /** `RingVersion.checksum`. */
   readonly checksum: number;
-  /** Who proposed it, and in which of its boots. */
+  /** The node that proposed the state. `boot` is that node's boot number. */
   readonly coordinator: Address;
   readonly boot: number;
-  /** Who is to come or to go, first whoever does now; empty where no movement is under way. */
+  /**
+   * Nodes that are joining or leaving, the active movement first. Empty if there is no movement.
+   */
   readonly moving: readonly Address[];
-  /** Of those who are to come: the owner whose place each takes, where it takes one's. */
+  /** For each joining node that is a replacement, the owner that it replaces. */
   readonly replacing: readonly Place[];
 }
 
-/** Why an operator's command was not carried out. */
+/** The reason why a ring change was rejected or canceled. */
 export type Refusal =
   | 'a movement is under way'
   | 'it is on the ring'
@@ -32,7 +34,7 @@ export type Refusal =
   | 'it is up'
   | 'it is down and was not named'
   | 'it did not agree in time'
-  // Only in histories of earlier releases, in which one node decided.
+  // The remaining reasons occur only in histories from releases that predate ring consensus.
   | 'too many have come and gone'
   | 'another version was newer'
   | 'its storage is not read back'
@@ -40,7 +42,7 @@ export type Refusal =
 
 export type RingEvent =
   | RingChangedEvent
-  /** An operator's command was not carried out, or what it began was given up. */
+  /** An operator's command was rejected, or the change that it started was canceled. */
   | { readonly kind: 'moveRefused'; readonly member: Address; readonly reason: Refusal };
 
 const addresses = listOf(address, COUNT_MAX);

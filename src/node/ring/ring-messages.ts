@@ -1,4 +1,4 @@
-/** What an operator says to the nodes of a ring, and what they say to each other of it. */
+/** Operator commands and peer messages of the `operator` ring policy. */
 
 import type { Address } from '../address';
 import { address, counter, type Field, listOf, oneOf, optional, struct } from '../fields';
@@ -8,10 +8,10 @@ import type { Ballot, Proposal } from './paxos';
 import type { Forced, Place, RingState } from './ring-state';
 import { OWNERS_MAX } from './token-ring';
 
-/** An operator's command: who is to come to the ring, or to go. */
+/** An operator's command to add, remove or replace a ring owner. */
 export type RingCommand =
   | { readonly kind: 'addOwner' | 'removeOwner'; readonly member: Address }
-  /** The member is to come, with the tokens of the owner that it replaces. */
+  /** Adds `member` with the tokens of the owner that it replaces. */
   | { readonly kind: 'replaceOwner'; readonly member: Address; readonly replaced: Address };
 
 /** An operator's command to remove dead owners without a majority. With no members, it only resets lost votes. */
@@ -23,7 +23,7 @@ export interface ForceCommand {
 const CONDITIONS = ['noVote', 'rebuilding', 'diskFull', 'memoryFull'] as const;
 export type Condition = (typeof CONDITIONS)[number];
 
-/** What is wrong with the sender; empty once it has recovered. */
+/** The sender's current problems; empty once it has recovered. */
 export interface RingHealth {
   readonly kind: 'ringHealth';
   readonly conditions: readonly Condition[];
@@ -43,7 +43,7 @@ export interface RingStateMessage extends RingState {
   readonly kind: 'ringState';
 }
 
-/** What is said of the state that is to be of an epoch, as in `paxos.ts`. */
+/** Messages of the Paxos instance that decides the state of one epoch. */
 export type PaxosMessage =
   | ForcePrepare
   | { readonly kind: 'ringPrepare'; readonly epoch: number; readonly ballot: Ballot }
@@ -55,17 +55,17 @@ export type PaxosMessage =
     }
   | { readonly kind: 'ringAccept'; readonly ballot: Ballot; readonly value: RingState }
   | { readonly kind: 'ringAccepted'; readonly epoch: number; readonly ballot: Ballot }
-  /** The sender has promised more than it was asked for by the ballot. */
+  /** The sender rejects `ballot` because it has promised a higher one. */
   | {
       readonly kind: 'ringRejected';
       readonly epoch: number;
       readonly ballot: Ballot;
       readonly promised: Ballot;
     }
-  /** The sender is an owner that has lost its storage, and forgotten how it has voted. */
+  /** The sender is an owner that lost its votes along with its storage. */
   | { readonly kind: 'ringForgotten' };
 
-/** The sender has all that the movement brings it that began in this epoch. */
+/** The sender has finished streaming for the movement that began in `epoch`. */
 export interface RingStreamed {
   readonly kind: 'ringStreamed';
   readonly epoch: number;
@@ -83,7 +83,7 @@ export type RingMessage =
   | { readonly kind: 'removeOwner'; readonly member: Address }
   | { readonly kind: 'replaceOwner'; readonly member: Address; readonly replaced: Address };
 
-/** More than fit a message. */
+/** Maximum list length. In practice the message size limit is reached first. */
 export const COUNT_MAX = 0xffff;
 
 export const places: Field<readonly Place[]> = listOf(
@@ -92,7 +92,10 @@ export const places: Field<readonly Place[]> = listOf(
 );
 
 const ranges = listOf(struct<Arc>({ first: address, last: address }), COUNT_MAX);
-/** Ranges of addresses, of which others make lists: what names more than a ring can have is none. */
+/**
+ * Address ranges. Receivers expand them into lists, so decoding rejects malformed or oversized
+ * ranges.
+ */
 const owners: Field<readonly Arc[]> = {
   ...ranges,
   read: (reader) => {

@@ -1,10 +1,10 @@
-/** The ring of given nodes, as it is before any of them has restarted. */
+/** Builds a ring of the given nodes, all at incarnation 0. */
 
 import type { Address } from '../address';
 import type { RingSpace } from './ring-space';
 import { TokenRing } from './token-ring';
 
-/** @param nodes none twice; where ties go by arrival, in the order of their arrival */
+/** @param nodes distinct addresses, in arrival order if ties are broken by arrival */
 export function ringOf(space: RingSpace, nodes: Iterable<Address>): TokenRing {
   return TokenRing.of(
     space,

@@ -1,6 +1,7 @@
 /**
- * What makes a node's versions of the ring. A policy is given `onVersion(version)`, which it calls
- * with each new version, once a tick at most, and not before the node has started.
+ * The interface of the component that decides a node's ring versions. A policy calls its
+ * `onVersion` callback with each new version, at most once per tick and never before the node has
+ * started.
  */
 
 import type { Address } from '../address';
@@ -13,51 +14,54 @@ import type { KeptRing } from './ring-text';
 import type { RingVersion } from './ring-version';
 import type { TokenRing } from './token-ring';
 
-/** Ends the tick in which a view changed. */
+/** Fires at the end of a tick to publish that tick's changes as one ring version. */
 export const RING_CHANGE: TimerKind = { name: 'ringChange', layer: 'store' };
 
-/** What a node is told of its cluster's ring. */
+/** A node's ring configuration. */
 export interface RingOptions {
   readonly settings: RingSettings;
-  /** The operator's ring as it was set up; where the ring follows the view, one that nobody is on. */
+  /** The initial ring under the `operator` policy, or an empty ring under `auto`. */
   readonly initial: TokenRing;
-  /** Whether nodes tell their peers what blocks ring changes (`health-reports.ts`). Default: false. */
+  /** Whether nodes report conditions that block ring changes to their peers. Default: false. */
   readonly reportsHealth?: boolean;
 }
 
 export interface RingPolicy {
-  /** The version that this node goes by now. */
+  /** The ring version that this node currently uses. */
   readonly current: RingVersion;
   status(): RingStatus;
-  /** Input for `diagnosis.ts`. Only an operator's ring with `reportsHealth` has it. */
+  /** Input for `diagnose`. Available only under the `operator` policy with `reportsHealth`. */
   facts?(): RingFacts | undefined;
-  /** False for an owner that has lost its storage, until it has its say again in what becomes of the ring. */
+  /** False for an owner that has lost its storage, until it may vote on ring changes again. */
   readonly hasVotes: boolean;
-  /** The version of that name, which this node went by in an earlier boot; undefined for what is no name. */
+  /**
+   * Rebuilds a version from a name stored by an earlier boot. Returns undefined for an invalid
+   * name.
+   */
   named(name: string): RingVersion | undefined;
-  /** A member entered the view, or returned under another incarnation. */
+  /** Called when a member enters the view or restarts with a new incarnation. */
   joined(member: Address, incarnation: number): void;
-  /** A member was removed from the view, or left. */
+  /** Called when a member is removed from the view or leaves. */
   removed(member: Address): void;
   /**
-   * What was stored of the ring in an earlier boot, if anything was: gone by at once. Said before anything is served.
-   * @param hasForgotten whether there may have been more
+   * Restores the ring persisted by an earlier boot, if any. Called once, before the node serves
+   * requests.
+   * @param hasLostState whether the storage may have lost data
    */
   recovered(kept: KeptRing | undefined, hasForgotten: boolean): void;
-  /** A tick's changes are complete. */
+  /** Handles the `RING_CHANGE` timer. */
   onRingChange(): void;
   /**
-   * What a version's `next` makes this node a replica of is stored here; said once for each name of a version
-   * that has a `next` (at once by a node that gains nothing by it), and again after a restart. A version
-   * that is over changes nothing.
+   * Called when this node has stored all ranges that it gains in the named version's movement, or
+   * immediately if it gains none. Called once per movement and boot. Outdated names are ignored.
    */
   streamed(name: string): void;
-  /** Has this node and another tell each other which version they go by: the older one follows. */
+  /** Exchanges ring states with another node, so that the one that is behind catches up. */
   compareWith(node: Address): void;
-  /** Returns false for a message of a kind that is not the ring's. */
+  /** Returns false if the message does not belong to this policy. */
   onMessage(from: Address, message: Message): boolean;
-  /** Returns false for a timer that is not the ring's. */
+  /** Returns false if the timer does not belong to this policy. */
   onTimer(kind: TimerKind): boolean;
-  /** An operator's command; returns false for one of a kind that is not the ring's. */
+  /** Handles an operator's command. Returns false if it does not belong to this policy. */
   onCommand(command: Message): boolean;
 }

@@ -1,37 +1,43 @@
-/** How a cluster's ring is laid out and changed: data, the same for all its nodes. */
+/** Settings for token placement and ring changes. They must be the same on all nodes. */
 
-/** `course`: the course's hash and 512 slots; `murmur3`: MurmurHash3 on 2^32. */
+/**
+ * The ring's hash function: the course's hash with 512 slots, or MurmurHash3 with 2^32 positions.
+ */
 export type RingHash = 'course' | 'murmur3';
-/** Who comes first of owners on one token: the lower address, or whoever the node knew first. */
+/** How to order owners that share a token: lowest address first, or in order of discovery. */
 export type RingTies = 'address' | 'arrival';
 /**
- * What writes do while a range moves: go to the present replicas only (`none`), to the pending ones
- * too, with so many more acknowledgements (`inflate`), or with the replaced and the pending replica
- * counted as one slot, which has acknowledged when both have (`slot`).
+ * How writes treat a token range that is moving. `none` writes only to the current replicas.
+ * `inflate` also writes to the pending replicas and requires one more acknowledgment for each.
+ * `slot` counts a pending replica and the replica it replaces as one, which needs acknowledgments
+ * from both.
  */
 export type PendingRule = 'none' | 'inflate' | 'slot';
-/** Whom a pending replica has its copies from: any replica, or the one whose place it takes. */
+/** Where a pending replica streams its data from: any replica, or the one that it replaces. */
 export type StreamSource = 'any' | 'replaced';
 
-/** The ring of a cluster. */
+/** A cluster's settings for token placement and ring changes. */
 export interface RingSettings {
-  /** Who owns what: whoever is in a node's view, or whom the operator said, whatever becomes of them. */
+  /**
+   * With `auto`, each node's ring follows its membership view. With `operator`, ownership changes
+   * only on command.
+   */
   readonly policy: 'auto' | 'operator';
   readonly hash: RingHash;
-  /** Tokens of a node: 1 to `TOKENS_MAX`; 1 with the course's hash. */
+  /** Tokens (virtual nodes) per node, from 1 to 1024. Must be 1 with the `course` hash. */
   readonly tokens: number;
   readonly ties: RingTies;
   readonly pending: PendingRule;
   readonly streamFrom: StreamSource;
-  /** Whether replicas refuse requests that were made by another ring than theirs. */
+  /** Whether replicas reject requests from a coordinator that uses a different ring version. */
   readonly epochCheck: boolean;
 }
 
 export const TOKENS_MAX = 1024;
-/** Tokens of a node with `murmur3`, unless given. */
+/** Default number of tokens per node with `murmur3`. */
 export const TOKENS = 150;
 
-/** The course's: its hash, one token, whoever is in the view. */
+/** The ring that the course's programs use. */
 export const COURSE_RING: RingSettings = {
   policy: 'auto',
   hash: 'course',

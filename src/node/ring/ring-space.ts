@@ -1,4 +1,4 @@
-/** Where a ring places keys and nodes: by hashes that need nothing but their names. */
+/** The partitioner: hashes keys and node names to ring positions. */
 
 import { type Address, nodeName } from '../address';
 import { positionOfKey, positionOfNode, RING_SIZE } from './course-hash';
@@ -10,17 +10,17 @@ const REMEMBERED_MAX = 4096;
 export interface RingSpace {
   /** Positions are 0 .. size - 1. */
   readonly size: number;
-  /** Who comes first of owners on one token. */
+  /** How to order owners that share a token. */
   readonly ties: RingTies;
   positionOf(key: string): number;
-  /** The tokens of a node, one or more, in rising order. */
+  /** Returns a node's tokens in ascending order. There is at least one. */
   tokensOf(address: Address): Uint32Array;
 }
 
 /**
- * The space of a ring. With `course` a node has one token, its slot among 512; with `murmur3` token
- * i of n3 is the MurmurHash3 (x86, 32 bit, seed 0) of the text `n3#i`, i from 0, and a key's
- * position that of the key.
+ * With the `course` hash, each node has one token among 512 slots. With `murmur3`, token i of node
+ * n3 is the MurmurHash3_x86_32 (seed 0) of the string `n3#i`, counting i from 0, and a key's
+ * position is the hash of the key.
  */
 export function ringSpace({
   hash,
@@ -39,7 +39,7 @@ export function ringSpace({
   };
 }
 
-/** A hash of 64 bits takes long: those of some keys are remembered. */
+/** Caches the positions of recent keys, because the 64-bit course hash is slow in JavaScript. */
 function remembered(positionOf: RingSpace['positionOf']): RingSpace['positionOf'] {
   const known = new Map<string, number>();
   return (key) => {
@@ -52,7 +52,7 @@ function remembered(positionOf: RingSpace['positionOf']): RingSpace['positionOf'
   };
 }
 
-/** Hashed once for each node. */
+/** Returns a function that computes each node's tokens once and caches them. */
 function hashedTokens(count: number): RingSpace['tokensOf'] {
   const known = new Map<Address, Uint32Array>();
   return (address) => {

@@ -1,49 +1,48 @@
 /**
- * What the operator's nodes agree on: who owns the ring, and who is to come or to go. Of each epoch there is one
- * state (`ring-consensus.ts`). Immutable; a newer one replaces an older one.
+ * The state that nodes agree on under the `operator` policy: the ring's owners and the queue of
+ * changes. Each epoch has exactly one state, and states are immutable.
  */
 
 import type { Address } from '../address';
 import { type Arc, arcsHold, arcsWithout, mergeArcs, positionsIn } from './arcs';
 import type { Owner, TokenRing } from './token-ring';
 
-/** Names a state: nobody makes two of one epoch in one boot. */
+/** Identifies a state, because a node proposes at most one state per epoch and boot. */
 export interface RingName {
   readonly epoch: number;
-  /** Who proposed it, ... */
+  /** The node that proposed the state. */
   readonly coordinator: Address;
-  /** ... and in which of its boots. */
+  /** The proposer's boot number. */
   readonly boot: number;
 }
 
-/** A node that stands where another did: it has the tokens of that one in the place of its own. */
+/** Gives `node` the tokens of node `of` instead of its own, as happens in a replacement. */
 export interface Place {
   readonly node: Address;
   readonly of: Address;
 }
 
-/** Who owns the ring. */
 export interface Owners {
-  /** Ranges of addresses, in rising order and apart. */
+  /** The owners' addresses, as sorted, disjoint ranges. */
   readonly owners: readonly Arc[];
-  /** Of owners that do not have their own tokens. */
+  /** One entry for each owner that uses another node's tokens. */
   readonly places: readonly Place[];
 }
 
 export interface RingState extends RingName, Owners {
   /**
-   * The epoch from which on the present ring and the next have been these: while a movement is under way others
-   * may come to wait for their turn.
+   * The epoch in which the current and next rings last changed; never greater than `epoch`. Queuing
+   * a change behind the active movement advances `epoch` but not `since`.
    */
   readonly since: number;
   /**
-   * Who is to come, where it is no owner, or to go, where it is one. The first does now, the others wait for
-   * their turn.
+   * The queue of changes, without duplicates. A listed owner is leaving, and any other listed node
+   * is joining. Only the first entry is active.
    */
   readonly moving: readonly Address[];
-  /** Of those who are to come: the owner whose place each takes, where it takes one's. */
+  /** For each joining node in `moving` that is a replacement, the owner that it replaces. */
   readonly replacing: readonly Place[];
-  /** Undefined until an operator first forces a change (`forced-change.ts`). */
+  /** Undefined until an operator first forces a change. */
   readonly forced?: Forced | undefined;
 }
 
@@ -54,16 +53,16 @@ export interface Forced {
   readonly removed: readonly Address[];
 }
 
-/** How a ring differs from that of the start, which all know. */
+/** The difference between a ring and the initial ring, which every node knows. */
 export interface Difference {
-  /** Owners that were none at the start, by address. */
+  /** Owners that are not in the initial ring, sorted by address. */
   readonly added: readonly Address[];
-  /** Owners at the start that are none any more, by address. */
+  /** Initial owners that have since left the ring, sorted by address. */
   readonly taken: readonly Address[];
   readonly places: readonly Place[];
 }
 
-/** The ring as it was set up. */
+/** The state of epoch 1, which is configured rather than decided. */
 export function firstState(initial: TokenRing): RingState {
   const name = { epoch: 1, coordinator: 1, boot: 0 };
   return { ...name, since: 1, owners: initial.addresses, places: [], moving: [], replacing: [] };
@@ -107,7 +106,7 @@ export function participantsOf(state: RingState): Address[] {
   return joining === undefined ? votersOf(state) : [...votersOf(state), joining];
 }
 
-/** Whether two states say the same of who owns the ring, and who is to: some are agreed on only for the votes. */
+/** Whether two states have the same owners and queued changes. No-op states only restore votes. */
 export function isSameRing(a: RingState, b: RingState): boolean {
   return (
     a.since === b.since &&
@@ -116,14 +115,14 @@ export function isSameRing(a: RingState, b: RingState): boolean {
   );
 }
 
-/** Each address in ranges, in rising order. */
+/** Yields each address in the ranges, in ascending order. */
 export function* addressesIn(ranges: readonly Arc[]): Generator<Address> {
   for (const { first, last } of ranges) {
     for (let address = first; address <= last; address++) yield address;
   }
 }
 
-/** The state when its movement has ended: whoever was to come or to go has, and the next one's turn is there. */
+/** Returns the state after the active movement completes and the next queued one becomes active. */
 export function stateAfter(state: RingState): RingState {
   const moved = afterFirstMove(state);
   return forcedLeavers(moved).reduce((rest, node) => ({ ...rest, ...without(rest, node) }), moved);
@@ -158,7 +157,9 @@ function withOwner({ owners, places }: Owners, node: Address, of: Address): Owne
   };
 }
 
-/** A newcomer's own tokens; where another has those, that one's own, and so on. */
+/**
+ * Picks a joining node's tokens: its own or, if a replacement holds those, that node's unused ones.
+ */
 function freePlace(state: Owners, of: Address): Address {
   const holder = state.places.find((place) => place.of === of);
   return holder === undefined ? of : freePlace(state, holder.node);
@@ -170,14 +171,14 @@ export function differenceFrom(initial: TokenRing, { owners, places }: Owners): 
   return { added: [...addressesIn(added)], taken: [...addressesIn(taken)], places };
 }
 
-/** The owners of a ring that differs so from that of the start. */
+/** Reconstructs the owners from their difference to the initial ring. */
 export function ownersOf(initial: TokenRing, { added, taken, places }: Difference): Owners {
   const rangeOf = (address: Address) => ({ first: address, last: address });
   const left = taken.map(rangeOf).reduce<readonly Arc[]>(arcsWithout, initial.addresses);
   return { owners: mergeArcs([...left, ...added.map(rangeOf)]), places };
 }
 
-/** The ring of these owners, each in its first life. */
+/** Builds the ring of these owners, all at incarnation 0. */
 export function ringOfOwners(initial: TokenRing, owners: Owners): TokenRing {
   const { added, taken, places } = differenceFrom(initial, owners);
   const placed = places.map(({ node: address, of }): Owner => ({

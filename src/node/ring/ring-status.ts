@@ -1,34 +1,34 @@
-/** What an operator wants to know of the ring: who owns it, what changes, and what that waits for. */
+/** The ring status shown to operators: the owners, pending changes and streaming progress. */
 
 import { type NodeName, nodeName } from '../address';
 import { forcedLeavers, isOwner, type RingState } from './ring-state';
 
-/** Who comes to the ring, or leaves it. */
+/** A node that is joining (`comes`) or leaving (`goes`) the ring. */
 export interface RingChange {
   readonly member: NodeName;
   readonly change: 'comes' | 'goes';
-  /** The owner whose place it takes, where it takes one's. */
+  /** The owner that the joining node replaces, if any. */
   readonly replaces?: NodeName | undefined;
 }
 
-/** The change that is under way, and how far it is. */
+/** The active ring change and its streaming progress. */
 export interface RingMovement extends RingChange {
-  /** Who has all that it gains by it ... */
+  /** Nodes that have finished streaming their new token ranges. */
   readonly ready: readonly NodeName[];
-  /** ... and who does not: the change waits for these. */
+  /** Nodes that are still streaming. The change completes when this list is empty. */
   readonly awaited: readonly NodeName[];
 }
 
-/** What becomes of the ring, as far as a node knows: the first owner that is up is told how far a movement is. */
+/** The ring as one node knows it. Streaming progress is collected by the first live owner. */
 export interface RingStatus {
   readonly epoch: number;
   readonly owners: readonly NodeName[];
   readonly movement?: RingMovement | undefined;
-  /** What comes after it. */
+  /** Changes queued behind the active one, in order. */
   readonly next: readonly RingChange[];
 }
 
-/** Who is to come and to go, in their order. */
+/** Lists the active and queued changes, in order. */
 export function changesIn(state: RingState): RingChange[] {
   return [...forcedLeavers(state), ...state.moving].map((member) => {
     const replaced = state.replacing.find(({ node }) => node === member);

@@ -1,4 +1,4 @@
-/** What a node stores of the ring, as text: its wire form, a character for each byte. */
+/** Serializes the ring state for storage, as its wire encoding with one character per byte. */
 
 import { oneOf, optional } from '../fields';
 import { Catalogue } from '../message';
@@ -13,13 +13,13 @@ import {
 } from './ring-messages';
 import { type Forced, forcedLeavers, type RingState } from './ring-state';
 
-/** What must outlive a restart. */
+/** The ring state that must survive a restart. */
 export interface KeptRing {
-  /** The newest state that this node knows to be decided, ... */
+  /** The newest state that this node knows to be decided. */
   readonly state: RingState;
-  /** ... and its vote on the next one. */
+  /** This node's acceptor state for the next epoch. */
   readonly vote: Vote<RingState>;
-  /** False where it may have voted before and has forgotten how: it does not vote again yet. */
+  /** False while this node must abstain because it may have lost earlier votes. */
   readonly isVoter: boolean;
 }
 
@@ -48,7 +48,10 @@ export function keptText({ state, vote, isVoter }: KeptRing): string {
   return textOf(kept.encode({ kind, ...state, ...vote, voter } as KeptMessage));
 }
 
-/** What `keptText` made; undefined for any other text, as of a damaged record. */
+/**
+ * The inverse of `encodePersistedRing`. Returns undefined for invalid input, such as a corrupt
+ * record.
+ */
 export function keptOf(text: string): KeptRing | undefined {
   const read = kept.decode(bytesOf(text)) as KeptMessage | undefined;
   if (read === undefined) return undefined;
@@ -56,7 +59,10 @@ export function keptOf(text: string): KeptRing | undefined {
   return { state, vote: { promised, accepted }, isVoter: voter === 'yes' };
 }
 
-/** The same for all states of which nodes go by the same rings, since the same epoch; `namedState` reads it. */
+/**
+ * Encodes the name of a state's ring version. States that differ only in queued changes or votes
+ * get the same name. `decodeVersionName` is the inverse.
+ */
 export function nameOf(state: RingState): string {
   const { since, moving, replacing } = state;
   const [member] = moving;

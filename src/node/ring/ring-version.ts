@@ -1,6 +1,6 @@
 /**
- * One version of the ring: who owns what and, while a movement is under way, who is to own it next.
- * Immutable; what the store builds on.
+ * An immutable version of the ring, as used by the store: the current owners and, during a
+ * movement, the next owners.
  */
 
 import type { Address } from '../address';
@@ -12,10 +12,10 @@ import { changedArcs as changedArcsOf, type Owner, TokenRing } from './token-rin
 
 export type { Owner } from './token-ring';
 
-/** A replica that is to be, and the present one whose place it takes. */
+/** A pending replica and the current replica that it replaces. */
 export interface Replacement {
   readonly pending: Owner;
-  /** Undefined where it takes nobody's place: the ring had too few. */
+  /** Undefined if the ring has too few owners, so that the pending replica is an additional one. */
   readonly replaced: Owner | undefined;
 }
 
@@ -24,20 +24,20 @@ export interface RingInspected {
   readonly epoch: number;
   readonly checksum: number;
   readonly owners: readonly Owner[];
-  /** The owners to be, while a movement is under way. */
+  /** The owners after the active movement, if there is one. */
   readonly next?: readonly Owner[];
 }
 
 export class RingVersion {
-  /** What `agreed` gives of a movement, once it was asked for. */
+  /** Cached value of `requestTag` during a movement. */
   private named: number | undefined;
 
   /**
-   * @param epoch where the ring follows the view, this node's count of its changes; on the operator's
-   * ring of the whole cluster, so that the same epoch is the same ring, save for incarnations, of which
-   * each node knows what it heard
-   * @param next the ring that a movement leads to; undefined where none is under way
-   * @param given its name; of its epoch and checksum unless given
+   * @param epoch under the `auto` policy, a local count of ring changes. Under `operator` it is
+   * cluster-wide: equal epochs mean equal rings, except for incarnations, which each node learns
+   * separately.
+   * @param next the ring after the active movement, if there is one
+   * @param explicitName the version's name; by default derived from the epoch and checksum
    * @param forceRemoved undefined if no change was ever forced
    */
   constructor(
@@ -48,7 +48,7 @@ export class RingVersion {
     readonly forceRemoved?: readonly Address[],
   ) {}
 
-  /** A force-removed node serves no replica requests and is no stream source. */
+  /** A force-removed node neither serves replica requests nor acts as a streaming source. */
   isForceRemoved(node: Address): boolean {
     return this.forceRemoved?.includes(node) === true;
   }
@@ -71,7 +71,7 @@ export class RingVersion {
   }
 
   /**
-   * 32 bits over the tokens of both rings and whose they are; 0 only where nobody is on the ring.
+   * A 32-bit checksum of the tokens and owners of both rings. It is 0 only for an empty ring.
    */
   get checksum(): number {
     const { current, next } = this;
@@ -80,9 +80,9 @@ export class RingVersion {
   }
 
   /**
-   * 32 bits that a coordinator and a replica must have in common; 0 only where nobody is on the ring. Two movements
-   * are not the same, though they lead from one ring to one other: what a replica that is to be has kept of a
-   * movement that was taken back is no part of the next one.
+   * A 32-bit value that must match between a coordinator and a replica; 0 only for an empty ring.
+   * Two movements between the same rings get different values, because data that a pending replica
+   * received during a canceled movement must not count toward a later one.
    */
   get agreed(): number {
     if (this.next === undefined) return this.checksum;
@@ -90,12 +90,12 @@ export class RingVersion {
     return this.named;
   }
 
-  /** Tells its rings from all others; the same while others come to wait for the end of a movement. */
+  /** Uniquely identifies the current and next rings. Queuing further changes does not affect it. */
   get name(): string {
     return this.given ?? `${this.epoch} ${this.checksum}`;
   }
 
-  /** Whether a node is an owner, or is to be one when the movement has ended. */
+  /** Whether a node is an owner in the current or the next ring. */
   hasOwner(address: Address): boolean {
     return this.current.ownerOf(address) !== undefined || this.next?.ownerOf(address) !== undefined;
   }
@@ -105,25 +105,25 @@ export class RingVersion {
   }
 
   /**
-   * The replicas of a key, primary first: the first `count` distinct owners at or clockwise after
-   * the key's position; fewer where the ring has fewer.
+   * The replicas of a key, primary first: the first `count` distinct owners at or clockwise from
+   * the key's position. The list is shorter if the ring has fewer owners.
    */
   preferenceList(key: string, count: number): readonly Owner[] {
     return this.current.preferenceList(key, count);
   }
 
-  /** Those who will be replicas of the key when the movement has ended, and are not now. */
+  /** The nodes that become replicas of the key when the active movement completes. */
   pendingList(key: string, count: number): readonly Owner[] {
     if (this.next === undefined) return [];
     return this.replacedBy(key, count).map(({ pending }) => pending);
   }
 
-  /** Each pending replica of the key with the present replica whose place it takes. */
+  /** Pairs each pending replica of the key with the current replica that it replaces. */
   replacedBy(key: string, count: number): readonly Replacement[] {
     return this.next === undefined ? [] : this.replacedAt(this.current.positionOf(key), count);
   }
 
-  /** `replacedBy` of any key at a position. */
+  /** Like `replacedBy`, for a ring position. */
   replacedAt(position: number, count: number): readonly Replacement[] {
     const { current, next } = this;
     if (next === undefined) return [];
@@ -135,8 +135,8 @@ export class RingVersion {
   }
 
   /**
-   * The positions of which a store has to look at what it has when this version comes after that
-   * one: whose replicas, present or pending, are others; in rising order and apart.
+   * Returns the sorted, disjoint token ranges whose current or pending replicas differ from those
+   * in `before`. The store must re-examine its keys in these ranges.
    */
   changedArcs(before: RingVersion, count: number): Arc[] {
     const { current, next } = this;
@@ -146,14 +146,14 @@ export class RingVersion {
     return mergeArcs([...ofCurrent, ...ofNext]);
   }
 
-  /** As plain data, for people and tests. */
+  /** Returns the version as plain data, for debugging and tests. */
   inspect(): RingInspected {
     const { epoch, checksum, owners, next } = this;
     return { epoch, checksum, owners, ...(next === undefined ? {} : { next: next.owners }) };
   }
 }
 
-/** Before a node has any. */
+/** Placeholder until a node has its first ring version. */
 export const NO_RING = new RingVersion(0, TokenRing.empty(ringSpace(COURSE_RING)));
 
 function has(owners: readonly Owner[], address: number): boolean {

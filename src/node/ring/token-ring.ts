@@ -1,59 +1,67 @@
 /**
- * A ring of owners, each with its tokens. Immutable: a change makes another ring, by a merge of its
- * sorted columns with the few tokens that are new. A key belongs to the first distinct owners at or
- * clockwise after its position.
+ * An immutable consistent-hashing ring. A key belongs to the first distinct owners at or clockwise
+ * from its position. A change builds a new ring by merging the new tokens into the sorted token
+ * array.
  */
 
 import type { Address } from '../address';
 import { type Arc, arcsBetween, mergeArcs } from './arcs';
 import type { RingSpace } from './ring-space';
 
-/** A node on the ring. A restarted node is another owner: it may have lost what it stored. */
+/**
+ * A node on the ring. A restarted node counts as a new owner, because it may have lost its data.
+ */
 export interface Owner {
   readonly address: Address;
   readonly incarnation: number;
-  /** Whose tokens it has; its own unless given. */
+  /** The node whose tokens this owner uses; by default its own address. */
   readonly place?: Address;
 }
 
-/** What is different in another ring. */
 export interface OwnerChanges {
-  /** Owners that are new, or come under another incarnation; no address twice. */
+  /** Owners that are new or have a new incarnation. Addresses must be distinct. */
   readonly joined?: readonly Owner[];
-  /** Whose places are given up; one that is also among those that joined has another place from then on. */
+  /** Owners to remove. An owner that is also in `joined` is re-added with that entry's tokens. */
   readonly left?: readonly Address[];
 }
 
-/** A change of a ring, and what it came to. */
+/** A cached ring change and its result. */
 interface RecentChange extends Required<OwnerChanges> {
   readonly before: TokenRing;
   readonly after: TokenRing;
 }
 
-/** Changes that are remembered: those that the nodes of a cluster make at one time. */
+/**
+ * Size of the change cache. A few entries suffice, because nodes apply the same changes at about
+ * the same time.
+ */
 const RECENT_MAX = 4;
 
-/** Packs (token, owner) into one number: more than any number of owners. */
+/**
+ * Exclusive limit on the number of owners, so that a token and an owner index pack into one number.
+ */
 export const OWNERS_MAX = 0x20_0000;
 
 export class TokenRing {
-  /** What `checksum` gives, once it was asked for. */
+  /** Cached value of `checksum`. */
   private sum: number | undefined;
-  /** What `addresses` gives, once it was asked for. */
+  /** Cached value of `addresses`. */
   private ranges: readonly Arc[] | undefined;
-  /** A stretch has two to the power of this many positions. */
+  /** Each lookup bucket covers 2^bucketBits positions. */
   private readonly stretchBits: number;
-  /** For each of equal stretches of positions the first token in it or after; made when first used. */
+  /** For each bucket, the index of the first token in or after it. Built lazily. */
   private stretches: Uint32Array | undefined;
-  /** Preference lists of the length that was asked for last, by the number of their first token. */
+  /** Cached preference lists of the most recently requested length, keyed by first token index. */
   private listed = { count: 0, lists: new Map<number, readonly Owner[]>() };
 
   /**
-   * @param owners by rising address or, where ties go by arrival, in the order in which they came
-   * @param tokens sorted
-   * @param holders for each token its owner, as an index; of one token the owners in their order
-   * @param recent the last few changes of rings that come of one empty ring, so that nodes that make the
-   * same change of the same ring share what it comes to: memory and time only, for rings never change
+   * @param owners sorted by address, or in arrival order if ties are broken by arrival
+   * @param tokens in ascending order
+   * @param holders the index in `owners` of each token's owner; equal tokens are ordered by this
+   * index
+   * @param recent a cache shared by all rings derived from one empty ring, so that simulated nodes
+   * that apply the same change share the result. Rings are immutable, so sharing cannot affect
+   * behavior.
    */
   private constructor(
     readonly space: RingSpace,
@@ -62,34 +70,34 @@ export class TokenRing {
     private readonly holders: Uint32Array,
     private readonly recent: RecentChange[],
   ) {
-    // About as many stretches as tokens.
+    // Use about as many buckets as there are tokens.
     const sizeBits = 32 - Math.clz32(space.size - 1);
     const tokenBits = 32 - Math.clz32(tokens.length);
     this.stretchBits = Math.min(31, Math.max(0, sizeBits - tokenBits));
   }
 
-  /** A ring that nobody is on. */
   static empty(space: RingSpace): TokenRing {
     return new TokenRing(space, [], new Uint32Array(0), new Uint32Array(0), []);
   }
 
-  /** @param owners no address twice; where ties go by arrival, in the order of their arrival */
+  /** @param owners distinct nodes, in arrival order if ties are broken by arrival */
   static of(space: RingSpace, owners: readonly Owner[]): TokenRing {
     return TokenRing.empty(space).changed({ joined: owners });
   }
 
-  /** How many tokens there are. */
   get tokenCount(): number {
     return this.tokens.length;
   }
 
-  /** 32 bits over tokens and whose they are, in the ring's order; 0 only where nobody is on it. */
+  /**
+   * A 32-bit checksum of the tokens and their owners in ring order. It is 0 only for an empty ring.
+   */
   get checksum(): number {
     this.sum ??= this.tokens.length === 0 ? 0 : this.countSum();
     return this.sum;
   }
 
-  /** Those of all owners, as ranges: in rising order and apart. */
+  /** The owners' addresses, as sorted, disjoint ranges. */
   get addresses(): readonly Arc[] {
     this.ranges ??= mergeArcs(
       this.owners.map(({ address }) => ({ first: address, last: address })),
@@ -97,25 +105,24 @@ export class TokenRing {
     return this.ranges;
   }
 
-  /** The owner of that address, if it is on the ring. */
+  /** Returns the owner with this address, or undefined if the node is not on the ring. */
   ownerOf(address: Address): Owner | undefined {
     return this.owners[this.indexOf(address)];
   }
 
-  /** A key's position. */
   positionOf(key: string): number {
     return this.space.positionOf(key);
   }
 
   /**
-   * The first `count` distinct owners at or clockwise after a key's position; all, in that order,
-   * where there are fewer.
+   * Returns the first `count` distinct owners at or clockwise from a key's position, or all owners
+   * in that order if there are fewer.
    */
   preferenceList(key: string, count: number): readonly Owner[] {
     return this.listAt(this.space.positionOf(key), count);
   }
 
-  /** `preferenceList` of any key at a position. */
+  /** Like `preferenceList`, for a ring position. */
   listAt(position: number, count: number): readonly Owner[] {
     const first = this.firstAtOrAfter(position);
     if (count !== this.listed.count) this.listed = { count, lists: new Map() };
@@ -130,7 +137,7 @@ export class TokenRing {
   private listFrom(first: number, count: number): readonly Owner[] {
     const { owners, tokens, holders } = this;
     const length = Math.min(count, owners.length);
-    // Of its length from the start: one that grows takes room for many.
+    // Preallocate the exact length, because a growing array reserves extra capacity.
     const list = new Array<Owner>(length);
     let size = 0;
     for (let i = first; size < length; i++) {
@@ -142,8 +149,8 @@ export class TokenRing {
   }
 
   /**
-   * The positions in whose first `count` distinct owners that one is, in rising order and apart;
-   * none where it is not on the ring.
+   * Returns the sorted, disjoint token ranges that a node replicates with replication factor
+   * `count`. The result is empty if the node is not on the ring.
    */
   arcsOf(address: Address, count: number): Arc[] {
     const index = this.indexOf(address);
@@ -156,12 +163,12 @@ export class TokenRing {
     return mergeArcs(arcs);
   }
 
-  /** All others that are among the first `count` distinct owners where that one is, by address. */
+  /** Returns the other owners that share a token range with this node, sorted by address. */
   partnersOf(address: Address, count: number): Owner[] {
     const { tokens } = this;
     const found = new Set<Owner>();
     for (const { first, last } of this.arcsOf(address, count)) {
-      // Between two tokens the list is the same.
+      // The preference list is constant between two adjacent tokens.
       let position = first;
       for (let i = this.firstAtOrAfter(first); position <= last; i++) {
         for (const owner of this.listAt(position, count)) found.add(owner);
@@ -172,7 +179,7 @@ export class TokenRing {
     return others.sort((a, b) => a.address - b.address);
   }
 
-  /** This ring with other owners; one that comes under another incarnation keeps its place. */
+  /** Returns a ring with the changes applied. An owner with a new incarnation keeps its tokens. */
   changed({ joined = [], left = [] }: OwnerChanges): TokenRing {
     if (joined.length + left.length === 0) return this;
     const { recent } = this;
@@ -186,7 +193,7 @@ export class TokenRing {
 
   private after(joined: readonly Owner[], left: readonly Address[]): TokenRing {
     const { owners, added, moved } = this.ownersAfter(joined, left);
-    // Nobody came or went: only incarnations are others.
+    // Only incarnations changed, so the token arrays can be shared.
     if (added.size === 0 && owners.length === this.owners.length) {
       const renewed = new TokenRing(this.space, owners, this.tokens, this.holders, this.recent);
       renewed.sum = this.sum;
@@ -196,7 +203,10 @@ export class TokenRing {
     return this.merged(owners, moved, this.sortedTokens(owners, added));
   }
 
-  /** The tokens in an arc, in rising order, none twice, and its end. */
+  /**
+   * Yields the distinct tokens in a range in ascending order, followed by the range's last
+   * position.
+   */
   *tokensIn({ first, last }: Arc): Generator<number> {
     let latest = -1;
     for (let i = this.firstAtOrAfter(first); i < this.tokens.length; i++) {
@@ -226,7 +236,7 @@ export class TokenRing {
     return this.owners[low]?.address === address ? low : -1;
   }
 
-  /** By binary search in the stretch of the position, in which there is a token or two. */
+  /** Binary search within the position's bucket, which typically holds one or two tokens. */
   private firstAtOrAfter(position: number): number {
     const { tokens, stretchBits } = this;
     this.stretches ??= this.makeStretches();
@@ -256,8 +266,8 @@ export class TokenRing {
   }
 
   /**
-   * The positions from which a walk meets a token of the owner before it has met `count` others,
-   * back to the owner's token before that.
+   * Returns the ranges that an owner replicates because of one token. They extend counterclockwise
+   * from the token until `count` other owners, or the owner's previous token, have been passed.
    */
   private arcsUpTo(token: number, index: number, count: number): Arc[] {
     const { tokens, holders, space } = this;
@@ -269,13 +279,15 @@ export class TokenRing {
       const holder = holders[i]!;
       if (holder !== index && !others.includes(holder)) others.push(holder);
       if (holder !== index && others.length < count) continue;
-      // The walk back came to another token of the same position, so that nothing lies between.
+      // The walk ended at another token with the same position, so the range is empty.
       const isEmpty = tokens[i] === token && i < at;
       return isEmpty ? [] : arcsBetween(tokens[i]!, token, space.size);
     }
   }
 
-  /** The owners after a change, those that have no tokens here yet, and where each of these goes. */
+  /**
+   * Returns the new owner list, the added owners, and the mapping from old to new owner indices.
+   */
   private ownersAfter(joined: readonly Owner[], left: readonly Address[]) {
     const news = new Map(joined.map((owner) => [owner.address, owner]));
     const gone = new Set(left);
@@ -292,7 +304,7 @@ export class TokenRing {
     return { owners, added, moved: this.movedTo(owners, added) };
   }
 
-  /** For each owner of this ring its index among others, -1 where it is not among them. */
+  /** Maps each owner index of this ring to its index in `owners`, or to -1 if it was removed. */
   private movedTo(owners: readonly Owner[], added: ReadonlySet<Owner>): Int32Array {
     const moved = new Int32Array(this.owners.length).fill(-1);
     let old = 0;
@@ -316,7 +328,7 @@ export class TokenRing {
     return Float64Array.from(packed).sort();
   }
 
-  /** Both columns with those of new owners among them and those of owners that left taken out. */
+  /** Builds the new ring by merging in the added tokens and dropping those of removed owners. */
   private merged(owners: readonly Owner[], moved: Int32Array, added: Float64Array): TokenRing {
     const length = this.tokens.length + added.length;
     const tokens = new Uint32Array(length);
@@ -372,13 +384,13 @@ function isSame(
 }
 
 /**
- * The positions whose first `count` distinct owners are others in one ring than in the other, in
- * rising order and apart. Both rings are of one space. Costs the owners and the changed owners'
- * tokens, not all tokens.
+ * Returns the sorted, disjoint token ranges whose first `count` owners differ between two rings of
+ * the same token space. The cost depends on the number of owners and of changed tokens, not on the
+ * total number of tokens.
  */
 export function changedArcs(before: TokenRing, after: TokenRing, count: number): Arc[] {
   if (before === after) return [];
-  // As at a node's start: everything is others'.
+  // If one ring is empty, as at startup, every range has changed.
   if (before.owners.length === 0 || after.owners.length === 0) {
     const isAny = count > 0 && before.owners.length + after.owners.length > 0;
     return isAny ? [{ first: 0, last: after.space.size - 1 }] : [];
@@ -397,8 +409,8 @@ export function changedArcs(before: TokenRing, after: TokenRing, count: number):
 }
 
 /**
- * Cuts arcs, which are in rising order and apart, so that all along a piece each of the rings has the same
- * owners in the same order.
+ * Splits sorted, disjoint ranges at the tokens of all given rings, so that each ring has a single
+ * preference list within each piece.
  */
 export function cutArcs(arcs: readonly Arc[], rings: readonly TokenRing[]): Arc[] {
   const pieces: Arc[] = [];
@@ -406,7 +418,7 @@ export function cutArcs(arcs: readonly Arc[], rings: readonly TokenRing[]): Arc[
     let { first } = arc;
     const ends = rings.flatMap((ring) => [...ring.tokensIn(arc)]);
     for (const last of ends.sort((a, b) => a - b)) {
-      // A token of one ring may be one of another, too.
+      // Skip duplicates, because the rings may share tokens.
       if (last >= first) pieces.push({ first, last });
       first = last + 1;
     }
@@ -414,7 +426,7 @@ export function cutArcs(arcs: readonly Arc[], rings: readonly TokenRing[]): Arc[
   return pieces;
 }
 
-/** Who is among the first `count` of some position in one ring and, there, not in the other. */
+/** Returns the nodes that replicate some position in `after` but not in `before`. */
 export function gainersOf(before: TokenRing, after: TokenRing, count: number): Set<Address> {
   const gainers = new Set<Address>();
   for (const { last } of cutArcs(changedArcs(before, after, count), [before, after])) {

@@ -1,41 +1,44 @@
 /**
- * How long a silence takes until its suspicion level phi reaches a threshold (Hayashibara, Defago,
- * Yared and Katayama, 2004): phi = -log10 of the probability that a heartbeat comes later still.
- * Phi only grows with the silence, so a node computes when it will reach the threshold, not phi.
+ * The phi accrual failure detector (Hayashibara, Defago, Yared and Katayama, 2004). Phi is -log10
+ * of the probability that the next heartbeat arrives even later than now. It grows monotonically
+ * between heartbeats, so a node computes when phi will reach the threshold instead of polling it.
  *
- * The estimators are those of Cassandra (`gms/FailureDetector.java`) and Akka
- * (`PhiAccrualFailureDetector.scala`): what they begin with, which intervals count, and phi itself.
- * Cassandra looks at phi once a second only, and not for a while after a pause of its own.
+ * The initial estimates, sample filters and formulas follow Cassandra (`gms/FailureDetector.java`)
+ * and Akka (`PhiAccrualFailureDetector.scala`). Unlike this code, Cassandra evaluates phi only once
+ * per second and skips evaluation for a while after a local pause.
  */
 
 import { ln } from '../fan-out';
 import { Intervals } from './intervals';
 
-/** What heartbeat intervals are taken to be like, and what silence is too long. */
+/** Parameters of the phi accrual failure detector. */
 export interface AccrualOptions {
-  /** Ticks between two heartbeats, 1 or more. */
+  /** Ticks between heartbeats; at least 1. */
   readonly periodTicks: number;
-  /** Intervals that are remembered of each member, 2 or more. */
+  /** Number of recent heartbeat intervals kept for each member; at least 2. */
   readonly window: number;
   /**
-   * Cassandra's `exponential`, of which only the mean counts, or Akka's `normal`, in its logistic
-   * approximation.
+   * Assumed distribution of heartbeat intervals. `exponential` (Cassandra) uses only the mean.
+   * `normal` (Akka) uses a logistic approximation of the normal distribution.
    */
   readonly distribution: 'exponential' | 'normal';
-  /** The phi at which a member is suspected, above 0. */
+  /** The value of phi at which a member is suspected; greater than 0. */
   readonly threshold: number;
-  /** Of `normal`: the deviation counts as this at least, in ticks. */
+  /** Minimum standard deviation in ticks. Applies only to the `normal` distribution. */
   readonly minDeviationTicks: number;
-  /** Of `normal`: a pause that is nothing to suspect, added to the mean, in ticks. */
+  /**
+   * Acceptable heartbeat pause in ticks, added to the mean. Applies only to the `normal`
+   * distribution.
+   */
   readonly pauseTicks: number;
 }
 
 const LN10 = 2.302585092994046;
 
-/** Periods, of Cassandra: the first sample, before there is any, and the longest interval that is one. */
+/** Cassandra's initial interval estimate, and the longest interval it samples, in periods. */
 const CASSANDRA_PERIODS = 2;
 
-/** What is taken for the intervals of a member that was just heard of. */
+/** Returns the initial interval estimates for a newly discovered member. */
 export function firstIntervals({ distribution, periodTicks, window }: AccrualOptions): Intervals {
   if (distribution === 'exponential') {
     return new Intervals([CASSANDRA_PERIODS * periodTicks], window);
@@ -45,8 +48,8 @@ export function firstIntervals({ distribution, periodTicks, window }: AccrualOpt
 }
 
 /**
- * Whether an interval says anything of the usual ones. To Cassandra a long one does not, so that a
- * member that is often away is not given more time for it; to Akka one that ends a suspicion.
+ * Whether to add an interval to the window. Cassandra ignores long intervals, so that a flapping
+ * member does not earn a longer timeout. Akka ignores an interval that ends a suspicion.
  */
 export function isSample(
   { distribution, periodTicks }: AccrualOptions,
@@ -58,7 +61,7 @@ export function isSample(
     : !endsSuspicion;
 }
 
-/** Gives the silence after which a member is suspected, in ticks, whole and rounded up. */
+/** Returns a function that computes a member's suspicion timeout, rounded up to whole ticks. */
 export function silenceLimit(options: AccrualOptions): (intervals: Intervals) => number {
   const { distribution, threshold, minDeviationTicks, pauseTicks } = options;
   if (distribution === 'exponential') return ({ mean }) => Math.ceil(threshold * LN10 * mean);
@@ -70,8 +73,8 @@ export function silenceLimit(options: AccrualOptions): (intervals: Intervals) =>
 }
 
 /**
- * How many deviations above the mean phi reaches a threshold: the y where Akka's approximation of
- * the normal distribution, 1 / (1 + e^(y (1.5976 + 0.070566 y^2))), is 10^-threshold.
+ * Returns how many standard deviations above the mean phi reaches the threshold. Solves Akka's
+ * approximation of the normal tail, 1 / (1 + e^(y (1.5976 + 0.070566 y^2))) = 10^-threshold, for y.
  */
 export function deviationsAt(threshold: number): number {
   const tail = rootOf((x) => ln(x) + threshold * LN10, 1e-300, 1);
@@ -79,7 +82,10 @@ export function deviationsAt(threshold: number): number {
   return rootOf((y) => y * (1.5976 + 0.070566 * y * y) - odds, -40, 40);
 }
 
-/** Where a rising function is 0, by bisection: it takes + and * only, which all engines agree on. */
+/**
+ * Finds the root of an increasing function by bisection, which gives the same result on every
+ * engine.
+ */
 function rootOf(rising: (x: number) => number, from: number, to: number): number {
   let low = from;
   let high = to;

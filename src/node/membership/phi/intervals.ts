@@ -1,18 +1,18 @@
-/** The latest intervals between the heartbeats of one member: a window, its mean and deviation. */
+/** A sliding window of one member's heartbeat intervals, with their mean and standard deviation. */
 
 const FIRST_CAPACITY = 16;
 
 export class Intervals {
   private window: Int32Array;
-  /** How many are in the window. */
+  /** Number of intervals in the window; never more than `size`. */
   private count = 0;
   private next = 0;
   private sum = 0;
   private sumOfSquares = 0;
 
   /**
-   * @param guesses stand for intervals until there are enough: one or more, in ticks
-   * @param size how many are remembered, as many as there are guesses or more
+   * @param guesses one or more initial estimates in ticks, which real samples eventually evict
+   * @param size the window's capacity; at least `guesses.length`
    */
   constructor(
     guesses: readonly number[],
@@ -22,7 +22,7 @@ export class Intervals {
     for (const guess of guesses) this.add(guess);
   }
 
-  /** Adds an interval, in ticks; the oldest makes room. */
+  /** Adds an interval in ticks, evicting the oldest if the window is full. */
   add(interval: number): void {
     if (this.count === this.window.length && this.count < this.size) this.grow();
     if (this.count < this.window.length) this.count++;

@@ -1,15 +1,15 @@
-/** What nodes that watch each other's heartbeats say to each other. */
+/** Messages of the phi accrual protocol. */
 
 import { unsigned } from '../../fields';
 import { Catalogue } from '../../message';
 
 const INT31_MAX = 0x7fffffff;
 
-/** I am there: sent to every member once a period. */
+/** A heartbeat, sent to every member once per period. */
 export interface BeatMessage {
   readonly kind: 'beat';
   readonly incarnation: number;
-  /** One more with each: a beat that comes twice, or late, is known by it. */
+  /** Increases with each heartbeat, so that receivers can ignore duplicated or reordered ones. */
   readonly sequence: number;
 }
 

@@ -1,17 +1,19 @@
-/** Accrual failure detection, as scenarios name it. */
+/** Declares the `phi` protocol and its scenario parameters. */
 
 import type { MembershipProtocol } from '../membership-protocol';
 import { firstIntervals, silenceLimit } from './accrual';
 import { LEAST_MESSAGE_BYTES, Phi, type PhiOptions } from './phi';
 import { phiMessages } from './phi-messages';
 
-/** Of 10^-threshold nothing is left in a double beyond this. */
+/** Upper limit that keeps 10^-threshold well within the range of a double. */
 const THRESHOLD_MAX = 100;
 
-/** In so many periods for each member one that was removed is told, but for one time in e^10. */
+/**
+ * Within this many periods per member, a removed member is contacted with probability 1 - e^-10.
+ */
 const TELLINGS = 10;
 
-/** Of a member of whom intervals are remembered, and of an interval. */
+/** Estimated memory per member, and per stored interval. */
 const MEMBER_BYTES = 300;
 const INTERVAL_BYTES = 4;
 
@@ -20,51 +22,51 @@ export const phi: MembershipProtocol<PhiOptions> = {
   leastMessageBytes: LEAST_MESSAGE_BYTES,
   parameters: {
     periodTicks: {
-      what: 'Time between two heartbeats.',
+      what: 'Interval between heartbeats.',
       kind: 'time',
       min: 1,
       default: '1s',
     },
     distribution: {
-      what: 'What the intervals between heartbeats are taken to be like: Cassandra’s, or Akka’s.',
+      what: 'Assumed distribution of heartbeat intervals: `exponential` as in Cassandra, or `normal` as in Akka.',
       kind: 'word',
       words: ['exponential', 'normal'],
       default: 'exponential',
     },
     threshold: {
-      what: 'The suspicion level at which a member is suspected.',
+      what: 'The value of phi at which a member is suspected.',
       kind: 'number',
       min: 0.1,
       max: THRESHOLD_MAX,
       default: 8,
     },
     window: {
-      what: 'Intervals that are remembered of each member.',
+      what: 'Number of recent heartbeat intervals kept for each member.',
       kind: 'count',
       min: 2,
       max: 100_000,
       default: 1000,
     },
     minDeviationTicks: {
-      what: 'Of normal: intervals are taken to deviate by so much at least.',
+      what: 'Minimum standard deviation of heartbeat intervals. Applies only to the `normal` distribution.',
       kind: 'time',
       min: 1,
       default: '100ms',
     },
     pauseTicks: {
-      what: 'Of normal: a pause that is nothing to suspect.',
+      what: 'Acceptable heartbeat pause, added to the mean interval. Applies only to the `normal` distribution.',
       kind: 'time',
       min: 0,
       default: '3s',
     },
     removeTicks: {
-      what: 'A member that is suspected for so long is removed.',
+      what: 'Time that a member stays suspected before it is removed.',
       kind: 'time',
       min: 1,
       default: '10s',
     },
     joinRetryTicks: {
-      what: 'Time between two requests to join while none is answered.',
+      what: 'Interval between join requests until the node receives a reply.',
       kind: 'time',
       min: 1,
       default: '1s',
@@ -75,9 +77,9 @@ export const phi: MembershipProtocol<PhiOptions> = {
     const { periodTicks, removeTicks } = options;
     return periodTicks + silenceLimit(options)(firstIntervals(options)) + removeTicks;
   },
-  // Whoever is removed was suspected for so long.
+  // A member is removed only after it has been suspected for `removeTicks`.
   patienceTicks: ({ removeTicks }) => removeTicks,
-  // Each period a node tells one of those that it removed, drawn, that it is there.
+  // Each period, a node sends its heartbeat to one random removed member.
   mergeTicks: ({ periodTicks }, nodes) => TELLINGS * nodes * periodTicks,
   viewBytes: ({ window }, nodes) => ({
     objects: MEMBER_BYTES * nodes,

@@ -1,9 +1,9 @@
 /**
  * Membership by accrual failure detection (Hayashibara, Defago, Yared and Katayama, 2004; Cassandra,
- * Akka). Every node sends its heartbeat to every member once a period, and learns from the intervals
- * at which those of each member come how long a silence is too long: when its suspicion level phi
- * reaches the threshold, the member is suspected, and some time after that removed. A node that hears
- * it was removed returns under a newer incarnation.
+ * Akka). Each period, every node sends a heartbeat to every member. The receiver tracks the
+ * intervals between each member's heartbeats and suspects the member when the suspicion level phi
+ * reaches the threshold. A member that stays suspected for `removeTicks` is removed. A node that
+ * learns of its own removal rejoins with a higher incarnation.
  */
 
 import type { Address } from '../../address';
@@ -24,13 +24,13 @@ import { type AccrualOptions, firstIntervals, isSample, silenceLimit } from './a
 import type { Intervals } from './intervals';
 import type { BeatMessage } from './phi-messages';
 
-/** The parameters of accrual detection. */
+/** Parameters of the phi accrual membership protocol. */
 export interface PhiOptions extends AccrualOptions {
-  /** Contact addresses; a node that is one of them starts a group by itself. */
+  /** Seed nodes to join through. A node that is in this list starts a group on its own. */
   readonly introducers: readonly Address[];
-  /** Ticks that a member is suspected until it is removed. */
+  /** Ticks that a member stays suspected before it is removed. */
   readonly removeTicks: number;
-  /** Ticks between two requests to join while none was answered. */
+  /** Ticks between join requests until the node receives a reply. */
   readonly joinRetryTicks: number;
 }
 
@@ -39,18 +39,18 @@ interface Member {
   incarnation: number;
   sequence: number;
   state: MemberState;
-  /** When it was heard of last. */
+  /** Monotonic time of the last heartbeat. */
   heardAt: number;
-  /** When it was suspected. */
+  /** Monotonic time at which the current suspicion began; meaningful only while suspected. */
   suspectedAt: number;
   readonly intervals: Intervals;
-  /** Looks at it when its silence may be too long; undefined once it is removed. */
+  /** Timer for the next timeout check. Undefined once the member is removed. */
   look: TimerId | undefined;
-  /** When that is due. */
+  /** Monotonic time at which `timer` fires. */
   dueAt: number;
 }
 
-/** Of a message about a member. */
+/** A join reply must fit at least one row. */
 export const LEAST_MESSAGE_BYTES = bytesForRows(1);
 const SILENCE: TimerKind = { name: 'silence', layer: 'membership' };
 
@@ -64,7 +64,9 @@ export class Phi extends HeartbeatBase<PhiOptions> {
   constructor(host: Host, options: PhiOptions, listener: MembershipListener) {
     super(host, options, listener);
     if (host.maxMessageBytes < LEAST_MESSAGE_BYTES) {
-      throw new RangeError(`a message of ${host.maxMessageBytes} bytes does not hold a row`);
+      throw new RangeError(
+        `the message size limit of ${host.maxMessageBytes} bytes is too small: the phi protocol needs at least ${LEAST_MESSAGE_BYTES}`,
+      );
     }
     this.incarnation = firstOfBoot(host.boot);
     this.limitOf = silenceLimit(options);
@@ -119,8 +121,8 @@ export class Phi extends HeartbeatBase<PhiOptions> {
   }
 
   /**
-   * One that was removed is told that this node is there. Where two have removed each other, as after a
-   * partition, nothing else would pass between them.
+   * Sends the heartbeat to one random removed member. Without this, two nodes that removed each
+   * other during a partition would never communicate again.
    */
   private tellOneRemoved(beat: BeatMessage): void {
     const all = [...this.others.values()];
@@ -150,12 +152,14 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     if (isSample(this.options, interval, wasSuspected)) member.intervals.add(interval);
     if (wasSuspected) this.tellAliveAgain(member);
     member.heardAt = now;
-    // Mostly the time of the next look has moved on, and it is set anew when it comes.
+    // The deadline usually moves later. The timer is then left to fire early and reschedule itself.
     const due = now + this.limitOf(member.intervals);
     if (due < member.dueAt) this.awaitSilence(member, due);
   }
 
-  /** Its silence was too long for what was known when this was set: is it still? */
+  /**
+   * Suspects or removes the member if its deadline has passed, and otherwise reschedules the check.
+   */
   private lookAt(member: Member): void {
     const now = this.host.monotonicNow();
     const limit = this.limitOf(member.intervals);
@@ -174,7 +178,7 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     member.dueAt = due;
   }
 
-  /** A member that is new, or alive under an incarnation that is news. */
+  /** Adds a new member, or resets the state of a known member that has a higher incarnation. */
   private hearOf(address: Address, incarnation: number): void {
     const known = this.others.get(address);
     const isReturn = known !== undefined && known.state !== 'removed';
@@ -220,7 +224,9 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     this.listener.removed(member.address);
   }
 
-  /** A member goes: what it said before never brings it back. */
+  /**
+   * Removes a member that is leaving. Delayed heartbeats of the same incarnation cannot re-add it.
+   */
   protected handleLeave(address: Address, incarnation: number): void {
     const member = this.others.get(address);
     if (member === undefined || member.state === 'removed') return;
@@ -238,7 +244,9 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     this.viewSize--;
   }
 
-  /** Adds one random member, whose reply makes up for any lost part of an earlier reply. */
+  /**
+   * Also targets one random member, whose reply replaces any lost chunk of an earlier join reply.
+   */
   protected override joinTargets(): Address[] {
     const targets = super.joinTargets();
     const members = [...this.members()].slice(1);
@@ -256,9 +264,9 @@ export class Phi extends HeartbeatBase<PhiOptions> {
   }
 
   /**
-   * Another's view says to whom this node has to show itself. Who lives answers, and only its own
-   * heartbeat brings it into the view: taken at another's word, a dead member would be new again to
-   * each newcomer, and to those that ask this one.
+   * Sends a heartbeat to each unknown member listed in a join reply. A member enters the view only
+   * when it responds itself. If nodes trusted second-hand rows, every joining node would re-add a
+   * dead member and pass it on.
    */
   private merge(from: Address, { words, start, end }: Rows): void {
     for (let i = start; i < end; i += ROW_WORDS) {
@@ -272,7 +280,7 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     }
   }
 
-  /** Sends the latest heartbeat, which is none to those that had it. */
+  /** Resends the latest heartbeat. Receivers that already have it ignore the duplicate. */
   private showItself(to: Address): void {
     const beat: BeatMessage = {
       kind: 'beat',
@@ -286,7 +294,7 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     if (incarnation > this.incarnation) this.refute(incarnation);
   }
 
-  /** Cuts the view into as few messages as hold it. */
+  /** Splits the view over as few messages as possible. */
   private forEachPart(use: (rows: Rows) => void): void {
     const capacity = rowsThatFit(this.host.maxMessageBytes);
     const members = [...this.members()];

@@ -1,7 +1,7 @@
 /**
- * Numbers for addresses, 0, 1, 2, ... in the order in which they first come up, so that what is kept
- * of members can be kept in columns. A number tells nothing but the address: many nodes may use one
- * directory, and each knows only the members that it has heard of.
+ * Assigns dense indices (0, 1, 2, ...) to addresses in order of first use, so that member state can
+ * be stored in arrays. Many nodes can share one index without sharing knowledge, because it maps
+ * only addresses and holds no member state.
  */
 
 import type { Address } from '../../address';
@@ -10,22 +10,22 @@ const NONE = -1;
 const FIRST_CAPACITY = 8;
 
 export class Directory {
-  /** Numbers that were given: 0 .. size-1. */
+  /** Number of indices assigned. */
   size = 0;
   private addresses = new Int32Array(FIRST_CAPACITY);
-  /** Open addressing by the address itself: ids are dense, so that they rarely collide. */
+  /** Open-addressing hash table. Addresses are dense, so they serve as their own hash. */
   private slots = new Int32Array(2 * FIRST_CAPACITY).fill(NONE);
 
-  /** One of these addresses, numbered in this order. */
+  /** Creates an index of the given addresses, in order. */
   static of(addresses: Iterable<Address>): Directory {
     const directory = new Directory();
     for (const address of addresses) directory.numberOf(address);
     return directory;
   }
 
-  /** The number of an address, or -1. */
+  /** Returns the index of an address, or -1 if it has none. */
   find(address: Address): number {
-    // In most clusters n1, n2, ... come up in that order.
+    // Fast path: in most clusters, n1, n2, ... are indexed in that order.
     if (address <= this.size && this.addresses[address - 1] === address) return address - 1;
     const { slots } = this;
     const mask = slots.length - 1;
@@ -35,7 +35,7 @@ export class Directory {
     }
   }
 
-  /** The number of an address, a new one where it has none. */
+  /** Returns the index of an address, assigning the next one if needed. */
   numberOf(address: Address): number {
     const known = this.find(address);
     if (known >= 0) return known;

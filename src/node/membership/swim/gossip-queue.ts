@@ -1,11 +1,12 @@
 /**
- * Infection-style dissemination (SWIM, 4.1): the latest update about each member rides on whatever
- * is sent, those that were sent least first, until each was sent as often as the limit says.
+ * The queue for infection-style dissemination (SWIM, section 4.1). The latest update about each
+ * member is piggybacked on outgoing messages, least-sent first, until it reaches the retransmit
+ * limit.
  *
- * The latest update is what the table says, so that nothing is kept but of whom there is news, in the
- * order in which it came: in runs of members that are side by side in the table and were told equally
- * often. A newcomer that has just learned of a whole cluster has few runs to pass on, and a message costs
- * what it tells, however much waits.
+ * The member table already holds each update's content, so the queue stores only which members have
+ * pending updates, in arrival order. Members with adjacent indices and equal send counts form one
+ * span. A node that has just learned a whole cluster therefore queues only a few spans, and the
+ * cost of a message depends on its size rather than on the backlog.
  */
 
 import type { Address } from '../../address';
@@ -13,26 +14,26 @@ import { ceilLog10 } from './logarithm';
 import type { Members } from './members';
 import { NO_UPDATES, type Update, UPDATE_WORDS, type Updates, writeUpdate } from './updates';
 
-/** As many updates as a small array has room for that is no dearer than any object. */
+/** Small enough that the typed array is as cheap to allocate as an ordinary object. */
 const FIRST_CAPACITY = 4;
 
-/** How often each member sends an update, in a view of so many. */
+/** How many times a node sends each update, given the size of its view. */
 export function retransmitLimit(mult: number, members: number): number {
   return mult * ceilLog10(members + 1);
 }
 
-/** Members of whom there is news; never empty. */
+/** A non-empty range of members with pending updates. */
 interface Span {
-  /** By their indices in the table. */
+  /** Indices in the member table; `end` is exclusive. */
   readonly first: number;
   end: number;
-  /** Who accuses them; 0 for nobody. */
+  /** The node that suspects these members or declared them dead; 0 if none. */
   readonly accuser: Address;
-  /** How many messages went without them; they were sent in all others. */
+  /** Messages built without these updates. Their send count is `takes - skipped`. */
   without: number;
 }
 
-/** Updates that messages refer to: more may follow, but words once written never change. */
+/** Encoded updates that sent messages refer to. Append-only: written words must not be modified. */
 interface Written {
   readonly words: Int32Array;
   start: number;
@@ -41,14 +42,16 @@ interface Written {
 
 export class GossipQueue {
   private runs: Span[] = [];
-  /** How many members they hold. */
+  /** Total number of members in `spans`. Each member appears at most once. */
   private size = 0;
-  /** How many messages took news. */
+  /** Number of messages that have taken updates from this queue. */
   private takes = 0;
-  /** The updates of all runs, while a message holds them all; undefined where they are to be written. */
+  /**
+   * All pending updates, cached while they fit in one message. Undefined if the cache is invalid.
+   */
   private written: Written | undefined = emptyFor(FIRST_CAPACITY);
 
-  /** @param capacity how many updates a message holds */
+  /** @param capacity the maximum number of updates per message */
   constructor(
     private readonly table: Members,
     private readonly capacity: number,
@@ -59,9 +62,9 @@ export class GossipQueue {
   }
 
   /**
-   * There is news of the member at an index, which the table has already. It takes the place of what was
-   * still to be told of it.
-   * @param isNew whether it was never heard of, so that nothing was
+   * Queues an update that is already applied to the table, replacing any pending update about the
+   * same member.
+   * @param isNew whether the member was unknown, in which case no earlier update can be pending
    */
   add(index: number, update: Update, isNew = false): void {
     if (!isNew) this.forget(index);
@@ -73,7 +76,7 @@ export class GossipQueue {
     this.written.end += UPDATE_WORDS;
   }
 
-  /** The updates for one message, which are then counted as sent once more. */
+  /** Returns the updates for one message and increments their send counts. */
   take(limit: number): Updates {
     if (this.isEmpty) return NO_UPDATES;
     this.takes++;
@@ -81,8 +84,8 @@ export class GossipQueue {
     this.written ??= this.writeAll();
     const { written, runs } = this;
     const { words, start, end } = written;
-    // Those that came first were sent most: what there was no room for was sent before what came later
-    // was sent again.
+    // The oldest spans have the highest send counts, so they reach the limit first. This also holds
+    // after an overflow, because skipped updates are sent before newer ones are repeated.
     while (runs.length > 0 && this.takes - runs[0]!.without >= limit) {
       const done = lengthOf(runs.shift()!);
       this.size -= done;
@@ -91,7 +94,7 @@ export class GossipQueue {
     return { words, start, end };
   }
 
-  /** As many as a message holds: those sent least, of them the newest. */
+  /** Fills one message with the least-sent updates, preferring the newest among equals. */
   private takeLeastSent(limit: number): Updates {
     const { runs } = this;
     const rare = this.rarest();
@@ -106,7 +109,7 @@ export class GossipQueue {
         rare.left -= left;
       }
       const first = run.first + left;
-      // This message counts among the takes already.
+      // `takes` already counts this message.
       if (left > 0) this.append({ first: run.first, end: first, accuser, without: without + 1 });
       if (first === end) continue;
       for (let index = first; index < end; index++) this.write(index, accuser, message);
@@ -117,11 +120,11 @@ export class GossipQueue {
   }
 
   /**
-   * What a message has room for: those that more messages went without than `without`, and of those that
-   * so many did all but the first `left`.
+   * Finds the cutoff for one message. The message takes every update that was skipped more than
+   * `skipped` times, and all but the first `left` of those skipped exactly that often.
    */
   private rarest(): { readonly without: number; left: number } {
-    /** How many members were sent so often before. */
+    /** Number of members for each send count. */
     const counts: number[] = [];
     for (const run of this.runs) {
       const sent = this.takes - 1 - run.without;
@@ -144,7 +147,7 @@ export class GossipQueue {
     this.size += lengthOf(run);
   }
 
-  /** What was still to be told of a member, if anything, is over. */
+  /** Removes the pending update about a member, if there is one. */
   private forget(index: number): void {
     const { runs } = this;
     let before = 0;
@@ -163,7 +166,7 @@ export class GossipQueue {
     }
   }
 
-  /** With room for as many again. */
+  /** Encodes all pending updates into a buffer with 100% spare capacity. */
   private writeAll(): Written {
     const all = emptyFor(Math.max(FIRST_CAPACITY, 2 * this.size));
     for (const { first, end, accuser } of this.runs) {
@@ -182,7 +185,7 @@ function lengthOf({ first, end }: Span): number {
   return end - first;
 }
 
-/** The same updates in another array with room for as many again, but for the one at a place. */
+/** Copies updates to a buffer of twice their size, omitting the one at position `dropped`. */
 function moved({ words, start, end }: Written, dropped = -1): Written {
   const to = emptyFor(Math.max(FIRST_CAPACITY, (2 * (end - start)) / UPDATE_WORDS));
   const gap = start + dropped * UPDATE_WORDS;

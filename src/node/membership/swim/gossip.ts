@@ -1,6 +1,7 @@
 /**
- * What a node has to tell the others. It rides on pings and acks, and where there is a gossip interval it is also sent
- * to a few members by itself: to those lately taken for dead, too, so that one that lives can refute.
+ * Disseminates membership updates by piggybacking them on pings and acks. If a gossip interval is
+ * set, updates are also sent in separate messages to a few random members. Targets include members
+ * recently declared dead, so that a live one can refute.
  */
 
 import type { TimerKind } from '../../host';
@@ -14,12 +15,12 @@ import { MEMBERLIST_UPDATES } from './wire';
 export const GOSSIP: TimerKind = { name: 'gossip', layer: 'membership' };
 
 export class Gossip {
-  /** Undefined where there is nothing to tell. */
+  /** Undefined while no updates are pending. */
   private queue: GossipQueue | undefined;
   private isRunning = false;
-  /** When within its interval this node gossips. */
+  /** This node's random offset within the gossip interval, in ticks. */
   private readonly phase: number;
-  /** When those that are still gossiped to were taken for dead, by index, in that order. */
+  /** Time of death of recently dead members, keyed by member index, oldest first. */
   private deadSince: Map<number, number> | undefined;
 
   constructor(private readonly node: SwimNode) {
@@ -27,24 +28,24 @@ export class Gossip {
     this.phase = gossipIntervalTicks === 0 ? 0 : node.host.random.below(gossipIntervalTicks);
   }
 
-  /** How often this node sends an update. */
+  /** How many times this node sends each update. */
   get retransmitLimit(): number {
     const { options, members } = this.node;
     return retransmitLimit(options.retransmitMult, members.included);
   }
 
   /**
-   * There is something to tell of a member, which the node holds already.
-   * @param isNew whether it was never heard of
+   * Queues an update that is already applied to the member table.
+   * @param isNew whether the member was previously unknown
    */
   add(index: number, update: Update, isNew = false): void {
-    // One place of a message is kept for what a member is told of itself.
+    // Reserve one slot per message for the extra update that `takeWith` adds.
     this.queue ??= new GossipQueue(this.node.members, this.updatesThatFit() - 1);
     this.queue.add(index, update, isNew);
     this.start();
   }
 
-  /** Updates for one message. */
+  /** Returns the updates to piggyback on one message. */
   take(): Updates {
     const { queue } = this;
     if (queue === undefined) return NO_UPDATES;
@@ -53,13 +54,13 @@ export class Gossip {
     return updates;
   }
 
-  /** Updates for one message, with what this node holds of a member first. */
+  /** Like `take`, but puts the current state of the member at `index` first. */
   takeWith(index: number): Updates {
     const { host, members } = this.node;
     return updatesFrom(updateOf(members, index, host.self), this.take());
   }
 
-  /** Sends updates to a few members; rests where there are none. */
+  /** Gossips to a few random members. The timer stops when there are no updates or no targets. */
   onTimer(): void {
     const { node } = this;
     const { host, options, members } = node;
@@ -75,7 +76,7 @@ export class Gossip {
     }
   }
 
-  /** A member was taken for dead: that is remembered for as long as it is gossiped to. */
+  /** Records a member's death, so that it keeps receiving gossip for `gossipToTheDeadTicks`. */
   onDeath(index: number): void {
     if (this.node.options.gossipToTheDeadTicks === 0) return;
     this.deadSince ??= new Map();
@@ -86,12 +87,12 @@ export class Gossip {
     this.deadSince.set(index, this.node.host.monotonicNow());
   }
 
-  /** A member that was taken for dead lives. */
+  /** Called when a member that was declared dead turns out to be alive. */
   onReturn(index: number): void {
     this.deadSince?.delete(index);
   }
 
-  /** Something to look at before the node's next event. */
+  /** Warms the CPU cache; see `Program.prefetch`. */
   prefetch(): number {
     return this.phase;
   }

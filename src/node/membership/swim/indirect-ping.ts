@@ -1,4 +1,6 @@
-/** What a helper does: it pings a member for another, and passes the ack on (SWIM, 3). */
+/**
+ * The helper's side of an indirect probe: pings the target and relays its ack (SWIM, section 3).
+ */
 
 import type { Address } from '../../address';
 import type { TimerId, TimerKind } from '../../host';
@@ -6,18 +8,18 @@ import type { Gossip } from './gossip';
 import type { Prober } from './prober';
 import type { SwimNode } from './swim-node';
 
-/** Gives up a ping for somebody else; its number is the ping's. */
+/** Timeout of an indirect ping. The timer's data is the ping's sequence number. */
 export const RELAY: TimerKind = { name: 'relay', layer: 'membership' };
 
 interface IndirectPing {
   readonly requester: Address;
-  /** The requester's own number of it. */
+  /** The sequence number that the requester used. */
   readonly sequence: number;
   readonly timer: TimerId;
 }
 
 export class IndirectPings {
-  /** By the number of the ping; undefined where there is none. */
+  /** Keyed by this node's sequence number. Undefined while no ping is in flight. */
   private pending: Map<number, IndirectPing> | undefined;
 
   constructor(
@@ -35,7 +37,7 @@ export class IndirectPings {
     this.node.send(target, { kind: 'ping', sequence: number, updates: this.gossip.take() });
   }
 
-  /** Returns false for the ack of another ping. */
+  /** Relays an ack to the requester. Returns false if it does not match an indirect ping. */
   onAck(number: number): boolean {
     const ping = this.end(number);
     if (ping === undefined) return false;
@@ -44,7 +46,7 @@ export class IndirectPings {
     return true;
   }
 
-  /** The target has not answered this node either. */
+  /** Sends a nack, if enabled, because the target did not respond in time. */
   onTimer(number: number): void {
     const ping = this.end(number);
     if (ping === undefined || !this.node.options.nacks) return;

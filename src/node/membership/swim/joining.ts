@@ -1,6 +1,6 @@
 /**
- * How a node finds its group: through introducers, with one of which it exchanges states. Where partitions are healed
- * it also looks for members that were taken for dead, as Serf does.
+ * Joins a group by exchanging state with an introducer. With `heal` enabled, also pings dead
+ * members periodically to recover from partitions, as Serf does.
  */
 
 import type { Address } from '../../address';
@@ -12,10 +12,10 @@ import type { Prober } from './prober';
 import type { PushPull } from './push-pull';
 import { drawOthers, type SwimNode } from './swim-node';
 
-/** Looks for introducers that are not in the view, and for removed members that live. */
+/** Triggers the next attempt to reach missing introducers and dead members. */
 export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
 
-/** The introducers to look for; a newcomer, who is in no group yet, looks for any. */
+/** Returns the introducers to contact. A node that is not yet in a group contacts all of them. */
 export function missingIntroducers(node: SwimNode, isInGroup: boolean): Address[] {
   const { host, options, members } = node;
   return options.introducers.filter((introducer) => {
@@ -30,7 +30,7 @@ export class Joining {
   private lastRemovalAt = 0;
   private isRunning = false;
 
-  /** @param isConverged whether the node knows its group from the start */
+  /** @param isConverged whether the node starts with a full view */
   constructor(
     private readonly node: SwimNode,
     private readonly states: MemberStates,
@@ -39,7 +39,7 @@ export class Joining {
     private readonly isConverged: boolean,
   ) {}
 
-  /** Begins alone, or with the first try to join. */
+  /** Starts a new group, or makes the first attempt to join one. */
   start(): void {
     const { host, options, listener, members, selfIndex } = this.node;
     const { self } = host;
@@ -62,13 +62,13 @@ export class Joining {
     this.setTimer();
   }
 
-  /** A node that is not in the view lives: they exchange states, unless it was removed for good. */
+  /** Exchanges state with a live node outside the view, unless it is dead and `heal` is off. */
   onOutsider(from: Address): void {
     const { members, options } = this.node;
     if (stateOf(members, from) !== DEAD || options.heal) this.pushPull.begin(from);
   }
 
-  /** Sets the timer of the next contact, where there is anybody to look for. */
+  /** Schedules the next attempt, if any node remains to be contacted. */
   setTimer(): void {
     const { node, isInGroup } = this;
     const { host, options } = node;
@@ -81,7 +81,7 @@ export class Joining {
     host.setTimer(delay, CONTACT);
   }
 
-  /** Tries an introducer that is not in the view, and now and then a member that was taken for dead. */
+  /** Contacts one missing introducer and, with some probability, one dead member. */
   private contact(): void {
     const { node } = this;
     const { host, members } = node;
@@ -96,7 +96,7 @@ export class Joining {
     this.setTimer();
   }
 
-  /** Whether a group is known: this node's own, or the one whose state it took over. */
+  /** Whether this node has started a group or joined one. */
   private get isInGroup(): boolean {
     const { host, options } = this.node;
     return (
@@ -104,7 +104,7 @@ export class Joining {
     );
   }
 
-  /** Whether there are removed members to look for. */
+  /** Whether this node is still trying to reach dead members. */
   private get isHealing(): boolean {
     const { host, options } = this.node;
     const isLate = host.monotonicNow() - this.lastRemovalAt >= options.healLimitTicks;

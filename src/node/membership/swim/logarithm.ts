@@ -1,4 +1,4 @@
-/** Logarithms that are the same on every engine. */
+/** Logarithms that give identical results on every JavaScript engine. */
 
 import { ln } from '../fan-out';
 
@@ -12,7 +12,7 @@ export function log10(x: number): number {
   return mantissa === 1 ? tens : tens + ln(mantissa) / LN10;
 }
 
-/** The smallest whole number d with 10^d >= x, for x >= 1. */
+/** The smallest integer d with 10^d >= x, for x >= 1. */
 export function ceilLog10(x: number): number {
   let digits = 0;
   for (let power = 1; power < x; power *= 10) digits++;

@@ -1,4 +1,4 @@
-/** Members in typed columns that belong to one node. */
+/** A member table owned by a single node, stored in typed arrays. */
 
 import type { Address } from '../../address';
 import { Directory } from './directory';
@@ -14,10 +14,10 @@ export class MemberColumns implements Members {
   private incarnations = new Int32Array(0);
   private states = new Uint8Array(0);
 
-  /** @param directory may be that of other nodes too */
+  /** @param directory may be shared with other nodes */
   constructor(private readonly directory = new Directory()) {}
 
-  /** A converged view: all these members, alive since their first start. */
+  /** Creates a converged view in which all given members are alive at incarnation 0. */
   static converged(addresses: Iterable<Address>, directory = new Directory()): MemberColumns {
     const members = new MemberColumns(directory);
     for (const address of addresses) members.add(address, 0);

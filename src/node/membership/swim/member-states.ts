@@ -1,8 +1,8 @@
 /**
- * What a node holds of every member, and which update overrides which, by memberlist's rules (`state.go`): alive
- * overrides what is known of a smaller incarnation, suspect and dead what is known of the same one, too. So whoever
- * was taken for dead can return; in the paper (SWIM, 4.2) a confirmed death is final. Every change is gossiped,
- * recorded, and told to the listener.
+ * The member state machine, with memberlist's precedence rules (`state.go`). An alive update needs
+ * a higher incarnation to take effect; suspect and dead updates also apply at the same incarnation.
+ * A dead member can therefore return, whereas death is final in the paper (SWIM, section 4.2).
+ * Every change is gossiped, recorded and reported to the listener.
  */
 
 import type { Address } from '../../address';
@@ -24,9 +24,9 @@ import {
 } from './updates';
 
 export class MemberStates {
-  /** How many members are taken for dead. */
+  /** Always equals the number of members in state DEAD. */
   deadCount = 0;
-  /** Undefined where nobody is suspected. */
+  /** Has exactly one deadline per SUSPECT member. Undefined while there are none. */
   private suspicions: SuspicionTimer | undefined;
 
   constructor(
@@ -34,7 +34,7 @@ export class MemberStates {
     private readonly gossip: Gossip,
   ) {}
 
-  /** Takes over what a message says. */
+  /** Applies the updates piggybacked on a message. */
   hear(from: Address, { words, start, end }: Updates): void {
     for (let at = start; at < end; at += UPDATE_WORDS) {
       const [state, member] = [words[at + STATE]!, words[at + MEMBER]!];
@@ -44,8 +44,8 @@ export class MemberStates {
   }
 
   /**
-   * Takes over a page of another's whole state. Those it takes for dead are suspected only, so that
-   * they can refute, and by this node, for nobody knows who took them for dead.
+   * Merges one page of a peer's full state. Members that the peer lists as dead are only suspected,
+   * so that they can refute. This node becomes the accuser, because the page does not name one.
    */
   merge(from: Address, { words, start, end }: Updates): void {
     const { self } = this.node.host;
@@ -57,7 +57,7 @@ export class MemberStates {
     }
   }
 
-  /** Another member lives. */
+  /** Applies an alive update about another member. */
   alive(update: Update): void {
     const { members, listener } = this.node;
     const { member, incarnation } = update;
@@ -66,7 +66,7 @@ export class MemberStates {
       this.join(members.add(member, incarnation), update, true);
       return;
     }
-    // A member that was suspected or taken for dead refutes that under a larger incarnation, never the same.
+    // Refuting a suspicion or death requires a strictly higher incarnation.
     const known = members.incarnationAt(index);
     if (incarnation <= known) return;
 
@@ -93,20 +93,20 @@ export class MemberStates {
     }
   }
 
-  /** Another member did not answer the accuser. */
+  /** Applies a suspect update about another member. */
   suspect(update: Update): void {
     const { members, listener } = this.node;
     const { member, incarnation, accuser } = update;
     const index = members.find(member);
     if (index < 0) return;
-    // It has refuted that already.
+    // The member has already refuted this suspicion.
     if (incarnation < members.incarnationAt(index)) return;
     const before = members.stateAt(index);
     if (before === SUSPECT) {
       this.confirm(index, update);
       return;
     }
-    // It was removed before.
+    // The member is already dead or has left.
     if (before !== ALIVE) return;
 
     members.set(index, SUSPECT, incarnation);
@@ -117,15 +117,15 @@ export class MemberStates {
     listener.suspected(member);
   }
 
-  /** Another member is dead, or has left. */
+  /** Applies a dead or left update about another member. */
   dead(update: Update): void {
     const { members, listener } = this.node;
     const { state, member, incarnation } = update;
     const index = members.find(member);
     if (index < 0) return;
-    // It has refuted that already, or was restarted.
+    // The member has since refuted this update or restarted.
     if (incarnation < members.incarnationAt(index)) return;
-    // It was removed before.
+    // Ignore a member that is already dead or has left.
     const before = members.stateAt(index);
     if (!isIncluded(before)) return;
 
@@ -144,12 +144,15 @@ export class MemberStates {
     this.node.onRemoved();
   }
 
-  /** Suspects may not have refuted in time. */
+  /** Declares dead every suspect whose deadline has passed. */
   onSuspicionTimer(): void {
     this.suspicions?.onTimer();
   }
 
-  /** True for most of what is heard: it was heard before. Who suspects a member may still count. */
+  /**
+   * Fast check for already known updates, which are the majority. With Lifeguard, a repeated
+   * suspicion is never stale, because it may come from a new accuser.
+   */
   private isOld(member: Address, state: number, incarnation: number): boolean {
     const { host, options, members } = this.node;
     if (state === SUSPECT && options.suspicionMaxTimeoutMult > 1) return false;
@@ -164,7 +167,7 @@ export class MemberStates {
     else this.dead(update);
   }
 
-  /** A member is in the view that was not; a new one was never heard of. */
+  /** Announces a member that has entered the view. `isNew` means that it was previously unknown. */
   private join(index: number, update: Update, isNew: boolean): void {
     const { member, incarnation } = update;
     this.gossip.add(index, update, isNew);
@@ -173,7 +176,7 @@ export class MemberStates {
     this.node.onJoined();
   }
 
-  /** Another accuser of a suspect is news while that shortens the wait, and counts once. */
+  /** Counts each new accuser once, and gossips the confirmation if it shortens the timeout. */
   private confirm(index: number, update: Update): void {
     if (!this.suspicions!.confirm(update.member, update.accuser)) return;
     this.node.members.set(index, SUSPECT, update.incarnation);

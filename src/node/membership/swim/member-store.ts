@@ -1,4 +1,4 @@
-/** Where the nodes of one cluster keep what they know of its members. */
+/** Storage for the member tables of all nodes in one cluster. */
 
 import type { Address } from '../../address';
 import type { ViewStore } from '../membership-protocol';
@@ -7,17 +7,19 @@ import { MemberColumns } from './member-columns';
 import type { Members } from './members';
 
 export interface MemberStore extends ViewStore {
-  /** What a node knows that comes up for the first time: all others, if it is to start converged. */
+  /**
+   * Returns the table for a node's first boot. It lists all members if the node starts converged.
+   */
   firstView(node: Address): Members;
-  /** What a node knows that comes up again: nothing. */
+  /** Returns an empty table for a restarted node. */
   newView(node: Address): Members;
 }
 
-/** A table for each node. */
+/** Gives each node its own table. */
 export class SeparateMembers implements MemberStore {
   private readonly directory: Directory;
 
-  /** @param converged nodes that are about to come up, each knowing all of them */
+  /** @param converged nodes that start with each other already in their views */
   constructor(private readonly converged: readonly Address[]) {
     this.directory = Directory.of(converged);
   }
@@ -35,6 +37,6 @@ export class SeparateMembers implements MemberStore {
   }
 
   forget(): void {
-    // A node's table goes with it.
+    // Nothing to do: the table is garbage-collected with its node.
   }
 }

@@ -1,10 +1,10 @@
-/** What a node tells others of its members. */
+/** Exposes SWIM's member table through the `View` interface. */
 
 import type { Address } from '../../address';
 import type { MemberState, View } from '../membership';
 import { isIncluded, type Members, stateOf } from './members';
 
-/** By the number of a state in the table: unknown, alive, suspect, dead, left. */
+/** Indexed by state: UNKNOWN, ALIVE, SUSPECT, DEAD, LEFT. */
 const NAMES: readonly (MemberState | undefined)[] = [
   undefined,
   'alive',
@@ -30,7 +30,7 @@ export class MemberView implements View {
     }
   }
 
-  /** All that it has heard of, as plain data. */
+  /** Returns every known member, including removed ones, as plain data. */
   inspect(): unknown {
     const { table } = this;
     const rows = Array.from({ length: table.size }, (_, index) => ({

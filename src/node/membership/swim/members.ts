@@ -1,7 +1,7 @@
 /**
- * The members a node has ever learned of. Each has an index: its number in a directory, which may be
- * one node's own or that of many. All iteration is by it, and passes over those that are in the
- * directory, and that this node does not know.
+ * The table of all members that a node has ever known. Members are identified by their position in
+ * an `AddressIndex`, which several nodes may share. Code that iterates over indices must therefore
+ * skip the members that this node does not know.
  */
 
 import type { Address } from '../../address';
@@ -9,15 +9,14 @@ import type { Random } from '../../host';
 import { Permutation } from './permutation';
 import type { Update } from './updates';
 
-/** What a node holds of a member, or of one that it has not heard of: in one incarnation, what is
- * larger overrides what is smaller. */
+/** Member states. For the same incarnation, a higher state overrides a lower one. */
 export const UNKNOWN = 0;
-/** These two are in the view. */
+/** Only ALIVE and SUSPECT members are in the view. */
 export const ALIVE = 1;
 export const SUSPECT = 2;
-/** Taken for crashed. */
+/** Declared failed. */
 export const DEAD = 3;
-/** Gone of its own accord. */
+/** Left voluntarily. */
 export const LEFT = 4;
 
 export function isIncluded(state: number): boolean {
@@ -25,24 +24,24 @@ export function isIncluded(state: number): boolean {
 }
 
 export interface Members {
-  /** All members that this node knows have smaller indices. */
+  /** Exclusive upper bound on the indices of known members. */
   readonly size: number;
-  /** How many are in the view: alive or suspected. */
+  /** Number of members in the view: alive or suspected. */
   readonly included: number;
-  /** The index of a member, or -1 for an address that this node does not know. */
+  /** Returns the index of a member, or -1 if this node does not know the address. */
   find(address: Address): number;
-  /** Adds an address that is not known, alive; returns its index. */
+  /** Adds an unknown address in state ALIVE, and returns its index. */
   add(address: Address, incarnation: number): number;
   addressAt(index: number): Address;
-  /** UNKNOWN where there is no such member. */
+  /** Returns UNKNOWN if this node does not know the member. */
   stateAt(index: number): number;
-  /** 0 where there is no such member. */
+  /** Returns 0 if this node does not know the member. */
   incarnationAt(index: number): number;
-  /** Writes what is held of a member as an update; returns the state, and does not where UNKNOWN. */
+  /** Encodes a member's state as an update and returns the state. Writes nothing for UNKNOWN. */
   write(index: number, accuser: Address, words: Int32Array, at: number): number;
-  /** Whether what is held of an address is that, or overrides it. */
+  /** Whether the stored state of an address equals or supersedes the given one. */
   covers(address: Address, state: number, incarnation: number): boolean;
-  /** Changes a member that is known. */
+  /** Updates a known member. */
   set(index: number, state: number, incarnation: number): void;
 }
 
@@ -51,13 +50,13 @@ export function stateOf(members: Members, address: Address): number {
   return index < 0 ? UNKNOWN : members.stateAt(index);
 }
 
-/** What is held of a member; who accuses it, if anybody, is not. */
+/** Builds an update from a member's stored state. The table does not store the accuser. */
 export function updateOf(members: Members, index: number, accuser: Address): Update {
   const [state, member] = [members.stateAt(index), members.addressAt(index)];
   return { state, member, incarnation: members.incarnationAt(index), accuser };
 }
 
-/** Up to `count` different members that are acceptable, drawn with equal chances, as indices. */
+/** Returns the indices of up to `count` distinct acceptable members, chosen uniformly at random. */
 export function draw(
   members: Members,
   random: Random,

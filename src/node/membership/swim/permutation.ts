@@ -1,15 +1,15 @@
 /**
- * A random order in which no number is remembered: a keyed permutation of 0 .. 2^b-1, of as few
- * bits b as `size` numbers need. It is what makes a round of probes, and a draw of a few members
- * without one twice, cost a handful of words however many members there are.
+ * A random order that needs O(1) memory: a keyed permutation of 0 .. 2^b-1, where b is the number
+ * of bits needed for `size` values. Used for probe rounds and for sampling members without
+ * replacement.
  */
 
 import type { Random } from '../../host';
 
-/** Bound once: in a jest sandbox every look-up of a global is slow. */
+/** Cached because global lookups are slow in Jest's sandbox. */
 const { imul, clz32 } = Math;
 
-/** With fewer, pairs of neighbours in small domains are not equally likely. */
+/** With fewer rounds, adjacent pairs are not uniformly distributed in small domains. */
 const ROUNDS = 6;
 
 export class Permutation {
@@ -27,17 +27,23 @@ export class Permutation {
     this.otherKey = random.below(0x1_0000_0000) | 0;
   }
 
-  /** How many numbers there are in all. */
+  /** The size of the domain: the requested size rounded up to a power of two. */
   get size(): number {
     return this.mask + 1;
   }
 
-  /** The next number, which may be `size` or more: the caller passes over those; -1 after the last. */
+  /**
+   * Returns the next value, or -1 at the end. The caller must skip values beyond the requested
+   * size.
+   */
   next(): number {
     return this.position > this.mask ? -1 : this.at(this.position++);
   }
 
-  /** Each step can be undone within b bits: an odd factor, a sum, a shift to the right. */
+  /**
+   * A bijection, because each step (odd multiplication, addition, xorshift) is invertible in b
+   * bits.
+   */
   private at(position: number): number {
     const { mask, shift } = this;
     let key = this.key;

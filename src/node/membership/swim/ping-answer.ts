@@ -1,4 +1,4 @@
-/** How a ping is answered: with an ack, on which updates ride. */
+/** Responds to a ping with an ack that carries piggybacked updates. */
 
 import type { Address } from '../../address';
 import type { Gossip } from './gossip';
@@ -8,7 +8,7 @@ import type { SwimNode } from './swim-node';
 export function answerPing(node: SwimNode, gossip: Gossip, from: Address, sequence: number): void {
   const { members } = node;
   const state = stateOf(members, from);
-  // Who is taken for dead, and lives, is told so, and refutes it.
+  // If the sender is marked dead, tell it so that it can refute.
   const updates = state === DEAD ? gossip.takeWith(members.find(from)) : gossip.take();
   node.send(from, { kind: 'ack', sequence, updates });
   if (state === UNKNOWN || state === LEFT) node.onOutsider(from);

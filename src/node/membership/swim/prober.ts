@@ -1,8 +1,8 @@
 /**
- * SWIM's failure detector (SWIM, 3 and 4.3): each period one member is pinged, all in a random
- * order before any again. If no ack comes in time, k helpers ping it too (`indirect-ping.ts`), and if none has an
- * answer by the end of the period it is suspected. With Lifeguard's rules it is meanwhile pinged over a reliable
- * channel, too (`reliable-ping.ts`).
+ * SWIM's failure detector (sections 3 and 4.3). Each period it pings one member, visiting all
+ * members in random order before repeating any. If the ack times out, it asks k helpers to ping the
+ * member indirectly. If no ack arrives by the end of the period, the member is suspected. Lifeguard
+ * also pings the member over a reliable channel during the indirect probe.
  */
 
 import type { Address } from '../../address';
@@ -15,9 +15,9 @@ import { Permutation } from './permutation';
 import { ReliablePing } from './reliable-ping';
 import { drawOthers, type SwimNode } from './swim-node';
 
-/** Begins a period, and ends the one before. */
+/** Ends one protocol period and starts the next. */
 export const PROBE: TimerKind = { name: 'probe', layer: 'membership' };
-/** Asks helpers. */
+/** Timeout of the direct ping, which starts the indirect probe. */
 export const HELP: TimerKind = { name: 'help', layer: 'membership' };
 
 const NOBODY = -1;
@@ -27,18 +27,18 @@ export class Prober {
   private isRunning = false;
   /** The order in which members are probed. */
   private round: Permutation | undefined;
-  /** The member that has not answered yet, by index, or NOBODY; and the number of its ping. */
+  /** Index of the member being probed, or NO_TARGET. At most one probe is in flight. */
   private target = NOBODY;
   private sequence = 0;
   /** The target's incarnation when it was pinged. */
   private incarnation = 0;
   private deadline = 0;
   private helpTimer: TimerId = 0;
-  /** The helpers that still owe a nack; undefined where none was asked for one. */
+  /** Helpers that have not sent a nack yet. Undefined if no nacks are expected. */
   private helpers: Address[] | undefined;
   private reliable: ReliablePing | undefined;
   private lastSequence = 0;
-  /** How badly this node does: see `awareness.ts`. */
+  /** Lifeguard's local health score, from 0 (healthy) to `awarenessMax - 1`. */
   private healthScore = 0;
 
   constructor(
@@ -47,7 +47,7 @@ export class Prober {
     private readonly gossip: Gossip,
   ) {}
 
-  /** Begins to probe, at a phase of its own, if there is somebody and it has not begun. */
+  /** Starts probing at a random offset, unless already started or this node is alone. */
   start(): void {
     const { host, options, members } = this.node;
     if (this.isRunning || members.included < 2) return;
@@ -55,13 +55,13 @@ export class Prober {
     host.setTimer(1 + host.random.below(options.probeIntervalTicks), PROBE);
   }
 
-  /** Pings a node that is not in the view: if it lives, its ack says so. */
+  /** Pings a node outside the view to find out whether it is alive. */
   ping(outsider: Address): void {
     const sequence = this.nextSequence();
     this.node.send(outsider, { kind: 'ping', sequence, updates: this.gossip.take() });
   }
 
-  /** A period begins, unless poor health stretches the one before. */
+  /** Starts the next probe, unless a poor health score has extended the current one. */
   onProbeTimer(): void {
     const { host } = this.node;
     if (this.target !== NOBODY) {
@@ -77,7 +77,7 @@ export class Prober {
     if (this.isRunning) this.begin();
   }
 
-  /** No ack came in time: others are asked to ping the target. */
+  /** Asks helpers to ping the target, because the direct ping timed out. */
   onHelpTimer(): void {
     const { node, target, sequence } = this;
     const { host, options, members } = node;
@@ -95,7 +95,7 @@ export class Prober {
     this.reliable = new ReliablePing(host, member, sequence, options.reliablePingTicks);
   }
 
-  /** Returns false for the ack of another ping. */
+  /** Completes the current probe. Returns false if the ack belongs to a different ping. */
   onAck(sequence: number): boolean {
     if (this.target === NOBODY || sequence !== this.sequence) return false;
     this.changeHealth(-1);
@@ -103,7 +103,7 @@ export class Prober {
     return true;
   }
 
-  /** A helper had no answer either. */
+  /** A nack shows that the helper is reachable, although the target did not respond to it. */
   onNack(from: Address, sequence: number): void {
     if (sequence !== this.sequence) return;
     this.helpers = this.helpers?.filter((helper) => helper !== from);
@@ -117,18 +117,18 @@ export class Prober {
     this.reliable?.onResendTimer();
   }
 
-  /** This node does better, for a change below 0, or worse: it waits so much longer for acks. */
+  /** Adjusts the health score. A positive delta means worse health and longer probe deadlines. */
   changeHealth(delta: number): void {
     this.healthScore = applyDelta(this.healthScore, delta, this.node.options.awarenessMax);
   }
 
-  /** A number for a ping that this node sends, be it for a probe or not. */
+  /** Allocates a sequence number. Probes and all other pings share one sequence. */
   nextSequence(): number {
     this.lastSequence = (this.lastSequence + 1) % SEQUENCES;
     return this.lastSequence;
   }
 
-  /** Something to look at before the node's next event. */
+  /** Warms the CPU cache; see `Program.prefetch`. */
   prefetch(): number {
     return this.target + this.lastSequence + (this.round?.size ?? 0);
   }
@@ -143,13 +143,14 @@ export class Prober {
     this.helpTimer = host.setTimer(options.probeTimeoutTicks, HELP);
     host.setTimer(options.probeIntervalTicks, PROBE);
     const isBuddy = options.buddy && members.stateAt(target) === SUSPECT;
-    // News of a restart may miss somebody, who would go on to know the earlier life.
+    // A restarted node includes its own state in every probe, in case the target missed the gossip
+    // about the restart.
     const about = isBuddy ? target : host.boot > 1 ? selfIndex : NOBODY;
     const updates = about === NOBODY ? this.gossip.take() : this.gossip.takeWith(about);
     this.node.send(members.addressAt(target), { kind: 'ping', sequence: this.sequence, updates });
   }
 
-  /** Nobody had an answer from the target: it is suspected, and this node doubts itself. */
+  /** Suspects the target after a failed probe, and worsens the health score for missing nacks. */
   private fail(): void {
     const { host, members } = this.node;
     const { target, incarnation, helpers } = this;
@@ -167,7 +168,7 @@ export class Prober {
     this.reliable = undefined;
   }
 
-  /** The next member of the round that is in the view, by index; NOBODY where this node is alone. */
+  /** Returns the index of the next member to probe, or NO_TARGET if this node is alone. */
   private nextTarget(): number {
     const { host, members, selfIndex } = this.node;
     if (members.included < 2) return NOBODY;

@@ -1,7 +1,7 @@
 /**
- * Exchanges of the whole state between two nodes (memberlist's push-pull): how a newcomer learns of
- * its group, and what closes the gaps that dissemination leaves. Pages go to and fro, one in each
- * direction at a time, each asked for by the node that began; what is not answered is sent again.
+ * Full state exchange between two nodes (memberlist's push-pull). It gives a joining node its view
+ * and repairs updates that gossip missed. Each request and reply carries one page of the sender's
+ * table. The initiator drives the exchange and retries requests that time out.
  */
 
 import type { Address } from '../../address';
@@ -13,31 +13,33 @@ import { drawOthers, type SwimNode } from './swim-node';
 import { UPDATE_WORDS, type Updates } from './updates';
 
 export const PUSH_PULL: TimerKind = { name: 'push-pull', layer: 'membership' };
-/** Asks again, or gives up. */
+/** Timeout of one page request. */
 export const SYNC_RETRY: TimerKind = { name: 'sync retry', layer: 'membership' };
 
 type Request = Extract<SwimMessage, { kind: 'pushPull' }>;
 type Reply = Extract<SwimMessage, { kind: 'pushPullReply' }>;
 
-/** An index that nobody has: where a table is at its end. */
+/** Sentinel index that marks the end of a table. */
 const NO_MORE = 0xffffffff;
-/** How often a page is asked for again once there were answers. */
+/** Retries per page. The first page is not retried. */
 const RETRIES = 3;
-/** Up to so many members the exchanges are as frequent as the parameter says. */
+/** The configured interval applies unscaled up to this many members. */
 const UNSCALED_MEMBERS = 32;
 
-/** How much rarer exchanges are in a larger view: one more with each doubling above 32 members. */
+/** Multiplier for the push-pull interval. It grows by one for each doubling above 32 members. */
 export function pushPullScale(members: number): number {
   let scale = 1;
   for (let size = UNSCALED_MEMBERS; size < members; size *= 2) scale++;
   return scale;
 }
 
-/** One exchange, as the node that began it sees it. */
+/** The initiator's state for one exchange. */
 interface Session {
   readonly partner: Address;
   readonly number: number;
-  /** Where this node's page begins, the one after it, and the page that it wants. */
+  /**
+   * Start indices of the local page in flight, the next local page, and the requested remote page.
+   */
   own: number;
   nextOwn: number;
   wanted: number;
@@ -46,7 +48,7 @@ interface Session {
 }
 
 export class PushPull {
-  /** Whether an exchange that this node began was ever completed. */
+  /** Whether any exchange initiated by this node has completed. */
   hasCompleted = false;
   private session: Session | undefined;
   private sessions = 0;
@@ -57,7 +59,9 @@ export class PushPull {
     private readonly states: MemberStates,
   ) {}
 
-  /** Begins to exchange states with random members now and then, if there are any and it has not begun. */
+  /**
+   * Starts periodic exchanges with random members, unless already started or this node is alone.
+   */
   start(): void {
     const { host, members } = this.node;
     if (this.isRunning || members.included < 2) return;
@@ -68,13 +72,13 @@ export class PushPull {
   onTimer(): void {
     const { node } = this;
     const [partner] = drawOthers(node, 1, (state) => state === ALIVE);
-    // All others may be suspected, and refute.
+    // Keep the timer running even without a partner, because suspected members may still refute.
     this.isRunning = node.members.included > 1;
     if (this.isRunning) node.host.setTimer(this.interval, PUSH_PULL);
     if (partner !== undefined) this.begin(node.members.addressAt(partner));
   }
 
-  /** Begins an exchange, unless one is under way. */
+  /** Starts an exchange, unless one is already in progress. */
   begin(partner: Address): void {
     if (this.session !== undefined) return;
     const number = ++this.sessions;
@@ -116,13 +120,13 @@ export class PushPull {
   private ask(session: Session): void {
     const { partner, number, own, wanted } = session;
     session.timer = this.node.host.setTimer(this.node.options.joinRetryTicks, SYNC_RETRY);
-    // What the answer is about to tell is not told back.
+    // Build the page before the reply is merged, so that the partner's updates are not echoed back.
     const { updates, next } = this.pageAt(own);
     session.nextOwn = next;
     this.node.send(partner, { kind: 'pushPull', session: number, wanted, updates });
   }
 
-  /** The page that begins at an index, and where the next one does. */
+  /** Returns the page that starts at index `first`, and the start of the next page. */
   private pageAt(first: number): { readonly updates: Updates; readonly next: number } {
     const { host, members } = this.node;
     const pageSize = updatesThatFit(host.maxMessageBytes);

@@ -1,19 +1,25 @@
 /**
- * How long a suspect has to refute. With Lifeguard (memberlist's `suspicion.go`) the wait starts long and
- * falls with every other member that suspects it on its own account; without, it is `least` from the start.
+ * Computes the suspicion timeout. With Lifeguard (memberlist's `suspicion.go`), it starts at the
+ * maximum and shrinks with each independent confirmation. Without Lifeguard, it is always the
+ * minimum.
  */
 
 import type { Address } from '../../address';
 import { ln } from '../fan-out';
 import { log10 } from './logarithm';
 
-/** SuspicionMult * max(1, log10 N) * ProbeInterval, the logarithm cut to thousandths; in ticks. */
+/**
+ * SuspicionMult * max(1, log10 N) * ProbeInterval in ticks, with the logarithm truncated to three
+ * decimals.
+ */
 export function leastSuspicionTicks(mult: number, members: number, probeInterval: number): number {
   const scale = Math.floor(log10(Math.max(10, members)) * 1000);
   return Math.floor((mult * scale * probeInterval) / 1000);
 }
 
-/** The wait in ticks after so many confirmations of the `expected` ones. */
+/**
+ * Returns the timeout in ticks after `confirmations` of the `expected` confirmations have arrived.
+ */
 export function suspicionTicks(
   least: number,
   most: number,
@@ -30,7 +36,7 @@ export class Suspicion {
 
   /**
    * @param since when the suspicion began
-   * @param expected how many confirmations bring the wait down from `most` to `least`
+   * @param expected the number of confirmations that reduces the timeout from `max` to `min`
    */
   constructor(
     accuser: Address,
@@ -42,13 +48,13 @@ export class Suspicion {
     this.accusers = [accuser];
   }
 
-  /** When the suspect is taken for dead. */
+  /** The time at which the suspect is declared dead. */
   get deadline(): number {
     const confirmations = this.accusers.length - 1;
     return this.since + suspicionTicks(this.least, this.most, confirmations, this.expected);
   }
 
-  /** Counts an accuser; false for one that was counted, or is not needed any more. */
+  /** Counts an accuser. Returns false for a duplicate, or if no more confirmations are needed. */
   confirm(accuser: Address): boolean {
     if (this.accusers.length > this.expected || this.accusers.includes(accuser)) return false;
     this.accusers.push(accuser);

@@ -1,6 +1,6 @@
 /**
- * What a node does when others say something of it: it lives, so it says so under a larger incarnation than the one
- * that was spoken of (SWIM, 4.2).
+ * Handles updates about the local node. The node refutes a suspicion or death by announcing that it
+ * is alive with a higher incarnation (SWIM, section 4.2).
  */
 
 import type { Address } from '../../address';
@@ -16,14 +16,14 @@ export function refute(node: SwimNode, gossip: Gossip, from: Address, said: Upda
   const own = members.incarnationAt(selfIndex);
   const { state, incarnation, accuser } = said;
   if (incarnation < own) {
-    // It has refuted that already. Who says so all the same is told, unless it passes on another's suspicion: it may
-    // have heard of the refutation since.
+    // The update is already refuted, so correct the sender directly. Skip senders that only relay
+    // another node's suspicion, because they may have received the refutation since.
     const isAccuser = state === DEAD || (state === SUSPECT && accuser === from);
     if (!isAccuser) return;
     node.send(from, { kind: 'news', updates: updatesFrom(updateOf(members, selfIndex, 0)) });
     return;
   }
-  // Its own words.
+  // This is an echo of the node's own announcement.
   if (state === ALIVE && incarnation === own) return;
 
   invariant(members.stateAt(selfIndex) === ALIVE, 'a node always considers itself alive');

@@ -1,7 +1,7 @@
 /**
- * A ping over a reliable channel (Lifeguard, III.B; memberlist's TCP ping): where single messages are lost, what is
- * sent again may still arrive in time. The channel is TCP's as far as that matters: it has to be opened first, and
- * waits longer each time before it sends something again.
+ * A fallback ping over a reliable channel (Lifeguard, section III.B; memberlist's TCP ping). On a
+ * lossy network, a retransmission may still arrive before the probe deadline. The channel models
+ * two aspects of TCP: the handshake and exponential retransmission backoff.
  */
 
 import type { Address } from '../../address';
@@ -9,10 +9,10 @@ import type { Host, TimerId, TimerKind } from '../../host';
 import type { SwimMessage } from './swim-messages';
 import { NO_UPDATES } from './updates';
 
-/** Sends again what was not answered. */
+/** Retransmission timeout. */
 export const RESEND: TimerKind = { name: 'resend', layer: 'membership' };
 
-/** As long before the first try to open it again: 1 s to 200 ms (RFC 6298, and Linux's least). */
+/** Ratio of TCP's initial retransmission timeout (1 s, RFC 6298) to Linux's minimum (200 ms). */
 const OPENING_MULT = 5;
 
 export class ReliablePing {
@@ -20,7 +20,7 @@ export class ReliablePing {
   private wait: number;
   private timer: TimerId = 0;
 
-  /** @param resendTicks what the channel waits at least before it sends something again */
+  /** @param resendTicks the minimum retransmission timeout */
   constructor(
     private readonly host: Host,
     private readonly target: Address,
@@ -31,7 +31,7 @@ export class ReliablePing {
     this.send();
   }
 
-  /** The target has answered: the channel is open. */
+  /** Sends the ping once the handshake has completed. */
   onConnected(sequence: number): void {
     if (this.isOpen || sequence !== this.sequence) return;
     this.end();

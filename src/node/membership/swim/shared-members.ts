@@ -1,8 +1,9 @@
 /**
- * The members of many nodes, stored once: a base, which is what a node holds of a member unless
- * something else is known of it, and the facts in which some nodes differ from the base, a bit a node
- * each. Once all nodes that are up hold a fact it becomes the base, and is forgotten; so is one that
- * nobody holds any more. This saves memory and nothing else: what a node holds is what it was told.
+ * Stores the member tables of many nodes without duplication. Each member has a base state that
+ * applies to every node by default. A fact is a (state, incarnation) pair that differs from the
+ * base, with one bit per node that marks its holders. A fact becomes the new base once all live
+ * nodes hold it, and is freed when no node holds it. Sharing only saves memory: each node still
+ * sees exactly the updates that it has received.
  */
 
 import type { Address } from '../../address';
@@ -14,33 +15,35 @@ import { writeUpdate } from './updates';
 const NO_INDEX = -1;
 const NO_FACT = -1;
 const BITS = 32;
-/** So many words of bits of a node stand side by side, for it asks for many of them in a row. */
+/** Each node's bits are stored in runs of this many words, because a node reads many in a row. */
 const PAGE_WORDS = 8;
 const PAGE_FACTS = PAGE_WORDS * BITS;
-/** What is kept of a member, side by side: the base, its facts, and how many nodes do not know it. */
+/**
+ * Member record: base state, base incarnation, first fact, and the number of nodes unaware of it.
+ */
 const MEMBER_WORDS = 4;
 const [STATE, INCARNATION, FIRST_FACT, UNKNOWN_TO] = [0, 1, 2, 3] as const;
-/** What is kept of a fact: what it says, the next one of its member, and how many nodes hold it. */
+/** Fact record: member index, state, incarnation, the member's next fact, and the holder count. */
 const FACT_WORDS = 5;
 const [OF, SAYS, SAYS_INCARNATION, NEXT, HOLDERS] = [0, 1, 2, 3, 4] as const;
 
 export class SharedMembers implements MemberStore {
-  /** Facts that are not the base yet. */
+  /** Number of facts in use. Every such fact has at least one holder. */
   facts = 0;
   readonly directory = new Directory();
   private members = new Int32Array(0);
   private fact = new Int32Array(0);
-  /** The numbers of facts that are free. */
+  /** Free list of fact slots. */
   private readonly free: number[] = [];
-  /** For 256 facts each, a few words a node: the bits of those that it holds. */
+  /** Holder bitmaps. Each page covers 256 facts and has PAGE_WORDS words per node. */
   private pages: Int32Array[] = [];
-  /** By node: what it sees; undefined for one that is down. */
+  /** Each node's view, by row; undefined while the node is down. */
   private readonly views: (SharedView | undefined)[] = [];
-  /** How many nodes are up, or are yet to come up with the first base. */
+  /** Number of running nodes, plus converged nodes that have not started yet. */
   private live = 0;
   private rows = 0;
 
-  /** @param converged nodes that are about to come up, each knowing all of them */
+  /** @param converged nodes that start with each other already in their views */
   constructor(private readonly converged: readonly Address[] = []) {
     for (const address of converged) {
       const index = this.numberOf(address);
@@ -71,7 +74,7 @@ export class SharedMembers implements MemberStore {
     return view;
   }
 
-  /** A node went down: nobody asks any more what it held. */
+  /** Releases the facts held by a node that went down. */
   forget(node: Address): void {
     const row = this.directory.find(node);
     const view = this.views[row];
@@ -119,7 +122,7 @@ export class SharedMembers implements MemberStore {
     return state;
   }
 
-  /** The number of an address in all columns. */
+  /** Returns the index of an address, allocating its member record if needed. */
   numberOf(address: Address): number {
     const index = this.directory.numberOf(address);
     const words = this.directory.size * MEMBER_WORDS;
@@ -127,7 +130,7 @@ export class SharedMembers implements MemberStore {
     return index;
   }
 
-  /** @param isLearned whether the node did not know the member at all */
+  /** @param isLearned whether the member was in the base but unknown to this node */
   set(row: number, index: number, state: number, incarnation: number, isLearned: boolean): void {
     const { members } = this;
     const member = index * MEMBER_WORDS;
@@ -156,7 +159,7 @@ export class SharedMembers implements MemberStore {
     return view;
   }
 
-  /** What a node holds of a member that is not the base. */
+  /** Returns the fact that a node holds about a member, or NO_FACT if the base applies. */
   private factFor(row: number, index: number): number {
     let fact = this.members[index * MEMBER_WORDS + FIRST_FACT]!;
     while (fact >= 0 && !this.isHeld(fact, row)) fact = this.fact[fact * FACT_WORDS + NEXT]!;
@@ -167,7 +170,10 @@ export class SharedMembers implements MemberStore {
     return (this.pages[pageOf(fact)]![wordOf(fact, row)]! & (1 << (fact & 31))) !== 0;
   }
 
-  /** The fact that says this, a new one if there is none; NO_FACT where the base says so. */
+  /**
+   * Finds or creates the fact with this state and incarnation. Returns NO_FACT if it equals the
+   * base.
+   */
   private factOf(index: number, state: number, incarnation: number): number {
     const { members, fact } = this;
     const member = index * MEMBER_WORDS;
@@ -192,14 +198,14 @@ export class SharedMembers implements MemberStore {
     return fact;
   }
 
-  /** A node holds a fact no more. */
+  /** Removes one holder from a fact, and frees the fact if no holders remain. */
   private drop(fact: number, row: number): void {
     this.pages[pageOf(fact)]![wordOf(fact, row)]! &= ~(1 << (fact & 31));
     const holders = --this.fact[fact * FACT_WORDS + HOLDERS]!;
     if (holders === 0) this.remove(fact);
   }
 
-  /** Makes a fact the base if all that know the member hold it. */
+  /** Promotes a fact to the base if every node that knows the member holds it. */
   private settle(fact: number): void {
     const at = fact * FACT_WORDS;
     const holders = this.fact[at + HOLDERS]!;
@@ -213,7 +219,7 @@ export class SharedMembers implements MemberStore {
     this.remove(fact);
   }
 
-  /** Forgets a fact that no bit stands for any more. */
+  /** Frees a fact. All of its holder bits must already be clear. */
   private remove(fact: number): void {
     const at = fact * FACT_WORDS;
     const first = this.fact[at + OF]! * MEMBER_WORDS + FIRST_FACT;
@@ -256,7 +262,7 @@ export class SharedMembers implements MemberStore {
   }
 }
 
-/** Where the bit of a fact is: its page, and its word in that for a node. */
+/** `pageOf` and `wordOf` locate a node's holder bit for a fact. */
 function pageOf(fact: number): number {
   return (fact / PAGE_FACTS) | 0;
 }
@@ -271,9 +277,9 @@ function enlarged(words: Int32Array, length: number): Int32Array<ArrayBuffer> {
   return larger;
 }
 
-/** What one node knows. */
+/** One node's view of the shared table. */
 class SharedView implements Members {
-  /** The members that are in the base and that this node has not heard of, a bit each. */
+  /** Bitmap of members that are in the base but unknown to this node. */
   private unknown: Int32Array | undefined;
   private unknownCount = 0;
 
@@ -284,7 +290,7 @@ class SharedView implements Members {
     public included: number,
   ) {}
 
-  /** All members that it has not heard of have smaller indices. */
+  /** Exclusive upper bound on the indices in the `unknown` bitmap. */
   get unlearned(): number {
     return this.unknown === undefined ? 0 : this.unknown.length * BITS;
   }
@@ -294,7 +300,7 @@ class SharedView implements Members {
     return unknown !== undefined && ((unknown[index >> 5] ?? 0) & (1 << (index & 31))) !== 0;
   }
 
-  /** The base has a member of which this node knows nothing. */
+  /** Marks a member of the base as unknown to this node. */
   unlearn(index: number): void {
     this.unknown ??= new Int32Array(Math.ceil(this.shared.directory.size / BITS));
     this.unknown[index >> 5]! |= 1 << (index & 31);

@@ -1,6 +1,6 @@
 /**
- * The members that a node suspects, each with the time by which it has to refute: whoever has not is dead. There may
- * be many at once, in many nodes, so that they are lists of numbers, and one timer serves them all.
+ * Tracks the deadline by which each suspect must refute or be declared dead. A large simulation can
+ * have many suspicions at once, so they are stored in parallel arrays and share one timer.
  */
 
 import type { Address } from '../../address';
@@ -11,22 +11,22 @@ import { leastSuspicionTicks, Suspicion } from './refutation-time';
 import type { SwimNode } from './swim-node';
 import type { Update } from './updates';
 
-/** Ends the wait for the refutation of those whose time is up. */
+/** Fires at or before the earliest suspicion deadline. */
 export const SUSPICION: TimerKind = { name: 'suspicion', layer: 'membership' };
 
 const NEVER = -1;
 
 export class SuspicionTimer {
-  /** In the order in which they came to be suspected. */
+  /** Oldest suspicion first. `deadlines[i]` belongs to `suspects[i]`. */
   private readonly suspects: Address[] = [];
   private readonly deadlines: number[] = [];
-  /** Those whose time is shorter if others suspect them too; undefined where there is none. */
+  /** Suspicions whose timeout shrinks with confirmations. Allocated on first use. */
   private confirmable: Map<Address, Suspicion> | undefined;
   private timer: TimerId = 0;
-  /** When the timer is due; NEVER where none is set. */
+  /** When the timer fires, or NEVER if it is not set. Never later than the earliest deadline. */
   private due = NEVER;
 
-  /** @param states is told who has not refuted in time, and ends the suspicion */
+  /** @param states receives each expired suspect, and must call `end` for it */
   constructor(
     private readonly node: SwimNode,
     private readonly states: { dead(update: Update): void },
@@ -43,7 +43,7 @@ export class SuspicionTimer {
     const now = host.monotonicNow();
     const least = leastSuspicionTicks(suspicionMult, size, probeIntervalTicks);
     const most = suspicionMaxTimeoutMult * least;
-    // Without enough members to confirm it, or without Lifeguard, none is waited for.
+    // Expect no confirmations if Lifeguard is off or the cluster is too small to provide them.
     const wanted = suspicionMaxTimeoutMult === 1 ? 0 : suspicionMult - 2;
     const expected = size - 2 < wanted ? 0 : Math.max(0, wanted);
     let deadline = now + least;
@@ -58,7 +58,7 @@ export class SuspicionTimer {
     this.setTimer(deadline);
   }
 
-  /** Another suspects it, too; returns false where that changes nothing. */
+  /** Counts a confirmation from another accuser. Returns false if it has no effect. */
   confirm(suspect: Address, accuser: Address): boolean {
     const suspicion = this.confirmable?.get(suspect);
     if (suspicion?.confirm(accuser) !== true) return false;
@@ -68,7 +68,7 @@ export class SuspicionTimer {
     return true;
   }
 
-  /** A suspect has refuted, or was removed. */
+  /** Ends the suspicion of a member that has refuted it or been removed. */
   end(suspect: Address): void {
     const at = this.suspects.indexOf(suspect);
     invariant(at >= 0, 'every suspected member has a deadline');
@@ -80,7 +80,7 @@ export class SuspicionTimer {
     this.due = NEVER;
   }
 
-  /** Whoever has not refuted in time is dead, and the one first that was suspected first. */
+  /** Declares expired suspects dead, oldest suspicion first. */
   onTimer(): void {
     this.due = NEVER;
     const { host, members } = this.node;
@@ -100,7 +100,7 @@ export class SuspicionTimer {
     return first;
   }
 
-  /** Makes sure that the timer is there by a deadline. It may come early: then it is set again. */
+  /** Ensures that the timer fires no later than `deadline`. If it fires early, it is set again. */
   private setTimer(deadline: number): void {
     const { host } = this.node;
     if (this.due !== NEVER) {

@@ -1,4 +1,4 @@
-/** What nodes running SWIM say to each other. */
+/** Messages of the SWIM protocol. */
 
 import { ADDRESS_MAX, nodeName } from '../../address';
 import { address, type Field, unsigned } from '../../fields';
@@ -17,32 +17,32 @@ import {
 } from './updates';
 
 export type SwimMessage =
-  /** Are you there? */
+  /** A direct probe. */
   | { readonly kind: 'ping'; readonly sequence: number; readonly updates: Updates }
-  /** Ping the target for me. */
+  /** Asks the receiver to ping `target` on the sender's behalf. */
   | {
       readonly kind: 'pingRequest';
       readonly sequence: number;
       readonly target: number;
       readonly updates: Updates;
     }
-  /** I am; or: the target of your request is. */
+  /** The response to a ping, or a relayed response to a `pingRequest`. */
   | { readonly kind: 'ack'; readonly sequence: number; readonly updates: Updates }
-  /** The target of your request has not answered me either. */
+  /** The target of a `pingRequest` did not respond to the helper. */
   | { readonly kind: 'nack'; readonly sequence: number }
-  /** Opens a reliable channel for a ping; and it is open. */
+  /** `connect` and `connected` are the handshake of a reliable ping. */
   | { readonly kind: 'connect'; readonly sequence: number }
   | { readonly kind: 'connected'; readonly sequence: number }
-  /** Updates that ride on nothing else. */
+  /** Standalone gossip: updates that are not piggybacked on a probe. */
   | { readonly kind: 'news'; readonly updates: Updates }
-  /** A page of what I know; give me yours from your index `wanted` on. */
+  /** Carries one page of the sender's table, and requests the receiver's page at index `wanted`. */
   | {
       readonly kind: 'pushPull';
       readonly session: number;
       readonly wanted: number;
       readonly updates: Updates;
     }
-  /** The page that was asked for; the following one begins at `next`, 0 where there is none. */
+  /** The requested page. `next` is the start of the following page, or 0 after the last one. */
   | {
       readonly kind: 'pushPullReply';
       readonly session: number;
@@ -51,30 +51,30 @@ export type SwimMessage =
       readonly updates: Updates;
     };
 
-/** A byte of state, and four each of the member's id, its incarnation and the accuser's id. */
+/** State (1 byte), followed by member id, incarnation and accuser id (4 bytes each). */
 const UPDATE_BYTES = 13;
-/** The longest header of a message with updates: its kind, three numbers, how many updates. */
+/** The largest header: message kind, three 32-bit numbers and the update count. */
 const HEADER_BYTES = 15;
 const MAX_UPDATES = 0xffff;
-/** What states are called, by their numbers. */
+/** State names, indexed by state number. */
 const STATES = ['unknown', 'alive', 'suspect', 'dead', 'left'];
 const INT31_MAX = 0x7fffffff;
 const UINT32_MAX = 0xffffffff;
 
-/** How many updates any message of so many bytes holds. */
+/** Number of updates that fit in a message of any kind under the given size limit. */
 export function updatesThatFit(maxMessageBytes: number): number {
   return Math.min(MAX_UPDATES, Math.floor((maxMessageBytes - HEADER_BYTES) / UPDATE_BYTES));
 }
 
-/** The smallest message that so many updates fit. */
+/** The smallest message size limit that fits the given number of updates. */
 export function bytesForUpdates(updates: number): number {
   return HEADER_BYTES + updates * UPDATE_BYTES;
 }
 
-/** Each message holds an update beside that about whom it is to. */
+/** A message must fit one gossiped update plus one about the receiver. */
 export const LEAST_MESSAGE_BYTES = bytesForUpdates(2);
 
-/** Bound once: in a jest sandbox every look-up of a global is slow. */
+/** Cached because global lookups are slow in Jest's sandbox. */
 const { imul } = Math;
 
 const updatesField: Field<Updates> = {
@@ -82,7 +82,7 @@ const updatesField: Field<Updates> = {
   digest: (updates, digest) => {
     const { words, start, end } = updates;
     digest.add(countOf(updates));
-    // Products that do not wait for each other; by odd factors, so that each word counts.
+    // Independent products let the CPU overlap them. Odd factors preserve every bit of each word.
     for (let at = start; at < end; at += UPDATE_WORDS) {
       const state = words[at + STATE]!;
       const member = words[at + MEMBER]!;

@@ -1,4 +1,4 @@
-/** What the parts of a node have in common. Each part keeps what else it needs to itself. */
+/** State and callbacks shared by the components of one SWIM node. */
 
 import type { Address } from '../../address';
 import type { Host } from '../../host';
@@ -12,23 +12,23 @@ export interface SwimNode {
   readonly host: Host;
   readonly options: SwimOptions;
   readonly listener: MembershipListener;
-  /** All that the node has ever heard of, itself included. */
+  /** Every member that the node has ever known, including itself. */
   readonly members: Members;
-  /** Its own index among them. */
+  /** This node's index in `members`. Its state there is always ALIVE. */
   readonly selfIndex: number;
   send(to: Address, message: SwimMessage): void;
   record(event: MembershipEvent): void;
-  /** Somebody entered the view. */
+  /** Called when a member enters the view. */
   onJoined(): void;
-  /** Somebody is no longer in the view. */
+  /** Called when a member is declared dead or leaves. */
   onRemoved(): void;
-  /** The node had to refute what was said of it. */
+  /** Called when this node refutes an update about itself. */
   onRefuted(): void;
-  /** A node that is not in the view lives. */
+  /** Called when a node outside the view turns out to be alive. */
   onOutsider(from: Address): void;
 }
 
-/** Up to `count` random members but the node itself, of acceptable state, as indices. */
+/** Returns the indices of up to `count` random acceptable members, excluding this node. */
 export function drawOthers(
   { host, members, selfIndex }: SwimNode,
   count: number,

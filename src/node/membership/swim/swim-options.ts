@@ -1,69 +1,80 @@
-/** The parameters of SWIM and of what Lifeguard adds to it. */
+/** Parameters and presets for SWIM and its Lifeguard extensions. */
 
 import type { Address } from '../../address';
 import type { Wire } from './wire';
 
-/** All but whom to join through. Times are in ticks. */
+/** Tuning parameters of SWIM and Lifeguard. Durations are in ticks. */
 export interface SwimParameters {
-  /** Between two tries to reach an introducer, and to an answer that a state exchange awaits. */
+  /** Interval between join attempts, and the timeout of each push-pull request. */
   readonly joinRetryTicks: number;
-  /** The protocol period T': each node probes one member in it. */
+  /** The protocol period (T' in the paper). Each node probes one member per period. */
   readonly probeIntervalTicks: number;
-  /** From a ping to asking helpers: a round trip or more, and less than the probe interval. */
+  /**
+   * How long to wait for an ack before probing indirectly. Must be at least one round trip and less
+   * than the probe interval.
+   */
   readonly probeTimeoutTicks: number;
-  /** How many helpers are asked to ping for us: k. */
+  /** Number of members asked to probe indirectly (k in the paper). */
   readonly indirectChecks: number;
   /** Each update is sent retransmitMult * ceil(log10(N + 1)) times by each member. */
   readonly retransmitMult: number;
   /** A suspect has suspicionMult * max(1, log10 N) probe intervals to refute. */
   readonly suspicionMult: number;
-  /** Lifeguard: so many times longer while nobody else suspects it; 1 without. */
+  /** Lifeguard: multiplier for the timeout of an unconfirmed suspicion. 1 disables it. */
   readonly suspicionMaxTimeoutMult: number;
-  /** Lifeguard: the probe interval is stretched up to so many times; 1 without. */
+  /**
+   * Lifeguard: the largest factor by which an unhealthy node extends its probe interval. 1 disables
+   * it.
+   */
   readonly awarenessMax: number;
-  /** Lifeguard: helpers say when they had no answer either. */
+  /** Lifeguard: whether helpers send a nack when an indirect probe times out. */
   readonly nacks: boolean;
-  /** Lifeguard: a ping to a suspect tells it that it is suspected. */
+  /** Lifeguard: whether a ping to a suspected member notifies it of the suspicion. */
   readonly buddy: boolean;
   /**
-   * Lifeguard: while helpers are asked the member is pinged over a reliable channel, too, which sends again after
-   * so long what was lost; 0 without.
+   * Lifeguard: retransmission timeout of the TCP-like fallback ping that is sent along with
+   * indirect probes. 0 disables the fallback ping.
    */
   readonly reliablePingTicks: number;
-  /** While there is news, it is also sent to a few members so often; 0 for pings and acks alone. */
+  /**
+   * Interval between gossip rounds while updates are pending. With 0, updates are only piggybacked
+   * on pings and acks.
+   */
   readonly gossipIntervalTicks: number;
+  /** Number of random members that receive each gossip round. */
   readonly gossipNodes: number;
-  /** So long after its removal a member is still gossiped to. */
+  /** How long a member keeps receiving gossip after it is declared dead. */
   readonly gossipToTheDeadTicks: number;
-  /** Between two exchanges of the whole state with a random member; 0 for none. */
+  /** Interval between full state exchanges with a random member. 0 disables them. */
   readonly pushPullIntervalTicks: number;
   /**
-   * Whether removed members, and introducers that were removed, are asked now and then whether they
-   * live, so that a partition that healed merges.
+   * Whether to ping dead members and introducers periodically, so that the cluster merges again
+   * after a partition heals.
    */
   readonly heal: boolean;
   /**
-   * Between two such questions. Of f removed members and n in the view, one is asked with
-   * probability f/n: each removed member gets about one small message in this time from all.
+   * Average interval between attempts to reach a dead member. With f dead members and n in the
+   * view, a node makes an attempt with probability f/n, so each dead member receives about one ping
+   * per interval from the whole cluster.
    */
   readonly healIntervalTicks: number;
-  /** So long after the last removal nobody is asked any more. */
+  /** Time after the most recent removal at which a node stops pinging dead members. */
   readonly healLimitTicks: number;
-  /** What a message weighs, and how many updates it holds: by our own encoding, or as memberlist's. */
+  /** The wire format that determines message sizes and the number of updates per message. */
   readonly wire: Wire;
 }
 
 export interface SwimOptions extends SwimParameters {
-  /** Contact addresses; a node that is one of them starts a group by itself. */
+  /** Seed nodes to join through. A node that is in this list starts a group on its own. */
   readonly introducers: readonly Address[];
 }
 
-/** Serf's reconnecting to members that failed: memberlist, on which it stands, leaves that to others. */
+/** Serf's settings for reconnecting to failed members. memberlist itself does not reconnect. */
 const SERF_HEALING = { heal: true, healIntervalTicks: 30_000, healLimitTicks: 86_400_000 };
 
 /**
- * The paper's failure detector, suspicion and dissemination at memberlist's LAN pace. How nodes join and return is
- * memberlist's, too, and the healing Serf's. Ticks of 1 ms.
+ * The paper's failure detection, suspicion and dissemination, with memberlist's LAN timing. Joining
+ * and rejoining follow memberlist, and partition healing follows Serf. Assumes 1 ms ticks.
  */
 export const SWIM: SwimParameters = {
   joinRetryTicks: 1000,
@@ -85,7 +96,7 @@ export const SWIM: SwimParameters = {
   wire: 'own',
 };
 
-/** memberlist's DefaultLANConfig, with Serf's healing. Ticks of 1 ms. */
+/** memberlist's DefaultLANConfig, with Serf's partition healing. Assumes 1 ms ticks. */
 export const LIFEGUARD_LAN: SwimParameters = {
   ...SWIM,
   suspicionMaxTimeoutMult: 6,
@@ -100,7 +111,7 @@ export const LIFEGUARD_LAN: SwimParameters = {
   pushPullIntervalTicks: 30_000,
 };
 
-/** memberlist's DefaultWANConfig, with Serf's healing. */
+/** memberlist's DefaultWANConfig, with Serf's partition healing. */
 export const LIFEGUARD_WAN: SwimParameters = {
   ...LIFEGUARD_LAN,
   probeIntervalTicks: 5000,
@@ -113,7 +124,7 @@ export const LIFEGUARD_WAN: SwimParameters = {
   pushPullIntervalTicks: 60_000,
 };
 
-/** memberlist's DefaultLocalConfig, with Serf's healing. */
+/** memberlist's DefaultLocalConfig, with Serf's partition healing. */
 export const LIFEGUARD_LOCAL: SwimParameters = {
   ...LIFEGUARD_LAN,
   probeTimeoutTicks: 200,

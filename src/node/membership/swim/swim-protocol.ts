@@ -1,4 +1,4 @@
-/** SWIM and Lifeguard, as scenarios name them. */
+/** Declares the `swim` and `lifeguard` protocols and their scenario parameters. */
 
 import type { MembershipProtocol } from '../membership-protocol';
 import type { Parameter, Parameters, ParameterValue } from '../parameters';
@@ -18,15 +18,15 @@ import {
 import { memberlistBytes } from './wire';
 
 const MULT_MAX = 1000;
-/** Of a node that knows what all know. */
+/** Estimated memory per node when its view matches the shared base. */
 const VIEW_BYTES = 600;
-/** Of a member, in what all nodes have in common. */
+/** Estimated memory per member in the shared table. */
 const MEMBER_BYTES = 30;
-/** Nodes that join: a bit for each that has come and one for each that is unknown. */
+/** While nodes join, each needs two bits per member: one holder bit and one unknown bit. */
 const JOINING_PER_BYTE = 4;
-/** In so many heal intervals a removed member is asked, but for one time in e^10. */
+/** Within this many heal intervals, a dead member is pinged with probability 1 - e^-10. */
 const HEALS = 10;
-/** Helpers and gossip targets: more would be the whole of a cluster that is not small. */
+/** Upper limit for the number of indirect probes and gossip targets. */
 const TARGETS_MAX = 100;
 
 function protocol(
@@ -41,7 +41,8 @@ function protocol(
     presets,
     problem,
     noticeTicks,
-    // Whoever answers its helpers is not suspected; a suspect may not hear in time that it is one.
+    // Guarantee only pauses that end within the indirect probe, because a suspected member may
+    // learn of the suspicion too late to refute it.
     patienceTicks: ({ probeIntervalTicks, probeTimeoutTicks }) =>
       probeIntervalTicks - probeTimeoutTicks,
     mergeTicks: ({ heal, healIntervalTicks }) => (heal ? HEALS * healIntervalTicks : 0),
@@ -59,7 +60,7 @@ function protocol(
   };
 }
 
-/** A parameter but for its default, which differs between SWIM and Lifeguard. */
+/** A parameter declaration without its default, which differs between SWIM and Lifeguard. */
 type Described = { readonly what: string; readonly before?: ParameterValue } & (
   | { readonly kind: 'time'; readonly min: number }
   | { readonly kind: 'count'; readonly min: number; readonly max: number }
@@ -69,87 +70,102 @@ type Described = { readonly what: string; readonly before?: ParameterValue } & (
 
 const DESCRIBED: Readonly<Record<keyof SwimParameters, Described>> = {
   probeIntervalTicks: {
-    what: 'The protocol period: each node probes a member in it.',
+    what: 'The protocol period. Each node probes one member per period.',
     kind: 'time',
     min: 1,
   },
   probeTimeoutTicks: {
-    what: 'From a ping to asking helpers: a round trip or more, and less than the probe interval.',
+    what: 'How long to wait for an ack before probing indirectly. Must be at least one round trip and less than the probe interval.',
     kind: 'time',
     min: 1,
   },
   indirectChecks: {
-    what: 'Helpers that are asked to ping for a node.',
+    what: 'Number of members asked to probe indirectly when a ping times out.',
     kind: 'count',
     min: 0,
     max: TARGETS_MAX,
   },
   retransmitMult: {
-    what: 'Each member passes news on so many times log10(N + 1).',
+    what: 'Retransmission multiplier: each member sends an update this many times ceil(log10(N + 1)), where N is the cluster size.',
     kind: 'count',
     min: 1,
     max: MULT_MAX,
   },
   suspicionMult: {
-    what: 'A suspect has so many times log10(N) probe intervals to refute, log10(N) being 1 or more.',
+    what: 'Suspicion timeout multiplier: a suspect has this many times max(1, log10(N)) probe intervals to refute, where N is the cluster size.',
     kind: 'count',
     min: 1,
     max: MULT_MAX,
   },
   suspicionMaxTimeoutMult: {
-    what: 'Lifeguard: so many times longer while nobody else suspects it; 1 without.',
+    what: 'Lifeguard: multiplier for the timeout of a suspicion that no other member has confirmed. 1 disables it.',
     kind: 'count',
     min: 1,
     max: MULT_MAX,
   },
   awarenessMax: {
-    what: 'Lifeguard: a node that does badly probes up to so many times less often; 1 without.',
+    what: 'Lifeguard: the largest factor by which an unhealthy node extends its probe interval. 1 disables it.',
     kind: 'count',
     min: 1,
     max: MULT_MAX,
   },
-  nacks: { what: 'Lifeguard: helpers say when they had no answer either.', kind: 'flag' },
-  buddy: { what: 'Lifeguard: a ping to a suspect tells it that it is suspected.', kind: 'flag' },
+  nacks: {
+    what: 'Lifeguard: whether helpers send a nack when an indirect probe times out.',
+    kind: 'flag',
+  },
+  buddy: {
+    what: 'Lifeguard: whether a ping to a suspected member notifies it of the suspicion.',
+    kind: 'flag',
+  },
   reliablePingTicks: {
-    what: 'Lifeguard: while helpers are asked a member is pinged over a reliable channel, too, which sends again what was lost after so long; 0 without.',
+    what: 'Lifeguard: retransmission timeout of the TCP-like fallback ping that is sent along with indirect probes. 0 disables the fallback ping.',
     kind: 'time',
     min: 0,
     before: 0,
   },
   gossipIntervalTicks: {
-    what: 'While there is news it is sent to a few members so often; 0 for probes alone.',
+    what: 'Interval between gossip rounds while updates are pending. With 0, updates are only piggybacked on probes.',
     kind: 'time',
     min: 0,
   },
-  gossipNodes: { what: 'Those few members.', kind: 'count', min: 0, max: TARGETS_MAX },
+  gossipNodes: {
+    what: 'Number of random members that receive each gossip round.',
+    kind: 'count',
+    min: 0,
+    max: TARGETS_MAX,
+  },
   gossipToTheDeadTicks: {
-    what: 'So long after its removal a member is still sent news.',
+    what: 'How long a member keeps receiving gossip after it is declared dead.',
     kind: 'time',
     min: 0,
   },
   pushPullIntervalTicks: {
-    what: 'Between two exchanges of the whole state; 0 for none.',
+    what: 'Interval between full state exchanges with a random member. 0 disables them.',
     kind: 'time',
     min: 0,
   },
   joinRetryTicks: {
-    what: 'Between two requests to join while none is answered.',
+    what: 'Interval between join requests until the node receives a reply.',
     kind: 'time',
     min: 1,
   },
   heal: {
-    what: 'Removed members are asked now and then, so that partitions merge: what Serf adds to memberlist.',
+    what: 'Whether to ping dead members periodically, as Serf does, so that the cluster merges again after a partition.',
     kind: 'flag',
   },
-  healIntervalTicks: { what: 'Between two such questions.', kind: 'time', min: 1 },
+  healIntervalTicks: {
+    what: 'Average interval between attempts to reach a dead member.',
+    kind: 'time',
+    min: 1,
+  },
   healLimitTicks: {
-    what: 'So long after the last removal nobody is asked any more.',
+    what: 'Time after the most recent removal at which a node stops pinging dead members.',
     kind: 'time',
     min: 1,
     before: 0x7fff_ffff,
   },
   wire: {
-    what: "What messages weigh and how much news they hold: by our own encoding, or as memberlist's, with headers and at most 1,400 bytes a packet.",
+    what: "Wire format that determines message sizes: ringsim's encoding (`own`), or memberlist's, which includes IP and UDP headers and limits packets to 1,400 bytes.",
     kind: 'word',
     words: ['own', 'memberlist'],
     before: 'own',
@@ -168,25 +184,28 @@ function parametersWith(defaults: SwimParameters): Parameters<SwimParameters> {
 function problem(options: SwimOptions, nodes: number, roundTripTicks: number) {
   const { probeIntervalTicks, probeTimeoutTicks, gossipIntervalTicks, gossipNodes } = options;
   if (probeTimeoutTicks >= probeIntervalTicks) {
-    const text = 'is as long as the probe interval: no time is left for helpers';
+    const text = 'must be shorter than the probe interval, to leave time for indirect probes';
     return { parameter: 'probeTimeoutTicks' as const, text };
   }
   if (probeTimeoutTicks < roundTripTicks) {
-    const text = `is shorter than a round trip, which takes ${roundTripTicks} ticks or more`;
+    const text = `must be at least one network round trip (${roundTripTicks} ticks)`;
     return { parameter: 'probeTimeoutTicks' as const, text };
   }
   for (const parameter of ['indirectChecks', 'gossipNodes'] as const) {
-    // What is usual may be more than a small cluster has.
+    // Preset values are allowed even if they exceed the size of a small cluster.
     if (options[parameter] <= Math.max(nodes, LIFEGUARD_WAN[parameter])) continue;
-    return { parameter, text: `is more than the ${nodes} nodes that there are` };
+    return { parameter, text: `must not exceed the number of nodes (${nodes})` };
   }
   if (gossipIntervalTicks > 0 && gossipNodes === 0) {
-    return { parameter: 'gossipNodes' as const, text: 'must be 1 or more where there is gossip' };
+    return {
+      parameter: 'gossipNodes' as const,
+      text: 'must be at least 1 when a gossip interval is set',
+    };
   }
   return undefined;
 }
 
-/** Round-robin probing reaches a member within two rounds of itself; then it has time to refute. */
+/** Round-robin probing reaches every member within two rounds; the suspicion timeout follows. */
 function noticeTicks(options: SwimOptions, nodes: number): number {
   const { probeIntervalTicks, awarenessMax, suspicionMult, suspicionMaxTimeoutMult } = options;
   const least = leastSuspicionTicks(suspicionMult, nodes, probeIntervalTicks);
@@ -195,7 +214,7 @@ function noticeTicks(options: SwimOptions, nodes: number): number {
 }
 
 export const swim = protocol(SWIM);
-/** memberlist alone leaves members that it removed to themselves. */
+/** Without Serf, memberlist does not reconnect to dead members. */
 const alone = (preset: SwimParameters): SwimParameters => ({ ...preset, heal: false });
 
 export const lifeguard = protocol(LIFEGUARD_LAN, {
@@ -205,7 +224,7 @@ export const lifeguard = protocol(LIFEGUARD_LAN, {
   memberlist: alone(LIFEGUARD_LAN),
   'memberlist-wan': alone(LIFEGUARD_WAN),
   'memberlist-local': alone(LIFEGUARD_LOCAL),
-  // What those of Serf were called first.
+  // Former names of the Serf presets, kept as aliases.
   lan: LIFEGUARD_LAN,
   wan: LIFEGUARD_WAN,
   local: LIFEGUARD_LOCAL,

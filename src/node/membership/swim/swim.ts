@@ -1,14 +1,13 @@
 /**
- * SWIM (Das, Gupta and Motivala, 2002), and with its options Lifeguard (Dadgar, Phillips and
- * Currey, 2018) by memberlist's rules: a failure detector whose load a member is constant, and
- * whose findings ride on its own messages.
+ * SWIM (Das, Gupta and Motivala, 2002) with optional Lifeguard extensions (Dadgar, Phillips and
+ * Currey, 2018), following memberlist. The load per member is constant, and membership updates are
+ * piggybacked on probe messages.
  *
- * Here its parts are put together, and messages and timers go to the part that they are for:
- * - `member-states.ts`: what is held of members, and which update overrides which;
- *   `refutation.ts`, where they are about the node itself; `suspicion-timer.ts`, where a suspect does not refute;
- * - `prober.ts`: whom to suspect; `ping-answer.ts` and `indirect-ping.ts`, the other side of it;
- * - `gossip.ts`: how the others hear of it; `push-pull.ts`, where gossip leaves gaps;
- * - `joining.ts`: how a node finds its group.
+ * This class connects the components and dispatches messages and timers to them:
+ * - `MemberStates` applies updates, with `refute` and `SuspicionTimer`.
+ * - `Prober` detects failures. `handlePing` and `IndirectPings` respond to other nodes' probes.
+ * - `Gossip` disseminates updates, and `PushPull` repairs the ones that gossip missed.
+ * - `Joining` contacts introducers and heals partitions.
  */
 
 import type { Address } from '../../address';
@@ -40,14 +39,16 @@ export class Swim implements Membership, SwimNode {
   private readonly states: MemberStates;
   private readonly prober: Prober;
   private readonly isConverged: boolean;
-  /** These are made when they are needed: most nodes of a large converged cluster never do. */
+  /**
+   * Created lazily, because most nodes of a large converged cluster never need these components.
+   */
   private indirectPingsIfAny: IndirectPings | undefined;
   private pushPullIfAny: PushPull | undefined;
   private joiningIfAny: Joining | undefined;
 
   /**
-   * @param members what the node starts from: a converged view, whose members are not told to the
-   *   listener, for whoever gave it knows them; by default the node knows itself alone
+   * @param members the initial table, empty by default. Members of a converged table are not
+   * reported to the listener, because the caller already knows them.
    */
   constructor(
     readonly host: Host,
@@ -56,7 +57,9 @@ export class Swim implements Membership, SwimNode {
     readonly members: Members = new MemberColumns(),
   ) {
     if (host.maxMessageBytes < LEAST_MESSAGE_BYTES) {
-      throw new RangeError(`a message of ${host.maxMessageBytes} bytes does not hold two updates`);
+      throw new RangeError(
+        `the message size limit of ${host.maxMessageBytes} bytes is too small: SWIM needs at least ${LEAST_MESSAGE_BYTES}`,
+      );
     }
     const incarnation = firstOfBoot(host.boot);
     this.isConverged = members.included > 0;
@@ -79,7 +82,7 @@ export class Swim implements Membership, SwimNode {
     this.onJoined();
   }
 
-  /** Tells as many members as any update is sent to; they tell the others. */
+  /** Announces the departure to `retransmitLimit` random members, which gossip it to the rest. */
   leave(): void {
     const { host, members, selfIndex } = this;
     const incarnation = members.incarnationAt(selfIndex);
@@ -207,7 +210,9 @@ export class Swim implements Membership, SwimNode {
     return this.joiningIfAny;
   }
 
-  /** An ack is for a probe, for a ping that was sent for another, or for one that looked for a lost node. */
+  /**
+   * An ack responds to a probe, to an indirect ping, or to a ping sent to a node outside the view.
+   */
   private onAck(from: Address, sequence: number): void {
     if (this.prober.onAck(sequence) || this.indirectPings.onAck(sequence)) return;
     if (!isIncluded(stateOf(this.members, from))) this.onOutsider(from);

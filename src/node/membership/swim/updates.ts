@@ -1,28 +1,27 @@
 /**
- * Updates as messages carry them: one after the other in an array of words that other messages
- * may refer to as well. So to send what was sent before copies nothing, and to read it is to read
- * memory in order.
+ * The in-memory format of membership updates: consecutive words in an array that several messages
+ * may share. Retransmitting updates copies nothing, and reading them is a sequential scan.
  */
 
 import type { Address } from '../../address';
 
-/** What is said of a member. */
+/** A claim about the state of one member. */
 export interface Update {
   readonly state: number;
   readonly member: Address;
   readonly incarnation: number;
-  /** Who suspects the member or takes it for dead; 0 for the other states. */
+  /** The node that suspects the member or declared it dead; 0 for other states. */
   readonly accuser: Address;
 }
 
-/** The words from `start` to `end`. Words once written never change. */
+/** Updates stored in `words` from `start` to `end`. Written words must not be modified. */
 export interface Updates {
   readonly words: Int32Array;
   readonly start: number;
   readonly end: number;
 }
 
-/** The words of an update, in this order. */
+/** Size of one update in words. The field offsets follow. */
 export const UPDATE_WORDS = 4;
 export const [STATE, MEMBER, INCARNATION, ACCUSER] = [0, 1, 2, 3] as const;
 
@@ -32,7 +31,7 @@ export function countOf({ start, end }: Updates): number {
   return (end - start) / UPDATE_WORDS;
 }
 
-/** The update that begins at a word. */
+/** Decodes the update at word offset `at`. */
 export function updateAt(words: Int32Array, at: number): Update {
   return {
     state: words[at + STATE]!,
@@ -49,7 +48,7 @@ export function writeUpdate(words: Int32Array, at: number, update: Update): void
   words[at + ACCUSER] = update.accuser;
 }
 
-/** One update, and others behind it. */
+/** Returns a new list with `first` followed by `others`. */
 export function updatesFrom(first: Update, others: Updates = NO_UPDATES): Updates {
   const { words, start, end } = others;
   const all = new Int32Array(UPDATE_WORDS + end - start);

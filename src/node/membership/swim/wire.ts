@@ -1,23 +1,25 @@
 /**
- * How long messages are on the wire of a system, IP and UDP headers included, where that is not our own encoding.
- * memberlist's are MessagePack maps with the names of their fields (its `net.go`): a ping of a node with a name of
- * four letters has 26 bytes behind 28 of headers; an update about a member that is alive has 60, and 2 in the list.
- * Updates of other states, which lack an address, count as much.
+ * Models memberlist's message sizes, including IP and UDP headers. memberlist encodes messages as
+ * MessagePack maps with field names (`net.go`). With four-letter node names, a ping takes 26 bytes
+ * plus 28 bytes of headers, and an alive update takes 60 bytes plus 2 of framing. Other updates
+ * carry no address but are charged the same size.
  */
 
 import type { Message } from '../../message';
 import type { SwimMessage } from './swim-messages';
 import { countOf } from './updates';
 
-/** Whose sizes messages have on the network: those of the fields they carry, or of memberlist's packets. */
+/**
+ * The wire format that determines SWIM's message sizes: ringsim's own encoding, or memberlist's.
+ */
 export type Wire = 'own' | 'memberlist';
 
 const HEADER_BYTES = 54;
 const UPDATE_BYTES = 62;
-/** The updates beside a ping in a packet of 1,400 bytes (`UDPBufferSize`). */
+/** Number of updates that fit with a ping in a 1,400-byte packet (`UDPBufferSize`). */
 export const MEMBERLIST_UPDATES = Math.floor((1400 - 26) / UPDATE_BYTES);
 
-/** How long a message of SWIM is for memberlist; undefined for any other. */
+/** Returns the size of a SWIM message in memberlist's encoding, or undefined for other messages. */
 export function memberlistBytes(message: Message): number | undefined {
   const { kind } = message as SwimMessage;
   switch (kind) {
