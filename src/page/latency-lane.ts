@@ -28,7 +28,7 @@ export function latenciesOf({ at, end, word }: Columns): Latencies {
   const [ends, ticks]: [number[], number[]] = [[], []];
   for (let begun = 0; begun < end.length; begun++) {
     const ended = end[begun]!;
-    // Skip messages, which also have an end event; their `word` is a type, not an outcome.
+    // Skip messages, which also have an end event; their `subtype` is a type, not an outcome.
     if (ended < 0 || word[begun] !== 0 || word[ended] !== ok) continue;
     ends.push(at[ended]!);
     ticks.push(Math.max(1, Math.floor(at[ended]!) - Math.floor(at[begun]!)));

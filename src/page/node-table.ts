@@ -93,9 +93,9 @@ function cutFrom(cuts: readonly (readonly (readonly number[])[])[], node: number
 function seenInWords({ known, suspected, unknown }: Seen): string {
   const all = known + suspected + unknown;
   if (all === 0) return 'no live peers';
-  if (known === all) return `alive for all ${all}`;
+  if (known === all) return `seen alive by all ${all}`;
   const parts = [
-    [known, 'alive for'],
+    [known, 'seen alive by'],
     [suspected, 'suspected by'],
     [unknown, 'unknown to'],
   ] as const;

@@ -321,7 +321,7 @@ export class RunView implements Follower {
     const { checks, columns } = this.outcome;
     const failed = checks.find((check) => check.event === event && check.cause !== undefined);
     this.lit = litBy(columns, event, failed?.cause?.messages);
-    this.ask({ tell: event, effects: this.lit.effects });
+    this.ask({ describe: event, effects: this.lit.effects });
   }
 
   private tellNothing(): void {

@@ -74,7 +74,7 @@ export interface Story extends ToldEvent {
 export type ToSimulator =
   | { readonly run: ShownRun }
   /** The page computes the effects itself and asks only for their descriptions. */
-  | { readonly tell: number; readonly effects: readonly number[] }
+  | { readonly describe: number; readonly effects: readonly number[] }
   | { readonly explain: number }
   | KeysAsked
   | StateAsked;
@@ -104,5 +104,5 @@ export type FromSimulator =
   | { readonly story: Story }
   | { readonly explained: number; readonly lines: readonly string[] }
   | { readonly keys: KeysShown }
-  | { readonly inside: NodeStateShown }
+  | { readonly nodeState: NodeStateShown }
   | { readonly problem: string };

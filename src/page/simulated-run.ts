@@ -63,7 +63,7 @@ export function simulate(
       shown = show(data.outcome, ask);
     } else if ('story' in data) shown!.tell(data.story);
     else if ('explained' in data) shown!.explain(data.explained, data.lines);
-    else if ('inside' in data) shown!.showState(data.inside);
+    else if ('nodeState' in data) shown!.showState(data.nodeState);
     else if ('keys' in data) shown!.showKeys(data.keys);
     else fail(data.problem);
   });

@@ -51,12 +51,12 @@ const page = globalThis as unknown as {
 page.onmessage = ({ data }) => {
   try {
     if ('run' in data) runOnce(data.run);
-    else if ('tell' in data) tell(data.tell, data.effects);
+    else if ('describe' in data) tell(data.describe, data.effects);
     else if ('explain' in data) explain(data.explain);
     else if ('stateOf' in data) {
       states ??= new NodeStates(run!);
       const state = states.at(data.at, data.stateOf);
-      page.postMessage({ inside: { node: data.stateOf, state } });
+      page.postMessage({ nodeState: { node: data.stateOf, state } });
     } else {
       keys ??= new KeyHoldings(history, run!.scenario);
       page.postMessage({ keys: keys.at(data.keysAt, data.text) });

@@ -17,7 +17,7 @@ export function countsOf(columns: Columns, length: number, stretches: number): C
   ) as Counts;
   const { at, kind, kinds, word } = columns;
   const ends = [undefined, ...OUTCOMES.map((name) => counts[name])];
-  /** The counter to increment, indexed by event kind and then by the `word` column. */
+  /** The counter to increment, indexed by event kind and then by the `subtype` column. */
   const countsFor = kinds.map((name) => {
     if (name === 'answered' || name === 'completed') return ends;
     return name === 'suspected' || name === 'removed' ? [counts[name]] : [];

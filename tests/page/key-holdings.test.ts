@@ -25,7 +25,7 @@ test('at each moment the nodes have what they had then, whichever way one comes 
       key: 'cart',
       holdings: [
         { text: '"v0"', nodes: [3], state: 'good' },
-        { text: 'nothing', nodes: [1, 2], state: 'muted' },
+        { text: 'missing', nodes: [1, 2], state: 'muted' },
       ],
     },
   ]);

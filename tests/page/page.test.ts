@@ -6,10 +6,10 @@ import { describeInBrowser, tabPerTest } from '../support/tab';
 
 const a = folderPerTest();
 const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';
-/** It would end the script that it stands in, and then run one of its own. */
+/** Unless it is escaped, this closes the enclosing script element and runs its own code. */
 const HOSTILE = '</script><img src=x onerror=document.title=1><!--<script>';
 
-describeInBrowser('in a browser the page of a run', () => {
+describeInBrowser('the viewer in a browser', () => {
   const tab = tabPerTest();
 
   async function open(...args: string[]): Promise<string> {
@@ -22,7 +22,7 @@ describeInBrowser('in a browser the page of a run', () => {
     return url;
   }
 
-  test('is the run of the command line, needs no network, and begins at a failed check', async () => {
+  test('reproduces the CLI run offline and opens at the failed check', async () => {
     const url = await open(STALE, '--seed', '7');
     const { fingerprint } = await ask(a.here, 'run', STALE, '--seed', '7', '--no-logs');
     expect(await tab.page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
@@ -31,12 +31,12 @@ describeInBrowser('in a browser the page of a run', () => {
     );
     expect(tab.requests.filter((each) => each !== url && !each.startsWith('blob:'))).toEqual([]);
 
-    await tab.page.getByText(/^n3 ended read "cart"/).waitFor();
+    await tab.page.getByText(/^n3's read of "cart"/).waitFor();
     const causes = tab.page.locator('.story li');
-    expect(await causes.first().textContent()).toContain('n3 received a replicaReply');
+    expect(await causes.first().textContent()).toContain('n3 received replicaReply');
     await tab.page.locator('.keys tr', { hasText: /^cart"v1" n1"v0" n2 n3$/ }).waitFor();
-    await tab.page.getByText('Explain in full').click();
-    const full = tab.page.locator('.story pre', { hasText: 'Its causes' });
+    await tab.page.getByText('Full explanation').click();
+    const full = tab.page.locator('.story pre', { hasText: 'Causal chain' });
     const check = ['--check', 'acknowledgedWritesSurvive'];
     const { stdout } = await ask(a.here, 'explain', STALE, '--seed', '7', ...check);
     expect(stdout).toContain((await full.textContent())!);
@@ -75,7 +75,7 @@ describeInBrowser('in a browser the page of a run', () => {
     ]);
   });
 
-  test('steps, plays, and tells of the message that is clicked', async () => {
+  test('steps, plays, and describes a clicked message', async () => {
     await open('testcases/create.conf');
     const chosen = (id: number) => {
       return tab.page.getByText(`tick 0, event ${id}`, { exact: true }).waitFor();
@@ -96,14 +96,14 @@ describeInBrowser('in a browser the page of a run', () => {
     await tab.page.getByLabel('Play').waitFor();
 
     await tab.page.locator('.slider').fill('300.5');
-    await tab.page.locator('.event', { hasText: /^Choose/ }).waitFor();
+    await tab.page.locator('.event', { hasText: /^Click an event/ }).waitFor();
     await tab.page.locator('.nodes').getByText('n3', { exact: true }).click();
-    await tab.page.locator('.inside', { hasText: /Inside n3.*incarnation 0/s }).waitFor();
+    await tab.page.locator('.inside', { hasText: /State of n3.*incarnation 0/s }).waitFor();
     await tab.page.locator('.diagram').click({ position: { x: 300, y: 100 } });
-    await tab.page.locator('.story', { hasText: 'Its causes, latest first' }).waitFor();
+    await tab.page.locator('.story', { hasText: 'Causes, latest first' }).waitFor();
   });
 
-  test('says what was where the mouse points, and is dragged through time at one moment', async () => {
+  test('shows a timeline tooltip, and pans the diagram without changing the current time', async () => {
     const { page } = tab;
     a.here.write('x.yaml', 'duration: 3s\ncluster: { nodes: 3 }\n');
     await open('x.yaml');
@@ -128,13 +128,13 @@ describeInBrowser('in a browser the page of a run', () => {
     expect(await page.locator('.now').textContent()).toBe(now);
   });
 
-  test('two runs stand side by side where they part, and go on together', async () => {
+  test('opens two runs where they diverge and steps through them together', async () => {
     const { here } = a;
     for (const seed of ['7', '8']) await ask(here, STALE, '--seed', seed, '--save', `seed-${seed}`);
     await open('seed-7', 'seed-8');
     const { lastLine } = await ask(here, 'diff', 'seed-7', 'seed-8');
-    const [, event] = /from event (\d+) on/.exec(lastLine)!;
-    await tab.page.getByText(`They part at event ${event},`).waitFor();
+    const [, event] = /event (\d+)/.exec(lastLine)!;
+    await tab.page.getByText(`The runs diverge at event ${event},`).waitFor();
     const told = tab.page.getByText(new RegExp(`^[\\d.]+ m?s, event ${event}$`));
     await told.nth(1).waitFor();
 
@@ -143,7 +143,7 @@ describeInBrowser('in a browser the page of a run', () => {
     await tab.page.getByText('0 s, event 2', { exact: true }).nth(1).waitFor();
   });
 
-  test('fits a phone whatever is open and however long names are', async () => {
+  test('fits a phone screen with menus open and long names', async () => {
     const { here } = a;
     const name = JSON.stringify('long'.repeat(50));
     const create = `{ at: 2s, operation: create, key: ${name}, value: ${name}, coordinator: n1 }`;
@@ -163,24 +163,24 @@ describeInBrowser('in a browser the page of a run', () => {
     }
     await tab.page.keyboard.press('Escape');
     await tab.page.keyboard.press('ArrowLeft');
-    await tab.page.getByText('Explain in full').click();
+    await tab.page.getByText('Full explanation').click();
     await tab.page.locator('.story pre', { hasText: 'event' }).waitFor();
     await tab.page.locator('.nodes').getByText('n2', { exact: true }).click();
     await tab.page.locator('.node-state', { hasText: 'members' }).waitFor();
     expect(await width()).toBe(390);
   });
 
-  test('whoever goes by key stays at a key of the store while the page changes', async () => {
+  test('keeps keyboard focus in the key table across redraws', async () => {
     await open(STALE);
     const cart = tab.page.locator('.keys').getByText('cart', { exact: true });
     await cart.press('Enter');
-    expect(await tab.page.getByLabel('Text in the names of keys').inputValue()).toBe('cart');
+    expect(await tab.page.getByLabel('Filter keys').inputValue()).toBe('cart');
     await tab.page.keyboard.press('ArrowLeft');
     await tab.page.locator('.event', { hasText: 'replicaReply' }).waitFor();
     await tab.page.locator('.keys .link:focus', { hasText: 'cart' }).waitFor();
   });
 
-  test('has what users wrote as text, whatever that is', async () => {
+  test('renders user input as text', async () => {
     const { here } = a;
     const name = JSON.stringify(HOSTILE);
     const create = `{ at: 2s, operation: create, key: ${name}, value: ${name}, coordinator: n1 }`;

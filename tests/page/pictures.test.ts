@@ -4,7 +4,7 @@ import { folderPerTest } from '../support/cli-program';
 import { describeInBrowser, tabPerTest } from '../support/tab';
 
 const a = folderPerTest();
-/** It would end the element that it stands in, and is no XML even when it is escaped. */
+/** Closes the enclosing element unless escaped, and has characters that XML forbids. */
 const HOSTILE = `]]></text></svg><script>document.title=1</script>&amp;"'\u0001\uffff${'漢字'.repeat(40)}`;
 
 describeInBrowser('in a browser', () => {
@@ -18,7 +18,7 @@ describeInBrowser('in a browser', () => {
     expect(tab.requests).toEqual([url]);
   }
 
-  test('explain --svg is valid whatever names are, and all of its text is within it', async () => {
+  test('explain --svg escapes special characters and keeps all text inside the image', async () => {
     const { here } = a;
     const name = JSON.stringify(HOSTILE);
     const create = `{ at: 2s, operation: create, key: ${name}, value: ${name}, coordinator: n1 }`;
@@ -53,20 +53,25 @@ describeInBrowser('in a browser', () => {
   test.each([
     ['compare', ['--vary', 'duration=3s,4s', '--seeds', '6']],
     ['ring', ['--leave', 'n2']],
-  ])('%s --page asks for nothing and fits a phone, whatever names are', async (command, flags) => {
-    const cluster = 'cluster: { nodes: 4, replication: {} }';
-    a.here.write('x.yaml', `name: ${JSON.stringify(HOSTILE)}\nduration: 3s\n${cluster}\n`);
-    await tab.page.setViewportSize({ width: 390, height: 800 });
-    await open('x.html', command, 'x.yaml', ...flags, '--page');
-    expect(await tab.page.locator('h1').textContent()).toContain('</svg><script>document.title=1');
-    expect(await tab.page.locator('script').count()).toBe(0);
-    const charts = await tab.page.getByRole('row').getByRole('img').all();
-    expect(charts.length).toBeGreaterThan(4);
-    for (const part of [...charts, tab.page.locator('h1')]) {
-      const { x, width } = (await part.boundingBox())!;
-      expect(width).toBeGreaterThan(300);
-      expect(x + width).toBeLessThanOrEqual(390);
-    }
-    expect(await tab.page.evaluate('document.documentElement.scrollWidth')).toBe(390);
-  });
+  ])(
+    '%s --page makes no requests, escapes names and fits a phone screen',
+    async (command, flags) => {
+      const cluster = 'cluster: { nodes: 4, replication: {} }';
+      a.here.write('x.yaml', `name: ${JSON.stringify(HOSTILE)}\nduration: 3s\n${cluster}\n`);
+      await tab.page.setViewportSize({ width: 390, height: 800 });
+      await open('x.html', command, 'x.yaml', ...flags, '--page');
+      expect(await tab.page.locator('h1').textContent()).toContain(
+        '</svg><script>document.title=1',
+      );
+      expect(await tab.page.locator('script').count()).toBe(0);
+      const charts = await tab.page.getByRole('row').getByRole('img').all();
+      expect(charts.length).toBeGreaterThan(4);
+      for (const part of [...charts, tab.page.locator('h1')]) {
+        const { x, width } = (await part.boundingBox())!;
+        expect(width).toBeGreaterThan(300);
+        expect(x + width).toBeLessThanOrEqual(390);
+      }
+      expect(await tab.page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    },
+  );
 });

@@ -7,7 +7,7 @@ import { describeInBrowser, tabPerTest } from '../support/tab';
 const a = folderPerTest();
 const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';
 
-describeInBrowser('in a browser the playground', () => {
+describeInBrowser('the playground in a browser', () => {
   const tab = tabPerTest();
   let url: string;
 
@@ -23,25 +23,25 @@ describeInBrowser('in a browser the playground', () => {
     return tab.page.locator('.verdict', { hasText: text }).waitFor();
   }
 
-  /** Writes the shipped text anew, with something else in one place. */
+  /** Fills the editor with the example scenario, with `words` replaced by `by`. */
   async function edit(words: string, by: string): Promise<void> {
     const text = readFileSync(STALE, 'utf8');
     expect(text).toContain(words);
-    await tab.page.getByLabel('Text of the scenario').fill(text.replace(words, by));
+    await tab.page.getByLabel('Scenario text').fill(text.replace(words, by));
   }
 
-  test('runs what is written, as the command line does, and asks nobody', async () => {
+  test('reproduces the CLI run offline and reruns on every edit', async () => {
     const { here } = a;
     const { fingerprint } = await ask(here, 'run', STALE, '--no-logs');
     expect(await tab.page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
     await edit('r: 1', 'r: 3');
     await verdict('The run met its expectation.');
-    await tab.page.getByLabel(/^With the fault/).uncheck();
+    await tab.page.getByLabel(/^Enable fault/).uncheck();
     await tab.page.locator('.cm-line', { hasText: '# - { at: 9s' }).waitFor();
     expect(tab.requests.filter((each) => each !== url && !each.startsWith('blob:'))).toEqual([]);
   });
 
-  test('says what is wrong at its line, as validate does, and keeps the last good run', async () => {
+  test('shows the same error as validate at its line and keeps the last valid run', async () => {
     const { here } = a;
     await edit('15s', '15 apples');
     const remark = tab.page.locator('.cm-line', { hasText: 'duration' }).locator('.remark');
@@ -49,20 +49,20 @@ describeInBrowser('in a browser the playground', () => {
     here.write('x.yaml', 'duration: 15 apples\ncluster: { nodes: 3 }\n');
     const { stderr } = await ask(here, 'validate', 'x.yaml');
     expect(stderr).toContain(words);
-    await tab.page.getByText('The run waits: line 6 has an error.').waitFor();
+    await tab.page.getByText(/^Fix the error on line \d+ /).waitFor();
     await verdict('The run failed its expectation.');
   });
 
-  test('completes the words of the course, whose files are no YAML', async () => {
+  test('completes the keys of a .conf file', async () => {
     await tab.page.locator('#shipped').selectOption('create.conf');
     await verdict('The run earned all 3 points.');
-    await tab.page.getByLabel('Text of the scenario').press('Control+End');
+    await tab.page.getByLabel('Scenario text').press('Control+End');
     await tab.page.keyboard.type('DROP');
     await tab.page.getByRole('option', { name: 'DROP_MSG' }).click();
     await tab.page.locator('.cm-line', { hasText: /^DROP_MSG: / }).waitFor();
   });
 
-  test('opens a link with its scenario and seed, and says where it cannot', async () => {
+  test('opens a link with its scenario and seed, and reports a broken link', async () => {
     await edit('a read of', '</script><img src=x> of');
     await tab.page.getByLabel('Seed').fill('7');
     await tab.page.locator('.facts', { hasText: 'seed 7' }).waitFor();
@@ -73,6 +73,6 @@ describeInBrowser('in a browser the playground', () => {
     await tab.page.locator('h1', { hasText: '</script><img src=x>' }).waitFor();
     await tab.page.locator('.facts', { hasText: facts! }).waitFor();
     await tab.page.goto(link.slice(0, -9));
-    await tab.page.getByText('This link cannot be read: a part of it is missing').waitFor();
+    await tab.page.getByText('Cannot open this link: it is truncated').waitFor();
   });
 });

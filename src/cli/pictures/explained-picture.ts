@@ -1,4 +1,7 @@
-/** How a run came to an event, as an SVG picture: what happened and why, a diagram, and the causes. */
+/**
+ * Renders the explanation of an event as SVG: a headline, a space-time diagram and the causal
+ * chain.
+ */
 
 import type { Picture } from '../../analysis/explain/explained';
 import { onOneLine } from '../../scenario/input-error';
@@ -10,12 +13,12 @@ import { textLines } from './text-lines';
 const WIDTH = 800;
 const MARGIN = 24;
 
-/** From a text to the next part. */
+/** Vertical space between sections, in pixels. */
 const GAP = 14;
-/** How far in that stands which happened at a tick. */
+/** Indent of an event's description, which leaves room for its time and id. */
 const TOLD = 196;
 
-/** How a text looks: what a character takes at most, and how far lines are apart. */
+/** Maximum character width and line height of each text style, in pixels. */
 const LOOKS = {
   title: { character: 9.8, line: 22 },
   muted: { character: 7.8, line: 20 },
@@ -30,8 +33,8 @@ text { fill: var(--ink); font: 13px system-ui, sans-serif; }
 `;
 
 /**
- * @param about the run, in a line
- * @param colours styles that give the page's colours their names
+ * @param about a one-line description of the run
+ * @param colors the CSS that defines the theme's color variables
  */
 export function explainedPicture(picture: Picture, about: string, colours: string): string {
   const { title, parts } = picture;
@@ -63,7 +66,7 @@ export function explainedPicture(picture: Picture, about: string, colours: strin
   return `${svg.source}\n`;
 }
 
-/** Text below what is there already, in as many lines as it takes. */
+/** Lays out wrapped paragraphs from top to bottom. */
 class TextBelow {
   constructor(public bottom: number) {}
 
@@ -76,7 +79,7 @@ class TextBelow {
     });
   }
 
-  /** What begins with a tick and an event has these in a column of their own. */
+  /** Adds a line. If it starts with a time and an event id, these go in a separate column. */
   addTold(line: string): Markup[] {
     const [, tick, event, told] = /^(tick \d+|[\d.]+ [mu]?s) +(event \d+) +(.*)$/.exec(line) ?? [];
     if (told === undefined) return this.add(line, 'plain');

@@ -1,24 +1,24 @@
-/** The marks of a text diagram in words, as a picture has room for them. */
+/** Expands the short marks of the text diagram, such as `-3`, into labels for the SVG diagram. */
 
 import type { Mark } from '../../analysis/explain/explained';
 
-/** Signs that a node follows. */
+/** Labels for the signs that are followed by a node number. */
 const OF_NODES: Readonly<Record<string, string>> = {
   '<': 'from',
   '>': 'to',
-  x: 'lost: to',
-  '/': 'cut off: to',
-  '!': 'dropped: to',
+  x: 'lost message to',
+  '/': 'blocked message to',
+  '!': 'dropped message to',
   '-': 'removed',
   '?': 'suspects',
   '+': 'added',
   '~': 'hint for',
 };
 const FAULTS: Readonly<Record<string, string>> = {
-  CUT: 'cut off',
+  CUT: 'partitioned',
   CRASH: 'crashes',
   PAUSE: 'pauses',
-  CHANGED: 'changes',
+  CHANGED: 'fault step',
 };
 const OTHERS: Readonly<Record<string, string>> = {
   RESUME: 'resumes',
@@ -32,10 +32,12 @@ export interface MarkWords {
   readonly look: 'fault' | 'told' | 'plain';
 }
 
-/** What several marks of a host say of one tick, the weightiest first; empty where they say nothing. */
+/**
+ * Combines a host's marks at one tick into a label, most important first. The text may be empty.
+ */
 export function markWords(marks: readonly Mark[]): MarkWords {
   const texts = [...marks].sort((a, b) => b.weight - a.weight).map(({ text }) => text);
-  // That a timer brought it about, and that a client was told how it ended, says less or the same.
+  // Drop redundant marks: the timer, and an outcome that also appears as the client's result.
   const telling = texts.filter((text) => text !== TIMER && !texts.includes(`=${text}`));
   const shown = telling.length === 0 && texts.includes(TIMER) ? ['timer'] : telling.map(inWords);
   const isTold = telling.some((text) => text.startsWith('='));
@@ -45,9 +47,9 @@ export function markWords(marks: readonly Mark[]): MarkWords {
   };
 }
 
-/** `removed n3` for `-3`. */
+/** Expands one mark: `-3` becomes `removed n3`. */
 function inWords(text: string): string {
-  if (text.startsWith('=')) return `client told ${text.slice(1)}`;
+  if (text.startsWith('=')) return `client received ${text.slice(1)}`;
   const [, sign = '', node = '', rest = ''] = /^(\D)(c?\d+)(.*)$/.exec(text) ?? [];
   const words = OF_NODES[sign];
   if (words === undefined) return FAULTS[text] ?? OTHERS[text] ?? text;

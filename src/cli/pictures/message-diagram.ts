@@ -1,4 +1,7 @@
-/** A space-time diagram as SVG: hosts as lines, messages as arrows, a row for each tick that matters. */
+/**
+ * Draws a space-time diagram as SVG: a vertical line per host, an arrow per message and a row per
+ * relevant tick.
+ */
 
 import { scaleBand, scaleLinear } from 'd3-scale';
 import { cropped } from '../../analysis/explain/cropped';
@@ -10,13 +13,13 @@ import { element, type Markup } from './markup';
 import { ARROW_STYLE, arrowOf, type Message, type Places } from './message-arrows';
 import { clippedText } from './text-lines';
 
-/** Where the first host's line is: the ticks are left of it. */
+/** The x coordinate of the first host's line. The time labels are to its left. */
 const FIRST_HOST = 104;
 const ROW = 32;
 const ROWS_MAX = 25;
-/** What a character of a label takes at most. */
+/** Upper bound on the width of a label character, in pixels. */
 const CHARACTER = 7.8;
-/** From the line of a host to what is said of it: there is room for the head of an arrow. */
+/** Distance from a host's line to its label, which leaves room for an arrowhead. */
 const BESIDE = 15;
 
 export const DIAGRAM_STYLE = `
@@ -30,7 +33,7 @@ export const DIAGRAM_STYLE = `
 .event { fill: var(--ink); }
 ${ARROW_STYLE}`;
 
-/** Where a diagram begins, and where it ends at the right. */
+/** The bounds of the diagram. Its height depends on the number of rows. */
 interface Frame {
   readonly left: number;
   readonly top: number;
@@ -48,12 +51,14 @@ export function messageDiagram(
   const places = new Grid(nodes, ticks, frame);
   const shown = marks.filter(({ time }) => ticks.includes(time));
   const ids = new Set(shown.map(({ message }) => message?.id));
-  // Of a message that is shown, the end may be in a tick that is left out.
+  // Search all marks, because a visible message may end in a row that is omitted.
   const messages = messagesIn(marks, nodes).filter(({ id }) => ids.has(id));
   const leftOut = new Set(marks.map(({ time }) => time)).size - ticks.length;
   const notes = [
-    ...(messages.some(({ fate }) => fate === 'under way') ? ['Dashed: still under way.'] : []),
-    ...(leftOut > 0 ? [`${leftOut} ticks are left out.`] : []),
+    ...(messages.some(({ fate }) => fate === 'under way')
+      ? ['Dashed messages are still in flight.']
+      : []),
+    ...(leftOut > 0 ? [`${leftOut} ${leftOut === 1 ? 'row' : 'rows'} omitted.`] : []),
   ];
   const tickAt = (y: number, text: string) => {
     return element('text', { x: frame.left, y, class: 'tick' }, text);
@@ -76,7 +81,7 @@ export function messageDiagram(
 class Grid implements Places {
   readonly bottom: number;
   readonly x: (node: string) => number;
-  /** Of a tick between two rows: between these. */
+  /** A tick without a row of its own is interpolated between the adjacent rows. */
   readonly y: (tick: number) => number;
 
   constructor(
@@ -96,7 +101,7 @@ class Grid implements Places {
   }
 }
 
-/** The line of a host: none while it is down, dotted while it is paused. */
+/** Draws a host's line: solid while it is up, dotted while paused and absent while down. */
 function lifeOf(
   node: string,
   ticks: readonly number[],
@@ -115,7 +120,10 @@ function lifeOf(
   return [element('text', { x, y: top - 8, class: 'host' }, node), ...lines];
 }
 
-/** Those between two hosts that are shown: each once, with its end where that is known. */
+/**
+ * Returns each message between two visible hosts once, preferring the mark that has its final
+ * status.
+ */
 function messagesIn(marks: readonly Mark[], nodes: readonly string[]): Message[] {
   const messages = new Map<number, Message>();
   for (const { message } of marks) {
@@ -130,7 +138,7 @@ function isArrow({ from, to }: Message, nodes: readonly string[]): boolean {
   return from !== to && nodes.includes(from) && nodes.includes(to);
 }
 
-/** What happened at a tick, beside the hosts: as far as there is room up to the next that has something to say. */
+/** Draws the labels of one row. Each label is truncated before the next labeled host. */
 function labelsOf(tick: number, marks: readonly Mark[], places: Grid): Markup[] {
   const { nodes, frame } = places;
   const y = places.y(tick);
@@ -141,7 +149,7 @@ function labelsOf(tick: number, marks: readonly Mark[], places: Grid): Markup[] 
     if (here.length === 0) continue;
     const x = places.x(node);
     labels.push(element('circle', { cx: x, cy: y, r: 3.5, class: 'event' }));
-    // An arrow says it already, and that a host sent itself a message is no news.
+    // Omit labels for messages that are drawn as arrows or that a host sent to itself.
     const said = here.filter(({ message }) => {
       return message === undefined || (message.from !== message.to && !isArrow(message, nodes));
     });
