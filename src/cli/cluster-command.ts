@@ -7,7 +7,7 @@ import { InputError, onOneLine } from '../scenario/input-error';
 import { HOST, NODES_MAX, plannedNodes } from './cluster-plan';
 import { ClusterRun } from './cluster-run';
 import { command, wordsOf } from './command';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 import { PROGRAM } from './program-name';
 import { flagOf } from './scenario-file';
 import { nodeColours, printLine } from './terminal';

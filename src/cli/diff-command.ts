@@ -113,7 +113,8 @@ async function look(
   consequences: Consequences,
 ): Promise<SideSeen> {
   const ancestry = new Ancestry(id, 0);
-  const { plan } = await drive(story, [ancestry, consequences.sinkFor(side, id)]);
+  const run = await drive(story, [ancestry, consequences.sinkFor(side, id)]);
+  const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
   const { event } = ancestry;
   if (event === undefined) return { event, chain: [], plan };
   const trace = new EventTrace(ancestry.chain(), { on: () => undefined });

@@ -21,7 +21,8 @@ import { builtPart } from './page-file';
 import { explainedPicture } from './pictures/explained-picture';
 import { EVENTS_FILE, isKeptRun, type KeptRun, readKeptRun } from './run-file';
 import { commandOn, flagOf, readScenarios } from './scenario-file';
-import { DEFAULT_SEED, readSeed } from './seeds';
+import { DEFAULT_SEED } from './default-seed';
+import { readSeed } from './seeds';
 import { printLine, printProse } from './terminal';
 import { formatVerdictLine } from './verdict-line';
 

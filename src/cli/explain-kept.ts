@@ -33,7 +33,13 @@ export function keptEventInLines({ folder, saved }: KeptRun, id: number): string
   const lines = new LineFile(file);
   try {
     const { level } = readHeader(`${file}:1`, lines.next() ?? '');
-    const history: KeptHistory = { events: eventsIn(lines, file), level, plan: saved.plan };
+    const { plan, scenario } = saved;
+    const history: KeptHistory = {
+      events: eventsIn(lines, file),
+      level,
+      plan,
+      tickMicros: scenario.tickMicros,
+    };
     return explainKept(history, id);
   } finally {
     lines.close();

@@ -10,7 +10,8 @@ import {
 } from '../server/load';
 import { command, requireNoWords } from './command';
 import { accessOf, reached, withAccess, withHost } from './node-reached';
-import { DEFAULT_SEED, readSeed } from './seeds';
+import { DEFAULT_SEED } from './default-seed';
+import { readSeed } from './seeds';
 import { type Column, tableText } from './table';
 import { printLine, Progress } from './terminal';
 import { wholeFlag } from './whole-flag';

@@ -15,7 +15,7 @@ import { command, requireWords, wordsOf } from './command';
 import { jsonText } from './json';
 import { PROGRAM } from './program-name';
 import { readScenarios } from './scenario-file';
-import { DEFAULT_SEED } from './seeds';
+import { DEFAULT_SEED } from './default-seed';
 import { type Column, tableText } from './table';
 import { printLine } from './terminal';
 

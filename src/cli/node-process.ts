@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Disconnected, RespClient } from '../server/resp/resp-client';
 import { HOST, type PlannedNode } from './cluster-plan';
-import { reasonOf } from './output-files';
+import { reasonOf } from './system-error';
 import { PROGRAM } from './program-name';
 import { shellWord } from './shell';
 import { thisShell } from './this-shell';

@@ -186,5 +186,3 @@ function makeFolder(folder: string): void {
   requireUtf8Name(basename(folder));
   mkdirSync(folder);
 }
-
-export { reasonOf };

@@ -4,7 +4,7 @@ import { PROTOCOLS } from '../node/membership/protocols';
 import { InputError, InputErrors, onOneLine } from '../scenario/input-error';
 import { PROGRAM } from './program-name';
 import { KEEP_NOTHING, runCommand } from './run-command';
-import { DEFAULT_SEED } from './seeds';
+import { DEFAULT_SEED } from './default-seed';
 import { warn } from './terminal';
 import { thisShell } from './this-shell';
 

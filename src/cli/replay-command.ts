@@ -207,9 +207,10 @@ async function comparedWith(file: string, saved: SavedRun): Promise<Compared> {
   }
 }
 
-function lineInWords(line: string | undefined, { plan }: SavedRun): string {
+function lineInWords(line: string | undefined, { plan, scenario }: SavedRun): string {
   const event = line === undefined ? undefined : readEventLine(EVENTS_FILE, line);
-  return event === undefined ? 'no more events' : inWords(event, plan);
+  const timedPlan = { faults: plan.faults, tickMicros: scenario.tickMicros };
+  return event === undefined ? 'no more events' : inWords(event, timedPlan);
 }
 
 function countOf(count: number, thing: string): string {

@@ -21,7 +21,7 @@ import { ringPage } from './pictures/ring-page';
 import { PROGRAM } from './program-name';
 import { type FoundRing, NAMES_MAX, namesOf, ringLines } from './ring-output';
 import { readScenarios } from './scenario-file';
-import { DEFAULT_SEED } from './seeds';
+import { DEFAULT_SEED } from './default-seed';
 import { printLine } from './terminal';
 import { wholeFlag } from './whole-flag';
 

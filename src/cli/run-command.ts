@@ -33,7 +33,8 @@ import {
   type ScenarioFile,
   viewCommand,
 } from './scenario-file';
-import { DEFAULT_SEED, readSeed, readSeeds } from './seeds';
+import { DEFAULT_SEED } from './default-seed';
+import { readSeed, readSeeds } from './seeds';
 import { sweep } from './sweep';
 import { breathe, colours, fit, print, printLine } from './terminal';
 

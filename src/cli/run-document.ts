@@ -5,7 +5,7 @@ import type { Expected } from '../history/verdict';
 import type { IdleStep } from '../experiment/faults/idle';
 import type { Grade } from '../course/grade/grade';
 import type { Measures } from '../analysis/measures/measures';
-import type { OutcomesOfOperations } from '../analysis/summary/run-summary';
+import type { OutcomesOfOperations } from '../analysis/checks/operations';
 
 /** The result of running one scenario file. */
 export interface RunDocument {

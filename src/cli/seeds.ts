@@ -4,8 +4,6 @@
 
 import { InputError } from '../scenario/input-error';
 
-export { DEFAULT_SEED } from './default-seed';
-
 const SEEDS_MAX = 1_000_000;
 const SEED_LENGTH_MAX = 200;
 

@@ -7,7 +7,7 @@ import { InputError, onOneLine } from '../scenario/input-error';
 import { command, scenarioFiles } from './command';
 import { protocolFlag, protocolsFrom, withProtocolFlag } from './protocol-module';
 import { commandOn, readScenarios } from './scenario-file';
-import { DEFAULT_SEED } from './seeds';
+import { DEFAULT_SEED } from './default-seed';
 import { colours, printLine, warn } from './terminal';
 
 const BAD_INPUT = 2;

@@ -14,7 +14,8 @@ import { pageText, playgroundText, whyNotShown } from './page-file';
 import { PROGRAM, VERSION } from './program-name';
 import { EVENTS_FILE, isKeptRun, readKeptRun } from './run-file';
 import { readScenarios } from './scenario-file';
-import { DEFAULT_SEED, readSeed } from './seeds';
+import { DEFAULT_SEED } from './default-seed';
+import { readSeed } from './seeds';
 import { printLine, printProse } from './terminal';
 
 export const view = command({

@@ -8,8 +8,6 @@ import type { Scenario } from '../../scenario/scenario';
 import { measureRows } from './measure-rows';
 import { ticksInWords } from '../../scenario/time-words';
 
-export type { OutcomesOfOperations };
-
 /** Returns a title such as `read: 10 nodes, membership and store`. */
 export function titleOf({ name, cluster }: Scenario): string {
   const parts = cluster.store === undefined ? 'membership' : 'membership and store';
