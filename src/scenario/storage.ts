@@ -29,7 +29,10 @@ export function storageOptions(given: GivenStorage | undefined): StorageOptions 
 }
 
 /** @throws InputError if the storage options are invalid or conflict with the store's */
-export function requireStorage({ storage, store }: Scenario['cluster']): void {
+export function requireStorage({
+  storage,
+  store,
+}: Pick<Scenario['cluster'], 'storage' | 'store'>): void {
   if (storage === undefined) return;
   oneOf(fieldAt('storage', 'kind'), storage.kind, ['memory', 'log']);
   if (store === undefined) throw new InputError('storage', NEEDS_STORE);

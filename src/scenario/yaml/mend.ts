@@ -3,12 +3,44 @@
  * validated.
  */
 
+import type { ZodType } from 'zod';
+import { problemsOf } from './problems';
 import { isLeaf, type Leaf, type Path, type Problem, type Tree } from './tree';
 
 type Fields = Record<string, Tree>;
 
 /** Placeholder for a value that must be a map. Later attempts add its missing keys. */
 const NO_KEYS: Tree = Object.freeze({});
+const ATTEMPTS_MAX = 10;
+/** Recovery is skipped beyond this many problems, because its cost is quadratic. */
+const PROBLEMS_MAX = 50;
+
+/**
+ * Replaces the known invalid values, and returns the problems that `build` finds in the rest.
+ * Problems caused by the placeholders are omitted.
+ */
+export function findRemainingProblems<Document>(
+  invalid: Tree,
+  known: readonly Problem[],
+  schema: ZodType<Document>,
+  build: (document: Document) => readonly Problem[],
+): readonly Problem[] {
+  let tree = invalid;
+  let latest = known;
+  const replaced: Problem[] = [];
+  for (let attempt = 0; attempt < ATTEMPTS_MAX && latest.length <= PROBLEMS_MAX; attempt++) {
+    for (const problem of latest) tree = mended(tree, problem);
+    replaced.push(...latest);
+    const parsed = schema.safeParse(tree);
+    if (parsed.success) {
+      return build(parsed.data).filter(
+        (problem) => !replaced.some((cause) => restsOn(problem, cause)),
+      );
+    }
+    latest = problemsOf(parsed.error.issues);
+  }
+  return [];
+}
 
 /**
  * Returns a copy of the tree with a placeholder at the problem's path. Repeated calls for one path

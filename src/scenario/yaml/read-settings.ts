@@ -17,7 +17,7 @@ import { COURSE_STORE, requireStore } from '../require-store';
 import { ringSettings } from '../ring';
 import type { Scenario } from '../scenario';
 import { requireStorage, storageOptions } from '../storage';
-import { mended, restsOn } from './mend';
+import { findRemainingProblems } from './mend';
 import { treeOf } from './plain-tree';
 import { merged } from './preset';
 import { problemInFile } from './problem-in-file';
@@ -36,10 +36,6 @@ const TICK_MICROS = 1000;
 const NODES_MAX = 1000;
 /** The shortest possible round trip: one tick each way. */
 const ROUND_TRIP_TICKS = 2;
-/** Limit on rounds of error recovery. */
-const ATTEMPTS_MAX = 10;
-/** Error recovery is skipped beyond this many problems, because its cost is quadratic. */
-const PROBLEMS_MAX = 50;
 
 const configFile = map(
   'The config file of a node.',
@@ -78,7 +74,10 @@ export function readClusterSettings(
   const parsed = configFile.schema.safeParse(tree);
   if (!parsed.success) {
     const problems = problemsOf(parsed.error.issues);
-    return { problems: [...problems, ...findRemainingProblems(tree, problems)] };
+    const build = (document: ConfigDocument) => buildConfig(document).values.problems;
+    return {
+      problems: [...problems, ...findRemainingProblems(tree, problems, configFile.schema, build)],
+    };
   }
   const { config, values } = buildConfig(parsed.data);
   if (values.problems.length > 0) return { problems: values.problems };
@@ -119,26 +118,7 @@ function resolveSettings({ cluster }: BuiltConfig): ClusterSettings {
   };
   requireMembership(settings.membership, NODES_MAX, ROUND_TRIP_TICKS);
   requireStore(settings.store);
-  // It reads only `storage` and `store`.
-  requireStorage(settings as Scenario['cluster']);
+  requireStorage(settings);
   requireRing({ ...settings, nodes: NODES_MAX, later: [] });
   return settings;
-}
-
-/** Replaces invalid values with placeholders, so that problems elsewhere in the file are reported too. */
-function findRemainingProblems(invalid: Tree, known: readonly Problem[]): readonly Problem[] {
-  let tree = invalid;
-  let latest = known;
-  const replaced: Problem[] = [];
-  for (let attempt = 0; attempt < ATTEMPTS_MAX && latest.length <= PROBLEMS_MAX; attempt++) {
-    for (const problem of latest) tree = mended(tree, problem);
-    replaced.push(...latest);
-    const parsed = configFile.schema.safeParse(tree);
-    if (parsed.success) {
-      const { problems } = buildConfig(parsed.data).values;
-      return problems.filter((problem) => !replaced.some((cause) => restsOn(problem, cause)));
-    }
-    latest = problemsOf(parsed.error.issues);
-  }
-  return [];
 }

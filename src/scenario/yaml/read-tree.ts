@@ -9,11 +9,11 @@ import { nearestWord } from '../nearest-word';
 import type { Scenario } from '../scenario';
 import { buildScenario } from './build';
 import type { Problem, Tree } from './tree';
-import { mended, restsOn } from './mend';
+import { findRemainingProblems } from './mend';
 import { withPreset } from './preset';
 import { problemInFile } from './problem-in-file';
 import { problemsOf } from './problems';
-import { type ScenarioDocument, type scenarioSchema, scenarioSchemaWith } from './schema';
+import { type ScenarioDocument, scenarioSchemaWith } from './schema';
 import { type Chooser, type Draw, drawnBy, LEAST, MOST, Values } from './values';
 
 /** Maximum number of problems to print; the rest are only counted. */
@@ -55,7 +55,10 @@ export function readTree(written: Source): ReadTree {
   const issues = read.error?.issues ?? [];
   const problems = withoutConsequences([...source.problems, ...problemsOf(issues)]);
   if (!read.success || problems.length > 0) {
-    throw refusal(source, [...problems, ...problemsOfTheRest(source, schema, problems)]);
+    const remaining = findRemainingProblems(source.tree, problems, schema, (document) =>
+      valueProblemsOf(document, source.protocols),
+    );
+    throw refusal(source, [...problems, ...remaining]);
   }
   const document = read.data;
   // Validate both extremes, since every sampled value lies between them.
@@ -118,37 +121,16 @@ export function refusal(
   return new InputErrors(more > 0 ? [...told, `${place}: ${more} more problems`] : told);
 }
 
-/** Maximum rounds of error recovery. */
-const ATTEMPTS = 10;
-
-/** Replaces invalid values with placeholders to find further problems in the rest of the tree. */
-function problemsOfTheRest(
-  source: Source,
-  schema: typeof scenarioSchema,
-  wrong: readonly Problem[],
-): readonly Problem[] {
-  let { tree } = source;
-  let found = wrong;
-  const mends: Problem[] = [];
-  // Stop once there are more problems than would be printed.
-  for (let attempt = 0; attempt < ATTEMPTS && found.length <= TOLD_MAX; attempt++) {
-    for (const problem of found) tree = mended(tree, problem);
-    mends.push(...found);
-    const read = schema.safeParse(tree);
-    if (!read.success) {
-      found = problemsOf(read.error.issues);
-      continue;
-    }
-    const values = valuesFor(read.data, LEAST);
-    try {
-      buildScenario(read.data, '', values, source.protocols);
-    } catch (error) {
-      // Ignore whole-scenario errors, which the placeholders may have caused.
-      if (!(error instanceof InputError)) throw error;
-    }
-    return values.problems.filter((problem) => !mends.some((mend) => restsOn(problem, mend)));
+/** Builds a document that contains placeholders, and returns the problems in individual values. */
+function valueProblemsOf(document: ScenarioDocument, protocols: Protocols): readonly Problem[] {
+  const values = valuesFor(document, LEAST);
+  try {
+    buildScenario(document, '', values, protocols);
+  } catch (error) {
+    // Ignore whole-scenario errors, which the placeholders may have caused.
+    if (!(error instanceof InputError)) throw error;
   }
-  return [];
+  return values.problems;
 }
 
 function valuesFor({ tick }: ScenarioDocument, chooser: Chooser): Values {
