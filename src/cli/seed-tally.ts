@@ -1,6 +1,6 @@
 /** Aggregates many runs into a few lines per failed or undecided check. */
 
-import { idleLines } from '../analysis/summary/run-summary';
+import { describeIdleReason, idleLines } from '../analysis/summary/run-summary';
 import type { IdleStep } from '../experiment/faults/idle';
 import { onOneLine } from '../scenario/input-error';
 import type { Shortfall } from '../experiment/judge';
@@ -78,7 +78,7 @@ export class SeedTally {
       const all = this.runs.get(file)!;
       const where = this.runs.size > 1 ? ` of ${file}` : '';
       const share = runs === all ? '' : `, in ${runs} of ${all} runs`;
-      return { id: `${id}${where}`, why: `${why}${share}` };
+      return { id: `${id}${where}`, why: `${describeIdleReason(why)}${share}` };
     });
     return idleLines(steps).map(onOneLine);
   }

@@ -109,7 +109,8 @@ function withoutMessage(event: EventView): EventView {
 }
 
 function isField(name: string, field: unknown): boolean {
-  if (name === 'version') return isVersion(field);
+  // In `storageNewer` events, `version` is a file format number.
+  if (name === 'version') return isVersion(field) || Number.isInteger(field);
   if (name === 'options') return isOptions(field);
   if (name === 'message') return typeof field === 'object' && field !== null;
   if (name === 'places' || name === 'replacing')

@@ -119,6 +119,12 @@ function adviceFor({ cause, nodes }: Problem, facts: RingFacts, list: ListIds): 
         `Delete keys, or restart ${ids} with a higher limit.`,
       ];
     case 'rebuilding':
+      if (participantsOf(facts.state).length === 1) {
+        return [
+          `Damaged or missing data: ${ids}. There is no other owner to rebuild it from.`,
+          `Stop ${ids} and run salvage on its data directory.`,
+        ];
+      }
       return [`Rebuilding from other replicas: ${ids}.`, 'Keep the other owners up and wait.'];
     case 'tooFewOwners':
       return [`Each key has only ${nodes.length} of ${facts.replicas} replicas.`, ADD_NODES];

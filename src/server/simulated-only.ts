@@ -18,6 +18,11 @@ const REFUSED: readonly (readonly [path: string, reason: string, value?: string]
   ],
   ['cluster.order', 'applies only to simulations; remove it'],
   ['cluster.membership.introducers', 'applies only to simulations; use `serve --join`'],
+  [
+    'cluster.membership.incarnations',
+    'applies only to simulations; real nodes use their boot count',
+    'clock',
+  ],
   ['cluster.ring.policy', 'applies only to simulations; real nodes become owners when they join'],
   ['cluster.ring.preset', 'applies only to simulations; set the ring keys individually'],
   ['cluster.ring.ties', LOSES_DATA, 'arrival'],

@@ -23,6 +23,7 @@ test.each([
   ['cluster: { replication: { dedupe: false } }', 'cluster.replication.dedupe: loses what was'],
   ['cluster: { replication: { timeout: 1s..2s } }', 'cluster.replication.timeout: is one value'],
   ['cluster: { storage: { kind: memory } }', 'a node that starts again would have lost all'],
+  ['cluster: { membership: { protocol: heartbeat, incarnations: clock } }', 'their boot count'],
   ['- cluster', 'c.yaml:1:1: '],
 ])('%j is refused, with the place', (text, problem) => {
   expect(() => read(text)).toThrow(problem);

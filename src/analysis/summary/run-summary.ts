@@ -114,8 +114,20 @@ export function drawnLines(drawn: Readonly<Record<string, string>>): string[] {
 /** Returns one line that lists the fault steps that had no effect, if any. */
 export function idleLines(steps: readonly Readonly<Record<'id' | 'why', string>>[]): string[] {
   if (steps.length === 0) return [];
-  const named = steps.slice(0, NAMED_MAX).map(({ id, why }) => `${id} (${why})`);
+  const named = steps
+    .slice(0, NAMED_MAX)
+    .map(({ id, why }) => `${id} (${describeIdleReason(why)})`);
   const more = steps.length - named.length;
   const rest = more > 0 ? `; and ${more} more` : '';
   return [`steps that had no effect: ${named.join('; ')}${rest}`];
+}
+
+/** Display text for the `IdleReason` values that are unclear on their own. */
+const IDLE_REASON_TEXTS: Readonly<Record<string, string>> = {
+  'it never came to it': 'never triggered',
+  'nothing was due meanwhile': 'the node had no events while it was paused',
+};
+
+export function describeIdleReason(why: string): string {
+  return IDLE_REASON_TEXTS[why] ?? why;
 }

@@ -9,7 +9,8 @@ const OUT_OF_MEMORY = 'out of memory';
 /** Cause and fix, for the reasons that need an operator. */
 const ADVICE: Readonly<Record<string, string>> = {
   [OUT_OF_MEMORY]: 'a node is at its memory limit; delete keys or give the nodes more memory',
-  'clock skew': "a node's clock disagrees with its peers; try another node and check /healthz",
+  'clock skew':
+    "a node's clock is wrong, or the node cannot verify it while it starts or rebuilds; check /healthz or try another node",
 };
 /** Bounds the size of the error reply to a multi-key write. */
 const NAMED_KEYS_MAX = 1_000;
