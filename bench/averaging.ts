@@ -8,7 +8,7 @@
 import type { Address } from '../src/node/address';
 import { address, oneOf, unsigned } from '../src/node/fields';
 import type { Host, Program, TimerKind } from '../src/node/host';
-import { Catalogue, type Message } from '../src/node/message';
+import { Catalog, type Message } from '../src/node/message';
 import { Kernel } from '../src/simulation/kernel';
 import { inChild } from './child';
 
@@ -19,10 +19,10 @@ interface Value {
   readonly value: number;
 }
 
-const messages = Catalogue.of<Value>({
+const messages = Catalog.of<Value>({
   value: { number: 1, fields: { way: oneOf('there', 'back'), value: unsigned(0x3fff_ffff) } },
 });
-const events = Catalogue.of<{ kind: 'settled'; on: number }>({
+const events = Catalog.of<{ kind: 'settled'; on: number }>({
   settled: { number: 32, fields: { on: address } },
 });
 

@@ -4,7 +4,7 @@
  */
 
 import { Application } from '../src/experiment/application';
-import { fanOutFor, offset, reach } from '../src/node/membership/fan-out';
+import { fanOutFor, spreadPeriods, reachExponent } from '../src/node/membership/fan-out';
 import { readConf } from '../src/scenario/conf';
 
 interface MemberRow {
@@ -57,7 +57,7 @@ export function tailBound(
   gap: number,
 ): number {
   const fanOut = fanOutFor(nodes, failTicks, removeTicks);
-  return Math.exp(-reach(nodes, fanOut) * Math.max(0, gap - offset(nodes, fanOut)));
+  return Math.exp(-reachExponent(nodes, fanOut) * Math.max(0, gap - spreadPeriods(nodes, fanOut)));
 }
 
 /** The table of docs/measurements.md: measured share / bound. */

@@ -1,8 +1,8 @@
 /** How fast a log is read back after a start, beside the same entries as lines of JSON. */
 
 import { type DiskTask, RESUME } from '../src/node/storage/disk-task';
-import { headerBytes } from '../src/node/storage/file-header';
-import { entriesBytes, joined, type LogEntry } from '../src/node/storage/log-format';
+import { encodeHeader } from '../src/node/storage/file-header';
+import { encodeEntries, concatBytes, type WalEntry } from '../src/node/storage/log-format';
 import { openFiles, Recovery } from '../src/node/storage/recovery';
 
 const ENTRIES = 100_000;
@@ -17,7 +17,7 @@ export interface RecoveryLine {
   readonly goal: string;
 }
 
-function entryOf(i: number): LogEntry {
+function entryOf(i: number): WalEntry {
   const version = { timestamp: 1000 + i, storageId: 0x1_0000, counter: i };
   return { number: i + 1, key: `key ${i}`, record: { version, deleted: false, value: VALUE } };
 }
@@ -51,7 +51,7 @@ function readFrom<T>(log: Uint8Array, task: DiskTask<T>): T {
 
 export function recoveryLines(): RecoveryLine[] {
   const entries = Array.from({ length: ENTRIES }, (_, i) => entryOf(i));
-  const log = joined([headerBytes(), entriesBytes(entries, true)]);
+  const log = concatBytes([encodeHeader(), encodeEntries(entries, true)]);
   const text = entries.map((entry) => JSON.stringify(entry)).join('\n');
   const ours = seconds(() => {
     const found = readFrom(log, new Recovery(readFrom(log, openFiles()), true).run());
@@ -59,7 +59,7 @@ export function recoveryLines(): RecoveryLine[] {
   });
   const json = seconds(() => {
     const records = text.split('\n').map((line): [string, unknown] => {
-      const { key, record } = JSON.parse(line) as LogEntry;
+      const { key, record } = JSON.parse(line) as WalEntry;
       return [key, record];
     });
     return new Map(records).size;

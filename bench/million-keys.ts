@@ -5,9 +5,9 @@
 
 import { PerformanceObserver } from 'node:perf_hooks';
 import { ringOf } from '../src/node/ring/ring-of';
-import { headerBytes } from '../src/node/storage/file-header';
-import { entriesBytes } from '../src/node/storage/log-format';
-import { endBytes } from '../src/node/storage/snapshot-format';
+import { encodeHeader } from '../src/node/storage/file-header';
+import { encodeEntries } from '../src/node/storage/log-format';
+import { encodeTrailer } from '../src/node/storage/snapshot-format';
 import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../src/node/store/record';
 import {
   type Operation,
@@ -142,13 +142,13 @@ function recordOf(i: number): StoredRecord {
 function snapshotOf(keys: number): Uint8Array[] {
   const identity = { version: NO_VERSION, deleted: false, value: 'whole' };
   const first = { number: 1, key: `${INTERNAL_KEY_PREFIX}identity`, record: identity };
-  const parts = [headerBytes(), entriesBytes([first], true)];
+  const parts = [encodeHeader(), encodeEntries([first], true)];
   for (let at = 0; at < keys; at += PART) {
     const numbers = Array.from({ length: Math.min(PART, keys - at) }, (_, i) => at + i);
     const entries = numbers.map((i) => ({ number: i + 2, key: keyOf(i), record: recordOf(i) }));
-    parts.push(entriesBytes(entries, true));
+    parts.push(encodeEntries(entries, true));
   }
-  return [...parts, endBytes({ number: keys + 1, count: keys + 1 }, true)];
+  return [...parts, encodeTrailer({ number: keys + 1, count: keys + 1 }, true)];
 }
 
 /** Nodes whose disks have all keys. */

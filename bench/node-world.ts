@@ -7,7 +7,7 @@ import type { Address } from '../src/node/address';
 import type { DiskResult, FileOperation, Host, TimerKind } from '../src/node/host';
 import type { Message } from '../src/node/message';
 import { Node, type NodeOptions, nodeMessages } from '../src/node/node';
-import { joined } from '../src/node/storage/log-format';
+import { concatBytes } from '../src/node/storage/log-format';
 import { RandomRoot } from '../src/simulation/random';
 import { ownTime } from './own-time';
 
@@ -216,13 +216,15 @@ function carryOut(files: Map<string, Uint8Array[]>, operation: FileOperation): D
     case 'readFile': {
       const parts = files.get(operation.file);
       if (parts === undefined) return done;
-      const whole = parts.length === 1 ? parts[0]! : joined(parts);
+      const whole = parts.length === 1 ? parts[0]! : concatBytes(parts);
       files.set(operation.file, [whole]);
       const { offset = 0, length = whole.length } = operation.range ?? {};
       return { ...done, bytes: whole.subarray(offset, offset + length), size: whole.length };
     }
     case 'truncate':
-      files.set(operation.file, [joined(files.get(operation.file)!).subarray(0, operation.size)]);
+      files.set(operation.file, [
+        concatBytes(files.get(operation.file)!).subarray(0, operation.size),
+      ]);
       return done;
     case 'rename': {
       const parts = files.get(operation.file);

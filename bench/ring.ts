@@ -1,8 +1,8 @@
 /** What is measured of the ring: preference lists, and what another owner costs. */
 
 import { ringOf } from '../src/node/ring/ring-of';
-import { ringSpace } from '../src/node/ring/ring-space';
-import { changedArcs } from '../src/node/ring/token-ring';
+import { createTokenSpace } from '../src/node/ring/ring-space';
+import { changedRanges } from '../src/node/ring/token-ring';
 
 /** A line of the bench. */
 export interface RingLine {
@@ -20,7 +20,7 @@ const LISTS = 1_000_000;
 const KEYS = 1 << 16;
 
 export function* ringLines(): Generator<RingLine> {
-  const space = ringSpace({ hash: 'murmur3', tokens: TOKENS, ties: 'address' });
+  const space = createTokenSpace({ hash: 'murmur3', tokens: TOKENS, ties: 'address' });
   const nodes = Array.from({ length: NODES }, (_, i) => i + 1);
   const ring = ringOf(space, nodes);
   const keys = Array.from({ length: KEYS }, (_, i) => `user:${i}`);
@@ -37,10 +37,10 @@ export function* ringLines(): Generator<RingLine> {
   const joined = [{ address: NODES + 1, incarnation: 0 }];
   // Another one each time: the last few changes are remembered.
   const another = (i: number) => ({ joined: [{ address: NODES + 1 + i, incarnation: 0 }] });
-  const merging = best(20, (i) => ring.changed(another(i)).tokenCount) / 1e6;
+  const merging = best(20, (i) => ring.withChanges(another(i)).tokenCount) / 1e6;
   const building = best(5, () => ringOf(space, nodes).tokenCount) / 1e6;
-  const after = ring.changed({ joined });
-  const arcs = best(200, () => changedArcs(ring, after, 3).length) / 1e6;
+  const after = ring.withChanges({ joined });
+  const arcs = best(200, () => changedRanges(ring, after, 3).length) / 1e6;
   yield {
     what: `one owner more, ${of}`,
     figure: `${merging.toFixed(2)} ms`,

@@ -5,7 +5,7 @@
 
 import { Application } from '../src/experiment/application';
 import { loadScenario } from '../src/cli/load-scenario';
-import { EventLines } from '../src/history/event-lines';
+import { EventLogWriter } from '../src/history/event-lines';
 import { History } from '../src/history/history';
 import type { EventSink } from '../src/node/events';
 import { inChild } from './child';
@@ -74,7 +74,7 @@ function sinksOf(variant: Variant, seed: string): EventSink[] {
     case '--events messages': {
       const level = variant === '--events outcomes' ? 'outcomes' : 'messages';
       const header = { scenario: 'bench', seed, level } as const;
-      return [new EventLines(header, Infinity, () => undefined)];
+      return [new EventLogWriter(header, Infinity, () => undefined)];
     }
     default:
       return [new History(variant)];

@@ -4,7 +4,7 @@ import type { Address } from '../src/node/address';
 import type { Host, TimerKind } from '../src/node/host';
 import type { Message } from '../src/node/message';
 import { COURSE_RING } from '../src/node/ring/ring-settings';
-import { ringSpace } from '../src/node/ring/ring-space';
+import { createTokenSpace } from '../src/node/ring/ring-space';
 import { RingVersion } from '../src/node/ring/ring-version';
 import { TokenRing } from '../src/node/ring/token-ring';
 import type { StoredRecord } from '../src/node/store/record';
@@ -12,7 +12,7 @@ import { Store, type StoreOptions } from '../src/node/store/store';
 import { storeMessages } from '../src/node/store/store-messages';
 import { RandomRoot } from '../src/simulation/random';
 
-const SPACE = ringSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 150 });
+const SPACE = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 150 });
 const OPTIONS: StoreOptions = {
   replicas: 3,
   readQuorum: 2,

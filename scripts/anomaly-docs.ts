@@ -7,7 +7,7 @@ import { runScenario } from '../src/experiment/application';
 import type { RunRecord } from '../src/history/run';
 import { Expectations } from '../src/analysis/checks/expectations';
 import type { Verdict } from '../src/history/verdict';
-import { changeInWords } from '../src/analysis/explain/change-words';
+import { describeFault } from '../src/analysis/explain/change-words';
 import type { ResolvedFault } from '../src/scenario/fault-plan';
 import { nodeName } from '../src/node/address';
 import type { Scenario } from '../src/scenario/scenario';
@@ -86,7 +86,7 @@ function inWords({ check, verdict, reason }: Verdict): string {
 /** What the plan did to links, clocks and the ring; who came and went is in the diagram. */
 function changesOf({ plan: { faults } }: RunRecord): string[] {
   const lines = faults.flatMap((step) => {
-    const what = CHANGES.some((action) => action in step) ? changeInWords(step) : moveInWords(step);
+    const what = CHANGES.some((action) => action in step) ? describeFault(step) : moveInWords(step);
     const healed = faults.find((other) => 'heal' in other && other.heal === step.id);
     const until = healed === undefined ? '' : `, until tick ${healed.at}`;
     return what === '' ? [] : [`tick ${step.at}: ${what}${until}`];

@@ -2,7 +2,7 @@
 
 import type { Parameter } from '../src/node/membership/parameters';
 import { type AnyProtocol, PROTOCOLS } from '../src/node/membership/protocols';
-import { fileWord } from '../src/scenario/membership';
+import { fileKeyOf } from '../src/scenario/membership';
 
 /** The text between these is made: `<!-- parameters of phi -->` and `<!-- end -->`. */
 const MADE = /(<!-- parameters of (\w+) -->\n)[^]*?(<!-- end -->)/g;
@@ -20,7 +20,7 @@ function tableOf(name: string, { parameters, presets = {} }: AnyProtocol): strin
   const rows = entries.map(([parameter, declared]) => {
     const more = others.map((preset) => valueOf(presets[preset]!, parameter, declared));
     return [
-      `\`${fileWord(parameter)}\``,
+      `\`${fileKeyOf(parameter)}\``,
       declared.what,
       rangeOf(declared),
       defaultOf(declared),

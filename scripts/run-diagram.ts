@@ -3,17 +3,17 @@
  * went and was taken out. `explain` draws how it came to one event; this is the story around it.
  */
 
-import { diagram } from '../src/analysis/explain/diagram';
-import type { Mark } from '../src/analysis/explain/explained';
-import { LIFE_SIGNS } from '../src/analysis/explain/node-state';
-import { typeOf } from '../src/history/event';
+import { renderDiagram } from '../src/analysis/explain/diagram';
+import type { DiagramMark } from '../src/analysis/explain/explained';
+import { LIFECYCLE_LABELS } from '../src/analysis/explain/node-state';
+import { messageTypeOf } from '../src/history/event';
 import { nodeName } from '../src/node/address';
 import { compareVersions, NO_VERSION, type Version } from '../src/node/store/record';
 import type { OperationName } from '../src/node/store/store-messages';
 import type { Outcome } from '../src/node/store/store-events';
 import { DROP_REASONS, type EventSink, type EventView } from '../src/node/events';
 
-type Weight = Mark['weight'];
+type Weight = DiagramMark['weight'];
 
 /** What events of the store, the ring and membership tell, as far as it is drawn. */
 interface Told {
@@ -101,7 +101,7 @@ export class RunDiagram implements EventSink {
     if (OF_LIFE.includes(kind)) {
       this.lives.push({ node: nodeName(node), time, kind });
       // That all nodes start is no news.
-      this.note(event, kind === 'started' && event.a === 1 ? 1 : 2, () => LIFE_SIGNS[kind]!);
+      this.note(event, kind === 'started' && event.a === 1 ? 1 : 2, () => LIFECYCLE_LABELS[kind]!);
     } else if (kind === 'dropped') this.onDropped(event);
     else if (kind in OF_MEMBERS) {
       const [sign, weight] = OF_MEMBERS[kind]!;
@@ -123,7 +123,7 @@ export class RunDiagram implements EventSink {
       .filter(({ time }) => time <= end)
       .filter(({ key }) => key === undefined || !isOfStore || key === keys[0])
       .map((noted) => ({ ...noted, text: noted.text(), weight: weightOf(noted, points) }));
-    return diagram({
+    return renderDiagram({
       nodes: nodesOf(marks),
       marks,
       stateAt: (node, time) => this.columnAt(node, time),
@@ -150,7 +150,7 @@ export class RunDiagram implements EventSink {
 
   /** A message that found nobody, or was cut off. */
   private onDropped(event: EventView): void {
-    if (!TOLD_TYPES.includes(typeOf(event))) return;
+    if (!TOLD_TYPES.includes(messageTypeOf(event))) return;
     const text = `${DROP_REASONS[event.b] === 'cut' ? '/' : '!'}${event.a}`;
     this.note(event, 3, () => text);
   }
@@ -197,7 +197,7 @@ function weightOf({ request, weight }: Noted, points: readonly Noted[]): Weight 
 }
 
 /** All nodes or, of many, those with the most to tell. */
-function nodesOf(marks: readonly Mark[]): string[] {
+function nodesOf(marks: readonly DiagramMark[]): string[] {
   const nodes = [...new Set(marks.map(({ node }) => node))];
   if (nodes.length <= NODES_MAX) return nodes;
   const told = (node: string) =>

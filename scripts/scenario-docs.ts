@@ -7,15 +7,15 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeMessages } from '../src/node/node';
-import { WORDS_MAX } from '../src/scenario/yaml/document';
+import { TOKENS_MAX } from '../src/scenario/yaml/document';
 import { YAML_BYTES_MAX } from '../src/scenario/yaml/read';
 import { jsonSchema, type JsonSchema as Schema } from '../src/scenario/yaml/schema';
 import { withTables } from './protocol-docs';
 import { withTypes } from './type-docs';
-import { scenarioShapes, wordTypes } from './scenario-types';
+import { validatorsSource, inputTypesSource } from './scenario-types';
 
 const BYTES = YAML_BYTES_MAX.toLocaleString('en');
-const WORDS = WORDS_MAX.toLocaleString('en');
+const WORDS = TOKENS_MAX.toLocaleString('en');
 
 const KINDS = nodeMessages
   .kinds()
@@ -182,8 +182,8 @@ if (require.main === module) {
   const top = join(__dirname, '..');
   writeFileSync(join(top, 'scenario.schema.json'), JSON.stringify(schema, null, 2));
   writeFileSync(join(top, 'docs', 'scenarios.md'), scenarioDocs(schema));
-  writeFileSync(join(top, 'src', 'scenario', 'words.ts'), wordTypes());
-  writeFileSync(join(top, 'src', 'scenario', 'shapes.ts'), scenarioShapes());
+  writeFileSync(join(top, 'src', 'scenario', 'words.ts'), inputTypesSource());
+  writeFileSync(join(top, 'src', 'scenario', 'shapes.ts'), validatorsSource());
   const protocols = join(top, 'docs', 'protocols.md');
   writeFileSync(protocols, withTables(readFileSync(protocols, 'utf8')));
   const results = join(top, 'docs', 'results.md');

@@ -12,7 +12,7 @@ import {
 import { dirname, join, posix } from 'node:path';
 import { Marked, type Token, type Tokens } from 'marked';
 import { gfmHeadingId } from 'marked-gfm-heading-id';
-import { playgroundText } from '../src/cli/page-file.js';
+import { renderPlaygroundHtml } from '../src/cli/page-file.js';
 
 const SITE = 'dist/site';
 const PLAYGROUND = 'playground.html';
@@ -89,4 +89,4 @@ for (const file of ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...pages]) {
 }
 const styles = [join('src', 'page', 'colours.css'), join('scripts', STYLE)];
 write(STYLE, styles.map((file) => readFileSync(file, 'utf8')).join('\n'));
-write(PLAYGROUND, playgroundText('index.html'));
+write(PLAYGROUND, renderPlaygroundHtml('index.html'));

@@ -1,6 +1,6 @@
 /**
- * The simulator as a library: load a scenario or build one, run it whole or step it, and look at
- * what happened. `ringsim/jest` has matchers for it.
+ * The simulator as a library. Load or build a scenario, run it to the end or step by step, and
+ * inspect the result. `ringsim/jest` provides matchers for runs.
  *
  * @packageDocumentation
  */
@@ -12,11 +12,11 @@ export { type Part, readConf, type ReadScenario } from './scenario/conf';
 export { runScenario, simulation } from './experiment/run-scenario';
 export { fields } from './node/field-types';
 export {
-  type KnownProtocol,
+  type ValidatedProtocol,
   membershipProtocol,
-  type UsersMessage,
-  type UsersOptions,
-  type UsersProtocol,
+  type CustomMessage,
+  type CustomProtocolOptions,
+  type CustomProtocol,
 } from './scenario/users-protocol';
 
 export type { Address, MemberName, NodeName } from './node/address';
@@ -27,10 +27,10 @@ export type {
   Script,
   CourseTest,
 } from './scenario/script';
-export type { Expected } from './history/verdict';
+export type { ExpectationResult } from './history/verdict';
 export type { ClusterOptions } from './scenario/cluster';
-export type { GivenRing, NamedRing, RingChoices, RingPreset } from './scenario/ring';
-export type { GivenStorage } from './scenario/storage';
+export type { RingInput, NamedRing, RingOptions, RingPreset } from './scenario/ring';
+export type { StorageInput } from './scenario/storage';
 export type { LogFile } from './node/storage/log-files';
 export type { LogOptions, MemoryOptions, StorageOptions } from './node/storage/storage-options';
 export type { AntiEntropyOptions } from './node/store/anti-entropy';
@@ -44,7 +44,7 @@ export type {
   RingTies,
   StreamSource,
 } from './node/ring/ring-settings';
-export type { Refusal } from './node/ring/ring-events';
+export type { RingRejectionReason } from './node/ring/ring-events';
 export type {
   FluentScenario,
   HealableScenario,
@@ -98,7 +98,7 @@ export type {
   TargetWords,
   TimeUnit,
 } from './scenario/value-words';
-export type { CheckPoint } from './node/fingerprint';
+export type { FingerprintCheckpoint } from './node/fingerprint';
 export type { ClientOperation } from './history/operation';
 export type { IdleReason, IdleStep } from './experiment/faults/idle';
 export type { CourseScenario, Rubric, Scenario } from './scenario/scenario';
@@ -124,12 +124,12 @@ export type {
   HintEndedEvent,
   MoveCommandEvent,
   MoveRefusedEvent,
-  PlaceOfNode,
+  NodeReplacement,
   RingChangedEvent,
   InvokedEvent,
   JoinTriedEvent,
   KnewAllEvent,
-  LifeEvent,
+  LifecycleEvent,
   LostEvent,
   MemberEvent,
   NodeEvent,
@@ -162,7 +162,7 @@ export type { EventFilter, EventLevel, History } from './history/history';
 export type { FieldRange } from './scenario/field-ranges';
 export type {
   Action,
-  Drawn,
+  StepRanges,
   EventPattern,
   FaultStep,
   ReplicaRank,
@@ -182,7 +182,11 @@ export type {
   UsersMembershipWords,
 } from './scenario/membership-words';
 export type { AccrualOptions } from './node/membership/phi/accrual';
-export type { GivenOptions, UsersMembership, UsersName } from './node/membership/protocols';
+export type {
+  MembershipInput,
+  CustomMembershipOptions,
+  CustomProtocolName,
+} from './node/membership/protocols';
 export type { Guarantees, ParameterProblem, Promises } from './node/membership/membership-protocol';
 export type {
   Membership,
@@ -212,7 +216,7 @@ export type { MembershipOptions, Parameter, ParameterValue } from './node/member
 export type { PhiOptions } from './node/membership/phi/phi';
 export type { SwimOptions, SwimParameters } from './node/membership/swim/swim-options';
 export type { Wire } from './node/membership/swim/wire';
-export type { Lines, ShownLine } from './course/grade/line-sample';
+export type { LogLines, ShownLine } from './course/grade/line-sample';
 export type {
   Damage,
   DamagedFile,
@@ -224,7 +228,7 @@ export type { MeasuredFailure } from './analysis/measures/detection';
 export type { HintCounts } from './analysis/measures/hint-counts';
 export type { Measures } from './analysis/measures/measures';
 export type { KindCount, MessageLoad, PerNodeSecond } from './analysis/measures/message-load';
-export type { Noticed } from './analysis/measures/noticing';
+export type { DetectionTimes } from './analysis/measures/noticing';
 export type { RefusedMove } from './analysis/measures/refused-moves';
 export type { StoreMeasures } from './analysis/measures/store-measures';
 export type { NetworkCounts, NetworkOptions } from './simulation/emulnet';
@@ -250,3 +254,25 @@ export type { Version } from './node/store/record';
 export type { ClockStatus } from './node/cluster/clock-guard';
 export type { ClockState } from './node/cluster/clock-messages';
 export type { MemoryStatus } from './node/store/memory-budget';
+
+// Type names from earlier releases.
+export type {
+  ValidatedProtocol as KnownProtocol,
+  CustomMessage as UsersMessage,
+  CustomProtocolOptions as UsersOptions,
+  CustomProtocol as UsersProtocol,
+} from './scenario/users-protocol';
+export type { ExpectationResult as Expected } from './history/verdict';
+export type { RingInput as GivenRing, RingOptions as RingChoices } from './scenario/ring';
+export type { StorageInput as GivenStorage } from './scenario/storage';
+export type { RingRejectionReason as Refusal } from './node/ring/ring-events';
+export type { FingerprintCheckpoint as CheckPoint } from './node/fingerprint';
+export type { NodeReplacement as PlaceOfNode, LifecycleEvent as LifeEvent } from './history/event';
+export type { StepRanges as Drawn } from './scenario/fault-plan';
+export type {
+  MembershipInput as GivenOptions,
+  CustomMembershipOptions as UsersMembership,
+  CustomProtocolName as UsersName,
+} from './node/membership/protocols';
+export type { LogLines as Lines } from './course/grade/line-sample';
+export type { DetectionTimes as Noticed } from './analysis/measures/noticing';

@@ -37,7 +37,7 @@ async function startRingsim(processes: Processes, fsync: string): Promise<number
   }
   const client = await RespClient.connect({ host: HOST, port: ports[0]! });
   const isWhole = async () =>
-    /^owners:\S+ \S+ \S+\r?$/m.test(String((await client.ask('INFO')).bytes));
+    /^owners:\S+ \S+ \S+\r?$/m.test(String((await client.send('INFO')).bytes));
   await until('three ring owners', isWhole).finally(() => {
     client.close();
   });

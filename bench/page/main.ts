@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { loadScenario } from '../../src/cli/load-scenario';
-import { pageText } from '../../src/cli/page-file';
+import { renderViewerHtml } from '../../src/cli/page-file';
 import { BROWSER, startBrowser } from '../../tests/support/browser';
 
 const FILES = ['testcases/minority.yaml', 'bench/page/thousand-nodes.yaml'];
@@ -99,7 +99,10 @@ async function main(): Promise<void> {
     );
     for (const file of FILES) {
       const path = join(folder, 'page.html');
-      writeFileSync(path, pageText({ scenario: loadScenario(file, { seed: SEED }), seed: SEED }));
+      writeFileSync(
+        path,
+        renderViewerHtml({ scenario: loadScenario(file, { seed: SEED }), seed: SEED }),
+      );
       const measured: Measured[] = [];
       for (let round = 0; round < ROUNDS; round++) measured.push(await measure(browser, path));
       const of = (figure: (one: Measured) => number) => Math.round(median(measured.map(figure)));

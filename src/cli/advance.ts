@@ -9,7 +9,7 @@ import type { LastHandled } from '../experiment/last-handled';
 import { InputError } from '../scenario/input-error';
 import { LeakError, withLeakGuard } from '../simulation/leak-guard';
 import { ProgramError } from '../simulation/at-work';
-import { LIMIT_MS, piecesWithinTime, signalsIn, TooLong } from './time-limit';
+import { LIMIT_MS, runSlicesWithTimeLimit, flushSignals, TimeLimitError } from './time-limit';
 
 /** Number of events that a custom protocol must process within one time limit. */
 const WATCHED_EVENTS = 2000;
@@ -23,9 +23,9 @@ export async function advance(
   maxEvents = Infinity,
   limitMs = LIMIT_MS,
 ): Promise<boolean> {
-  const { users } = application;
-  if (users === undefined) return application.advance(maxEvents);
-  const { origin, handled } = users;
+  const { userProtocol } = application;
+  if (userProtocol === undefined) return application.advance(maxEvents);
+  const { origin, handled } = userProtocol;
   let left = maxEvents;
   const piece = () => {
     const isDone = application.advance(Math.min(left, WATCHED_EVENTS));
@@ -33,21 +33,21 @@ export async function advance(
     return isDone || left <= 0 ? isDone : undefined;
   };
   // A timeout skips the inner guard's `finally`, so an outer guard must restore the globals.
-  const work = () => withLeakGuard(() => piecesWithinTime(piece, limitMs));
+  const work = () => withLeakGuard(() => runSlicesWithTimeLimit(piece, limitMs));
   for (;;) {
-    await signalsIn();
+    await flushSignals();
     try {
-      const isDone = withoutPromises(handled, work);
+      const isDone = forbidPromises(handled, work);
       if (isDone !== undefined) return isDone;
     } catch (error) {
-      const where = error instanceof PromiseMade ? error.where : handled.inWords;
-      throw new InputError(origin, `${problemOf(error)}, in ${where}`);
+      const where = error instanceof PromiseCreatedError ? error.where : handled.description;
+      throw new InputError(origin, `${describeProtocolError(error)}, in ${where}`);
     }
   }
 }
 
 /** Thrown after code that must be synchronous has created a promise. */
-class PromiseMade extends Error {
+class PromiseCreatedError extends Error {
   constructor(readonly where: string) {
     super('protocol code must be synchronous, but created a promise (async, await or then)');
   }
@@ -57,14 +57,14 @@ class PromiseMade extends Error {
  * @throws PromiseCreatedError if `work` created a promise; a V8 hook is the only way to detect
  * `await`
  */
-function withoutPromises<T>(handled: LastHandled, work: () => T): T {
+function forbidPromises<T>(handled: LastHandled, work: () => T): T {
   let where: string | undefined;
   const stop = promiseHooks.onInit(() => {
-    where ??= handled.inWords;
+    where ??= handled.description;
   }) as () => void;
   try {
     const result = work();
-    if (where !== undefined) throw new PromiseMade(where);
+    if (where !== undefined) throw new PromiseCreatedError(where);
     return result;
   } finally {
     stop();
@@ -72,26 +72,26 @@ function withoutPromises<T>(handled: LastHandled, work: () => T): T {
 }
 
 /** Describes a protocol's error in one line. Rethrows ringsim's own internal errors. */
-function problemOf(error: unknown): string {
-  if (error instanceof TooLong || error instanceof PromiseMade) return error.message;
+function describeProtocolError(error: unknown): string {
+  if (error instanceof TimeLimitError || error instanceof PromiseCreatedError) return error.message;
   if (!(error instanceof ProgramError)) throw error;
-  return thrownInWords(error.cause);
+  return formatThrown(error.cause);
 }
 
 /**
  * Formats a thrown value with its source location: `TypeError: x is not a function (mine.js:12:5)`.
  */
-export function thrownInWords(thrown: unknown): string {
+export function formatThrown(thrown: unknown): string {
   if (!(thrown instanceof Error)) return `threw ${String(thrown)}`;
   const { name, message, stack = '' } = thrown;
   // These messages are complete without an error name or a location.
-  const saysAll = thrown instanceof LeakError || thrown instanceof TooLong;
-  const inWords = saysAll ? message : `${name}: ${message}${placeOf(stack)}`;
+  const saysAll = thrown instanceof LeakError || thrown instanceof TimeLimitError;
+  const inWords = saysAll ? message : `${name}: ${message}${findSourceLocation(stack)}`;
   return inWords.replace(/#load\d+(?=:\d)/, '');
 }
 
 /** Returns the first stack frame that is in neither ringsim nor Node.js. */
-function placeOf(stack: string): string {
+function findSourceLocation(stack: string): string {
   const [first = '', ...lines] = stack.split('\n');
   // A syntax error has its location on the first line of the stack.
   const top = /^(?:file:\/\/)?(\/.+|[A-Z]:\\.+):\d+$/.exec(first);

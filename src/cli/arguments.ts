@@ -8,11 +8,11 @@ import type { Command } from './command';
 import { cluster } from './cluster-command';
 import { compare } from './compare-command';
 import { conformance } from './conformance-command';
-import { completionOf } from './completion-command';
-import { type Declarations, declarationsOf, findFlag } from './declared-flags';
+import { createCompletionCommand } from './completion-command';
+import { type Declarations, readDeclarations, findFlag } from './declared-flags';
 import { diff } from './diff-command';
 import { explain } from './explain-command';
-import { flagProblem } from './flag-problems';
+import { toUsageError } from './flag-problems';
 import { fork } from './fork-command';
 import { grade } from './grade-command';
 import { type CommandGroup, formatCommandHelp, formatProgramHelp } from './help';
@@ -26,7 +26,7 @@ import { PROGRAM, VERSION } from './program-name';
 import { replay } from './replay-command';
 import { ring } from './ring-command';
 import { run } from './run-command';
-import { commandOn } from './scenario-file';
+import { formatCommand } from './scenario-file';
 import { salvage } from './salvage-command';
 import { schema } from './schema-command';
 import { search } from './search-command';
@@ -41,21 +41,21 @@ const GROUPS: readonly CommandGroup[] = [
   { title: 'Find and explain failures', commands: [search, shrink, explain, view, replay, diff] },
   { title: 'Scenarios and the ring', commands: [init, validate, schema, ring, locate] },
   { title: 'Real cluster', commands: [serve, cluster, kv, owners, load, salvage, fork] },
-  { title: 'Shell', commands: [completionOf(() => COMMANDS)] },
+  { title: 'Shell', commands: [createCompletionCommand(() => COMMANDS)] },
 ];
 const COMMANDS: readonly Command[] = GROUPS.flatMap(({ commands }) => commands);
 const NAMES = COMMANDS.map(({ name }) => name);
 
 /** Runs the command named by the arguments and returns its exit code. */
 export async function parseArguments(args: string[]): Promise<number> {
-  refuseMisspeltCommand(args[0] ?? '');
+  rejectMisspelledCommand(args[0] ?? '');
   const named = findCommand(args);
   if (isHelpRequested(args)) {
     print(named === undefined ? formatProgramHelp(GROUPS, run) : formatCommandHelp(named));
     return 0;
   }
-  refuseLateCommand(args);
-  const declared = declarationsOf(named ?? run);
+  rejectMisplacedCommand(args);
+  const declared = readDeclarations(named ?? run);
   let exitCode = 0;
   const parser = yargs(args)
     .scriptName(PROGRAM)
@@ -66,8 +66,8 @@ export async function parseArguments(args: string[]): Promise<number> {
       'boolean-negation': false,
     })
     .strictOptions()
-    .check((flags) => refuseRepeats(flags, declared))
-    .check((flags) => refuseNothing(flags, declared))
+    .check((flags) => rejectRepeatedFlags(flags, declared))
+    .check((flags) => rejectEmptyValues(flags, declared))
     .locale('en')
     .version(VERSION)
     .help(false)
@@ -76,7 +76,7 @@ export async function parseArguments(args: string[]): Promise<number> {
       // yargs passes a null message when a command handler throws.
       if (error !== undefined && message === null) throw error;
       if (error instanceof InputError) throw error;
-      throw flagProblem((message ?? String(error)).split('\n').join(' '), declared);
+      throw toUsageError((message ?? String(error)).split('\n').join(' '), declared);
     });
   for (const command of COMMANDS) {
     // `$0` makes `run` the default command.
@@ -90,17 +90,17 @@ export async function parseArguments(args: string[]): Promise<number> {
 }
 
 /** Without this check, a misspelled command would be treated as a scenario file. */
-function refuseMisspeltCommand(word: string): void {
+function rejectMisspelledCommand(word: string): void {
   const meant = nearestWord(word, NAMES);
   if (meant === undefined || meant === word || existsSync(word)) return;
   throw new InputError(word, `no such command or file; did you mean ${meant}?`);
 }
 
 /** Without this check, a command that follows a file name would be treated as another file. */
-function refuseLateCommand([first = '', second = '']: readonly string[]): void {
+function rejectMisplacedCommand([first = '', second = '']: readonly string[]): void {
   if (first.startsWith('-') || NAMES.includes(first) || !NAMES.includes(second)) return;
   if (existsSync(second)) return;
-  throw new InputError(second, `the command must come first: ${commandOn(second, first)}`);
+  throw new InputError(second, `the command must come first: ${formatCommand(second, first)}`);
 }
 
 function findCommand(args: readonly string[]): Command | undefined {
@@ -116,16 +116,16 @@ function isHelpRequested(args: readonly string[]): boolean {
 }
 
 /** Positional arguments that yargs parses as arrays. */
-const LISTS = ['change', 'files', 'keys', 'runs', '_', '--'];
+const ARRAY_POSITIONALS = ['change', 'files', 'keys', 'runs', '_', '--'];
 
 /** yargs would pass a repeated flag to the command as an array, and `--out.x` as an object. */
-function refuseRepeats(flags: Record<string, unknown>, declared: Declarations): true {
+function rejectRepeatedFlags(flags: Record<string, unknown>, declared: Declarations): true {
   for (const [flag, value] of Object.entries(flags)) {
     if (typeof value !== 'object') continue;
     const known = findFlag(declared, flag);
     if (known?.isRepeatable === true) continue;
     // A positional argument of one command may have the same name as a flag of another.
-    if (known === undefined && LISTS.includes(flag)) continue;
+    if (known === undefined && ARRAY_POSITIONALS.includes(flag)) continue;
     const problem = Array.isArray(value) ? 'given more than once' : 'does not support dot notation';
     throw new InputError(`--${known?.name ?? flag}`, problem);
   }
@@ -133,7 +133,7 @@ function refuseRepeats(flags: Record<string, unknown>, declared: Declarations): 
 }
 
 /** Rejects empty values, such as `--out "$DIR"` when the variable is unset. */
-function refuseNothing(flags: Record<string, unknown>, declared: Declarations): true {
+function rejectEmptyValues(flags: Record<string, unknown>, declared: Declarations): true {
   const empty = declared.flags.find(({ name }) => flags[name] === '');
   if (empty !== undefined) throw new InputError(`--${empty.name}`, 'needs a value');
   return true;

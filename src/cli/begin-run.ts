@@ -3,22 +3,22 @@
  */
 
 import { Application, type ApplicationOptions } from '../experiment/application';
-import { usersProtocolOf, withProtocol } from '../node/membership/protocols';
+import { customProtocolOf, withProtocol } from '../node/membership/protocols';
 import type { Scenario } from '../scenario/scenario';
 import type { EventSink } from '../node/events';
-import { protocolsFrom } from './protocol-module';
+import { loadProtocols } from './protocol-module';
 
 /** @throws InputError if the custom protocol's module can no longer be loaded */
-export async function beginRun(
+export async function startRun(
   scenario: Scenario,
   seed: string,
   sinks: readonly EventSink[] = [],
   options: ApplicationOptions = {},
 ): Promise<Application> {
   const { cluster } = scenario;
-  const users = usersProtocolOf(cluster.membership);
+  const users = customProtocolOf(cluster.membership);
   if (users === undefined) return new Application(scenario, seed, sinks, options);
-  const membership = withProtocol(cluster.membership, await protocolsFrom(users.origin));
+  const membership = withProtocol(cluster.membership, await loadProtocols(users.origin));
   const own = { ...scenario, cluster: { ...cluster, membership } };
   return new Application(own, seed, sinks, options);
 }

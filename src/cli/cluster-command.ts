@@ -3,15 +3,15 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { Argv } from 'yargs';
-import { InputError, onOneLine } from '../scenario/input-error';
-import { HOST, NODES_MAX, plannedNodes } from './cluster-plan';
-import { ClusterRun } from './cluster-run';
-import { command, wordsOf } from './command';
-import { reasonOf } from './system-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { HOST, NODES_MAX, planNodes } from './cluster-plan';
+import { ClusterSupervisor } from './cluster-run';
+import { command, collectPositionals } from './command';
+import { describeSystemError } from './system-error';
 import { PROGRAM } from './program-name';
-import { flagOf } from './scenario-file';
-import { nodeColours, printLine } from './terminal';
-import { wholeFlag } from './whole-flag';
+import { formatFlag } from './scenario-file';
+import { loadNodeColors, printLine } from './terminal';
+import { parseIntegerFlag } from './whole-flag';
 
 const PORT_MAX = 65_535;
 
@@ -21,43 +21,51 @@ export const cluster = command({
   describe: 'Run a real cluster on this machine',
   flags: clusterFlags,
   run: async ({ nodes: given, port, dataDir, _: rest }) => {
-    const [word, ...more] = wordsOf([given], rest, 'cluster');
+    const [word, ...more] = collectPositionals([given], rest, 'cluster');
     if (more.length > 0)
       throw new InputError(PROGRAM, 'cluster takes one argument, the number of nodes');
-    const count = wholeFlag('nodes', word!, 1, NODES_MAX);
-    const first = wholeFlag('--port', port, 1, PORT_MAX + 1 - count);
-    const plan = await plannedNodes(dataDir, count, first);
-    for (const node of plan) await requireFree(node.port);
+    const count = parseIntegerFlag('nodes', word!, 1, NODES_MAX);
+    const first = parseIntegerFlag('--port', port, 1, PORT_MAX + 1 - count);
+    const plan = await planNodes(dataDir, count, first);
+    for (const node of plan) await requireFreePort(node.port);
     const where = count === 1 ? `port ${first}` : `ports ${first} to ${first + count - 1}`;
     printLine(
-      `${nodesInWords(count)} on ${where}, data in ${onOneLine(dataDir)}. ${promiseOf(count)}`,
+      `${formatNodeCount(count)} on ${where}, data in ${escapeControlCharacters(dataDir)}. ${describeFaultTolerance(count)}`,
     );
-    const areStopped = await new ClusterRun(plan, await nodeColours()).untilEnd();
-    const again = [PROGRAM, 'cluster', count, flagOf('port', port), flagOf('data-dir', dataDir)];
+    const areStopped = await new ClusterSupervisor(plan, await loadNodeColors()).run();
+    const restartCommand = [
+      PROGRAM,
+      'cluster',
+      count,
+      formatFlag('port', port),
+      formatFlag('data-dir', dataDir),
+    ];
     const end = areStopped ? 'All nodes stopped' : 'All nodes have exited';
-    printLine(`${end}. To restart them with their data: ${again.join(' ')}`);
+    printLine(`${end}. To restart them with their data: ${restartCommand.join(' ')}`);
     return areStopped ? 0 : 1;
   },
 });
 
-function nodesInWords(count: number): string {
+function formatNodeCount(count: number): string {
   return count === 1 ? '1 node' : `${count} nodes`;
 }
 
 /** Assumes the default settings: up to three replicas, and a quorum of two. */
-function promiseOf(count: number): string {
+function describeFaultTolerance(count: number): string {
   if (count === 1) return 'Data is not replicated.';
   return count === 2 ? 'Both nodes must stay up.' : 'The cluster tolerates one node failure.';
 }
 
 /** @throws InputError if the port is unavailable */
-async function requireFree(port: number): Promise<void> {
+async function requireFreePort(port: number): Promise<void> {
   const server = createServer().listen(port, HOST);
   try {
     await once(server, 'listening');
   } catch (error) {
     const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-    const problem = isTaken ? 'address already in use; choose another --port' : reasonOf(error);
+    const problem = isTaken
+      ? 'address already in use; choose another --port'
+      : describeSystemError(error);
     throw new InputError(`${HOST}:${port}`, problem);
   }
   server.close();

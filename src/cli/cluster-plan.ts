@@ -12,7 +12,7 @@ export const NODES_MAX = 20;
 export interface PlannedNode {
   readonly id: string;
   readonly port: number;
-  readonly folder: string;
+  readonly directory: string;
   /** Ports of all nodes. */
   readonly join: readonly number[];
 }
@@ -21,14 +21,14 @@ export interface PlannedNode {
  * @param first port of the first node; later nodes use consecutive ports
  * @throws InputError if the directory holds data for more than `count` nodes
  */
-export async function plannedNodes(
+export async function planNodes(
   dataDir: string,
   count: number,
   first: number,
 ): Promise<PlannedNode[]> {
   const { readIdentity } = await import('../server/identity.js');
-  const folders = Array.from({ length: NODES_MAX }, (_, i) => join(dataDir, String(i + 1)));
-  const stored = folders.map(readIdentity);
+  const directories = Array.from({ length: NODES_MAX }, (_, i) => join(dataDir, String(i + 1)));
+  const stored = directories.map(readIdentity);
   const known = stored.findLastIndex((identity) => identity !== undefined) + 1;
   if (count < known) {
     const why = `${dataDir} holds replicated data for ${known} nodes`;
@@ -38,7 +38,7 @@ export async function plannedNodes(
   return ports.map((port, i) => ({
     id: stored[i]?.id ?? `node${i + 1}`,
     port,
-    folder: folders[i]!,
+    directory: directories[i]!,
     join: ports,
   }));
 }

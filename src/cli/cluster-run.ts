@@ -7,41 +7,41 @@ import { printLine } from './terminal';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-export class ClusterRun {
+export class ClusterSupervisor {
   private readonly nodes: NodeProcess[] = [];
   private isStopping = false;
 
   /** @param colorize applies a node's color to its output prefix */
   constructor(
     private readonly plan: readonly PlannedNode[],
-    private readonly colour: (node: number, text: string) => string,
+    private readonly colorize: (node: number, text: string) => string,
   ) {}
 
   /** Starts the nodes and resolves once all have exited, with true if a signal stopped them. */
-  async untilEnd(): Promise<boolean> {
+  async run(): Promise<boolean> {
     for (const signal of SIGNALS) {
       process.once(signal, () => {
         this.isStopping = true;
         for (const node of this.nodes) node.stop();
       });
     }
-    await Promise.all(this.plan.map((planned) => this.startNode(planned).answers()));
+    await Promise.all(this.plan.map((planned) => this.startNode(planned).waitUntilReady()));
     const running = this.nodes.find((node) => node.isRunning);
     if (running !== undefined && !this.isStopping) {
       const { port } = running.planned;
       printLine(`To connect: ${PROGRAM} kv --port ${port}, or redis-cli -p ${port}`);
     }
-    await Promise.all(this.nodes.map(({ ended }) => ended));
+    await Promise.all(this.nodes.map(({ exited }) => exited));
     return this.isStopping;
   }
 
   private startNode(planned: PlannedNode): NodeProcess {
-    const name = this.colour(this.plan.indexOf(planned) + 1, planned.id);
+    const name = this.colorize(this.plan.indexOf(planned) + 1, planned.id);
     const node = new NodeProcess(planned, (line) => {
       printLine(`${name}: ${line}`);
     });
     this.nodes.push(node);
-    void node.ended.then((cause) => {
+    void node.exited.then((cause) => {
       if (this.isStopping) return;
       printLine(`${name} exited (${cause}). To restart it: ${node.command}`);
     });

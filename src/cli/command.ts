@@ -5,7 +5,7 @@ import { PARTS } from '../scenario/conf';
 import { InputError } from '../scenario/input-error';
 import { PROGRAM } from './program-name';
 
-interface Definition<Flags> {
+interface CommandDefinition<Flags> {
   readonly name: string;
   /** The positional arguments in yargs syntax, such as `[files..]`. */
   readonly words: string;
@@ -26,7 +26,7 @@ export interface Command {
   readonly addTo: (parser: Argv, names: string[], onEnd: (exitCode: number) => void) => void;
 }
 
-export function command<Flags>(definition: Definition<Flags>): Command {
+export function command<Flags>(definition: CommandDefinition<Flags>): Command {
   const { describe, flags, run, words } = definition;
   return {
     ...definition,
@@ -40,7 +40,7 @@ export function command<Flags>(definition: Definition<Flags>): Command {
 }
 
 /** Returns the positional arguments before and after `--`. */
-export function wordsOf(
+export function collectPositionals(
   words: readonly string[] = [],
   rest: readonly (string | number)[],
   name: string,
@@ -52,7 +52,7 @@ export function wordsOf(
 /**
  * Checked here rather than by yargs, so that a misspelled flag is reported before a missing file.
  */
-export function requireWords(
+export function requirePositionals(
   words: readonly string[],
   what: string,
   example: string,
@@ -62,8 +62,8 @@ export function requireWords(
 }
 
 /** @throws InputError if the command was given a positional argument */
-export function requireNoWords(rest: readonly (string | number)[], name: string): void {
-  const [word] = wordsOf([], rest, name);
+export function requireNoPositionals(rest: readonly (string | number)[], name: string): void {
+  const [word] = collectPositionals([], rest, name);
   if (word === undefined) return;
   throw new InputError(
     word,
@@ -72,7 +72,7 @@ export function requireNoWords(rest: readonly (string | number)[], name: string)
 }
 
 /** Declares the arguments shared by commands that run scenarios. */
-export function withScenarios(flags: Argv) {
+export function withScenarioFlags(flags: Argv) {
   return flags
     .positional('files', {
       type: 'string',
@@ -91,7 +91,7 @@ export function withScenarios(flags: Argv) {
     } as const);
 }
 
-export function scenarioFiles(
+export function requireScenarioFiles(
   {
     files,
     _: rest,
@@ -99,5 +99,5 @@ export function scenarioFiles(
   name: string,
 ): readonly string[] {
   const example = `${PROGRAM} ${name} testcases/create.conf`;
-  return requireWords(wordsOf(files, rest, name), 'scenario', example);
+  return requirePositionals(collectPositionals(files, rest, name), 'scenario', example);
 }

@@ -1,28 +1,28 @@
 /** `compare`: runs one scenario with different settings over many seeds. */
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
-import { InputError, InputErrors, onOneLine } from '../scenario/input-error';
-import { pathOf } from '../scenario/yaml/path-of';
-import type { ReadYaml } from '../scenario/yaml/read';
-import { command, requireWords, wordsOf } from './command';
+import { InputError, InputErrors, escapeControlCharacters } from '../scenario/input-error';
+import { parsePath } from '../scenario/yaml/path-of';
+import type { ScenarioFile } from '../scenario/yaml/read';
+import { command, requirePositionals, collectPositionals } from './command';
 import type { ComparedRun } from './compared-run';
 import { type ComparedRuns, compareRows } from './compare-rows';
-import { type Combination, comparisonRuns } from './comparison-runs';
-import { csvRows, documentOf, tableOf } from './compare-output';
-import { csvText } from './csv';
+import { type Combination, executeComparison } from './comparison-runs';
+import { csvRows, toJsonDocument, formatComparisonTable } from './compare-output';
+import { formatCsv } from './csv';
 import { requireMemory } from './enough-memory';
-import { jsonText } from './json';
-import { exitCodeOf, type Judgement, shortInWords } from '../experiment/judge';
-import { yamlBytes, yamlReader } from './load-scenario';
-import { NamedFile } from './named-file';
-import { builtPart } from './page-file';
-import { comparisonPage } from './pictures/comparison-page';
+import { formatJson } from './json';
+import { exitCodeOf, type RunEvaluation, describeFailedRuns } from '../experiment/judge';
+import { readYamlBytes, loadYamlReader } from './load-scenario';
+import { SingleOutputFile } from './named-file';
+import { readViewerAsset } from './page-file';
+import { renderComparisonReport } from './pictures/comparison-page';
 import { PROGRAM } from './program-name';
-import { protocolFlag, protocolsFrom, withProtocolFlag } from './protocol-module';
-import { commandOn, flagOf } from './scenario-file';
-import { readSeeds } from './seeds';
-import { colours, printLine, warn } from './terminal';
-import { threadsFor } from './threads';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from './protocol-module';
+import { formatCommand, formatFlag } from './scenario-file';
+import { parseSeeds } from './seeds';
+import { loadColors, printLine, warn } from './terminal';
+import { chooseThreadCount } from './threads';
 
 export const compare = command({
   name: 'compare',
@@ -94,23 +94,24 @@ function compareFlags(flags: Argv) {
 type Flags = ReturnType<typeof compareFlags> extends Argv<infer F> ? F : never;
 
 async function compareCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
-  const file = fileOf(flags);
-  const page = flags.page === undefined ? undefined : new NamedFile('--page', flags.page, [file]);
+  const file = requireOneFile(flags);
+  const page =
+    flags.page === undefined ? undefined : new SingleOutputFile('--page', flags.page, [file]);
   try {
-    return await compared(file, flags, page);
+    return await runComparison(file, flags, page);
   } finally {
     page?.discard();
   }
 }
 
-async function compared(
+async function runComparison(
   file: string,
   flags: ArgumentsCamelCase<Flags>,
-  page: NamedFile | undefined,
+  page: SingleOutputFile | undefined,
 ): Promise<number> {
-  const varied = (flags.vary ?? []).map(variedOf);
-  const combinations = combinationsOf(varied);
-  const seeds = readSeeds(flags.seeds);
+  const varied = (flags.vary ?? []).map(parseVaryFlag);
+  const combinations = combineSettings(varied);
+  const seeds = parseSeeds(flags.seeds);
   const count = combinations.length * seeds.length;
   if (count > RUNS_MAX) {
     throw new InputError(
@@ -124,16 +125,17 @@ async function compared(
       `can show at most ${SHOWN_MAX} combinations of settings, but there are ${combinations.length}`,
     );
   }
-  const threads = threadsFor(count, workersOf(flags.workers));
-  const bytes = yamlBytes(file);
+  const threads = chooseThreadCount(count, parseWorkers(flags.workers));
+  const bytes = readYamlBytes(file);
   const names = varied.map(({ name }) => name);
   const { protocol } = flags;
-  const protocols = await protocolsFrom(protocol);
-  const read = (settings?: Combination) => yamlReader().readYaml(file, bytes, settings, protocols);
+  const protocols = await loadProtocols(protocol);
+  const read = (settings?: Combination) =>
+    loadYamlReader().readYaml(file, bytes, settings, protocols);
   const readings = readAll(read, names, combinations);
   const scenarios = readings.map(({ scenarioFor }) => scenarioFor(seeds[0]!));
   for (const scenario of scenarios) requireMemory(scenario, threads);
-  const runs = await comparisonRuns({ file, bytes, combinations, seeds, protocol }, threads);
+  const runs = await executeComparison({ file, bytes, combinations, seeds, protocol }, threads);
   const rows = compareRows(
     combinations.map((combination, i): ComparedRuns => ({
       values: combination.map(({ text }) => text),
@@ -144,63 +146,71 @@ async function compared(
   const span = `${seeds.length} seed${seeds.length === 1 ? '' : 's'}, ${seeds[0]} to ${seeds.at(-1)}`;
   const facts = `${combinations.length} settings, each with ${span}`;
   const title = scenarios[0]!.name;
-  const verdict = verdictOn(runs, (index) => {
+  const verdict = summarizeRuns(runs, (index) => {
     const settings = combinations[Math.floor(index / seeds.length)]!;
-    const varied = settings.map(({ text }, i) => flagOf('vary', `${names[i]!}=${text}`));
+    const varied = settings.map(({ text }, i) => formatFlag('vary', `${names[i]!}=${text}`));
     const seed = seeds[index % seeds.length]!;
-    const words = [commandOn('compare', file), ...varied, flagOf('seeds', `${seed}..${seed}`)];
-    return words.join(' ') + protocolFlag(protocol);
+    const words = [
+      formatCommand('compare', file),
+      ...varied,
+      formatFlag('seeds', `${seed}..${seed}`),
+    ];
+    return words.join(' ') + formatProtocolFlag(protocol);
   });
   page?.write(
-    comparisonPage(
+    renderComparisonReport(
       { title, facts, verdict: `${verdict.text}${verdict.next}`, names, rows },
-      builtPart('page.css'),
+      readViewerAsset('page.css'),
     ),
   );
-  if (flags.json === true) printLine(jsonText(documentOf(file, names, seeds, rows)));
-  else if (flags.csv === true) process.stdout.write(csvText(csvRows(names, rows)));
+  if (flags.json === true) printLine(formatJson(toJsonDocument(file, names, seeds, rows)));
+  else if (flags.csv === true) process.stdout.write(formatCsv(csvRows(names, rows)));
   else {
-    const colour = await colours();
-    printLine(onOneLine(`${title}: ${facts}`));
-    printLine(tableOf(names, rows));
-    if (page !== undefined) printLine(onOneLine(`Wrote the charts to ${page.path}.`));
-    printLine((verdict.isGood ? colour.green : colour.red)(verdict.text) + verdict.next);
+    const color = await loadColors();
+    printLine(escapeControlCharacters(`${title}: ${facts}`));
+    printLine(formatComparisonTable(names, rows));
+    if (page !== undefined) printLine(escapeControlCharacters(`Wrote the charts to ${page.path}.`));
+    printLine((verdict.isGood ? color.green : color.red)(verdict.text) + verdict.next);
   }
   return exitCodeOf(runs.map(({ result }) => result ?? 'good'));
 }
 
-function fileOf({ files, _: rest }: ArgumentsCamelCase<Flags>): string {
+function requireOneFile({ files, _: rest }: ArgumentsCamelCase<Flags>): string {
   const example = `${PROGRAM} compare testcases/detectors.yaml --vary network.loss=1%,5%`;
-  const [file, ...more] = requireWords(wordsOf(files, rest, 'compare'), 'scenario', example);
+  const [file, ...more] = requirePositionals(
+    collectPositionals(files, rest, 'compare'),
+    'scenario',
+    example,
+  );
   if (more.length === 0) return file!;
   throw new InputError(PROGRAM, `compare takes one scenario; unexpected argument ${more[0]!}`);
 }
 
 /** One `--vary` flag: a setting and the values to try. */
-interface Varied {
+interface VariedSetting {
   readonly name: string;
   readonly settings: Combination;
 }
 
-function variedOf(given: string): Varied {
+function parseVaryFlag(given: string): VariedSetting {
   const [, name, values] = /^([^=]*)=(.+)$/s.exec(given) ?? [];
   if (name === undefined || values === undefined) {
     const example = 'PATH=VALUE,VALUE, such as cluster.membership.fail=3s,5s';
     throw new InputError('--vary', `invalid value ${JSON.stringify(given)}: expected ${example}`);
   }
   const texts = values.split(',').map((text) => text.trim());
-  const isTwin = (text: string, i: number) => text === '' || texts.indexOf(text) < i;
-  const bad = texts.find(isTwin);
+  const isEmptyOrDuplicate = (text: string, i: number) => text === '' || texts.indexOf(text) < i;
+  const bad = texts.find(isEmptyOrDuplicate);
   if (bad !== undefined) {
     const what = bad === '' ? 'a value is empty' : `${bad} is given twice`;
     throw new InputError(`--vary ${name}`, what);
   }
-  const path = pathOf(name);
+  const path = parsePath(name);
   return { name, settings: texts.map((text) => ({ path, text })) };
 }
 
 /** Returns the Cartesian product of the settings' values. */
-function combinationsOf(varied: readonly Varied[]): Combination[] {
+function combineSettings(varied: readonly VariedSetting[]): Combination[] {
   if (varied.length === 0) {
     const example = '--vary cluster.membership.fail=3s,5s';
     throw new InputError(
@@ -209,15 +219,15 @@ function combinationsOf(varied: readonly Varied[]): Combination[] {
     );
   }
   const names = varied.map(({ name }) => name);
-  const twin = names.find((name, i) => names.indexOf(name) < i);
-  if (twin !== undefined) throw new InputError(`--vary ${twin}`, 'given more than once');
+  const duplicate = names.find((name, i) => names.indexOf(name) < i);
+  if (duplicate !== undefined) throw new InputError(`--vary ${duplicate}`, 'given more than once');
   return varied.reduce<Combination[]>(
     (made, { settings }) => made.flatMap((some) => settings.map((setting) => [...some, setting])),
     [[]],
   );
 }
 
-function workersOf(text: string | undefined): number | undefined {
+function parseWorkers(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const workers = /^[0-9]{1,9}$/.test(text) ? Number(text) : 0;
   if (workers >= 1 && workers <= WORKERS_MAX) return workers;
@@ -230,12 +240,12 @@ function workersOf(text: string | undefined): number | undefined {
  * @throws InputErrors listing the errors in the file or, if it is valid, in the combinations
  */
 function readAll(
-  read: (settings?: Combination) => ReadYaml,
+  read: (settings?: Combination) => ScenarioFile,
   names: readonly string[],
   combinations: readonly Combination[],
-): ReadYaml[] {
+): ScenarioFile[] {
   read();
-  const readings: ReadYaml[] = [];
+  const readings: ScenarioFile[] = [];
   const problems = new Set<string>();
   for (const settings of combinations) {
     try {
@@ -263,9 +273,9 @@ interface Verdict {
 }
 
 /** @param again returns the command that repeats only the run with the given index */
-function verdictOn(runs: readonly ComparedRun[], again: (index: number) => string): Verdict {
+function summarizeRuns(runs: readonly ComparedRun[], again: (index: number) => string): Verdict {
   const results = runs.map(({ result }) => result);
-  const countOf = (wanted: Judgement['result']) => results.filter((r) => r === wanted).length;
+  const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;
   const [short, unknown] = [countOf('short'), countOf('unknown')];
   if (short + unknown === 0) {
     const isExpected = runs.some(({ result }) => result !== undefined);
@@ -275,6 +285,6 @@ function verdictOn(runs: readonly ComparedRun[], again: (index: number) => strin
     return { isGood: true, text: `All ${runs.length} runs ${all}.`, next: '' };
   }
   const first = results.indexOf(short > 0 ? 'short' : 'unknown');
-  const text = shortInWords(short, unknown, runs.length);
+  const text = describeFailedRuns(short, unknown, runs.length);
   return { isGood: false, text, next: ` Replay the first: ${again(first)}` };
 }

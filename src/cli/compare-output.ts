@@ -1,32 +1,39 @@
 /** Formats the results of `compare` as a table, CSV or JSON. */
 
-import { onOneLine } from '../scenario/input-error';
+import { escapeControlCharacters } from '../scenario/input-error';
 import type { CompareRow } from './compare-rows';
-import { type Cell, type Column, tableText } from './table';
+import { type Cell, type Column, formatTable } from './table';
 
 /** The table omits the rows for individual message kinds; CSV and JSON include them. */
-export function tableOf(names: readonly string[], rows: readonly CompareRow[]): string {
+export function formatComparisonTable(
+  names: readonly string[],
+  rows: readonly CompareRow[],
+): string {
   const columns: Column[] = [
     { head: 'measure', align: 'left' },
     ...names.map((name) => ({ head: name, align: 'right' }) as const),
     ...['median', '95 % interval', 'predicted'].map((head) => ({ head, align: 'right' }) as const),
   ];
-  const cells = measuresIn(rows).flatMap(({ name, rows: ofOne }) =>
+  const cells = groupByMetric(rows).flatMap(({ name, rows: ofOne }) =>
     ofOne.map((row, i): Cell[] => {
-      return [i === 0 ? name : '', ...row.values.map(onOneLine), ...figuresInWords(row)];
+      return [
+        i === 0 ? name : '',
+        ...row.values.map(escapeControlCharacters),
+        ...formatStatistics(row),
+      ];
     }),
   );
-  return tableText(columns, cells);
+  return formatTable(columns, cells);
 }
 
-export interface Measure {
+export interface MetricRows {
   /** Includes the unit. */
   readonly name: string;
   readonly rows: readonly CompareRow[];
 }
 
 /** Groups rows by metric, omitting the metrics for individual message kinds. */
-export function measuresIn(rows: readonly CompareRow[]): Measure[] {
+export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
   const figures = [...new Set(rows.map(({ figure }) => figure))];
   return figures
     .filter((figure) => !figure.includes(' of '))
@@ -40,18 +47,18 @@ export function measuresIn(rows: readonly CompareRow[]): Measure[] {
 }
 
 /** Formats the median, the confidence interval and the predicted range. */
-export function figuresInWords({ median, interval, predicted }: CompareRow): string[] {
-  return [inWords(median), rangeOf(interval), rangeOf(predicted)];
+export function formatStatistics({ median, interval, predicted }: CompareRow): string[] {
+  return [formatMetricValue(median), formatRange(interval), formatRange(predicted)];
 }
 
-function rangeOf(range: readonly [low: number, high: number] | undefined): string {
+function formatRange(range: readonly [low: number, high: number] | undefined): string {
   if (range === undefined) return '-';
-  const [low, high] = range.map(inWords);
+  const [low, high] = range.map(formatMetricValue);
   return low === high ? low! : `${low!} to ${high!}`;
 }
 
 /** Rounds to three significant digits, which is all the precision that these samples have. */
-export function inWords(value: number): string {
+export function formatMetricValue(value: number): string {
   if (value === Infinity) return 'never';
   return value >= 1000 ? value.toFixed(0) : String(Number(value.toPrecision(3)));
 }
@@ -80,7 +87,7 @@ export function csvRows(names: readonly string[], rows: readonly CompareRow[]): 
 }
 
 /** JSON cannot represent Infinity, so it is written as `"never"`. */
-export function documentOf(
+export function toJsonDocument(
   file: string,
   names: readonly string[],
   seeds: readonly string[],

@@ -1,8 +1,8 @@
 /** Aggregates the runs of `compare` into one row per metric and combination of settings. */
 
-import { FIGURES, type Unit } from '../analysis/measures/figures';
-import { medianInterval, shareInterval } from '../analysis/measures/median';
-import { type Predictions, predicted } from '../analysis/measures/predicted';
+import { RUN_METRICS, type MetricUnit } from '../analysis/measures/figures';
+import { medianInterval, wilsonInterval } from '../analysis/measures/median';
+import { type Predictions, predictMetrics } from '../analysis/measures/predicted';
 import type { Latency } from '../analysis/checks/operations';
 import type { Scenario } from '../scenario/scenario';
 import type { ComparedRun } from './compared-run';
@@ -40,7 +40,7 @@ export interface CompareRow {
 
 interface Column {
   readonly figure: string;
-  readonly unit: Unit;
+  readonly unit: MetricUnit;
   readonly of: (run: ComparedRun) => number | undefined;
   readonly predictedBy: (predictions: Predictions) => Predictions[keyof Predictions];
 }
@@ -48,20 +48,20 @@ interface Column {
 /** Rows are ordered by metric, so that the settings being compared are adjacent. */
 export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
   const columns = [...figureColumns(), ...OPERATIONS, ...kindColumns(compared)];
-  const known = compared.map((each) => ({ ...each, predictions: predicted(each.scenario) }));
+  const known = compared.map((each) => ({ ...each, predictions: predictMetrics(each.scenario) }));
   const rows = columns.flatMap((column) =>
-    known.flatMap((each) => rowOf(column, each, each.predictions)),
+    known.flatMap((each) => buildRow(column, each, each.predictions)),
   );
-  const met = sharesOf('as expected', ({ result }) => result === 'good', compared);
+  const met = buildShareRows('as expected', ({ result }) => result === 'good', compared);
   const checks = [...new Set(compared.flatMap(({ runs }) => runs.flatMap(({ unmet }) => unmet)))];
   const ofChecks = checks.flatMap((check) => {
-    return sharesOf(`${check} as expected`, ({ unmet }) => !unmet.includes(check), compared);
+    return buildShareRows(`${check} as expected`, ({ unmet }) => !unmet.includes(check), compared);
   });
   return [...rows, ...met, ...ofChecks];
 }
 
 function figureColumns(): Column[] {
-  return FIGURES.map(({ name, unit }, i) => ({
+  return RUN_METRICS.map(({ name, unit }, i) => ({
     figure: name,
     unit,
     of: ({ figures }) => figures[i],
@@ -103,14 +103,14 @@ function kindColumns(compared: readonly ComparedRuns[]): Column[] {
   );
 }
 
-function rowOf(
+function buildRow(
   { figure, unit, of, predictedBy }: Column,
   { values, scenario, runs }: ComparedRuns,
   predictions: Predictions,
 ): CompareRow[] {
   const sample = runs.map(of).filter((value) => value !== undefined);
   if (sample.length === 0) return [];
-  const [shown, scale] = unitOf(unit, scenario);
+  const [shown, scale] = displayUnit(unit, scenario);
   const { median, interval } = medianInterval(sample);
   const sum = sample.reduce((all, value) => all + value, 0);
   const prediction = predictedBy(predictions);
@@ -131,8 +131,8 @@ function rowOf(
 }
 
 /** Converts ticks to seconds if the scenario defines a tick length. */
-function unitOf(
-  unit: Unit,
+function displayUnit(
+  unit: MetricUnit,
   { tickMicros }: Scenario,
 ): [shown: string, scale: (value: number) => number] {
   if (unit !== 'ticks' || tickMicros === undefined) return [unit, (value) => value];
@@ -140,23 +140,23 @@ function unitOf(
 }
 
 /** Percentage of runs that satisfy the predicate, among the runs that have expectations. */
-function sharesOf(
+function buildShareRows(
   figure: string,
-  isSo: (run: ComparedRun) => boolean,
+  predicate: (run: ComparedRun) => boolean,
   compared: readonly ComparedRuns[],
 ): CompareRow[] {
   return compared.flatMap(({ values, runs }): CompareRow[] => {
-    const told = runs.filter(({ result }) => result !== undefined);
-    if (told.length === 0) return [];
-    const count = told.filter(isSo).length;
-    const [low, high] = shareInterval(count, told.length);
-    const share = (100 * count) / told.length;
+    const withExpectations = runs.filter(({ result }) => result !== undefined);
+    if (withExpectations.length === 0) return [];
+    const count = withExpectations.filter(predicate).length;
+    const [low, high] = wilsonInterval(count, withExpectations.length);
+    const share = (100 * count) / withExpectations.length;
     return [
       {
         figure,
         unit: '% of runs',
         values,
-        runs: told.length,
+        runs: withExpectations.length,
         sample: [],
         median: share,
         interval: [100 * low, 100 * high],

@@ -1,15 +1,15 @@
 /** Executes one run of a comparison and collects its metrics and check results. */
 
-import { Availability } from '../analysis/checks/availability';
+import { AvailabilityCheck } from '../analysis/checks/availability';
 import { Expectations } from '../analysis/checks/expectations';
-import { type Latency, OperationOutcomes } from '../analysis/checks/operations';
-import { FIGURES } from '../analysis/measures/figures';
-import { Measuring } from '../analysis/measures/measures';
+import { type Latency, OperationCounter } from '../analysis/checks/operations';
+import { RUN_METRICS } from '../analysis/measures/figures';
+import { MeasureCollector } from '../analysis/measures/measures';
 import type { PerNodeSecond } from '../analysis/measures/message-load';
 import type { Scenario } from '../scenario/scenario';
 import { advance } from './advance';
-import { beginRun } from './begin-run';
-import type { Judgement } from '../experiment/judge';
+import { startRun } from './begin-run';
+import type { RunEvaluation } from '../experiment/judge';
 
 /** Plain data, so that it can be sent between threads. */
 export interface ComparedRun {
@@ -22,36 +22,38 @@ export interface ComparedRun {
   /** Fraction of operations that got a response, from 0 to 1; undefined if none completed. */
   readonly availability: number | undefined;
   /** Undefined if the scenario has no expectations. */
-  readonly result: Judgement['result'] | undefined;
+  readonly result: RunEvaluation['result'] | undefined;
   /** Names of the checks whose result was not the expected one. */
   readonly unmet: readonly string[];
 }
 
-export async function comparedRun(scenario: Scenario, seed: string): Promise<ComparedRun> {
-  const measuring = new Measuring(scenario);
+export async function measureRun(scenario: Scenario, seed: string): Promise<ComparedRun> {
+  const measuring = new MeasureCollector(scenario);
   const expectations = new Expectations(scenario);
-  const operations = new OperationOutcomes();
-  const availability = new Availability({ atLeast: 0 });
+  const operations = new OperationCounter();
+  const availability = new AvailabilityCheck({ atLeast: 0 });
   const sinks = [...measuring.sinks, ...expectations.sinks, operations, availability];
-  const application = await beginRun(scenario, seed, sinks);
+  const application = await startRun(scenario, seed, sinks);
   await advance(application);
   const measures = measuring.finish(application.sentByKind());
   const expected = expectations.finish(application.run());
   const results = expected.map(({ result }) => result);
   const unmet = expected.filter(({ result }) => result !== 'pass');
   return {
-    figures: FIGURES.map(({ of }) => of(measures)),
+    figures: RUN_METRICS.map(({ of }) => of(measures)),
     load: Object.fromEntries(
       measures.load.kinds.map(({ kind, perNodeSecond }) => [kind, perNodeSecond]),
     ),
     latencyTicks: operations.finish().ok.latencyTicks,
     availability: availability.share(),
-    result: results.length === 0 ? undefined : resultOf(results),
+    result: results.length === 0 ? undefined : combineResults(results),
     unmet: [...new Set(unmet.map(({ verdict }) => verdict.check))],
   };
 }
 
-function resultOf(results: readonly ('pass' | 'fail' | 'unknown')[]): Judgement['result'] {
+function combineResults(
+  results: readonly ('pass' | 'fail' | 'unknown')[],
+): RunEvaluation['result'] {
   if (results.includes('fail')) return 'short';
   return results.includes('unknown') ? 'unknown' : 'good';
 }

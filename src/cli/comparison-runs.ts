@@ -4,11 +4,11 @@ import type { Protocols } from '../node/membership/protocols';
 import { InputError, InputErrors } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
 import type { Override } from '../scenario/yaml/vary';
-import { type ComparedRun, comparedRun } from './compared-run';
-import { yamlReader } from './load-scenario';
-import { protocolsFrom } from './protocol-module';
+import { type ComparedRun, measureRun } from './compared-run';
+import { loadYamlReader } from './load-scenario';
+import { loadProtocols } from './protocol-module';
 import { Progress } from './terminal';
-import { answers, type Work } from './threads';
+import { runTasks, type WorkerJob } from './threads';
 
 /** One value for each varied setting. */
 export type Combination = readonly Override[];
@@ -25,7 +25,7 @@ export interface Comparison {
 }
 
 /** A worker's result: the run's metrics, or the input error that prevented the run. */
-type Answer = { readonly run: ComparedRun } | { readonly problem: string };
+type RunResult = { readonly run: ComparedRun } | { readonly problem: string };
 
 /** Executes the runs of a comparison by index, parsing each combination only once. */
 class Runner {
@@ -36,12 +36,12 @@ class Runner {
     private readonly protocols: Protocols,
   ) {}
 
-  async answer(index: number): Promise<Answer> {
+  async execute(index: number): Promise<RunResult> {
     const { seeds } = this.comparison;
     const combination = Math.floor(index / seeds.length);
     const seed = seeds[index % seeds.length]!;
     try {
-      return { run: await comparedRun(this.scenarioFor(combination)(seed), seed) };
+      return { run: await measureRun(this.scenarioFor(combination)(seed), seed) };
     } catch (error) {
       if (error instanceof InputError) return { problem: error.message };
       throw error;
@@ -52,7 +52,7 @@ class Runner {
     const known = this.readings.get(combination);
     if (known !== undefined) return known;
     const { file, bytes, combinations } = this.comparison;
-    const { scenarioFor } = yamlReader().readYaml(
+    const { scenarioFor } = loadYamlReader().readYaml(
       file,
       bytes,
       combinations[combination],
@@ -63,11 +63,11 @@ class Runner {
   }
 }
 
-export const comparing: Work<Comparison, Answer> = {
+export const compareJob: WorkerJob<Comparison, RunResult> = {
   name: 'compare',
   begin: async (comparison) => {
-    const runner = new Runner(comparison, await protocolsFrom(comparison.protocol));
-    return (index) => runner.answer(index);
+    const runner = new Runner(comparison, await loadProtocols(comparison.protocol));
+    return (index) => runner.execute(index);
   },
 };
 
@@ -75,7 +75,7 @@ export const comparing: Work<Comparison, Answer> = {
  * Executes all runs. The results do not depend on the number of threads.
  * @throws InputErrors if a seed picks an invalid combination of values from the file's ranges
  */
-export async function comparisonRuns(
+export async function executeComparison(
   comparison: Comparison,
   threads: number,
 ): Promise<ComparedRun[]> {
@@ -84,7 +84,7 @@ export async function comparisonRuns(
   const progress = new Progress(count, 'runs', true);
   const runs: ComparedRun[] = [];
   try {
-    for await (const answer of answers(comparing, comparison, count, threads)) {
+    for await (const answer of runTasks(compareJob, comparison, count, threads)) {
       if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
       runs.push(answer.run);
       await progress.update(runs.length);

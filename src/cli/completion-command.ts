@@ -1,13 +1,13 @@
 /** `completion`: prints a shell completion script. */
 
 import type { Argv } from 'yargs';
-import { type Command, command, requireWords, wordsOf } from './command';
-import { COMPLETED_SHELLS, completionScript } from './completion-script';
+import { type Command, command, requirePositionals, collectPositionals } from './command';
+import { COMPLETION_SHELLS, completionScript } from './completion-script';
 import { InputError } from '../scenario/input-error';
 import { PROGRAM } from './program-name';
 
 /** @param commands returns all commands, including this one, with the default command first */
-export function completionOf(commands: () => readonly Command[]): Command {
+export function createCompletionCommand(commands: () => readonly Command[]): Command {
   return command({
     name: 'completion',
     words: '[shell]',
@@ -16,8 +16,12 @@ export function completionOf(commands: () => readonly Command[]): Command {
     run: ({ shell, _: rest }) => {
       const given = shell === undefined ? [] : [shell];
       const example = `${PROGRAM} completion bash`;
-      const [name, ...more] = requireWords(wordsOf(given, rest, 'completion'), 'shell', example);
-      const known = COMPLETED_SHELLS.find((each) => each === name);
+      const [name, ...more] = requirePositionals(
+        collectPositionals(given, rest, 'completion'),
+        'shell',
+        example,
+      );
+      const known = COMPLETION_SHELLS.find((each) => each === name);
       if (known === undefined || more.length > 0) {
         throw new InputError(PROGRAM, `completion takes one shell, bash or zsh: ${example}`);
       }
@@ -30,7 +34,7 @@ export function completionOf(commands: () => readonly Command[]): Command {
 function completionFlags(flags: Argv) {
   return flags
     .positional('shell', {
-      choices: COMPLETED_SHELLS,
+      choices: COMPLETION_SHELLS,
       describe: 'Shell to generate the script for',
     } as const)
     .example('source <($0 completion bash)', 'Enable completion in the current bash session')

@@ -1,16 +1,16 @@
 /** Generates bash and zsh completion scripts from the commands' declarations. */
 
-import { shellWord } from './shell';
+import { quoteShellArg } from './shell';
 import type { Command } from './command';
-import { declarationsOf, type Declared, flagNames } from './declared-flags';
+import { readDeclarations, type DeclaredOption, flagNames } from './declared-flags';
 
-export const COMPLETED_SHELLS = ['bash', 'zsh'] as const;
-export type CompletedShell = (typeof COMPLETED_SHELLS)[number];
+export const COMPLETION_SHELLS = ['bash', 'zsh'] as const;
+export type CompletionShell = (typeof COMPLETION_SHELLS)[number];
 
 /**
  * The file pattern to complete for each flag or positional argument. Directories are offered too.
  */
-const FILES: ReadonlyMap<string, string> = new Map([
+const FILE_PATTERNS: ReadonlyMap<string, string> = new Map([
   // Matches .conf, .yaml and .yml without needing extended globbing.
   ['files', '*.[cy]*[fl]'],
   ['scenario', '*.[cy]*[fl]'],
@@ -23,18 +23,24 @@ const FILES: ReadonlyMap<string, string> = new Map([
   ['page', '*.html'],
 ]);
 /** Flags and positional arguments that accept only directories. */
-const FOLDERS: ReadonlySet<string> = new Set(['data-dir', 'directory', 'out', 'program', 'save']);
+const DIRECTORY_OPTIONS: ReadonlySet<string> = new Set([
+  'data-dir',
+  'directory',
+  'out',
+  'program',
+  'save',
+]);
 
 /** The program names to register. Shells match them regardless of the path. */
 const PROGRAMS = 'Application ringsim';
 
 /** @param commands the first one is the default command */
-export function completionScript(shell: CompletedShell, commands: readonly Command[]): string {
+export function completionScript(shell: CompletionShell, commands: readonly Command[]): string {
   return shell === 'bash' ? bashScript(commands) : zshScript(commands);
 }
 
 function quoted(text: string): string {
-  return shellWord(text, 'posix');
+  return quoteShellArg(text, 'posix');
 }
 
 function bashScript(commands: readonly Command[]): string {
@@ -78,13 +84,13 @@ complete -o filenames -F _ringsim ${PROGRAMS}
 
 /** One `case` branch for each flag that takes a value, and one for any other position. */
 function bashCases(command: Command): string[] {
-  const { flags, words } = declarationsOf(command);
+  const { flags, positionals } = readDeclarations(command);
   const values = flags.filter(({ takesValue }) => takesValue);
   const names = flags
     .flatMap(flagNames)
     .map((name) => `--${name}`)
     .join(' ');
-  const rest = [`flags=${quoted(names)}`, ...words.map(bashValues)].join(' ');
+  const rest = [`flags=${quoted(names)}`, ...positionals.map(bashValues)].join(' ');
   return [
     ...values.flatMap((flag) =>
       flagNames(flag).map((name) => `    ${command.name}:--${name}) ${bashValues(flag)} ;;`),
@@ -93,11 +99,11 @@ function bashCases(command: Command): string[] {
   ];
 }
 
-function bashValues({ name, choices }: Declared): string {
+function bashValues({ name, choices }: DeclaredOption): string {
   if (choices.length > 0) return `words=${quoted(choices.join(' '))}`;
-  const files = FILES.get(name);
+  const files = FILE_PATTERNS.get(name);
   if (files !== undefined) return `files=${quoted(files)} folders=1`;
-  return FOLDERS.has(name) ? 'folders=1' : '';
+  return DIRECTORY_OPTIONS.has(name) ? 'folders=1' : '';
 }
 
 function zshScript(commands: readonly Command[]): string {
@@ -130,7 +136,7 @@ compdef _ringsim ${PROGRAMS}
 }
 
 function zshCase(command: Command): string {
-  const { flags, words } = declarationsOf(command);
+  const { flags, positionals } = readDeclarations(command);
   const specs = [
     ...flags.flatMap((flag) => {
       const about = flag.describe.replace(/[\\[\]]/g, '\\$&');
@@ -139,16 +145,16 @@ function zshCase(command: Command): string {
         flag.takesValue ? `--${name}=[${about}]${value}` : `--${name}[${about}]`,
       );
     }),
-    ...words.map((word) => `*:${word.name}:${zshValues(word)}`),
+    ...positionals.map((word) => `*:${word.name}:${zshValues(word)}`),
   ];
   const lines = specs.map((spec) => `        ${quoted(spec)}`);
   return `    ${command.name})\n      _arguments \\\n${lines.join(' \\\n')} && ret=0\n      ;;`;
 }
 
-function zshValues({ name, choices }: Declared): string {
+function zshValues({ name, choices }: DeclaredOption): string {
   if (choices.length > 0) return `(${choices.join(' ')})`;
-  const files = FILES.get(name);
+  const files = FILE_PATTERNS.get(name);
   if (files !== undefined) return `_files -g "${files}"`;
   // A space tells zsh that a value is required but that there are no candidates.
-  return FOLDERS.has(name) ? '_files -/' : ' ';
+  return DIRECTORY_OPTIONS.has(name) ? '_files -/' : ' ';
 }

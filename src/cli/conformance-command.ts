@@ -2,22 +2,22 @@
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import type { Verdict } from '../history/verdict';
-import type { Case } from '../experiment/conformance/case';
+import type { ConformanceCase } from '../experiment/conformance/case';
 import { CASES } from '../experiment/conformance/cases';
 import type { CaseResult } from '../experiment/conformance/conformance';
 import { PROTOCOLS, type Protocols } from '../node/membership/protocols';
-import { InputError, onOneLine } from '../scenario/input-error';
-import { hintOf } from '../scenario/nearest-word';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { suggestName } from '../scenario/nearest-word';
 import { advance } from './advance';
-import { beginRun } from './begin-run';
-import { command, wordsOf } from './command';
-import { jsonText } from './json';
+import { startRun } from './begin-run';
+import { command, collectPositionals } from './command';
+import { formatJson } from './json';
 import { exitCodeOf } from '../experiment/judge';
 import { PROGRAM } from './program-name';
-import { protocolFlag, protocolsFrom, withProtocolFlag } from './protocol-module';
-import { flagOf } from './scenario-file';
-import { readSeeds } from './seeds';
-import { breathe, colours, printLine, Progress } from './terminal';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from './protocol-module';
+import { formatFlag } from './scenario-file';
+import { parseSeeds } from './seeds';
+import { yieldToEventLoop, loadColors, printLine, Progress } from './terminal';
 import { RESULT_LABELS } from './verdict-line';
 
 export const conformance = command({
@@ -62,65 +62,65 @@ function conformanceFlags(flags: Argv) {
 type Flags = ReturnType<typeof conformanceFlags> extends Argv<infer F> ? F : never;
 
 /** The result of one test case over all seeds. */
-interface Summed {
+interface CaseSummary {
   readonly name: string;
   readonly what: string;
   readonly result: CaseResult['result'];
   readonly runs: number;
-  readonly failing: readonly Failing[];
+  readonly failing: readonly FailingRun[];
 }
 
-interface Failing {
+interface FailingRun {
   readonly seed: string;
   readonly result: CaseResult['result'];
   readonly unmet: readonly Verdict[];
   readonly replay: string;
 }
 
-const JUDGED = { pass: 'good', fail: 'short', unknown: 'unknown' } as const;
+const RUN_RESULTS = { pass: 'good', fail: 'short', unknown: 'unknown' } as const;
 
 async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
-  const seeds = readSeeds(flags.seeds);
-  const cases = casesOf(flags.case);
-  const protocols = await protocolsFrom(flags.protocol);
-  const name = nameOf(flags, protocols);
+  const seeds = parseSeeds(flags.seeds);
+  const cases = selectCases(flags.case);
+  const protocols = await loadProtocols(flags.protocol);
+  const name = selectProtocol(flags, protocols);
   const isShown = !flags.json;
   const span = `${seeds.length} seed${seeds.length === 1 ? '' : 's'}`;
   if (isShown) printLine(`Conformance of ${name}: ${count(cases.length)}, ${span} each`);
-  const summed: Summed[] = [];
+  const summaries: CaseSummary[] = [];
   const progress = new Progress(cases.length * seeds.length, 'runs', isShown);
   const named = flags.name === undefined ? '' : ` ${flags.name}`;
-  const suite = `${PROGRAM} conformance${named}${protocolFlag(flags.protocol)}`;
+  const suite = `${PROGRAM} conformance${named}${formatProtocolFlag(flags.protocol)}`;
   try {
     for (const each of cases) {
       const replay = (seed: string) =>
-        `${suite} ${flagOf('case', each.name)} --seeds ${seed}..${seed}`;
-      const failing: Failing[] = [];
+        `${suite} ${formatFlag('case', each.name)} --seeds ${seed}..${seed}`;
+      const failing: FailingRun[] = [];
       for (const [i, seed] of seeds.entries()) {
-        const found = await caseRun(each, name, protocols, seed);
+        const found = await runCase(each, name, protocols, seed);
         if (found.result !== 'pass') failing.push({ seed, ...found, replay: replay(seed) });
-        await progress.update(summed.length * seeds.length + i + 1);
-        await breathe();
+        await progress.update(summaries.length * seeds.length + i + 1);
+        await yieldToEventLoop();
       }
-      summed.push(sumOf(each, seeds.length, failing));
-      if (isShown) printCase(summed.at(-1)!);
+      summaries.push(summarizeCase(each, seeds.length, failing));
+      if (isShown) printCase(summaries.at(-1)!);
     }
   } finally {
     progress.stop();
   }
-  if (flags.json) printLine(jsonText({ protocol: name, seeds: seeds.length, cases: summed }));
+  if (flags.json) printLine(formatJson({ protocol: name, seeds: seeds.length, cases: summaries }));
   else {
-    const chosen = flags.case === undefined ? '' : ` ${flagOf('case', flags.case)}`;
-    await printVerdict(name, summed, `${suite}${chosen} --seeds ${flags.seeds}`);
+    const chosen = flags.case === undefined ? '' : ` ${formatFlag('case', flags.case)}`;
+    await printVerdict(name, summaries, `${suite}${chosen} --seeds ${flags.seeds}`);
   }
-  return exitCodeOf(summed.map(({ result }) => JUDGED[result]));
+  return exitCodeOf(summaries.map(({ result }) => RUN_RESULTS[result]));
 }
 
-function casesOf(name: string | undefined): readonly Case[] {
+function selectCases(name: string | undefined): readonly ConformanceCase[] {
   if (name === undefined) return CASES;
   const found = CASES.filter((each) => each.name === name);
   if (found.length > 0) return found;
-  const hint = hintOf(
+  const hint = suggestName(
     name,
     CASES.map((each) => each.name),
   );
@@ -128,11 +128,15 @@ function casesOf(name: string | undefined): readonly Case[] {
 }
 
 /** Returns the protocol named on the command line or, by default, the one from `--protocol`. */
-function nameOf(
+function selectProtocol(
   { name, protocol, _: rest }: ArgumentsCamelCase<Flags>,
   protocols: Protocols,
 ): string {
-  const [given, ...more] = wordsOf(name === undefined ? [] : [name], rest, 'conformance');
+  const [given, ...more] = collectPositionals(
+    name === undefined ? [] : [name],
+    rest,
+    'conformance',
+  );
   if (more.length > 0) throw new InputError(PROGRAM, 'conformance takes one protocol at a time');
   const names = [...protocols.keys()];
   if (given === undefined && protocol !== undefined) return names.at(-1)!;
@@ -140,24 +144,24 @@ function nameOf(
   const example = `${PROGRAM} conformance swim`;
   if (given === undefined)
     throw new InputError(PROGRAM, `no protocol given; see --help, or try ${example}`);
-  throw new InputError(given, `unknown protocol: ${hintOf(given, names)}`);
+  throw new InputError(given, `unknown protocol: ${suggestName(given, names)}`);
 }
 
 /**
  * Runs one case with one seed. A custom protocol that violates the protocol contract fails the
  * case.
  */
-async function caseRun(
-  each: Case,
+async function runCase(
+  each: ConformanceCase,
   name: string,
   protocols: Protocols,
   seed: string,
 ): Promise<CaseResult> {
   // Imported lazily because it loads the YAML parser.
-  const { CaseJudge, scenarioOfCase } = await import('../experiment/conformance/conformance.js');
+  const { CaseChecker, scenarioOfCase } = await import('../experiment/conformance/conformance.js');
   const scenario = scenarioOfCase(each, name, protocols, seed);
-  const judge = new CaseJudge(each, scenario);
-  const application = await beginRun(scenario, seed, judge.sinks);
+  const judge = new CaseChecker(each, scenario);
+  const application = await startRun(scenario, seed, judge.sinks);
   try {
     await advance(application);
   } catch (error) {
@@ -169,34 +173,42 @@ async function caseRun(
   return judge.finish(application.run());
 }
 
-function sumOf({ name, what }: Case, runs: number, failing: readonly Failing[]): Summed {
+function summarizeCase(
+  { name, what }: ConformanceCase,
+  runs: number,
+  failing: readonly FailingRun[],
+): CaseSummary {
   const [first] = failing;
   const worst = failing.some(({ result }) => result === 'fail') ? 'fail' : first?.result;
   return { name, what, result: worst ?? 'pass', runs, failing };
 }
 
-function printCase({ name, what, result, runs, failing }: Summed): void {
+function printCase({ name, what, result, runs, failing }: CaseSummary): void {
   const [first] = failing;
   const head = `${RESULT_LABELS[result].padEnd(9)} ${name}: ${what}`;
   if (first === undefined) {
-    printLine(onOneLine(head));
+    printLine(escapeControlCharacters(head));
     return;
   }
   const reasons = first.unmet.map(({ check, reason }) => `${check}: ${reason}`).join('; ');
   const share = `${failing.length} of ${runs} runs`;
-  printLine(onOneLine(`${head} (${share}). ${reasons}. Replay: ${first.replay}`));
+  printLine(escapeControlCharacters(`${head} (${share}). ${reasons}. Replay: ${first.replay}`));
 }
 
-async function printVerdict(name: string, summed: readonly Summed[], again: string): Promise<void> {
-  const colour = await colours();
-  const wrong = summed.filter(({ result }) => result !== 'pass');
+async function printVerdict(
+  name: string,
+  summaries: readonly CaseSummary[],
+  again: string,
+): Promise<void> {
+  const color = await loadColors();
+  const wrong = summaries.filter(({ result }) => result !== 'pass');
   if (wrong.length === 0) {
-    const all = summed.length === 1 ? 'the case' : `all ${count(summed.length)}`;
-    printLine(`${colour.green(`${name} passes ${all}.`)} Rerun: ${again}`);
+    const all = summaries.length === 1 ? 'the case' : `all ${count(summaries.length)}`;
+    printLine(`${color.green(`${name} passes ${all}.`)} Rerun: ${again}`);
     return;
   }
-  const words = `${name} fails ${wrong.length} of ${count(summed.length)}.`;
-  printLine(`${colour.red(words)} Replay the first: ${wrong[0]!.failing[0]!.replay}`);
+  const words = `${name} fails ${wrong.length} of ${count(summaries.length)}.`;
+  printLine(`${color.red(words)} Replay the first: ${wrong[0]!.failing[0]!.replay}`);
 }
 
 function count(cases: number): string {

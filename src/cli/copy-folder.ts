@@ -18,15 +18,15 @@ const MEGABYTES_MAX = 1000;
  * Follows symbolic links. Skips hidden directories (such as `.git`) and special files.
  * @throws Error if the source is unreadable or exceeds the size limits
  */
-export function copyFolder(from: string, to: string): void {
+export function copyDirectory(from: string, to: string): void {
   let entries = 0;
   let bytes = 0;
   /**
    * @param source real path, with symbolic links resolved
    * @param ancestors enclosing directories, used to detect symbolic link cycles
    */
-  const copy = (source: string, target: string, above: readonly string[]): void => {
-    if (above.includes(source)) return;
+  const copy = (source: string, target: string, ancestors: readonly string[]): void => {
+    if (ancestors.includes(source)) return;
     mkdirSync(target);
     for (const name of readdirSync(source)) {
       if (++entries > ENTRIES_MAX) throw new Error(`contains more than ${ENTRIES_MAX} files`);
@@ -34,7 +34,7 @@ export function copyFolder(from: string, to: string): void {
       const stats = statSync(path, { throwIfNoEntry: false });
       if (stats?.isDirectory() === true) {
         if (name.startsWith('.')) continue;
-        copy(realpathSync.native(path), join(target, name), [...above, source]);
+        copy(realpathSync.native(path), join(target, name), [...ancestors, source]);
       } else if (stats?.isFile() === true) {
         bytes += stats.size;
         if (bytes > MEGABYTES_MAX * 1e6) throw new Error(`contains more than ${MEGABYTES_MAX} MB`);

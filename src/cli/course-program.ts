@@ -5,26 +5,26 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { InputError, InputErrors } from '../scenario/input-error';
-import { copyFolder } from './copy-folder';
-import { beforeEnding } from './ending';
-import { reasonOf } from './system-error';
-import { type Ended, type Limits, runGroup } from './process-group';
+import { copyDirectory } from './copy-folder';
+import { onExit } from './ending';
+import { describeSystemError } from './system-error';
+import { type ProcessExit, type ProcessLimits, runInProcessGroup } from './process-group';
 
 /** Generous limits: a typical run takes 0.1 s and logs at most 1 MB. */
-export const RUN_LIMITS: Limits = { seconds: 30, megabytes: 256 };
-const BUILD_LIMITS: Limits = { seconds: 600, megabytes: 256 };
+export const RUN_LIMITS: ProcessLimits = { seconds: 30, megabytes: 256 };
+const BUILD_LIMITS: ProcessLimits = { seconds: 600, megabytes: 256 };
 const ERRORS_SHOWN = 5;
 /** Number of bytes read from the start or the end of the captured stderr. */
 const ERROR_BYTES = 1 << 16;
 /** Exit codes of sh for a program that is not executable or not found. */
-const [NOT_RUN, NOT_FOUND] = [126, 127];
+const [NOT_EXECUTABLE, NOT_FOUND] = [126, 127];
 /** A shell reports death by signal as an exit code above this value. */
 const CODE_MAX = 128;
 
 /** Temporary directories to remove on exit. */
 const folders = new Set<string>();
 
-function removeFolders(): void {
+function removeDirectories(): void {
   // Retry, because a process that was just killed may still have created a file.
   for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   folders.clear();
@@ -35,12 +35,12 @@ export interface ProgramRun {
   readonly log: string | undefined;
   /** If set, the reason why the run earns no points regardless of its log. */
   readonly failure: string | undefined;
-  readonly isTooLate: boolean;
+  readonly isTimedOut: boolean;
   /** The last line of stderr if the program exited abnormally, otherwise empty. */
-  readonly said: string;
+  readonly lastError: string;
 }
 
-export class CourseProgram {
+export class StudentProgram {
   /** Temporary directory for the copy and everything it produces. */
   readonly folder: string;
   private readonly copy: string;
@@ -50,11 +50,11 @@ export class CourseProgram {
 
   /** @param original the directory that contains the program's Makefile */
   constructor(private readonly original: string) {
-    beforeEnding(removeFolders);
+    onExit(removeDirectories);
     try {
       this.folder = mkdtempSync(join(tmpdir(), 'ringsim-'));
     } catch (error) {
-      throw new InputError(tmpdir(), `cannot be written: ${reasonOf(error)}`);
+      throw new InputError(tmpdir(), `cannot be written: ${describeSystemError(error)}`);
     }
     folders.add(this.folder);
     this.copy = join(this.folder, 'program');
@@ -65,20 +65,20 @@ export class CourseProgram {
   async build(): Promise<void> {
     const { original, copy, errors } = this;
     try {
-      copyFolder(original, copy);
+      copyDirectory(original, copy);
     } catch (error) {
-      throw new InputError(original, `cannot be copied: ${reasonOf(error)}`);
+      throw new InputError(original, `cannot be copied: ${describeSystemError(error)}`);
     }
     // Do not inherit the flags of a parent make. LC_ALL=C keeps compiler errors in English for
     // matching.
     const own = Object.entries(process.env).filter(([name]) => !/^(MAKE|MFLAGS)/.test(name));
     const env = { ...Object.fromEntries(own), LC_ALL: 'C' };
     // Like the course's graders, ignore a failing `make clean`.
-    await runGroup(['make', 'clean'], copy, errors, env, BUILD_LIMITS);
-    const ended = await runGroup(['make'], copy, errors, env, BUILD_LIMITS);
+    await runInProcessGroup(['make', 'clean'], copy, errors, env, BUILD_LIMITS);
+    const ended = await runInProcessGroup(['make'], copy, errors, env, BUILD_LIMITS);
     if (ended.code === NOT_FOUND) throw new InputError('make', 'is not installed');
     if (ended.code !== 0) {
-      const why = failureOf(ended, BUILD_LIMITS) ?? `make exited with code ${ended.code}`;
+      const why = describeFailure(ended, BUILD_LIMITS) ?? `make exited with code ${ended.code}`;
       throw new InputErrors([`${original}: build failed: ${why}`, ...this.firstErrors()]);
     }
     if (existsSync(join(copy, 'Application'))) return;
@@ -90,26 +90,26 @@ export class CourseProgram {
    * each run waits for a later second than the one in which the previous run ended.
    * @param scenario the name of a file in `testcases`, without its extension
    */
-  async run(scenario: string, limits: Limits): Promise<ProgramRun> {
+  async run(scenario: string, limits: ProcessLimits): Promise<ProgramRun> {
     const log = join(this.copy, 'dbg.log');
     rmSync(log, { recursive: true, force: true });
     while (secondNow() === this.lastSecond) await pause(1000 - (Date.now() % 1000));
     const command = ['./Application', `./testcases/${scenario}.conf`];
-    const ended = await runGroup(command, this.copy, this.errors, process.env, limits);
+    const ended = await runInProcessGroup(command, this.copy, this.errors, process.env, limits);
     this.lastSecond = secondNow();
-    if (ended.code === NOT_RUN) {
+    if (ended.code === NOT_EXECUTABLE) {
       const help = 'make it executable, or set TMPDIR to a directory that allows execution';
       throw new InputError(this.original, `cannot execute Application: ${help}`);
     }
     const hasLog = existsSync(log);
-    const failure = failureOf(ended, limits) ?? (hasLog ? undefined : 'wrote no dbg.log');
-    const said = ended.code === 0 ? '' : (linesOf(this.errors, 'end').at(-1) ?? '');
-    return { log: hasLog ? log : undefined, failure, isTooLate: ended.isTooLate, said };
+    const failure = describeFailure(ended, limits) ?? (hasLog ? undefined : 'wrote no dbg.log');
+    const lastError = ended.code === 0 ? '' : (readLines(this.errors, 'end').at(-1) ?? '');
+    return { log: hasLog ? log : undefined, failure, isTimedOut: ended.isTimedOut, lastError };
   }
 
   /** Removes the temporary directories. */
   remove(): void {
-    removeFolders();
+    removeDirectories();
   }
 
   /**
@@ -118,21 +118,26 @@ export class CourseProgram {
   private firstErrors(): string[] {
     // The linker prints absolute paths; strip the temporary directory, which means nothing to the
     // user.
-    const lines = linesOf(this.errors, 'start').map((line) => line.replaceAll(`${this.copy}/`, ''));
+    const lines = readLines(this.errors, 'start').map((line) =>
+      line.replaceAll(`${this.copy}/`, ''),
+    );
     const errors = lines.filter((line) => /\berror:|undefined (reference|symbol)/i.test(line));
     return errors.length > 0 ? errors.slice(0, ERRORS_SHOWN) : lines.slice(-ERRORS_SHOWN);
   }
 }
 
-function failureOf({ code, signal, isTooLate }: Ended, limits: Limits): string | undefined {
-  if (isTooLate) return `timed out after ${limits.seconds} s`;
+function describeFailure(
+  { code, signal, isTimedOut }: ProcessExit,
+  limits: ProcessLimits,
+): string | undefined {
+  if (isTimedOut) return `timed out after ${limits.seconds} s`;
   if (signal === 'SIGXFSZ') return `wrote a file larger than ${limits.megabytes} MB`;
   if (signal !== null) return `crashed (${signal})`;
   return code !== null && code > CODE_MAX ? `crashed (exit code ${code})` : undefined;
 }
 
 /** Returns the non-empty lines at the start or the end of a file. */
-function linesOf(file: string, which: 'start' | 'end'): string[] {
+function readLines(file: string, which: 'start' | 'end'): string[] {
   const descriptor = openSync(file, 'r');
   try {
     const { size } = fstatSync(descriptor);

@@ -4,22 +4,22 @@ import type { Argv } from 'yargs';
 import type { RunRecord } from '../history/run';
 import { RunChecks } from '../analysis/checks/run-checks';
 import { Ancestry } from '../analysis/explain/ancestry';
-import { chainInWords } from '../analysis/explain/chain-words';
-import { partingOf } from '../history/check-points';
+import { formatCausalChain } from '../analysis/explain/chain-words';
+import { findCheckpointDivergence } from '../history/check-points';
 import { EventTrace } from '../analysis/explain/event-trace';
-import { comparison, type SideSeen } from '../analysis/explain/comparison';
-import { Consequences, type Side } from '../analysis/explain/consequences';
+import { formatRunDiff, type DivergencePoint } from '../analysis/explain/comparison';
+import { OutcomeDiff, type Side } from '../analysis/explain/consequences';
 import { differingVerdicts } from '../analysis/explain/differing-verdicts';
 import { FingerprintTrail } from '../analysis/explain/fingerprint-trail';
 import { replayScenario } from '../history/replay-scenario';
-import { titleOf } from '../analysis/summary/run-summary';
-import { InputError, onOneLine } from '../scenario/input-error';
-import { momentInWords } from '../scenario/time-words';
-import { command, requireWords, wordsOf } from './command';
-import { drive, type Story } from './drive';
+import { formatTitle } from '../analysis/summary/run-summary';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { formatTime } from '../scenario/time-words';
+import { command, requirePositionals, collectPositionals } from './command';
+import { driveRun, type SeededScenario } from './drive';
 import { PROGRAM } from './program-name';
-import { readKeptRun } from './run-file';
-import { commandOn } from './scenario-file';
+import { readSavedRunFile } from './run-file';
+import { formatCommand } from './scenario-file';
 import { printLine, printProse } from './terminal';
 
 export const diff = command({
@@ -37,7 +37,11 @@ export const diff = command({
       .example('$0 diff seed-1 seed-2', 'Show where runs with two different seeds diverge'),
   run: ({ runs: words, _: rest }) => {
     const example = `${PROGRAM} diff one other`;
-    const [a, b, ...more] = requireWords(wordsOf(words, rest, 'diff'), 'run', example);
+    const [a, b, ...more] = requirePositionals(
+      collectPositionals(words, rest, 'diff'),
+      'run',
+      example,
+    );
     if (b === undefined || more.length > 0) {
       throw new InputError(PROGRAM, `diff compares two saved runs: ${example}`);
     }
@@ -45,42 +49,42 @@ export const diff = command({
   },
 });
 
-function storyOf(given: string): Story {
-  const { saved } = readKeptRun(given);
+function loadSavedScenario(given: string): SeededScenario {
+  const { saved } = readSavedRunFile(given);
   return { scenario: replayScenario(saved), seed: saved.seed };
 }
 
 /** Returns exit code 0 whether or not the runs differ. */
 async function diffCommand(a: string, b: string): Promise<number> {
-  const stories = { a: storyOf(a), b: storyOf(b) };
-  const name = (given: string, { scenario, seed }: Story) =>
-    `${given} (${titleOf(scenario)}, seed ${seed})`;
-  const title = `Comparing A = ${name(a, stories.a)} with B = ${name(b, stories.b)}`;
-  const judged = { a: await judge(stories.a), b: await judge(stories.b) };
+  const scenarios = { a: loadSavedScenario(a), b: loadSavedScenario(b) };
+  const name = (given: string, { scenario, seed }: SeededScenario) =>
+    `${given} (${formatTitle(scenario)}, seed ${seed})`;
+  const title = `Comparing A = ${name(a, scenarios.a)} with B = ${name(b, scenarios.b)}`;
+  const judged = { a: await runWithChecks(scenarios.a), b: await runWithChecks(scenarios.b) };
   const runs = { a: judged.a.run, b: judged.b.run };
-  const again = `Rerun: ${commandOn('diff', a, b)}`;
+  const again = `Rerun: ${formatCommand('diff', a, b)}`;
   if (runs.a.fingerprint === runs.b.fingerprint) {
-    printProse(onOneLine(title));
+    printProse(escapeControlCharacters(title));
     printLine(`The runs are identical: ${runs.a.counts.events} events. ${again}`);
     return 0;
   }
-  const id = await firstDifference(stories, runs);
-  const consequences = new Consequences();
+  const id = await findFirstDifference(scenarios, runs);
+  const consequences = new OutcomeDiff();
   const sides = {
-    a: await look('a', stories.a, id, consequences),
-    b: await look('b', stories.b, id, consequences),
+    a: await inspectDivergence('a', scenarios.a, id, consequences),
+    b: await inspectDivergence('b', scenarios.b, id, consequences),
   };
   const checks = differingVerdicts(judged.a.finished, judged.b.finished);
-  for (const line of comparison(title, id, sides, consequences, checks)) printLine(line);
+  for (const line of formatRunDiff(title, id, sides, consequences, checks)) printLine(line);
   const side = sides.a.event === undefined ? 'b' : 'a';
-  const time = momentInWords(sides[side].event?.time ?? 0, stories[side].scenario.tickMicros);
+  const time = formatTime(sides[side].event?.time ?? 0, scenarios[side].scenario.tickMicros);
   printLine(`The runs diverge at event ${id} (${time}). ${again}`);
   return 0;
 }
 
-async function judge(story: Story) {
-  const checks = new RunChecks(story.scenario);
-  const run = await drive(story, checks.sinks);
+async function runWithChecks(seeded: SeededScenario) {
+  const checks = new RunChecks(seeded.scenario);
+  const run = await driveRun(seeded, checks.sinks);
   return { run, finished: checks.finish(run) };
 }
 
@@ -90,35 +94,38 @@ type Both<T> = Readonly<Record<Side, T>>;
  * Finds the first differing event by repeating both runs from their last common checkpoint to the
  * next.
  */
-async function firstDifference(stories: Both<Story>, runs: Both<RunRecord>): Promise<number> {
-  const { same, differs } = partingOf(runs.a.checkPoints, runs.b.checkPoints);
+async function findFirstDifference(
+  scenarios: Both<SeededScenario>,
+  runs: Both<RunRecord>,
+): Promise<number> {
+  const { same, differs } = findCheckpointDivergence(runs.a.checkPoints, runs.b.checkPoints);
   const after = same?.events ?? 0;
   const upTo = differs?.events ?? Math.max(runs.a.counts.events, runs.b.counts.events);
-  const follow = async (story: Story): Promise<FingerprintTrail> => {
+  const follow = async (seeded: SeededScenario): Promise<FingerprintTrail> => {
     let trail: FingerprintTrail | undefined;
-    await drive(
-      story,
+    await driveRun(
+      seeded,
       ({ simulation }) => [(trail = new FingerprintTrail(simulation.log.fingerprint, after, upTo))],
       () => (trail?.count ?? 0) >= upTo,
     );
     return trail!;
   };
-  return (await follow(stories.a)).firstDifference(await follow(stories.b));
+  return (await follow(scenarios.a)).firstDifference(await follow(scenarios.b));
 }
 
-async function look(
+async function inspectDivergence(
   side: Side,
-  story: Story,
+  seeded: SeededScenario,
   id: number,
-  consequences: Consequences,
-): Promise<SideSeen> {
+  consequences: OutcomeDiff,
+): Promise<DivergencePoint> {
   const ancestry = new Ancestry(id, 0);
-  const run = await drive(story, [ancestry, consequences.sinkFor(side, id)]);
+  const run = await driveRun(seeded, [ancestry, consequences.sinkFor(side, id)]);
   const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
   const { event } = ancestry;
   if (event === undefined) return { event, chain: [], plan };
   const trace = new EventTrace(ancestry.chain(), { on: () => undefined });
-  await drive(story, [trace], () => trace.isComplete);
-  const chain = chainInWords(trace.chain, trace.causes, plan).slice(1);
+  await driveRun(seeded, [trace], () => trace.isComplete);
+  const chain = formatCausalChain(trace.chain, trace.causes, plan).slice(1);
   return { event, chain, plan };
 }

@@ -6,14 +6,14 @@ import type { RunRecord } from '../history/run';
 import type { Scenario } from '../scenario/scenario';
 import type { EventSink } from '../node/events';
 import { advance } from './advance';
-import { beginRun } from './begin-run';
-import { breathe, Progress } from './terminal';
+import { startRun } from './begin-run';
+import { yieldToEventLoop, Progress } from './terminal';
 
 /** Events per slice, which is a few tens of milliseconds of work. */
 export const SLICE_EVENTS = 100_000;
 
 /** A scenario and a seed, which together determine a run. */
-export interface Story {
+export interface SeededScenario {
   readonly scenario: Scenario;
   readonly seed: string;
 }
@@ -22,12 +22,12 @@ export interface Story {
 export class RunProgress extends Progress {
   private readonly unitsPerTick: number;
 
-  constructor({ durationTicks, tickMicros }: Scenario, isWanted: boolean) {
+  constructor({ durationTicks, tickMicros }: Scenario, isEnabled: boolean) {
     const unitsPerTick = tickMicros === undefined ? 1 : tickMicros / 1000;
     super(
       Math.ceil(durationTicks * unitsPerTick),
       tickMicros === undefined ? 'ticks' : 'ms',
-      isWanted,
+      isEnabled,
     );
     this.unitsPerTick = unitsPerTick;
   }
@@ -41,19 +41,19 @@ export class RunProgress extends Progress {
  * Runs a scenario to its end, or until `shouldStop` returns true after a slice.
  * @param sinks the event sinks, or a function that creates them from the application
  */
-export async function drive(
-  { scenario, seed }: Story,
+export async function driveRun(
+  { scenario, seed }: SeededScenario,
   sinks: readonly EventSink[] | ((application: Application) => readonly EventSink[]),
-  isEnough: () => boolean = () => false,
+  shouldStop: () => boolean = () => false,
 ): Promise<RunRecord> {
-  const application = await beginRun(scenario, seed);
+  const application = await startRun(scenario, seed);
   const watching = typeof sinks === 'function' ? sinks(application) : sinks;
   for (const sink of watching) application.simulation.subscribe(sink);
   const progress = new RunProgress(scenario, true);
   try {
-    while (!(await advance(application, SLICE_EVENTS)) && !isEnough()) {
+    while (!(await advance(application, SLICE_EVENTS)) && !shouldStop()) {
       await progress.update(application.now);
-      await breathe();
+      await yieldToEventLoop();
     }
   } finally {
     progress.stop();
@@ -62,11 +62,11 @@ export async function drive(
 }
 
 /** Repeats a run once for each pass of an explanation. */
-export async function runPasses<T>(story: Story, passes: Passes<T>): Promise<T> {
+export async function runPasses<T>(seeded: SeededScenario, passes: Passes<T>): Promise<T> {
   let pass = passes.next();
   while (pass.done !== true) {
     const { sinks, isEnough } = pass.value;
-    pass = passes.next(await drive(story, sinks, isEnough));
+    pass = passes.next(await driveRun(seeded, sinks, isEnough));
   }
   return pass.value;
 }

@@ -9,13 +9,13 @@ const SIGNALS: readonly [NodeJS.Signals, number][] = [
 
 const tasks = new Set<() => void>();
 /** Set while a command wants to handle the next signal itself. */
-let waiting: AbortController | undefined;
+let interceptor: AbortController | undefined;
 let isListening = false;
 
 /**
  * Registers a task to run on exit. Tasks run in reverse order; registering one twice has no effect.
  */
-export function beforeEnding(task: () => void): void {
+export function onExit(task: () => void): void {
   listen();
   tasks.add(task);
 }
@@ -24,10 +24,10 @@ export function beforeEnding(task: () => void): void {
  * Returns an AbortSignal that the next termination signal aborts instead of exiting the process. A
  * second termination signal exits. The abort reason is the signal's exit code.
  */
-export function interruption(): AbortSignal {
+export function interceptNextSignal(): AbortSignal {
   listen();
-  waiting = new AbortController();
-  return waiting.signal;
+  interceptor = new AbortController();
+  return interceptor.signal;
 }
 
 function listen(): void {
@@ -38,9 +38,9 @@ function listen(): void {
   });
   for (const [signal, code] of SIGNALS) {
     process.on(signal, () => {
-      if (waiting === undefined) process.exit(code);
-      waiting.abort(code);
-      waiting = undefined;
+      if (interceptor === undefined) process.exit(code);
+      interceptor.abort(code);
+      interceptor = undefined;
     });
   }
 }

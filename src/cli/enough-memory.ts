@@ -7,7 +7,7 @@ import { estimatedMemory } from '../scenario/memory';
 import type { Scenario } from '../scenario/scenario';
 
 /** Memory limits in bytes. */
-export interface Memory {
+export interface MemoryLimits {
   /** Physical memory. */
   readonly all: number;
   /** The V8 heap limit. */
@@ -15,49 +15,55 @@ export interface Memory {
 }
 
 /**
- * @param atOnce number of concurrent runs, each on its own thread
+ * @param concurrentRuns number of concurrent runs, each on its own thread
  * @throws InputError with the estimate and a suggested fix, if there are too many nodes or keys
  */
 export function requireMemory(
   scenario: Scenario,
-  atOnce = 1,
-  memory: Memory = thisMachines(),
+  concurrentRuns = 1,
+  memory: MemoryLimits = machineMemory(),
 ): void {
   const { nodes, membership } = scenario.cluster;
   const wanted = estimatedMemory(scenario);
   const [place, what] =
-    wanted.ofKeys > wanted.objects / 2
+    wanted.keyBytes > wanted.objects / 2
       ? ['workload: keys', `${wanted.keys} workload keys`]
       : ['nodes', `${nodes} nodes running ${membership.protocol}`];
   const refuse = (bytes: number, why: string) => {
-    throw new InputError(place, `${what} need about ${gigabytes(bytes)}${why}`);
+    throw new InputError(place, `${what} need about ${formatGigabytes(bytes)}${why}`);
   };
-  const has = `this machine has ${gigabytes(memory.all)}`;
-  if (wanted.all > memory.all) refuse(wanted.all, `; ${has}`);
+  const has = `this machine has ${formatGigabytes(memory.all)}`;
+  if (wanted.total > memory.all) refuse(wanted.total, `; ${has}`);
   if (wanted.objects > memory.objects) {
-    const limit = `more than the Node.js heap limit (${gigabytes(memory.objects)})`;
+    const limit = `more than the Node.js heap limit (${formatGigabytes(memory.objects)})`;
     const megabytes = Math.ceil(wanted.objects / 1e6);
     const help = `set NODE_OPTIONS=--max-old-space-size=${megabytes}`;
     refuse(wanted.objects, `, ${limit}: ${help}`);
   }
-  if (wanted.all * atOnce > memory.all) {
-    const fewer = Math.floor(memory.all / wanted.all);
-    refuse(wanted.all, ` per run, with ${atOnce} runs in parallel; ${has}: use --workers ${fewer}`);
+  if (wanted.total * concurrentRuns > memory.all) {
+    const fewer = Math.floor(memory.all / wanted.total);
+    refuse(
+      wanted.total,
+      ` per run, with ${concurrentRuns} runs in parallel; ${has}: use --workers ${fewer}`,
+    );
   }
 }
 
 /** Returns how many runs fit in memory at once. Throws if not even one fits. */
-export function runsAtOnce(scenario: Scenario, memory: Memory = thisMachines()): number {
+export function maxConcurrentRuns(
+  scenario: Scenario,
+  memory: MemoryLimits = machineMemory(),
+): number {
   requireMemory(scenario, 1, memory);
-  return Math.floor(memory.all / estimatedMemory(scenario).all);
+  return Math.floor(memory.all / estimatedMemory(scenario).total);
 }
 
-function thisMachines(): Memory {
+function machineMemory(): MemoryLimits {
   return { all: totalmem(), objects: getHeapStatistics().heap_size_limit };
 }
 
 /** Formats a size such as `18 GB` or `0.50 GB`. */
-export function gigabytes(bytes: number): string {
+export function formatGigabytes(bytes: number): string {
   const count = bytes / 1e9;
   return `${count < 10 ? count.toPrecision(2) : count.toFixed(0)} GB`;
 }

@@ -1,7 +1,7 @@
 /** Wraps lines to the terminal width. */
 
 import { PROGRAM } from './program-name';
-import { thisShell } from './this-shell';
+import { detectShell } from './this-shell';
 
 /** A line's prefix: its indentation and, in an aligned list, the label of the row. */
 const LABEL = /^ *(?:\S+(?: \S+)* {2,})?/;
@@ -13,14 +13,18 @@ const INDENT = 2;
  * One argument as `quoteShellArg` writes it for a POSIX shell, including quotes and quoted spaces.
  */
 const WORD = /(?:"\$\(printf '[^']*'\)"|'[^']*'|\\.|[^\s'"\\])+/g;
-const GOES_ON = ' \\';
+const CONTINUATION = ' \\';
 
 /**
  * Wraps a line at spaces. A ringsim command at the end of the line moves to a new line if it does
  * not fit, and is wrapped with shell line continuations so that it can still be pasted.
  * @param widthOf returns the display width of a string
  */
-export function fitted(line: string, columns: number, widthOf: (text: string) => number): string[] {
+export function wrapTerminalLine(
+  line: string,
+  columns: number,
+  widthOf: (text: string) => number,
+): string[] {
   if (widthOf(line) <= columns) return [line];
   const [{ length }] = LABEL.exec(line)!;
   const label = length <= LABEL_MAX ? length : 0;
@@ -34,27 +38,27 @@ export function fitted(line: string, columns: number, widthOf: (text: string) =>
   ];
   const lines: string[] = [];
   let last = line.slice(0, label);
-  let room = columns - widthOf(last);
+  let remaining = columns - widthOf(last);
   for (const [i, part] of parts.entries()) {
     const width = widthOf(part);
-    if (width >= room && i > 0) {
+    if (width >= remaining && i > 0) {
       lines.push(last);
       last = indent;
-      room = columns - indent.length;
+      remaining = columns - indent.length;
     } else if (i > 0) {
       last += ' ';
-      room--;
+      remaining--;
     }
     last += part;
-    room -= width;
+    remaining -= width;
   }
   if (command === undefined) return [...lines, last];
   const before = last.slice(0, last.length - command.length);
-  return [...lines, ...brokenCommand(before, command, columns, widthOf)];
+  return [...lines, ...wrapCommand(before, command, columns, widthOf)];
 }
 
 /** Wraps a command that follows the prefix `before`, using POSIX line continuations. */
-function brokenCommand(
+function wrapCommand(
   before: string,
   command: string,
   columns: number,
@@ -62,7 +66,7 @@ function brokenCommand(
 ): string[] {
   const words = command.match(WORD) ?? [];
   // Other shells have different quoting rules, so their commands are not wrapped.
-  const isKnown = thisShell() === 'posix' && words.join(' ') === command;
+  const isKnown = detectShell() === 'posix' && words.join(' ') === command;
   if (!isKnown || widthOf(before + command) <= columns) return [before + command];
   const indent = ' '.repeat(widthOf(before) + INDENT);
   const lines: string[] = [];
@@ -70,10 +74,10 @@ function brokenCommand(
   for (const [i, word] of words.entries()) {
     const isLast = i === words.length - 1;
     const longer = i === 0 ? last + word : `${last} ${word}`;
-    if (i === 0 || widthOf(longer) + (isLast ? 0 : GOES_ON.length) <= columns) {
+    if (i === 0 || widthOf(longer) + (isLast ? 0 : CONTINUATION.length) <= columns) {
       last = longer;
     } else {
-      lines.push(last + GOES_ON);
+      lines.push(last + CONTINUATION);
       last = indent + word;
     }
   }

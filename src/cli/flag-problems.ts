@@ -9,17 +9,17 @@ import { PROGRAM } from './program-name';
 const UNKNOWN = /^Unknown arguments?: ([^,]+)/;
 const WITHOUT_VALUE = /^Not enough arguments following: (.+)$/;
 const EXCLUSIVE = /^Arguments (.+) and (.+) are mutually exclusive$/;
-const NO_CHOICE = /^Invalid values:\s+Argument: (.+?), Given: (.+), Choices: (.+)$/;
+const INVALID_CHOICE = /^Invalid values:\s+Argument: (.+?), Given: (.+), Choices: (.+)$/;
 
 /** @param problem yargs' error message, on one line */
-export function flagProblem(problem: string, declared: Declarations): InputError {
+export function toUsageError(problem: string, declared: Declarations): InputError {
   const withoutValue = WITHOUT_VALUE.exec(problem);
   if (withoutValue !== null) return new InputError(`--${withoutValue[1]}`, 'needs a value');
   const exclusive = EXCLUSIVE.exec(problem);
   if (exclusive !== null) {
     return new InputError(`--${exclusive[1]} and --${exclusive[2]}`, 'cannot be combined');
   }
-  const noChoice = NO_CHOICE.exec(problem);
+  const noChoice = INVALID_CHOICE.exec(problem);
   if (noChoice !== null) {
     const [, name = '', given, choices = ''] = noChoice;
     const place = findFlag(declared, name) === undefined ? name : `--${name}`;
@@ -28,11 +28,11 @@ export function flagProblem(problem: string, declared: Declarations): InputError
       `invalid value ${given}: expected one of ${choices.replaceAll('"', '')}`,
     );
   }
-  const hint = nearestFlag(problem, declared) ?? '--help lists the options';
+  const hint = suggestFlag(problem, declared) ?? '--help lists the options';
   return new InputError(PROGRAM, `${problem}; ${hint}`);
 }
 
-function nearestFlag(problem: string, { flags }: Declarations): string | undefined {
+function suggestFlag(problem: string, { flags }: Declarations): string | undefined {
   const unknown = UNKNOWN.exec(problem)?.[1];
   if (unknown === undefined) return undefined;
   const meant = nearestWord(unknown, flags.flatMap(flagNames));

@@ -1,9 +1,9 @@
 /** `fork`: turns a backup of a data directory into a node of a separate cluster. */
 
 import { forked, type Identity } from '../node/cluster/identity';
-import { type DiskTask, inOrder, SYNC_NAMES } from '../node/storage/disk-task';
+import { type DiskTask, inOrder, SYNC_DIRECTORY } from '../node/storage/disk-task';
 import { InputError, InputErrors } from '../scenario/input-error';
-import { command, requireNoWords } from './command';
+import { command, requireNoPositionals } from './command';
 import { confirm, YES_FLAG } from './confirm';
 import { PROGRAM } from './program-name';
 import { runDiskTask } from './run-disk-task';
@@ -34,7 +34,7 @@ export const fork = command({
       .example('$0 fork --data-dir drill/1 --cluster-name drill', 'Fork after confirmation')
       .example('$0 fork --data-dir drill/2 --cluster-name drill --yes', 'Fork without a prompt'),
   run: async ({ dataDir, clusterName, yes, _: rest }) => {
-    requireNoWords(rest, 'fork');
+    requireNoPositionals(rest, 'fork');
     if (!CLUSTER_NAME.test(clusterName)) {
       throw new InputError(
         '--cluster-name',
@@ -87,6 +87,6 @@ function* copyDurably(from: string, file: string): DiskTask<void> {
   yield* inOrder([
     { kind: 'writeFile', file, bytes: read.bytes! },
     { kind: 'fsync', file },
-    SYNC_NAMES,
+    SYNC_DIRECTORY,
   ]);
 }

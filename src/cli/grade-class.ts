@@ -1,15 +1,15 @@
 /** `grade --log DIR`: grades the logs of a class, with one subdirectory per student. */
 
 import { relative } from 'node:path';
-import { InputError, onOneLine } from '../scenario/input-error';
-import { csvText } from './csv';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { formatCsv } from './csv';
 import { gradeLog } from './graded-log';
-import { jsonText } from './json';
+import { formatJson } from './json';
 import type { NamedScenario } from './scenario-file';
 import { findStudents, type FoundLog, type Student } from './student-folder';
-import { type LogReport, reportOn, type StudentReport } from './student-report';
-import { type Cell, type Column, tableText } from './table';
-import { breathe, colours, printLine, Progress } from './terminal';
+import { type LogReport, buildStudentReport, type StudentReport } from './student-report';
+import { type Cell, type Column, formatTable } from './table';
+import { yieldToEventLoop, loadColors, printLine, Progress } from './terminal';
 
 /**
  * Returns the exit code: 0 if every log earned full points, otherwise 1.
@@ -25,22 +25,22 @@ export async function gradeClass(
   const found = findStudents(folder);
   const count = found.reduce((sum, { logs }) => sum + logs.length, 0);
   const what = `${counted(count, 'log')} from ${counted(found.length, 'student')}`;
-  if (format === 'text') printLine(onOneLine(`Grading ${folder}: ${what}`));
+  if (format === 'text') printLine(escapeControlCharacters(`Grading ${folder}: ${what}`));
   const students = await gradeStudents(found, count, given);
-  const bad = students.flatMap(({ logs }) => logs).filter((log) => !isFull(log));
-  const rows = rowsOf(students, folder);
+  const bad = students.flatMap(({ logs }) => logs).filter((log) => !hasFullPoints(log));
+  const rows = buildRows(students, folder);
   if (format === 'json') {
     const verdict = { logs: count, passed: count - bad.length, again: again(folder) };
-    printLine(jsonText({ folder, students, ...verdict }));
+    printLine(formatJson({ folder, students, ...verdict }));
   } else if (format === 'csv') {
-    process.stdout.write(csvText([COLUMNS.map(({ head }) => head), ...rows]));
+    process.stdout.write(formatCsv([COLUMNS.map(({ head }) => head), ...rows]));
   } else {
-    printLine(tableText(COLUMNS, rows));
-    const colour = await colours();
+    printLine(formatTable(COLUMNS, rows));
+    const color = await loadColors();
     const verdict =
       bad.length === 0
-        ? colour.green(`All ${what} earned every point.`)
-        : colour.red(`${bad.length} of ${what} did not earn every point.`);
+        ? color.green(`All ${what} earned every point.`)
+        : color.red(`${bad.length} of ${what} did not earn every point.`);
     printLine('');
     const lacking = bad.find((log) => 'grade' in log);
     if (lacking !== undefined)
@@ -62,11 +62,11 @@ async function gradeStudents(
     for (const { name, logs } of students) {
       const graded: LogReport[] = [];
       for (const log of logs) {
-        graded.push(await gradeFound(log, given));
+        graded.push(await gradeFoundLog(log, given));
         await progress.update(++done);
       }
       // With --scenario, the logs do not form a whole assignment, so assignment totals are omitted.
-      reports.push(reportOn(name, graded, given === undefined));
+      reports.push(buildStudentReport(name, graded, given === undefined));
     }
     return reports;
   } finally {
@@ -75,16 +75,16 @@ async function gradeStudents(
 }
 
 /** Reports an unreadable log as a problem, so that the remaining logs are still graded. */
-async function gradeFound(
+async function gradeFoundLog(
   { path: log, problem }: FoundLog,
   given: NamedScenario | undefined,
 ): Promise<LogReport> {
   if (problem !== undefined) return { log, problem };
   try {
-    return await gradeLog(log, given, breathe);
+    return await gradeLog(log, given, yieldToEventLoop);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    return { log, problem: error.message.slice(onOneLine(`${log}: `).length) };
+    return { log, problem: error.message.slice(escapeControlCharacters(`${log}: `).length) };
   }
 }
 
@@ -98,12 +98,12 @@ const COLUMNS: readonly Column[] = [
 ];
 
 /** Returns, for each student, one row per log, one per assignment and one with the total. */
-function rowsOf(students: readonly StudentReport[], folder: string): Cell[][] {
+function buildRows(students: readonly StudentReport[], folder: string): Cell[][] {
   return students.flatMap(({ student, points, of, severalLogsOf, assignments, logs }) => {
     const several = severalLogsOf.join(', ');
     const note = several === '' ? '' : `multiple logs for ${several}: the lowest score counts`;
     return [
-      ...logs.map((report) => [student, ...cellsOf(report, relative(folder, report.log))]),
+      ...logs.map((report) => [student, ...buildCells(report, relative(folder, report.log))]),
       ...assignments.map(({ assignment, noLogOf, ...sum }) => {
         const missing = noLogOf.length === 0 ? '' : `no graded log for ${noLogOf.join(', ')}`;
         return [student, assignment, sum.points, sum.of, '', missing];
@@ -113,7 +113,7 @@ function rowsOf(students: readonly StudentReport[], folder: string): Cell[][] {
   });
 }
 
-function cellsOf(report: LogReport, log: string): Cell[] {
+function buildCells(report: LogReport, log: string): Cell[] {
   if ('problem' in report) return ['', '', '', log, report.problem];
   const { scenario, grade } = report;
   const lost = grade.rows.filter(({ points, of }) => points < of).map(({ test }) => test);
@@ -121,12 +121,12 @@ function cellsOf(report: LogReport, log: string): Cell[] {
   return [scenario, grade.points, grade.of, log, note];
 }
 
-function isFull(report: LogReport): boolean {
+function hasFullPoints(report: LogReport): boolean {
   return 'grade' in report && report.grade.points === report.grade.of;
 }
 
 function printable(cell: Cell): Cell {
-  return typeof cell === 'number' ? cell : onOneLine(cell);
+  return typeof cell === 'number' ? cell : escapeControlCharacters(cell);
 }
 
 function counted(count: number, what: string): string {

@@ -1,20 +1,20 @@
 /** `grade`: grades scenarios by the course's rubric over many seeds. */
 
 import type { Argv } from 'yargs';
-import type { Lines } from '../course/grade/line-sample';
+import type { LogLines } from '../course/grade/line-sample';
 import type { Part } from '../scenario/conf';
 import { InputError } from '../scenario/input-error';
-import { command, scenarioFiles, withScenarios, wordsOf } from './command';
+import { command, requireScenarioFiles, withScenarioFlags, collectPositionals } from './command';
 import { gradeLogCommand } from './grade-log';
 import { gradeProgramCommand } from './grade-program';
-import { jsonText } from './json';
-import { reasonsFor } from './lost-points';
-import { overSeeds, readCourseScenarios } from './scenario-file';
-import { readSeeds } from './seeds';
-import { type JudgedRun, judgedRuns } from './judged-runs';
-import { allOf, KEPT_MAX } from './sweep';
-import { type Column, tableText } from './table';
-import { colours, printLine } from './terminal';
+import { formatJson } from './json';
+import { formatLostPoints } from './lost-points';
+import { formatSeedRangeCommand, readCourseScenarios } from './scenario-file';
+import { parseSeeds } from './seeds';
+import { type CheckedRun, runAndCheckAll } from './judged-runs';
+import { formatAllRuns, REPORTED_MAX } from './sweep';
+import { type Column, formatTable } from './table';
+import { loadColors, printLine } from './terminal';
 
 export const grade = command({
   name: 'grade',
@@ -24,20 +24,20 @@ export const grade = command({
   run: (flags) => {
     const { log, program, runs, scenario, part, json, csv } = flags;
     if (program !== undefined) {
-      refuseBesideProgram(flags);
+      rejectFlagsWithProgram(flags);
       return gradeProgramCommand({ program, runs, part, json });
     }
     if (runs !== undefined) throw new InputError('--runs', 'can be used only with --program');
     if (log !== undefined) {
-      refuseBesideLog(flags);
+      rejectFlagsWithLog(flags);
       const format = json ? 'json' : csv ? 'csv' : 'text';
       return gradeLogCommand({ log, scenario, part, format });
     }
     if (scenario !== undefined) throw new InputError('--scenario', 'can be used only with --log');
     if (csv) throw new InputError('--csv', 'can be used only with --log; use --json instead');
     return gradeCommand({
-      files: scenarioFiles(flags, 'grade'),
-      seeds: readSeeds(flags.seeds ?? DEFAULT_SEEDS),
+      files: requireScenarioFiles(flags, 'grade'),
+      seeds: parseSeeds(flags.seeds ?? DEFAULT_SEEDS),
       part,
       json,
     });
@@ -45,7 +45,7 @@ export const grade = command({
 });
 
 function gradeFlags(flags: Argv) {
-  return withScenarios(flags)
+  return withScenarioFlags(flags)
     .option('seeds', {
       type: 'string',
       requiresArg: true,
@@ -87,7 +87,7 @@ function gradeFlags(flags: Argv) {
 
 const DEFAULT_SEEDS = '100';
 
-interface BesideLog {
+interface GradeModeFlags {
   readonly files?: string[] | undefined;
   readonly _: readonly (string | number)[];
   readonly seeds: string | undefined;
@@ -97,8 +97,12 @@ interface BesideLog {
   readonly csv: boolean;
 }
 
-function refuseBesideProgram({ files, _: rest, ...flags }: BesideLog & { log?: unknown }): void {
-  const [word] = wordsOf(files, rest, 'grade');
+function rejectFlagsWithProgram({
+  files,
+  _: rest,
+  ...flags
+}: GradeModeFlags & { log?: unknown }): void {
+  const [word] = collectPositionals(files, rest, 'grade');
   if (word !== undefined) {
     throw new InputError(
       word,
@@ -112,11 +116,19 @@ function refuseBesideProgram({ files, _: rest, ...flags }: BesideLog & { log?: u
   if (flags.csv) throw new InputError('--csv', 'can be used only with --log; use --json instead');
 }
 
-function refuseBesideLog({ files, _: rest, seeds, scenario, part, json, csv }: BesideLog): void {
+function rejectFlagsWithLog({
+  files,
+  _: rest,
+  seeds,
+  scenario,
+  part,
+  json,
+  csv,
+}: GradeModeFlags): void {
   if (seeds !== undefined) {
     throw new InputError('--seeds', 'cannot be combined with --log, which grades an existing log');
   }
-  const [word] = wordsOf(files, rest, 'grade');
+  const [word] = collectPositionals(files, rest, 'grade');
   if (word !== undefined) {
     throw new InputError(
       word,
@@ -157,8 +169,8 @@ interface LostPoints {
   readonly lost: number;
   readonly expected: string;
   readonly found: string;
-  readonly missing: Lines;
-  readonly instead: Lines;
+  readonly missing: LogLines;
+  readonly instead: LogLines;
   readonly replay: string;
 }
 
@@ -175,21 +187,21 @@ export async function gradeCommand(flags: GradeFlags): Promise<number> {
   const lost: LostPoints[] = [];
   let runs = 0;
   let passed = 0;
-  for await (const run of judgedRuns(scenarios, seeds, flags.part)) {
+  for await (const run of runAndCheckAll(scenarios, seeds, flags.part)) {
     runs++;
     if (run.judgement.result === 'good') passed++;
     addRun(run, totals, lost);
   }
   const tests = [...totals.values()];
-  if (flags.json) printLine(jsonText({ runs, passed, tests, lost }));
+  if (flags.json) printLine(formatJson({ runs, passed, tests, lost }));
   else {
-    const again = overSeeds('grade', flags.files, seeds, flags.part);
+    const again = formatSeedRangeCommand('grade', flags.files, seeds, flags.part);
     await printGrades(tests, lost, runs, passed, again);
   }
   return passed === runs ? 0 : 1;
 }
 
-function addRun(run: JudgedRun, totals: Map<string, TestTotals>, lost: LostPoints[]): void {
+function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoints[]): void {
   const { file, name: scenario, seed, replay } = run;
   for (const { test, points, of, ...reasons } of run.judgement.grade?.rows ?? []) {
     const key = `${file} ${test}`;
@@ -207,7 +219,7 @@ function addRun(run: JudgedRun, totals: Map<string, TestTotals>, lost: LostPoint
     total.of += of;
     total.runs++;
     if (points === of) total.passed++;
-    else if (lost.length < KEPT_MAX) {
+    else if (lost.length < REPORTED_MAX) {
       lost.push({ file, scenario, test, seed, lost: of - points, ...reasons, replay });
     }
   }
@@ -235,20 +247,20 @@ async function printGrades(
     of,
     `${((100 * full) / all).toFixed(1)} %`,
   ]);
-  printLine(tableText(COLUMNS, rows));
+  printLine(formatTable(COLUMNS, rows));
   for (const { scenario, test, seed, lost: points, replay, ...reasons } of lost) {
     printLine(`\n${scenario}, ${test}, seed ${seed}: ${points} points lost`);
-    for (const line of reasonsFor(reasons)) printLine(line);
+    for (const line of formatLostPoints(reasons)) printLine(line);
     printLine(`  replay   ${replay}`);
   }
   const failed = tests.reduce((sum, total) => sum + total.runs - total.passed, 0);
   if (failed > lost.length) printLine(`\n${failed - lost.length} more are not shown`);
-  const colour = await colours();
+  const color = await loadColors();
   printLine('');
   if (passed === runs) {
-    printLine(`${colour.green(`${allOf(runs)} earned every point.`)} Rerun: ${again}`);
+    printLine(`${color.green(`${formatAllRuns(runs)} earned every point.`)} Rerun: ${again}`);
   } else {
-    const verdict = colour.red(`${runs - passed} of ${runs} runs lost points.`);
+    const verdict = color.red(`${runs - passed} of ${runs} runs lost points.`);
     printLine(`${verdict} Replay the first: ${lost[0]?.replay ?? ''}`);
   }
 }

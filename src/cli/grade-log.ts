@@ -3,17 +3,17 @@
 import { statSync } from 'node:fs';
 import type { LineCount } from '../course/read-dbg-log';
 import type { Part } from '../scenario/conf';
-import { InputError, onOneLine } from '../scenario/input-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
 import { gradeClass } from './grade-class';
-import { csvText } from './csv';
+import { formatCsv } from './csv';
 import { type GradedLog, gradeLog } from './graded-log';
-import { jsonText } from './json';
-import { LETTERS, reasonsFor } from './lost-points';
-import { reasonOf } from './system-error';
+import { formatJson } from './json';
+import { PLACEHOLDER_LEGEND, formatLostPoints } from './lost-points';
+import { describeSystemError } from './system-error';
 import { PROGRAM } from './program-name';
-import { flagOf, type NamedScenario, readCourseScenarios } from './scenario-file';
-import { type Column, tableText } from './table';
-import { breathe, colours, printLine, Progress } from './terminal';
+import { formatFlag, type NamedScenario, readCourseScenarios } from './scenario-file';
+import { type Column, formatTable } from './table';
+import { yieldToEventLoop, loadColors, printLine, Progress } from './terminal';
 
 export interface GradeLogFlags {
   /** A log file or a directory of logs. */
@@ -31,7 +31,7 @@ export async function gradeLogCommand(flags: GradeLogFlags): Promise<number> {
   const given = scenario === undefined ? undefined : readCourseScenarios([scenario], part)[0];
   const stats = statsOf(log);
   if (stats.isDirectory())
-    return gradeClass(log, given, flags.format, (path) => again(flags, path));
+    return gradeClass(log, given, flags.format, (path) => regradeCommand(flags, path));
   return gradeOne(given, flags, stats.size);
 }
 
@@ -39,15 +39,18 @@ function statsOf(path: string): { isDirectory(): boolean; readonly size: number 
   try {
     return statSync(path);
   } catch (error) {
-    throw new InputError('--log', `cannot read ${JSON.stringify(path)}: ${reasonOf(error)}`);
+    throw new InputError(
+      '--log',
+      `cannot read ${JSON.stringify(path)}: ${describeSystemError(error)}`,
+    );
   }
 }
 
 /** Formats the command that regrades `path` with the same flags. */
-function again({ scenario, part }: GradeLogFlags, path: string): string {
-  const by = scenario === undefined ? '' : ` ${flagOf('scenario', scenario)}`;
+function regradeCommand({ scenario, part }: GradeLogFlags, path: string): string {
+  const by = scenario === undefined ? '' : ` ${formatFlag('scenario', scenario)}`;
   const which = part === undefined ? '' : ` --part ${part}`;
-  return `${PROGRAM} grade ${flagOf('log', path)}${by}${which}`;
+  return `${PROGRAM} grade ${formatFlag('log', path)}${by}${which}`;
 }
 
 async function gradeOne(
@@ -61,12 +64,12 @@ async function gradeOne(
   const graded = await gradeLog(flags.log, given, async (bytes) => {
     done += bytes;
     await progress.update(Math.floor(done / MEGABYTE));
-    await breathe();
+    await yieldToEventLoop();
   }).finally(() => {
     progress.stop();
   });
-  const replay = again(flags, flags.log);
-  if (flags.format === 'json') printLine(jsonText({ ...graded, again: replay }));
+  const replay = regradeCommand(flags, flags.log);
+  if (flags.format === 'json') printLine(formatJson({ ...graded, again: replay }));
   else if (flags.format === 'csv') process.stdout.write(testsAsCsv(graded));
   else await printGraded(graded, replay);
   return graded.grade.points === graded.grade.of ? 0 : 1;
@@ -74,7 +77,7 @@ async function gradeOne(
 
 function testsAsCsv({ scenario, grade: { rows } }: GradedLog): string {
   const head = ['scenario', 'test', 'points', 'of', 'expected', 'found'];
-  return csvText([
+  return formatCsv([
     head,
     ...rows.map(({ test, points, of, expected, found }) => [
       scenario,
@@ -94,29 +97,29 @@ const COLUMNS: readonly Column[] = [
 
 async function printGraded(graded: GradedLog, replay: string): Promise<void> {
   const { log, scenario, why, nodes, grade } = graded;
-  printLine(onOneLine(`Grading ${log} as ${scenario}, ${nodes} nodes: ${why}`));
+  printLine(escapeControlCharacters(`Grading ${log} as ${scenario}, ${nodes} nodes: ${why}`));
   const rows = grade.rows.map(({ test, points, of }) => [test, points, of]);
-  printLine(tableText(COLUMNS, rows));
+  printLine(formatTable(COLUMNS, rows));
   for (const row of grade.rows) {
     if (row.points === row.of) continue;
     printLine(`\n${row.test}: ${row.of - row.points} points lost`);
-    for (const line of reasonsFor(row)) printLine(line);
+    for (const line of formatLostPoints(row)) printLine(line);
   }
   printLine('');
-  for (const note of notesOn(graded)) printLine(note);
-  const colour = await colours();
+  for (const note of formatNotes(graded)) printLine(note);
+  const color = await loadColors();
   const verdict =
     grade.points === grade.of
-      ? colour.green(`Earned all ${grade.of} points.`)
-      : colour.red(`Earned ${grade.points} of ${grade.of} points.`);
+      ? color.green(`Earned all ${grade.of} points.`)
+      : color.red(`Earned ${grade.points} of ${grade.of} points.`);
   printLine(`${verdict} Rerun: ${replay}`);
 }
 
 /** Returns the legend for missing lines, and notes on malformed or overlong lines in the log. */
-function notesOn({ grade, outOfForm, tooLong }: GradedLog): string[] {
+function formatNotes({ grade, outOfForm, tooLong }: GradedLog): string[] {
   const notes: string[] = [];
   if (grade.rows.some(({ missing }) => missing.count > 0)) {
-    notes.push(LETTERS);
+    notes.push(PLACEHOLDER_LEGEND);
   }
   const sorts: [string, LineCount][] = [
     ['not in the format " ADDRESS [tick] TEXT"', outOfForm],

@@ -4,14 +4,14 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ASSIGNMENTS, type CourseName } from '../course/grade/recognise';
 import { type Part, PARTS } from '../scenario/conf';
-import { InputError, onOneLine } from '../scenario/input-error';
-import { CourseProgram, RUN_LIMITS } from './course-program';
-import { jsonText } from './json';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { StudentProgram, RUN_LIMITS } from './course-program';
+import { formatJson } from './json';
 import { readCourseFile } from './load-scenario';
-import type { Limits } from './process-group';
-import { printProgramReport, reportOnProgram } from './program-report';
-import { runInTurns, ScenarioRuns } from './program-runs';
-import { commandOn, flagOf, type NamedScenario } from './scenario-file';
+import type { ProcessLimits } from './process-group';
+import { printProgramReport, buildProgramReport } from './program-report';
+import { runRoundRobin, ScenarioRuns } from './program-runs';
+import { formatCommand, formatFlag, type NamedScenario } from './scenario-file';
 import { printLine } from './terminal';
 
 export interface GradeProgramFlags {
@@ -29,27 +29,29 @@ const RUNS_MAX = 1000;
 /** Returns the exit code: 0 if every run earned full points, otherwise 1. */
 export async function gradeProgramCommand(
   { program: folder, runs = RUNS, part: given, json }: GradeProgramFlags,
-  limits: Limits = RUN_LIMITS,
+  limits: ProcessLimits = RUN_LIMITS,
 ): Promise<number> {
-  const count = readCount(runs);
-  const { part, confs } = scenariosIn(folder, given);
+  const count = parseRunCount(runs);
+  const { part, confs } = findScenarios(folder, given);
   const names = confs.map(({ name }) => name).join(', ');
   if (!json)
     printLine(
-      onOneLine(`Building a copy of ${folder} for ${count} runs of ${names} (about 1 s per run)`),
+      escapeControlCharacters(
+        `Building a copy of ${folder} for ${count} runs of ${names} (about 1 s per run)`,
+      ),
     );
-  const program = new CourseProgram(folder);
+  const program = new StudentProgram(folder);
   try {
     await program.build();
     const logs = join(program.folder, 'logs');
     const scenarios = confs.map(({ name, conf }) => new ScenarioRuns(name, conf, logs));
-    await runInTurns(program, scenarios, count, limits);
-    const report = reportOnProgram(scenarios, logs);
+    await runRoundRobin(program, scenarios, count, limits);
+    const report = buildProgramReport(scenarios, logs);
     const which = given === undefined ? '' : ` --part ${given}`;
-    const flags = `${flagOf('program', folder)} ${flagOf('runs', runs)}${which}`;
-    const again = `${commandOn('grade')} ${flags}`;
+    const flags = `${formatFlag('program', folder)} ${formatFlag('runs', runs)}${which}`;
+    const again = `${formatCommand('grade')} ${flags}`;
     const { runs: done, passed } = report.total;
-    if (json) printLine(jsonText({ program: folder, part, ...report, again }));
+    if (json) printLine(formatJson({ program: folder, part, ...report, again }));
     else {
       if (done < count)
         printLine(`Stopped after ${done} of ${count} runs because of repeated timeouts.`);
@@ -61,7 +63,7 @@ export async function gradeProgramCommand(
   }
 }
 
-function readCount(runs: string): number {
+function parseRunCount(runs: string): number {
   const count = /^[0-9]{1,9}$/.test(runs) ? Number(runs) : NaN;
   if (count >= 1 && count <= RUNS_MAX) return count;
   throw new InputError(
@@ -79,7 +81,7 @@ interface ProgramScenarios {
  * Finds the course's scenarios in a program's `testcases` directory. If it has those of both
  * assignments, the presence of MP2Node.cpp selects the store assignment.
  */
-function scenariosIn(folder: string, given: Part | undefined): ProgramScenarios {
+function findScenarios(folder: string, given: Part | undefined): ProgramScenarios {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
     throw new InputError(folder, 'not a directory: pass the directory that contains the Makefile');
   }

@@ -2,24 +2,24 @@
 
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { type Grade, type Graded, Grader } from '../course/grade/grade';
+import { type Grade, type GradedScenario, Grader } from '../course/grade/grade';
 import {
   COURSE_NODES,
   COURSE_RUBRICS,
-  namedIn,
-  numberIn,
-  Recogniser,
+  scenarioInFileName,
+  submissionIndex,
+  ScenarioDetector,
 } from '../course/grade/recognise';
 import type { LogEntry } from '../course/dbg-log';
 import { DbgLogReader, type LineCount } from '../course/read-dbg-log';
 import { InputError } from '../scenario/input-error';
-import { reasonOf } from './system-error';
+import { describeSystemError } from './system-error';
 import type { NamedScenario } from './scenario-file';
 
 const LOG_BYTES_MAX = 2 ** 32;
 const CHUNK_BYTES = 1 << 18;
 /** Prevents `open` from blocking on a FIFO. Windows has neither the flag nor FIFOs. */
-const NO_WAITING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
+const NONBLOCKING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
 
 export interface GradedLog {
   readonly log: string;
@@ -48,15 +48,15 @@ export async function gradeLog(
   try {
     const chosen =
       given === undefined
-        ? await recognised(log, descriptor, onRead)
+        ? await detectScenario(log, descriptor, onRead)
         : { ...given.scenario, why: given.file };
     const { name: scenario, why, rubric, cluster } = chosen;
     const grader = new Grader({ rubric, cluster });
-    const { outOfForm, tooLong } = await readLog(descriptor, onRead, (entry) => {
+    const { malformed, tooLong } = await readLog(descriptor, onRead, (entry) => {
       grader.add(entry);
     });
     const grade = grader.grade();
-    return { log, scenario, why, nodes: cluster.nodes, grade, outOfForm, tooLong };
+    return { log, scenario, why, nodes: cluster.nodes, grade, outOfForm: malformed, tooLong };
   } catch (error) {
     throw error instanceof InputError ? error : unreadable(log, error);
   } finally {
@@ -65,18 +65,18 @@ export async function gradeLog(
 }
 
 /** Detects the scenario in a first pass over the log; grading then reads the log again. */
-async function recognised(
+async function detectScenario(
   log: string,
   descriptor: number,
   onRead: OnRead,
-): Promise<Graded & { readonly name: string; readonly why: string }> {
-  const recogniser = new Recogniser();
+): Promise<GradedScenario & { readonly name: string; readonly why: string }> {
+  const detector = new ScenarioDetector();
   const { entries } = await readLog(descriptor, onRead, (entry) => {
-    recogniser.add(entry);
+    detector.add(entry);
   });
   const path = resolve(log);
-  const named = namedIn(basename(path)) ?? namedIn(basename(dirname(path)));
-  const found = recogniser.scenario(named, numberIn(basename(path)));
+  const named = scenarioInFileName(basename(path)) ?? scenarioInFileName(basename(dirname(path)));
+  const found = detector.scenario(named, submissionIndex(basename(path)));
   if (found === undefined) {
     const problem =
       entries === 0
@@ -92,7 +92,7 @@ async function recognised(
 function openLog(log: string): number {
   let descriptor: number | undefined;
   try {
-    descriptor = openSync(log, constants.O_RDONLY | NO_WAITING);
+    descriptor = openSync(log, constants.O_RDONLY | NONBLOCKING);
     const stats = fstatSync(descriptor);
     if (!stats.isFile()) throw new InputError(log, 'not a regular file');
     if (stats.size > LOG_BYTES_MAX) {
@@ -131,5 +131,5 @@ async function readLog(
 }
 
 function unreadable(log: string, error: unknown): InputError {
-  return new InputError(log, `cannot be read: ${reasonOf(error)}`);
+  return new InputError(log, `cannot be read: ${describeSystemError(error)}`);
 }

@@ -4,8 +4,8 @@
  */
 
 import type { Command } from './command';
-import { type Declarations, declarationsOf, type Declared } from './declared-flags';
-import { fitted } from './fitted';
+import { type Declarations, readDeclarations, type DeclaredOption } from './declared-flags';
+import { wrapTerminalLine } from './fitted';
 import { PROGRAM } from './program-name';
 import { stdoutColumns } from './terminal';
 
@@ -40,7 +40,7 @@ export function formatProgramHelp(
       `Add --help to any command to list its options. The default command is ${name}, which takes the following arguments and options.`,
       helpWidth(),
     ),
-    ...formatDeclarations(declarationsOf(defaultCommand)),
+    ...formatDeclarations(readDeclarations(defaultCommand)),
   ]);
 }
 
@@ -48,7 +48,7 @@ export function formatCommandHelp(command: Command): string {
   return joinSections([
     [formatUsage(command)],
     wrapWords(command.describe, helpWidth()),
-    ...formatDeclarations(declarationsOf(command)),
+    ...formatDeclarations(readDeclarations(command)),
   ]);
 }
 
@@ -65,8 +65,8 @@ function formatUsage({ name, words }: Command): string {
   return `${PROGRAM} ${name} ${words}`.trimEnd();
 }
 
-function formatDeclarations({ words, flags, examples }: Declarations): string[][] {
-  const wordRows = words.map((word): Row => [word.name, describeOption(word)]);
+function formatDeclarations({ positionals, flags, examples }: Declarations): string[][] {
+  const wordRows = positionals.map((word): Row => [word.name, describeOption(word)]);
   const flagRows = flags.flatMap((flag): Row[] => {
     const term = (name: string) => `--${name}${flag.takesValue ? ' <value>' : ''}`;
     const repeatable = flag.isRepeatable ? ' (repeatable)' : '';
@@ -82,7 +82,7 @@ function formatDeclarations({ words, flags, examples }: Declarations): string[][
   ];
 }
 
-function describeOption({ describe, choices, defaultValue, isRequired }: Declared): string {
+function describeOption({ describe, choices, defaultValue, isRequired }: DeclaredOption): string {
   const notes = [
     ...(choices.length > 0 ? [`choices: ${choices.join(', ')}`] : []),
     ...(defaultValue === '' ? [] : [`default: ${defaultValue}`]),
@@ -97,7 +97,7 @@ function formatExample(command: string, description: string): string[] {
   const line = INDENT + command.replaceAll('$0', () => PROGRAM);
   return [
     ...wrapWords(description, helpWidth() - prefix.length).map((text) => prefix + text),
-    ...fitted(line, helpWidth(), ({ length }) => length),
+    ...wrapTerminalLine(line, helpWidth(), ({ length }) => length),
   ];
 }
 

@@ -3,11 +3,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import { InputError, onOneLine } from '../scenario/input-error';
-import { command, wordsOf } from './command';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { command, collectPositionals } from './command';
 import { OutputFiles } from './output-files';
 import { PROGRAM } from './program-name';
-import { commandOn } from './scenario-file';
+import { formatCommand } from './scenario-file';
 import { printLine } from './terminal';
 
 const SCENARIO = 'scenario.yaml';
@@ -20,7 +20,7 @@ export const init = command({
   describe: 'Create a starter scenario and a Jest test',
   flags: initFlags,
   run: async ({ directory: word, _: rest }) => {
-    const given = wordsOf(word === undefined ? [] : [word], rest, 'init');
+    const given = collectPositionals(word === undefined ? [] : [word], rest, 'init');
     const [folder = '.', ...more] = given;
     if (more.length > 0) throw new InputError(PROGRAM, 'init takes one directory at a time');
     const { jsonSchema } = await import('../scenario/yaml/schema.js');
@@ -29,15 +29,15 @@ export const init = command({
       [TEST, TEST_TEXT],
       [SCHEMA, `${JSON.stringify(jsonSchema(), null, 2)}\n`],
     ]);
-    const inTheWay = [...texts.keys()].find((name) => existsSync(join(folder, name)));
-    if (inTheWay !== undefined) {
-      throw new InputError(join(folder, inTheWay), 'already exists; nothing was written');
+    const existing = [...texts.keys()].find((name) => existsSync(join(folder, name)));
+    if (existing !== undefined) {
+      throw new InputError(join(folder, existing), 'already exists; nothing was written');
     }
-    printLine(onOneLine(`Writing ${[...texts.keys()].join(', ')} in ${folder}`));
+    printLine(escapeControlCharacters(`Writing ${[...texts.keys()].join(', ')} in ${folder}`));
     const files = new OutputFiles(folder, [...texts.keys()], folder);
     for (const [name, text] of texts) files.write(name, text);
     files.commit();
-    const again = commandOn('run', join(folder, SCENARIO));
+    const again = formatCommand('run', join(folder, SCENARIO));
     printLine(`Done. To run the scenario: ${again}; to run the test: npx jest`);
     return 0;
   },

@@ -5,44 +5,44 @@ import type { IdleStep } from '../experiment/faults/idle';
 import type { Part } from '../scenario/conf';
 import type { Scenario } from '../scenario/scenario';
 import { advance } from './advance';
-import { beginRun } from './begin-run';
-import { Judge, type Judgement, type Shortfall } from '../experiment/judge';
-import { protocolFlag } from './protocol-module';
+import { startRun } from './begin-run';
+import { RunEvaluator, type RunEvaluation, type UnmetExpectation } from '../experiment/judge';
+import { formatProtocolFlag } from './protocol-module';
 import { NO_LOGS } from './run-folder';
 import { explainCommand, replayCommand, type ScenarioFile, viewCommand } from './scenario-file';
-import { breathe, Progress } from './terminal';
+import { yieldToEventLoop, Progress } from './terminal';
 
-export interface JudgedRun {
+export interface CheckedRun {
   readonly file: string;
   readonly name: string;
   readonly seed: string;
   readonly fingerprint: string;
-  readonly judgement: Judgement;
+  readonly judgement: RunEvaluation;
   readonly idleSteps: readonly IdleStep[];
   readonly replay: string;
   /** The command that opens the run in the viewer, if the viewer supports it. */
   readonly view: string | undefined;
   /** Returns the command that explains a failed or undecided check, if `explain` supports it. */
-  readonly explain: (shortfall: Shortfall) => string | undefined;
+  readonly explain: (shortfall: UnmetExpectation) => string | undefined;
 }
 
 /** Runs and checks every scenario with every seed, in that order. */
-export async function* judgedRuns(
+export async function* runAndCheckAll(
   scenarios: readonly Pick<ScenarioFile, 'file' | 'scenarioFor'>[],
   seeds: readonly string[],
   part: Part | undefined,
   protocol?: string,
-): AsyncGenerator<JudgedRun> {
+): AsyncGenerator<CheckedRun> {
   const progress = new Progress(scenarios.length * seeds.length, 'runs', true);
   let done = 0;
   try {
     for (const { file, scenarioFor } of scenarios) {
       for (const seed of seeds) {
-        const flags = protocolFlag(protocol);
+        const flags = formatProtocolFlag(protocol);
         // This run writes no logs, so its replay must not overwrite existing ones either.
         const replay = replayCommand(file, seed, part) + flags + NO_LOGS;
-        const explain = ({ name, isExplained }: Shortfall) =>
-          isExplained ? explainCommand(file, seed, name, flags) : undefined;
+        const explain = ({ name, isExplainable }: UnmetExpectation) =>
+          isExplainable ? explainCommand(file, seed, name, flags) : undefined;
         const scenario = scenarioFor(seed);
         yield {
           file,
@@ -51,10 +51,10 @@ export async function* judgedRuns(
           replay,
           view: viewCommand(file, scenario, seed, part),
           explain,
-          ...(await judgeOnce(scenario, seed)),
+          ...(await runAndCheckSeed(scenario, seed)),
         };
         await progress.update(++done);
-        await breathe();
+        await yieldToEventLoop();
       }
     }
   } finally {
@@ -62,13 +62,13 @@ export async function* judgedRuns(
   }
 }
 
-export async function judgeOnce(
+export async function runAndCheckSeed(
   scenario: Scenario,
   seed: string,
   options: ApplicationOptions = {},
-): Promise<Pick<JudgedRun, 'fingerprint' | 'judgement' | 'idleSteps'>> {
-  const judge = new Judge(scenario);
-  const application = await beginRun(scenario, seed, judge.sinks, options);
+): Promise<Pick<CheckedRun, 'fingerprint' | 'judgement' | 'idleSteps'>> {
+  const judge = new RunEvaluator(scenario);
+  const application = await startRun(scenario, seed, judge.sinks, options);
   await advance(application);
   const run = application.run();
   const { fingerprint } = run;

@@ -2,12 +2,17 @@
 
 import { createInterface } from 'node:readline';
 import type { Argv } from 'yargs';
-import { command, requireNoWords } from './command';
+import { command, requireNoPositionals } from './command';
 import { KvSession } from './kv-session';
-import { accessOf, reached, withAccess, withHost } from './node-reached';
-import { pipedLines } from './piped-lines';
-import { isRead, print, printLine, warn } from './terminal';
-import { wholeFlag } from './whole-flag';
+import {
+  readClientCredentials,
+  withConnectionHint,
+  withCredentialFlags,
+  withHostFlag,
+} from './node-reached';
+import { readLines } from './piped-lines';
+import { isStdoutOpen, print, printLine, warn } from './terminal';
+import { parseIntegerFlag } from './whole-flag';
 
 const PROMPT = 'kvstore> ';
 
@@ -17,29 +22,29 @@ export const kv = command({
   describe: 'Put, get and delete keys in a real cluster',
   flags: kvFlags,
   run: async ({ host, port, passwordFile, tlsCa, _: rest }) => {
-    requireNoWords(rest, 'kv');
-    const server = { host, port: wholeFlag('--port', port, 1, 65_535) };
-    const access = accessOf({ passwordFile, tlsCa });
-    const session = await reached(KvSession.begin(server, access));
+    requireNoPositionals(rest, 'kv');
+    const server = { host, port: parseIntegerFlag('--port', port, 1, 65_535) };
+    const access = readClientCredentials({ passwordFile, tlsCa });
+    const session = await withConnectionHint(KvSession.connect(server, access));
     const { stdin } = process;
     try {
-      if (!stdin.isTTY) return await answerAll(session, pipedLines(stdin));
+      if (!stdin.isTTY) return await executeLines(session, readLines(stdin));
       printLine(`Connected to ${host}:${port}. Type "help" to list the commands.`);
-      await converse(session);
+      await runRepl(session);
       return 0;
     } finally {
-      session.end();
+      session.close();
     }
   },
 });
 
 /** Returns the highest exit code of any command. */
-async function answerAll(session: KvSession, lines: AsyncIterable<string>): Promise<number> {
+async function executeLines(session: KvSession, lines: AsyncIterable<string>): Promise<number> {
   let worst = 0;
   for await (const line of lines) {
-    const said = await session.answer(line);
-    if (said === undefined || !isRead()) break;
-    const { text, exitCode } = said;
+    const result = await session.execute(line);
+    if (result === undefined || !isStdoutOpen()) break;
+    const { text, exitCode } = result;
     if (exitCode !== 0) warn(text);
     else if (text !== '') print(`${text}\n`);
     worst = Math.max(worst, exitCode);
@@ -47,7 +52,7 @@ async function answerAll(session: KvSession, lines: AsyncIterable<string>): Prom
   return worst;
 }
 
-async function converse(session: KvSession): Promise<void> {
+async function runRepl(session: KvSession): Promise<void> {
   const { stdin: input, stdout: output } = process;
   const terminal = createInterface({ input, output, prompt: PROMPT });
   const lines = async function* () {
@@ -59,12 +64,12 @@ async function converse(session: KvSession): Promise<void> {
     // Ctrl-D leaves the cursor on the prompt line.
     print('\n');
   };
-  await answerAll(session, lines());
+  await executeLines(session, lines());
   terminal.close();
 }
 
 function kvFlags(flags: Argv) {
-  return withAccess(withHost(flags))
+  return withCredentialFlags(withHostFlag(flags))
     .option('port', {
       type: 'string',
       default: '7001',

@@ -1,20 +1,25 @@
 /** `load`: benchmarks a real cluster. */
 
 import type { Argv } from 'yargs';
-import { InputError, onOneLine, shown } from '../scenario/input-error';
+import { InputError, escapeControlCharacters, quoteInput } from '../scenario/input-error';
 import {
   type Latencies,
-  load as generate,
+  generateLoad as generate,
   type LoadOptions,
   type LoadResult,
 } from '../server/load';
-import { command, requireNoWords } from './command';
-import { accessOf, reached, withAccess, withHost } from './node-reached';
+import { command, requireNoPositionals } from './command';
+import {
+  readClientCredentials,
+  withConnectionHint,
+  withCredentialFlags,
+  withHostFlag,
+} from './node-reached';
 import { DEFAULT_SEED } from './default-seed';
-import { readSeed } from './seeds';
-import { type Column, tableText } from './table';
+import { parseSeed } from './seeds';
+import { type Column, formatTable } from './table';
 import { printLine, Progress } from './terminal';
-import { wholeFlag } from './whole-flag';
+import { parseIntegerFlag } from './whole-flag';
 
 const CLIENTS_MAX = 1000;
 const OPERATIONS_MAX = 1_000_000_000;
@@ -28,42 +33,54 @@ export const load = command({
   describe: 'Benchmark a real cluster',
   flags: loadFlags,
   run: async (flags) => {
-    requireNoWords(flags._, 'load');
+    requireNoPositionals(flags._, 'load');
     const { host, port } = flags;
-    const access = accessOf(flags);
-    const servers = port.map((each) => ({ host, port: wholeFlag('--port', each, 1, 65_535) }));
-    const clients = wholeFlag('--clients', flags.clients, 1, CLIENTS_MAX);
-    const operations = wholeFlag('--ops', flags.ops, 1, OPERATIONS_MAX);
-    const reads = shareOf(flags.readRatio);
-    const keys = wholeFlag('--keys', flags.keys, 1, KEYS_MAX);
-    const valueBytes = wholeFlag('--value-size', flags.valueSize, 1, VALUE_BYTES_MAX);
-    const seed = readSeed(flags.seed);
+    const credentials = readClientCredentials(flags);
+    const servers = port.map((each) => ({
+      host,
+      port: parseIntegerFlag('--port', each, 1, 65_535),
+    }));
+    const clients = parseIntegerFlag('--clients', flags.clients, 1, CLIENTS_MAX);
+    const operations = parseIntegerFlag('--ops', flags.ops, 1, OPERATIONS_MAX);
+    const readRatio = parseReadRatio(flags.readRatio);
+    const keys = parseIntegerFlag('--keys', flags.keys, 1, KEYS_MAX);
+    const valueBytes = parseIntegerFlag('--value-size', flags.valueSize, 1, VALUE_BYTES_MAX);
+    const seed = parseSeed(flags.seed);
     printLine(
       `${clients} clients, ${operations} operations on ${keys} keys, ${valueBytes}-byte values`,
     );
-    return report(
-      await measured({ servers, access, clients, operations, reads, keys, valueBytes, seed }),
+    return printReport(
+      await runWithProgress({
+        servers,
+        credentials,
+        clients,
+        operations,
+        readRatio,
+        keys,
+        valueBytes,
+        seed,
+      }),
     );
   },
 });
 
-async function measured(options: Omit<LoadOptions, 'onProgress'>): Promise<LoadResult> {
+async function runWithProgress(options: Omit<LoadOptions, 'onProgress'>): Promise<LoadResult> {
   const progress = new Progress(options.operations, 'operations', true);
   let done = 0;
   const onProgress = (ended: number) => (done = ended);
   const clock = setInterval(() => void progress.update(done), PROGRESS_MS);
   try {
-    return await reached(generate({ ...options, onProgress }));
+    return await withConnectionHint(generate({ ...options, onProgress }));
   } finally {
     clearInterval(clock);
     progress.stop();
   }
 }
 
-function shareOf(word: string): number {
+function parseReadRatio(word: string): number {
   const share = /^[0-9.]+$/.test(word) ? Number(word) : NaN;
   if (share >= 0 && share <= 1) return share;
-  throw new InputError('--read-ratio', `must be a number from 0 to 1, got ${shown(word)}`);
+  throw new InputError('--read-ratio', `must be a number from 0 to 1, got ${quoteInput(word)}`);
 }
 
 const COLUMNS: readonly Column[] = [
@@ -75,29 +92,31 @@ const COLUMNS: readonly Column[] = [
   { head: 'p99 (ms)', align: 'right' },
 ];
 
-function report(result: LoadResult): number {
-  const { reads, writes, all, seconds, missing, failures, notAsked } = result;
+function printReport(result: LoadResult): number {
+  const { reads, writes, all, seconds, missing, failures, skipped } = result;
   const rowOf = (name: string, { count, p50, p95, p99 }: Latencies) => {
     const latencies = [p50, p95, p99].map((each) => (count === 0 ? '-' : each.toFixed(2)));
     return [name, count, (count / seconds).toFixed(0), ...latencies];
   };
   const rows = [rowOf('reads', reads), rowOf('writes', writes), rowOf('all', all)];
-  printLine(tableText(COLUMNS, rows));
+  printLine(formatTable(COLUMNS, rows));
   if (missing > 0)
     printLine(`${missing} reads found no value, because the key had not been written yet.`);
-  for (const [reason, count] of failures) printLine(`${count} failed: ${onOneLine(reason)}`);
-  if (notAsked > 0)
-    printLine(`${notAsked} operations were skipped, because no node was reachable.`);
-  const pace = `${(all.count / seconds).toFixed(0)} ops/s over ${seconds.toFixed(1)} s`;
-  const isGood = failures.size === 0 && notAsked === 0;
+  for (const [reason, count] of failures)
+    printLine(`${count} failed: ${escapeControlCharacters(reason)}`);
+  if (skipped > 0) printLine(`${skipped} operations were skipped, because no node was reachable.`);
+  const throughput = `${(all.count / seconds).toFixed(0)} ops/s over ${seconds.toFixed(1)} s`;
+  const isGood = failures.size === 0 && skipped === 0;
   printLine(
-    isGood ? `All operations succeeded: ${pace}.` : `Some operations did not succeed: ${pace}.`,
+    isGood
+      ? `All operations succeeded: ${throughput}.`
+      : `Some operations did not succeed: ${throughput}.`,
   );
   return isGood ? 0 : 1;
 }
 
 function loadFlags(flags: Argv) {
-  return withAccess(withHost(flags))
+  return withCredentialFlags(withHostFlag(flags))
     .option('port', {
       type: 'string',
       array: true,

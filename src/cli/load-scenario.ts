@@ -15,13 +15,13 @@ import { CONF_BYTES_MAX, type Part, readConf, type ReadScenario } from '../scena
 import { InputError } from '../scenario/input-error';
 import { nearestWord } from '../scenario/nearest-word';
 import type { CourseScenario, Scenario } from '../scenario/scenario';
-import { protocolsWith, type UsersProtocol } from '../scenario/users-protocol';
-import { reasonOf } from './system-error';
+import { protocolsWith, type CustomProtocol } from '../scenario/users-protocol';
+import { describeSystemError } from './system-error';
 import { DEFAULT_SEED } from './default-seed';
-import { placeOf } from './shipped';
+import { resolveScenarioPath } from './shipped';
 
 /** Prevents `open` from blocking on a FIFO. Windows has neither the flag nor FIFOs. */
-const NO_WAITING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
+const NONBLOCKING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
 
 /** Options for {@link loadScenario}. */
 export interface LoadOptions {
@@ -36,11 +36,11 @@ export interface LoadOptions {
    */
   readonly seed?: string;
   /** Custom membership protocols that a YAML file can refer to by name. */
-  readonly protocols?: readonly UsersProtocol<never>[];
+  readonly protocols?: readonly CustomProtocol<never>[];
 }
 
 /** A parsed scenario file. */
-export interface ReadFile {
+export interface ParsedScenarioFile {
   /** Builds the scenario for a seed. */
   readonly scenarioFor: (seed: string) => Scenario;
   /**
@@ -70,25 +70,25 @@ export function readScenarioFile(
   file: string,
   part: Part | undefined,
   protocols: Protocols = PROTOCOLS,
-): ReadFile {
+): ParsedScenarioFile {
   if (isYaml(file)) {
     if (part !== undefined)
       throw new InputError('--part', `applies only to .conf files, not to ${file}`);
-    const { readYaml, YAML_BYTES_MAX } = yamlReader();
-    return readYaml(file, firstBytes(file, YAML_BYTES_MAX), [], protocols);
+    const { readYaml, YAML_BYTES_MAX } = loadYamlReader();
+    return readYaml(file, readLimited(file, YAML_BYTES_MAX), [], protocols);
   }
   const { scenario, warnings } = readCourseFile(file, part);
   return { scenarioFor: () => scenario, drawnFor: () => ({}), warnings };
 }
 
 /** @throws InputError if the file cannot be read or is not a YAML file */
-export function yamlBytes(file: string): Uint8Array {
+export function readYamlBytes(file: string): Uint8Array {
   if (!isYaml(file)) throw new InputError(file, 'settings can be varied only in .yaml scenarios');
-  return firstBytes(file, yamlReader().YAML_BYTES_MAX);
+  return readLimited(file, loadYamlReader().YAML_BYTES_MAX);
 }
 
 /** Loads the YAML reader lazily, so that `.conf` runs do not pay for loading its libraries. */
-export function yamlReader(): typeof import('../scenario/yaml/read') {
+export function loadYamlReader(): typeof import('../scenario/yaml/read') {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
   return require('../scenario/yaml/read') as typeof import('../scenario/yaml/read');
 }
@@ -97,7 +97,7 @@ export function yamlReader(): typeof import('../scenario/yaml/read') {
 export function readCourseFile(file: string, part: Part | undefined): ReadScenario {
   if (isYaml(file))
     throw new InputError(file, 'only .conf scenarios can be graded: use the run command for YAML');
-  return readConf(file, firstBytes(file, CONF_BYTES_MAX), part);
+  return readConf(file, readLimited(file, CONF_BYTES_MAX), part);
 }
 
 export function isYaml(file: string): boolean {
@@ -109,14 +109,14 @@ export function isYaml(file: string): boolean {
  * @param wanted describes the expected file, for the error message if `file` is a directory
  * @throws InputError if the file cannot be read
  */
-export function firstBytes(
+export function readLimited(
   file: string,
   bytesMax: number,
   wanted = 'a scenario: pass the files in it',
 ): Uint8Array {
   let descriptor: number | undefined;
   try {
-    descriptor = openSync(placeOf(file), constants.O_RDONLY | NO_WAITING);
+    descriptor = openSync(resolveScenarioPath(file), constants.O_RDONLY | NONBLOCKING);
     const stats = fstatSync(descriptor);
     if (stats.isDirectory()) {
       throw new InputError(`${file}:1:1`, `is a directory, not ${wanted}`);
@@ -130,15 +130,18 @@ export function firstBytes(
     return buffer.subarray(0, length);
   } catch (error) {
     if (error instanceof InputError) throw error;
-    throw new InputError(`${file}:1:1`, `cannot be read: ${reasonOf(error)}${nearbyHint(file)}`);
+    throw new InputError(
+      `${file}:1:1`,
+      `cannot be read: ${describeSystemError(error)}${suggestSimilarFile(file)}`,
+    );
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 
 /** Suggests a similarly named file if `file` does not exist. */
-function nearbyHint(file: string): string {
-  const place = placeOf(file);
+function suggestSimilarFile(file: string): string {
+  const place = resolveScenarioPath(file);
   let names: readonly string[] = [];
   try {
     if (!existsSync(place)) names = readdirSync(dirname(place));

@@ -3,20 +3,20 @@
 import type { Argv } from 'yargs';
 import { ringOf } from '../node/ring/ring-of';
 import { COURSE_RING } from '../node/ring/ring-settings';
-import { ringSpace } from '../node/ring/ring-space';
+import { createTokenSpace } from '../node/ring/ring-space';
 import type { TokenRing } from '../node/ring/token-ring';
 import { KEY_BYTES_MAX } from '../node/store/record';
 import { utf8Length } from '../node/utf8';
 import { type Placement, placements } from '../analysis/summary/placement';
-import { InputError, onOneLine } from '../scenario/input-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
 import { defaultReplicas } from '../scenario/ring';
 import { allNodes, ringPlan } from '../scenario/scenario';
-import { command, requireWords, wordsOf } from './command';
-import { jsonText } from './json';
+import { command, requirePositionals, collectPositionals } from './command';
+import { formatJson } from './json';
 import { PROGRAM } from './program-name';
 import { readScenarios } from './scenario-file';
 import { DEFAULT_SEED } from './default-seed';
-import { type Column, tableText } from './table';
+import { type Column, formatTable } from './table';
 import { printLine } from './terminal';
 
 export const locate = command({
@@ -26,11 +26,11 @@ export const locate = command({
   flags: locateFlags,
   run: ({ keys: words, _: rest, scenario, json }) => {
     const example = `${PROGRAM} locate user:7`;
-    const keys = requireWords(wordsOf(words, rest, 'locate'), 'key', example);
+    const keys = requirePositionals(collectPositionals(words, rest, 'locate'), 'key', example);
     keys.forEach(requireKey);
-    const cluster = clusterOf(scenario);
+    const cluster = loadCluster(scenario);
     const found = placements(keys, cluster.ring, cluster.replicas);
-    if (json) printLine(jsonText(found));
+    if (json) printLine(formatJson(found));
     else printPlacements(found, cluster);
     return 0;
   },
@@ -61,13 +61,13 @@ interface Cluster {
   readonly ring: TokenRing;
   /** The replication factor, N. */
   readonly replicas: number;
-  readonly whose: string;
+  readonly description: string;
 }
 
-function clusterOf(file: string | undefined): Cluster {
+function loadCluster(file: string | undefined): Cluster {
   if (file === undefined) {
-    const ring = ringOf(ringSpace(COURSE_RING), allNodes(10));
-    return { ring, replicas: defaultReplicas(undefined), whose: "the course's placement" };
+    const ring = ringOf(createTokenSpace(COURSE_RING), allNodes(10));
+    return { ring, replicas: defaultReplicas(undefined), description: "the course's placement" };
   }
   const [named] = readScenarios([file], undefined);
   const { cluster, name } = named!.scenarioFor(DEFAULT_SEED);
@@ -75,7 +75,7 @@ function clusterOf(file: string | undefined): Cluster {
   return {
     ring: ringOf(space, owners),
     replicas: cluster.store?.replicas ?? defaultReplicas(cluster.ring.preset),
-    whose: `the placement of ${onOneLine(name)}`,
+    description: `the placement of ${escapeControlCharacters(name)}`,
   };
 }
 
@@ -100,17 +100,20 @@ const COLUMNS: readonly Column[] = [
   { head: 'tertiary', align: 'left' },
 ];
 
-function printPlacements(found: readonly Placement[], { ring, replicas, whose }: Cluster): void {
+function printPlacements(
+  found: readonly Placement[],
+  { ring, replicas, description }: Cluster,
+): void {
   const nodes = ring.owners.length;
-  printLine(`${count(nodes, 'node')} on a ring of ${ring.space.size} positions: ${whose}`);
+  printLine(`${count(nodes, 'node')} on a ring of ${ring.space.size} positions: ${description}`);
   const rows = found.map(({ key, position, primary, secondary, tertiary }) => [
-    onOneLine(key),
+    escapeControlCharacters(key),
     position,
     primary ?? '-',
     secondary ?? '-',
     tertiary ?? '-',
   ]);
-  printLine(tableText(COLUMNS, rows));
+  printLine(formatTable(COLUMNS, rows));
   const copies = count(replicas, 'replica');
   const kept = nodes < replicas ? `${nodes} of ${copies} (one per node)` : `${copies} each`;
   const shown = Math.min(nodes, replicas) > SHOWN_REPLICAS ? ' (first three shown)' : '';

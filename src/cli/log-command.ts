@@ -5,11 +5,17 @@ import { nodeName, parseLoggedAddress } from '../node/address';
 import type { LogFilter } from '../course/log-filter';
 import { DbgLogReader } from '../course/read-dbg-log';
 import { ReadableLog } from '../course/readable-log';
-import { InputError, onOneLine } from '../scenario/input-error';
-import { command, requireWords, wordsOf } from './command';
-import { chunksOf, logPath } from './log-file';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { command, requirePositionals, collectPositionals } from './command';
+import { readChunks, resolveLogPath } from './log-file';
 import { PROGRAM } from './program-name';
-import { breathe, fit, isRead, nodeColours, printLine } from './terminal';
+import {
+  yieldToEventLoop,
+  wrapToTerminal,
+  isStdoutOpen,
+  loadNodeColors,
+  printLine,
+} from './terminal';
 
 export const log = command({
   name: 'log',
@@ -17,11 +23,11 @@ export const log = command({
   describe: 'Pretty-print and filter a dbg.log',
   flags: logFlags,
   run: ({ log: word, _: rest, ...flags }) => {
-    const given = wordsOf(word === undefined ? [] : [word], rest, 'log');
-    const [path, ...more] = requireWords(given, 'log', `${PROGRAM} log dbg.log`);
+    const given = collectPositionals(word === undefined ? [] : [word], rest, 'log');
+    const [path, ...more] = requirePositionals(given, 'log', `${PROGRAM} log dbg.log`);
     if (more.length > 0) throw new InputError(PROGRAM, 'log reads one log at a time');
-    const filter = filterOf(flags);
-    return logCommand(logPath(path!), filter, flags.all);
+    const filter = parseFilter(flags);
+    return logCommand(resolveLogPath(path!), filter, flags.all);
   },
 });
 
@@ -66,7 +72,7 @@ function logFlags(flags: Argv) {
     .example('$0 log dbg.log --grep fail', 'Show lines that mention a failure');
 }
 
-interface Wishes {
+interface FilterFlags {
   readonly node?: string | undefined;
   readonly key?: string | undefined;
   readonly from?: string | undefined;
@@ -74,21 +80,21 @@ interface Wishes {
   readonly grep?: string | undefined;
 }
 
-function filterOf({ node: name, key, from: first, to: last, grep }: Wishes): LogFilter {
+function parseFilter({ node: name, key, from: first, to: last, grep }: FilterFlags): LogFilter {
   const node = name === undefined ? undefined : parseLoggedAddress(name);
   if (name !== undefined && node === undefined) {
     const allowed = 'a node such as n3, 3:0 or 3.0.0.0:0';
     throw new InputError('--node', `invalid value ${JSON.stringify(name)}: expected ${allowed}`);
   }
-  const from = tick('--from', first);
-  const to = tick('--to', last);
+  const from = parseTick('--from', first);
+  const to = parseTick('--to', last);
   if (from !== undefined && to !== undefined && from > to) {
     throw new InputError(`--from ${from} --to ${to}`, '--from must not be later than --to');
   }
   return { node, key, from, to, grep };
 }
 
-function tick(flag: string, text: string | undefined): number | undefined {
+function parseTick(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   if (/^[0-9]{1,9}$/.test(text)) return Number(text);
   throw new InputError(flag, `invalid value ${JSON.stringify(text)}: expected a tick, such as 150`);
@@ -96,42 +102,42 @@ function tick(flag: string, text: string | undefined): number | undefined {
 
 /** Returns exit code 0 even if no line matches. */
 async function logCommand(path: string, filter: LogFilter, all: boolean): Promise<number> {
-  const readable = new ReadableLog(filter, !all, await nodeColours());
+  const readable = new ReadableLog(filter, !all, await loadNodeColors());
   let text = '';
   const reader = new DbgLogReader((entry) => {
     // Skip malformed lines; the reader counts them.
     if (Number.isNaN(entry.time)) return;
-    if (readable.entries === 0) text += `${fit(titleOf(path, filter))}\n`;
-    const line = readable.lineOf(entry);
-    if (line !== undefined) text += `${fit(line)}\n`;
+    if (readable.entries === 0) text += `${wrapToTerminal(formatTitle(path, filter))}\n`;
+    const line = readable.formatEntry(entry);
+    if (line !== undefined) text += `${wrapToTerminal(line)}\n`;
   });
   const print = () => {
     process.stdout.write(text);
     text = '';
   };
-  for await (const chunk of chunksOf(path)) {
+  for await (const chunk of readChunks(path)) {
     reader.add(chunk);
     print();
-    await breathe();
-    if (!isRead()) return 0;
+    await yieldToEventLoop();
+    if (!isStdoutOpen()) return 0;
   }
   reader.finish();
   if (readable.entries === 0) {
     throw new InputError(path, 'not a dbg.log: it has no line such as " 3.0.0.0:0 [150] TEXT"');
   }
   print();
-  for (const line of readable.foldedLines()) printLine(line);
-  printLine(readable.verdict(reader.outOfForm.count, reader.tooLong.count));
+  for (const line of readable.collapsedLines()) printLine(line);
+  printLine(readable.summaryLine(reader.malformed.count, reader.tooLong.count));
   return 0;
 }
 
-function titleOf(path: string, { node, key, from, to, grep }: LogFilter): string {
-  const wishes = [
+function formatTitle(path: string, { node, key, from, to, grep }: LogFilter): string {
+  const filters = [
     ...(node === undefined ? [] : [`node ${nodeName(node)}`]),
     ...(key === undefined ? [] : [`key ${key}`]),
     ...(from === undefined ? [] : [`from tick ${from}`]),
     ...(to === undefined ? [] : [`to tick ${to}`]),
     ...(grep === undefined ? [] : [`lines with "${grep}"`]),
   ];
-  return onOneLine([`Reading ${path}`, ...wishes].join(', '));
+  return escapeControlCharacters([`Reading ${path}`, ...filters].join(', '));
 }

@@ -3,7 +3,7 @@
 import { createReadStream, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../scenario/input-error';
-import { reasonOf } from './system-error';
+import { describeSystemError } from './system-error';
 
 const CHUNK_BYTES = 1 << 16;
 
@@ -11,7 +11,7 @@ const CHUNK_BYTES = 1 << 16;
  * Returns `given` if it is a file, or the dbg.log inside it if it is a directory.
  * @throws InputError if the log does not exist
  */
-export function logPath(given: string): string {
+export function resolveLogPath(given: string): string {
   const path = statsOf(given).isDirectory() ? join(given, 'dbg.log') : given;
   const stats = statsOf(path);
   // Reject devices, which may never reach end of file.
@@ -28,7 +28,7 @@ function statsOf(path: string): Stats {
 }
 
 /** @throws InputError if the file cannot be read */
-export async function* chunksOf(path: string): AsyncGenerator<Uint8Array> {
+export async function* readChunks(path: string): AsyncGenerator<Uint8Array> {
   try {
     yield* createReadStream(path, { highWaterMark: CHUNK_BYTES }) as AsyncIterable<Uint8Array>;
   } catch (error) {
@@ -37,5 +37,5 @@ export async function* chunksOf(path: string): AsyncGenerator<Uint8Array> {
 }
 
 function unreadable(path: string, error: unknown): InputError {
-  return new InputError(path, `cannot be read: ${reasonOf(error)}`);
+  return new InputError(path, `cannot be read: ${describeSystemError(error)}`);
 }

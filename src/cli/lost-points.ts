@@ -1,14 +1,14 @@
 /** Formats the reasons why a test lost points. */
 
-import type { Lines } from '../course/grade/line-sample';
+import type { LogLines } from '../course/grade/line-sample';
 import type { RubricRow } from '../course/grade/rubric-row';
 
 /** Explains the placeholders that stand for run-specific values in missing lines. */
-export const LETTERS =
+export const PLACEHOLDER_LEGEND =
   'In missing lines, A is any node, t any tick, n any transID, k a key and v a value.';
 
 /** Returns indented lines to print below the name of the test. */
-export function reasonsFor({
+export function formatLostPoints({
   expected,
   found,
   missing,
@@ -17,12 +17,12 @@ export function reasonsFor({
   return [
     `  expected ${expected}`,
     `  found    ${found}`,
-    ...sample('missing', missing),
-    ...sample('instead', instead),
+    ...formatSample('missing', missing),
+    ...formatSample('instead', instead),
   ];
 }
 
-function sample(name: string, { count, first }: Lines): string[] {
+function formatSample(name: string, { count, first }: LogLines): string[] {
   const lines = first.map(({ text, line }, i) => {
     const place = line === undefined ? '' : `line ${line}: `;
     return `  ${(i === 0 ? name : '').padEnd(8)} ${place}${text.trimStart()}`;

@@ -3,7 +3,7 @@
 import { basename, dirname } from 'node:path';
 import { OutputFiles } from './output-files';
 
-export class NamedFile {
+export class SingleOutputFile {
   private readonly name: string;
   private readonly files: OutputFiles;
 

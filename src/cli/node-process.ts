@@ -4,70 +4,70 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Disconnected, RespClient } from '../server/resp/resp-client';
+import { ConnectionError, RespClient } from '../server/resp/resp-client';
 import { HOST, type PlannedNode } from './cluster-plan';
-import { reasonOf } from './system-error';
+import { describeSystemError } from './system-error';
 import { PROGRAM } from './program-name';
-import { shellWord } from './shell';
-import { thisShell } from './this-shell';
+import { quoteShellArg } from './shell';
+import { detectShell } from './this-shell';
 
 /** Interval between readiness probes. */
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 export class NodeProcess {
   /** Resolves with the cause of the exit, such as `exit code 1` or a signal name. */
-  readonly ended: Promise<string>;
-  private readonly words: readonly string[];
+  readonly exited: Promise<string>;
+  private readonly args: readonly string[];
   private readonly child: ChildProcess;
   isRunning = true;
 
   /** @param onLine receives each line of the child's stdout and stderr */
   constructor(
     readonly planned: PlannedNode,
-    says: (line: string) => void,
+    onLine: (line: string) => void,
   ) {
-    const { id, port, folder, join } = planned;
+    const { id, port, directory, join } = planned;
     const contacts = join.map((contact) => `${HOST}:${contact}`).join(',');
-    const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${folder}`];
-    this.words = ['serve', ...own, `--bootstrap-expect=${join.length}`, `--join=${contacts}`];
-    this.child = spawn(process.execPath, [process.argv[1]!, ...this.words], {
+    const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${directory}`];
+    this.args = ['serve', ...own, `--bootstrap-expect=${join.length}`, `--join=${contacts}`];
+    this.child = spawn(process.execPath, [process.argv[1]!, ...this.args], {
       // Detached, so that Ctrl-C reaches only the parent, which then stops the nodes. If the parent
       // is killed, the nodes detect that through the IPC channel.
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
     for (const output of [this.child.stdout!, this.child.stderr!]) {
-      createInterface({ input: output }).on('line', says);
+      createInterface({ input: output }).on('line', onLine);
     }
-    this.ended = this.end();
+    this.exited = this.waitForExit();
   }
 
   /** The shell command that starts this node on its own. */
   get command(): string {
-    const shell = thisShell();
-    return [PROGRAM, ...this.words.map((word) => shellWord(word, shell))].join(' ');
+    const shell = detectShell();
+    return [PROGRAM, ...this.args.map((word) => quoteShellArg(word, shell))].join(' ');
   }
 
   /** Resolves once the node serves clients or has exited. */
-  async answers(): Promise<void> {
+  async waitUntilReady(): Promise<void> {
     while (this.isRunning) {
       try {
         const client = await RespClient.connect({ host: HOST, port: this.planned.port });
         client.close();
         return;
       } catch (error) {
-        if (!(error instanceof Disconnected)) throw error;
-        await pause(LOOK_MS);
+        if (!(error instanceof ConnectionError)) throw error;
+        await pause(POLL_MS);
       }
     }
   }
 
-  private async end(): Promise<string> {
+  private async waitForExit(): Promise<string> {
     try {
       const [code, signal] = (await once(this.child, 'close')) as [number | null, string | null];
       return signal ?? `exit code ${code}`;
     } catch (error) {
-      return reasonOf(error);
+      return describeSystemError(error);
     } finally {
       this.isRunning = false;
     }

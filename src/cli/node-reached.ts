@@ -2,11 +2,15 @@
 
 import type { Argv } from 'yargs';
 import { InputError } from '../scenario/input-error';
-import { type Access, Disconnected, NOBODY } from '../server/resp/resp-client';
+import {
+  type ClientCredentials,
+  ConnectionError,
+  CONNECTION_REFUSED,
+} from '../server/resp/resp-client';
 import { PROGRAM } from './program-name';
-import { passwordIn, pemIn } from './serve-access';
+import { readPassword, readPem } from './serve-access';
 
-export function withHost(flags: Argv) {
+export function withHostFlag(flags: Argv) {
   return flags.option('host', {
     type: 'string',
     default: 'localhost',
@@ -15,7 +19,7 @@ export function withHost(flags: Argv) {
   } as const);
 }
 
-export function withAccess<Flags>(flags: Argv<Flags>) {
+export function withCredentialFlags<Flags>(flags: Argv<Flags>) {
   return flags
     .option('password-file', {
       type: 'string',
@@ -30,28 +34,28 @@ export function withAccess<Flags>(flags: Argv<Flags>) {
     } as const);
 }
 
-export function accessOf({
+export function readClientCredentials({
   passwordFile,
   tlsCa,
 }: {
   readonly passwordFile?: string | undefined;
   readonly tlsCa?: string | undefined;
-}): Access {
+}): ClientCredentials {
   return {
-    password: passwordIn(passwordFile),
-    ca: tlsCa === undefined ? undefined : pemIn(tlsCa),
+    password: readPassword(passwordFile),
+    ca: tlsCa === undefined ? undefined : readPem(tlsCa),
   };
 }
 
 /** Adds a hint on starting a cluster to a "connection refused" error. */
-export async function reached<T>(answered: Promise<T>): Promise<T> {
+export async function withConnectionHint<T>(connecting: Promise<T>): Promise<T> {
   try {
-    return await answered;
+    return await connecting;
   } catch (error) {
-    if (!(error instanceof Disconnected) || error.problem !== NOBODY) throw error;
+    if (!(error instanceof ConnectionError) || error.problem !== CONNECTION_REFUSED) throw error;
     throw new InputError(
       error.place,
-      `${NOBODY}; to start a local cluster, run: ${PROGRAM} cluster`,
+      `${CONNECTION_REFUSED}; to start a local cluster, run: ${PROGRAM} cluster`,
     );
   }
 }

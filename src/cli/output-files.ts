@@ -17,8 +17,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, normalize, resolve } from 'node:path';
 import { InputError } from '../scenario/input-error';
-import { beforeEnding } from './ending';
-import { reasonOf, requireUtf8Name } from './system-error';
+import { onExit } from './ending';
+import { describeSystemError, requireUtf8Name } from './system-error';
 import { removeLeftovers, temporaryPath } from './temporary-files';
 
 /** Characters buffered per file before a write. */
@@ -35,7 +35,7 @@ interface OutputFile {
   readonly path: string;
   readonly temporary: string;
   readonly descriptor: number;
-  kept: string;
+  buffered: string;
 }
 
 export class OutputFiles {
@@ -43,13 +43,13 @@ export class OutputFiles {
   /**
    * Paths of files from an earlier run that this run does not write. They are deleted on commit.
    */
-  private readonly outdated: readonly string[];
+  private readonly stale: readonly string[];
 
   /**
    * Opens the named files in a directory, creating the directory if needed.
    * @param flag the flag that named the directory, for error messages
    * @param inputs input files, which must not be overwritten
-   * @param outdated names of stale files to delete on commit
+   * @param stale names of stale files to delete on commit
    * @throws InputError if the files cannot be written
    */
   constructor(
@@ -57,46 +57,48 @@ export class OutputFiles {
     names: readonly string[],
     private readonly flag = `--out ${folder}`,
     inputs: readonly string[] = [],
-    outdated: readonly string[] = [],
+    stale: readonly string[] = [],
   ) {
-    this.outdated = outdated.map((name) => join(folder, name));
-    beforeEnding(discardUnfinished);
+    this.stale = stale.map((name) => join(folder, name));
+    onExit(discardUnfinished);
     unfinished.add(this);
     this.attempt(() => {
-      makeFolder(normalize(folder));
+      makeDirectory(normalize(folder));
       // Check up front, so that a commit does not fail after replacing only some of the files.
-      for (const name of [...names, ...outdated]) requireReplaceable(name, join(folder, name));
+      for (const name of [...names, ...stale]) requireReplaceable(name, join(folder, name));
       this.requireNoInput(
         names.map((name) => join(folder, name)),
         inputs,
       );
-      removeLeftovers(folder, [...names, ...outdated]);
+      removeLeftovers(folder, [...names, ...stale]);
       for (const name of names) {
         const temporary = temporaryPath(folder, name);
         const descriptor = openSync(temporary, 'w');
-        this.files.set(name, { path: join(folder, name), temporary, descriptor, kept: '' });
+        this.files.set(name, { path: join(folder, name), temporary, descriptor, buffered: '' });
       }
     });
   }
 
   /** True if `path` resolves to one of these files. */
   has(path: string): boolean {
-    return [...this.files.values()].some((file) => realPathOf(file.path) === realPathOf(path));
+    return [...this.files.values()].some(
+      (file) => resolveRealPath(file.path) === resolveRealPath(path),
+    );
   }
 
   /** Appends to the named file. Does nothing if that file was not opened. */
   write(name: string, text: string): void {
     const file = this.files.get(name);
     if (file === undefined) return;
-    file.kept += text;
-    if (file.kept.length >= CHUNK) this.flush(file);
+    file.buffered += text;
+    if (file.buffered.length >= CHUNK) this.flush(file);
   }
 
   /** Renames all temporary files into place. */
   commit(): void {
     this.attempt(() => {
       for (const file of this.files.values()) this.close(file);
-      for (const path of this.outdated) rmSync(path, { force: true });
+      for (const path of this.stale) rmSync(path, { force: true });
       for (const { path, temporary } of this.files.values()) renameSync(temporary, path);
       unfinished.delete(this);
     });
@@ -109,8 +111,8 @@ export class OutputFiles {
   }
 
   private requireNoInput(paths: readonly string[], inputs: readonly string[]): void {
-    const read = new Set(inputs.map(realPathOf));
-    const found = paths.find((path) => read.has(realPathOf(path)));
+    const read = new Set(inputs.map(resolveRealPath));
+    const found = paths.find((path) => read.has(resolveRealPath(path)));
     if (found === undefined) return;
     throw new InputError(this.flag, `would overwrite the input file ${found}`);
   }
@@ -121,8 +123,8 @@ export class OutputFiles {
   }
 
   private flush(file: OutputFile): void {
-    const text = Buffer.from(file.kept);
-    file.kept = '';
+    const text = Buffer.from(file.buffered);
+    file.buffered = '';
     this.attempt(() => {
       for (let done = 0; done < text.length;) done += writeSync(file.descriptor, text, done);
     });
@@ -134,22 +136,22 @@ export class OutputFiles {
     } catch (error) {
       this.discard();
       if (error instanceof InputError) throw error;
-      throw new InputError(this.flag, `cannot be written: ${reasonOf(error)}`);
+      throw new InputError(this.flag, `cannot be written: ${describeSystemError(error)}`);
     }
   }
 }
 
 /** Resolves symlinks in a path, even if the file does not exist yet. */
-function realPathOf(path: string): string {
+function resolveRealPath(path: string): string {
   try {
     return realpathSync(path);
   } catch {
     const folder = dirname(resolve(path));
-    return folder === resolve(path) ? folder : join(realPathOf(folder), basename(path));
+    return folder === resolve(path) ? folder : join(resolveRealPath(folder), basename(path));
   }
 }
 
-function isFolder(path: string): boolean {
+function directoryExists(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
@@ -180,9 +182,9 @@ function isWritable(path: string, mode: number): boolean {
 /**
  * Node's recursive mkdir loops forever if mkdir keeps failing with ENOENT, as it does under /proc.
  */
-function makeFolder(folder: string): void {
-  if (isFolder(folder)) return;
-  if (dirname(folder) !== folder) makeFolder(dirname(folder));
+function makeDirectory(folder: string): void {
+  if (directoryExists(folder)) return;
+  if (dirname(folder) !== folder) makeDirectory(dirname(folder));
   requireUtf8Name(basename(folder));
   mkdirSync(folder);
 }

@@ -2,77 +2,85 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Argv } from 'yargs';
-import { InputError, shown } from '../scenario/input-error';
-import { Disconnected } from '../server/resp/resp-client';
-import { command, wordsOf } from './command';
+import { InputError, quoteInput } from '../scenario/input-error';
+import { ConnectionError } from '../server/resp/resp-client';
+import { command, collectPositionals } from './command';
 import { confirm, YES_FLAG } from './confirm';
-import { accessOf, reached, withAccess, withHost } from './node-reached';
-import { isChanging, type OwnersStatus, progressInWords } from './owners-status';
+import {
+  readClientCredentials,
+  withConnectionHint,
+  withCredentialFlags,
+  withHostFlag,
+} from './node-reached';
+import { isChanging, type OwnersStatus, describeProgress } from './owners-status';
 import { PROGRAM } from './program-name';
-import { RingClient, Undecided } from './ring-client';
-import { shellWord } from './shell';
-import { type Column, tableText } from './table';
+import { RingClient, UndecidedError } from './ring-client';
+import { quoteShellArg } from './shell';
+import { type Column, formatTable } from './table';
 import { printLine, printProse, warn } from './terminal';
-import { thisShell } from './this-shell';
-import { wholeFlag } from './whole-flag';
+import { detectShell } from './this-shell';
+import { parseIntegerFlag } from './whole-flag';
 
 /** Interval between polls of a ring change's progress. */
-const LOOK_MS = 200;
+const POLL_MS = 200;
 
 const DEFAULT_PORT = '7001';
 
-const NOT_DONE = 1;
+const ABORTED = 1;
 const UNDECIDED = 3;
 const INTERRUPTED = 130;
 
-interface Change {
+interface OwnersSubcommand {
   readonly usage: string;
   /** The number of node IDs that the subcommand takes. */
   readonly nodes: number | 'one or more';
   /** Whether it may lose data, and so needs confirmation. */
   readonly isForced?: boolean;
-  readonly begins?: (...ids: string[]) => string;
+  readonly startMessage?: (...ids: string[]) => string;
   readonly isDone: (owners: readonly string[], ...ids: string[]) => boolean;
-  readonly ends: (...ids: string[]) => string;
+  readonly doneMessage: (...ids: string[]) => string;
 }
 
-const CHANGES: Readonly<Record<string, Change>> = {
+const CHANGES: Readonly<Record<string, OwnersSubcommand>> = {
   add: {
     usage: 'add NODE',
     nodes: 1,
-    begins: (id) => `Adding ${id} to the ring and streaming its token ranges to it.`,
+    startMessage: (id) => `Adding ${id} to the ring and streaming its token ranges to it.`,
     isDone: (all, id) => all.includes(id),
-    ends: (id) => `${id} is now an owner.`,
+    doneMessage: (id) => `${id} is now an owner.`,
   },
   remove: {
     usage: 'remove NODE',
     nodes: 1,
-    begins: (id) => `Removing ${id} from the ring and streaming its data to the other owners.`,
+    startMessage: (id) =>
+      `Removing ${id} from the ring and streaming its data to the other owners.`,
     isDone: (all, id) => !all.includes(id),
-    ends: (id) => `${id} is no longer an owner. You can stop it and delete its data directory.`,
+    doneMessage: (id) =>
+      `${id} is no longer an owner. You can stop it and delete its data directory.`,
   },
   replace: {
     usage: 'replace OLD NEW',
     nodes: 2,
-    begins: (old, id) => `Replacing ${old} with ${id} and streaming the token ranges to ${id}.`,
+    startMessage: (old, id) =>
+      `Replacing ${old} with ${id} and streaming the token ranges to ${id}.`,
     isDone: (all, old, id) => all.includes(id) && !all.includes(old),
-    ends: (old, id) =>
+    doneMessage: (old, id) =>
       `${id} has replaced ${old}. You can stop ${old} and delete its data directory.`,
   },
   'force-remove': {
     usage: 'force-remove NODE...',
     nodes: 'one or more',
     isForced: true,
-    begins: () => 'Restoring replicas from the surviving copies.',
+    startMessage: () => 'Restoring replicas from the surviving copies.',
     isDone: (all, ...ids) => !ids.some((id) => all.includes(id)),
-    ends: (...ids) => `Removed from the ring: ${ids.join(' ')}.`,
+    doneMessage: (...ids) => `Removed from the ring: ${ids.join(' ')}.`,
   },
   'reset-votes': {
     usage: 'reset-votes',
     nodes: 0,
     isForced: true,
     isDone: () => true,
-    ends: () => 'All owners can vote again.',
+    doneMessage: () => 'All owners can vote again.',
   },
 };
 
@@ -82,28 +90,28 @@ export const owners = command({
   describe: 'Show or change the ring owners of a real cluster',
   flags: ownersFlags,
   run: async ({ change: words, host, port, passwordFile, tlsCa, yes, _: rest }) => {
-    const [name, ...ids] = wordsOf(words, rest, 'owners');
-    const change = name === undefined ? undefined : changeNamed(name, ids);
+    const [name, ...ids] = collectPositionals(words, rest, 'owners');
+    const change = name === undefined ? undefined : parseSubcommand(name, ids);
     if (yes && change?.isForced !== true) {
       throw new InputError('--yes', 'applies only to force-remove and reset-votes');
     }
-    const server = { host, port: wholeFlag('--port', port, 1, 65_535) };
-    const access = accessOf({ passwordFile, tlsCa });
-    const ring = await reached(RingClient.connect(server, access));
+    const server = { host, port: parseIntegerFlag('--port', port, 1, 65_535) };
+    const access = readClientCredentials({ passwordFile, tlsCa });
+    const ring = await withConnectionHint(RingClient.connect(server, access));
     try {
       const flags = connectionFlags({ host, port, passwordFile, tlsCa });
       if (change === undefined) {
-        show(await ring.status(), flags);
+        printStatus(await ring.status(), flags);
         return 0;
       }
       if (change.isForced === true) {
         await confirm(await ring.plan(name!, ...ids), yes);
         printLine('Waiting for all remaining owners to agree.');
-        await ring.begin(name!, 'CONFIRM', ...ids);
-      } else await ring.begin(name!, ...ids);
-      return await follow(ring, ids, change, flags);
+        await ring.startChange(name!, 'CONFIRM', ...ids);
+      } else await ring.startChange(name!, ...ids);
+      return await followChange(ring, ids, change, flags);
     } catch (error) {
-      if (!(error instanceof Undecided)) throw error;
+      if (!(error instanceof UndecidedError)) throw error;
       warn(error.message);
       return UNDECIDED;
     } finally {
@@ -112,11 +120,11 @@ export const owners = command({
   },
 });
 
-function changeNamed(name: string, ids: readonly string[]): Change {
+function parseSubcommand(name: string, ids: readonly string[]): OwnersSubcommand {
   const change = Object.hasOwn(CHANGES, name) ? CHANGES[name] : undefined;
   if (change === undefined) {
     throw new InputError(
-      shown(name),
+      quoteInput(name),
       `unknown subcommand; use one of ${Object.keys(CHANGES).join(', ')}`,
     );
   }
@@ -137,7 +145,7 @@ function connectionFlags(
   });
   return flags
     .map(([name, value]) =>
-      value === undefined ? '' : ` --${name} ${shellWord(value, thisShell())}`,
+      value === undefined ? '' : ` --${name} ${quoteShellArg(value, detectShell())}`,
     )
     .join('');
 }
@@ -148,7 +156,7 @@ const COLUMNS: readonly Column[] = [
   { head: 'ring', align: 'left' },
 ];
 
-function show(status: OwnersStatus, flags: string): void {
+function printStatus(status: OwnersStatus, flags: string): void {
   const { members, owners: all } = status;
   const ids = [...new Set([...all, ...members])].sort((a, b) =>
     a.localeCompare(b, 'en', { numeric: true }),
@@ -158,11 +166,11 @@ function show(status: OwnersStatus, flags: string): void {
     members.includes(id) ? 'up' : 'down',
     all.includes(id) ? 'owner' : 'not an owner',
   ]);
-  printLine(tableText(COLUMNS, rows));
+  printLine(formatTable(COLUMNS, rows));
   const down = all.filter((id) => !members.includes(id));
-  const progress = progressInWords(status);
+  const progress = describeProgress(status);
   if (progress !== undefined) printLine(progress);
-  showProblems(status, flags);
+  printProblems(status, flags);
   if (progress !== undefined || status.problems.length > 0) return;
   if (down.length === 0) printLine('All owners are up, and no ring change is in progress.');
   else
@@ -171,7 +179,7 @@ function show(status: OwnersStatus, flags: string): void {
     );
 }
 
-function showProblems({ problems }: OwnersStatus, flags: string): void {
+function printProblems({ problems }: OwnersStatus, flags: string): void {
   for (const { problem, fix, command } of problems) {
     printProse(`${problem} ${fix}`);
     if (command !== '') printLine(`  ${PROGRAM} ${command}${flags}`);
@@ -179,30 +187,30 @@ function showProblems({ problems }: OwnersStatus, flags: string): void {
 }
 
 /** Waits for an accepted ring change to finish, and returns the exit code. */
-async function follow(
+async function followChange(
   ring: RingClient,
   ids: readonly string[],
-  { begins, isDone, ends }: Change,
+  { startMessage, isDone, doneMessage }: OwnersSubcommand,
   flags: string,
 ): Promise<number> {
-  if (begins !== undefined) {
-    printLine(begins(...ids));
+  if (startMessage !== undefined) {
+    printLine(startMessage(...ids));
     printLine('Press Ctrl-C to stop waiting; the ring change will continue.');
   }
-  process.once('SIGINT', leave);
-  const { owners: all } = await untilOver(ring, ids, flags);
-  process.off('SIGINT', leave);
+  process.once('SIGINT', exitOnInterrupt);
+  const { owners: all } = await pollUntilDone(ring, ids, flags);
+  process.off('SIGINT', exitOnInterrupt);
   if (isDone(all, ...ids)) {
-    printLine(ends(...ids));
+    printLine(doneMessage(...ids));
     return 0;
   }
   warn(
     'The ring change was aborted: a joining node was down for too long, or an operator canceled the change.',
   );
-  return NOT_DONE;
+  return ABORTED;
 }
 
-function leave(): never {
+function exitOnInterrupt(): never {
   printLine(`The ring change continues. To check its progress: ${PROGRAM} owners`);
   process.exit(INTERRUPTED);
 }
@@ -210,27 +218,27 @@ function leave(): never {
 /**
  * Polls until none of the nodes is part of a ring change, printing the progress when it changes.
  */
-async function untilOver(
+async function pollUntilDone(
   ring: RingClient,
   ids: readonly string[],
   flags: string,
 ): Promise<OwnersStatus> {
   let shownBlocker: string | undefined;
-  let told: string | undefined;
+  let lastProgress: string | undefined;
   try {
     for (;;) {
       const status = await ring.status();
       if (!ids.some((id) => isChanging(status, id))) return status;
-      const progress = progressInWords(status);
-      if (progress !== told) printLine(progress!);
-      told = progress;
+      const progress = describeProgress(status);
+      if (progress !== lastProgress) printLine(progress!);
+      lastProgress = progress;
       const blocker = status.isBlocked ? status.problems[0]?.problem : undefined;
-      if (blocker !== undefined && blocker !== shownBlocker) showProblems(status, flags);
+      if (blocker !== undefined && blocker !== shownBlocker) printProblems(status, flags);
       shownBlocker = blocker;
-      await pause(LOOK_MS);
+      await pause(POLL_MS);
     }
   } catch (error) {
-    if (!(error instanceof Disconnected)) throw error;
+    if (!(error instanceof ConnectionError)) throw error;
     throw new InputError(
       error.place,
       `${error.problem}; the ring change continues, so check its progress on another node`,
@@ -239,7 +247,7 @@ async function untilOver(
 }
 
 function ownersFlags(flags: Argv) {
-  return withAccess(withHost(flags))
+  return withCredentialFlags(withHostFlag(flags))
     .positional('change', {
       type: 'string',
       array: true,

@@ -23,7 +23,7 @@ export interface OwnersStatus {
   readonly isBlocked: boolean;
 }
 
-export function ownersStatusIn(text: string): OwnersStatus {
+export function parseOwnersStatus(text: string): OwnersStatus {
   const lines = new Map(
     text.split('\r\n').map((line) => {
       const colon = line.indexOf(':');
@@ -56,7 +56,7 @@ export function isChanging({ changes }: OwnersStatus, id: string): boolean {
 }
 
 /** Describes the progress of the current ring change; undefined if there is none. */
-export function progressInWords(status: OwnersStatus): string | undefined {
+export function describeProgress(status: OwnersStatus): string | undefined {
   const { changes, awaited, members, forceRemoving } = status;
   const [change, ...next] = changes;
   if (change === undefined) return undefined;

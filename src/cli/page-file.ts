@@ -3,18 +3,18 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ShownRun } from '../page/shown-run';
+import type { ViewerRun } from '../page/shown-run';
 import { InputError } from '../scenario/input-error';
-import { PACKAGE, shippedScenarios } from './shipped';
+import { PACKAGE_ROOT, readBundledScenarios } from './shipped';
 
-export { whyNotShown } from '../page/why-not-shown';
+export { findViewerLimit as whyNotShown } from '../page/why-not-shown';
 
 /**
  * Reads a file that `make` built from `src/page`.
  * @throws InputError if the viewer has not been built
  */
-export function builtPart(name: string): string {
-  const folder = join(PACKAGE, 'dist', 'page');
+export function readViewerAsset(name: string): string {
+  const folder = join(PACKAGE_ROOT, 'dist', 'page');
   if (!existsSync(folder)) throw new InputError(folder, 'not built yet: run make');
   return readFileSync(join(folder, name), 'utf8');
 }
@@ -23,8 +23,8 @@ export function builtPart(name: string): string {
  * Returns the viewer's HTML for one run, or for two runs side by side.
  * @throws InputError if the viewer has not been built
  */
-export function pageText(...runs: readonly ShownRun[]): string {
-  return pageWith('page', { run: runs }, '');
+export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
+  return renderPage('page', { run: runs }, '');
 }
 
 /**
@@ -32,37 +32,40 @@ export function pageText(...runs: readonly ShownRun[]): string {
  * @param home URL of the "About ringsim" link, for a playground that is part of a website
  * @throws InputError if the viewer has not been built
  */
-export function playgroundText(home?: string): string {
-  const way = home === undefined ? '' : `<a class="home" href="${home}">About ringsim</a>`;
-  const reader = scriptFor('reader', builtPart('reader.js'));
-  const editor = [way, builtPart('playground.html'), reader].join('\n');
-  return pageWith('playground', { scenarios: shippedScenarios() }, editor);
+export function renderPlaygroundHtml(home?: string): string {
+  const homeLink = home === undefined ? '' : `<a class="home" href="${home}">About ringsim</a>`;
+  const reader = embedText('reader', readViewerAsset('reader.js'));
+  const editor = [homeLink, readViewerAsset('playground.html'), reader].join('\n');
+  return renderPage('playground', { scenarios: readBundledScenarios() }, editor);
 }
 
 /** @param data values to embed as JSON, keyed by element ID */
-function pageWith(name: string, data: Readonly<Record<string, unknown>>, editor: string): string {
-  const [style, script] = [builtPart(`${name}.css`), builtPart(`${name}.js`)];
+function renderPage(name: string, data: Readonly<Record<string, unknown>>, editor: string): string {
+  const [style, script] = [readViewerAsset(`${name}.css`), readViewerAsset(`${name}.js`)];
   const parts: Readonly<Record<string, string>> = {
-    policy: `<meta http-equiv="Content-Security-Policy" content="${policyFor(style, script)}" />`,
+    policy: `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy(style, script)}" />`,
     style: `<style>${style}</style>`,
     editor,
-    simulator: scriptFor('simulator', builtPart('simulator.js')),
+    simulator: embedText('simulator', readViewerAsset('simulator.js')),
     data: Object.entries(data)
-      .map(([id, value]) => scriptFor(id, harmlessJson(value)))
+      .map(([id, value]) => embedText(id, scriptSafeJson(value)))
       .join('\n'),
     page: `<script>${script}</script>`,
-    licences: scriptFor('licences', readFileSync(join(PACKAGE, 'dist', 'licences.txt'), 'utf8')),
+    licences: embedText(
+      'licences',
+      readFileSync(join(PACKAGE_ROOT, 'dist', 'licences.txt'), 'utf8'),
+    ),
   };
-  return builtPart('page.html').replace(/<!-- (\w+) -->/g, (_, part: string) => parts[part]!);
+  return readViewerAsset('page.html').replace(/<!-- (\w+) -->/g, (_, part: string) => parts[part]!);
 }
 
 /** Embeds text in an inert script element, for the page's script to read. */
-function scriptFor(id: string, text: string): string {
+function embedText(id: string, text: string): string {
   return `<script id="${id}" type="text/plain">${text}</script>`;
 }
 
 /** A Content Security Policy that blocks injected scripts and all network requests. */
-function policyFor(style: string, page: string): string {
+function contentSecurityPolicy(style: string, page: string): string {
   const hashOf = (text: string) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
   return [
     `default-src 'none'`,
@@ -75,6 +78,6 @@ function policyFor(style: string, page: string): string {
 }
 
 /** Escapes `<` so that the JSON cannot close its script element or open an HTML comment. */
-function harmlessJson(value: unknown): string {
+function scriptSafeJson(value: unknown): string {
   return JSON.stringify(value).replaceAll('<', '\\u003c');
 }

@@ -13,7 +13,7 @@ export interface PointSpread {
 }
 
 /** @param points the points of each run; must not be empty */
-export function spreadOf(points: readonly number[], of: number): PointSpread {
+export function computeSpread(points: readonly number[], of: number): PointSpread {
   const rising = [...points].sort((a, b) => a - b);
   return {
     of,

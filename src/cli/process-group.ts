@@ -6,27 +6,27 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { InputError } from '../scenario/input-error';
-import { beforeEnding } from './ending';
-import { reasonOf } from './system-error';
+import { onExit } from './ending';
+import { describeSystemError } from './system-error';
 
-export interface Limits {
+export interface ProcessLimits {
   readonly seconds: number;
   /** Maximum size of each file that the program writes. */
   readonly megabytes: number;
 }
 
-export interface Ended {
+export interface ProcessExit {
   /** The exit code; null if the program was killed by a signal. */
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   /** True if the program was killed for exceeding the time limit. */
-  readonly isTooLate: boolean;
+  readonly isTimedOut: boolean;
 }
 
 const running = new Set<number>();
 
 /** @param leader PID of the group leader; undefined if the process failed to start */
-function endGroup(leader: number | undefined): void {
+function killGroup(leader: number | undefined): void {
   if (leader === undefined || !running.delete(leader)) return;
   try {
     process.kill(-leader, 'SIGKILL');
@@ -35,16 +35,16 @@ function endGroup(leader: number | undefined): void {
   }
 }
 
-function endAll(): void {
-  for (const leader of running) endGroup(leader);
+function killAllGroups(): void {
+  for (const leader of running) killGroup(leader);
 }
 
 /**
  * Disables core dumps and limits file size (in 512-byte blocks) and CPU seconds. The kernel
  * enforces these limits even if ringsim itself is killed.
  */
-const LIMITED = 'ulimit -c 0; ulimit -f "$1"; ulimit -t "$2"; shift 2; exec "$@"';
-const BLOCKS_A_MEGABYTE = 2048;
+const ULIMIT_SCRIPT = 'ulimit -c 0; ulimit -f "$1"; ulimit -t "$2"; shift 2; exec "$@"';
+const BLOCKS_PER_MEGABYTE = 2048;
 /** The CPU limit is this multiple of the wall-clock limit, to allow for multithreaded programs. */
 const PROCESSORS = 8;
 
@@ -54,18 +54,18 @@ const PROCESSORS = 8;
  * @param errors the file that receives the command's stderr
  * @throws InputError if `sh` cannot be started
  */
-export function runGroup(
+export function runInProcessGroup(
   command: readonly string[],
   folder: string,
   errors: string,
   env: NodeJS.ProcessEnv,
-  { seconds, megabytes }: Limits,
-): Promise<Ended> {
-  const limits = [megabytes * BLOCKS_A_MEGABYTE, Math.ceil(seconds * PROCESSORS)].map(String);
+  { seconds, megabytes }: ProcessLimits,
+): Promise<ProcessExit> {
+  const limits = [megabytes * BLOCKS_PER_MEGABYTE, Math.ceil(seconds * PROCESSORS)].map(String);
   const descriptor = openSync(errors, 'w');
   return new Promise((resolve, reject) => {
-    beforeEnding(endAll);
-    const child = spawn('sh', ['-c', LIMITED, 'sh', ...limits, ...command], {
+    onExit(killAllGroups);
+    const child = spawn('sh', ['-c', ULIMIT_SCRIPT, 'sh', ...limits, ...command], {
       cwd: folder,
       env,
       detached: true,
@@ -74,19 +74,19 @@ export function runGroup(
     closeSync(descriptor);
     const { pid: leader } = child;
     if (leader !== undefined) running.add(leader);
-    let isTooLate = false;
+    let isTimedOut = false;
     const clock = setTimeout(() => {
-      isTooLate = true;
-      endGroup(leader);
+      isTimedOut = true;
+      killGroup(leader);
     }, seconds * 1000);
     child.on('error', (error) => {
       clearTimeout(clock);
-      reject(new InputError('sh', `cannot be started: ${reasonOf(error)}`));
+      reject(new InputError('sh', `cannot be started: ${describeSystemError(error)}`));
     });
     child.on('exit', (code, signal) => {
       clearTimeout(clock);
-      endGroup(leader);
-      resolve({ code, signal, isTooLate: isTooLate || signal === 'SIGXCPU' });
+      killGroup(leader);
+      resolve({ code, signal, isTimedOut: isTimedOut || signal === 'SIGXCPU' });
     });
   });
 }

@@ -1,8 +1,8 @@
 /** The program's version, and the name by which printed commands invoke it. */
 
 import { posix, win32 } from 'node:path';
-import { type Shell, shellWord } from './shell';
-import { thisShell } from './this-shell';
+import { type Shell, quoteShellArg } from './shell';
+import { detectShell } from './this-shell';
 
 declare const RINGSIM_VERSION: string | undefined;
 
@@ -10,7 +10,7 @@ declare const RINGSIM_VERSION: string | undefined;
 export const VERSION = typeof RINGSIM_VERSION === 'string' ? RINGSIM_VERSION : '0.0.0';
 
 /** How the program was started. */
-export interface Start {
+export interface Invocation {
   /** The script path that was passed to node. */
   readonly script: string;
   /** The working directory. */
@@ -23,14 +23,14 @@ export interface Start {
 
 export const PROGRAM = programName({
   script: process.argv[1] ?? '',
-  here: workingFolder(),
+  here: workingDirectory(),
   path: process.env['PATH'] ?? '',
   platform: process.platform,
-  shell: thisShell(),
+  shell: detectShell(),
 });
 
 /** Returns an empty string if the working directory has been deleted. */
-function workingFolder(): string {
+function workingDirectory(): string {
   try {
     return process.cwd();
   } catch {
@@ -42,7 +42,7 @@ function workingFolder(): string {
  * Returns the name the user invoked: `ringsim`, `npx ringsim`, `./Application` or `node
  * dist/ringsim.js`.
  */
-export function programName({ script, here, path, platform, shell }: Start): string {
+export function programName({ script, here, path, platform, shell }: Invocation): string {
   const paths = platform === 'win32' ? win32 : posix;
   const { delimiter, sep } = paths;
   const isOnPath = (folder: string) => path.split(delimiter).includes(folder);
@@ -57,7 +57,7 @@ export function programName({ script, here, path, platform, shell }: Start): str
   if (script.endsWith(`${sep}ringsim`) && isOnPath(paths.dirname(script))) return 'ringsim';
   const near = paths.relative(here, script);
   const shown = near.length < script.length ? near : script;
-  if (platform === 'win32' || script.endsWith('.js')) return `node ${shellWord(shown, shell)}`;
+  if (platform === 'win32' || script.endsWith('.js')) return `node ${quoteShellArg(shown, shell)}`;
   // Without a directory part, the shell would search PATH for the script.
-  return shellWord(shown.includes(sep) ? shown : `./${shown}`, shell);
+  return quoteShellArg(shown.includes(sep) ? shown : `./${shown}`, shell);
 }

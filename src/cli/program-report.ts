@@ -7,14 +7,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { COURSE_NODES, COURSE_RUBRICS } from '../course/grade/recognise';
 import type { RubricRow } from '../course/grade/rubric-row';
 import type { Part } from '../scenario/conf';
-import { onOneLine } from '../scenario/input-error';
-import { LETTERS, reasonsFor } from './lost-points';
-import { type PointSpread, spreadOf } from './point-spread';
+import { escapeControlCharacters } from '../scenario/input-error';
+import { PLACEHOLDER_LEGEND, formatLostPoints } from './lost-points';
+import { type PointSpread, computeSpread } from './point-spread';
 import type { GradedRun, ScenarioRuns } from './program-runs';
-import { commandOn, flagOf } from './scenario-file';
-import { allOf } from './sweep';
-import { type Cell, type Column, tableText } from './table';
-import { colours, printLine } from './terminal';
+import { formatCommand, formatFlag } from './scenario-file';
+import { formatAllRuns } from './sweep';
+import { type Cell, type Column, formatTable } from './table';
+import { loadColors, printLine } from './terminal';
 
 interface TestReport extends PointSpread {
   readonly test: string;
@@ -50,24 +50,27 @@ export interface ProgramReport {
  * @param logs temporary directory with the worst run's log for each scenario; it is moved so that
  * it survives cleanup
  */
-export function reportOnProgram(scenarios: readonly ScenarioRuns[], logs: string): ProgramReport {
-  const kept = existsSync(logs) ? moved(logs) : '';
+export function buildProgramReport(
+  scenarios: readonly ScenarioRuns[],
+  logs: string,
+): ProgramReport {
+  const kept = existsSync(logs) ? preserveLogs(logs) : '';
   const first = scenarios[0]!.runs;
   const sums = first.map((_, i) => scenarios.reduce((sum, { runs }) => sum + runs[i]!.points, 0));
   const of = scenarios.reduce((sum, { runs }) => sum + runs[0]!.grade.of, 0);
   return {
-    scenarios: scenarios.map((scenario) => reportOn(scenario, kept)),
-    total: spreadOf(sums, of),
+    scenarios: scenarios.map((scenario) => buildScenarioReport(scenario, kept)),
+    total: computeSpread(sums, of),
   };
 }
 
-function moved(logs: string): string {
+function preserveLogs(logs: string): string {
   const kept = mkdtempSync(join(tmpdir(), 'ringsim-worst-'));
   renameSync(logs, kept);
   return kept;
 }
 
-function reportOn(scenario: ScenarioRuns, kept: string): ScenarioReport {
+function buildScenarioReport(scenario: ScenarioRuns, kept: string): ScenarioReport {
   const { name, runs, worst } = scenario;
   const { rows, of } = runs[0]!.grade;
   const failures = new Map<string, number>();
@@ -77,19 +80,19 @@ function reportOn(scenario: ScenarioRuns, kept: string): ScenarioReport {
   const points = runs.map((run) => run.points);
   return {
     scenario: name,
-    ...spreadOf(points, of),
+    ...computeSpread(points, of),
     tests: rows.map(({ test, of: all }, i) => {
       const earned = runs.map(({ grade, failure }) =>
         failure === undefined ? grade.rows[i]!.points : 0,
       );
-      return { test, ...spreadOf(earned, all) };
+      return { test, ...computeSpread(earned, all) };
     }),
     failures: [...failures].map(([failure, count]) => ({ failure, runs: count })),
-    worst: worst === undefined ? undefined : worstOf(worst, scenario, kept),
+    worst: worst === undefined ? undefined : buildWorstReport(worst, scenario, kept),
   };
 }
 
-function worstOf(
+function buildWorstReport(
   { run, points, grade, failure, said }: GradedRun,
   scenario: ScenarioRuns,
   kept: string,
@@ -105,7 +108,7 @@ function worstOf(
     lost,
     log: isKept ? log : undefined,
     again: isKept
-      ? `${commandOn('grade')} ${flagOf('log', log)}${scenarioFlag(scenario)}`
+      ? `${formatCommand('grade')} ${formatFlag('log', log)}${scenarioFlag(scenario)}`
       : undefined,
   };
 }
@@ -117,7 +120,7 @@ function scenarioFlag({ name, conf: { file, scenario } }: ScenarioRuns): string 
   const { rubric, cluster } = scenario;
   const isCourses = isDeepStrictEqual(rubric, COURSE_RUBRICS[name]);
   if (isCourses && cluster.nodes === COURSE_NODES) return '';
-  return ` ${flagOf('scenario', file)} --part ${rubric.part}`;
+  return ` ${formatFlag('scenario', file)} --part ${rubric.part}`;
 }
 
 const COLUMNS: readonly Column[] = [
@@ -137,9 +140,9 @@ export async function printProgramReport(
   again: string,
 ): Promise<void> {
   const rows = scenarios.flatMap(({ scenario, tests }) =>
-    tests.map(({ test, ...spread }) => [scenario, test, ...cellsOf(spread)]),
+    tests.map(({ test, ...spread }) => [scenario, test, ...buildCells(spread)]),
   );
-  printLine(tableText(COLUMNS, [...rows, [part, 'total', ...cellsOf(total)]]));
+  printLine(formatTable(COLUMNS, [...rows, [part, 'total', ...buildCells(total)]]));
   for (const { scenario, runs, of, failures, worst } of scenarios) {
     if (worst === undefined) continue;
     printLine('');
@@ -150,17 +153,17 @@ export async function printProgramReport(
   }
   printLine('');
   const lost = scenarios.flatMap(({ worst }) => worst?.lost ?? []);
-  if (lost.some(({ missing }) => missing.count > 0)) printLine(LETTERS);
+  if (lost.some(({ missing }) => missing.count > 0)) printLine(PLACEHOLDER_LEGEND);
   const { runs, passed, of } = total;
-  const colour = await colours();
+  const color = await loadColors();
   const verdict =
     passed === runs
-      ? colour.green(`${allOf(runs)} earned all ${of} points.`)
-      : colour.red(`${runs - passed} of ${runs} runs did not earn all ${of} points.`);
+      ? color.green(`${formatAllRuns(runs)} earned all ${of} points.`)
+      : color.red(`${runs - passed} of ${runs} runs did not earn all ${of} points.`);
   printLine(`${verdict} Rerun: ${again}`);
 }
 
-function cellsOf({ of, min, median, max, passed, runs }: PointSpread): Cell[] {
+function buildCells({ of, min, median, max, passed, runs }: PointSpread): Cell[] {
   return [min, median, max, of, `${((100 * passed) / runs).toFixed(1)} %`];
 }
 
@@ -168,10 +171,10 @@ function printWorst(scenario: string, of: number, worst: WorstReport): void {
   const { run, points, failure, said, lost, again } = worst;
   const why = failure === undefined ? '' : ` because it ${failure}`;
   printLine(`${scenario}: the worst run (run ${run}) earned ${points} of ${of} points${why}`);
-  if (said !== '') printLine(onOneLine(`Last line of stderr: ${said}`));
+  if (said !== '') printLine(escapeControlCharacters(`Last line of stderr: ${said}`));
   for (const row of lost) {
     printLine(`${row.test}: ${row.of - row.points} points lost`);
-    for (const line of reasonsFor(row)) printLine(line);
+    for (const line of formatLostPoints(row)) printLine(line);
   }
   if (again !== undefined) printLine(`The log of this run was saved. To regrade it: ${again}`);
 }

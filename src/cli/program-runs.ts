@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { type Grade, Grader } from '../course/grade/grade';
 import type { CourseName } from '../course/grade/recognise';
 import { InputError } from '../scenario/input-error';
-import type { CourseProgram, ProgramRun } from './course-program';
+import type { StudentProgram, ProgramRun } from './course-program';
 import { gradeLog } from './graded-log';
-import type { Limits } from './process-group';
+import type { ProcessLimits } from './process-group';
 import type { NamedScenario } from './scenario-file';
-import { breathe, Progress } from './terminal';
+import { yieldToEventLoop, Progress } from './terminal';
 
 /** Grading stops after a scenario times out this many times in a row. */
-const HANGING_MAX = 3;
+const TIMEOUTS_MAX = 3;
 
-type Runnable = Pick<CourseProgram, 'run'>;
+type Runnable = Pick<StudentProgram, 'run'>;
 
 export interface GradedRun {
   /** The run's number, starting at 1. */
@@ -32,7 +32,7 @@ export class ScenarioRuns {
   readonly runs: GradedRun[] = [];
   /** The first run with the lowest score; undefined if no run lost points. */
   worst: GradedRun | undefined;
-  private hanging = 0;
+  private consecutiveTimeouts = 0;
 
   /**
    * @param name the base name of the scenario's file in `testcases`
@@ -45,16 +45,16 @@ export class ScenarioRuns {
   ) {}
 
   get isHanging(): boolean {
-    return this.hanging >= HANGING_MAX;
+    return this.consecutiveTimeouts >= TIMEOUTS_MAX;
   }
 
-  async add(program: Runnable, limits: Limits): Promise<void> {
+  async add(program: Runnable, limits: ProcessLimits): Promise<void> {
     const ended = await program.run(this.name, limits);
-    this.hanging = ended.isTooLate ? this.hanging + 1 : 0;
-    const { grade, problem } = await this.gradeOf(ended);
+    this.consecutiveTimeouts = ended.isTimedOut ? this.consecutiveTimeouts + 1 : 0;
+    const { grade, problem } = await this.gradeRun(ended);
     const failure = ended.failure ?? problem;
     const points = failure === undefined ? grade.points : 0;
-    const run = { run: this.runs.length + 1, points, grade, failure, said: ended.said };
+    const run = { run: this.runs.length + 1, points, grade, failure, said: ended.lastError };
     this.runs.push(run);
     if (points >= (this.worst?.points ?? grade.of)) return;
     this.worst = run;
@@ -64,11 +64,11 @@ export class ScenarioRuns {
     if (ended.log !== undefined) renameSync(ended.log, join(folder, 'dbg.log'));
   }
 
-  private async gradeOf({ log }: ProgramRun): Promise<{ grade: Grade; problem?: string }> {
+  private async gradeRun({ log }: ProgramRun): Promise<{ grade: Grade; problem?: string }> {
     const nothing = new Grader(this.conf.scenario).grade();
     if (log === undefined) return { grade: nothing };
     try {
-      return await gradeLog(log, this.conf, breathe);
+      return await gradeLog(log, this.conf, yieldToEventLoop);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
       return { grade: nothing, problem: 'wrote a dbg.log that cannot be read' };
@@ -77,11 +77,11 @@ export class ScenarioRuns {
 }
 
 /** Runs the scenarios round-robin for `count` rounds. Stops early if one keeps timing out. */
-export async function runInTurns(
+export async function runRoundRobin(
   program: Runnable,
   scenarios: readonly ScenarioRuns[],
   count: number,
-  limits: Limits,
+  limits: ProcessLimits,
 ): Promise<void> {
   const progress = new Progress(count * scenarios.length, 'runs', true);
   let done = 0;

@@ -1,12 +1,12 @@
 /** Dispatches the command-line arguments and maps errors to exit codes. */
 
 import { PROTOCOLS } from '../node/membership/protocols';
-import { InputError, InputErrors, onOneLine } from '../scenario/input-error';
+import { InputError, InputErrors, escapeControlCharacters } from '../scenario/input-error';
 import { PROGRAM } from './program-name';
-import { KEEP_NOTHING, runCommand } from './run-command';
+import { SAVE_NOTHING, runCommand } from './run-command';
 import { DEFAULT_SEED } from './default-seed';
 import { warn } from './terminal';
-import { thisShell } from './this-shell';
+import { detectShell } from './this-shell';
 
 const BAD_INPUT = 2;
 const INTERNAL_ERROR = 70;
@@ -14,7 +14,7 @@ const INTERNAL_ERROR = 70;
 /** Runs the CLI and returns its exit code. */
 export async function runProgram(args: string[]): Promise<number> {
   try {
-    return await runArguments(args);
+    return await dispatch(args);
   } catch (error) {
     if (error instanceof InputError) {
       for (const line of error.message.split('\n')) warn(line);
@@ -26,21 +26,21 @@ export async function runProgram(args: string[]): Promise<number> {
   }
 }
 
-async function runArguments(args: string[]): Promise<number> {
-  if (args.length === 0) throw new InputErrors(FIRST_STEPS);
-  refuseUnwritable(args);
+async function dispatch(args: string[]): Promise<number> {
+  if (args.length === 0) throw new InputErrors(GETTING_STARTED);
+  rejectUnquotableArguments(args);
   // Fast path for the course's graders, which run `.conf` files without flags: skip loading yargs.
   if (args.length > 0 && args.every((word) => word.endsWith('.conf') && !word.startsWith('-'))) {
     const plain = { seeds: undefined, part: undefined, out: '.', quiet: false, json: false };
     const protocols = { protocol: undefined, protocols: PROTOCOLS };
-    const common = { ...plain, ...protocols, keeping: KEEP_NOTHING };
+    const common = { ...plain, ...protocols, saveOptions: SAVE_NOTHING };
     return runCommand({ files: args, seed: DEFAULT_SEED, ...common });
   }
   const { parseArguments } = await import('./arguments.js');
   return parseArguments(args);
 }
 
-const FIRST_STEPS = [
+const GETTING_STARTED = [
   'ringsim simulates the cluster described by a scenario file.',
   `To run a bundled scenario: ${PROGRAM} testcases/create.conf`,
   `To create your own scenario and a test: ${PROGRAM} init`,
@@ -48,9 +48,9 @@ const FIRST_STEPS = [
 ];
 
 /** Printed replay commands repeat the arguments, and cmd.exe cannot quote control characters. */
-function refuseUnwritable(args: readonly string[]): void {
-  const word = args.find((each) => onOneLine(each) !== each);
-  if (word === undefined || thisShell() !== 'cmd') return;
+function rejectUnquotableArguments(args: readonly string[]): void {
+  const word = args.find((each) => escapeControlCharacters(each) !== each);
+  if (word === undefined || detectShell() !== 'cmd') return;
   throw new InputError(
     word,
     'contains control characters, which cmd.exe cannot quote: use PowerShell',

@@ -6,12 +6,12 @@ import type { Argv } from 'yargs';
 import { fields } from '../node/field-types';
 import { PROTOCOLS, type Protocols } from '../node/membership/protocols';
 import { InputError } from '../scenario/input-error';
-import { knownProtocol } from '../scenario/users-protocol';
-import { thrownInWords } from './advance';
-import { loadAnew } from './load-anew';
-import { reasonOf } from './system-error';
-import { flagOf } from './scenario-file';
-import { signalsIn, withinTime } from './time-limit';
+import { adaptProtocol } from '../scenario/users-protocol';
+import { formatThrown } from './advance';
+import { reloadModule } from './load-anew';
+import { describeSystemError } from './system-error';
+import { formatFlag } from './scenario-file';
+import { flushSignals, withTimeLimit } from './time-limit';
 
 export function withProtocolFlag<T>(flags: Argv<T>) {
   return flags.option('protocol', {
@@ -22,42 +22,42 @@ export function withProtocolFlag<T>(flags: Argv<T>) {
 }
 
 /** Formats the flag for a printed command, with a leading space. Empty if there is no module. */
-export function protocolFlag(path: string | undefined): string {
-  return path === undefined ? '' : ` ${flagOf('protocol', path)}`;
+export function formatProtocolFlag(path: string | undefined): string {
+  return path === undefined ? '' : ` ${formatFlag('protocol', path)}`;
 }
 
 /**
  * Returns the built-in protocols, plus the module's protocol if `path` is given.
  * @throws InputError if the module cannot be loaded or does not export a protocol
  */
-export async function protocolsFrom(path: string | undefined): Promise<Protocols> {
+export async function loadProtocols(path: string | undefined): Promise<Protocols> {
   if (path === undefined) return PROTOCOLS;
-  const [name, protocol] = knownProtocol(await exportOf(path), path);
+  const [name, protocol] = adaptProtocol(await loadExport(path), path);
   return new Map([...PROTOCOLS, [name, protocol]]);
 }
 
 /** Returns the module's export. If the export is a factory function, calls it with `{ fields }`. */
-async function exportOf(path: string): Promise<unknown> {
+async function loadExport(path: string): Promise<unknown> {
   try {
-    const loaded = (await loadAnew(resolve(path))) as { readonly default?: unknown };
+    const loaded = (await reloadModule(resolve(path))) as { readonly default?: unknown };
     const exported = loaded.default ?? loaded;
     if (typeof exported !== 'function') return exported;
-    await signalsIn();
-    return withinTime(() => (exported as (given: object) => unknown)({ fields }));
+    await flushSignals();
+    return withTimeLimit(() => (exported as (given: object) => unknown)({ fields }));
   } catch (error) {
     if (error instanceof InputError) throw error;
-    if (isNotThere(error, resolve(path))) {
+    if (isModuleMissing(error, resolve(path))) {
       const what = existsSync(path)
         ? 'is a directory, not a module'
-        : reasonOf({ code: 'ENOENT', path });
+        : describeSystemError({ code: 'ENOENT', path });
       throw new InputError(path, `cannot be loaded: ${what}`);
     }
-    throw new InputError(path, `cannot be loaded: ${thrownInWords(error)}`);
+    throw new InputError(path, `cannot be loaded: ${formatThrown(error)}`);
   }
 }
 
 /** True if `file` itself is missing, rather than one of its dependencies. */
-function isNotThere(error: unknown, file: string): boolean {
+function isModuleMissing(error: unknown, file: string): boolean {
   const { code, message } = error as NodeJS.ErrnoException;
   return code === 'MODULE_NOT_FOUND' && message.startsWith(`Cannot find module '${file}'`);
 }

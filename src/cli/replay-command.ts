@@ -3,28 +3,28 @@
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import type { RunRecord } from '../history/run';
-import type { Expected } from '../history/verdict';
+import type { ExpectationResult } from '../history/verdict';
 import { RunChecks } from '../analysis/checks/run-checks';
 import type { Verdict } from '../history/verdict';
-import { canonical } from '../history/canonical';
-import { partingOf } from '../history/check-points';
+import { canonicalJson } from '../history/canonical';
+import { findCheckpointDivergence } from '../history/check-points';
 import { readEventLine, readHeader } from '../history/event-lines';
-import { type LinesEnd, RecordedEvents } from '../history/recorded-events';
+import { type EventLogEnd, EventLogComparer } from '../history/recorded-events';
 import { replayScenario } from '../history/replay-scenario';
-import { differingSteps, editsOf, type SavedRun } from '../history/saved-run';
-import { inWords } from '../analysis/explain/words';
+import { differingSteps, detectEdits, type SavedRun } from '../history/saved-run';
+import { describeEventWithTime } from '../analysis/explain/words';
 import type { EventLevel } from '../history/history';
-import { titleOf } from '../analysis/summary/run-summary';
-import { momentInWords } from '../scenario/time-words';
-import { InputError, onOneLine } from '../scenario/input-error';
-import type { CheckPoint } from '../node/fingerprint';
-import { command, requireWords, wordsOf } from './command';
-import { drive } from './drive';
+import { formatTitle } from '../analysis/summary/run-summary';
+import { formatTime } from '../scenario/time-words';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import type { FingerprintCheckpoint } from '../node/fingerprint';
+import { command, requirePositionals, collectPositionals } from './command';
+import { driveRun } from './drive';
 import { PROGRAM, VERSION } from './program-name';
-import { protocolFlag, protocolsFrom, withProtocolFlag } from './protocol-module';
-import { EVENTS_FILE, type KeptRun, LineFile, readKeptRun } from './run-file';
-import { commandOn } from './scenario-file';
-import { colours, printLine } from './terminal';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from './protocol-module';
+import { EVENTS_FILE, type SavedRunFile, FileLineReader, readSavedRunFile } from './run-file';
+import { formatCommand } from './scenario-file';
+import { loadColors, printLine } from './terminal';
 import { formatCheckResult } from './verdict-line';
 
 const NOT_DETERMINISTIC = 4;
@@ -47,28 +47,30 @@ export const replay = command({
         'Replay after editing the fault plan in run.json, to see which check results change',
       ),
   run: async ({ run: word, _: rest, protocol }) => {
-    const given = wordsOf(word === undefined ? [] : [word], rest, 'replay');
-    const [kept, ...more] = requireWords(given, 'run', `${PROGRAM} replay saved`);
+    const given = collectPositionals(word === undefined ? [] : [word], rest, 'replay');
+    const [kept, ...more] = requirePositionals(given, 'run', `${PROGRAM} replay saved`);
     if (more.length > 0) throw new InputError(PROGRAM, 'replay runs one saved run at a time');
-    return replayCommand(readKeptRun(kept!, await protocolsFrom(protocol)), protocol);
+    return replayCommand(readSavedRunFile(kept!, await loadProtocols(protocol)), protocol);
   },
 });
 
 /** Returns the exit code. */
-async function replayCommand(kept: KeptRun, protocol: string | undefined): Promise<number> {
+async function replayCommand(kept: SavedRunFile, protocol: string | undefined): Promise<number> {
   const { saved, folder } = kept;
   const { scenario, seed } = saved;
-  printLine(onOneLine(`Replaying ${kept.file}: ${titleOf(scenario)}, seed ${seed}`));
-  const colour = await colours();
+  printLine(
+    escapeControlCharacters(`Replaying ${kept.file}: ${formatTitle(scenario)}, seed ${seed}`),
+  );
+  const color = await loadColors();
   const checks = new RunChecks(scenario);
-  const run = await drive({ scenario: replayScenario(saved), seed }, checks.sinks);
-  const again = commandOn('replay', folder) + protocolFlag(protocol);
+  const run = await driveRun({ scenario: replayScenario(saved), seed }, checks.sinks);
+  const again = formatCommand('replay', folder) + formatProtocolFlag(protocol);
   if (run.fingerprint === saved.fingerprint) {
     printLine(`${run.counts.events} events, fingerprint ${run.fingerprint}`);
-    printLine(`${colour.green('The replay is identical to the saved run.')} Rerun: ${again}`);
+    printLine(`${color.green('The replay is identical to the saved run.')} Rerun: ${again}`);
     return 0;
   }
-  const edits = editsOf(saved);
+  const edits = detectEdits(saved);
   if (edits.world || edits.plan) {
     await printEdits(saved, edits);
     printChangedVerdicts(saved, checks.finish(run));
@@ -82,87 +84,91 @@ async function replayCommand(kept: KeptRun, protocol: string | undefined): Promi
     return NOT_DETERMINISTIC;
   }
   printLine(
-    `${colour.red('The replay diverged from the saved run: this is a bug.')} Rerun: ${again}`,
+    `${color.red('The replay diverged from the saved run: this is a bug.')} Rerun: ${again}`,
   );
   return NOT_DETERMINISTIC;
 }
 
-async function printEdits(saved: SavedRun, edits: ReturnType<typeof editsOf>): Promise<void> {
+async function printEdits(saved: SavedRun, edits: ReturnType<typeof detectEdits>): Promise<void> {
   if (edits.world) {
     printLine('The seed or the scenario was edited after the run was saved.');
     return;
   }
   // Recover the original plan by running the unedited scenario with the same seed.
-  const original = await drive(saved, []);
+  const original = await driveRun(saved, []);
   const steps = differingSteps(original.plan, saved.plan);
   const named = steps.slice(0, NAMED_MAX).join('; ');
   const more = steps.length > NAMED_MAX ? `; and ${steps.length - NAMED_MAX} more` : '';
   printLine(
-    onOneLine(`The fault plan was edited in ${countOf(steps.length, 'step')}: ${named}${more}.`),
+    escapeControlCharacters(
+      `The fault plan was edited in ${countOf(steps.length, 'step')}: ${named}${more}.`,
+    ),
   );
 }
 
-interface Judged {
+interface CheckResults {
   readonly verdicts: readonly Verdict[];
-  readonly expected: readonly Expected[];
+  readonly expected: readonly ExpectationResult[];
 }
 
 /**
  * Keys verdicts by expectation, or by check name for default checks that the scenario does not
  * list.
  */
-function verdictsOf({ verdicts, expected }: Judged): Map<string, Verdict> {
+function indexVerdicts({ verdicts, expected }: CheckResults): Map<string, Verdict> {
   const named = new Set(expected.map(({ verdict }) => verdict.check));
   const common = verdicts.filter(({ check }) => !named.has(check));
   return new Map([
     ...common.map((verdict) => [verdict.check, verdict] as const),
-    ...expected.map(({ expectation, verdict }) => [canonical(expectation), verdict] as const),
+    ...expected.map(({ expectation, verdict }) => [canonicalJson(expectation), verdict] as const),
   ]);
 }
 
-function printChangedVerdicts(before: SavedRun, now: Judged): void {
-  const old = verdictsOf(before);
-  const changed = [...verdictsOf(now)].flatMap(([asked, verdict]) => {
+function printChangedVerdicts(before: SavedRun, now: CheckResults): void {
+  const old = indexVerdicts(before);
+  const changed = [...indexVerdicts(now)].flatMap(([asked, verdict]) => {
     const was = old.get(asked);
     if (was === undefined || was.verdict === verdict.verdict) return [];
     const label = (each: Verdict) => formatCheckResult(each, before.scenario);
     return [`${verdict.check}: ${label(verdict)} (previously ${label(was)}): ${verdict.reason}`];
   });
-  for (const line of changed.slice(0, NAMED_MAX)) printLine(onOneLine(line));
+  for (const line of changed.slice(0, NAMED_MAX)) printLine(escapeControlCharacters(line));
   if (changed.length === 0) printLine('Every check has the same result as before.');
 }
 
-async function printDifference({ saved, folder }: KeptRun, run: RunRecord): Promise<void> {
+async function printDifference({ saved, folder }: SavedRunFile, run: RunRecord): Promise<void> {
   if (saved.ringsim !== VERSION) {
     printLine(
-      onOneLine(`The run was saved by ringsim ${saved.ringsim}; this is ringsim ${VERSION}.`),
+      escapeControlCharacters(
+        `The run was saved by ringsim ${saved.ringsim}; this is ringsim ${VERSION}.`,
+      ),
     );
   }
-  printLine(partingInWords(saved, run));
-  for (const line of await firstDifference(join(folder, EVENTS_FILE), saved)) {
-    printLine(onOneLine(line));
+  printLine(describeDivergence(saved, run));
+  for (const line of await describeFirstDifference(join(folder, EVENTS_FILE), saved)) {
+    printLine(escapeControlCharacters(line));
   }
 }
 
-function partingInWords({ checkPoints, scenario }: SavedRun, run: RunRecord): string {
-  const { same, differs } = partingOf(checkPoints, run.checkPoints);
-  const pointInWords = ({ events, time }: CheckPoint) =>
-    `event ${events} (${momentInWords(time, scenario.tickMicros)})`;
-  const last = same === undefined ? 'none' : pointInWords(same);
+function describeDivergence({ checkPoints, scenario }: SavedRun, run: RunRecord): string {
+  const { same, differs } = findCheckpointDivergence(checkPoints, run.checkPoints);
+  const formatCheckpoint = ({ events, time }: FingerprintCheckpoint) =>
+    `event ${events} (${formatTime(time, scenario.tickMicros)})`;
+  const last = same === undefined ? 'none' : formatCheckpoint(same);
   return differs === undefined
     ? `All checkpoints match (last checkpoint: ${last}), but the runs end differently.`
-    : `First differing checkpoint: ${pointInWords(differs)}. Last matching checkpoint: ${last}.`;
+    : `First differing checkpoint: ${formatCheckpoint(differs)}. Last matching checkpoint: ${last}.`;
 }
 
 /** Uses the saved events to describe the first difference between the saved run and the replay. */
-async function firstDifference(file: string, saved: SavedRun): Promise<string[]> {
+async function describeFirstDifference(file: string, saved: SavedRun): Promise<string[]> {
   try {
-    const { level, difference, end } = await comparedWith(file, saved);
-    if (difference === undefined) return [whyNoDifference(end, level, saved)];
+    const { level, difference, end } = await compareWithSavedEvents(file, saved);
+    if (difference === undefined) return [explainNoDifference(end, level, saved)];
     return [
       `First differing event at level ${level}:`,
-      `  before: ${lineInWords(difference.before, saved)}`,
-      `  now:    ${lineInWords(difference.now, saved)}`,
+      `  before: ${formatEventLine(difference.before, saved)}`,
+      `  now:    ${formatEventLine(difference.now, saved)}`,
     ];
   } catch (error) {
     // The divergence is already established, so an unreadable events file is not fatal.
@@ -171,7 +177,11 @@ async function firstDifference(file: string, saved: SavedRun): Promise<string[]>
   }
 }
 
-function whyNoDifference(end: LinesEnd | undefined, level: EventLevel, saved: SavedRun): string {
+function explainNoDifference(
+  end: EventLogEnd | undefined,
+  level: EventLevel,
+  saved: SavedRun,
+): string {
   if (typeof end === 'object') {
     return `${EVENTS_FILE} is damaged, and all events before the damage match: ${end.damage}`;
   }
@@ -182,7 +192,7 @@ function whyNoDifference(end: LinesEnd | undefined, level: EventLevel, saved: Sa
   return level === 'messages' ? `${none}.` : `${none}: save more detail with --level messages.`;
 }
 
-interface Compared extends Pick<RecordedEvents, 'difference' | 'end'> {
+interface EventComparison extends Pick<EventLogComparer, 'difference' | 'end'> {
   readonly level: EventLevel;
 }
 
@@ -190,16 +200,16 @@ interface Compared extends Pick<RecordedEvents, 'difference' | 'end'> {
  * Repeats the run and compares each event with the saved events.
  * @throws InputError if the saved events cannot be read
  */
-async function comparedWith(file: string, saved: SavedRun): Promise<Compared> {
-  const lines = new LineFile(file);
+async function compareWithSavedEvents(file: string, saved: SavedRun): Promise<EventComparison> {
+  const lines = new FileLineReader(file);
   try {
     const header = readHeader(`${file}:1`, lines.next() ?? '');
-    const recorded = new RecordedEvents(header, () => {
+    const recorded = new EventLogComparer(header, () => {
       const line = lines.next();
       return line === undefined ? undefined : { place: `${file}:${lines.line}`, line };
     });
-    const story = { scenario: replayScenario(saved), seed: saved.seed };
-    await drive(story, [recorded], () => recorded.isDone);
+    const seeded = { scenario: replayScenario(saved), seed: saved.seed };
+    await driveRun(seeded, [recorded], () => recorded.isDone);
     recorded.finish();
     return { level: header.level, difference: recorded.difference, end: recorded.end };
   } finally {
@@ -207,10 +217,10 @@ async function comparedWith(file: string, saved: SavedRun): Promise<Compared> {
   }
 }
 
-function lineInWords(line: string | undefined, { plan, scenario }: SavedRun): string {
+function formatEventLine(line: string | undefined, { plan, scenario }: SavedRun): string {
   const event = line === undefined ? undefined : readEventLine(EVENTS_FILE, line);
   const timedPlan = { faults: plan.faults, tickMicros: scenario.tickMicros };
-  return event === undefined ? 'no more events' : inWords(event, timedPlan);
+  return event === undefined ? 'no more events' : describeEventWithTime(event, timedPlan);
 }
 
 function countOf(count: number, thing: string): string {

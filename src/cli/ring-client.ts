@@ -1,56 +1,56 @@
 /** A client for the RING command. */
 
-import { InputError, onOneLine } from '../scenario/input-error';
-import { utf8Characters } from '../server/resp/reply';
-import { type Access, RespClient } from '../server/resp/resp-client';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { toByteString } from '../server/resp/reply';
+import { type ClientCredentials, RespClient } from '../server/resp/resp-client';
 import type { Contact } from '../node/cluster/identity';
-import { type OwnersStatus, ownersStatusIn } from './owners-status';
+import { type OwnersStatus, parseOwnersStatus } from './owners-status';
 
 /** The outcome of a ring change is not known yet. */
-export class Undecided extends InputError {}
+export class UndecidedError extends InputError {}
 
 export class RingClient {
-  private readonly place: string;
+  private readonly address: string;
 
   private constructor(
     { host, port }: Contact,
     private readonly client: RespClient,
   ) {
-    this.place = `${host}:${port}`;
+    this.address = `${host}:${port}`;
   }
 
   /** Rejects with ConnectionError if the node is unreachable. */
-  static async connect(server: Contact, access: Access): Promise<RingClient> {
+  static async connect(server: Contact, access: ClientCredentials): Promise<RingClient> {
     return new RingClient(server, await RespClient.connect(server, access));
   }
 
   async status(): Promise<OwnersStatus> {
-    return ownersStatusIn(await this.ask('STATUS'));
+    return parseOwnersStatus(await this.send('STATUS'));
   }
 
   /**
    * Resolves once the owners accept the change. Rejects with UndecidedError if the outcome is
    * unknown, or with InputError if the change is rejected.
    */
-  async begin(change: string, ...ids: readonly string[]): Promise<void> {
-    await this.ask(change, ...ids);
+  async startChange(change: string, ...ids: readonly string[]): Promise<void> {
+    await this.send(change, ...ids);
   }
 
   /** The warnings for a forced change, in paragraphs. Changes nothing. */
   async plan(change: string, ...ids: readonly string[]): Promise<string[]> {
-    return (await this.ask(change, 'PLAN', ...ids)).split('\r\n');
+    return (await this.send(change, 'PLAN', ...ids)).split('\r\n');
   }
 
   close(): void {
     this.client.close();
   }
 
-  private async ask(...words: readonly string[]): Promise<string> {
-    const { isError, bytes } = await this.client.ask('RING', ...words.map(utf8Characters));
+  private async send(...words: readonly string[]): Promise<string> {
+    const { isError, bytes } = await this.client.send('RING', ...words.map(toByteString));
     const text = String(bytes);
     if (!isError) return text;
-    const [, code, reason] = /^([A-Z]+) (.*)$/.exec(onOneLine(text)) ?? [];
-    if (code === 'UNKNOWN') throw new Undecided(this.place, reason!);
-    throw new InputError(this.place, reason ?? onOneLine(text));
+    const [, code, reason] = /^([A-Z]+) (.*)$/.exec(escapeControlCharacters(text)) ?? [];
+    if (code === 'UNKNOWN') throw new UndecidedError(this.address, reason!);
+    throw new InputError(this.address, reason ?? escapeControlCharacters(text));
   }
 }

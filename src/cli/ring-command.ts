@@ -5,29 +5,34 @@ import { type Address, parseAddress } from '../node/address';
 import { ringOf } from '../node/ring/ring-of';
 import {
   ownersOf,
-  ringArcs,
+  tokenRangeShares,
   type RingChange,
   ringLoad,
   ringMove,
 } from '../analysis/summary/ring-load';
-import { InputError, onOneLine } from '../scenario/input-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
 import { defaultReplicas } from '../scenario/ring';
 import { allNodes, ringPlan } from '../scenario/scenario';
-import { command, requireWords } from './command';
-import { jsonText } from './json';
-import { NamedFile } from './named-file';
-import { builtPart } from './page-file';
-import { ringPage } from './pictures/ring-page';
+import { command, requirePositionals } from './command';
+import { formatJson } from './json';
+import { SingleOutputFile } from './named-file';
+import { readViewerAsset } from './page-file';
+import { renderRingReport } from './pictures/ring-page';
 import { PROGRAM } from './program-name';
-import { type FoundRing, NAMES_MAX, namesOf, ringLines } from './ring-output';
+import {
+  type ScenarioRing,
+  LISTED_REPLICAS_MAX,
+  countListedReplicas,
+  ringLines,
+} from './ring-output';
 import { readScenarios } from './scenario-file';
 import { DEFAULT_SEED } from './default-seed';
 import { printLine } from './terminal';
-import { wholeFlag } from './whole-flag';
+import { parseIntegerFlag } from './whole-flag';
 
 const KEYS_MAX = 10_000_000;
 /** Maximum number of tokens that the HTML page can draw. */
-const PLACES_MAX = 10_000;
+const DRAWN_TOKENS_MAX = 10_000;
 
 export const ring = command({
   name: 'ring',
@@ -35,26 +40,29 @@ export const ring = command({
   describe: 'Show token ranges, load and the effect of a join or leave',
   flags: ringFlags,
   run: ({ scenario, join, leave, keys, json, page }) => {
-    const [file] = requireWords(
+    const [file] = requirePositionals(
       scenario === undefined ? [] : [scenario],
       'scenario',
       `${PROGRAM} ring testcases/create.conf`,
     );
-    const found = ringIn(file!);
-    const changes = changesOf(found, join, leave);
+    const found = loadRing(file!);
+    const changes = parseChanges(found, join, leave);
     const { ring: of, replicas, tokens } = found;
-    const counted = wholeFlag('--keys', keys, 1, KEYS_MAX);
+    const counted = parseIntegerFlag('--keys', keys, 1, KEYS_MAX);
     if (json) requireListable(found);
     if (page !== undefined) requireDrawable(found);
-    const picture = page === undefined ? undefined : new NamedFile('--page', page, [file!]);
+    const picture = page === undefined ? undefined : new SingleOutputFile('--page', page, [file!]);
     const load = ringLoad(of, tokens, replicas);
     const moves = changes.map((change) => ringMove(of, change, replicas, counted));
-    if (json) printLine(jsonText({ ...headOf(found), arcs: arcsOf(found), ...load, moves }));
+    if (json)
+      printLine(
+        formatJson({ ...summarizeRing(found), arcs: listTokenRanges(found), ...load, moves }),
+      );
     else for (const line of ringLines(found, load, moves)) printLine(line);
     if (picture === undefined) return 0;
     const told = changes.map((change, i) => ({ change, move: moves[i]! }));
-    picture.write(ringPage(found, load, told, builtPart('page.css')));
-    if (!json) printLine(onOneLine(`Wrote the diagram to ${picture.path}.`));
+    picture.write(renderRingReport(found, load, told, readViewerAsset('page.css')));
+    if (!json) printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));
     return 0;
   },
 });
@@ -100,57 +108,57 @@ function ringFlags(flags: Argv) {
     );
 }
 
-function ringIn(file: string): FoundRing {
+function loadRing(file: string): ScenarioRing {
   const [named] = readScenarios([file], undefined);
   const { cluster, name } = named!.scenarioFor(DEFAULT_SEED);
   const { space, owners = allNodes(cluster.nodes) } = ringPlan(cluster);
   const { hash, tokens } = cluster.ring;
   const replicas = cluster.store?.replicas ?? defaultReplicas(cluster.ring.preset);
   const isKept = cluster.ring.policy === 'operator' && cluster.store !== undefined;
-  const leastOwners = isKept ? replicas : 1;
-  return { name, ring: ringOf(space, owners), hash, tokens, replicas, leastOwners };
+  const minOwners = isKept ? replicas : 1;
+  return { name, ring: ringOf(space, owners), hash, tokens, replicas, minOwners };
 }
 
-function headOf({ name, ring: of, hash, tokens, replicas }: FoundRing): object {
+function summarizeRing({ name, ring: of, hash, tokens, replicas }: ScenarioRing): object {
   return { name, nodes: of.owners.length, tokens, hash, positions: of.space.size, replicas };
 }
 
 /** Lists every token range with all of its replicas. */
-function arcsOf({ ring: of, replicas }: FoundRing): object[] {
-  return ringArcs(of).map((arc) => ({ ...arc, replicas: ownersOf(of, arc, replicas) }));
+function listTokenRanges({ ring: of, replicas }: ScenarioRing): object[] {
+  return tokenRangeShares(of).map((arc) => ({ ...arc, replicas: ownersOf(of, arc, replicas) }));
 }
 
-function requireListable(found: FoundRing): void {
-  const names = namesOf(found);
-  if (names <= NAMES_MAX) return;
-  const why = `its token ranges have ${names} replicas in total, and the limit is ${NAMES_MAX}`;
+function requireListable(found: ScenarioRing): void {
+  const names = countListedReplicas(found);
+  if (names <= LISTED_REPLICAS_MAX) return;
+  const why = `its token ranges have ${names} replicas in total, and the limit is ${LISTED_REPLICAS_MAX}`;
   throw new InputError('--json', `the ring is too large to list: ${why}`);
 }
 
-function requireDrawable({ ring: of }: FoundRing): void {
-  if (of.tokenCount <= PLACES_MAX) return;
-  const why = `it has ${of.tokenCount} tokens, and the limit is ${PLACES_MAX}`;
+function requireDrawable({ ring: of }: ScenarioRing): void {
+  if (of.tokenCount <= DRAWN_TOKENS_MAX) return;
+  const why = `it has ${of.tokenCount} tokens, and the limit is ${DRAWN_TOKENS_MAX}`;
   throw new InputError('--page', `the ring is too large to draw: ${why}`);
 }
 
-function changesOf(
-  { ring: of, leastOwners }: FoundRing,
+function parseChanges(
+  { ring: of, minOwners }: ScenarioRing,
   join?: string,
   leave?: string,
 ): RingChange[] {
   const owners = of.owners.map(({ address }) => address);
   const changes: RingChange[] = [];
   if (join !== undefined || leave === undefined) {
-    const joins = join === undefined ? Math.max(...owners) + 1 : nodeOf('--join', join);
+    const joins = join === undefined ? Math.max(...owners) + 1 : parseNode('--join', join);
     if (owners.includes(joins)) throw new InputError('--join', `${join!} is already on the ring`);
     changes.push({ joins });
   }
   if (leave !== undefined) {
-    const leaves = nodeOf('--leave', leave);
+    const leaves = parseNode('--leave', leave);
     if (!owners.includes(leaves)) throw new InputError('--leave', `${leave} is not on the ring`);
     if (owners.length === 1) throw new InputError('--leave', `${leave} is the only node`);
-    if (owners.length <= leastOwners) {
-      const why = `an operator-managed ring needs at least one owner per replica (${leastOwners})`;
+    if (owners.length <= minOwners) {
+      const why = `an operator-managed ring needs at least one owner per replica (${minOwners})`;
       throw new InputError('--leave', `${leave} cannot leave: ${why}`);
     }
     changes.push({ leaves });
@@ -158,7 +166,7 @@ function changesOf(
   return changes;
 }
 
-function nodeOf(flag: string, word: string): Address {
+function parseNode(flag: string, word: string): Address {
   const address = parseAddress(word);
   if (address !== undefined) return address;
   throw new InputError(

@@ -1,65 +1,69 @@
 /** Formats the output of `ring`. The HTML page reuses some of this text. */
 
 import {
-  ringArcs,
+  tokenRangeShares,
   ownersOf,
-  type ArcShare,
+  type TokenRangeShare,
   type NodeLoad,
   type RingLoad,
   type RingMove,
 } from '../analysis/summary/ring-load';
 import type { TokenRing } from '../node/ring/token-ring';
-import { onOneLine } from '../scenario/input-error';
-import { tableText } from './table';
+import { escapeControlCharacters } from '../scenario/input-error';
+import { formatTable } from './table';
 
 /** Maximum number of rows in a printed table. */
 const SHOWN_MAX = 16;
 /** Maximum number of replicas shown per token range, starting with the primary. */
 const REPLICAS_SHOWN = 5;
 /** Maximum number of replicas, summed over all token ranges, that `--json` lists. */
-export const NAMES_MAX = 4_000_000;
+export const LISTED_REPLICAS_MAX = 4_000_000;
 
-export interface FoundRing {
+export interface ScenarioRing {
   readonly name: string;
   readonly ring: TokenRing;
   readonly hash: string;
   readonly tokens: number;
   readonly replicas: number;
   /** The ring cannot shrink below this number of owners. */
-  readonly leastOwners: number;
+  readonly minOwners: number;
 }
 
 /** Counts the replicas of all token ranges, which determines the size of the JSON output. */
-export function namesOf({ ring: of, tokens, replicas }: FoundRing): number {
+export function countListedReplicas({ ring: of, tokens, replicas }: ScenarioRing): number {
   const nodes = of.owners.length;
   return nodes * tokens * Math.min(replicas, nodes);
 }
 
 /** Returns the full text output. Each table is one multi-line entry. */
-export function ringLines(found: FoundRing, load: RingLoad, moves: readonly RingMove[]): string[] {
+export function ringLines(
+  found: ScenarioRing,
+  load: RingLoad,
+  moves: readonly RingMove[],
+): string[] {
   return [
-    `${onOneLine(found.name)}: ${ringFacts(found)}`,
+    `${escapeControlCharacters(found.name)}: ${describeRing(found)}`,
     '',
-    ...arcLines(found),
+    ...tokenRangeLines(found),
     '',
     ...loadLines(load, found),
     ...theoryLines(load, found),
-    ...moves.flatMap((move) => ['', `${changeOf(move)}:`, ...moveLines(move)]),
+    ...moves.flatMap((move) => ['', `${describeChange(move)}:`, ...moveLines(move)]),
   ];
 }
 
-export function ringFacts({ ring: of, hash, tokens }: FoundRing): string {
+export function describeRing({ ring: of, hash, tokens }: ScenarioRing): string {
   const placed = tokens === 1 ? '' : ` with ${tokens} tokens each`;
   return `${count(of.owners.length, 'node')}${placed} on a ring of ${of.space.size} positions (hash function: ${hash})`;
 }
 
-function arcLines(found: FoundRing): string[] {
+function tokenRangeLines(found: ScenarioRing): string[] {
   const { ring: of, replicas } = found;
-  const arcs = ringArcs(of);
+  const arcs = tokenRangeShares(of);
   const isFolded = arcs.length > SHOWN_MAX;
   const shown = isFolded ? [...arcs].sort((a, b) => b.share - a.share).slice(0, SHOWN_MAX) : arcs;
   const held = Math.min(replicas, REPLICAS_SHOWN);
-  const rows = shown.map((arc: ArcShare) => {
+  const rows = shown.map((arc: TokenRangeShare) => {
     const { first, last, share } = arc;
     return [first, last, percent(share), ownersOf(of, arc, held).join(' ')];
   });
@@ -67,9 +71,9 @@ function arcLines(found: FoundRing): string[] {
   const areAll = replicas <= REPLICAS_SHOWN;
   const head = areAll ? 'replicas' : `the first ${REPLICAS_SHOWN} of ${replicas} replicas`;
   return [
-    tableText([...columns, { head, align: 'left' }], rows),
+    formatTable([...columns, { head, align: 'left' }], rows),
     ...(isFolded
-      ? [`Showing the ${SHOWN_MAX} largest of ${arcs.length} token ranges${allIn(found)}.`]
+      ? [`Showing the ${SHOWN_MAX} largest of ${arcs.length} token ranges${jsonHint(found)}.`]
       : []),
   ];
 }
@@ -92,7 +96,7 @@ export function loadCells(
   ];
 }
 
-function loadLines({ loads }: RingLoad, found: FoundRing): string[] {
+function loadLines({ loads }: RingLoad, found: ScenarioRing): string[] {
   const nodes = loads.length;
   const isFolded = nodes > SHOWN_MAX;
   const order = [...loads].sort((a, b) => b.primary - a.primary);
@@ -102,13 +106,13 @@ function loadLines({ loads }: RingLoad, found: FoundRing): string[] {
   const rows = shown.map((load) => [load.node, ...loadCells(load, nodes, found.replicas)]);
   const columns = LOAD_HEADS.map((head) => ({ head, align: 'right' }) as const);
   return [
-    tableText([{ head: 'node', align: 'left' }, ...columns], rows),
-    ...(isFolded ? [`Showing the most and least loaded of ${nodes} nodes${allIn(found)}.`] : []),
+    formatTable([{ head: 'node', align: 'left' }, ...columns], rows),
+    ...(isFolded ? [`Showing the most and least loaded of ${nodes} nodes${jsonHint(found)}.`] : []),
   ];
 }
 
 /** Compares the ring's load with the expected load of a random ring of the same size. */
-export function theoryLines(load: RingLoad, found: FoundRing): string[] {
+export function theoryLines(load: RingLoad, found: ScenarioRing): string[] {
   const { loads, peakToMean, deviation, copiesPeakToMean, theory } = load;
   const nodes = loads.length;
   const [low, high] = theory.ofNode;
@@ -127,7 +131,7 @@ export function theoryLines(load: RingLoad, found: FoundRing): string[] {
 }
 
 /** Formats a heading such as `When n3 joins`. */
-export function changeOf({ node, change }: RingMove): string {
+export function describeChange({ node, change }: RingMove): string {
   return `When ${node} ${change}`;
 }
 
@@ -153,8 +157,8 @@ export function moveLines({
 }
 
 /** Points to `--json` for the omitted rows, unless the ring is too large for it. */
-function allIn(found: FoundRing): string {
-  return namesOf(found) <= NAMES_MAX ? '; --json lists all' : '';
+function jsonHint(found: ScenarioRing): string {
+  return countListedReplicas(found) <= LISTED_REPLICAS_MAX ? '; --json lists all' : '';
 }
 
 function percent(share: number): string {

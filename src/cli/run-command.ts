@@ -2,30 +2,40 @@
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import { OperationOutcomes } from '../analysis/checks/operations';
+import { OperationCounter } from '../analysis/checks/operations';
 import { MAX_LOG } from '../history/event-lines';
-import { Measuring } from '../analysis/measures/measures';
+import { MeasureCollector } from '../analysis/measures/measures';
 import { EVENT_LEVELS, type EventLevel } from '../history/history';
 import { CourseOutput } from '../course/course-output';
 import { DBG_LOG_HEAD, dbgLogLine, isStatistic } from '../course/dbg-log';
 import { MessageCounts } from '../course/message-counts';
-import { drawnLines, idleLines, summaryLines, titleOf } from '../analysis/summary/run-summary';
+import {
+  randomValueLines,
+  ineffectiveStepLines,
+  summaryLines,
+  formatTitle,
+} from '../analysis/summary/run-summary';
 import type { Part } from '../scenario/conf';
 import type { Protocols } from '../node/membership/protocols';
-import { InputError, onOneLine } from '../scenario/input-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
 import { advance } from './advance';
-import { beginRun } from './begin-run';
-import { command, scenarioFiles, withScenarios } from './command';
+import { startRun } from './begin-run';
+import { command, requireScenarioFiles, withScenarioFlags } from './command';
 import { RunProgress, SLICE_EVENTS } from './drive';
-import { jsonText } from './json';
-import { exitCodeOf, Judge, type Judgement, toExplain } from '../experiment/judge';
+import { formatJson } from './json';
+import {
+  exitCodeOf,
+  RunEvaluator,
+  type RunEvaluation,
+  pickCheckToExplain,
+} from '../experiment/judge';
 import type { OutputFiles } from './output-files';
-import { protocolFlag, protocolsFrom, withProtocolFlag } from './protocol-module';
-import { folderFlag, openRunFolder, type RunFolder } from './run-folder';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from './protocol-module';
+import { formatOutputFlag, openRunDirectory, type RunDirectory } from './run-folder';
 import type { RunDocument } from './run-document';
 import { whyNotShown } from './page-file';
-import { type Keeping, RunKeeper } from './run-keeper';
+import { type SaveOptions, RunSaver } from './run-keeper';
 import {
   explainCommand,
   readScenarios,
@@ -34,9 +44,9 @@ import {
   viewCommand,
 } from './scenario-file';
 import { DEFAULT_SEED } from './default-seed';
-import { readSeed, readSeeds } from './seeds';
+import { parseSeed, parseSeeds } from './seeds';
 import { sweep } from './sweep';
-import { breathe, colours, fit, print, printLine } from './terminal';
+import { yieldToEventLoop, loadColors, wrapToTerminal, print, printLine } from './terminal';
 
 export const run = command({
   name: 'run',
@@ -45,21 +55,21 @@ export const run = command({
   flags: runFlags,
   run: async (flags) =>
     runCommand({
-      files: scenarioFiles(flags, 'run'),
-      seed: flags.seed === undefined ? DEFAULT_SEED : readSeed(flags.seed),
-      seeds: flags.seeds === undefined ? undefined : readSeeds(flags.seeds),
+      files: requireScenarioFiles(flags, 'run'),
+      seed: flags.seed === undefined ? DEFAULT_SEED : parseSeed(flags.seed),
+      seeds: flags.seeds === undefined ? undefined : parseSeeds(flags.seeds),
       part: flags.part,
       out: flags.noLogs === true ? undefined : (flags.save ?? flags.out ?? '.'),
       quiet: flags.quiet,
       json: flags.json,
       protocol: flags.protocol,
-      protocols: await protocolsFrom(flags.protocol),
-      keeping: keepingOf(flags),
+      protocols: await loadProtocols(flags.protocol),
+      saveOptions: parseSaveOptions(flags),
     }),
 });
 
 /** Save options for a run that writes nothing but its logs. */
-export const KEEP_NOTHING: Keeping = {
+export const SAVE_NOTHING: SaveOptions = {
   events: undefined,
   save: undefined,
   page: undefined,
@@ -68,7 +78,7 @@ export const KEEP_NOTHING: Keeping = {
 };
 
 function runFlags(flags: Argv) {
-  return withProtocolFlag(withScenarios(flags))
+  return withProtocolFlag(withScenarioFlags(flags))
     .option('seed', {
       type: 'string',
       requiresArg: true,
@@ -128,7 +138,7 @@ function runFlags(flags: Argv) {
     .example('$0 testcases/read.conf --save saved', 'Save the run, to explain or replay it later');
 }
 
-interface KeepingFlags {
+interface SaveFlags {
   readonly events?: string | undefined;
   readonly save?: string | undefined;
   readonly page?: string | undefined;
@@ -136,7 +146,7 @@ interface KeepingFlags {
   readonly maxLog?: string | undefined;
 }
 
-function keepingOf({ events, save, page, level, maxLog }: KeepingFlags): Keeping {
+function parseSaveOptions({ events, save, page, level, maxLog }: SaveFlags): SaveOptions {
   if (events === undefined && save === undefined && (level ?? maxLog) !== undefined) {
     throw new InputError(
       '--level and --max-log',
@@ -165,7 +175,7 @@ export interface RunFlags {
   /** Path of the module given to `--protocol`. */
   readonly protocol: string | undefined;
   readonly protocols: Protocols;
-  readonly keeping: Keeping;
+  readonly saveOptions: SaveOptions;
 }
 
 const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
@@ -173,30 +183,31 @@ const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 /** Returns the exit code: 0 if every scenario earned full points or met its expectations. */
 export async function runCommand(flags: RunFlags): Promise<number> {
   const scenarios = readScenarios(flags.files, flags.part, flags.protocols);
-  if (flags.keeping.page !== undefined && (flags.seeds !== undefined || scenarios.length > 1)) {
+  if (flags.saveOptions.page !== undefined && (flags.seeds !== undefined || scenarios.length > 1)) {
     throw new InputError('--page', 'needs a single run: pass one scenario and omit --seeds');
   }
   if (flags.seeds !== undefined) return sweep(scenarios, flags.seeds, flags);
-  if (flags.keeping.events !== undefined && scenarios.length > 1) {
+  if (flags.saveOptions.events !== undefined && scenarios.length > 1) {
     throw new InputError('--events', 'needs a single scenario; use --save for several');
   }
-  const { out, keeping } = flags;
-  const folders = out === undefined ? [] : foldersOf(scenarios, out);
+  const { out, saveOptions } = flags;
+  const folders = out === undefined ? [] : outputDirectories(scenarios, out);
   const reports = [];
   for (const [index, named] of scenarios.entries()) {
     const path = folders[index];
-    const folder = path === undefined ? undefined : { path, isKept: keeping.save !== undefined };
+    const folder =
+      path === undefined ? undefined : { path, isSaved: saveOptions.save !== undefined };
     reports.push(await runOne(named, folder, flags));
   }
   if (flags.json)
     printLine(
-      jsonText(scenarios.length === 1 ? reports[0]!.json : reports.map(({ json }) => json)),
+      formatJson(scenarios.length === 1 ? reports[0]!.json : reports.map(({ json }) => json)),
     );
   return exitCodeOf(reports.map(({ result }) => result));
 }
 
 /** With several scenarios, each one gets a subdirectory named after it. */
-function foldersOf(scenarios: readonly ScenarioFile[], out: string): string[] {
+function outputDirectories(scenarios: readonly ScenarioFile[], out: string): string[] {
   if (scenarios.length === 1) return [out];
   const taken = new Set<string>();
   for (const file of scenarios) {
@@ -209,58 +220,58 @@ function foldersOf(scenarios: readonly ScenarioFile[], out: string): string[] {
   return [...taken].map((folder) => join(out, folder));
 }
 
-interface Recorded extends Pick<
+interface RunResults extends Pick<
   RunDocument,
   'run' | 'operations' | 'measures' | 'idleSteps' | 'wallSeconds'
 > {
-  readonly judgement: Judgement;
+  readonly judgement: RunEvaluation;
 }
 
-type Report = Recorded & Pick<RunDocument, 'file' | 'drawn' | 'replay' | 'explain'>;
+type Report = RunResults & Pick<RunDocument, 'file' | 'drawn' | 'replay' | 'explain'>;
 
-interface Reported {
+interface RunOutput {
   readonly json: RunDocument;
-  readonly result: Judgement['result'];
+  readonly result: RunEvaluation['result'];
 }
 
 async function runOne(
   named: ScenarioFile,
-  folder: RunFolder | undefined,
+  folder: RunDirectory | undefined,
   flags: RunFlags,
-): Promise<Reported> {
+): Promise<RunOutput> {
   const scenario = named.scenarioFor(flags.seed);
   const isShown = !flags.quiet && !flags.json;
-  const { keeping, part, protocol, seed } = flags;
+  const { saveOptions, part, protocol, seed } = flags;
   const whyNoPage = whyNotShown(scenario);
-  if (keeping.page !== undefined && whyNoPage !== undefined) {
+  if (saveOptions.page !== undefined && whyNoPage !== undefined) {
     throw new InputError(named.file, whyNoPage);
   }
-  const files = openRunFolder(folder, scenario, flags.files);
-  let keeper: RunKeeper | undefined;
+  const files = openRunDirectory(folder, scenario, flags.files);
+  let saver: RunSaver | undefined;
   try {
-    keeper = new RunKeeper({ scenario, seed }, keeping, files, flags.files);
-    if (isShown) printLine(onOneLine(`${titleOf(scenario)}, seed ${seed}`));
-    const recorded = await record(scenario, seed, files, keeper, isShown);
+    saver = new RunSaver({ scenario, seed }, saveOptions, files, flags.files);
+    if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
+    const recorded = await record(scenario, seed, files, saver, isShown);
     const { file } = named;
-    const own = protocolFlag(protocol);
-    const check = toExplain(recorded.judgement);
+    const own = formatProtocolFlag(protocol);
+    const check = pickCheckToExplain(recorded.judgement);
     const report = {
       file,
       drawn: named.drawnFor(seed),
       ...recorded,
-      replay: replayCommand(file, seed, part) + own + folderFlag(folder),
+      replay: replayCommand(file, seed, part) + own + formatOutputFlag(folder),
       explain: check && explainCommand(file, seed, check.name, own),
     };
     files.commit();
-    keeper.commit();
-    if (!flags.json) await printReport(report, scenario, flags, keeper.summaryLines());
+    saver.commit();
+    if (!flags.json) await printReport(report, scenario, flags, saver.summaryLines());
     const { judgement, ...told } = report;
     const { grade, expected, result } = judgement;
     const came = grade === undefined ? { expected } : { grade };
     return { json: { ...told, ...came, logs: folder?.path }, result };
   } finally {
     files.discard();
-    keeper?.discard();
+    saver?.discard();
   }
 }
 
@@ -269,48 +280,48 @@ async function record(
   scenario: Scenario,
   seed: string,
   files: OutputFiles,
-  keeper: RunKeeper,
+  saver: RunSaver,
   isShown: boolean,
-): Promise<Recorded> {
+): Promise<RunResults> {
   const startedAt = performance.now();
-  const operations = new OperationOutcomes();
-  const measuring = new Measuring(scenario);
+  const operations = new OperationCounter();
+  const measuring = new MeasureCollector(scenario);
   const counts = scenario.rubric === undefined ? undefined : new MessageCounts(scenario);
   let written = DBG_LOG_HEAD;
   let statistics = '';
   let printed = '';
-  const judge = new Judge(scenario, (entry) => {
+  const judge = new RunEvaluator(scenario, (entry) => {
     if (isStatistic(entry)) statistics += dbgLogLine(entry);
     else written += dbgLogLine(entry);
   });
   const output = new CourseOutput(
     scenario,
     (line) =>
-      (printed += `${fit(onOneLine(line))}
+      (printed += `${wrapToTerminal(escapeControlCharacters(line))}
 `),
   );
   const counted = counts === undefined ? [] : [counts];
   const folds = [operations, ...measuring.sinks, ...counted];
-  const sinks = [...judge.sinks, ...folds, output, ...keeper.sinks];
-  const application = await beginRun(scenario, seed, sinks);
+  const sinks = [...judge.sinks, ...folds, output, ...saver.sinks];
+  const application = await startRun(scenario, seed, sinks);
   const progress = new RunProgress(scenario, isShown);
   try {
     for (let isDone = false; !isDone;) {
       isDone = await advance(application, SLICE_EVENTS);
       files.write('dbg.log', written);
       files.write('stats.log', statistics);
-      keeper.flush();
+      saver.flush();
       if (isShown) print(printed);
       written = statistics = printed = '';
       await progress.update(application.now);
-      if (!isDone) await breathe();
+      if (!isDone) await yieldToEventLoop();
     }
   } finally {
     progress.stop();
   }
   for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
   const run = application.run();
-  keeper.finish(run);
+  saver.finish(run);
   return {
     run,
     operations: operations.finish(),
@@ -327,25 +338,26 @@ async function printReport(
   flags: RunFlags,
   written: readonly string[],
 ): Promise<void> {
-  const colour = await colours();
-  const { result, inWords, shortfalls } = report.judgement;
+  const color = await loadColors();
+  const { result, summary, unmet } = report.judgement;
   if (!flags.quiet) {
     printLine('');
     const { run, operations, wallSeconds, measures } = report;
     const figures = summaryLines(run, operations, wallSeconds, measures);
-    for (const line of [...figures, ...drawnLines(report.drawn), ...written]) printLine(line);
+    for (const line of [...figures, ...randomValueLines(report.drawn), ...written]) printLine(line);
   }
-  for (const line of idleLines(report.idleSteps)) printLine(onOneLine(line));
+  for (const line of ineffectiveStepLines(report.idleSteps))
+    printLine(escapeControlCharacters(line));
   // With --quiet, list only undecided checks; the verdict line already reports failures.
-  const told = flags.quiet ? shortfalls.filter(({ isOpen }) => isOpen) : shortfalls;
+  const told = flags.quiet ? unmet.filter(({ isUndecided }) => isUndecided) : unmet;
   for (const { line } of told) printLine(line);
-  const { keeping, part, seed } = flags;
+  const { saveOptions, part, seed } = flags;
   const view = viewCommand(report.file, scenario, seed, part);
-  if (result === 'short' && view !== undefined && keeping.page === undefined && !flags.quiet) {
+  if (result === 'short' && view !== undefined && saveOptions.page === undefined && !flags.quiet) {
     printLine(`To view the run: ${view}`);
   }
   if (report.explain !== undefined && !flags.quiet) printLine(`To see why: ${report.explain}`);
-  const words = `${onOneLine(scenario.name)} ${inWords}.`;
-  const verdict = result === 'good' ? colour.green(words) : colour.red(words);
+  const words = `${escapeControlCharacters(scenario.name)} ${summary}.`;
+  const verdict = result === 'good' ? color.green(words) : color.red(words);
   printLine(`${verdict} Replay: ${report.replay}`);
 }

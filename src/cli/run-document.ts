@@ -1,11 +1,11 @@
 /** The output format of `run --json`. */
 
 import type { RunRecord } from '../history/run';
-import type { Expected } from '../history/verdict';
+import type { ExpectationResult } from '../history/verdict';
 import type { IdleStep } from '../experiment/faults/idle';
 import type { Grade } from '../course/grade/grade';
 import type { Measures } from '../analysis/measures/measures';
-import type { OutcomesOfOperations } from '../analysis/checks/operations';
+import type { OperationCounts } from '../analysis/checks/operations';
 
 /** The result of running one scenario file. */
 export interface RunDocument {
@@ -16,7 +16,7 @@ export interface RunDocument {
   /** The run's `scenario`, `seed`, `plan`, `counts`, `fingerprint` and `checkPoints`. */
   readonly run: RunRecord;
   /** Count and latency of the operations for each outcome: `ok`, `fail` or `unknown`. */
-  readonly operations: OutcomesOfOperations;
+  readonly operations: OperationCounts;
   /** Failure detection times, false positives and message load. */
   readonly measures: Measures;
   /** The steps of the fault plan that had no effect, each with the reason. */
@@ -30,7 +30,7 @@ export interface RunDocument {
   /** The points earned. Present only for course scenarios. */
   readonly grade?: Grade | undefined;
   /** The expectations and their results. Absent for course scenarios. */
-  readonly expected?: readonly Expected[] | undefined;
+  readonly expected?: readonly ExpectationResult[] | undefined;
   /** The directory of the log files, if any were written. */
   readonly logs?: string | undefined;
 }

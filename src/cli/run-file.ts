@@ -5,14 +5,14 @@ import { dirname, join } from 'node:path';
 import { readSavedRun, RUN_BYTES_MAX, type SavedRun } from '../history/saved-run';
 import { PROTOCOLS, type Protocols } from '../node/membership/protocols';
 import { InputError } from '../scenario/input-error';
-import { textOf, Utf8Converter } from '../scenario/text-encoding';
-import { reasonOf } from './system-error';
+import { decodeText, Utf8Converter } from '../scenario/text-encoding';
+import { describeSystemError } from './system-error';
 
 export const RUN_FILE = 'run.json';
 export const EVENTS_FILE = 'events.ndjson';
 
 /** A saved run and its location. */
-export interface KeptRun {
+export interface SavedRunFile {
   /** Path of the run.json. */
   readonly file: string;
   readonly folder: string;
@@ -24,10 +24,10 @@ export interface KeptRun {
  * @param protocols the protocols that the run's scenario may use
  * @throws InputError if the path does not exist or is not a valid saved run
  */
-export function readKeptRun(given: string, protocols: Protocols = PROTOCOLS): KeptRun {
+export function readSavedRunFile(given: string, protocols: Protocols = PROTOCOLS): SavedRunFile {
   const stats = statSync(given, { throwIfNoEntry: false });
   const file = stats?.isDirectory() === true ? join(given, RUN_FILE) : given;
-  if (stats?.isFile() === true && !isKeptRun(given)) {
+  if (stats?.isFile() === true && !isSavedRunPath(given)) {
     throw new InputError(
       given,
       `not a saved run: pass a directory written by run --save, or its ${RUN_FILE}`,
@@ -36,11 +36,11 @@ export function readKeptRun(given: string, protocols: Protocols = PROTOCOLS): Ke
   return {
     file,
     folder: dirname(file),
-    saved: readSavedRun(file, textOf(file, bytesOf(file)), protocols),
+    saved: readSavedRun(file, decodeText(file, readBytes(file)), protocols),
   };
 }
 
-function bytesOf(file: string): Uint8Array {
+function readBytes(file: string): Uint8Array {
   return withFile(file, (descriptor) => {
     const { size } = fstatSync(descriptor);
     if (size > RUN_BYTES_MAX) throw new InputError(file, `larger than ${RUN_BYTES_MAX} bytes`);
@@ -59,7 +59,7 @@ const LINE_BYTES_MAX = 1 << 20;
 const LINE_FEED = 10;
 
 /** Reads a file of any size line by line. */
-export class LineFile {
+export class FileLineReader {
   /** The 1-based number of the line returned last. */
   line = 0;
   private readonly descriptor: number;
@@ -72,7 +72,7 @@ export class LineFile {
 
   /** @throws InputError if the file cannot be opened */
   constructor(private readonly file: string) {
-    this.descriptor = opened(file);
+    this.descriptor = openRegularFile(file);
   }
 
   /**
@@ -95,16 +95,16 @@ export class LineFile {
           `longer than ${LINE_BYTES_MAX} bytes`,
         );
       }
-      if (found >= 0) return this.give(parts);
+      if (found >= 0) return this.decodeLine(parts);
     }
-    return parts.length === 0 ? undefined : this.give(parts);
+    return parts.length === 0 ? undefined : this.decodeLine(parts);
   }
 
   close(): void {
     closeSync(this.descriptor);
   }
 
-  private give(parts: readonly Uint8Array[]): string {
+  private decodeLine(parts: readonly Uint8Array[]): string {
     this.line++;
     try {
       return this.decoder.decode(Buffer.concat(parts)).replace(/\r$/, '');
@@ -131,7 +131,7 @@ export class LineFile {
 }
 
 function withFile<T>(file: string, use: (descriptor: number) => T): T {
-  const descriptor = opened(file);
+  const descriptor = openRegularFile(file);
   try {
     return use(descriptor);
   } catch (error) {
@@ -142,7 +142,7 @@ function withFile<T>(file: string, use: (descriptor: number) => T): T {
 }
 
 /** Opens only regular files, because reading a device or a pipe could block forever. */
-function opened(file: string): number {
+function openRegularFile(file: string): number {
   try {
     if (!statSync(file).isFile()) throw new InputError(file, 'not a file');
     return openSync(file, 'r');
@@ -152,11 +152,11 @@ function opened(file: string): number {
 }
 
 function unreadable(file: string, error: unknown): InputError {
-  return new InputError(file, `cannot be read: ${reasonOf(error)}`);
+  return new InputError(file, `cannot be read: ${describeSystemError(error)}`);
 }
 
 /** True if the path looks like a saved run: a directory or a `.json` file. */
-export function isKeptRun(given: string): boolean {
+export function isSavedRunPath(given: string): boolean {
   const isFolder = statSync(given, { throwIfNoEntry: false })?.isDirectory() === true;
   return isFolder || given.endsWith('.json');
 }

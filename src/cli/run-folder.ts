@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { estimatedLogBytes } from '../course/log-size';
 import { InputError } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
-import { gigabytes } from './enough-memory';
+import { formatGigabytes } from './enough-memory';
 import { OutputFiles } from './output-files';
 import { EVENTS_FILE, RUN_FILE } from './run-file';
-import { flagOf } from './scenario-file';
+import { formatFlag } from './scenario-file';
 import { warn } from './terminal';
 
-export interface RunFolder {
+export interface RunDirectory {
   readonly path: string;
   /** True if the whole run is saved (`--save`), not just its logs. */
-  readonly isKept: boolean;
+  readonly isSaved: boolean;
 }
 
 const LOGS = ['dbg.log', 'stats.log'];
@@ -27,21 +27,21 @@ const COURSE_LOG = 'msgcount.log';
  * @param inputs input files, which must not be overwritten
  * @throws InputError if the files cannot be written, or if logs would overwrite part of a saved run
  */
-export function openRunFolder(
-  folder: RunFolder | undefined,
+export function openRunDirectory(
+  folder: RunDirectory | undefined,
   scenario: Scenario,
   inputs: readonly string[],
 ): OutputFiles {
   if (folder === undefined) return new OutputFiles('.', []);
-  const { path, isKept } = folder;
+  const { path, isSaved } = folder;
   const { rubric } = scenario;
-  const flag = `${isKept ? '--save' : '--out'} ${path}`;
+  const flag = `${isSaved ? '--save' : '--out'} ${path}`;
   const kept = [EVENTS_FILE, RUN_FILE];
-  if (!isKept && kept.every((name) => existsSync(join(path, name)))) {
+  if (!isSaved && kept.every((name) => existsSync(join(path, name)))) {
     throw new InputError(flag, 'contains a saved run: choose a different directory');
   }
-  warnOfSize(scenario);
-  const names = [...LOGS, ...(rubric === undefined ? [] : [COURSE_LOG]), ...(isKept ? kept : [])];
+  warnIfLogIsLarge(scenario);
+  const names = [...LOGS, ...(rubric === undefined ? [] : [COURSE_LOG]), ...(isSaved ? kept : [])];
   const outdated = rubric === undefined ? [COURSE_LOG] : [];
   return new OutputFiles(path, names, flag, inputs, outdated);
 }
@@ -49,18 +49,20 @@ export function openRunFolder(
 /** Estimated log size above which a warning is printed. */
 const LARGE_BYTES = 1e9;
 
-function warnOfSize(scenario: Scenario): void {
+function warnIfLogIsLarge(scenario: Scenario): void {
   const bytes = estimatedLogBytes(scenario);
   if (bytes < LARGE_BYTES) return;
-  warn(`warning: dbg.log may grow to about ${gigabytes(bytes)}; use${NO_LOGS} to skip writing it`);
+  warn(
+    `warning: dbg.log may grow to about ${formatGigabytes(bytes)}; use${NO_LOGS} to skip writing it`,
+  );
 }
 
 /** Formats the flag that makes a replay write to the same directory, with a leading space. */
-export function folderFlag(folder: RunFolder | undefined): string {
+export function formatOutputFlag(folder: RunDirectory | undefined): string {
   if (folder === undefined) return NO_LOGS;
-  const { path, isKept } = folder;
-  if (isKept) return ` ${flagOf('save', path)}`;
-  return path === '.' ? '' : ` ${flagOf('out', path)}`;
+  const { path, isSaved } = folder;
+  if (isSaved) return ` ${formatFlag('save', path)}`;
+  return path === '.' ? '' : ` ${formatFlag('out', path)}`;
 }
 
 export const NO_LOGS = ' --no-logs';

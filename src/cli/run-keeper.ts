@@ -3,19 +3,19 @@
 import { basename, dirname } from 'node:path';
 import type { RunRecord } from '../history/run';
 import { RunChecks } from '../analysis/checks/run-checks';
-import { EventLines } from '../history/event-lines';
-import { RUN_BYTES_MAX, savedRun } from '../history/saved-run';
+import { EventLogWriter } from '../history/event-lines';
+import { RUN_BYTES_MAX, createSavedRun } from '../history/saved-run';
 import type { EventLevel } from '../history/history';
-import { InputError, onOneLine } from '../scenario/input-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
 import type { EventSink } from '../node/events';
-import type { Story } from './drive';
-import { jsonText } from './json';
+import type { SeededScenario } from './drive';
+import { formatJson } from './json';
 import { OutputFiles } from './output-files';
-import { pageText } from './page-file';
+import { renderViewerHtml } from './page-file';
 import { VERSION } from './program-name';
 import { EVENTS_FILE, RUN_FILE } from './run-file';
 
-export interface Keeping {
+export interface SaveOptions {
   /** The file given to `--events`. */
   readonly events: string | undefined;
   /** The directory given to `--save`, which also receives the logs. */
@@ -33,41 +33,41 @@ interface Target {
   readonly name: string;
 }
 
-const OTHER_IN_BROWSER =
+const DIVERGED_MESSAGE =
   'The run in the browser diverged from the command-line run: this is a bug.';
 
-export class RunKeeper {
+export class RunSaver {
   readonly sinks: readonly EventSink[];
   private readonly checks: RunChecks | undefined;
-  private readonly lines: EventLines | undefined;
+  private readonly lines: EventLogWriter | undefined;
   private readonly eventsFile: OutputFiles | undefined;
   private readonly pageFile: OutputFiles | undefined;
   private readonly targets: readonly Target[];
-  private waiting = '';
+  private buffered = '';
 
   /**
    * @param folder the files in the run's output directory
    * @param inputs input files, which must not be overwritten
    */
   constructor(
-    private readonly story: Story,
-    private readonly keeping: Keeping,
+    private readonly seeded: SeededScenario,
+    private readonly options: SaveOptions,
     private readonly folder: OutputFiles,
     inputs: readonly string[],
   ) {
-    const { events, page, save, level, maxLog } = keeping;
-    this.eventsFile = this.ownFile('--events', events, inputs);
-    this.pageFile = this.ownFile('--page', page, inputs);
+    const { events, page, save, level, maxLog } = options;
+    this.eventsFile = this.openFlagFile('--events', events, inputs);
+    this.pageFile = this.openFlagFile('--page', page, inputs);
     this.targets = [
       ...(save === undefined ? [] : [{ files: folder, name: EVENTS_FILE }]),
       ...(this.eventsFile === undefined || events === undefined
         ? []
         : [{ files: this.eventsFile, name: basename(events) }]),
     ];
-    if (save !== undefined) this.checks = new RunChecks(story.scenario);
+    if (save !== undefined) this.checks = new RunChecks(seeded.scenario);
     if (this.targets.length > 0) {
-      const header = { scenario: story.scenario.name, seed: story.seed, level };
-      this.lines = new EventLines(header, maxLog, (line) => (this.waiting += `${line}\n`));
+      const header = { scenario: seeded.scenario.name, seed: seeded.seed, level };
+      this.lines = new EventLogWriter(header, maxLog, (line) => (this.buffered += `${line}\n`));
     }
     const lines = this.lines === undefined ? [] : [this.lines];
     this.sinks = [...lines, ...(this.checks?.sinks ?? [])];
@@ -75,34 +75,38 @@ export class RunKeeper {
 
   /** Writes the buffered events. */
   flush(): void {
-    for (const { files, name } of this.targets) files.write(name, this.waiting);
-    this.waiting = '';
+    for (const { files, name } of this.targets) files.write(name, this.buffered);
+    this.buffered = '';
   }
 
   /** Writes the outputs that need the completed run. */
   finish(run: RunRecord): void {
     const { lines, checks } = this;
     if (this.pageFile !== undefined) {
-      const before = { fingerprint: run.fingerprint, ifOther: OTHER_IN_BROWSER };
-      this.pageFile.write(basename(this.keeping.page!), pageText({ ...this.story, before }));
+      const before = { fingerprint: run.fingerprint, ifOther: DIVERGED_MESSAGE };
+      this.pageFile.write(
+        basename(this.options.page!),
+        renderViewerHtml({ ...this.seeded, before }),
+      );
     }
     lines?.finish();
     this.flush();
     if (lines === undefined || checks === undefined) return;
-    const { level } = this.keeping;
+    const { level } = this.options;
     const events = { level, kept: lines.kept, leftOut: lines.leftOut };
-    const text = `${jsonText(savedRun(run, { ...checks.finish(run), events }, VERSION))}\n`;
+    const text = `${formatJson(createSavedRun(run, { ...checks.finish(run), events }, VERSION))}\n`;
     if (Buffer.byteLength(text) > RUN_BYTES_MAX) {
       const why = `its fault plan would make ${RUN_FILE} larger than ${RUN_BYTES_MAX} bytes`;
-      throw new InputError(`--save ${this.keeping.save}`, `cannot save this run: ${why}`);
+      throw new InputError(`--save ${this.options.save}`, `cannot save this run: ${why}`);
     }
     this.folder.write(RUN_FILE, text);
   }
 
   /** Returns summary lines that describe the written files. */
   summaryLines(): string[] {
-    const { page, level } = this.keeping;
-    const line = (name: string, text: string) => onOneLine(`${name.padEnd(13)} ${text}`);
+    const { page, level } = this.options;
+    const line = (name: string, text: string) =>
+      escapeControlCharacters(`${name.padEnd(13)} ${text}`);
     const pages = page === undefined ? [] : [line('page', `${page}: open it in a browser`)];
     if (this.lines === undefined) return pages;
     const { kept, leftOut } = this.lines;
@@ -122,7 +126,7 @@ export class RunKeeper {
   }
 
   /** Opens the file given to `--events` or `--page`. */
-  private ownFile(
+  private openFlagFile(
     flag: string,
     path: string | undefined,
     inputs: readonly string[],

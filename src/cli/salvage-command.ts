@@ -6,7 +6,7 @@ import type { Identity } from '../node/cluster/identity';
 import { applySalvage, diagnose } from '../node/storage/salvage';
 import type { FileReport } from '../node/storage/salvage-reader';
 import { InputError, InputErrors } from '../scenario/input-error';
-import { command, requireNoWords } from './command';
+import { command, requireNoPositionals } from './command';
 import { confirm, YES_FLAG } from './confirm';
 import { PROGRAM } from './program-name';
 import { runDiskTask } from './run-disk-task';
@@ -29,7 +29,7 @@ export const salvage = command({
       .example('$0 salvage --data-dir data/1', 'Report the damage, then recover after confirmation')
       .example('$0 salvage --data-dir data/1 --yes', 'Recover without a prompt'),
   run: async ({ dataDir, yes, _: rest }) => {
-    requireNoWords(rest, 'salvage');
+    requireNoPositionals(rest, 'salvage');
     await withStoppedNode(dataDir, (identity) => salvageNode(dataDir, identity, yes));
     return 0;
   },

@@ -3,17 +3,17 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { PROTOCOLS, type Protocols } from '../node/membership/protocols';
-import { shellWord } from './shell';
+import { quoteShellArg } from './shell';
 import type { Part } from '../scenario/conf';
-import { InputError, onOneLine } from '../scenario/input-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
 import type { CourseScenario, Scenario } from '../scenario/scenario';
 import { requireMemory } from './enough-memory';
-import { readCourseFile, type ReadFile, readScenarioFile } from './load-scenario';
+import { readCourseFile, type ParsedScenarioFile, readScenarioFile } from './load-scenario';
 import { whyNotShown } from './page-file';
 import { PROGRAM } from './program-name';
 import { RUN_FILE } from './run-file';
 import { warn } from './terminal';
-import { thisShell } from './this-shell';
+import { detectShell } from './this-shell';
 
 /** A course scenario and the file it was read from. */
 export interface NamedScenario {
@@ -21,7 +21,7 @@ export interface NamedScenario {
   readonly scenario: CourseScenario;
 }
 
-export interface ScenarioFile extends Omit<ReadFile, 'warnings'> {
+export interface ScenarioFile extends Omit<ParsedScenarioFile, 'warnings'> {
   readonly file: string;
   /** The file name without its extension. */
   readonly name: string;
@@ -34,10 +34,12 @@ export function readScenarios(
   protocols: Protocols = PROTOCOLS,
 ): ScenarioFile[] {
   return files.map((file) => {
-    refuseKeptRun(file);
+    rejectSavedRun(file);
     const { scenarioFor, drawnFor, warnings } = readScenarioFile(file, part, protocols);
-    warnOf(warnings);
-    const name = onOneLine(file.replace(/^.*[\\/]/, '').replace(/\.(conf|ya?ml)$/i, ''));
+    printWarnings(warnings);
+    const name = escapeControlCharacters(
+      file.replace(/^.*[\\/]/, '').replace(/\.(conf|ya?ml)$/i, ''),
+    );
     const checkedFor = (seed: string) => {
       const scenario = scenarioFor(seed);
       requireMemory(scenario);
@@ -48,7 +50,7 @@ export function readScenarios(
 }
 
 /** Catches a directory written by `--save` being passed instead of a scenario. */
-function refuseKeptRun(file: string): void {
+function rejectSavedRun(file: string): void {
   if (!existsSync(join(file, RUN_FILE))) return;
   throw new InputError(file, 'a saved run, not a scenario: use replay or explain');
 }
@@ -60,22 +62,22 @@ export function readCourseScenarios(
 ): NamedScenario[] {
   return files.map((file) => {
     const { scenario, warnings } = readCourseFile(file, part);
-    warnOf(warnings);
+    printWarnings(warnings);
     return { file, scenario };
   });
 }
 
-function warnOf(warnings: readonly string[]): void {
+function printWarnings(warnings: readonly string[]): void {
   for (const line of warnings) warn(`warning: ${line}`);
 }
 
 export function replayCommand(file: string, seed: string, part: Part | undefined): string {
-  return `${commandOn('run', file)} ${flagOf('seed', seed)}${partFlag(part)}`;
+  return `${formatCommand('run', file)} ${formatFlag('seed', seed)}${partFlag(part)}`;
 }
 
 /** @param more extra flags, each preceded by a space */
 export function explainCommand(file: string, seed: string, check: string, more: string): string {
-  return `${commandOn('explain', file)} ${flagOf('seed', seed)}${more} ${flagOf('check', check)}`;
+  return `${formatCommand('explain', file)} ${formatFlag('seed', seed)}${more} ${formatFlag('check', check)}`;
 }
 
 /**
@@ -89,18 +91,18 @@ export function viewCommand(
   part: Part | undefined,
 ): string | undefined {
   if (part !== undefined || whyNotShown(scenario) !== undefined) return undefined;
-  return `${commandOn('view', file)} ${flagOf('seed', seed)}`;
+  return `${formatCommand('view', file)} ${formatFlag('seed', seed)}`;
 }
 
 /** Formats a command that runs `files` with `seeds`, which must be consecutive. */
-export function overSeeds(
+export function formatSeedRangeCommand(
   name: string,
   files: readonly string[],
   seeds: readonly string[],
   part: Part | undefined,
 ): string {
   const range = `${seeds[0]}..${seeds.at(-1)}`;
-  return `${commandOn(name, ...files)} ${flagOf('seeds', range)}${partFlag(part)}`;
+  return `${formatCommand(name, ...files)} ${formatFlag('seeds', range)}${partFlag(part)}`;
 }
 
 function partFlag(part: Part | undefined): string {
@@ -108,17 +110,19 @@ function partFlag(part: Part | undefined): string {
 }
 
 /** Formats a ringsim command with file arguments, quoted for the user's shell. */
-export function commandOn(name: string, ...files: readonly string[]): string {
-  const shell = thisShell();
+export function formatCommand(name: string, ...files: readonly string[]): string {
+  const shell = detectShell();
   // A path that starts with a dash would be parsed as a flag.
-  const paths = files.map((file) => shellWord(file.startsWith('-') ? `./${file}` : file, shell));
+  const paths = files.map((file) =>
+    quoteShellArg(file.startsWith('-') ? `./${file}` : file, shell),
+  );
   return [PROGRAM, name, ...paths].join(' ');
 }
 
 /** Formats a flag and its value, quoted for the user's shell. */
-export function flagOf(name: string, value: string): string {
-  const shell = thisShell();
+export function formatFlag(name: string, value: string): string {
+  const shell = detectShell();
   return value.startsWith('-')
-    ? shellWord(`--${name}=${value}`, shell)
-    : `--${name} ${shellWord(value, shell)}`;
+    ? quoteShellArg(`--${name}=${value}`, shell)
+    : `--${name} ${quoteShellArg(value, shell)}`;
 }

@@ -2,8 +2,8 @@
 
 import type { Argv } from 'yargs';
 import { InputError } from '../scenario/input-error';
-import { command, wordsOf } from './command';
-import { jsonText } from './json';
+import { command, collectPositionals } from './command';
+import { formatJson } from './json';
 import { printLine } from './terminal';
 
 export const schema = command({
@@ -12,10 +12,10 @@ export const schema = command({
   describe: 'Print the JSON Schema of YAML scenarios',
   flags: schemaFlags,
   run: async ({ _: rest }) => {
-    const [word] = wordsOf([], rest, 'schema');
+    const [word] = collectPositionals([], rest, 'schema');
     if (word !== undefined) throw new InputError(word, 'schema takes no arguments');
     const { jsonSchema } = await import('../scenario/yaml/schema.js');
-    printLine(jsonText(jsonSchema()));
+    printLine(formatJson(jsonSchema()));
     return 0;
   },
 });

@@ -2,31 +2,41 @@
 
 import { availableParallelism } from 'node:os';
 import type { ArgumentsCamelCase, Argv } from 'yargs';
-import { InputError, InputErrors, onOneLine, shown } from '../scenario/input-error';
-import { Finding, type Found, NOTHING_FOUND } from '../search/found';
+import {
+  InputError,
+  InputErrors,
+  escapeControlCharacters,
+  quoteInput,
+} from '../scenario/input-error';
+import { ResultAccumulator, type SearchResults, NO_RESULTS } from '../search/found';
 import {
   countOf,
-  merged,
+  mergeShards,
   type SavedSearch,
   searchFile,
   type SeedRange,
 } from '../search/saved-search';
-import { command, requireWords, wordsOf } from './command';
-import { interruption } from './ending';
-import { runsAtOnce } from './enough-memory';
-import { jsonText } from './json';
-import { firstBytes, isYaml, yamlBytes } from './load-scenario';
-import { NamedFile } from './named-file';
+import { command, requirePositionals, collectPositionals } from './command';
+import { interceptNextSignal } from './ending';
+import { maxConcurrentRuns } from './enough-memory';
+import { formatJson } from './json';
+import { readLimited, isYaml, readYamlBytes } from './load-scenario';
+import { SingleOutputFile } from './named-file';
 import { PROGRAM, VERSION } from './program-name';
 import { withProtocolFlag } from './protocol-module';
-import { commandOn, flagOf } from './scenario-file';
-import { digestOfFile, readSearchFile, requiredBytes, searchFileIn } from './search-file';
-import { printSearch, rangeInWords, searchOver } from './search-report';
-import { scenariosOf, type Searched, searching } from './search-runs';
-import { readSeeds } from './seeds';
+import { formatCommand, formatFlag } from './scenario-file';
+import {
+  digestOfFile,
+  readSearchFile,
+  readUnchangedScenario,
+  resolveSearchFile,
+} from './search-file';
+import { printSearch, formatSeedRange, formatSearchCommand } from './search-report';
+import { createScenarioFactory, type SearchJobData, searchJob } from './search-runs';
+import { parseSeeds } from './seeds';
 import { printLine, Progress } from './terminal';
-import { answers, threadsFor } from './threads';
-import { wholeFlag } from './whole-flag';
+import { runTasks, chooseThreadCount } from './threads';
+import { parseIntegerFlag } from './whole-flag';
 
 export const search = command({
   name: 'search',
@@ -37,7 +47,7 @@ export const search = command({
 });
 
 /** Flags whose values are stored in a search's result file. */
-const OF_SEARCH = ['seeds', 'faults', 'beyond', 'protocol'];
+const STORED_FLAGS = ['seeds', 'faults', 'beyond', 'protocol'];
 const SEEDS = '1000';
 const JOBS_MAX = 256;
 
@@ -82,12 +92,12 @@ function searchFlags(flags: Argv) {
     .option('resume', {
       type: 'string',
       requiresArg: true,
-      conflicts: [...OF_SEARCH, 'shard', 'out', 'merge'],
+      conflicts: [...STORED_FLAGS, 'shard', 'out', 'merge'],
       describe: 'Resume an interrupted search from the file or directory written by --out',
     } as const)
     .option('merge', {
       type: 'boolean',
-      conflicts: [...OF_SEARCH, 'shard', 'out', 'jobs'],
+      conflicts: [...STORED_FLAGS, 'shard', 'out', 'jobs'],
       describe: 'Combine the result files of several shards into one report',
     } as const)
     .option('json', {
@@ -107,9 +117,9 @@ type Flags = ReturnType<typeof searchFlags> extends Argv<infer F> ? F : never;
 
 async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
   const { resume, out, json } = flags;
-  const words = wordsOf(flags.files, flags._, 'search');
+  const words = collectPositionals(flags.files, flags._, 'search');
   if (flags.merge === true) return mergeCommand(words, json);
-  const begun = resume === undefined ? begin(words, flags) : resumed(words, resume);
+  const begun = resume === undefined ? createSearch(words, flags) : resumeSearch(words, resume);
   const { file } = begun.search;
   const path = resume ?? out;
   // Shrunk scenarios are written only if the output is a directory.
@@ -117,55 +127,59 @@ async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> 
   const kept =
     path === undefined
       ? undefined
-      : new NamedFile(resume === undefined ? '--out' : '--resume', searchFileIn(path), [file]);
+      : new SingleOutputFile(resume === undefined ? '--out' : '--resume', resolveSearchFile(path), [
+          file,
+        ]);
   try {
-    return await searchSeeds(begun, { jobs: jobsOf(flags.jobs), isJson: json, kept, folder });
+    return await searchSeeds(begun, { jobs: parseJobs(flags.jobs), isJson: json, kept, folder });
   } finally {
     kept?.discard();
   }
 }
 
 /** Creates a search with no completed runs. */
-function begin(words: readonly string[], flags: ArgumentsCamelCase<Flags>): SavedSearch {
+function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>): SavedSearch {
   const { protocol } = flags;
-  const file = scenarioIn(words);
-  const all = readSeeds(flags.seeds ?? SEEDS);
+  const file = requireYamlScenario(words);
+  const all = parseSeeds(flags.seeds ?? SEEDS);
   const seeds = { first: Number(all[0]), last: Number(all.at(-1)) };
-  const part = flags.shard === undefined ? seeds : shardOf(seeds, flags.shard);
-  const digest = digestOfFile(file, yamlBytes(file));
+  const part = flags.shard === undefined ? seeds : selectShard(seeds, flags.shard);
+  const digest = digestOfFile(file, readYamlBytes(file));
   const faults = flags.beyond === true ? 'beyond' : flags.faults === true ? 'survivable' : 'none';
   const search = { ringsim: VERSION, file, digest, protocol, faults, seeds } as const;
-  return { search, part, found: NOTHING_FOUND };
+  return { search, part, found: NO_RESULTS };
 }
 
-function scenarioIn(words: readonly string[]): string {
+function requireYamlScenario(words: readonly string[]): string {
   const example = `${PROGRAM} search testcases/minority.yaml`;
-  const [file = '', ...more] = requireWords(words, 'scenario', example);
+  const [file = '', ...more] = requirePositionals(words, 'scenario', example);
   if (more.length > 0) throw new InputError(more[0]!, 'search takes one scenario at a time');
   if (isYaml(file)) return file;
   // Report a missing file before complaining about its extension.
-  firstBytes(file, 0);
+  readLimited(file, 0);
   throw new InputError(file, 'search takes .yaml scenarios: use grade --seeds for .conf files');
 }
 
 /** @param shard for example `3/10`, the third of ten shards */
-function shardOf({ first, last }: SeedRange, shard: string): SeedRange {
+function selectShard({ first, last }: SeedRange, shard: string): SeedRange {
   const [, number, of] = /^([0-9]{1,6})\/([0-9]{1,6})$/.exec(shard) ?? [];
   const [k, n] = [Number(number), Number(of)];
   const count = last - first + 1;
   if (!(k >= 1 && k <= n && n <= count)) {
     const allowed = `a shard such as 3/10, with no more shards than seeds (${count})`;
-    throw new InputError('--shard', `invalid value ${shown(shard)}: expected ${allowed}`);
+    throw new InputError('--shard', `invalid value ${quoteInput(shard)}: expected ${allowed}`);
   }
   const startOf = (part: number) => first + Math.floor((count * part) / n);
   return { first: startOf(k - 1), last: startOf(k) - 1 };
 }
 
-function jobsOf(text: string | undefined): number {
-  return text === undefined ? availableParallelism() : wholeFlag('--jobs', text, 1, JOBS_MAX);
+function parseJobs(text: string | undefined): number {
+  return text === undefined
+    ? availableParallelism()
+    : parseIntegerFlag('--jobs', text, 1, JOBS_MAX);
 }
 
-function resumed(words: readonly string[], path: string): SavedSearch {
+function resumeSearch(words: readonly string[], path: string): SavedSearch {
   if (words.length > 0)
     throw new InputError(
       words[0]!,
@@ -183,62 +197,67 @@ function resumed(words: readonly string[], path: string): SavedSearch {
 
 async function mergeCommand(files: readonly string[], isJson: boolean): Promise<number> {
   const example = `${PROGRAM} search --merge 1.json 2.json`;
-  const given = requireWords(files, 'search result file', example);
-  const whole = merged(new Map(given.map((file) => [file, readSearchFile(file)])));
+  const given = requirePositionals(files, 'search result file', example);
+  const whole = mergeShards(new Map(given.map((file) => [file, readSearchFile(file)])));
   const { file, protocol, faults, seeds } = whole.search;
-  const bytes = requiredBytes(whole.search);
-  const scenarioFor = await scenariosOf({ file, bytes, protocol, faults });
+  const bytes = readUnchangedScenario(whole.search);
+  const scenarioFor = await createScenarioFactory({ file, bytes, protocol, faults });
   if (!isJson)
-    printLine(onOneLine(`${scenarioFor(String(seeds.first)).name}: ${rangeInWords(seeds)}`));
+    printLine(
+      escapeControlCharacters(
+        `${scenarioFor(String(seeds.first)).name}: ${formatSeedRange(seeds)}`,
+      ),
+    );
   return printSearch({ ...whole, scenarioFor }, isJson);
 }
 
-interface Manner {
+interface SearchRunOptions {
   readonly jobs: number;
   readonly isJson: boolean;
   /** The result file. */
-  readonly kept: NamedFile | undefined;
+  readonly kept: SingleOutputFile | undefined;
   /** The directory in which each failure gets a subdirectory with its shrunk scenario. */
   readonly folder: string | undefined;
 }
 
 async function searchSeeds(
   begun: SavedSearch,
-  { jobs, isJson, kept, folder }: Manner,
+  { jobs, isJson, kept, folder }: SearchRunOptions,
 ): Promise<number> {
   const { search, part } = begun;
   const { file, protocol, faults } = search;
   const firstSeed = part.first + begun.found.runs;
-  const searched = { file, bytes: requiredBytes(search), protocol, faults, firstSeed };
-  const scenarioFor = await scenariosOf(searched);
+  const searched = { file, bytes: readUnchangedScenario(search), protocol, faults, firstSeed };
+  const scenarioFor = await createScenarioFactory(searched);
   const scenario = scenarioFor(String(firstSeed));
   const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
-  if (!isJson) printLine(onOneLine(`${scenario.name}: ${rangeInWords(part)}${shard}`));
+  if (!isJson)
+    printLine(escapeControlCharacters(`${scenario.name}: ${formatSeedRange(part)}${shard}`));
   const left = countOf(part) - begun.found.runs;
-  const threads = threadsFor(left, Math.min(jobs, runsAtOnce(scenario)));
-  const signal = interruption();
-  const found = await foundBy(searched, begun.found, left, threads, signal);
-  kept?.write(`${jsonText(searchFile({ ...begun, found }))}\n`);
+  const threads = chooseThreadCount(left, Math.min(jobs, maxConcurrentRuns(scenario)));
+  const signal = interceptNextSignal();
+  const found = await collectFindings(searched, begun.found, left, threads, signal);
+  kept?.write(`${formatJson(searchFile({ ...begun, found }))}\n`);
   const isCutShort = signal.aborted && found.runs < countOf(part);
-  const next = isCutShort ? goOnWith(begun, found, kept) : undefined;
+  const next = isCutShort ? formatResumeHint(begun, found, kept) : undefined;
   const shrunk = folder === undefined ? undefined : { folder, signal };
   const report = { search, found, missing: [], scenarioFor, shrunk };
   const code = await printSearch(report, isJson, next);
   return signal.aborted ? (signal.reason as number) : code;
 }
 
-async function foundBy(
-  searched: Searched,
-  before: Found,
+async function collectFindings(
+  searched: SearchJobData,
+  before: SearchResults,
   left: number,
   threads: number,
   signal: AbortSignal,
-): Promise<Found> {
-  const finding = new Finding(before);
+): Promise<SearchResults> {
+  const finding = new ResultAccumulator(before);
   const progress = new Progress(left, 'runs', true);
   let done = 0;
   try {
-    for await (const answer of answers(searching, searched, left, threads, signal)) {
+    for await (const answer of runTasks(searchJob, searched, left, threads, signal)) {
       if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
       finding.add(searched.firstSeed + done++, answer);
       await progress.update(done);
@@ -246,18 +265,18 @@ async function foundBy(
   } finally {
     progress.stop();
   }
-  return finding.found();
+  return finding.results();
 }
 
-function goOnWith(
+function formatResumeHint(
   { search, part }: SavedSearch,
-  found: Found,
-  kept: NamedFile | undefined,
+  found: SearchResults,
+  kept: SingleOutputFile | undefined,
 ): string {
   const first = part.first + found.runs;
   const next =
     kept === undefined
-      ? searchOver(search, { first, last: part.last })
-      : `${commandOn('search')} ${flagOf('resume', kept.path)}`;
+      ? formatSearchCommand(search, { first, last: part.last })
+      : `${formatCommand('search')} ${formatFlag('resume', kept.path)}`;
   return `Interrupted with ${countOf(part) - found.runs} seeds left. To resume: ${next}`;
 }

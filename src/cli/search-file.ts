@@ -4,43 +4,45 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { digestOf } from '../history/canonical';
 import { InputError } from '../scenario/input-error';
-import { textOf } from '../scenario/text-encoding';
+import { decodeText } from '../scenario/text-encoding';
 import { readSearch, type SavedSearch, type Search } from '../search/saved-search';
-import { firstBytes, yamlBytes } from './load-scenario';
+import { readLimited, readYamlBytes } from './load-scenario';
 
 const SEARCH_FILE = 'search.json';
 const BYTES_MAX = 64 << 20;
 
 /** @param path a result file, or the directory that contains it */
-export function searchFileIn(path: string): string {
+export function resolveSearchFile(path: string): string {
   return path.endsWith('.json') ? path : join(path, SEARCH_FILE);
 }
 
 /** @throws InputError if the file is missing or is not a search result */
 export function readSearchFile(path: string): SavedSearch {
   const file =
-    statSync(path, { throwIfNoEntry: false })?.isDirectory() === true ? searchFileIn(path) : path;
-  const bytes = firstBytes(file, BYTES_MAX, 'a search result file');
+    statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+      ? resolveSearchFile(path)
+      : path;
+  const bytes = readLimited(file, BYTES_MAX, 'a search result file');
   if (bytes.length > BYTES_MAX) {
     throw new InputError(
       file,
       `larger than ${BYTES_MAX} bytes, the limit for a search result file`,
     );
   }
-  return readSearch(file, textOf(file, bytes));
+  return readSearch(file, decodeText(file, bytes));
 }
 
 /** Returns a digest for detecting whether a scenario file has changed. */
 export function digestOfFile(file: string, bytes: Uint8Array): string {
-  return digestOf(textOf(file, bytes));
+  return digestOf(decodeText(file, bytes));
 }
 
 /**
  * Reads the scenario file of a saved search.
  * @throws InputError if the file has changed since the search started
  */
-export function requiredBytes({ file, digest }: Search): Uint8Array {
-  const bytes = yamlBytes(file);
+export function readUnchangedScenario({ file, digest }: Search): Uint8Array {
+  const bytes = readYamlBytes(file);
   if (digestOfFile(file, bytes) === digest) return bytes;
   throw new InputError(
     file,

@@ -1,25 +1,31 @@
 /** Prints the results of a search. */
 
 import { join } from 'node:path';
-import { exitCodeOf, type Judgement, shortInWords } from '../experiment/judge';
-import { onOneLine } from '../scenario/input-error';
+import { exitCodeOf, type RunEvaluation, describeFailedRuns } from '../experiment/judge';
+import { escapeControlCharacters } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
-import type { FailedAlike, Goal } from '../search/found';
-import { countOf, type Merged, type Search, type SeedRange } from '../search/saved-search';
-import type { Story } from './drive';
-import { jsonText } from './json';
-import { protocolFlag } from './protocol-module';
+import type { FailureGroup, Goal } from '../search/found';
+import { countOf, type MergedSearch, type Search, type SeedRange } from '../search/saved-search';
+import type { SeededScenario } from './drive';
+import { formatJson } from './json';
+import { formatProtocolFlag } from './protocol-module';
 import { NO_LOGS } from './run-folder';
-import { commandOn, explainCommand, flagOf, replayCommand, viewCommand } from './scenario-file';
-import { cutDown, failureOf } from './shrink-command';
-import { ShrunkFolder } from './shrunk-folder';
-import { allOf } from './sweep';
-import { colours, printLine } from './terminal';
+import {
+  formatCommand,
+  explainCommand,
+  formatFlag,
+  replayCommand,
+  viewCommand,
+} from './scenario-file';
+import { shrinkAndWrite, findFailure } from './shrink-command';
+import { ShrinkDirectory } from './shrunk-folder';
+import { formatAllRuns } from './sweep';
+import { loadColors, printLine } from './terminal';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
-const TOLD_MAX = 20;
+const PRINTED_MAX = 20;
 
-export interface Report extends Merged {
+export interface PrintableSearch extends MergedSearch {
   readonly scenarioFor: (seed: string) => Scenario;
   /** The directory for shrunk scenarios, and a signal that stops shrinking. */
   readonly shrunk?: { readonly folder: string; readonly signal: AbortSignal } | undefined;
@@ -39,9 +45,9 @@ interface Commands {
  * @param next the suggested next step, printed after the verdict
  */
 export async function printSearch(
-  report: Report,
+  report: PrintableSearch,
   isJson: boolean,
-  next = againWith(report),
+  next = formatRerunHint(report),
 ): Promise<number> {
   const { search, found, missing } = report;
   const { runs, unknown, failures, goals } = found;
@@ -49,72 +55,76 @@ export async function printSearch(
   // A goal that was never reached counts as a failure only once all seeds have run.
   const isWhole = runs === countOf(search.seeds);
   const isMissed = isWhole && goals.some((goal) => goal.runs === 0);
-  const results: Judgement['result'][] = [];
+  const results: RunEvaluation['result'][] = [];
   if (short > 0 || isMissed) results.push('short');
   if (unknown > 0 || missing.length > 0) results.push('unknown');
   const code = exitCodeOf(results);
   if (isJson) {
     const told = [];
     for (const failure of failures) {
-      told.push({ ...failure, ...(await commandsFor(failure, report)) });
+      told.push({ ...failure, ...(await buildCommands(failure, report)) });
     }
     const passed = runs - short - unknown;
-    printLine(jsonText({ runs, passed, unknown, failures: told, goals, missing }));
+    printLine(formatJson({ runs, passed, unknown, failures: told, goals, missing }));
     return code;
   }
-  for (const failure of failures.slice(0, TOLD_MAX)) {
-    for (const line of linesOf(failure, await commandsFor(failure, report), runs)) printLine(line);
+  for (const failure of failures.slice(0, PRINTED_MAX)) {
+    for (const line of formatFailure(failure, await buildCommands(failure, report), runs))
+      printLine(line);
   }
-  const more = failures.length - TOLD_MAX;
+  const more = failures.length - PRINTED_MAX;
   if (more > 0) printLine(`... and ${more} more: --json lists all`);
-  for (const goal of goals) printLine(onOneLine(goalLine(goal, runs)));
-  for (const range of missing) printLine(`Not run: ${rangeInWords(range)}`);
+  for (const goal of goals) printLine(escapeControlCharacters(goalLine(goal, runs)));
+  for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
   const verdict = [
-    ...(short + unknown > 0 ? [shortInWords(short, unknown, runs)] : []),
+    ...(short + unknown > 0 ? [describeFailedRuns(short, unknown, runs)] : []),
     ...(failures.length > 1 ? [`There are ${failures.length} distinct failures.`] : []),
     ...(isMissed ? ['An event that must occur in at least one run never occurred.'] : []),
   ];
-  const colour = await colours();
-  const look = verdict.length + missing.length > 0 ? colour.red : colour.green;
-  const isGood = `${allOf(runs)} met the expectations.`;
+  const color = await loadColors();
+  const paint = verdict.length + missing.length > 0 ? color.red : color.green;
+  const isGood = `${formatAllRuns(runs)} met the expectations.`;
   if (verdict.length === 0) verdict.push(runs === 0 ? 'No run completed.' : isGood);
-  printLine(`${look(verdict.join(' '))} ${next}`);
+  printLine(`${paint(verdict.join(' '))} ${next}`);
   return code;
 }
 
 /** Formats a line such as `removed on n3 happened in 12 of 1000 runs (1.2 %)`. */
 function goalLine({ goal, runs }: Goal, all: number): string {
-  return runs === 0 ? `${goal} never happened` : `${goal} happened in ${shareOf(runs, all)}`;
+  return runs === 0 ? `${goal} never happened` : `${goal} happened in ${formatShare(runs, all)}`;
 }
 
 /** Formats a share such as `12 of 1000 runs (1.2 %)`. */
-function shareOf(runs: number, all: number): string {
+function formatShare(runs: number, all: number): string {
   return `${runs} of ${all} runs (${Number(((100 * runs) / all).toPrecision(2))} %)`;
 }
 
-function againWith({ search }: Report): string {
-  return `Rerun: ${searchOver(search, search.seeds)}`;
+function formatRerunHint({ search }: PrintableSearch): string {
+  return `Rerun: ${formatSearchCommand(search, search.seeds)}`;
 }
 
 /** Formats the command that repeats a search over a range of seeds. */
-export function searchOver({ file, protocol, faults }: Search, { first, last }: SeedRange): string {
+export function formatSearchCommand(
+  { file, protocol, faults }: Search,
+  { first, last }: SeedRange,
+): string {
   const drawn = { none: '', survivable: ' --faults', beyond: ' --beyond' }[faults];
-  const range = flagOf('seeds', `${first}..${last}`);
-  return `${commandOn('search', file)} ${range}${drawn}${protocolFlag(protocol)}`;
+  const range = formatFlag('seeds', `${first}..${last}`);
+  return `${formatCommand('search', file)} ${range}${drawn}${formatProtocolFlag(protocol)}`;
 }
 
 /** Formats a range such as `10 seeds, 1 to 10`. */
-export function rangeInWords(range: SeedRange): string {
+export function formatSeedRange(range: SeedRange): string {
   const count = countOf(range);
   return `${count} seed${count === 1 ? '' : 's'}, ${range.first} to ${range.last}`;
 }
 
-function linesOf(failure: FailedAlike, commands: Commands, all: number): string[] {
+function formatFailure(failure: FailureGroup, commands: Commands, all: number): string[] {
   const { check, reason, runs, seed } = failure;
-  const where = `in ${shareOf(runs, all)}, first with seed ${seed}`;
+  const where = `in ${formatShare(runs, all)}, first with seed ${seed}`;
   const { replay, explain, view, shrink } = commands;
   return [
-    onOneLine(`${check}, ${where}: ${reason}`),
+    escapeControlCharacters(`${check}, ${where}: ${reason}`),
     `  Replay: ${replay}`,
     ...(explain === undefined ? [] : [`  To see why: ${explain}`]),
     ...(view === undefined ? [] : [`  To view the run: ${view}`]),
@@ -122,28 +132,30 @@ function linesOf(failure: FailedAlike, commands: Commands, all: number): string[
   ];
 }
 
-async function commandsFor(failure: FailedAlike, report: Report): Promise<Commands> {
+async function buildCommands(failure: FailureGroup, report: PrintableSearch): Promise<Commands> {
   const { check, seed: number } = failure;
   const { search, scenarioFor } = report;
   const { file, protocol, faults } = search;
   const seed = String(number);
   const scenario = scenarioFor(seed);
-  const shrunk = await shrunkBy(failure, { scenario, seed }, report);
-  const isDrawn = faults !== 'none';
-  const replay = isDrawn
-    ? searchOver(search, { first: number, last: number })
-    : replayCommand(file, seed, undefined) + protocolFlag(protocol) + NO_LOGS;
-  const toShrink = isDrawn
-    ? `${replay} ${flagOf('out', `seed-${seed}`)}`
-    : `${commandOn('shrink', file)} ${flagOf('seed', seed)}${protocolFlag(protocol)}`;
+  const shrunk = await shrinkFailure(failure, { scenario, seed }, report);
+  const hasGeneratedFaults = faults !== 'none';
+  const replay = hasGeneratedFaults
+    ? formatSearchCommand(search, { first: number, last: number })
+    : replayCommand(file, seed, undefined) + formatProtocolFlag(protocol) + NO_LOGS;
+  const toShrink = hasGeneratedFaults
+    ? `${replay} ${formatFlag('out', `seed-${seed}`)}`
+    : `${formatCommand('shrink', file)} ${formatFlag('seed', seed)}${formatProtocolFlag(protocol)}`;
   const shrink = shrunk ?? toShrink;
-  if (isDrawn) return { replay, shrink };
+  if (hasGeneratedFaults) return { replay, shrink };
   // There is nothing to explain for a crash, or for a check that passed when it was expected to
   // fail.
   const isExplained = scenario.expect.some((expectation) => expectation.check === check);
   return {
     replay,
-    explain: isExplained ? explainCommand(file, seed, check, protocolFlag(protocol)) : undefined,
+    explain: isExplained
+      ? explainCommand(file, seed, check, formatProtocolFlag(protocol))
+      : undefined,
     view: viewCommand(file, scenario, seed, undefined),
     shrink,
   };
@@ -153,17 +165,17 @@ async function commandsFor(failure: FailedAlike, report: Report): Promise<Comman
  * Shrinks a failure and returns the command that runs the result; undefined if not requested or
  * interrupted.
  */
-async function shrunkBy(
-  { check, reason, seed: number }: FailedAlike,
-  story: Story,
-  { search: { protocol }, found, shrunk }: Report,
+async function shrinkFailure(
+  { check, reason, seed: number }: FailureGroup,
+  seeded: SeededScenario,
+  { search: { protocol }, found, shrunk }: PrintableSearch,
 ): Promise<string | undefined> {
   if (shrunk === undefined || shrunk.signal.aborted) return undefined;
   // The search adds the handler's context to a custom protocol's error, so recompute the failure as
   // the shrinker sees it.
-  const failure = protocol === undefined ? { check, reason } : await failureOf(story);
+  const failure = protocol === undefined ? { check, reason } : await findFailure(seeded);
   if (failure === undefined) return undefined;
   const place = found.failures.findIndex(({ seed }) => seed === number) + 1;
-  const folder = new ShrunkFolder(join(shrunk.folder, `${place}-${check}`), [], protocol);
-  return (await cutDown(story, failure, folder, shrunk.signal)).again;
+  const folder = new ShrinkDirectory(join(shrunk.folder, `${place}-${check}`), [], protocol);
+  return (await shrinkAndWrite(seeded, failure, folder, shrunk.signal)).again;
 }

@@ -1,37 +1,37 @@
 /** Executes the runs of a search, one per seed, on worker threads. */
 
-import { usersProtocolOf } from '../node/membership/protocols';
+import { customProtocolOf } from '../node/membership/protocols';
 import type { Scenario } from '../scenario/scenario';
 import { InputError } from '../scenario/input-error';
-import { drawnScenario } from '../search/drawn-scenario';
-import { crashOf } from '../search/failure';
-import { type Outcome, outcomeOf } from '../search/found';
-import { judgedAtRest } from '../search/until-rest';
-import type { DrawnFaults } from '../search/saved-search';
-import { judgeOnce } from './judged-runs';
-import { yamlReader } from './load-scenario';
-import { protocolsFrom } from './protocol-module';
-import type { Work } from './threads';
-import { WasStopped } from './time-limit';
+import { generateScenario } from '../search/drawn-scenario';
+import { crashSignature } from '../search/failure';
+import { type SeedResult, seedResultOf } from '../search/found';
+import { runUntilQuiescent } from '../search/until-rest';
+import type { FaultMode } from '../search/saved-search';
+import { runAndCheckSeed } from './judged-runs';
+import { loadYamlReader } from './load-scenario';
+import { loadProtocols } from './protocol-module';
+import type { WorkerJob } from './threads';
+import { SuspendedError } from './time-limit';
 
 /** Describes a search as plain data, so that it can be sent to worker threads. */
-export interface Searched {
+export interface SearchJobData {
   readonly file: string;
   /** The file's content, read once so that later edits do not affect the search. */
   readonly bytes: Uint8Array;
   /** Path of the module given to `--protocol`. */
   readonly protocol: string | undefined;
-  readonly faults: DrawnFaults;
+  readonly faults: FaultMode;
   readonly firstSeed: number;
 }
 
 /** A worker's result: the outcome of a seed, or the input error that prevented its run. */
-type Answer = Outcome | { readonly problem: string };
+type SeedResponse = SeedResult | { readonly problem: string };
 
-export const searching: Work<Searched, Answer> = {
+export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
   name: 'search',
   begin: async (searched) => {
-    const scenarioFor = await writtenScenarios(searched);
+    const scenarioFor = await loadBaseScenarios(searched);
     return async (piece) => {
       const seed = String(searched.firstSeed + piece);
       let written: Scenario;
@@ -43,7 +43,7 @@ export const searching: Work<Searched, Answer> = {
         if (error instanceof InputError) return { problem: error.message };
         throw error;
       }
-      return outcomeWith(scenario, seed, written);
+      return runSeed(scenario, seed, written);
     };
   },
 };
@@ -52,40 +52,41 @@ export const searching: Work<Searched, Answer> = {
  * Returns a function that builds the scenario for a seed, including its generated faults.
  * @throws InputError if the file is not a valid scenario
  */
-export async function scenariosOf(
-  searched: Omit<Searched, 'firstSeed'>,
+export async function createScenarioFactory(
+  searched: Omit<SearchJobData, 'firstSeed'>,
 ): Promise<(seed: string) => Scenario> {
-  const scenarioFor = await writtenScenarios(searched);
+  const scenarioFor = await loadBaseScenarios(searched);
   return (seed) => withFaults(scenarioFor(seed), seed, searched.faults);
 }
 
-async function writtenScenarios({ file, bytes, protocol }: Omit<Searched, 'firstSeed'>) {
-  const protocols = await protocolsFrom(protocol);
-  return yamlReader().readYaml(file, bytes, [], protocols).scenarioFor;
+async function loadBaseScenarios({ file, bytes, protocol }: Omit<SearchJobData, 'firstSeed'>) {
+  const protocols = await loadProtocols(protocol);
+  return loadYamlReader().readYaml(file, bytes, [], protocols).scenarioFor;
 }
 
-function withFaults(scenario: Scenario, seed: string, faults: DrawnFaults): Scenario {
+function withFaults(scenario: Scenario, seed: string, faults: FaultMode): Scenario {
   if (faults === 'none') return scenario;
-  return drawnScenario(scenario, seed, { beyond: faults === 'beyond' });
+  return generateScenario(scenario, seed, { beyond: faults === 'beyond' });
 }
 
 /**
  * @param written the scenario without generated faults; the same object as `scenario` if there are
  * none
  */
-async function outcomeWith(scenario: Scenario, seed: string, written: Scenario): Promise<Outcome> {
+async function runSeed(scenario: Scenario, seed: string, written: Scenario): Promise<SeedResult> {
   try {
-    const isDrawn = scenario !== written;
+    const hasGeneratedFaults = scenario !== written;
     // A custom protocol must run under the watchdog, so it cannot stop early at quiescence.
-    const isWhole = !isDrawn || usersProtocolOf(scenario.cluster.membership) !== undefined;
+    const isWhole =
+      !hasGeneratedFaults || customProtocolOf(scenario.cluster.membership) !== undefined;
     const judgement = isWhole
-      ? (await judgeOnce(scenario, seed, { isCompared: false })).judgement
-      : judgedAtRest(scenario, seed, written.durationTicks);
+      ? (await runAndCheckSeed(scenario, seed, { hasFingerprint: false })).judgement
+      : runUntilQuiescent(scenario, seed, written.durationTicks);
     // Checks added by the fault generator may have nothing to verify, so only the file's own can be
     // undecided.
-    return outcomeOf(judgement, isDrawn ? written.expect : undefined);
+    return seedResultOf(judgement, hasGeneratedFaults ? written.expect : undefined);
   } catch (error) {
-    if (error instanceof WasStopped) throw error;
-    return { failure: crashOf(error), isUnknown: false, goals: [] };
+    if (error instanceof SuspendedError) throw error;
+    return { failure: crashSignature(error), isUnknown: false, goals: [] };
   }
 }

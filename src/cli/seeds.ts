@@ -7,7 +7,7 @@ import { InputError } from '../scenario/input-error';
 const SEEDS_MAX = 1_000_000;
 const SEED_LENGTH_MAX = 200;
 
-export function readSeed(text: string): string {
+export function parseSeed(text: string): string {
   // eslint-disable-next-line no-control-regex -- a seed must be printable on one line
   const printable = text.length > 0 && !/[\u0000-\u001f\u007f]/.test(text);
   if (printable && text.length <= SEED_LENGTH_MAX) return text;
@@ -15,7 +15,7 @@ export function readSeed(text: string): string {
 }
 
 /** Parses an inclusive range such as `1..200`. A count such as `200` means `1..200`. */
-export function readSeeds(text: string): string[] {
+export function parseSeeds(text: string): string[] {
   const match = /^(?:([0-9]{1,15})\.\.)?([0-9]{1,15})$/.exec(text);
   const first = Number(match?.[1] ?? 1);
   const last = Number(match?.[2]);

@@ -6,16 +6,16 @@
 import { createSecureContext } from 'node:tls';
 import { InputError } from '../scenario/input-error';
 import type { Certificates } from '../server/certificates';
-import { firstBytes } from './load-scenario';
+import { readLimited } from './load-scenario';
 
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
-const WORD_BYTES_MAX = 4096;
+const LINE_BYTES_MAX = 4096;
 const PEM_BYTES_MAX = 1_048_576;
 /** An eavesdropper on a handshake could brute-force a shorter secret offline. */
-const SECRET_MIN = 16;
+const SECRET_LENGTH_MIN = 16;
 
-export interface AccessFlags {
+export interface CredentialFlags {
   readonly host: string;
   readonly passwordFile?: string | undefined;
   readonly secretFile?: string | undefined;
@@ -24,61 +24,65 @@ export interface AccessFlags {
   readonly tlsCa?: string | undefined;
 }
 
-export interface Access {
+export interface ServerCredentials {
   readonly password: string | undefined;
   readonly secret: string | undefined;
   readonly certificates: Certificates | undefined;
 }
 
 /** @throws InputError if a file is unreadable, or a non-loopback host lacks a password or secret */
-export function accessOf(flags: AccessFlags): Access {
+export function readServerCredentials(flags: CredentialFlags): ServerCredentials {
   const { host, passwordFile, secretFile } = flags;
-  const password = passwordIn(passwordFile);
-  const secret = wordIn('--secret-file', secretFile, 'RINGSIM_SECRET');
-  if (secret !== undefined && secret.length < SECRET_MIN) {
+  const password = readPassword(passwordFile);
+  const secret = readSingleLine('--secret-file', secretFile, 'RINGSIM_SECRET');
+  if (secret !== undefined && secret.length < SECRET_LENGTH_MIN) {
     throw new InputError(
       'cluster secret',
-      `must have at least ${SECRET_MIN} characters; generate one with: openssl rand -hex 32`,
+      `must have at least ${SECRET_LENGTH_MIN} characters; generate one with: openssl rand -hex 32`,
     );
   }
   if (!LOOPBACK.includes(host) && (password === undefined || secret === undefined)) {
     const needed = '--password-file (for clients) and --secret-file (for nodes)';
     throw new InputError(`--host ${host}`, `accepts remote connections, so it requires ${needed}`);
   }
-  return { password, secret, certificates: certificatesOf(flags) };
+  return { password, secret, certificates: readCertificates(flags) };
 }
 
 /** Reads the password that clients send with AUTH. */
-export function passwordIn(file: string | undefined): string | undefined {
-  return wordIn('--password-file', file, 'RINGSIM_PASSWORD');
+export function readPassword(file: string | undefined): string | undefined {
+  return readSingleLine('--password-file', file, 'RINGSIM_PASSWORD');
 }
 
 /**
  * Reads a single-line value from the file or, if there is no file, from the environment variable.
  */
-function wordIn(flag: string, file: string | undefined, variable: string): string | undefined {
+function readSingleLine(
+  flag: string,
+  file: string | undefined,
+  variable: string,
+): string | undefined {
   const text =
     file === undefined
       ? process.env[variable]
-      : Buffer.from(firstBytes(file, WORD_BYTES_MAX, 'a file')).toString('utf8');
+      : Buffer.from(readLimited(file, LINE_BYTES_MAX, 'a file')).toString('utf8');
   if (text === undefined) return undefined;
-  const place = file === undefined ? variable : `${flag} ${file}`;
-  const word = text.replace(/\r?\n$/, '');
-  if (word === '') throw new InputError(place, 'is empty');
-  if (word.includes('\n')) throw new InputError(place, 'must contain only one line');
-  if (text.length > WORD_BYTES_MAX)
-    throw new InputError(place, `is too long; the limit is ${WORD_BYTES_MAX} bytes`);
-  return word;
+  const source = file === undefined ? variable : `${flag} ${file}`;
+  const value = text.replace(/\r?\n$/, '');
+  if (value === '') throw new InputError(source, 'is empty');
+  if (value.includes('\n')) throw new InputError(source, 'must contain only one line');
+  if (text.length > LINE_BYTES_MAX)
+    throw new InputError(source, `is too long; the limit is ${LINE_BYTES_MAX} bytes`);
+  return value;
 }
 
-function certificatesOf({ tlsCert, tlsKey, tlsCa }: AccessFlags): Certificates | undefined {
+function readCertificates({ tlsCert, tlsKey, tlsCa }: CredentialFlags): Certificates | undefined {
   if (tlsCert === undefined && tlsKey === undefined && tlsCa === undefined) return undefined;
   if (tlsCert === undefined || tlsKey === undefined) {
     throw new InputError('TLS', 'requires both --tls-cert and --tls-key');
   }
-  const cert = pemIn(tlsCert);
-  const key = pemIn(tlsKey);
-  const ca = tlsCa === undefined ? undefined : pemIn(tlsCa);
+  const cert = readPem(tlsCert);
+  const key = readPem(tlsKey);
+  const ca = tlsCa === undefined ? undefined : readPem(tlsCa);
   try {
     createSecureContext({ cert, key, ca });
   } catch (error) {
@@ -90,8 +94,8 @@ function certificatesOf({ tlsCert, tlsKey, tlsCa }: AccessFlags): Certificates |
   return { cert, key, ca };
 }
 
-export function pemIn(file: string): Buffer {
-  const bytes = Buffer.from(firstBytes(file, PEM_BYTES_MAX, 'a file'));
+export function readPem(file: string): Buffer {
+  const bytes = Buffer.from(readLimited(file, PEM_BYTES_MAX, 'a file'));
   if (bytes.includes('-----BEGIN ')) return bytes;
   throw new InputError(file, 'does not contain a PEM-encoded certificate or key');
 }

@@ -4,53 +4,53 @@ import type { Contact } from '../node/cluster/identity';
 import { InputError } from '../scenario/input-error';
 import type { RunningNode as Running, ServeOptions } from '../server/running-node';
 import { command } from './command';
-import { firstBytes, yamlReader } from './load-scenario';
-import { placeIn, portOf } from './place';
+import { readLimited, loadYamlReader } from './load-scenario';
+import { parseHostPort, parsePort } from './place';
 import { PROGRAM, VERSION } from './program-name';
-import { accessOf } from './serve-access';
+import { readServerCredentials } from './serve-access';
 import { serveFlags } from './serve-flags';
 import { ServeLog } from './serve-log';
-import { shellWord } from './shell';
-import { thisShell } from './this-shell';
+import { quoteShellArg } from './shell';
+import { detectShell } from './this-shell';
 
 /** Wildcard listen addresses, which other nodes cannot connect to. */
-const ANYWHERE = ['0.0.0.0', '::'];
+const WILDCARD_HOSTS = ['0.0.0.0', '::'];
 
 export const serve = command({
   name: 'serve',
   words: '',
   describe: 'Run a node of a real cluster',
   flags: serveFlags,
-  run: async ({ nodeId, port: given, host, dataDir, join = [], seed = [], ...flags }) => {
-    const port = portOf('--port', given);
+  run: async ({ nodeId, port: portText, host, dataDir, join = [], seed = [], ...flags }) => {
+    const port = parsePort('--port', portText);
     const contacts = [...join, ...seed]
       .flatMap((list) => list.split(','))
-      .map((text) => placeIn('--join', text));
+      .map((text) => parseHostPort('--join', text));
     if (flags.spare && contacts.length === 0) {
       throw new InputError(
         '--spare',
         'requires --join, because the first node of a cluster must be an owner',
       );
     }
-    const advertise = advertised(host, flags.advertise);
-    const access = accessOf({ host, ...flags });
+    const advertise = parseAdvertiseAddress(host, flags.advertise);
+    const access = readServerCredentials({ host, ...flags });
     requireNodeId(nodeId);
-    const bootstrapExpect = expectedNodes(flags.bootstrapExpect, contacts, flags.spare);
+    const bootstrapExpect = parseBootstrapExpect(flags.bootstrapExpect, contacts, flags.spare);
     const { RunningNode } = await import('../server/running-node.js');
-    const settings = await settingsIn(flags.config);
+    const settings = await loadSettings(flags.config);
     const log = new ServeLog(nodeId, flags.log);
-    const found = contacts.length === 0 ? '' : `, joining ${[...join, ...seed].join(' ')}`;
-    log.say('starting', `starting ${nodeId} on ${host}:${port}, data in ${dataDir}${found}`);
+    const joining = contacts.length === 0 ? '' : `, joining ${[...join, ...seed].join(' ')}`;
+    log.write('starting', `starting ${nodeId} on ${host}:${port}, data in ${dataDir}${joining}`);
     const createMetrics = flags.metricsAddr === undefined ? undefined : await loadMetrics();
     let running: Running | undefined;
-    const watching = await watchOn(flags.metricsAddr, () => running);
+    const metricsServer = await startMetricsServer(flags.metricsAddr, () => running);
     return new Promise<number>((resolve, reject) => {
       const options: ServeOptions = {
         id: nodeId,
         host,
         port,
         advertise,
-        folder: dataDir,
+        directory: dataDir,
         join: contacts,
         bootstrapExpect,
         settings,
@@ -59,17 +59,17 @@ export const serve = command({
         version: VERSION,
         createMetrics,
         log: (event, named) => {
-          log.sayEvent(event, named, () => running?.active?.status().ring);
+          log.writeEvent(event, named, () => running?.active?.status().ring);
         },
-        waits: (node, refusal) => {
+        onPeerFailure: (node, refusal) => {
           if (refusal === undefined)
-            log.say('unanswered', `${node} is not responding; retrying`, { node });
-          else log.say('refused', `handshake with ${node} failed: ${refusal}`, { node, refusal });
+            log.write('unanswered', `${node} is not responding; retrying`, { node });
+          else log.write('refused', `handshake with ${node} failed: ${refusal}`, { node, refusal });
         },
-        ended: (
+        onExit: (
           reason = `${nodeId} stopped because its disk failed. Repair the disk and restart.`,
         ) => {
-          log.say('ended', reason);
+          log.write('ended', reason);
           resolve(1);
         },
       };
@@ -77,7 +77,7 @@ export const serve = command({
       running = node;
       const stop = () => {
         void node.stop().then(() => {
-          log.say('stopped', `${nodeId} stopped. Run the same command to start it again.`);
+          log.write('stopped', `${nodeId} stopped. Run the same command to start it again.`);
           resolve(0);
         });
       };
@@ -87,18 +87,18 @@ export const serve = command({
         const tls = access.certificates === undefined ? '' : ' --tls';
         const password = access.password === undefined ? '' : ' --askpass';
         const client = `redis-cli -p ${port}${tls}${password}`;
-        log.say('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
+        log.write('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
         if (node.status().store!.isRebuilding && node.active!.keeper.peers.present.length === 0) {
-          const salvage = `${PROGRAM} salvage --data-dir ${shellWord(dataDir, thisShell())}`;
-          log.say(
+          const salvage = `${PROGRAM} salvage --data-dir ${quoteShellArg(dataDir, detectShell())}`;
+          log.write(
             'salvageNeeded',
             `${nodeId} has damaged or missing data and no peer to rebuild from. Stop it and run: ${salvage}`,
           );
         }
       }, reject);
     }).finally(() => {
-      watching?.closeAllConnections();
-      watching?.close();
+      metricsServer?.closeAllConnections();
+      metricsServer?.close();
     });
   },
 });
@@ -112,7 +112,7 @@ function requireNodeId(id: string): void {
   );
 }
 
-function expectedNodes(
+function parseBootstrapExpect(
   text: string | undefined,
   join: readonly Contact[],
   isSpare: boolean,
@@ -131,9 +131,9 @@ function expectedNodes(
   return Number(text);
 }
 
-function advertised(host: string, text: string | undefined): Contact | undefined {
-  if (text !== undefined) return placeIn('--advertise', text);
-  if (!ANYWHERE.includes(host)) return undefined;
+function parseAdvertiseAddress(host: string, text: string | undefined): Contact | undefined {
+  if (text !== undefined) return parseHostPort('--advertise', text);
+  if (!WILDCARD_HOSTS.includes(host)) return undefined;
   throw new InputError(
     `--host ${host}`,
     'is a wildcard address; add --advertise host:port so that other nodes can reach this node',
@@ -146,23 +146,23 @@ async function loadMetrics(): Promise<ServeOptions['createMetrics']> {
 }
 
 /** Starts before the node does, so that /healthz can report startup progress. */
-async function watchOn(text: string | undefined, node: () => Running | undefined) {
+async function startMetricsServer(text: string | undefined, node: () => Running | undefined) {
   if (text === undefined) return undefined;
-  const { serveWatch } = await import('../server/watch/watch-server.js');
-  const place = text.includes(':')
-    ? placeIn('--metrics-addr', text)
-    : { host: 'localhost', port: portOf('--metrics-addr', text) };
-  return serveWatch(place, {
-    trouble: () => {
+  const { startHttpServer } = await import('../server/watch/watch-server.js');
+  const address = text.includes(':')
+    ? parseHostPort('--metrics-addr', text)
+    : { host: 'localhost', port: parsePort('--metrics-addr', text) };
+  return startHttpServer(address, {
+    healthProblem: () => {
       const running = node();
-      return running === undefined ? 'starting' : running.trouble();
+      return running === undefined ? 'starting' : running.healthProblem();
     },
     metrics: () => node()?.metrics(),
   });
 }
 
-async function settingsIn(file: string | undefined) {
+async function loadSettings(file: string | undefined) {
   const { defaultSettings, readSettings } = await import('../server/settings.js');
   if (file === undefined) return defaultSettings();
-  return readSettings(file, firstBytes(file, yamlReader().YAML_BYTES_MAX, 'a config file'));
+  return readSettings(file, readLimited(file, loadYamlReader().YAML_BYTES_MAX, 'a config file'));
 }

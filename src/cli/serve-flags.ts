@@ -1,10 +1,10 @@
 /** The flags of `serve`. */
 
 import type { Argv } from 'yargs';
-import { LOG_FORMS } from './serve-log';
+import { LOG_FORMATS } from './serve-log';
 
 export function serveFlags(flags: Argv) {
-  return withAccess(
+  return withNetworkFlags(
     flags
       .option('node-id', {
         type: 'string',
@@ -62,7 +62,7 @@ export function serveFlags(flags: Argv) {
           'Serve /healthz and /metrics over HTTP at this host:port, or at this port on localhost; off by default',
       } as const)
       .option('log', {
-        choices: LOG_FORMS,
+        choices: LOG_FORMATS,
         default: 'text',
         requiresArg: true,
         describe:
@@ -74,7 +74,7 @@ export function serveFlags(flags: Argv) {
 }
 
 /** Adds the flags for addresses, authentication and TLS. */
-function withAccess<Flags>(flags: Argv<Flags>) {
+function withNetworkFlags<Flags>(flags: Argv<Flags>) {
   return flags
     .option('host', {
       type: 'string',

@@ -1,7 +1,7 @@
 /** Quotes printed commands so that they can be pasted into the user's shell. */
 
 import { utf8Bytes } from '../node/utf8';
-import { onOneLine } from '../scenario/input-error';
+import { escapeControlCharacters } from '../scenario/input-error';
 
 export type Shell = 'posix' | 'cmd' | 'powershell';
 
@@ -16,22 +16,22 @@ const PLAIN: Readonly<Record<Shell, RegExp>> = {
 };
 
 /** Characters that are invisible, or that a terminal may interpret instead of displaying. */
-const UNSEEN = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|[^\P{Z} ]/gu;
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|[^\P{Z} ]/gu;
 
 /**
  * Quotes an argument for a shell. Two cases do not round-trip: cmd cannot represent control
  * characters, so they are replaced with escape sequences, and PowerShell before 7.3 drops double
  * quotes when it passes arguments to a program.
  */
-export function shellWord(text: string, shell: Shell): string {
+export function quoteShellArg(text: string, shell: Shell): string {
   if (PLAIN[shell].test(text)) return text;
   switch (shell) {
     case 'posix':
-      return posixWord(text);
+      return quotePosix(text);
     case 'cmd':
-      return cmdWord(onOneLine(text));
+      return quoteCmd(escapeControlCharacters(text));
     case 'powershell':
-      return powershellWord(text);
+      return quotePowershell(text);
   }
 }
 
@@ -49,11 +49,11 @@ export function withEnvironment(
   const settings = Object.entries(variables).map(([name, value]) => {
     switch (shell) {
       case 'posix':
-        return `${name}=${shellWord(value, shell)} `;
+        return `${name}=${quoteShellArg(value, shell)} `;
       case 'cmd':
-        return cmdSetting(name, value);
+        return formatCmdAssignment(name, value);
       case 'powershell':
-        return `$env:${name}=${powershellWord(value)}; `;
+        return `$env:${name}=${quotePowershell(value)}; `;
     }
   });
   return settings.join('') + command;
@@ -62,8 +62,8 @@ export function withEnvironment(
 /**
  * Uses single quotes or, if the text has invisible characters, `$(printf ...)` with octal escapes.
  */
-function posixWord(text: string): string {
-  if (text.search(UNSEEN) < 0) return `'${text.replaceAll("'", `'\\''`)}'`;
+function quotePosix(text: string): string {
+  if (text.search(INVISIBLE) < 0) return `'${text.replaceAll("'", `'\\''`)}'`;
   const octal = (part: string) =>
     [...utf8Bytes(part)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
   // Command substitution strips trailing newlines, so they are appended separately.
@@ -72,7 +72,7 @@ function posixWord(text: string): string {
     .slice(0, text.length - breaks.length)
     .replace(/^-|[\\'!]/g, octal)
     .replaceAll('%', '%%')
-    .replace(UNSEEN, octal);
+    .replace(INVISIBLE, octal);
   return `"$(printf '${format}')"${breaks === '' ? '' : `$'${'\\n'.repeat(breaks.length)}'`}`;
 }
 
@@ -81,7 +81,7 @@ function posixWord(text: string): string {
  * doubled, which keeps both cmd and the program's argument parser in quoted mode. That parser also
  * requires backslashes before a quote to be doubled.
  */
-function cmdWord(text: string): string {
+function quoteCmd(text: string): string {
   const quoted = (part: string) => `"${part.replace(/(\\*)("|$)/g, '$1$1$2$2')}"`;
   if (!text.includes('%')) return quoted(text);
   const parts = text.split('%');
@@ -89,7 +89,7 @@ function cmdWord(text: string): string {
 }
 
 /** The quoted form of `set` cannot protect `"` or `%`, so such values are escaped with carets. */
-function cmdSetting(name: string, value: string): string {
+function formatCmdAssignment(name: string, value: string): string {
   if (!/[%"]/.test(value)) return `set "${name}=${value}" && `;
   // Without quotes, a space before `&&` would become part of the value.
   return `set ${name}=${value.replace(/[()%!^"<>&|]/g, '^$&')}&& `;
@@ -99,9 +99,9 @@ function cmdSetting(name: string, value: string): string {
  * PowerShell also treats typographic quotes as quotes. Invisible characters are written as
  * `[char]0x...`.
  */
-function powershellWord(text: string): string {
+function quotePowershell(text: string): string {
   const quoted = `'${text.replace(/['\u2018-\u201b]/g, '$&$&')}'`;
-  const added = quoted.replace(UNSEEN, (character) => {
+  const added = quoted.replace(INVISIBLE, (character) => {
     const units = character.split('').map((unit) => `[char]0x${unit.charCodeAt(0).toString(16)}`);
     return `'+${units.join('+')}+'`;
   });

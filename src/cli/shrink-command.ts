@@ -2,29 +2,29 @@
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import { titleOf } from '../analysis/summary/run-summary';
-import { type Protocols, usersProtocolOf } from '../node/membership/protocols';
-import { operationsOf } from '../scenario/clients';
+import { formatTitle } from '../analysis/summary/run-summary';
+import { type Protocols, customProtocolOf } from '../node/membership/protocols';
+import { expectedOperationCount } from '../scenario/clients';
 import { replayScenario } from '../history/replay-scenario';
-import { InputError, onOneLine } from '../scenario/input-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
 import type { Script } from '../scenario/script';
-import type { Failure } from '../search/failure';
-import { command, requireWords, wordsOf } from './command';
-import type { Story } from './drive';
-import { interruption } from './ending';
+import type { FailureSignature } from '../search/failure';
+import { command, requirePositionals, collectPositionals } from './command';
+import type { SeededScenario } from './drive';
+import { interceptNextSignal } from './ending';
 import { isYaml } from './load-scenario';
 import { PROGRAM } from './program-name';
-import { protocolsFrom, withProtocolFlag } from './protocol-module';
-import { EVENTS_FILE, isKeptRun, readKeptRun } from './run-file';
+import { loadProtocols, withProtocolFlag } from './protocol-module';
+import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from './run-file';
 import { readScenarios } from './scenario-file';
 import { DEFAULT_SEED } from './default-seed';
-import { readSeed } from './seeds';
-import { ShrunkFolder } from './shrunk-folder';
-import { breathe, print, printLine, printProse, Progress } from './terminal';
-import { signalsIn, TooLong, withinTime } from './time-limit';
+import { parseSeed } from './seeds';
+import { ShrinkDirectory } from './shrunk-folder';
+import { yieldToEventLoop, print, printLine, printProse, Progress } from './terminal';
+import { flushSignals, TimeLimitError, withTimeLimit } from './time-limit';
 
-const FOLDER = 'shrunk';
+const DEFAULT_OUT = 'shrunk';
 /** A shrunk scenario with more lines than this is not printed. */
 const SHOWN_MAX = 60;
 /** A run of a custom protocol that takes longer is assumed to be in an infinite loop. */
@@ -48,7 +48,7 @@ export const shrink = command({
       .option('out', {
         type: 'string',
         requiresArg: true,
-        default: FOLDER,
+        default: DEFAULT_OUT,
         describe: 'Directory for the shrunk scenario, its explanation and a regression test',
       } as const)
       .example('$0 shrink saved', 'Shrink a saved run')
@@ -57,76 +57,91 @@ export const shrink = command({
         'Shrink a scenario that fails with seed 7',
       ),
   run: async ({ run: word, _: rest, seed, out, protocol }) => {
-    const words = wordsOf(word === undefined ? [] : [word], rest, 'shrink');
-    const [file, ...more] = requireWords(words, 'run', `${PROGRAM} shrink saved`);
+    const words = collectPositionals(word === undefined ? [] : [word], rest, 'shrink');
+    const [file, ...more] = requirePositionals(words, 'run', `${PROGRAM} shrink saved`);
     if (more.length > 0) throw new InputError(PROGRAM, 'shrink takes one run at a time');
-    const protocols = await protocolsFrom(protocol);
-    const given = isKeptRun(file!) ? keptStory : storyOf;
-    const { story, inputs } = given(file!, seed, protocols);
-    const folder = new ShrunkFolder(out, inputs, protocol);
-    return shrinkStory(story, file!, folder);
+    const protocols = await loadProtocols(protocol);
+    const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
+    const { seeded, inputs } = given(file!, seed, protocols);
+    const folder = new ShrinkDirectory(out, inputs, protocol);
+    return shrinkAndReport(seeded, file!, folder);
   },
 });
 
-interface Given {
-  readonly story: Story;
+interface ShrinkInput {
+  readonly seeded: SeededScenario;
   readonly inputs: readonly string[];
 }
 
-function storyOf(file: string, given: string | undefined, protocols: Protocols): Given {
-  const seed = given === undefined ? DEFAULT_SEED : readSeed(given);
+function loadScenarioInput(
+  file: string,
+  given: string | undefined,
+  protocols: Protocols,
+): ShrinkInput {
+  const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
   // Report a missing file before complaining about its extension.
   const [named] = readScenarios([file], undefined, protocols);
   if (!isYaml(file)) {
     throw new InputError(file, 'shrink takes .yaml scenarios; .conf files are not supported');
   }
-  return { story: { scenario: named!.scenarioFor(seed), seed }, inputs: [file] };
+  return { seeded: { scenario: named!.scenarioFor(seed), seed }, inputs: [file] };
 }
 
-function keptStory(given: string, seed: string | undefined, protocols: Protocols): Given {
+function loadSavedInput(
+  given: string,
+  seed: string | undefined,
+  protocols: Protocols,
+): ShrinkInput {
   if (seed !== undefined)
     throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
-  const { file, folder, saved } = readKeptRun(given, protocols);
-  const story = { scenario: replayScenario(saved), seed: saved.seed };
-  return { story, inputs: [file, join(folder, EVENTS_FILE)] };
+  const { file, folder, saved } = readSavedRunFile(given, protocols);
+  const seeded = { scenario: replayScenario(saved), seed: saved.seed };
+  return { seeded, inputs: [file, join(folder, EVENTS_FILE)] };
 }
 
-async function shrinkStory(story: Story, file: string, folder: ShrunkFolder): Promise<number> {
-  const { scenario, seed } = story;
-  printLine(onOneLine(`Shrinking ${titleOf(scenario)}, seed ${seed}`));
-  const failure = await failureOf(story);
+async function shrinkAndReport(
+  seeded: SeededScenario,
+  file: string,
+  folder: ShrinkDirectory,
+): Promise<number> {
+  const { scenario, seed } = seeded;
+  printLine(escapeControlCharacters(`Shrinking ${formatTitle(scenario)}, seed ${seed}`));
+  const failure = await findFailure(seeded);
   if (failure === undefined) {
     throw new InputError(
       file,
       `does not fail with seed ${seed}: use search to find a failing seed`,
     );
   }
-  const signal = interruption();
-  const { smallest, text, again } = await cutDown(story, failure, folder, signal);
+  const signal = interceptNextSignal();
+  const { smallest, text, again } = await shrinkAndWrite(seeded, failure, folder, signal);
   if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
   const end = signal.aborted ? 'Interrupted' : 'Done';
-  const became = `${end}: reduced ${inWords(scenario)} to ${inWords(smallest)}.`;
-  printProse(onOneLine(became), `Rerun: ${again}`);
+  const became = `${end}: reduced ${describeSize(scenario)} to ${describeSize(smallest)}.`;
+  printProse(escapeControlCharacters(became), `Rerun: ${again}`);
   return signal.aborted ? (signal.reason as number) : 0;
 }
 
 /** Executes a run and returns its failure, or undefined if it does not fail. */
-export async function failureOf({ scenario, seed }: Story): Promise<Failure | undefined> {
+export async function findFailure({
+  scenario,
+  seed,
+}: SeededScenario): Promise<FailureSignature | undefined> {
   const { failureIn } = await import('../search/trials.js');
-  return inTime(scenario, () => failureIn(scenario, seed));
+  return withProtocolTimeLimit(scenario, () => failureIn(scenario, seed));
 }
 
 /**
  * Calls `work`, which executes at most one run, with a time limit if the protocol is a custom one.
  */
-async function inTime<T>({ cluster }: Scenario, work: () => T): Promise<T> {
-  const users = usersProtocolOf(cluster.membership);
+async function withProtocolTimeLimit<T>({ cluster }: Scenario, work: () => T): Promise<T> {
+  const users = customProtocolOf(cluster.membership);
   if (users === undefined) return work();
-  await signalsIn();
+  await flushSignals();
   try {
-    return withinTime(work, RUN_MAX_MS);
+    return withTimeLimit(work, RUN_MAX_MS);
   } catch (error) {
-    if (!(error instanceof TooLong)) throw error;
+    if (!(error instanceof TimeLimitError)) throw error;
     throw new InputError(
       users.origin!,
       `${error.message}: use the run command to find the handler that hangs`,
@@ -134,7 +149,7 @@ async function inTime<T>({ cluster }: Scenario, work: () => T): Promise<T> {
   }
 }
 
-interface CutDown {
+interface ShrinkOutput {
   readonly smallest: Scenario;
   /** The shrunk scenario as YAML. */
   readonly text: string;
@@ -146,23 +161,23 @@ interface CutDown {
  * Shrinks a failing run and writes the result. If `signal` aborts, writes the smallest scenario so
  * far.
  */
-export async function cutDown(
-  story: Story,
-  failure: Failure,
-  folder: ShrunkFolder,
+export async function shrinkAndWrite(
+  seeded: SeededScenario,
+  failure: FailureSignature,
+  folder: ShrinkDirectory,
   signal: AbortSignal,
-): Promise<CutDown> {
-  const { briefText } = await import('../search/settings.js');
-  const smallest = await smallestOf(story, failure, signal);
-  const text = briefText(smallest);
-  const again = await folder.write({ scenario: smallest, seed: story.seed }, failure, text);
+): Promise<ShrinkOutput> {
+  const { minimalYaml } = await import('../search/settings.js');
+  const smallest = await findSmallest(seeded, failure, signal);
+  const text = minimalYaml(smallest);
+  const again = await folder.write({ scenario: smallest, seed: seeded.seed }, failure, text);
   return { smallest, text, again };
 }
 
 /** Returns the smallest failing scenario found before shrinking finishes or `signal` aborts. */
-async function smallestOf(
-  { scenario, seed }: Story,
-  failure: Failure,
+async function findSmallest(
+  { scenario, seed }: SeededScenario,
+  failure: FailureSignature,
   signal: AbortSignal,
 ): Promise<Scenario> {
   const search = await import('../search/shrink.js');
@@ -172,11 +187,11 @@ async function smallestOf(
   try {
     const smaller = search.shrink(scenario, seed, failure);
     for (;;) {
-      const next = await inTime(scenario, () => smaller.next());
+      const next = await withProtocolTimeLimit(scenario, () => smaller.next());
       if (next.done === true) break;
       smallest = next.value;
       await progress.update(Math.max(0, size - sizeOf(smallest)));
-      await breathe();
+      await yieldToEventLoop();
       if (signal.aborted) break;
     }
   } finally {
@@ -193,7 +208,7 @@ interface Counts {
 
 function countsOf({ faults, workload, cluster }: Scenario): Counts {
   const { operations = [], clients }: Partial<Script> = 'course' in workload ? {} : workload;
-  const asked = clients === undefined ? 0 : Math.round(operationsOf(clients));
+  const asked = clients === undefined ? 0 : Math.round(expectedOperationCount(clients));
   return { steps: faults.length, operations: operations.length + asked, nodes: cluster.nodes };
 }
 
@@ -203,7 +218,7 @@ function sizeOf(scenario: Scenario): number {
 }
 
 /** Formats a size such as `3 steps, about 8250 operations and 5 nodes`. */
-function inWords(scenario: Scenario): string {
+function describeSize(scenario: Scenario): string {
   const { steps, operations, nodes } = countsOf(scenario);
   const { workload } = scenario;
   const hasClients = !('course' in workload) && workload.clients !== undefined;

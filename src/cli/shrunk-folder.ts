@@ -4,15 +4,15 @@
 
 import { join } from 'node:path';
 import { explainCheck } from '../analysis/explain/explain-check';
-import { wrapped } from '../analysis/explain/wrapped';
-import { titleOf } from '../analysis/summary/run-summary';
-import { onOneLine } from '../scenario/input-error';
-import type { Failure } from '../search/failure';
-import { runPasses, type Story } from './drive';
+import { wrapLine } from '../analysis/explain/wrapped';
+import { formatTitle } from '../analysis/summary/run-summary';
+import { escapeControlCharacters } from '../scenario/input-error';
+import type { FailureSignature } from '../search/failure';
+import { runPasses, type SeededScenario } from './drive';
 import { OutputFiles } from './output-files';
-import { builtPart, pageText, whyNotShown } from './page-file';
-import { explainedPicture } from './pictures/explained-picture';
-import { protocolFlag } from './protocol-module';
+import { readViewerAsset, renderViewerHtml, whyNotShown } from './page-file';
+import { renderExplanationSvg } from './pictures/explained-picture';
+import { formatProtocolFlag } from './protocol-module';
 import { NO_LOGS } from './run-folder';
 import { replayCommand } from './scenario-file';
 import { formatVerdictLine } from './verdict-line';
@@ -25,7 +25,7 @@ const TEST = 'shrunk.test.js';
 
 const ALL = [SCENARIO, EXPLANATION, PICTURE, PAGE, TEST];
 
-export class ShrunkFolder {
+export class ShrinkDirectory {
   /**
    * Creates the directory immediately, so that a bad path is reported before anything runs.
    * @param inputs input files, which must not be overwritten
@@ -42,19 +42,21 @@ export class ShrunkFolder {
   }
 
   /**
-   * @param story the shrunk scenario, which expects the failure, and the seed that triggers it
+   * @param seeded the shrunk scenario, which expects the failure, and the seed that triggers it
    * @param text the scenario as YAML
    * @returns the command that runs the scenario
    */
-  async write(story: Story, failure: Failure, text: string): Promise<string> {
-    const replay = replayCommand(join(this.path, SCENARIO), story.seed, undefined);
-    const again = replay + protocolFlag(this.protocol) + NO_LOGS;
-    const about = onOneLine(`${failure.check} fails with --seed ${story.seed}`);
+  async write(seeded: SeededScenario, failure: FailureSignature, text: string): Promise<string> {
+    const replay = replayCommand(join(this.path, SCENARIO), seeded.seed, undefined);
+    const again = replay + formatProtocolFlag(this.protocol) + NO_LOGS;
+    const about = escapeControlCharacters(`${failure.check} fails with --seed ${seeded.seed}`);
     const texts = new Map([
       [SCENARIO, `# ${about}\n${text}`],
-      ...(this.protocol === undefined ? [[TEST, testOf(story)] as const] : []),
-      ...(await explained(story, failure)),
-      ...(whyNotShown(story.scenario) === undefined ? [[PAGE, pageText(story)] as const] : []),
+      ...(this.protocol === undefined ? [[TEST, generateTest(seeded)] as const] : []),
+      ...(await explainFailure(seeded, failure)),
+      ...(whyNotShown(seeded.scenario) === undefined
+        ? [[PAGE, renderViewerHtml(seeded)] as const]
+        : []),
     ]);
     const files = this.open([...texts.keys()]);
     for (const [name, content] of texts) files.write(name, content);
@@ -69,33 +71,34 @@ export class ShrunkFolder {
 }
 
 /** Explains the failure as text and, if a diagram is available, as SVG. */
-async function explained(
-  story: Story,
-  { check, reason }: Failure,
+async function explainFailure(
+  seeded: SeededScenario,
+  { check, reason }: FailureSignature,
 ): Promise<(readonly [name: string, content: string])[]> {
-  const title = onOneLine(`${titleOf(story.scenario)}, seed ${story.seed}`);
-  if (check === 'crash') return [[EXPLANATION, textOf([title, '', `The run crashed: ${reason}`])]];
-  const found = await runPasses(story, explainCheck(story.scenario, check));
+  const title = escapeControlCharacters(`${formatTitle(seeded.scenario)}, seed ${seeded.seed}`);
+  if (check === 'crash')
+    return [[EXPLANATION, wrapText([title, '', `The run crashed: ${reason}`])]];
+  const found = await runPasses(seeded, explainCheck(seeded.scenario, check));
   if ('names' in found) return [];
   const told = found.flatMap(({ verdict, lines }) => {
-    const said = onOneLine(`${formatVerdictLine(verdict, story.scenario)}.`);
+    const said = escapeControlCharacters(`${formatVerdictLine(verdict, seeded.scenario)}.`);
     return ['', ...lines, ...(lines.length > 0 ? [''] : []), said];
   });
   const picture = found.map((each) => each.picture).find((each) => each !== undefined);
   return [
-    [EXPLANATION, textOf([title, ...told])],
+    [EXPLANATION, wrapText([title, ...told])],
     ...(picture === undefined
       ? []
-      : [[PICTURE, explainedPicture(picture, title, builtPart('colours.css'))] as const]),
+      : [[PICTURE, renderExplanationSvg(picture, title, readViewerAsset('colours.css'))] as const]),
   ];
 }
 
-function textOf(lines: readonly string[]): string {
-  return `${lines.flatMap(wrapped).join('\n')}\n`;
+function wrapText(lines: readonly string[]): string {
+  return `${lines.flatMap(wrapLine).join('\n')}\n`;
 }
 
 /** Generates a Jest test that passes as long as the run fails. */
-function testOf({ scenario: { expectFailure }, seed }: Story): string {
+function generateTest({ scenario: { expectFailure }, seed }: SeededScenario): string {
   const run = `runScenario(scenario, { seed: ${JSON.stringify(seed)} })`;
   const [expected] = expectFailure;
   // A scenario without an expected failure reproduces a crash.

@@ -13,8 +13,8 @@ export async function withStoppedNode(
 ): Promise<void> {
   // Checked first, because locking would create a mistyped directory.
   await requireIdentity(directory);
-  const { lockFolder } = await import('../server/folder-lock.js');
-  const lock = await lockFolder(directory);
+  const { lockDirectory } = await import('../server/folder-lock.js');
+  const lock = await lockDirectory(directory);
   try {
     await action(await requireIdentity(directory));
   } finally {

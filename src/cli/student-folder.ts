@@ -2,9 +2,9 @@
 
 import { type Dirent, opendirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { namedIn } from '../course/grade/recognise';
+import { scenarioInFileName } from '../course/grade/recognise';
 import { InputError } from '../scenario/input-error';
-import { reasonOf } from './system-error';
+import { describeSystemError } from './system-error';
 
 /** Maximum number of students in a class, and of directory entries per student. */
 const ENTRIES_MAX = 10_000;
@@ -29,29 +29,29 @@ export interface Student {
  * @throws InputError if the directory cannot be read, has too many entries or contains no logs
  */
 export function findStudents(folder: string): Student[] {
-  const students = studentsIn(folder);
+  const students = listStudents(folder);
   if (students.some(({ logs }) => logs.some(({ path }) => isLog(path)))) return students;
   const wanted = 'dbg.log files, or with one subdirectory of logs per student';
   throw new InputError(folder, `contains no logs: pass a directory with ${wanted}`);
 }
 
-function studentsIn(folder: string): Student[] {
+function listStudents(folder: string): Student[] {
   let entries;
   try {
-    entries = new Search().entriesOf(folder).filter((entry) => !isOtherFile(entry));
+    entries = new DirectoryLister().list(folder).filter((entry) => !isOtherFile(entry));
   } catch (error) {
-    throw new InputError(folder, `cannot be read: ${reasonOf(error, folder)}`);
+    throw new InputError(folder, `cannot be read: ${describeSystemError(error, folder)}`);
   }
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
   // A name that only contains a scenario name, such as `team-update`, may belong to a student.
   const isOne =
     entries.some((entry) => !entry.isDirectory() && isLog(entry.name)) ||
-    folders.some((name) => namedIn(name) === name.toLowerCase()) ||
-    (folders.length > 0 && folders.every((name) => namedIn(name) !== undefined));
-  if (isOne) return [{ name: basename(resolve(folder)), logs: logsIn(folder) }];
+    folders.some((name) => scenarioInFileName(name) === name.toLowerCase()) ||
+    (folders.length > 0 && folders.every((name) => scenarioInFileName(name) !== undefined));
+  if (isOne) return [{ name: basename(resolve(folder)), logs: findLogs(folder) }];
   return entries.map((entry) => {
     const path = join(folder, entry.name);
-    const logs = entry.isDirectory() ? logsIn(path) : [{ path, problem: LINK }];
+    const logs = entry.isDirectory() ? findLogs(path) : [{ path, problem: LINK }];
     const none = { path, problem: 'contains no .log file' };
     return { name: entry.name, logs: logs.length === 0 ? [none] : logs };
   });
@@ -72,15 +72,15 @@ function isLog(name: string): boolean {
 /**
  * Finds all logs of a student. An unreadable directory is reported without hiding the other logs.
  */
-function logsIn(folder: string): FoundLog[] {
-  const search = new Search();
+function findLogs(folder: string): FoundLog[] {
+  const search = new DirectoryLister();
   const logs: FoundLog[] = [];
   const visit = (path: string, depth: number): void => {
     let entries: Dirent[] = [];
     try {
-      entries = search.entriesOf(path);
+      entries = search.list(path);
     } catch (error) {
-      logs.push({ path, problem: reasonOf(error, path) });
+      logs.push({ path, problem: describeSystemError(error, path) });
     }
     for (const entry of entries) {
       const inside = join(path, entry.name);
@@ -95,14 +95,14 @@ function logsIn(folder: string): FoundLog[] {
   return logs;
 }
 
-class Search {
+class DirectoryLister {
   private left = ENTRIES_MAX;
 
   /**
    * Lists a directory without hidden entries, sorted by code unit so that the order is
    * locale-independent.
    */
-  entriesOf(folder: string): Dirent[] {
+  list(folder: string): Dirent[] {
     const entries: Dirent[] = [];
     const open = opendirSync(folder);
     try {

@@ -31,7 +31,7 @@ interface AssignmentReport {
  * If a scenario has several logs, the lowest score counts, so submitting extra logs gains nothing.
  * @param isHandedIn whether to compute totals per assignment
  */
-export function reportOn(
+export function buildStudentReport(
   student: string,
   logs: readonly LogReport[],
   isHandedIn: boolean,
@@ -52,12 +52,12 @@ export function reportOn(
     points: grades.reduce((sum, grade) => sum + grade.points, 0),
     of: grades.reduce((sum, grade) => sum + grade.of, 0),
     severalLogsOf: [...severalLogsOf],
-    assignments: isHandedIn ? assignmentsIn(counting) : [],
+    assignments: isHandedIn ? totalAssignments(counting) : [],
     logs,
   };
 }
 
-function assignmentsIn(counting: ReadonlyMap<string, GradedLog>): AssignmentReport[] {
+function totalAssignments(counting: ReadonlyMap<string, GradedLog>): AssignmentReport[] {
   return (Object.keys(ASSIGNMENTS) as Assignment[]).flatMap((assignment) => {
     const names: readonly string[] = ASSIGNMENTS[assignment];
     const noLogOf = names.filter((name) => !counting.has(name));

@@ -26,7 +26,7 @@ export function requireUtf8Name(name: string): void {
  * Returns a short description of a failed system call, such as `permission denied`.
  * @param named the path that was accessed, used if the error does not include one
  */
-export function reasonOf(error: unknown, named = ''): string {
+export function describeSystemError(error: unknown, named = ''): string {
   const { code = '', path = named } = error as NodeJS.ErrnoException;
   if (code === '' && error instanceof Error) return error.message;
   if (code === 'ENOENT' && path.includes(REPLACEMENT_CHARACTER)) return NOT_UTF8;

@@ -10,18 +10,18 @@ export interface Column {
 
 export type Cell = string | number;
 
-const BETWEEN = '  ';
+const COLUMN_GAP = '  ';
 /** Columns are not made narrower than this. */
 const WIDTH_MIN = 8;
 
 /**
  * @param rows one cell per column, without line breaks
- * @param room maximum line width; to fit it, headings are wrapped first, then the widest columns
+ * @param maxWidth maximum line width; to fit it, headings are wrapped first, then the widest columns
  */
-export function tableText(
+export function formatTable(
   columns: readonly Column[],
   rows: readonly (readonly Cell[])[],
-  room = stdoutColumns(),
+  maxWidth = stdoutColumns(),
 ): string {
   const body = rows.map((cells) => cells.map(String));
   const lines = [columns.map(({ head }) => head), ...body];
@@ -34,20 +34,20 @@ export function tableText(
       const blanks = ' '.repeat(widths[i]! - columnsOf(cell));
       return columns[i]!.align === 'left' ? cell + blanks : blanks + cell;
     });
-  const left = room - BETWEEN.length * (columns.length - 1);
-  const isFolded = narrow(widths, bodyWidths, left);
-  narrow(widths, [], left);
-  const shown = isFolded ? lines.flatMap((cells) => foldedLine(cells, widths)) : lines;
+  const left = maxWidth - COLUMN_GAP.length * (columns.length - 1);
+  const isFolded = narrowColumns(widths, bodyWidths, left);
+  narrowColumns(widths, [], left);
+  const shown = isFolded ? lines.flatMap((cells) => wrapRow(cells, widths)) : lines;
   // Trim the padding of the last column.
-  return shown.map((cells) => lineOf(cells).join(BETWEEN).replace(/ +$/, '')).join('\n');
+  return shown.map((cells) => lineOf(cells).join(COLUMN_GAP).replace(/ +$/, '')).join('\n');
 }
 
 /**
  * Narrows the widest columns until the total fits in `room`, keeping each at or above its minimum.
  * @returns false if the columns already fit
  */
-function narrow(widths: number[], least: readonly number[], room: number): boolean {
-  let excess = widths.reduce((sum, width) => sum + width, 0) - room;
+function narrowColumns(widths: number[], least: readonly number[], maxWidth: number): boolean {
+  let excess = widths.reduce((sum, width) => sum + width, 0) - maxWidth;
   if (excess <= 0) return false;
   for (; excess > 0; excess--) {
     const spare = widths.map((width, i) =>
@@ -61,14 +61,14 @@ function narrow(widths: number[], least: readonly number[], room: number): boole
 }
 
 /** Wraps each cell of a row and returns the resulting lines. */
-function foldedLine(cells: readonly string[], widths: readonly number[]): string[][] {
-  const folded = cells.map((cell, i) => foldedCell(cell, widths[i]!));
+function wrapRow(cells: readonly string[], widths: readonly number[]): string[][] {
+  const folded = cells.map((cell, i) => wrapCell(cell, widths[i]!));
   const height = Math.max(...folded.map((parts) => parts.length));
   return Array.from({ length: height }, (_, line) => folded.map((parts) => parts[line] ?? ''));
 }
 
 /** Wraps a cell after spaces, dots and slashes, or mid-word if a word is too long. */
-function foldedCell(cell: string, width: number): string[] {
+function wrapCell(cell: string, width: number): string[] {
   if (columnsOf(cell) <= width) return [cell];
   const parts = cell.match(new RegExp(`[^ ./]{1,${width - 1}}[ ./]?|[ ./]`, 'gu')) ?? [];
   const lines: string[] = [];

@@ -3,26 +3,26 @@
  * error.
  */
 
-import { wrapped } from '../analysis/explain/wrapped';
-import { fitted } from './fitted';
-import { reasonOf } from './system-error';
-import { roughly, TimeLeft } from './time-left';
+import { wrapLine } from '../analysis/explain/wrapped';
+import { wrapTerminalLine } from './fitted';
+import { describeSystemError } from './system-error';
+import { formatRoughDuration, TimeLeft } from './time-left';
 
 /** Colors for success and failure. */
-export interface Colours {
+export interface Colors {
   readonly green: (text: string) => string;
   readonly red: (text: string) => string;
 }
 
-const PLAIN: Colours = { green: (text) => text, red: (text) => text };
+const PLAIN: Colors = { green: (text) => text, red: (text) => text };
 
 /** Returns colors for stdout, or plain text if stdout is not a terminal or NO_COLOR is set. */
-export async function colours(): Promise<Colours> {
-  return (await chalkIfWanted()) ?? PLAIN;
+export async function loadColors(): Promise<Colors> {
+  return (await loadChalk()) ?? PLAIN;
 }
 
 /** Enough colors to tell the course's ten nodes apart. */
-const NODE_COLOURS = [
+const NODE_COLORS = [
   'cyan',
   'yellow',
   'green',
@@ -38,19 +38,19 @@ const NODE_COLOURS = [
 ] as const;
 
 /** Returns a function that colors text by node. A node always gets the same color. */
-export async function nodeColours(): Promise<(node: number, text: string) => string> {
-  const chalk = await chalkIfWanted();
+export async function loadNodeColors(): Promise<(node: number, text: string) => string> {
+  const chalk = await loadChalk();
   if (chalk === undefined) return (_, text) => text;
-  return (node, text) => chalk[NODE_COLOURS[node % NODE_COLOURS.length]!](text);
+  return (node, text) => chalk[NODE_COLORS[node % NODE_COLORS.length]!](text);
 }
 
-async function chalkIfWanted(): Promise<import('chalk').Chalk | undefined> {
+async function loadChalk(): Promise<import('chalk').Chalk | undefined> {
   if (!process.stdout.isTTY || (process.env['NO_COLOR'] ?? '') !== '') return undefined;
   return (await import('chalk')).default;
 }
 
 /** Tracked here because `process.stdout` resets its error state after a failed write. */
-let isStdoutRead = true;
+let isStdoutWritable = true;
 
 const BAD_INPUT = 2;
 
@@ -58,12 +58,13 @@ const BAD_INPUT = 2;
  * Ignores EPIPE, as caused by `| head`, and lets the run finish. Any other write error, such as a
  * full disk, exits with a message.
  */
-export function standUpToWriteErrors(): void {
+export function handleWriteErrors(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
-      if (stream === process.stdout) isStdoutRead = false;
+      if (stream === process.stdout) isStdoutWritable = false;
       if (error.code === 'EPIPE') return;
-      if (stream === process.stdout) warn(`stdout: cannot be written: ${reasonOf(error)}`);
+      if (stream === process.stdout)
+        warn(`stdout: cannot be written: ${describeSystemError(error)}`);
       process.exit(BAD_INPUT);
     });
   }
@@ -72,17 +73,17 @@ export function standUpToWriteErrors(): void {
 /**
  * False once stdout has been closed by its reader, so that commands that only print can stop early.
  */
-export function isRead(): boolean {
-  return isStdoutRead;
+export function isStdoutOpen(): boolean {
+  return isStdoutWritable;
 }
 
 /** @param text complete lines, including their line breaks */
 export function print(text: string): void {
-  writeAround(process.stdout, text);
+  writeAboveBar(process.stdout, text);
 }
 
 export function printLine(line: string): void {
-  print(`${fit(line)}\n`);
+  print(`${wrapToTerminal(line)}\n`);
 }
 
 /**
@@ -90,14 +91,14 @@ export function printLine(line: string): void {
  * @param command appended to the last line; wrapped only on a terminal
  */
 export function printProse(prose: string, command = ''): void {
-  const lines = process.stdout.isTTY ? [prose] : wrapped(prose);
+  const lines = process.stdout.isTTY ? [prose] : wrapLine(prose);
   const last = lines.pop() ?? '';
   for (const line of lines) printLine(line);
   printLine(command === '' ? last : `${last} ${command}`);
 }
 
 export function warn(line: string): void {
-  writeAround(process.stderr, `${fit(line, process.stderr)}\n`);
+  writeAboveBar(process.stderr, `${wrapToTerminal(line, process.stderr)}\n`);
 }
 
 /** Assumed width of a terminal that does not report one. */
@@ -114,42 +115,45 @@ export function stdoutColumns(): number {
  * Wraps a line to the terminal width. Multi-line text and output to a pipe or file are left
  * unchanged.
  */
-export function fit(line: string, { isTTY, columns }: NodeJS.WriteStream = process.stdout): string {
+export function wrapToTerminal(
+  line: string,
+  { isTTY, columns }: NodeJS.WriteStream = process.stdout,
+): string {
   if (!isTTY || line.includes('\n')) return line;
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- needed only on a terminal
   const widthOf = require('string-width') as typeof import('string-width');
-  return fitted(line, columns > 0 ? columns : COLUMNS, widthOf).join('\n');
+  return wrapTerminalLine(line, columns > 0 ? columns : COLUMNS, widthOf).join('\n');
 }
 
 /** True while a progress bar is on the terminal. */
 let isBarShown = false;
 const ERASE_LINE = '\r\u001b[K';
 /** Saves the cursor position, which cli-progress restores when it clears the bar. */
-const SAVE_PLACE = '\u001b7';
+const SAVE_CURSOR = '\u001b7';
 
 /** Erases the progress bar before writing; the bar is then redrawn below the new text. */
-function writeAround(stream: NodeJS.WriteStream, text: string): void {
+function writeAboveBar(stream: NodeJS.WriteStream, text: string): void {
   if (isBarShown && text !== '') process.stderr.write(ERASE_LINE);
   stream.write(text);
-  if (isBarShown && text !== '') process.stderr.write(SAVE_PLACE);
+  if (isBarShown && text !== '') process.stderr.write(SAVE_CURSOR);
 }
 
 /**
  * Yields to the event loop so that signals are handled, and waits for stdout to drain if it is
  * full.
  */
-export function breathe(): Promise<void> {
+export function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => {
     const isFull = process.stdout.writableNeedDrain && !process.stdout.destroyed;
     if (!isFull) {
       setImmediate(resolve);
       return;
     }
-    const goOn = () => {
-      process.stdout.off('drain', goOn).off('close', goOn);
+    const resume = () => {
+      process.stdout.off('drain', resume).off('close', resume);
       resolve();
     };
-    process.stdout.on('drain', goOn).on('close', goOn);
+    process.stdout.on('drain', resume).on('close', resume);
   });
 }
 
@@ -170,19 +174,19 @@ export class Progress {
   constructor(
     private readonly total: number,
     private readonly unit: string,
-    private readonly isWanted: boolean,
+    private readonly isEnabled: boolean,
   ) {
     this.timeLeft = new TimeLeft(total);
   }
 
   async update(done: number): Promise<void> {
-    if (!this.isWanted || !process.stderr.isTTY) return;
+    if (!this.isEnabled || !process.stderr.isTTY) return;
     const passed = performance.now() - this.startedAt;
-    const left = this.timeLeft.after(done, passed / 1000);
-    const toGo = left === undefined ? '' : `, about ${roughly(left)} left`;
+    const left = this.timeLeft.estimate(done, passed / 1000);
+    const toGo = left === undefined ? '' : `, about ${formatRoughDuration(left)} left`;
     if (this.bar === undefined && passed > PROGRESS_AFTER_MS) {
       const { SingleBar, Presets } = await import('cli-progress');
-      this.bar = new SingleBar(this.look(), Presets.rect);
+      this.bar = new SingleBar(this.barOptions(), Presets.rect);
       this.bar.start(this.total, done, { toGo });
       isBarShown = true;
     }
@@ -194,7 +198,7 @@ export class Progress {
     isBarShown = false;
   }
 
-  private look(): import('cli-progress').Options {
+  private barOptions(): import('cli-progress').Options {
     const { columns } = process.stderr;
     const room = (columns > 0 ? columns : COLUMNS) - TEXT_COLUMNS;
     return {

@@ -7,7 +7,7 @@ import type { Shell } from './shell';
  */
 const POWERSHELL_PATHS_MIN = 3;
 
-export function thisShell(
+export function detectShell(
   platform: NodeJS.Platform = process.platform,
   env: NodeJS.ProcessEnv = process.env,
 ): Shell {

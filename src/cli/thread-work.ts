@@ -1,9 +1,9 @@
 /** Entry point of worker threads; lists the kinds of work that they can do. */
 
-import { comparing } from './comparison-runs';
-import { searching } from './search-runs';
-import { serveThread } from './threads';
+import { compareJob } from './comparison-runs';
+import { searchJob } from './search-runs';
+import { serveTasks } from './threads';
 
-export function serve(): void {
-  serveThread([comparing, searching]);
+export function runWorker(): void {
+  serveTasks([compareJob, searchJob]);
 }

@@ -4,35 +4,35 @@ import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { IS_BUNDLE } from './bundle';
-import { breathe } from './terminal';
-import { WasStopped } from './time-limit';
+import { yieldToEventLoop } from './terminal';
+import { SuspendedError } from './time-limit';
 
 /**
  * From this many tasks on, even a single worker beats the main thread, thanks to the GC tuning in
  * `startThread`.
  */
-const MANY_PIECES = 100;
+const MANY_TASKS = 100;
 
 /** Runs one task. The result must depend only on the task number, not on the thread. */
-export type Doing<Answer> = (piece: number) => Promise<Answer>;
+export type TaskRunner<Result> = (task: number) => Promise<Result>;
 
 /** A kind of work that can be split into numbered tasks. */
-export interface Work<Data, Answer> {
+export interface WorkerJob<Data, Result> {
   /** Identifies this kind of work to a worker thread. */
   readonly name: string;
   /** @param data must be plain data, because each thread receives a copy */
-  readonly begin: (data: Data) => Promise<Doing<Answer>>;
+  readonly begin: (data: Data) => Promise<TaskRunner<Result>>;
 }
 
-interface Started {
+interface WorkerData {
   readonly name: string;
   readonly data: unknown;
 }
 
 /** Returns how many threads to use for the given number of tasks. */
-export function threadsFor(pieces: number, threads = availableParallelism()): number {
+export function chooseThreadCount(taskCount: number, threads = availableParallelism()): number {
   // Workers load the bundle, so they are unavailable when running from source.
-  return IS_BUNDLE ? Math.min(threads, pieces) : 1;
+  return IS_BUNDLE ? Math.min(threads, taskCount) : 1;
 }
 
 /**
@@ -40,21 +40,21 @@ export function threadsFor(pieces: number, threads = availableParallelism()): nu
  * @param threads number of tasks to run concurrently
  * @param signal stops the iteration early
  */
-export async function* answers<Data, Answer>(
-  work: Work<Data, Answer>,
+export async function* runTasks<Data, Result>(
+  work: WorkerJob<Data, Result>,
   data: Data,
-  pieces: number,
+  taskCount: number,
   threads: number,
   signal?: AbortSignal,
-): AsyncGenerator<Answer> {
-  if (threads > 1 || (IS_BUNDLE && pieces >= MANY_PIECES)) {
-    yield* new Pool<Answer>({ name: work.name, data }, pieces, threads, signal).answers();
+): AsyncGenerator<Result> {
+  if (threads > 1 || (IS_BUNDLE && taskCount >= MANY_TASKS)) {
+    yield* new WorkerPool<Result>({ name: work.name, data }, taskCount, threads, signal).runTasks();
     return;
   }
-  const does = await work.begin(data);
-  for (let piece = 0; piece < pieces && signal?.aborted !== true; piece++) {
-    yield await does(piece);
-    await breathe();
+  const runTask = await work.begin(data);
+  for (let task = 0; task < taskCount && signal?.aborted !== true; task++) {
+    yield await runTask(task);
+    await yieldToEventLoop();
   }
 }
 
@@ -62,14 +62,14 @@ export async function* answers<Data, Answer>(
  * Everything that a run allocates is garbage when it ends. With a large young generation and
  * pretenuring disabled, the garbage collector has almost nothing to copy.
  */
-function startThread(workerData: Started): Worker {
+function startThread(workerData: WorkerData): Worker {
   setFlagsFromString('--no-allocation-site-pretenuring');
   return new Worker(__filename, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 192 } });
 }
 
 /** A pool of worker threads. Each worker gets the next task as soon as it finishes one. */
-class Pool<Answer> {
-  private readonly done = new Map<number, Answer>();
+class WorkerPool<Result> {
+  private readonly done = new Map<number, Result>();
   private readonly workers: readonly Worker[];
   private next = 0;
   private thrown: { readonly error: unknown } | undefined;
@@ -77,8 +77,8 @@ class Pool<Answer> {
   private wake: (() => void) | undefined;
 
   constructor(
-    workerData: Started,
-    private readonly pieces: number,
+    workerData: WorkerData,
+    private readonly taskCount: number,
     threads: number,
     private readonly signal: AbortSignal | undefined,
   ) {
@@ -86,67 +86,67 @@ class Pool<Answer> {
     signal?.addEventListener('abort', () => {
       this.wake?.();
     });
-    for (const worker of this.workers) this.employ(worker);
+    for (const worker of this.workers) this.assignTasks(worker);
   }
 
-  async *answers(): AsyncGenerator<Answer> {
+  async *runTasks(): AsyncGenerator<Result> {
     try {
-      for (let piece = 0; piece < this.pieces; piece++) {
-        while (!this.done.has(piece) && !this.isOver()) {
+      for (let task = 0; task < this.taskCount; task++) {
+        while (!this.done.has(task) && !this.isStopped()) {
           await new Promise<void>((resolve) => {
             this.wake = resolve;
           });
         }
         if (this.thrown !== undefined) throw this.thrown.error;
-        if (this.isOver()) return;
-        yield this.done.get(piece)!;
-        this.done.delete(piece);
+        if (this.isStopped()) return;
+        yield this.done.get(task)!;
+        this.done.delete(task);
       }
     } finally {
       await Promise.all(this.workers.map((worker) => worker.terminate()));
     }
   }
 
-  private isOver(): boolean {
+  private isStopped(): boolean {
     return this.thrown !== undefined || this.signal?.aborted === true;
   }
 
-  private employ(worker: Worker): void {
-    let piece = 0;
-    const goOn = () => {
-      if (this.next >= this.pieces) return;
-      piece = this.next++;
-      worker.postMessage(piece);
+  private assignTasks(worker: Worker): void {
+    let task = 0;
+    const sendNextTask = () => {
+      if (this.next >= this.taskCount) return;
+      task = this.next++;
+      worker.postMessage(task);
     };
-    worker.on('message', (answer: Answer) => {
-      this.done.set(piece, answer);
+    worker.on('message', (answer: Result) => {
+      this.done.set(task, answer);
       this.wake?.();
-      goOn();
+      sendNextTask();
     });
     worker.on('error', (error) => {
       this.thrown ??= { error };
       this.wake?.();
     });
-    goOn();
+    sendNextTask();
   }
 }
 
 /** The main loop of a worker thread: runs the tasks it receives until it is terminated. */
-export function serveThread(kinds: readonly Work<never, unknown>[]): void {
-  const { name, data } = workerData as Started;
-  const doing = kinds.find((kind) => kind.name === name)!.begin(data as never);
-  const answer = async (piece: number): Promise<unknown> => {
-    const does = await doing;
+export function serveTasks(kinds: readonly WorkerJob<never, unknown>[]): void {
+  const { name, data } = workerData as WorkerData;
+  const runner = kinds.find((kind) => kind.name === name)!.begin(data as never);
+  const answer = async (task: number): Promise<unknown> => {
+    const runTask = await runner;
     for (;;) {
       try {
-        return await does(piece);
+        return await runTask(task);
       } catch (error) {
-        if (!(error instanceof WasStopped)) throw error;
+        if (!(error instanceof SuspendedError)) throw error;
       }
     }
   };
-  parentPort?.on('message', (piece: number) => {
-    void answer(piece).then((answered) => {
+  parentPort?.on('message', (task: number) => {
+    void answer(task).then((answered) => {
       parentPort?.postMessage(answered);
     });
   });

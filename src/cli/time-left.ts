@@ -1,6 +1,6 @@
 /** Estimates the remaining time from the progress so far. */
 
-interface Mark {
+interface Sample {
   readonly done: number;
   readonly seconds: number;
 }
@@ -11,10 +11,10 @@ interface Mark {
  */
 const SHARE_MIN = 0.01;
 /** Minimum ratio between the progress of consecutive samples, which keeps their number small. */
-const APART = 1.05;
+const SAMPLE_RATIO = 1.05;
 
 export class TimeLeft {
-  private readonly marks: Mark[] = [];
+  private readonly samples: Sample[] = [];
 
   constructor(private readonly total: number) {}
 
@@ -23,9 +23,10 @@ export class TimeLeft {
    * time as a power of the work done. The exponent is fitted to the latest half of that work and
    * capped at 1, which discounts an expensive start.
    */
-  after(done: number, seconds: number): number | undefined {
-    const half = this.marks.findLast((mark) => mark.done <= done / 2);
-    if (done >= (this.marks.at(-1)?.done ?? 0) * APART) this.marks.push({ done, seconds });
+  estimate(done: number, seconds: number): number | undefined {
+    const half = this.samples.findLast((mark) => mark.done <= done / 2);
+    if (done >= (this.samples.at(-1)?.done ?? 0) * SAMPLE_RATIO)
+      this.samples.push({ done, seconds });
     if (done < this.total * SHARE_MIN || done === 0) return undefined;
     const power =
       half === undefined ? 1 : Math.log(seconds / half.seconds) / Math.log(done / half.done);
@@ -34,11 +35,11 @@ export class TimeLeft {
 }
 
 /** Values from this size on are shown in the next larger unit. */
-const MANY = 100;
+const NEXT_UNIT_FROM = 100;
 
 /** Formats a duration such as `40 s`, `25 min` or `3 h`. */
-export function roughly(seconds: number): string {
+export function formatRoughDuration(seconds: number): string {
   const minutes = seconds / 60;
-  if (seconds < MANY) return `${Math.ceil(seconds)} s`;
-  return minutes < MANY ? `${Math.round(minutes)} min` : `${Math.round(minutes / 60)} h`;
+  if (seconds < NEXT_UNIT_FROM) return `${Math.ceil(seconds)} s`;
+  return minutes < NEXT_UNIT_FROM ? `${Math.round(minutes)} min` : `${Math.round(minutes / 60)} h`;
 }

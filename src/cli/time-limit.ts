@@ -6,13 +6,13 @@
 
 import { createContext, type RunningScriptOptions, Script } from 'node:vm';
 import { isMainThread, Worker } from 'node:worker_threads';
-import { breathe } from './terminal';
+import { yieldToEventLoop } from './terminal';
 
 /** Work that runs longer than this is assumed to be in an infinite loop. */
 export const LIMIT_MS = 5000;
 
 /** Thrown when work exceeds its time limit. The aborted work may have left inconsistent state. */
-export class TooLong extends Error {
+export class TimeLimitError extends Error {
   override readonly name = 'TooLong';
 
   constructor(limitMs: number) {
@@ -23,7 +23,7 @@ export class TooLong extends Error {
 /**
  * Thrown on a worker thread when work timed out but used little CPU time. The work can be retried.
  */
-export class WasStopped extends Error {
+export class SuspendedError extends Error {
   override readonly name = 'WasStopped';
 }
 
@@ -34,8 +34,8 @@ const CAN_BE_INTERRUPTED = isMainThread && process.platform !== 'win32';
  * Calls `work` with a time limit and returns its result. Await `flushSignals` immediately before.
  * @throws TimeLimitError if the limit is exceeded; `catch` and `finally` blocks in `work` do not run
  */
-export function withinTime<T>(work: () => T, limitMs = LIMIT_MS): T {
-  return CAN_BE_INTERRUPTED ? watched(work, limitMs) : byTheClock(work, limitMs);
+export function withTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): T {
+  return CAN_BE_INTERRUPTED ? withWatchdog(work, limitMs) : withWallClockLimit(work, limitMs);
 }
 
 /** Milliseconds of sliced work after which control returns to the event loop. */
@@ -46,13 +46,16 @@ const TURN_MS = 200;
  * loop and call again. Await `flushSignals` immediately before.
  * @throws TimeLimitError if a single call of `piece` exceeds the limit
  */
-export function piecesWithinTime<T>(piece: () => T | undefined, limitMs = LIMIT_MS): T | undefined {
-  if (!CAN_BE_INTERRUPTED) return byTheClock(piece, limitMs);
-  const endMs = spentMs() + TURN_MS;
-  return watched((beginNext) => {
+export function runSlicesWithTimeLimit<T>(
+  piece: () => T | undefined,
+  limitMs = LIMIT_MS,
+): T | undefined {
+  if (!CAN_BE_INTERRUPTED) return withWallClockLimit(piece, limitMs);
+  const endMs = cpuMs() + TURN_MS;
+  return withWatchdog((beginNext) => {
     for (;;) {
       const result = piece();
-      if (result !== undefined || spentMs() >= endMs) return result;
+      if (result !== undefined || cpuMs() >= endMs) return result;
       beginNext();
     }
   }, limitMs);
@@ -62,11 +65,11 @@ export function piecesWithinTime<T>(piece: () => T | undefined, limitMs = LIMIT_
  * Handles pending signals, which would be lost once time-limited work starts. Yields twice, because
  * the event loop is guaranteed to poll for signals only between two immediates.
  */
-export async function signalsIn(): Promise<void> {
+export async function flushSignals(): Promise<void> {
   if (CAN_BE_INTERRUPTED) shared ??= startWatchdog();
   context ??= createContext(scope);
-  await breathe();
-  await breathe();
+  await yieldToEventLoop();
+  await yieldToEventLoop();
 }
 
 const CALL = new Script('call()');
@@ -93,29 +96,29 @@ function codeOf(error: unknown): string | undefined {
 const cpuUsage = process.cpuUsage.bind(process);
 
 /** Returns the CPU time used by this process, in milliseconds. */
-function spentMs(before?: NodeJS.CpuUsage): number {
+function cpuMs(before?: NodeJS.CpuUsage): number {
   const { user, system } = cpuUsage(before);
   return (user + system) / 1000;
 }
 
 /** Multiplier for the wall-clock timeout. Doubles after each false alarm. */
-let patience = 1;
+let timeoutFactor = 1;
 
-function byTheClock<T>(work: () => T, limitMs: number): T {
+function withWallClockLimit<T>(work: () => T, limitMs: number): T {
   const before = cpuUsage();
   try {
-    return callInScript(work, { timeout: limitMs * patience });
+    return callInScript(work, { timeout: limitMs * timeoutFactor });
   } catch (error) {
     if (codeOf(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     // Half of the limit in CPU time counts as a real timeout, to allow for a busy machine.
-    if (isMainThread || spentMs(before) >= limitMs / 2) throw new TooLong(limitMs);
-    patience *= 2;
-    throw new WasStopped('the process was suspended during the run');
+    if (isMainThread || cpuMs(before) >= limitMs / 2) throw new TimeLimitError(limitMs);
+    timeoutFactor *= 2;
+    throw new SuspendedError('the process was suspended during the run');
   }
 }
 
 /** Two integers shared by the main thread and its watchdog, and their indexes in the array. */
-interface Shared {
+interface WatchdogState {
   readonly numbers: Int32Array;
   /** Index of the sequence number, which is odd while work is running and even while idle. */
   readonly PIECE: 0;
@@ -133,10 +136,10 @@ const ENDED = 3;
 /** The exit code after Ctrl-C. */
 const INTERRUPTED = 130;
 
-let shared: Shared | undefined;
+let shared: WatchdogState | undefined;
 
 /** @param work receives a callback that restarts the time limit; call it between slices */
-function watched<T>(work: (beginNext: () => void) => T, limitMs: number): T {
+function withWatchdog<T>(work: (beginNext: () => void) => T, limitMs: number): T {
   const { numbers, PIECE, LIMIT_MS } = (shared ??= startWatchdog());
   Atomics.store(numbers, LIMIT_MS, limitMs);
   let piece = Atomics.add(numbers, PIECE, 1) + 1;
@@ -159,7 +162,7 @@ function watched<T>(work: (beginNext: () => void) => T, limitMs: number): T {
     return callInScript(watchedWork, { breakOnSigint: true });
   } catch (error) {
     if (codeOf(error) !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw error;
-    if (Atomics.load(numbers, PIECE) === piece + ENDED) throw new TooLong(limitMs);
+    if (Atomics.load(numbers, PIECE) === piece + ENDED) throw new TimeLimitError(limitMs);
     process.exit(INTERRUPTED);
   }
 }
@@ -167,10 +170,10 @@ function watched<T>(work: (beginNext: () => void) => T, limitMs: number): T {
 /**
  * Starts a thread that interrupts the main thread when one slice of work uses too much CPU time.
  */
-function startWatchdog(): Shared {
+function startWatchdog(): WatchdogState {
   const numbers = new Int32Array(new SharedArrayBuffer(8));
-  const workerData: Shared = { numbers, PIECE: 0, LIMIT_MS: 1 };
-  const code = `(${watch.toString()})(require('node:worker_threads').workerData, ${ENDED})`;
+  const workerData: WatchdogState = { numbers, PIECE: 0, LIMIT_MS: 1 };
+  const code = `(${runWatchdog.toString()})(require('node:worker_threads').workerData, ${ENDED})`;
   new Worker(code, { eval: true, workerData }).unref();
   return workerData;
 }
@@ -179,21 +182,21 @@ function startWatchdog(): Shared {
  * Runs on the watchdog thread from its source text, so it must not refer to anything else in this
  * file.
  */
-function watch({ numbers, PIECE, LIMIT_MS }: Shared, ended: number): void {
-  const LOOK_EVERY_MS = 50;
+function runWatchdog({ numbers, PIECE, LIMIT_MS }: WatchdogState, ended: number): void {
+  const POLL_MS = 50;
   let last = 0;
   let since = 0;
   setInterval(() => {
     const piece = Atomics.load(numbers, PIECE);
     const { user, system } = process.cpuUsage();
-    const spentMs = (user + system) / 1000;
+    const cpuMs = (user + system) / 1000;
     if (piece !== last) {
       last = piece;
-      since = spentMs;
+      since = cpuMs;
     }
-    const isTooLong = piece % 2 !== 0 && spentMs - since >= Atomics.load(numbers, LIMIT_MS);
+    const isTooLong = piece % 2 !== 0 && cpuMs - since >= Atomics.load(numbers, LIMIT_MS);
     if (isTooLong && Atomics.compareExchange(numbers, PIECE, piece, piece + ended) === piece) {
       process.kill(process.pid, 'SIGINT');
     }
-  }, LOOK_EVERY_MS);
+  }, POLL_MS);
 }

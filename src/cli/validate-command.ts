@@ -1,14 +1,14 @@
 /** `validate`: checks scenario files without running them. */
 
 import type { Argv } from 'yargs';
-import { titleOf } from '../analysis/summary/run-summary';
+import { formatTitle } from '../analysis/summary/run-summary';
 import type { Protocols } from '../node/membership/protocols';
-import { InputError, onOneLine } from '../scenario/input-error';
-import { command, scenarioFiles } from './command';
-import { protocolFlag, protocolsFrom, withProtocolFlag } from './protocol-module';
-import { commandOn, readScenarios } from './scenario-file';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { command, requireScenarioFiles } from './command';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from './protocol-module';
+import { formatCommand, readScenarios } from './scenario-file';
 import { DEFAULT_SEED } from './default-seed';
-import { colours, printLine, warn } from './terminal';
+import { loadColors, printLine, warn } from './terminal';
 
 const BAD_INPUT = 2;
 
@@ -19,9 +19,9 @@ export const validate = command({
   flags: validateFlags,
   run: async (flags) =>
     validateFiles(
-      scenarioFiles(flags, 'validate'),
+      requireScenarioFiles(flags, 'validate'),
       flags.protocol,
-      await protocolsFrom(flags.protocol),
+      await loadProtocols(flags.protocol),
     ),
 });
 
@@ -51,26 +51,24 @@ async function validateFiles(
       const { faults, expect, expectFailure } = scenario;
       const checks = expect.length + expectFailure.length;
       const plan = `${count(faults.length, 'fault')}, ${count(checks, 'check')}`;
-      printLine(onOneLine(`${file}: ${titleOf(scenario)}; ${plan}`));
+      printLine(escapeControlCharacters(`${file}: ${formatTitle(scenario)}; ${plan}`));
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
       wrong++;
       warn(error.message);
     }
   }
-  const colour = await colours();
+  const color = await loadColors();
   if (wrong === 0) {
     const words =
       files.length === 1 ? 'The file is valid.' : `All ${files.length} files are valid.`;
     printLine(
-      `${colour.green(words)} To run: ${commandOn('run', ...files)}${protocolFlag(protocol)}`,
+      `${color.green(words)} To run: ${formatCommand('run', ...files)}${formatProtocolFlag(protocol)}`,
     );
     return 0;
   }
   printLine(
-    colour.red(
-      `${wrong} of ${count(files.length, 'file')} ${wrong === 1 ? 'has' : 'have'} errors.`,
-    ),
+    color.red(`${wrong} of ${count(files.length, 'file')} ${wrong === 1 ? 'has' : 'have'} errors.`),
   );
   return BAD_INPUT;
 }

@@ -2,20 +2,20 @@
 
 import { basename, join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { titleOf } from '../analysis/summary/run-summary';
+import { formatTitle } from '../analysis/summary/run-summary';
 import { replayScenario } from '../history/replay-scenario';
-import { editsOf, type SavedRun } from '../history/saved-run';
-import type { ShownRun } from '../page/shown-run';
-import { InputError, onOneLine } from '../scenario/input-error';
-import { command, wordsOf } from './command';
-import { NamedFile } from './named-file';
+import { detectEdits, type SavedRun } from '../history/saved-run';
+import type { ViewerRun } from '../page/shown-run';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
+import { command, collectPositionals } from './command';
+import { SingleOutputFile } from './named-file';
 import { openInBrowser } from './open-in-browser';
-import { pageText, playgroundText, whyNotShown } from './page-file';
+import { renderViewerHtml, renderPlaygroundHtml, whyNotShown } from './page-file';
 import { PROGRAM, VERSION } from './program-name';
-import { EVENTS_FILE, isKeptRun, readKeptRun } from './run-file';
+import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from './run-file';
 import { readScenarios } from './scenario-file';
 import { DEFAULT_SEED } from './default-seed';
-import { readSeed } from './seeds';
+import { parseSeed } from './seeds';
 import { printLine, printProse } from './terminal';
 
 export const view = command({
@@ -24,7 +24,7 @@ export const view = command({
   describe: 'Open a run or the scenario editor in a browser',
   flags: viewFlags,
   run: ({ runs, _: rest, seed, out, noOpen }) => {
-    const given = wordsOf(runs, rest, 'view');
+    const given = collectPositionals(runs, rest, 'view');
     if (given.length > 2) throw new InputError(PROGRAM, 'view shows one run, or two side by side');
     if (given.length > 0) return viewCommand(given, seed, out, !noOpen);
     if (seed !== undefined) throw new InputError('--seed', 'needs a scenario');
@@ -67,19 +67,21 @@ interface GivenRun {
   readonly name: string;
   /** The run's input files, which must not be overwritten. */
   readonly files: readonly string[];
-  readonly run: ShownRun;
+  readonly run: ViewerRun;
 }
 
 function viewCommand(
   given: readonly string[],
   seed: string | undefined,
   out: string | undefined,
-  opens: boolean,
+  shouldOpen: boolean,
 ): number {
-  if (seed !== undefined && given.every(isKeptRun)) {
+  if (seed !== undefined && given.every(isSavedRunPath)) {
     throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
   }
-  const found = given.map((each) => (isKeptRun(each) ? keptRun(each) : scenarioRun(each, seed)));
+  const found = given.map((each) =>
+    isSavedRunPath(each) ? loadSavedRun(each) : loadScenarioRun(each, seed),
+  );
   const runs = found.map(({ run }, i) => {
     return found.length === 1 ? run : { ...run, given: given[i]! };
   });
@@ -88,16 +90,16 @@ function viewCommand(
     if (why !== undefined) throw new InputError(given[i]!, why);
   }
   const path = out ?? `${found.map(({ name }) => name).join('-')}.run.html`;
-  const title = runs.map((run) => `${titleOf(run.scenario)}, seed ${run.seed}`).join(' vs. ');
+  const title = runs.map((run) => `${formatTitle(run.scenario)}, seed ${run.seed}`).join(' vs. ');
   const inputs = found.flatMap(({ files }) => files);
-  return writePage({ path, inputs, title, text: pageText(...runs), opens });
+  return writePage({ path, inputs, title, text: renderViewerHtml(...runs), shouldOpen });
 }
 
 /** Writes the playground, an editor that is preloaded with the bundled scenarios. */
-function viewPlayground(out: string | undefined, opens: boolean): number {
+function viewPlayground(out: string | undefined, shouldOpen: boolean): number {
   const title = 'Playground: edit scenarios and watch them run';
   const path = out ?? 'playground.html';
-  return writePage({ path, inputs: [], title, text: playgroundText(), opens });
+  return writePage({ path, inputs: [], title, text: renderPlaygroundHtml(), shouldOpen });
 }
 
 interface Page {
@@ -107,35 +109,35 @@ interface Page {
   /** Printed before the page is written. */
   readonly title: string;
   readonly text: string;
-  readonly opens: boolean;
+  readonly shouldOpen: boolean;
 }
 
-function writePage({ path, inputs, title, text, opens }: Page): number {
-  const page = new NamedFile('--out', path, inputs);
-  printProse(onOneLine(title));
+function writePage({ path, inputs, title, text, shouldOpen }: Page): number {
+  const page = new SingleOutputFile('--out', path, inputs);
+  printProse(escapeControlCharacters(title));
   page.write(text);
-  const isOpened = opens && openInBrowser(path);
+  const isOpened = shouldOpen && openInBrowser(path);
   const what = isOpened ? 'Opening it' : 'Open it';
-  printLine(onOneLine(`Wrote ${path}. ${what} in a browser to run the scenario.`));
+  printLine(escapeControlCharacters(`Wrote ${path}. ${what} in a browser to run the scenario.`));
   return 0;
 }
 
-function scenarioRun(file: string, given: string | undefined): GivenRun {
-  const seed = given === undefined ? DEFAULT_SEED : readSeed(given);
+function loadScenarioRun(file: string, given: string | undefined): GivenRun {
+  const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
   const [named] = readScenarios([file], undefined);
   return { name: named!.name, files: [file], run: { scenario: named!.scenarioFor(seed), seed } };
 }
 
-function keptRun(given: string): GivenRun {
-  const { file, folder, saved } = readKeptRun(given);
-  const before = { fingerprint: saved.fingerprint, ifOther: whyOther(saved) };
+function loadSavedRun(given: string): GivenRun {
+  const { file, folder, saved } = readSavedRunFile(given);
+  const before = { fingerprint: saved.fingerprint, ifOther: describeDivergence(saved) };
   const run = { scenario: replayScenario(saved), seed: saved.seed, before };
   return { name: basename(resolve(folder)), files: [file, join(folder, EVENTS_FILE)], run };
 }
 
 /** Returns the message that the viewer shows if its run diverges from the saved run. */
-function whyOther(saved: SavedRun): string {
-  const { world, plan } = editsOf(saved);
+function describeDivergence(saved: SavedRun): string {
+  const { world, plan } = detectEdits(saved);
   if (world || plan)
     return 'This run was edited after it was saved, so it differs from the original.';
   if (saved.ringsim === VERSION) return 'The replay diverged from the saved run: this is a bug.';

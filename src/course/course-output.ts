@@ -1,11 +1,11 @@
 /** Prints a scenario's announcements and, for course scenarios, its node starts while it runs. */
 
-import { idAndPort } from '../node/address';
+import { formatIdAndPort } from '../node/address';
 import type { Scenario } from '../scenario/scenario';
 import type { EventSink, EventView } from '../node/events';
 
 /** Maximum number of node starts printed, so that large clusters do not flood the output. */
-const STARTS_TOLD = 100;
+const STARTS_PRINTED_MAX = 100;
 
 export class CourseOutput implements EventSink {
   readonly kinds: readonly string[];
@@ -21,12 +21,12 @@ export class CourseOutput implements EventSink {
 
   on({ kind, node, data }: EventView): void {
     if (kind === 'started') {
-      if (++this.starts > STARTS_TOLD) {
-        if (this.starts === STARTS_TOLD + 1)
-          this.print(`... (no more than ${STARTS_TOLD} starts are listed)`);
+      if (++this.starts > STARTS_PRINTED_MAX) {
+        if (this.starts === STARTS_PRINTED_MAX + 1)
+          this.print(`... (no more than ${STARTS_PRINTED_MAX} starts are listed)`);
         return;
       }
-      const address = idAndPort(node);
+      const address = formatIdAndPort(node);
       this.print(`${node - 1}-th introduced node is assigned with the address: ${address}`);
     } else if (node === 0) this.print((data as { text: string }).text);
   }

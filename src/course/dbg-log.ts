@@ -1,9 +1,13 @@
 /** Generates the course's dbg.log from a run's events. */
 
-import { type Address, dottedBytes } from '../node/address';
+import { type Address, formatDottedAddress } from '../node/address';
 import type { MembershipEvent } from '../node/membership/membership-events';
-import type { CompletedEvent, InvokedEvent, ServedEvent } from '../node/store/store-events';
-import { onOneLine } from '../scenario/input-error';
+import type {
+  StoreCompletedEvent,
+  StoreInvokedEvent,
+  StoreServedEvent,
+} from '../node/store/store-events';
+import { escapeControlCharacters } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
 import type { EventSink, EventView } from '../node/events';
 
@@ -31,11 +35,11 @@ export function isStatistic({ text }: LogEntry): boolean {
   return text.startsWith(STATS_PREFIX);
 }
 
-type Told =
+type LoggedPayload =
   | MembershipEvent
-  | InvokedEvent
-  | ServedEvent
-  | CompletedEvent
+  | StoreInvokedEvent
+  | StoreServedEvent
+  | StoreCompletedEvent
   | { readonly kind: 'note'; readonly text: string };
 
 /** Turns events into entries, in the order in which they happen. */
@@ -76,10 +80,12 @@ export class DbgLog implements EventSink {
   private textOf({ kind, data, time }: EventView): string {
     if (kind === 'crashed') return `${this.failed}${time}`;
     if (kind === 'stopped') return `Node stopped at time=${time}`;
-    const told = (kind === 'note' ? { kind, ...(data as { text: string }) } : data) as Told;
-    switch (told.kind) {
+    const payload = (
+      kind === 'note' ? { kind, ...(data as { text: string }) } : data
+    ) as LoggedPayload;
+    switch (payload.kind) {
       case 'note':
-        return told.text;
+        return payload.text;
       case 'groupStarted':
         return 'Starting up group...';
       case 'joinTried':
@@ -87,38 +93,38 @@ export class DbgLog implements EventSink {
       case 'joined':
       case 'removed':
       case 'left':
-        return `Node ${this.nameOf(told.member)} ${told.kind} at time ${time}`;
+        return `Node ${this.nameOf(payload.member)} ${payload.kind} at time ${time}`;
       case 'invoked':
-        return invocation(told, time);
+        return invocation(payload, time);
       case 'served':
-        return outcome('server', told, time);
+        return outcome('server', payload, time);
       case 'completed':
-        return outcome('coordinator', told, time);
+        return outcome('coordinator', payload, time);
       default:
-        throw new Error(`no dbg.log line for ${told.kind}`);
+        throw new Error(`no dbg.log line for ${payload.kind}`);
     }
   }
 
   private nameOf(address: Address): string {
-    return (this.names[address] ??= dottedBytes(address));
+    return (this.names[address] ??= formatDottedAddress(address));
   }
 }
 
-function invocation({ operation, key, value }: InvokedEvent, time: number): string {
+function invocation({ operation, key, value }: StoreInvokedEvent, time: number): string {
   // Escape line breaks, so that a key or value cannot forge a log entry.
-  const part = value === '' ? '' : ` VALUE: ${onOneLine(value)}`;
-  return `${operation.toUpperCase()} OPERATION KEY: ${onOneLine(key)}${part} at time: ${time}`;
+  const part = value === '' ? '' : ` VALUE: ${escapeControlCharacters(value)}`;
+  return `${operation.toUpperCase()} OPERATION KEY: ${escapeControlCharacters(key)}${part} at time: ${time}`;
 }
 
 function outcome(
   role: 'server' | 'coordinator',
-  { operation, outcome, request, key, value }: ServedEvent | CompletedEvent,
+  { operation, outcome, request, key, value }: StoreServedEvent | StoreCompletedEvent,
   time: number,
 ): string {
   // The course's format has no unknown outcome, so it is logged as a failure.
   const result = outcome === 'ok' ? 'success' : 'fail';
   const keyOnly = operation === 'delete' || (operation === 'read' && outcome !== 'ok');
-  const ofKey = `key=${onOneLine(key)}`;
-  const content = keyOnly ? ofKey : `${ofKey}, value=${onOneLine(value)}`;
+  const ofKey = `key=${escapeControlCharacters(key)}`;
+  const content = keyOnly ? ofKey : `${ofKey}, value=${escapeControlCharacters(value)}`;
   return `${role}: ${operation} ${result} at time ${time}, transID=${request}, ${content}`;
 }

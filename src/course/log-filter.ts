@@ -16,22 +16,22 @@ export interface LogFilter {
   readonly grep?: string | undefined;
 }
 
-export function passes({ address, time, text }: LogEntry, filter: LogFilter): boolean {
+export function matchesFilter({ address, time, text }: LogEntry, filter: LogFilter): boolean {
   const { node, key, from = 0, to = Infinity, grep } = filter;
   if (time < from || time > to) return false;
   if (node !== undefined && parseLoggedAddress(address) !== node) return false;
-  if (key !== undefined && !namesKey(text, key)) return false;
+  if (key !== undefined && !containsKey(text, key)) return false;
   return grep === undefined || text.toLowerCase().includes(grep.toLowerCase());
 }
 
 /** The delimiters that can surround a key in an entry. */
-const KEY_PLACES: readonly { readonly before: string; readonly after: readonly string[] }[] = [
+const KEY_DELIMITERS: readonly { readonly before: string; readonly after: readonly string[] }[] = [
   { before: ' OPERATION KEY: ', after: [' VALUE: ', ' at time: '] },
   { before: ', key=', after: [', value='] },
 ];
 
-function namesKey(text: string, key: string): boolean {
-  return KEY_PLACES.some(({ before, after }) => {
+function containsKey(text: string, key: string): boolean {
+  return KEY_DELIMITERS.some(({ before, after }) => {
     const found = text.indexOf(before);
     const start = found + before.length;
     const end = start + key.length;

@@ -2,7 +2,7 @@
 
 import type { FaultStep, Target } from '../scenario/fault-plan';
 import { type Scenario, startingNodes } from '../scenario/scenario';
-import { operationsOf } from '../scenario/clients';
+import { expectedOperationCount } from '../scenario/clients';
 
 /** Typical size of a join or removal line. */
 const CHANGE_BYTES = 56;
@@ -19,7 +19,7 @@ export function estimatedLogBytes({ cluster, workload, faults }: Scenario): numb
   const joins = start === 'joining' ? startingNodes(cluster).length : 0;
   const changes = faults.reduce((sum, step) => sum + changesOf(step, nodes), joins);
   const clients = 'clients' in workload ? workload.clients : undefined;
-  const operations = clients === undefined ? 0 : operationsOf(clients);
+  const operations = clients === undefined ? 0 : expectedOperationCount(clients);
   const lines = 2 + (store?.replicas ?? 0);
   return changes * nodes * CHANGE_BYTES + operations * lines * OPERATION_BYTES;
 }

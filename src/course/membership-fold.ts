@@ -21,15 +21,15 @@ interface Observed {
 }
 
 /** The summary line of one node. */
-export interface FoldedLine {
+export interface MembershipSummaryLine {
   readonly node: Address;
   readonly text: string;
 }
 
 /** Uses bounded memory, however long the log is. */
-export class MembershipFold {
+export class MembershipSummary {
   /** Number of entries omitted because the node limit was reached. */
-  leftOut = 0;
+  omitted = 0;
   private readonly nodes = new Map<Address, Observed>();
 
   /** Consumes a join or removal entry. Returns false for any other entry. */
@@ -42,7 +42,7 @@ export class MembershipFold {
     let observed = this.nodes.get(node);
     if (observed === undefined) {
       if (this.nodes.size === NODES_MAX) {
-        this.leftOut++;
+        this.omitted++;
         return true;
       }
       observed = { joined: noChanges(), removed: noChanges() };
@@ -57,7 +57,7 @@ export class MembershipFold {
   }
 
   /** Returns the summary lines, sorted by node. */
-  lines(): FoldedLine[] {
+  lines(): MembershipSummaryLine[] {
     const nodes = [...this.nodes].sort(([a], [b]) => a - b);
     const parts = nodes.map(([node, { joined, removed }]) => {
       return { node, joins: textOf('joined', joined), removals: textOf('removed', removed) };

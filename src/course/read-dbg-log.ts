@@ -24,7 +24,7 @@ export interface LineCount {
 
 export class DbgLogReader {
   /** Lines that do not match ` ADDRESS [t] TEXT`, except for empty lines and the header. */
-  outOfForm: LineCount = { count: 0, first: undefined };
+  malformed: LineCount = { count: 0, first: undefined };
   /** Lines skipped for exceeding LINE_BYTES_MAX. */
   tooLong: LineCount = { count: 0, first: undefined };
   entries = 0;
@@ -32,8 +32,8 @@ export class DbgLogReader {
   private readonly converter = new Utf8Converter();
   private readonly decoder = new TextDecoder();
   /** Buffers a line that spans chunks, up to LINE_BYTES_MAX. */
-  private readonly begun = new Uint8Array(LINE_BYTES_MAX);
-  private begunLength = 0;
+  private readonly partial = new Uint8Array(LINE_BYTES_MAX);
+  private partialLength = 0;
 
   /** @param onEntry receives each entry */
   constructor(private readonly onEntry: (entry: LogEntry) => void) {}
@@ -46,7 +46,7 @@ export class DbgLogReader {
   /** Flushes the last line if it has no line terminator. */
   finish(): void {
     this.addUtf8(this.converter.finish());
-    if (this.begunLength > 0) this.endLine(new Uint8Array());
+    if (this.partialLength > 0) this.endLine(new Uint8Array());
   }
 
   private addUtf8(bytes: Uint8Array): void {
@@ -55,26 +55,26 @@ export class DbgLogReader {
       this.endLine(bytes.subarray(start, end));
       start = end + 1;
     }
-    this.begin(bytes.subarray(start));
+    this.appendPartial(bytes.subarray(start));
   }
 
-  private begin(bytes: Uint8Array): void {
+  private appendPartial(bytes: Uint8Array): void {
     // A line that overflows the buffer will be skipped, so only its length matters.
-    const isFitting = this.begunLength + bytes.length <= LINE_BYTES_MAX;
-    if (isFitting) this.begun.set(bytes, this.begunLength);
-    this.begunLength += bytes.length;
+    const isFitting = this.partialLength + bytes.length <= LINE_BYTES_MAX;
+    if (isFitting) this.partial.set(bytes, this.partialLength);
+    this.partialLength += bytes.length;
   }
 
   private endLine(rest: Uint8Array): void {
     this.lines++;
     let line = rest;
-    if (this.begunLength > 0) {
-      this.begin(rest);
-      line = this.begun.subarray(0, this.begunLength);
+    if (this.partialLength > 0) {
+      this.appendPartial(rest);
+      line = this.partial.subarray(0, this.partialLength);
     }
-    const length = Math.max(line.length, this.begunLength);
-    this.begunLength = 0;
-    if (length > LINE_BYTES_MAX) this.tooLong = this.oneMore(this.tooLong);
+    const length = Math.max(line.length, this.partialLength);
+    this.partialLength = 0;
+    if (length > LINE_BYTES_MAX) this.tooLong = this.countLine(this.tooLong);
     else if (line[length - 1] === RETURN) this.read(line.subarray(0, -1));
     else this.read(line);
   }
@@ -89,19 +89,19 @@ export class DbgLogReader {
     const third = second < 0 ? -1 : line.indexOf(' ', second + 1);
     if (third < 0) {
       // The first line should be `131`, but the graders ignore it.
-      if (this.lines > 1) this.outOfForm = this.oneMore(this.outOfForm);
+      if (this.lines > 1) this.malformed = this.countLine(this.malformed);
       return;
     }
     const address = line.slice(first + 1, second);
     const tick = line.slice(second + 1, third);
     const time = TICK.test(tick) ? Number(tick.slice(1, -1)) : NaN;
-    const inForm = first === 0 && (address !== '' || isUnaddressed) && time >= 0;
-    if (!inForm) this.outOfForm = this.oneMore(this.outOfForm);
+    const isWellFormed = first === 0 && (address !== '' || isUnaddressed) && time >= 0;
+    if (!isWellFormed) this.malformed = this.countLine(this.malformed);
     this.entries++;
     this.onEntry({ address, time, text: line.slice(third + 1), line: this.lines });
   }
 
-  private oneMore({ count, first }: LineCount): LineCount {
+  private countLine({ count, first }: LineCount): LineCount {
     return { count: count + 1, first: first ?? this.lines };
   }
 }

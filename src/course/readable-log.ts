@@ -4,10 +4,10 @@
  */
 
 import { type Address, nodeName, parseLoggedAddress } from '../node/address';
-import { onOneLine } from '../scenario/input-error';
+import { escapeControlCharacters } from '../scenario/input-error';
 import type { LogEntry } from './dbg-log';
-import { type LogFilter, passes } from './log-filter';
-import { MembershipFold } from './membership-fold';
+import { type LogFilter, matchesFilter } from './log-filter';
+import { MembershipSummary } from './membership-fold';
 import { LINE_BYTES_MAX } from './read-dbg-log';
 
 const TICK_WIDTH = 4;
@@ -16,9 +16,9 @@ const NODE_WIDTH = 5;
 export class ReadableLog {
   /** Total number of entries seen. */
   entries = 0;
-  private readonly fold = new MembershipFold();
+  private readonly membership = new MembershipSummary();
   private shown = 0;
-  private folded = 0;
+  private collapsed = 0;
 
   /**
    * @param collapsesChanges whether to collapse joins and removals
@@ -26,26 +26,28 @@ export class ReadableLog {
    */
   constructor(
     private readonly filter: LogFilter,
-    private readonly foldsChanges: boolean,
+    private readonly collapsesChanges: boolean,
     private readonly paint: (node: Address, name: string) => string,
   ) {}
 
   /** Formats an entry, or returns undefined if it is collapsed or filtered out. */
-  lineOf(entry: LogEntry): string | undefined {
+  formatEntry(entry: LogEntry): string | undefined {
     this.entries++;
-    if (!passes(entry, this.filter)) return undefined;
-    if (this.foldsChanges && this.fold.add(entry)) {
-      this.folded++;
+    if (!matchesFilter(entry, this.filter)) return undefined;
+    if (this.collapsesChanges && this.membership.add(entry)) {
+      this.collapsed++;
       return undefined;
     }
     this.shown++;
     const tick = String(entry.time).padStart(TICK_WIDTH);
-    return `${tick}  ${this.nodeOf(entry)}  ${onOneLine(entry.text)}`;
+    return `${tick}  ${this.nodeOf(entry)}  ${escapeControlCharacters(entry.text)}`;
   }
 
   /** The summary of collapsed entries, to print after all other lines. */
-  foldedLines(): string[] {
-    const lines = this.fold.lines().map(({ node, text }) => `${this.named(node)}  ${text}`);
+  collapsedLines(): string[] {
+    const lines = this.membership
+      .lines()
+      .map(({ node, text }) => `${this.formatNode(node)}  ${text}`);
     return lines.length === 0 ? [] : ['', 'Joins and removals, and their ticks:', ...lines, ''];
   }
 
@@ -54,24 +56,26 @@ export class ReadableLog {
    * @param malformed number of malformed lines
    * @param tooLong number of lines skipped for their length
    */
-  verdict(outOfForm: number, tooLong: number): string {
-    const { shown, entries, folded } = this;
-    const { leftOut } = this.fold;
+  summaryLine(malformed: number, tooLong: number): string {
+    const { shown, entries, collapsed } = this;
+    const { omitted } = this.membership;
     const remarks = [
-      ...(folded > 0 ? [`${folded} collapsed (--all shows them)`] : []),
-      ...(leftOut > 0 ? [`${leftOut} of these omitted (too many nodes)`] : []),
+      ...(collapsed > 0 ? [`${collapsed} collapsed (--all shows them)`] : []),
+      ...(omitted > 0 ? [`${omitted} of these omitted (too many nodes)`] : []),
       ...(tooLong > 0 ? [`${tooLong} longer than ${LINE_BYTES_MAX} bytes skipped`] : []),
-      ...(outOfForm > 0 ? [`${outOfForm} malformed`] : []),
+      ...(malformed > 0 ? [`${malformed} malformed`] : []),
     ];
     return `${[`${shown} of ${entries} lines shown`, ...remarks].join(', ')}.`;
   }
 
   private nodeOf({ address }: LogEntry): string {
     const node = parseLoggedAddress(address);
-    return node === undefined ? onOneLine(address).padEnd(NODE_WIDTH) : this.named(node);
+    return node === undefined
+      ? escapeControlCharacters(address).padEnd(NODE_WIDTH)
+      : this.formatNode(node);
   }
 
-  private named(node: Address): string {
+  private formatNode(node: Address): string {
     return this.paint(node, nodeName(node).padEnd(NODE_WIDTH));
   }
 }

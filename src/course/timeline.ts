@@ -28,7 +28,7 @@ export interface CourseTimeline extends Script {
 
 /** Builds the timeline of a test, generating its key-value pairs from `stream`. */
 export function courseTimeline(test: CourseTest, stream: Stream): CourseTimeline {
-  const pairs = drawPairs(stream);
+  const pairs = generatePairs(stream);
   const inserts = pairs.map(({ key, value }, i): OperationStep => {
     const announce = i === 0 ? ['', `Sent ${PAIRS} create messages to the ring`] : [];
     const step = { at: COURSE_TIMES.insert, operation: 'create' as const, key, value };
@@ -127,15 +127,15 @@ function doing(what: string): string {
 }
 
 /** Generates pairs with distinct keys, sorted by key in byte order. */
-function drawPairs(stream: Stream): Pair[] {
+function generatePairs(stream: Stream): Pair[] {
   const values = new Map<string, string>();
-  const folded = new Set<string>();
+  const lowercase = new Set<string>();
   while (values.size < PAIRS) {
     const key = Array.from({ length: KEY_LENGTH }, () => LETTERS[stream.below(LETTERS.length)]);
     const text = key.join('');
     const value = `value${stream.below(VALUES)}`;
-    if (folded.has(text.toLowerCase()) || misleadsGraders(text)) continue;
-    folded.add(text.toLowerCase());
+    if (lowercase.has(text.toLowerCase()) || misleadsGraders(text)) continue;
+    lowercase.add(text.toLowerCase());
     values.set(text, value);
   }
   const keys = [...values.keys()].sort();
@@ -166,6 +166,6 @@ const FIXED_TEXTS = [
  */
 function misleadsGraders(key: string): boolean {
   if (TIMES.some((time) => key.includes(time))) return true;
-  const folded = key.toLowerCase().replace(/[0-9]/g, '#');
-  return FIXED_TEXTS.some((text) => text.includes(folded));
+  const lowercase = key.toLowerCase().replace(/[0-9]/g, '#');
+  return FIXED_TEXTS.some((text) => text.includes(lowercase));
 }

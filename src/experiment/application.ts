@@ -6,8 +6,8 @@ import type { FaultStep } from '../scenario/fault-plan';
 import { isClient } from '../node/address';
 import type { Host } from '../node/host';
 import type { ViewStore } from '../node/membership/membership-protocol';
-import { protocolOf, usersProtocolOf } from '../node/membership/protocols';
-import { Catalogue } from '../node/message';
+import { protocolOf, customProtocolOf } from '../node/membership/protocols';
+import { Catalog } from '../node/message';
 import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogues';
 import { Node, nodeMessages } from '../node/node';
 import { ringOf } from '../node/ring/ring-of';
@@ -26,23 +26,23 @@ import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 
 /** The tick at which the course's first node logs `@@time`. */
-const SIGN_OF_LIFE_TICK = 500;
+const TIME_NOTE_TICK = 500;
 
 /** Performance options. They do not affect the events of a run. */
 export interface ApplicationOptions {
   /** Whether nodes share memory for their common membership state; true by default. */
   readonly sharedViews?: boolean;
   /** False skips the fingerprint, which is faster; true by default. */
-  readonly isCompared?: boolean;
+  readonly hasFingerprint?: boolean;
 }
 
 export class Application {
   readonly simulation: Kernel;
   /** Present with a user's protocol: its module and its latest handler call, for error messages. */
-  readonly users: { readonly origin: string; readonly handled: LastHandled } | undefined;
+  readonly userProtocol: { readonly origin: string; readonly handled: LastHandled } | undefined;
   /** Present under the production preset. */
   readonly deployment: Deployment | undefined;
-  private readonly messages: Catalogue;
+  private readonly messages: Catalog;
   private readonly timeline: CourseTimeline;
   private readonly script: ScriptRunner;
   private readonly faults: FaultInjector;
@@ -59,9 +59,10 @@ export class Application {
     const nodeOptions = { ...cluster, ring: { settings: cluster.ring, initial } };
     const views = this.viewStore();
     const clientSetting = clientSettingOf(scenario, nodeOptions.ring);
-    const users = usersProtocolOf(cluster.membership);
+    const userProtocol = customProtocolOf(cluster.membership);
     const builtIn = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
-    this.messages = users === undefined ? builtIn : Catalogue.union(builtIn, users.messages);
+    this.messages =
+      userProtocol === undefined ? builtIn : Catalog.union(builtIn, userProtocol.messages);
     const program = {
       messages: this.messages,
       events: clusterNodeEvents,
@@ -73,7 +74,7 @@ export class Application {
     };
     const { nodes, nodeOrder } = cluster;
     // Built-in protocols are known not to mutate messages.
-    const checkMessages = users !== undefined;
+    const checkMessages = userProtocol !== undefined;
     this.simulation = new Kernel({
       seed,
       network,
@@ -82,17 +83,17 @@ export class Application {
       nodes,
       nodeOrder,
       checkMessages,
-      isCompared: options.isCompared ?? true,
+      hasFingerprint: options.hasFingerprint ?? true,
       ...(clientSetting === undefined ? {} : { clients: clientSetting.clients?.count ?? 0 }),
     });
     this.deployment = cluster.preset && new Deployment(this.simulation, scenario);
-    if (users !== undefined) {
-      this.users = { origin: users.origin!, handled: new LastHandled(this.messages) };
-      this.simulation.subscribe(this.users.handled);
+    if (userProtocol !== undefined) {
+      this.userProtocol = { origin: userProtocol.origin!, handled: new LastHandled(this.messages) };
+      this.simulation.subscribe(this.userProtocol.handled);
     }
     if (views !== undefined) {
       const on = ({ node }: EventView) => {
-        views.forget(node);
+        views.discardView(node);
       };
       this.simulation.subscribe({ kinds: ['crashed', 'stopped'], on });
     }
@@ -105,7 +106,7 @@ export class Application {
     const { coordinator = 'node' } = cluster;
     this.script = new ScriptRunner(this.simulation, this.timeline, {
       coordinator: coordinator === 'node' ? undefined : COORDINATOR,
-      tellsSeen: cluster.store?.clock === 'hybrid',
+      sendsSeenTime: cluster.store?.clock === 'hybrid',
     });
     const { clients } = this.timeline;
     if (clients !== undefined) new ClientRunner(this.simulation, clients);
@@ -202,8 +203,8 @@ export class Application {
         if (!simulation.isUp(node)) simulation.start(node);
       });
     }
-    simulation.at(SIGN_OF_LIFE_TICK, 'application', () => {
-      if (simulation.isUp(1)) simulation.note(1, `@@time=${SIGN_OF_LIFE_TICK}`);
+    simulation.at(TIME_NOTE_TICK, 'application', () => {
+      if (simulation.isUp(1)) simulation.note(1, `@@time=${TIME_NOTE_TICK}`);
     });
   }
 }

@@ -2,18 +2,23 @@
 
 import type { Protocols } from '../node/membership/protocols';
 import { cluster as clusterInTicks, type ClusterOptions } from '../scenario/cluster';
-import { type FluentScenario, type Steps, withHidden } from '../scenario/fluent';
+import { type FluentScenario, type Steps, withHiddenMethods } from '../scenario/fluent';
 import { InputError, InputErrors } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
-import { protocolsWith, type UsersProtocol } from '../scenario/users-protocol';
-import { INSTEAD, MARKS, type ScenarioWords, type TimedOptions } from '../scenario/timed-words';
+import { protocolsWith, type CustomProtocol } from '../scenario/users-protocol';
+import {
+  FILE_SYNTAX_EQUIVALENTS,
+  FILE_SYNTAX_KEYS,
+  type ScenarioWords,
+  type TimedOptions,
+} from '../scenario/timed-words';
 
 /** Options for building a scenario. */
 export interface BuildOptions {
   /** Seed that picks values from ranges such as `1ms..20ms`. Use the run's seed. Default: `'1'`. */
   readonly seed?: string;
   /** Custom membership protocols that the scenario can select by name. */
-  readonly protocols?: readonly UsersProtocol<never>[];
+  readonly protocols?: readonly CustomProtocol<never>[];
 }
 
 /** An object type that forbids the given keys. */
@@ -23,8 +28,8 @@ export type Without<K extends string> = Readonly<Partial<Record<K, never>>>;
 const COMMON = ['name', 'nodes', 'ring'] as const;
 
 type Common = (typeof COMMON)[number];
-type InWords = Exclude<keyof ScenarioWords, Common>;
-type InTicks = Exclude<keyof ClusterOptions, Common>;
+type FileKeys = Exclude<keyof ScenarioWords, Common>;
+type TickKeys = Exclude<keyof ClusterOptions, Common>;
 
 /**
  * Builds a scenario.
@@ -48,8 +53,8 @@ type InTicks = Exclude<keyof ClusterOptions, Common>;
  */
 export function cluster(
   options:
-    | (TimedOptions & Without<Exclude<InTicks, InWords>>)
-    | (Pick<ClusterOptions, Common> & Without<InTicks | InWords>),
+    | (TimedOptions & Without<Exclude<TickKeys, FileKeys>>)
+    | (Pick<ClusterOptions, Common> & Without<TickKeys | FileKeys>),
   building?: BuildOptions,
 ): FluentScenario;
 /**
@@ -58,7 +63,7 @@ export function cluster(
  * @throws InputError naming the invalid option and its allowed values
  */
 export function cluster(
-  options: ClusterOptions & Without<Exclude<InWords, InTicks>>,
+  options: ClusterOptions & Without<Exclude<FileKeys, TickKeys>>,
   building?: Pick<BuildOptions, 'protocols'>,
 ): Scenario;
 export function cluster(
@@ -77,7 +82,7 @@ export function cluster(
     every: (...step) => inTime().every(...step),
     when: (...step) => inTime().when(...step),
   };
-  return withHidden(scenario, steps);
+  return withHiddenMethods(scenario, steps);
 }
 
 /** Loads the scenario-file reader on demand. */
@@ -101,7 +106,7 @@ function commonOf(options: ClusterOptions): () => object {
     if (others.length === 0) return Object.fromEntries(given);
     throw new InputErrors(
       others.map((key) => {
-        const instead = INSTEAD.get(key) ?? '`duration` and scenario-file keys';
+        const instead = FILE_SYNTAX_EQUIVALENTS.get(key) ?? '`duration` and scenario-file keys';
         return `${key}: tick-based options cannot be combined with at, every or when; use ${instead} instead`;
       }),
     );
@@ -109,5 +114,5 @@ function commonOf(options: ClusterOptions): () => object {
 }
 
 function isTimed(options: ClusterOptions | TimedOptions): options is TimedOptions {
-  return MARKS.some((mark) => (options as Partial<TimedOptions>)[mark] !== undefined);
+  return FILE_SYNTAX_KEYS.some((mark) => (options as Partial<TimedOptions>)[mark] !== undefined);
 }

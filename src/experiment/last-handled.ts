@@ -1,7 +1,7 @@
 /** Tracks the latest handler call, for the error message when a user's protocol fails. */
 
 import { nodeName } from '../node/address';
-import type { Catalogue } from '../node/message';
+import type { Catalog } from '../node/message';
 import type { EventSink, EventView } from '../node/events';
 
 export class LastHandled implements EventSink {
@@ -9,20 +9,20 @@ export class LastHandled implements EventSink {
   private readonly types: ReadonlyMap<number, string>;
   private last = 'no handler has run yet';
 
-  constructor(messages: Catalogue) {
+  constructor(messages: Catalog) {
     this.types = new Map(messages.kinds().map(({ name, number }) => [number, name]));
   }
 
   /** For example, `event 45: n3 received beat from n2, tick 12`. */
-  get inWords(): string {
+  get description(): string {
     return this.last;
   }
 
   on(event: EventView): void {
-    this.last = `event ${event.id}: ${nodeName(event.node)} ${this.what(event)}, tick ${event.time}`;
+    this.last = `event ${event.id}: ${nodeName(event.node)} ${this.describe(event)}, tick ${event.time}`;
   }
 
-  private what({ kind, a, c, data }: EventView): string {
+  private describe({ kind, a, c, data }: EventView): string {
     switch (kind) {
       case 'delivered':
         return `received ${this.types.get(c) ?? 'a message'} from ${nodeName(a)}`;

@@ -1,7 +1,7 @@
 /** The result of `finish` and `runScenario`. */
 
-import type { RunRecord as RunRecord } from '../history/run';
-import type { Expected } from '../history/verdict';
+import type { RunRecord } from '../history/run';
+import type { ExpectationResult } from '../history/verdict';
 import type { Verdict } from '../history/verdict';
 import type { IdleStep } from './faults/idle';
 import type { Grade } from '../course/grade/grade';
@@ -37,7 +37,7 @@ export class Run implements Observation {
     /** Verdicts of the checks that apply to every run. */
     readonly verdicts: readonly Verdict[],
     /** Results of the scenario's expectations. */
-    readonly expected: readonly Expected[],
+    readonly expected: readonly ExpectationResult[],
     /** The course grade; undefined for other scenarios. */
     readonly grade: Grade | undefined,
     /** Failure detection times, false alarms and message load. */
@@ -95,7 +95,7 @@ export class Run implements Observation {
     const log = new DbgLog(this.scenario, (entry) => {
       if (!isStatistic(entry)) text += dbgLogLine(entry);
     });
-    this.events.show(log);
+    this.events.replayInto(log);
     return text;
   }
 

@@ -1,14 +1,18 @@
 import { Application } from './application';
-import type { RunRecord as RunRecord } from '../history/run';
+import type { RunRecord } from '../history/run';
 import { RunChecks } from '../analysis/checks/run-checks';
 import type { IdleStep } from './faults/idle';
 import { Grader } from '../course/grade/grade';
-import { Measuring } from '../analysis/measures/measures';
+import { MeasureCollector } from '../analysis/measures/measures';
 import { type Address, nodeName, type NodeName, parseAddress } from '../node/address';
 import type { OperationName } from '../node/store/store-messages';
 import { DbgLog } from '../course/dbg-log';
-import { type OwnQuorum, requireMeeting, requireOperation } from '../scenario/require-operations';
-import { InputError, shortened } from '../scenario/input-error';
+import {
+  type OperationQuorum,
+  requireQuorumIntersection,
+  requireOperation,
+} from '../scenario/require-operations';
+import { InputError, truncateInput } from '../scenario/input-error';
 import type { CourseScenario, Scenario } from '../scenario/scenario';
 import type { EventSink } from '../node/events';
 import type { NodeStatus } from '../node/node';
@@ -41,11 +45,11 @@ export class Simulation implements Observation {
   readonly events: History;
   private readonly application: Application;
   private readonly checks: RunChecks;
-  private readonly measuring: Measuring;
+  private readonly measuring: MeasureCollector;
   private readonly grader: Grader | undefined;
   private readonly takenIds: ReadonlySet<string>;
   /** Operations that override R or W, including scripted ones. */
-  private readonly ownQuorums: OwnQuorum[];
+  private readonly ownQuorums: OperationQuorum[];
   /** Nodes scheduled to crash in the current tick. */
   private readonly crashedNow = new Set<Address>();
   private tick = 0;
@@ -59,7 +63,7 @@ export class Simulation implements Observation {
     this.seed = seed;
     this.events = new History(events);
     this.checks = new RunChecks(scenario);
-    this.measuring = new Measuring(scenario);
+    this.measuring = new MeasureCollector(scenario);
     const sinks: EventSink[] = [this.events, ...this.measuring.sinks, ...this.checks.sinks];
     if (isOfCourse(scenario)) {
       const grader = new Grader(scenario);
@@ -126,7 +130,7 @@ export class Simulation implements Observation {
    */
   crash(name: string): void {
     const node = this.addressOf(name);
-    this.requireTime('crash');
+    this.requireNotEnded('crash');
     const isCrashing = this.crashedNow.has(node);
     if (isCrashing || !this.application.simulation.isUp(node)) {
       throw new InputError('crash', `${nodeName(node)} is down at tick ${this.tick}`);
@@ -150,11 +154,11 @@ export class Simulation implements Observation {
   }
 
   private addOperation(step: Omit<Step, 'id' | 'at'>): OperationHandle {
-    this.requireTime(step.operation);
+    this.requireNotEnded(step.operation);
     const id = this.nextId();
     if (step.quorum !== undefined) {
       const own = { id, operation: step.operation, quorum: step.quorum };
-      requireMeeting([...this.ownQuorums, own], this.scenario.cluster.store!);
+      requireQuorumIntersection([...this.ownQuorums, own], this.scenario.cluster.store!);
       this.ownQuorums.push(own);
     }
     this.application.addOperation({ id, at: this.tick, ...step });
@@ -168,7 +172,7 @@ export class Simulation implements Observation {
     return id;
   }
 
-  private requireTime(what: string): void {
+  private requireNotEnded(what: string): void {
     if (this.tick < this.scenario.durationTicks) return;
     throw new InputError(what, `the run ended after ${this.tick} ticks`);
   }
@@ -204,7 +208,7 @@ export class SimulatedNode {
     private readonly address: Address,
     private readonly scenario: Scenario,
     private readonly application: Application,
-    private readonly ask: (step: Omit<Step, 'id' | 'at'>) => OperationHandle,
+    private readonly submit: (step: Omit<Step, 'id' | 'at'>) => OperationHandle,
   ) {
     this.name = nodeName(address);
   }
@@ -270,7 +274,10 @@ export class SimulatedNode {
     // JavaScript callers may pass unknown options.
     const [other] = Object.keys(others);
     if (other !== undefined) {
-      throw new InputError(operation, `unknown option ${shortened(other)}; use quorum or ttlTicks`);
+      throw new InputError(
+        operation,
+        `unknown option ${truncateInput(other)}; use quorum or ttlTicks`,
+      );
     }
     const own = {
       ...(quorum === undefined ? {} : { quorum }),
@@ -278,7 +285,7 @@ export class SimulatedNode {
     };
     const step = { operation, key, value, coordinator: this.address, ...own };
     requireOperation(operation, step, cluster);
-    return this.ask(step);
+    return this.submit(step);
   }
 }
 

@@ -1,17 +1,20 @@
 /** Uses fingerprint checkpoints to find where two runs diverge. */
 
-import type { CheckPoint } from '../node/fingerprint';
+import type { FingerprintCheckpoint } from '../node/fingerprint';
 
 /** The last checkpoint at which two runs match and the first at which they differ, if any. */
-export interface Parting {
-  readonly same: CheckPoint | undefined;
-  readonly differs: CheckPoint | undefined;
+export interface CheckpointDivergence {
+  readonly same: FingerprintCheckpoint | undefined;
+  readonly differs: FingerprintCheckpoint | undefined;
 }
 
 /** Compares the checkpoints that both runs took at the same event count. */
-export function partingOf(before: readonly CheckPoint[], now: readonly CheckPoint[]): Parting {
+export function findCheckpointDivergence(
+  before: readonly FingerprintCheckpoint[],
+  now: readonly FingerprintCheckpoint[],
+): CheckpointDivergence {
   const known = new Map(now.map((point) => [point.events, point.fingerprint]));
-  let same: CheckPoint | undefined;
+  let same: FingerprintCheckpoint | undefined;
   for (const point of before) {
     const fingerprint = known.get(point.events);
     if (fingerprint === undefined) continue;

@@ -1,10 +1,10 @@
 /** The NDJSON event log format: a header, one event per line, and a footer with event counts. */
 
-import { eventOf, type PlaceOfNode, type SimulationEvent } from './event';
+import { toSimulationEvent, type NodeReplacement, type SimulationEvent } from './event';
 import { EVENT_LEVELS, type EventLevel } from './history';
 import type { Version } from '../node/store/record';
 import type { OperationOptions } from '../node/store/store-messages';
-import { InputError, onOneLine } from '../scenario/input-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
 import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/events';
 import { requireFormat } from './format';
 
@@ -18,7 +18,7 @@ export const EVENTS_FORMAT = 'ringsim events';
 export const MAX_LOG = 1_000_000;
 
 /** Default values, by event kind, for fields that logs from older releases lack. */
-const LATER_FIELDS: Readonly<Record<string, object>> = {
+const LEGACY_DEFAULTS: Readonly<Record<string, object>> = {
   ringChanged: { places: [], replacing: [] },
 };
 
@@ -31,7 +31,7 @@ export interface EventsHeader {
   readonly level: EventLevel;
 }
 
-export class EventLines implements EventSink {
+export class EventLogWriter implements EventSink {
   readonly kinds: readonly string[];
   /** Number of events written. */
   kept = 0;
@@ -63,7 +63,7 @@ export class EventLines implements EventSink {
       return;
     }
     this.kept++;
-    this.onLine(jsonLine(eventOf(this.hasMessages ? event : withoutMessage(event))));
+    this.onLine(jsonLine(toSimulationEvent(this.hasMessages ? event : withoutMessage(event))));
   }
 
   /** Writes the footer. */
@@ -74,24 +74,24 @@ export class EventLines implements EventSink {
 }
 
 /** @throws InputError if the line is not a valid header or has an unsupported version */
-export function readHeader(place: string, line: string): EventsHeader {
-  const value = parsed(place, line);
-  requireFormat(place, value, EVENTS_FORMAT, EVENTS_VERSION, OLDEST_VERSION);
+export function readHeader(location: string, line: string): EventsHeader {
+  const value = parseLine(location, line);
+  requireFormat(location, value, EVENTS_FORMAT, EVENTS_VERSION, OLDEST_VERSION);
   const { level, scenario, seed } = value as Readonly<Record<keyof EventsHeader, unknown>>;
   const isNamed = typeof scenario === 'string' && typeof seed === 'string';
-  if (!isNamed) throw new InputError(place, '"scenario" and "seed" must be strings');
+  if (!isNamed) throw new InputError(location, '"scenario" and "seed" must be strings');
   if (typeof level === 'string' && Object.hasOwn(EVENT_LEVELS, level)) {
     return value as EventsHeader;
   }
-  throw new InputError(place, `"level" must be one of ${Object.keys(EVENT_LEVELS).join(', ')}`);
+  throw new InputError(location, `"level" must be one of ${Object.keys(EVENT_LEVELS).join(', ')}`);
 }
 
 /**
  * Parses an event, or returns undefined for the footer.
  * @throws InputError if the line is neither an event nor the footer
  */
-export function readEventLine(place: string, line: string): SimulationEvent | undefined {
-  const value = parsed(place, line) as Readonly<Record<string, unknown>> | null;
+export function readEventLine(location: string, line: string): SimulationEvent | undefined {
+  const value = parseLine(location, line) as Readonly<Record<string, unknown>> | null;
   if (typeof value?.['kept'] === 'number' && typeof value['leftOut'] === 'number') return undefined;
   const named = value?.['kind'] as string;
   const kind = RENAMED_EVENTS[named] ?? named;
@@ -100,8 +100,8 @@ export function readEventLine(place: string, line: string): SimulationEvent | un
     kinds.includes(kind) &&
     [value?.['id'], value?.['time'], value?.['cause']].every(Number.isSafeInteger) &&
     Object.entries(value ?? {}).every(([name, field]) => isField(name, field));
-  if (isEvent) return { ...LATER_FIELDS[kind], ...value, kind } as unknown as SimulationEvent;
-  throw new InputError(place, 'expected an event or the footer with the event counts');
+  if (isEvent) return { ...LEGACY_DEFAULTS[kind], ...value, kind } as unknown as SimulationEvent;
+  throw new InputError(location, 'expected an event or the footer with the event counts');
 }
 
 function withoutMessage(event: EventView): EventView {
@@ -114,13 +114,13 @@ function isField(name: string, field: unknown): boolean {
   if (name === 'options') return isOptions(field);
   if (name === 'message') return typeof field === 'object' && field !== null;
   if (name === 'places' || name === 'replacing')
-    return Array.isArray(field) && field.every(isPlace);
+    return Array.isArray(field) && field.every(isReplacement);
   if (Array.isArray(field)) return field.every((each) => typeof each === 'string');
   return ['string', 'number'].includes(typeof field);
 }
 
-function isPlace(field: unknown): boolean {
-  const { node, of } = (field ?? {}) as Partial<PlaceOfNode>;
+function isReplacement(field: unknown): boolean {
+  const { node, of } = (field ?? {}) as Partial<NodeReplacement>;
   return typeof node === 'string' && typeof of === 'string';
 }
 
@@ -135,15 +135,15 @@ function isVersion(field: unknown): boolean {
   return [timestamp, logical, storageId, counter].every(Number.isSafeInteger);
 }
 
-function parsed(place: string, line: string): unknown {
+function parseLine(location: string, line: string): unknown {
   try {
     return JSON.parse(line) as unknown;
   } catch {
-    throw new InputError(place, 'invalid JSON');
+    throw new InputError(location, 'invalid JSON');
   }
 }
 
 /** Serializes a value as one line of JSON, with control characters escaped. */
 function jsonLine(value: unknown): string {
-  return onOneLine(JSON.stringify(value));
+  return escapeControlCharacters(JSON.stringify(value));
 }

@@ -3,8 +3,8 @@
 import { type Address, type MemberName, nodeName, type NodeName } from '../node/address';
 import type { Kinded } from '../node/message';
 import { nodeMessages } from '../node/node';
-import type { Refusal } from '../node/ring/ring-events';
-import type { Place } from '../node/ring/ring-state';
+import type { RingRejectionReason } from '../node/ring/ring-events';
+import type { TokenAssignment } from '../node/ring/ring-state';
 import type { DiskOperation } from '../node/host';
 import type { LogFile } from '../node/storage/log-files';
 import type { Outcome } from '../node/store/store-events';
@@ -31,7 +31,7 @@ export interface NodeEvent extends EventBase {
  * A node started, crashed, shut down gracefully (`stopped`), was paused or resumed, or a client
  * started or crashed. `boot` counts starts, beginning at 1.
  */
-export interface LifeEvent extends NodeEvent {
+export interface LifecycleEvent extends NodeEvent {
   readonly kind:
     | 'started'
     | 'crashed'
@@ -341,15 +341,15 @@ export interface RingChangedEvent extends NodeEvent {
   /** Initial owners that are no longer owners. */
   readonly taken: readonly NodeName[];
   /** Owners that replaced another node and use that node's tokens. */
-  readonly places: readonly PlaceOfNode[];
+  readonly places: readonly NodeReplacement[];
   /** Nodes that are joining or leaving. The first is in progress and the others are queued. */
   readonly moving: readonly NodeName[];
   /** Joining nodes that will replace an existing owner. */
-  readonly replacing: readonly PlaceOfNode[];
+  readonly replacing: readonly NodeReplacement[];
 }
 
 /** A replacement on the ring: `node` takes over the tokens of the node `of`. */
-export interface PlaceOfNode {
+export interface NodeReplacement {
   readonly node: NodeName;
   readonly of: NodeName;
 }
@@ -358,7 +358,7 @@ export interface PlaceOfNode {
 export interface MoveRefusedEvent extends NodeEvent {
   readonly kind: 'moveRefused';
   readonly member: MemberName;
-  readonly reason: Refusal;
+  readonly reason: RingRejectionReason;
 }
 
 /**
@@ -418,7 +418,7 @@ export interface SnapshotEvent extends NodeEvent {
 
 /** Any event of a run, discriminated by `kind`. */
 export type SimulationEvent =
-  | LifeEvent
+  | LifecycleEvent
   | CommandEvent
   | MoveCommandEvent
   | RingChangedEvent
@@ -476,7 +476,7 @@ type Narrowed<E, K> = E extends { readonly kind: infer Own }
   : never;
 
 /** Converts a reusable event view into a standalone event object. */
-export function eventOf(view: EventView): SimulationEvent {
+export function toSimulationEvent(view: EventView): SimulationEvent {
   const { id, time, cause, kind } = view;
   const node = view.node === 0 ? undefined : nodeName(view.node);
   // The compiler cannot tell that the details match `kind`, hence the cast.
@@ -501,23 +501,23 @@ function detailsOf(view: EventView): object {
     case 'stored':
       return { token: a };
     case 'sent':
-      return { to: nodeName(a), type: typeOf(view), bytes: b, ...messageOf(view) };
+      return { to: nodeName(a), type: messageTypeOf(view), bytes: b, ...messageOf(view) };
     case 'delivered':
-      return { from: nodeName(a), type: typeOf(view) };
+      return { from: nodeName(a), type: messageTypeOf(view) };
     case 'lost':
-      return { to: nodeName(a), type: typeOf(view) };
+      return { to: nodeName(a), type: messageTypeOf(view) };
     case 'dropped':
-      return { to: nodeName(a), type: typeOf(view), reason: DROP_REASONS[b] };
+      return { to: nodeName(a), type: messageTypeOf(view), reason: DROP_REASONS[b] };
     case 'command':
       return commandOf(data as { readonly kind: string });
     default:
-      return namedFields(data as Readonly<Record<string, unknown>>);
+      return withNodeNames(data as Readonly<Record<string, unknown>>);
   }
 }
 
 /** Converts a client operation or an operator's ring command. */
 function commandOf(command: { readonly kind: string }): object {
-  if (command.kind === 'operation') return namedFields(command);
+  if (command.kind === 'operation') return withNodeNames(command);
   const fields: Partial<MoveCommandEvent> = nodeMessages.plain(command);
   return { move: command.kind, member: fields.members?.[0], ...fields };
 }
@@ -537,27 +537,29 @@ const ADDRESSES = [
   'with',
 ];
 
-function namedFields(recorded: Readonly<Record<string, unknown>>): object {
+function withNodeNames(recorded: Readonly<Record<string, unknown>>): object {
   const fields = Object.entries(recorded).filter(([field]) => field !== 'kind');
   return Object.fromEntries(
     fields.map(([field, value]) => [
       field,
-      ADDRESSES.includes(field) ? namesOf(value as Named | readonly Named[]) : value,
+      ADDRESSES.includes(field)
+        ? namesOf(value as NodeReference | readonly NodeReference[])
+        : value,
     ]),
   );
 }
 
 /** A field value that refers to nodes: an address or a replacement. */
-type Named = Address | Place;
+type NodeReference = Address | TokenAssignment;
 
-function namesOf(named: Named | readonly Named[]): unknown {
+function namesOf(named: NodeReference | readonly NodeReference[]): unknown {
   if (typeof named === 'number') return nodeName(named);
   if ('of' in named) return { node: nodeName(named.node), of: nodeName(named.of) };
   return named.map(namesOf);
 }
 
 /** The type name of the message that an event refers to. */
-export function typeOf({ c: number, messages = nodeMessages }: EventView): string {
+export function messageTypeOf({ c: number, messages = nodeMessages }: EventView): string {
   return messages.nameOf(number);
 }
 

@@ -3,7 +3,7 @@
 import type { NodeName } from '../node/address';
 import { InputError } from '../scenario/input-error';
 import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/events';
-import { type EventKind, type EventOf, eventOf, type SimulationEvent } from './event';
+import { type EventKind, type EventOf, toSimulationEvent, type SimulationEvent } from './event';
 
 /**
  * Which events a history keeps. `outcomes` keeps node, membership and operation events. `protocol`
@@ -81,10 +81,10 @@ export const EVENT_LEVELS: Readonly<Record<EventLevel, readonly string[]>> = {
 };
 
 /** Maximum number of events kept. Later events are only counted. */
-export const KEPT_MAX = 10_000_000;
+export const HISTORY_EVENTS_MAX = 10_000_000;
 
 /** Numbers stored per event: the index of its kind and seven numeric fields. */
-const NUMBERS = 8;
+const NUMBERS_PER_EVENT = 8;
 const CHUNK_EVENTS = 1024;
 
 /** The recorded events of a run, oldest first. */
@@ -95,18 +95,18 @@ export class History implements EventSink, Iterable<SimulationEvent> {
    */
   readonly kinds: readonly string[];
   /** Maps each kind to its index in `kinds`. */
-  private readonly places: ReadonlyMap<string, number>;
-  private left = 0;
+  private readonly kindIndexes: ReadonlyMap<string, number>;
+  private discarded = 0;
   /** The numeric fields of all events, packed consecutively, CHUNK_EVENTS events per chunk. */
   private readonly chunks: Float64Array[] = [];
-  private readonly datas: unknown[] = [];
+  private readonly payloads: unknown[] = [];
   /** The message catalog, which is the same for every event of a run. */
   private messages: EventView['messages'];
 
   /** @internal */
   constructor(
     level: EventLevel,
-    private readonly keptMax = KEPT_MAX,
+    private readonly keptMax = HISTORY_EVENTS_MAX,
   ) {
     if (!Object.hasOwn(EVENT_LEVELS, level)) {
       const allowed = Object.keys(EVENT_LEVELS).join(', ');
@@ -116,31 +116,32 @@ export class History implements EventSink, Iterable<SimulationEvent> {
       );
     }
     this.kinds = EVENT_LEVELS[level];
-    this.places = new Map(this.kinds.map((kind, place) => [kind, place]));
+    this.kindIndexes = new Map(this.kinds.map((kind, index) => [kind, index]));
   }
 
   /** The number of events kept. */
   get length(): number {
-    return this.datas.length;
+    return this.payloads.length;
   }
 
   /** The number of events discarded because the history had reached its limit of 10 million. */
   get leftOut(): number {
-    return this.left;
+    return this.discarded;
   }
 
   /** @internal Called by the simulation. */
   on({ id, time, node, kind, cause, a, b, c, data, messages }: EventView): void {
     this.messages = messages;
-    const i = this.datas.length;
+    const i = this.payloads.length;
     if (i >= this.keptMax) {
-      this.left++;
+      this.discarded++;
       return;
     }
-    if (i % CHUNK_EVENTS === 0) this.chunks.push(new Float64Array(CHUNK_EVENTS * NUMBERS));
+    if (i % CHUNK_EVENTS === 0)
+      this.chunks.push(new Float64Array(CHUNK_EVENTS * NUMBERS_PER_EVENT));
     const numbers = this.chunks.at(-1)!;
-    const at = (i % CHUNK_EVENTS) * NUMBERS;
-    numbers[at] = this.places.get(kind)!;
+    const at = (i % CHUNK_EVENTS) * NUMBERS_PER_EVENT;
+    numbers[at] = this.kindIndexes.get(kind)!;
     numbers[at + 1] = id;
     numbers[at + 2] = time;
     numbers[at + 3] = node;
@@ -148,20 +149,20 @@ export class History implements EventSink, Iterable<SimulationEvent> {
     numbers[at + 5] = a;
     numbers[at + 6] = b;
     numbers[at + 7] = c;
-    this.datas.push(data);
+    this.payloads.push(data);
   }
 
   /**
    * Returns the event at a zero-based index.
    * @internal
    */
-  at(place: number): SimulationEvent | undefined {
-    return place >= 0 && place < this.length ? eventOf(this.view(place)) : undefined;
+  at(index: number): SimulationEvent | undefined {
+    return index >= 0 && index < this.length ? toSimulationEvent(this.view(index)) : undefined;
   }
 
   /** The events in the order in which they happened. */
   *[Symbol.iterator](): Generator<SimulationEvent> {
-    for (let i = 0; i < this.length; i++) yield eventOf(this.view(i));
+    for (let i = 0; i < this.length; i++) yield toSimulationEvent(this.view(i));
   }
 
   /**
@@ -176,7 +177,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
     const found: SimulationEvent[] = [];
     for (let i = 0; i < this.length; i++) {
       if (wanted?.includes(this.kindAt(i)) === false) continue;
-      const event = eventOf(this.view(i));
+      const event = toSimulationEvent(this.view(i));
       if (node !== undefined && event.node !== node) continue;
       if (key !== undefined && !('key' in event && event.key === key)) continue;
       found.push(event);
@@ -201,7 +202,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
    * @param to index after the last event to replay
    * @internal
    */
-  show<T extends EventSink>(sink: T, from = 0, to = this.length): T {
+  replayInto<T extends EventSink>(sink: T, from = 0, to = this.length): T {
     for (let i = from; i < to; i++) {
       if (sink.kinds.includes(this.kindAt(i))) sink.on(this.view(i));
     }
@@ -209,7 +210,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   }
 
   private kindAt(i: number): string {
-    return this.kinds[this.chunkOf(i)[(i % CHUNK_EVENTS) * NUMBERS]!]!;
+    return this.kinds[this.chunkOf(i)[(i % CHUNK_EVENTS) * NUMBERS_PER_EVENT]!]!;
   }
 
   private chunkOf(i: number): Float64Array {
@@ -218,7 +219,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
 
   private view(i: number): EventView {
     const numbers = this.chunkOf(i);
-    const at = (i % CHUNK_EVENTS) * NUMBERS;
+    const at = (i % CHUNK_EVENTS) * NUMBERS_PER_EVENT;
     return {
       id: numbers[at + 1]!,
       time: numbers[at + 2]!,
@@ -228,7 +229,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
       a: numbers[at + 5]!,
       b: numbers[at + 6]!,
       c: numbers[at + 7]!,
-      data: this.datas[i],
+      data: this.payloads[i],
       ...(this.messages === undefined ? {} : { messages: this.messages }),
     };
   }

@@ -5,28 +5,31 @@
  */
 
 import type { MembershipOptions, Parameter, ParameterValue } from '../node/membership/parameters';
-import { PROTOCOLS, type Protocols, usersProtocolOf } from '../node/membership/protocols';
+import { PROTOCOLS, type Protocols, customProtocolOf } from '../node/membership/protocols';
 import type { Scenario } from '../scenario/scenario';
 
 /** The legacy value of each added parameter, as `[name, value]` pairs. */
-function before(membership: MembershipOptions, protocols: Protocols): [string, ParameterValue][] {
-  const protocol = usersProtocolOf(membership) ?? protocols.get(membership.protocol);
+function legacyValues(
+  membership: MembershipOptions,
+  protocols: Protocols,
+): [string, ParameterValue][] {
+  const protocol = customProtocolOf(membership) ?? protocols.get(membership.protocol);
   const all = Object.entries<Parameter>(protocol?.parameters ?? {});
   return all.flatMap(([name, parameter]) => {
     return parameter.before === undefined ? [] : [[name, parameter.before]];
   });
 }
 
-export function withLaterParameters(scenario: Scenario, protocols: Protocols): Scenario {
+export function withLegacyDefaults(scenario: Scenario, protocols: Protocols): Scenario {
   const { cluster } = scenario;
-  const missing = Object.fromEntries(before(cluster.membership, protocols));
+  const missing = Object.fromEntries(legacyValues(cluster.membership, protocols));
   const membership = { ...missing, ...cluster.membership };
   return { ...scenario, cluster: { ...cluster, membership } };
 }
 
-export function withoutLaterParameters(scenario: Scenario): Scenario {
+export function withoutLegacyDefaults(scenario: Scenario): Scenario {
   const { cluster } = scenario;
-  const old = new Map(before(cluster.membership, PROTOCOLS));
+  const old = new Map(legacyValues(cluster.membership, PROTOCOLS));
   const kept = Object.entries(cluster.membership).filter(
     ([name, value]) => old.get(name) !== value,
   );

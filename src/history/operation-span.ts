@@ -4,20 +4,20 @@
  * `completed`.
  */
 
-import type { CompletedEvent } from '../node/store/store-events';
+import type { StoreCompletedEvent } from '../node/store/store-events';
 import type { RequestId } from '../node/store/store-messages';
 
-export function beginOf({ client }: RequestId): string {
+export function startEventKind({ client }: RequestId): string {
   return client > 0 ? 'asked' : 'invoked';
 }
 
-export function endOf({ client }: RequestId): string {
+export function endEventKind({ client }: RequestId): string {
   return client > 0 ? 'answered' : 'completed';
 }
 
 /**
  * Whether an attempt's result is final. A client retries after an unknown outcome or `wrong epoch`.
  */
-export function isAnswer({ client, outcome, reason }: CompletedEvent): boolean {
+export function isFinalResult({ client, outcome, reason }: StoreCompletedEvent): boolean {
   return outcome !== 'unknown' && (client === 0 || reason !== 'wrong epoch');
 }

@@ -1,10 +1,10 @@
 /** Reconstructs client operations and their outcomes from a run's history. */
 
 import type { RunRecord } from './run';
-import { isAnswer } from './operation-span';
-import { idOf, type RequestName } from './request-id';
+import { isFinalResult } from './operation-span';
+import { requestKey, type RequestKey } from './request-id';
 import { type Address, nodeName, type NodeName } from '../node/address';
-import type { CompletedEvent, Outcome } from '../node/store/store-events';
+import type { StoreCompletedEvent, Outcome } from '../node/store/store-events';
 import type { OperationName } from '../node/store/store-messages';
 import type { EventSink, EventView } from '../node/events';
 import type { History } from './history';
@@ -47,36 +47,44 @@ export interface ClientOperation {
 
 /** The operations of a run so far, in the order in which they were issued. */
 export function operationsOf({ plan }: RunRecord, events: History): ClientOperation[] {
-  const told = events.show(new ToldOfOperations());
+  const payload = events.replayInto(new OperationEvents());
   const ofSteps = plan.operations.map(({ id, request, operation, key, value, coordinator, at }) => {
-    const end = told.completed.get(idOf({ client: 0, request }));
+    const end = payload.completed.get(requestKey({ client: 0, request }));
     const asked = { id, request, operation, key, value, invokedAt: at };
     return withEnd(asked, coordinator, end, end?.replaced);
   });
-  const ofClients = told.asked.map((event) => {
+  const ofClients = payload.asked.map((event) => {
     const { client, request, operation, key, value, time } = event;
-    const name = idOf(event);
+    const name = requestKey(event);
     const id = `client ${client}, request ${request}`;
     const asked = { id, client, request, operation, key, value, invokedAt: time };
-    const end = told.answered.get(name) ?? UNENDED;
-    return withEnd(asked, told.coordinators.get(name), end, told.completed.get(name)?.replaced);
+    const end = payload.answered.get(name) ?? UNFINISHED;
+    return withEnd(
+      asked,
+      payload.coordinators.get(name),
+      end,
+      payload.completed.get(name)?.replaced,
+    );
   });
   // The sort is stable, so steps precede client operations of the same tick.
   return [...ofSteps, ...ofClients].sort((a, b) => a.invokedAt - b.invokedAt);
 }
 
-type Asked = Omit<ClientOperation, 'coordinator' | 'completedAt' | 'outcome' | 'replaced'>;
+type IssuedOperation = Omit<
+  ClientOperation,
+  'coordinator' | 'completedAt' | 'outcome' | 'replaced'
+>;
 
 /** The payload of an operation event, with its tick. */
-interface Told extends CompletedEvent {
+interface TimedPayload extends StoreCompletedEvent {
   readonly time: number;
 }
 
 function withEnd(
-  asked: Asked,
+  asked: IssuedOperation,
   coordinator: Address | undefined,
-  end: Partial<Told> | undefined,
-  replaced: CompletedEvent['replaced'],
+  end: Partial<TimedPayload> | undefined,
+  replaced: StoreCompletedEvent['replaced'],
 ): ClientOperation {
   return {
     ...asked,
@@ -91,35 +99,35 @@ function withEnd(
 /**
  * An unfinished client operation is unknown even without a coordinator, because the client retries.
  */
-const UNENDED = { outcome: 'unknown' } as const;
+const UNFINISHED = { outcome: 'unknown' } as const;
 
 /** Collects the events of all operations. */
-class ToldOfOperations implements EventSink {
+class OperationEvents implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
   /** Client operations, in the order issued. */
-  readonly asked: Told[] = [];
+  readonly asked: TimedPayload[] = [];
   /**
    * The coordinator of each request: the one that gave the final result, or else the last one
    * tried.
    */
-  readonly coordinators = new Map<RequestName, Address>();
-  readonly completed = new Map<RequestName, Told>();
+  readonly coordinators = new Map<RequestKey, Address>();
+  readonly completed = new Map<RequestKey, TimedPayload>();
   /** The result of each client operation, as the client saw it. */
-  readonly answered = new Map<RequestName, Told>();
+  readonly answered = new Map<RequestKey, TimedPayload>();
 
   on({ kind, node, time, data }: EventView): void {
-    const told = { ...(data as CompletedEvent), time };
-    const name = idOf(told);
-    if (kind === 'asked') this.asked.push(told);
-    else if (kind === 'answered') this.answered.set(name, told);
+    const payload = { ...(data as StoreCompletedEvent), time };
+    const name = requestKey(payload);
+    if (kind === 'asked') this.asked.push(payload);
+    else if (kind === 'answered') this.answered.set(name, payload);
     else if (!this.hasAnswer(name)) {
       this.coordinators.set(name, node);
-      if (kind === 'completed') this.completed.set(name, told);
+      if (kind === 'completed') this.completed.set(name, payload);
     }
   }
 
-  private hasAnswer(name: RequestName): boolean {
+  private hasAnswer(name: RequestKey): boolean {
     const end = this.completed.get(name);
-    return end !== undefined && isAnswer(end);
+    return end !== undefined && isFinalResult(end);
   }
 }

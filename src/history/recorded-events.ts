@@ -1,8 +1,8 @@
 /** Compares a run in progress with the event log of an earlier run. */
 
-import { InputError, onOneLine } from '../scenario/input-error';
+import { InputError, escapeControlCharacters } from '../scenario/input-error';
 import type { EventSink, EventView } from '../node/events';
-import { EventLines, type EventsHeader, readEventLine } from './event-lines';
+import { EventLogWriter, type EventsHeader, readEventLine } from './event-lines';
 
 /** The first line that differs. */
 export interface DifferentLine {
@@ -13,7 +13,7 @@ export interface DifferentLine {
 }
 
 /** How the earlier log ended. */
-export type LinesEnd =
+export type EventLogEnd =
   /** The log has its footer. */
   | 'complete'
   /** The log is truncated: it has no footer. */
@@ -21,13 +21,13 @@ export type LinesEnd =
   /** The log has an invalid line. `damage` gives its location and the error. */
   | { readonly damage: string };
 
-export class RecordedEvents implements EventSink {
+export class EventLogComparer implements EventSink {
   readonly kinds: readonly string[];
   /** The first difference, once one is found. */
   difference: DifferentLine | undefined;
   /** Undefined while there are more lines. */
-  end: LinesEnd | undefined;
-  private readonly lines: EventLines;
+  end: EventLogEnd | undefined;
+  private readonly lines: EventLogWriter;
   private isHeader = true;
 
   /**
@@ -38,7 +38,7 @@ export class RecordedEvents implements EventSink {
     header: EventsHeader,
     private readonly next: () => { readonly place: string; readonly line: string } | undefined,
   ) {
-    this.lines = new EventLines(header, Infinity, (line) => {
+    this.lines = new EventLogWriter(header, Infinity, (line) => {
       if (this.isHeader) this.isHeader = false;
       else this.compare(line);
     });
@@ -65,7 +65,7 @@ export class RecordedEvents implements EventSink {
     const before = this.nextEvent();
     // The earlier log may have ended early, leaving nothing to compare with.
     if (before === undefined || before === now) return;
-    this.difference = { before: onOneLine(before), now };
+    this.difference = { before: escapeControlCharacters(before), now };
   }
 
   /**

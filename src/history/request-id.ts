@@ -2,13 +2,13 @@ import { CLIENTS_MAX } from '../node/address';
 import type { RequestId } from '../node/store/store-messages';
 
 /** A map key that uniquely identifies a request. */
-export type RequestName = number | string;
+export type RequestKey = number | string;
 
 /**
  * Packs the client and request numbers into one integer if they fit, because string keys are much
  * slower to look up.
  */
-export function idOf({ client, request }: RequestId): RequestName {
+export function requestKey({ client, request }: RequestId): RequestKey {
   const both = request * (CLIENTS_MAX + 1) + client;
   return client <= CLIENTS_MAX && Number.isSafeInteger(both) ? both : `${client} ${request}`;
 }

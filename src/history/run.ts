@@ -5,7 +5,7 @@
 import type { ResolvedFault } from '../scenario/fault-plan';
 import type { Scenario } from '../scenario/scenario';
 import type { NetworkCounts } from '../simulation/emulnet';
-import type { CheckPoint } from '../node/fingerprint';
+import type { FingerprintCheckpoint } from '../node/fingerprint';
 import type { Announcement, ResolvedOperation } from '../scenario/script';
 
 /** The format version. Increase it with every change that affects readers. */
@@ -30,5 +30,5 @@ export interface RunRecord {
   };
   /** A hash of all events, as 16 hexadecimal digits. Identical runs have the same fingerprint. */
   readonly fingerprint: string;
-  readonly checkPoints: readonly CheckPoint[];
+  readonly checkPoints: readonly FingerprintCheckpoint[];
 }

@@ -1,23 +1,32 @@
 /** The saved run format: the inputs, the results, and digests that reveal manual edits. */
 
 import { type RunRecord, RUN_VERSION } from './run';
-import type { Expected } from './verdict';
+import type { ExpectationResult } from './verdict';
 import type { Verdict } from './verdict';
 import { actionOf } from '../scenario/fault-plan';
 import type { EventLevel } from './history';
 import { PROTOCOLS, type Protocols, withProtocol } from '../node/membership/protocols';
-import { requireSense } from '../scenario/cluster';
+import { validateScenario } from '../scenario/cluster';
 import { InputError } from '../scenario/input-error';
 import {
   announcement,
   resolvedFault,
   resolvedOperation,
-  scenarioShapeWith,
+  scenarioValidatorWith,
 } from '../scenario/scenario-shape';
-import { count, list, natural, object, oneOf, type Shape, table, text } from '../scenario/shape';
-import { canonical, digestOf } from './canonical';
-import { parsedJson, requireFormat } from './format';
-import { withLaterParameters, withoutLaterParameters } from './later-parameters';
+import {
+  count,
+  list,
+  natural,
+  object,
+  oneOf,
+  type Validator,
+  table,
+  text,
+} from '../scenario/shape';
+import { canonicalJson, digestOf } from './canonical';
+import { parseJson, requireFormat } from './format';
+import { withLegacyDefaults, withoutLegacyDefaults } from './later-parameters';
 import { replayScenario } from './replay-scenario';
 
 const RUN_FORMAT = 'ringsim run';
@@ -25,9 +34,9 @@ const RUN_FORMAT = 'ringsim run';
 export const RUN_BYTES_MAX = 32 << 20;
 
 /** The check results and event log statistics that are saved with a run. */
-export interface Account {
+export interface RunResults {
   readonly verdicts: readonly Verdict[];
-  readonly expected: readonly Expected[];
+  readonly expected: readonly ExpectationResult[];
   /** Describes which events are in events.ndjson. */
   readonly events: {
     readonly level: EventLevel;
@@ -37,7 +46,7 @@ export interface Account {
 }
 
 /** The contents of a saved run file. */
-export interface SavedRun extends RunRecord, Account {
+export interface SavedRun extends RunRecord, RunResults {
   readonly format: typeof RUN_FORMAT;
   /** The version of ringsim that made the run. */
   readonly ringsim: string;
@@ -46,12 +55,12 @@ export interface SavedRun extends RunRecord, Account {
 }
 
 /** @param ringsim the version of this program */
-export function savedRun(run: RunRecord, account: Account, ringsim: string): SavedRun {
-  return { format: RUN_FORMAT, ...run, ringsim, ...account, digests: digestsOf(run) };
+export function createSavedRun(run: RunRecord, results: RunResults, ringsim: string): SavedRun {
+  return { format: RUN_FORMAT, ...run, ringsim, ...results, digests: digestsOf(run) };
 }
 
 /** Reports which parts of a saved run were edited after it was saved. */
-export function editsOf(saved: SavedRun): { readonly world: boolean; readonly plan: boolean } {
+export function detectEdits(saved: SavedRun): { readonly world: boolean; readonly plan: boolean } {
   const { world, plan } = digestsOf(saved);
   return { world: world !== saved.digests.world, plan: plan !== saved.digests.plan };
 }
@@ -59,9 +68,9 @@ export function editsOf(saved: SavedRun): { readonly world: boolean; readonly pl
 /** Lists the steps that were removed, added or changed between two plans. */
 export function differingSteps(before: RunRecord['plan'], after: RunRecord['plan']): string[] {
   const old = stepsOf(before);
-  const young = stepsOf(after);
-  const removed = [...old.keys()].filter((id) => !young.has(id)).map((id) => `${id} removed`);
-  const others = [...young].flatMap(([id, step]) => {
+  const current = stepsOf(after);
+  const removed = [...old.keys()].filter((id) => !current.has(id)).map((id) => `${id} removed`);
+  const others = [...current].flatMap(([id, step]) => {
     if (!old.has(id)) return [`${id} added`];
     return old.get(id) === step ? [] : [`${id} changed`];
   });
@@ -70,21 +79,21 @@ export function differingSteps(before: RunRecord['plan'], after: RunRecord['plan
 
 function stepsOf({ operations, faults }: RunRecord['plan']): Map<string, string> {
   return new Map([
-    ...operations.map(({ request: _request, ...step }) => [step.id, canonical(step)] as const),
-    ...faults.map(({ rule: _rule, ...step }) => [step.id, canonical(step)] as const),
+    ...operations.map(({ request: _request, ...step }) => [step.id, canonicalJson(step)] as const),
+    ...faults.map(({ rule: _rule, ...step }) => [step.id, canonicalJson(step)] as const),
   ]);
 }
 
 function digestsOf({ scenario, seed, plan }: RunRecord): SavedRun['digests'] {
   return {
-    world: digestOf({ scenario: withoutLaterParameters(scenario), seed }),
+    world: digestOf({ scenario: withoutLegacyDefaults(scenario), seed }),
     plan: digestOf(plan),
   };
 }
 
-const fingerprint: Shape = (value, place) => {
+const fingerprint: Validator = (value, location) => {
   if (typeof value === 'string' && /^[0-9a-f]{16}$/.test(value)) return;
-  throw new InputError(place, 'must be 16 hexadecimal digits');
+  throw new InputError(location, 'must be 16 hexadecimal digits');
 };
 const verdictWord = oneOf('pass', 'fail', 'unknown');
 const verdict = object<Verdict>({
@@ -93,14 +102,14 @@ const verdict = object<Verdict>({
   reason: text,
   evidence: list(count),
 });
-const anything: Shape = () => undefined;
-const savedShape = (protocols: Protocols): Shape =>
+const anything: Validator = () => undefined;
+const savedRunValidator = (protocols: Protocols): Validator =>
   object<SavedRun>({
     format: oneOf(RUN_FORMAT),
     version: oneOf(RUN_VERSION),
     ringsim: text,
     seed: text,
-    scenario: scenarioShapeWith(protocols),
+    scenario: scenarioValidatorWith(protocols),
     plan: object<RunRecord['plan']>({
       announcements: list(announcement),
       operations: list(resolvedOperation),
@@ -115,14 +124,14 @@ const savedShape = (protocols: Protocols): Shape =>
     checkPoints: list(object({ events: count, time: natural, fingerprint })),
     verdicts: list(verdict),
     expected: list(
-      object<Expected>({
+      object<ExpectationResult>({
         expectation: table(anything),
         isToFail: oneOf(true, false),
         verdict,
         result: verdictWord,
       }),
     ),
-    events: object<Account['events']>({
+    events: object<RunResults['events']>({
       level: oneOf('outcomes', 'protocol', 'messages'),
       kept: count,
       leftOut: count,
@@ -132,26 +141,26 @@ const savedShape = (protocols: Protocols): Shape =>
 
 /**
  * Parses and validates a saved run, which may have been edited by hand.
- * @param place the file name, for error messages
+ * @param location the file name, for error messages
  * @param protocols the membership protocols that the run may use
  * @throws InputError with the location and the allowed values, if the run is invalid
  */
 export function readSavedRun(
-  place: string,
+  location: string,
   json: string,
   protocols: Protocols = PROTOCOLS,
 ): SavedRun {
-  const value = parsedJson(place, json);
-  requireFormat(place, value, RUN_FORMAT, RUN_VERSION);
-  savedShape(protocols)(value, `${place}: run`);
+  const value = parseJson(location, json);
+  requireFormat(location, value, RUN_FORMAT, RUN_VERSION);
+  savedRunValidator(protocols)(value, `${location}: run`);
   const found = withRules(value as SavedRun);
-  const scenario = withLaterParameters(found.scenario, protocols);
+  const scenario = withLegacyDefaults(found.scenario, protocols);
   const saved = withProtocols({ ...found, scenario }, protocols);
   try {
-    requireSense(saved.scenario);
-    requireSense(replayScenario(saved));
+    validateScenario(saved.scenario);
+    validateScenario(replayScenario(saved));
   } catch (error) {
-    if (error instanceof InputError) throw new InputError(place, error.message);
+    if (error instanceof InputError) throw new InputError(location, error.message);
     throw error;
   }
   return saved;

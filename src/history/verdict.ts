@@ -1,5 +1,5 @@
 import type { Expectation } from '../scenario/expectation';
-import { convertTicks, lengthInWords } from '../scenario/time-words';
+import { convertTicks, formatRunLength } from '../scenario/time-words';
 
 /** The result of a check. */
 export interface Verdict {
@@ -16,7 +16,7 @@ export interface Verdict {
  * A verdict before {@link finalizeVerdict}. Its reason gives times as `tick 150` or `700 ticks` and
  * quotes all user data as JSON, so that the times can be converted.
  */
-export interface Judged extends Verdict {
+export interface RawVerdict extends Verdict {
   /** For an undecided check, the run length in ticks that would decide it. */
   readonly neededTicks?: number;
   /** True if the run had nothing to check, so that no protocol could have failed. */
@@ -24,12 +24,12 @@ export interface Judged extends Verdict {
 }
 
 /** Whether `explain` can give more detail: the check failed, or is undecided and has evidence. */
-export function isExplained({ verdict, evidence }: Verdict): boolean {
+export function isExplainable({ verdict, evidence }: Verdict): boolean {
   return verdict === 'fail' || (verdict === 'unknown' && evidence.length > 0);
 }
 
 /** One of a scenario's expectations, with its result. */
-export interface Expected {
+export interface ExpectationResult {
   readonly expectation: Expectation;
   /** True if the check is listed under `expectFailure`. */
   readonly isToFail: boolean;
@@ -43,14 +43,14 @@ export interface Expected {
 
 export const EVIDENCE_MAX = 10;
 /** Maximum number of problems described in a reason. The rest are only counted. */
-export const NAMED_MAX = 3;
+export const PROBLEMS_MAX = 3;
 
 export function pass(check: string, reason: string): Verdict {
   return { check, verdict: 'pass', reason, evidence: [] };
 }
 
 /** @param what completes the reason "no ...", such as `reads to check` */
-export function nothingToJudge(check: string, what: string): Judged {
+export function nothingToCheck(check: string, what: string): RawVerdict {
   return { check, verdict: 'unknown', reason: `no ${what}`, evidence: [], isEmpty: true };
 }
 
@@ -58,22 +58,22 @@ export function nothingToJudge(check: string, what: string): Judged {
  * Builds a failed or undecided verdict from a non-empty list of problems and their events.
  * @param count the total number of problems, if `problems` lists only some of them
  */
-export function against(
+export function reportProblems(
   check: string,
   verdict: 'fail' | 'unknown',
   problems: readonly string[],
   evidence: readonly number[],
   count = problems.length,
 ): Verdict {
-  const named = problems.slice(0, NAMED_MAX).join('; ');
-  const more = count - NAMED_MAX;
+  const named = problems.slice(0, PROBLEMS_MAX).join('; ');
+  const more = count - PROBLEMS_MAX;
   const reason = more > 0 ? `${named}; and ${more} more` : named;
   return { check, verdict, reason, evidence: evidence.slice(0, EVIDENCE_MAX) };
 }
 
 /** A problem that the cluster may still resolve, given enough time. */
-export interface OpenProblem {
-  readonly inWords: string;
+export interface PendingProblem {
+  readonly description: string;
   /** ID of the event that shows the problem, or 0 if there is none. */
   readonly event: number;
   /** The run length in ticks at which the problem becomes a failure; Infinity if it never does. */
@@ -84,35 +84,39 @@ export interface OpenProblem {
  * Fails the check if any problem is past its deadline, and otherwise leaves it undecided.
  * @param now the first tick that was not run
  */
-export function againstInTime(check: string, now: number, found: readonly OpenProblem[]): Judged {
+export function reportPendingProblems(
+  check: string,
+  now: number,
+  found: readonly PendingProblem[],
+): RawVerdict {
   const decided = found.filter(({ decidedAt }) => decidedAt <= now);
   const open = found.filter(({ decidedAt }) => decidedAt > now);
-  const problems = [...decided, ...open].map(({ inWords }) => inWords);
+  const problems = [...decided, ...open].map(({ description }) => description);
   const evidence = [...decided, ...open].flatMap(({ event }) => (event === 0 ? [] : event));
-  if (decided.length > 0) return against(check, 'fail', problems, evidence);
+  if (decided.length > 0) return reportProblems(check, 'fail', problems, evidence);
   const known = open.map(({ decidedAt }) => decidedAt).filter(Number.isFinite);
   const neededTicks = known.reduce((most, ticks) => Math.max(most, ticks), 0);
-  const verdict = against(check, 'unknown', problems, evidence);
+  const verdict = reportProblems(check, 'unknown', problems, evidence);
   return neededTicks === 0 ? verdict : { ...verdict, neededTicks };
 }
 
 /**
  * Converts times to the scenario's unit and, if the run was too short, says how long it must be.
  */
-export function asAsked(
-  { neededTicks, isEmpty: _, ...verdict }: Judged,
+export function finalizeVerdict(
+  { neededTicks, isEmpty: _, ...verdict }: RawVerdict,
   tickMicros?: number,
 ): Verdict {
   const reason = convertTicks(verdict.reason, tickMicros);
   if (neededTicks === undefined) return { ...verdict, reason };
-  const length = lengthInWords(neededTicks, tickMicros);
+  const length = formatRunLength(neededTicks, tickMicros);
   return { ...verdict, reason: `${reason} (too early to decide: needs a run of ${length})` };
 }
 
 /**
  * Like {@link finalizeVerdict}, but for a default check, which passes if it had nothing to check.
  */
-export function asGiven(judged: Judged, tickMicros?: number): Verdict {
-  const verdict = asAsked(judged, tickMicros);
+export function finalizeDefaultVerdict(judged: RawVerdict, tickMicros?: number): Verdict {
+  const verdict = finalizeVerdict(judged, tickMicros);
   return judged.isEmpty === true ? { ...verdict, verdict: 'pass' } : verdict;
 }

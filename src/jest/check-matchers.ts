@@ -3,9 +3,9 @@
 import type { MatcherContext, MatcherResult } from './matcher';
 import type { Expectation } from '../scenario/expectation';
 import { checks } from '../scenario/shapes';
-import { observed, requireOptions } from './observation';
-import { result } from './result';
-import { explainable, verdictOn } from './verdict-on';
+import { requireRun, requireOptions } from './observation';
+import { buildResult } from './result';
+import { findCheckToExplain, evaluateCheck } from './verdict-on';
 
 type CheckMatcher = (this: MatcherContext, received: unknown, parameters?: object) => MatcherResult;
 
@@ -16,17 +16,17 @@ export const checkMatchers: Readonly<Record<string, CheckMatcher>> = Object.from
 /** @param names the check's parameter names */
 function matcherOf(check: string, names: readonly string[]): CheckMatcher {
   return function (received, parameters = {}) {
-    const run = observed(received, check);
+    const run = requireRun(received, check);
     requireOptions(parameters, names);
     const expectation = { check, ...parameters } as Expectation;
-    const { verdict, reason } = verdictOn(expectation, run);
+    const { verdict, reason } = evaluateCheck(expectation, run);
     const args = Object.keys(parameters).length === 0 ? [] : [parameters];
-    return result(this, run, check, args, {
+    return buildResult(this, run, check, args, {
       // An undecided check fails the assertion both with and without `.not`.
       pass: verdict === 'unknown' ? this.isNot === true : verdict === 'pass',
       expected: `${check} to pass`,
       received: [verdict === 'unknown' ? `undecided: ${reason}` : reason],
-      toExplain: () => explainable(expectation, run),
+      toExplain: () => findCheckToExplain(expectation, run),
     });
   };
 }

@@ -2,8 +2,8 @@
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import type { SimulationEvent } from '../history/event';
-import { type Observed, observed } from './observation';
-import { result } from './result';
+import { type ObservedRun, requireRun } from './observation';
+import { buildResult } from './result';
 
 /** An event, a subset of its fields, or an asymmetric matcher for an event. */
 export type ExpectedEvent = Readonly<Record<string, unknown>> | { asymmetricMatch: unknown };
@@ -13,13 +13,13 @@ export function toHaveEventsInOrder(
   received: unknown,
   expected: readonly ExpectedEvent[],
 ): MatcherResult {
-  const run = observed(received, 'toHaveEventsInOrder');
+  const run = requireRun(received, 'toHaveEventsInOrder');
   if (!isListOfEvents(expected)) {
     throw new TypeError(
       'toHaveEventsInOrder requires a non-empty array of events, such as [{ kind: "crashed" }]',
     );
   }
-  for (const event of expected) requireKept(event, run);
+  for (const event of expected) requireRecorded(event, run);
   const found: SimulationEvent[] = [];
   const testers = [...this.customTesters, this.utils.iterableEquality, this.utils.subsetEquality];
   for (const event of run.events) {
@@ -30,7 +30,7 @@ export function toHaveEventsInOrder(
   const printed = (event: unknown) => this.utils.stringify(event, 3);
   const lines = found.slice(-3).map((event) => `found    ${printed(event)}`);
   const missing = `no ${found.length === 0 ? '' : 'later '}event matches ${printed(expected[found.length])}`;
-  return result(this, run, 'toHaveEventsInOrder', [], {
+  return buildResult(this, run, 'toHaveEventsInOrder', [], {
     pass,
     expected: `${expected.length} events in this order`,
     received: pass ? lines : [...lines, missing],
@@ -41,7 +41,7 @@ export function toHaveEventsInOrder(
 /**
  * Throws if the history does not record this kind of event, since its absence would prove nothing.
  */
-function requireKept(expected: ExpectedEvent, { events }: Observed): void {
+function requireRecorded(expected: ExpectedEvent, { events }: ObservedRun): void {
   const { kind } = expected as { readonly kind?: unknown };
   if (typeof kind === 'string') events.requireKept([kind]);
 }

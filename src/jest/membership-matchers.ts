@@ -1,23 +1,23 @@
 /** Matchers for cluster membership: joins, removals and false removals. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
-import { Joining } from '../analysis/checks/joining';
-import { Removal } from '../analysis/checks/removal';
-import { Views } from '../analysis/checks/views';
+import { JoinTracker } from '../analysis/checks/joining';
+import { RemovalTracker } from '../analysis/checks/removal';
+import { ViewTracker } from '../analysis/checks/views';
 import { nodeName } from '../node/address';
 import {
   addressOf,
   formatRunDuration,
   formatRunTime,
   names,
-  type Observed,
-  observed,
+  type ObservedRun,
+  requireRun,
   requireNumber,
   requireOptions,
 } from './observation';
-import { ask, type By, withTicks } from './observers';
-import { type Finding, isEmpty, result } from './result';
-import { explainable } from './verdict-on';
+import { checkObservers, type By, formatNodeTimes } from './observers';
+import { type MatcherFinding, isEmpty, buildResult } from './result';
+import { findCheckToExplain } from './verdict-on';
 
 /** Options that select which nodes must observe a join or a removal, and how soon. */
 export interface Observers {
@@ -39,28 +39,28 @@ export function toHaveJoined(
   node?: string,
   observers: Observers = {},
 ): MatcherResult {
-  const run = observed(received, 'toHaveJoined');
+  const run = requireRun(received, 'toHaveJoined');
   requireOptions(observers, ['by', 'within']);
   const finding =
     node === undefined
-      ? joinedByEachOther(run, observers)
-      : joined(run, node, observers, this.isNot === true);
+      ? checkAllJoined(run, observers)
+      : checkJoined(run, node, observers, this.isNot === true);
   const args = node === undefined ? [] : [node, isEmpty(observers) ? undefined : observers];
   const toExplain = () => {
     if (this.isNot === true) return undefined;
     const about = node === undefined ? undefined : addressOf(node, run);
-    return explainable({ check: 'viewsAgree', withinTicks: 0 }, run, about);
+    return findCheckToExplain({ check: 'viewsAgree', withinTicks: 0 }, run, about);
   };
-  return result(this, run, 'toHaveJoined', args, { ...finding, toExplain });
+  return buildResult(this, run, 'toHaveJoined', args, { ...finding, toExplain });
 }
 
-function joinedByEachOther(run: Observed, observers: Observers): Finding {
+function checkAllJoined(run: ObservedRun, observers: Observers): MatcherFinding {
   const started = run.events.where({ kind: 'started' }).map(({ node }) => node);
-  const findings = [...new Set(started)].map((node) => joined(run, node, observers, false));
+  const findings = [...new Set(started)].map((node) => checkJoined(run, node, observers, false));
   const bad = findings.filter(({ pass }) => !pass);
   return {
     pass: findings.length > 0 && findings.every(({ pass }) => pass),
-    expected: `every started node to have joined the view of every other node${inTicks(observers.within, run)}`,
+    expected: `every started node to have joined the view of every other node${formatTimeLimit(observers.within, run)}`,
     received:
       bad.length === 0
         ? ['all nodes joined']
@@ -68,30 +68,37 @@ function joinedByEachOther(run: Observed, observers: Observers): Finding {
   };
 }
 
-function joined(run: Observed, node: string, { by, within }: Observers, isNot: boolean): Finding {
+function checkJoined(
+  run: ObservedRun,
+  node: string,
+  { by, within }: Observers,
+  isNot: boolean,
+): MatcherFinding {
   requireNumber(within, 'within', 0);
   const subject = addressOf(node, run);
   const name = nodeName(subject);
-  const joining = run.events.show(new Joining(subject));
+  const joining = run.events.replayInto(new JoinTracker(subject));
   const { startedAt, failedAt, others, joinedAt } = joining;
-  const couldKnow = [...others].filter(([, start]) => failedAt === undefined || start < failedAt);
+  const eligible = [...others].filter(([, start]) => failedAt === undefined || start < failedAt);
   // In a single-node cluster, the node is its own observer.
-  const asked = couldKnow.length === 0 ? [subject] : couldKnow.map(([other]) => other);
+  const observerNodes = eligible.length === 0 ? [subject] : eligible.map(([other]) => other);
   const inTime = (other: number) => {
     const time = joinedAt.get(other);
     const from = Math.max(startedAt ?? 0, others.get(other) ?? 0);
     return time !== undefined && (within === undefined || time - from <= within);
   };
-  const { pass, who } = ask(by ?? (isNot ? 'any' : 'all'), run, asked, inTime);
-  const missing = asked.filter((other) => !joinedAt.has(other));
+  const { pass, who } = checkObservers(by ?? (isNot ? 'any' : 'all'), run, observerNodes, inTime);
+  const missing = observerNodes.filter((other) => !joinedAt.has(other));
   return {
     pass: startedAt !== undefined && pass,
-    expected: `${who} to have seen ${name} join${inTicks(within, run)}`,
+    expected: `${who} to have seen ${name} join${formatTimeLimit(within, run)}`,
     received: [
       startedAt === undefined
         ? `${name} never started`
         : `${name} started at ${formatRunTime(startedAt, run)}`,
-      joinedAt.size === 0 ? 'no node saw it join' : `join seen by ${withTicks(joinedAt, run)}`,
+      joinedAt.size === 0
+        ? 'no node saw it join'
+        : `join seen by ${formatNodeTimes(joinedAt, run)}`,
       ...(missing.length === 0 ? [] : [`join not seen by ${names(missing)}`]),
     ],
   };
@@ -103,12 +110,12 @@ export function toHaveRemoved(
   node: string,
   observers: Observers = {},
 ): MatcherResult {
-  const run = observed(received, 'toHaveRemoved');
+  const run = requireRun(received, 'toHaveRemoved');
   requireOptions(observers, ['by', 'within']);
   const { by, within } = observers;
   requireNumber(within, 'within', 0);
   const subject = addressOf(node, run);
-  const removal = run.events.show(new Removal(subject));
+  const removal = run.events.replayInto(new RemovalTracker(subject));
   const { failedAt, observers: all, removedAt } = removal;
   const inTime = (other: number) => {
     const time = removedAt.get(other);
@@ -116,24 +123,29 @@ export function toHaveRemoved(
     return failedAt !== undefined && time - failedAt <= within;
   };
   // By default, `.not` asserts that no node removed the member.
-  const { pass, who } = ask(by ?? (this.isNot === true ? 'any' : 'all'), run, all, inTime);
+  const { pass, who } = checkObservers(
+    by ?? (this.isNot === true ? 'any' : 'all'),
+    run,
+    all,
+    inTime,
+  );
   const name = nodeName(subject);
   const missing = [...all].filter((other) => !removedAt.has(other));
   const late = [...removedAt].filter(([other]) => all.has(other) && !inTime(other));
   const finding = {
     pass,
-    expected: `${who} to have removed ${name}${inTicks(within, run)}`,
+    expected: `${who} to have removed ${name}${formatTimeLimit(within, run)}`,
     received: [
       failedAt === undefined
         ? `${name} did not fail`
         : `${name} failed at ${formatRunTime(failedAt, run)}`,
-      removedAt.size === 0 ? 'no node removed it' : `removed by ${withTicks(removedAt, run)}`,
+      removedAt.size === 0 ? 'no node removed it' : `removed by ${formatNodeTimes(removedAt, run)}`,
       ...(missing.length === 0 ? [] : [`not removed by ${names(missing)}`]),
-      ...(late.length === 0 ? [] : [`removed too late by ${withTicks(late, run)}`]),
+      ...(late.length === 0 ? [] : [`removed too late by ${formatNodeTimes(late, run)}`]),
     ],
     toExplain: () => {
       if (this.isNot !== true && missing.length > 0) {
-        return explainable({ check: 'failedRemoved', withinTicks: 0 }, run, subject);
+        return findCheckToExplain({ check: 'failedRemoved', withinTicks: 0 }, run, subject);
       }
       // The removal was unexpected or late, so explain the last removal event.
       const removals = run.events.where({ kind: 'removed' });
@@ -141,12 +153,12 @@ export function toHaveRemoved(
     },
   };
   const args = [node, isEmpty(observers) ? undefined : observers];
-  return result(this, run, 'toHaveRemoved', args, finding);
+  return buildResult(this, run, 'toHaveRemoved', args, finding);
 }
 
 export function toHaveFalseRemovals(this: MatcherContext, received: unknown): MatcherResult {
-  const run = observed(received, 'toHaveFalseRemovals');
-  const { falseRemovals, falseRemovalCount } = run.events.show(new Views());
+  const run = requireRun(received, 'toHaveFalseRemovals');
+  const { falseRemovals, falseRemovalCount } = run.events.replayInto(new ViewTracker());
   const shown = falseRemovals
     .slice(0, 5)
     .map(
@@ -154,14 +166,14 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
         `${nodeName(observer)} removed live node ${nodeName(member)} at ${formatRunTime(time, run)}`,
     );
   const more = falseRemovalCount > 5 ? [`and ${falseRemovalCount - 5} more`] : [];
-  return result(this, run, 'toHaveFalseRemovals', [], {
+  return buildResult(this, run, 'toHaveFalseRemovals', [], {
     pass: falseRemovalCount > 0,
     expected: 'a live node to have been removed',
     received: falseRemovalCount === 0 ? ['no live node was removed'] : [...shown, ...more],
-    toExplain: () => explainable({ check: 'noFalseRemovals' }, run),
+    toExplain: () => findCheckToExplain({ check: 'noFalseRemovals' }, run),
   });
 }
 
-function inTicks(within: number | undefined, run: Observed): string {
+function formatTimeLimit(within: number | undefined, run: ObservedRun): string {
   return within === undefined ? '' : ` within ${formatRunDuration(within, run)}`;
 }

@@ -3,10 +3,10 @@
 import type { Observation } from '../experiment/run';
 import { type Address, nodeName, parseAddress } from '../node/address';
 import type { Scenario } from '../scenario/scenario';
-import { momentInWords, ticksInWords } from '../scenario/time-words';
+import { formatTime, formatDuration } from '../scenario/time-words';
 
 /** A finished or unfinished run. */
-export interface Observed extends Observation {
+export interface ObservedRun extends Observation {
   readonly scenario: Scenario;
   readonly seed: string;
 }
@@ -15,10 +15,10 @@ export interface Observed extends Observation {
  * Validates the value passed to `expect`.
  * @throws TypeError if it is not a run or if its history is truncated
  */
-export function observed(received: unknown, matcher: string): Observed {
+export function requireRun(received: unknown, matcher: string): ObservedRun {
   // `instanceof` would fail because the library and the matchers are separate bundles.
-  const run = received as Partial<Observed> | null | undefined;
-  if (typeof run?.events?.show !== 'function') {
+  const run = received as Partial<ObservedRun> | null | undefined;
+  if (typeof run?.events?.replayInto !== 'function') {
     throw new TypeError(
       `expect(...).${matcher} requires a Simulation, or the Run that finish() returns`,
     );
@@ -29,11 +29,11 @@ export function observed(received: unknown, matcher: string): Observed {
       `${matcher} cannot be evaluated: ${why}; record fewer event kinds or shorten the run`,
     );
   }
-  return run as Observed;
+  return run as ObservedRun;
 }
 
 /** @throws TypeError if `name` is not a node of the run */
-export function addressOf(name: unknown, run: Observed): Address {
+export function addressOf(name: unknown, run: ObservedRun): Address {
   const address = typeof name === 'string' ? parseAddress(name) : undefined;
   const { nodes } = run.scenario.cluster;
   if (address !== undefined && address <= nodes) return address;
@@ -43,13 +43,13 @@ export function addressOf(name: unknown, run: Observed): Address {
 /** @throws TypeError if the options are not an object or have a key that is not in `names` */
 export function requireOptions(given: unknown, names: readonly string[]): void {
   const isObject = typeof given === 'object' && given !== null;
-  const strange = isObject ? Object.keys(given).find((name) => !names.includes(name)) : given;
-  if (isObject && strange === undefined) return;
+  const invalid = isObject ? Object.keys(given).find((name) => !names.includes(name)) : given;
+  if (isObject && invalid === undefined) return;
   const valid =
     names.length === 0
       ? 'this matcher takes no options'
       : `expected an object with any of: ${names.join(', ')}`;
-  throw new TypeError(`invalid option ${JSON.stringify(strange)}; ${valid}`);
+  throw new TypeError(`invalid option ${JSON.stringify(invalid)}; ${valid}`);
 }
 
 /** @throws TypeError if `value` is defined and is not an integer of at least `min` */
@@ -61,18 +61,18 @@ export function requireNumber(value: number | undefined, name: string, min: numb
 }
 
 /** Identifies a run by name, seed and current time: `read, seed 7, tick 700`. */
-export function whichRun({ scenario, seed, now }: Observed): string {
-  return `${scenario.name}, seed ${seed}, ${momentInWords(now, scenario.tickMicros)}`;
+export function describeRun({ scenario, seed, now }: ObservedRun): string {
+  return `${scenario.name}, seed ${seed}, ${formatTime(now, scenario.tickMicros)}`;
 }
 
 /** Formats a point in time in the run's unit: `10.072 s` or `tick 150`. */
-export function formatRunTime(tick: number, { scenario }: Observed): string {
-  return momentInWords(tick, scenario.tickMicros);
+export function formatRunTime(tick: number, { scenario }: ObservedRun): string {
+  return formatTime(tick, scenario.tickMicros);
 }
 
 /** Formats a duration in the run's unit: `250 ms` or `20 ticks`. */
-export function formatRunDuration(ticks: number, { scenario }: Observed): string {
-  return ticksInWords(ticks, scenario.tickMicros);
+export function formatRunDuration(ticks: number, { scenario }: ObservedRun): string {
+  return formatDuration(ticks, scenario.tickMicros);
 }
 
 /** Formats up to five node names in address order, followed by a count of the rest. */

@@ -1,12 +1,12 @@
 /** Evaluates the `by` option, which selects the observing nodes of a membership matcher. */
 
 import { type Address, nodeName } from '../node/address';
-import { addressOf, formatRunTime, names, type Observed } from './observation';
+import { addressOf, formatRunTime, names, type ObservedRun } from './observation';
 
 /** The observers to check: `all` eligible nodes, `any` one of them, or one or more node names. */
 export type By = string | readonly string[];
 
-export interface Answer {
+export interface ObserverResult {
   readonly pass: boolean;
   /** The observers, as worded in the message: `every node` or `n1, n2`. */
   readonly who: string;
@@ -16,27 +16,30 @@ export interface Answer {
  * @param all the eligible observers
  * @param predicate the condition to test on each observer
  */
-export function ask(
+export function checkObservers(
   by: By,
-  run: Observed,
+  run: ObservedRun,
   all: Iterable<Address>,
-  did: (node: Address) => boolean,
-): Answer {
+  predicate: (node: Address) => boolean,
+): ObserverResult {
   const nodes = [...all];
   // With no observers, fail instead of passing vacuously.
-  if (by === 'all') return { pass: nodes.length > 0 && nodes.every(did), who: 'every node' };
-  if (by === 'any') return { pass: nodes.some(did), who: 'a node' };
+  if (by === 'all') return { pass: nodes.length > 0 && nodes.every(predicate), who: 'every node' };
+  if (by === 'any') return { pass: nodes.some(predicate), who: 'a node' };
   if (typeof by !== 'string' && !Array.isArray(by)) {
     throw new TypeError(`by must be "all", "any" or node names, but got ${JSON.stringify(by)}`);
   }
   const named = (typeof by === 'string' ? [by] : by).map((name) => addressOf(name, run));
   if (named.length === 0)
     throw new TypeError('by must be "all", "any" or node names, but got an empty array');
-  return { pass: named.every(did), who: names(named) };
+  return { pass: named.every(predicate), who: names(named) };
 }
 
 /** Formats up to five nodes with their times: `n1 (tick 171), n2 (tick 172)`. */
-export function withTicks(ticks: Iterable<readonly [Address, number]>, run: Observed): string {
+export function formatNodeTimes(
+  ticks: Iterable<readonly [Address, number]>,
+  run: ObservedRun,
+): string {
   const all = [...ticks].sort(([a], [b]) => a - b);
   const first = all
     .slice(0, 5)

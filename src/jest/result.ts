@@ -2,11 +2,11 @@
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import type { CheckToExplain } from '../experiment/explain-run';
-import { idleLines } from '../analysis/summary/run-summary';
-import { type Observed, whichRun } from './observation';
-import { whyLines } from './why';
+import { ineffectiveStepLines } from '../analysis/summary/run-summary';
+import { type ObservedRun, describeRun } from './observation';
+import { explanationLines } from './why';
 
-export interface Finding {
+export interface MatcherFinding {
   readonly pass: boolean;
   /** The text after "Expected:". It must also read correctly when prefixed with "not". */
   readonly expected: string;
@@ -17,12 +17,12 @@ export interface Finding {
 }
 
 /** @param args the matcher's arguments, for the first line of the message */
-export function result(
+export function buildResult(
   context: MatcherContext,
-  run: Observed,
+  run: ObservedRun,
   matcher: string,
   args: readonly unknown[],
-  { pass, expected, received, toExplain }: Finding,
+  { pass, expected, received, toExplain }: MatcherFinding,
 ): MatcherResult {
   const { isNot, utils } = context;
   const [first, second] = args
@@ -33,7 +33,7 @@ export function result(
     ...(second === undefined ? {} : { secondArgument: second }),
   };
   const why = () => {
-    const lines = whyLines(context, run, toExplain?.());
+    const lines = explanationLines(context, run, toExplain?.());
     return lines.length === 0 ? [] : ['', ...lines];
   };
   return {
@@ -47,15 +47,15 @@ export function result(
           const label = i === 0 ? 'Received:' : '         ';
           return `${label} ${utils.RECEIVED_COLOR(line)}`;
         }),
-        `Run:      ${whichRun(run)}`,
-        ...idleLines(idleSoFar(run)),
+        `Run:      ${describeRun(run)}`,
+        ...ineffectiveStepLines(idleSoFar(run)),
         ...why(),
       ].join('\n'),
   };
 }
 
 /** Returns the steps that had no effect. While the run is unfinished, future steps do not count. */
-function idleSoFar({ idleSteps, now, scenario }: Observed): Observed['idleSteps'] {
+function idleSoFar({ idleSteps, now, scenario }: ObservedRun): ObservedRun['idleSteps'] {
   const isOver = now === scenario.durationTicks;
   return idleSteps.filter(({ why }) => isOver || why !== 'it never came to it');
 }

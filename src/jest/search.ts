@@ -1,11 +1,11 @@
 /** `test.search`: runs a scenario with many seeds and shrinks the first failure. */
 
-import type { Judgement } from '../experiment/judge';
-import { onOneLine } from '../scenario/input-error';
+import type { RunEvaluation } from '../experiment/judge';
+import { escapeControlCharacters } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
-import type { Failure } from '../search/failure';
-import { Finding, outcomeOf } from '../search/found';
-import { runOf } from '../search/trials';
+import type { FailureSignature } from '../search/failure';
+import { ResultAccumulator, seedResultOf } from '../search/found';
+import { runAndCheck } from '../search/trials';
 import { type AddTest, type SeedContext, seedsOf, withReplay } from './seeds';
 import type { RunningTest } from './test-command';
 
@@ -44,53 +44,59 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
       );
     }
     add(`${name}: no seed fails`, () => {
-      const finding = new Finding();
+      const finding = new ResultAccumulator();
       for (const seed of list) {
         withReplay(
           () => {
-            finding.add(1, outcomeOf(goodRun(scenarioFor({ seed }), seed)));
+            finding.add(1, seedResultOf(runExpectingSuccess(scenarioFor({ seed }), seed)));
           },
           seed,
           running,
         );
       }
       // A single seed is too few to require that every `sometimes` goal is reached.
-      const missed = finding.found().goals.find(({ runs }) => runs === 0);
+      const missed = finding.results().goals.find(({ runs }) => runs === 0);
       if (missed === undefined || list.length === 1) return;
       throw new Error(
-        onOneLine(`${name}: ${missed.goal} never happened in any of ${list.length} seeds`),
+        escapeControlCharacters(
+          `${name}: ${missed.goal} never happened in any of ${list.length} seeds`,
+        ),
       );
     });
   };
 }
 
 /** @throws Error if the run misses an expectation or a check is undecided */
-function goodRun(scenario: Scenario, seed: string): Judgement {
-  const { failure, judgement } = runOf(scenario, seed);
+function runExpectingSuccess(scenario: Scenario, seed: string): RunEvaluation {
+  const { failure, judgement } = runAndCheck(scenario, seed);
   if (judgement?.result === 'good') return judgement;
   const which = `${scenario.name}, seed ${seed}`;
-  const why = whyOf(judgement) ?? failure!.reason;
-  const smallest = failure === undefined ? [] : smallestOf(scenario, seed, failure);
-  throw new Error([onOneLine(`${which}: ${why}`), ...smallest].join('\n\n'));
+  const why = describeFailure(judgement) ?? failure!.reason;
+  const smallest = failure === undefined ? [] : formatShrunkScenario(scenario, seed, failure);
+  throw new Error([escapeControlCharacters(`${which}: ${why}`), ...smallest].join('\n\n'));
 }
 
-function whyOf(judgement: Judgement | undefined): string | undefined {
-  const shortfalls = judgement?.shortfalls ?? [];
-  return (shortfalls.find(({ isOpen }) => !isOpen) ?? shortfalls[0])?.line;
+function describeFailure(judgement: RunEvaluation | undefined): string | undefined {
+  const shortfalls = judgement?.unmet ?? [];
+  return (shortfalls.find(({ isUndecided }) => !isUndecided) ?? shortfalls[0])?.line;
 }
 
 /**
  * Shrinks a failing run and returns the result as message paragraphs, or none if shrinking yields
  * no scenario.
  */
-function smallestOf(scenario: Scenario, seed: string, failure: Failure): readonly string[] {
+function formatShrunkScenario(
+  scenario: Scenario,
+  seed: string,
+  failure: FailureSignature,
+): readonly string[] {
   // Load lazily: a static import would load the YAML parser in every test file.
   /* eslint-disable @typescript-eslint/no-require-imports */
   const { shrink } = require('../search/shrink') as typeof import('../search/shrink');
-  const { briefText } = require('../search/settings') as typeof import('../search/settings');
+  const { minimalYaml } = require('../search/settings') as typeof import('../search/settings');
   /* eslint-enable @typescript-eslint/no-require-imports */
   let smallest: Scenario | undefined;
   for (const smaller of shrink(scenario, seed, failure)) smallest = smaller;
   if (smallest === undefined) return [];
-  return [`Minimal scenario that fails the same way with seed ${seed}:`, briefText(smallest)];
+  return [`Minimal scenario that fails the same way with seed ${seed}:`, minimalYaml(smallest)];
 }

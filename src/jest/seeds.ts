@@ -1,7 +1,7 @@
 /** `test.seeds`: defines one test per seed and adds a replay command to each failure. */
 
 import { inspect, types } from 'node:util';
-import { thisShell } from '../cli/this-shell';
+import { detectShell } from '../cli/this-shell';
 import { type RunningTest, testCommand } from './test-command';
 
 /** The environment variable that restricts `test.seeds` and `test.search` to one seed. */
@@ -77,7 +77,7 @@ export function withReplay(
   running: () => RunningTest,
 ): unknown {
   const fail = (error: unknown): never => {
-    throw withLastLine(error, `Replay: ${replayCommand(seed, running())}`);
+    throw appendToError(error, `Replay: ${replayCommand(seed, running())}`);
   };
   try {
     const done = body({ seed });
@@ -88,7 +88,7 @@ export function withReplay(
 }
 
 /** Returns the shell command that reruns a test with one seed. */
-export function replayCommand(seed: string, running: RunningTest, shell = thisShell()): string {
+export function replayCommand(seed: string, running: RunningTest, shell = detectShell()): string {
   return testCommand({ [VARIABLE]: seed }, running, shell);
 }
 
@@ -98,7 +98,7 @@ export function seedVariable(seed: string, { currentTestName = '' }: RunningTest
 }
 
 /** Appends a line to an error's message and to its stack, because jest prints the stack. */
-function withLastLine(thrown: unknown, line: string): unknown {
+function appendToError(thrown: unknown, line: string): unknown {
   // Errors thrown by Node.js itself come from a different realm, so `instanceof` misses them.
   const isError = types.isNativeError(thrown) || thrown instanceof Error;
   const shown = typeof thrown === 'string' ? thrown : inspect(thrown);

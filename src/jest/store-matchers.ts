@@ -1,7 +1,7 @@
 /** Matchers for the key-value store: replication and operation outcomes. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
-import { Copies } from '../analysis/checks/copies';
+import { ReplicaTracker } from '../analysis/checks/copies';
 import type { ClientOperation } from '../history/operation';
 import type { OperationHandle } from '../experiment/simulation';
 import type { Outcome } from '../node/store/store-events';
@@ -10,12 +10,12 @@ import {
   formatRunDuration,
   formatRunTime,
   names,
-  type Observed,
-  observed,
+  type ObservedRun,
+  requireRun,
   requireNumber,
   requireOptions,
 } from './observation';
-import { isEmpty, result } from './result';
+import { isEmpty, buildResult } from './result';
 
 /** Options for `toReplicate`. */
 export interface Replication {
@@ -37,7 +37,7 @@ export function toReplicate(
   key: string,
   replication: Replication = {},
 ): MatcherResult {
-  const run = observed(received, 'toReplicate');
+  const run = requireRun(received, 'toReplicate');
   if (typeof key !== 'string')
     throw new TypeError(`key must be a string, but got ${JSON.stringify(key)}`);
   requireOptions(replication, ['copies', 'within']);
@@ -45,30 +45,37 @@ export function toReplicate(
   const { copies: wanted = cluster.store?.replicas ?? 3, within } = replication;
   requireNumber(wanted, 'copies', 1);
   requireNumber(within, 'within', 0);
-  const copies = run.events.show(new Copies(wanted, ringPlan(cluster)));
+  const copies = run.events.replayInto(new ReplicaTracker(wanted, ringPlan(cluster)));
   const state = copies.keys.get(key);
   const holders = copies.holders(key);
-  const lacking = copies.lacking(key);
+  const lacking = copies.liveReplicasLacking(key);
   const isWritten = state?.isWritten === true;
-  const shortNow = state?.shortSince === undefined ? 0 : run.now - state.shortSince;
-  const longest = Math.max(state?.longestShort ?? 0, shortNow);
+  const shortNow =
+    state?.underReplicatedSince === undefined ? 0 : run.now - state.underReplicatedSince;
+  const longest = Math.max(state?.longestUnderReplication ?? 0, shortNow);
   const isInTime = within === undefined || longest <= within;
   const limit =
     within === undefined
       ? ''
       : `, never under-replicated for more than ${formatRunDuration(within, run)}`;
-  return result(this, run, 'toReplicate', [key, isEmpty(replication) ? undefined : replication], {
-    pass: isWritten && lacking.length === 0 && isInTime,
-    expected: `${wanted} copies of ${JSON.stringify(key)} on its replicas${limit}`,
-    received: isWritten
-      ? [
-          `${holders.length} ${holders.length === 1 ? 'copy' : 'copies'}${holders.length === 0 ? '' : `, on ${names(holders)}`}`,
-          ...(lacking.length === 0 ? [] : [`missing on ${names(lacking)}`]),
-          `longest under-replicated period: ${formatRunDuration(longest, run)}`,
-        ]
-      : ['the key has no acknowledged value'],
-    toExplain: () => (isWritten && this.isNot !== true ? state.writtenBy : undefined),
-  });
+  return buildResult(
+    this,
+    run,
+    'toReplicate',
+    [key, isEmpty(replication) ? undefined : replication],
+    {
+      pass: isWritten && lacking.length === 0 && isInTime,
+      expected: `${wanted} copies of ${JSON.stringify(key)} on its replicas${limit}`,
+      received: isWritten
+        ? [
+            `${holders.length} ${holders.length === 1 ? 'copy' : 'copies'}${holders.length === 0 ? '' : `, on ${names(holders)}`}`,
+            ...(lacking.length === 0 ? [] : [`missing on ${names(lacking)}`]),
+            `longest under-replicated period: ${formatRunDuration(longest, run)}`,
+          ]
+        : ['the key has no acknowledged value'],
+      toExplain: () => (isWritten && this.isNot !== true ? state.writtenBy : undefined),
+    },
+  );
 }
 
 const OUTCOMES: readonly string[] = ['ok', 'fail', 'unknown'] satisfies Outcome[];
@@ -94,7 +101,7 @@ export function toHaveOutcome(
   operation: OperationHandle | string,
   outcome: ExpectedOutcome,
 ): MatcherResult {
-  const run = observed(received, 'toHaveOutcome');
+  const run = requireRun(received, 'toHaveOutcome');
   const id = idOf(operation);
   const found = run.operations.find((candidate) => candidate.id === id);
   // Throw on an unknown name, so that a typo cannot make `.not` pass. A handle is always valid, but
@@ -111,10 +118,12 @@ export function toHaveOutcome(
   const expected = typeof outcome === 'string' ? { outcome } : outcome;
   const testers = [...this.customTesters, this.utils.iterableEquality, this.utils.subsetEquality];
   const pass = found !== undefined && this.equals(found, expected, testers);
-  return result(this, run, 'toHaveOutcome', [id, outcome], {
+  return buildResult(this, run, 'toHaveOutcome', [id, outcome], {
     pass,
     expected: `${id} to have outcome ${this.utils.stringify(outcome)}`,
-    received: [found === undefined ? 'the operation has not started' : described(found, run)],
+    received: [
+      found === undefined ? 'the operation has not started' : describeOperation(found, run),
+    ],
     toExplain: () => (found === undefined ? undefined : endOf(found, run)),
   });
 }
@@ -130,12 +139,15 @@ function idOf(operation: unknown): string {
 }
 
 /** Returns the id of the event that reported the operation's outcome to its caller. */
-function endOf({ client = 0, request }: ClientOperation, { events }: Observed): number | undefined {
+function endOf(
+  { client = 0, request }: ClientOperation,
+  { events }: ObservedRun,
+): number | undefined {
   const ends = events.where({ kind: client === 0 ? 'completed' : 'answered' });
   return ends.find((end) => end.client === client && end.request === request)?.id;
 }
 
-function described(found: ClientOperation, run: Observed): string {
+function describeOperation(found: ClientOperation, run: ObservedRun): string {
   const { operation, key, value, coordinator, outcome, invokedAt, completedAt } = found;
   const what = `${operation} of ${JSON.stringify(key)} via ${coordinator ?? 'a node that was down'}`;
   const end =
@@ -145,7 +157,7 @@ function described(found: ClientOperation, run: Observed): string {
   return `${outcome}: ${what}, started at ${formatRunTime(invokedAt, run)}, ${end}, value ${JSON.stringify(value)}`;
 }
 
-function unknownOperation(id: string, { operations }: Observed): string {
+function unknownOperation(id: string, { operations }: ObservedRun): string {
   const ids = operations.slice(0, 5).map(({ id }) => JSON.stringify(id));
   const more = operations.length > 5 ? ` and ${operations.length - 5} more` : '';
   return `unknown operation ${JSON.stringify(id)}; the run has ${ids.length === 0 ? 'no operations' : ids.join(', ')}${more}`;

@@ -1,16 +1,16 @@
 /** Evaluates a scenario check against a finished or unfinished run. */
 
 import { Expectations } from '../analysis/checks/expectations';
-import { isExplained, type Verdict } from '../history/verdict';
+import { isExplainable, type Verdict } from '../history/verdict';
 import type { CheckToExplain } from '../experiment/explain-run';
 import type { Address } from '../node/address';
 import type { Expectation } from '../scenario/expectation';
-import type { Observed } from './observation';
+import type { ObservedRun } from './observation';
 
-export function verdictOn(expectation: Expectation, run: Observed): Verdict {
+export function evaluateCheck(expectation: Expectation, run: ObservedRun): Verdict {
   const scenario = { ...run.scenario, expect: [expectation], expectFailure: [] };
   const expectations = new Expectations(scenario);
-  for (const sink of expectations.sinks) run.events.show(sink);
+  for (const sink of expectations.sinks) run.events.replayInto(sink);
   return expectations.finish(run.record(), run.now)[0]!.verdict;
 }
 
@@ -18,11 +18,11 @@ export function verdictOn(expectation: Expectation, run: Observed): Verdict {
  * Returns the check to explain, or undefined if its verdict has no explanation.
  * @param about for a membership check, the node to focus on
  */
-export function explainable(
+export function findCheckToExplain(
   expectation: Expectation,
-  run: Observed,
+  run: ObservedRun,
   about?: Address,
 ): CheckToExplain | undefined {
-  if (!isExplained(verdictOn(expectation, run))) return undefined;
+  if (!isExplainable(evaluateCheck(expectation, run))) return undefined;
   return { expectation, ...(about === undefined ? {} : { about }) };
 }

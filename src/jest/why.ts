@@ -3,10 +3,10 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { pageText, whyNotShown } from '../cli/page-file';
+import { renderViewerHtml, whyNotShown } from '../cli/page-file';
 import { type CheckToExplain, explainRun } from '../experiment/explain-run';
 import { replayScenario } from '../history/replay-scenario';
-import type { Observed } from './observation';
+import type { ObservedRun } from './observation';
 import { seedVariable } from './seeds';
 import { type RunningTest, testCommand } from './test-command';
 
@@ -18,25 +18,25 @@ const VARIABLE = 'RINGSIM_EXPLAIN';
 const PAGE = 'run.html';
 
 /** @param what the event id or the check to explain, or undefined if there is nothing to explain */
-export function whyLines(
+export function explanationLines(
   running: RunningTest,
-  run: Observed,
+  run: ObservedRun,
   what: number | CheckToExplain | undefined,
 ): readonly string[] {
-  const asked = process.env[VARIABLE] ?? '';
-  if (asked === '') return commandsFor(running, run, what !== undefined);
-  if (asked.endsWith('.html')) return [writePage(asked, run)];
-  const id = /^[0-9]{1,9}$/.test(asked) ? Number(asked) : undefined;
+  const setting = process.env[VARIABLE] ?? '';
+  if (setting === '') return commandsFor(running, run, what !== undefined);
+  if (setting.endsWith('.html')) return [writePage(setting, run)];
+  const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
   // Explanations mention the CLI's `--event` flag. In a test, the variable serves that purpose.
-  const inOurWords = (line: string) =>
+  const replaceEventFlag = (line: string) =>
     line.replace(/--event (?=[0-9])/, `${VARIABLE}=`).replace('--event', VARIABLE);
   const explained = id ?? what;
   return explained === undefined
     ? []
-    : explainRun(run.record(), run.now, explained).map(inOurWords);
+    : explainRun(run.record(), run.now, explained).map(replaceEventFlag);
 }
 
-function commandsFor(running: RunningTest, run: Observed, isExplained: boolean): string[] {
+function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolean): string[] {
   const commandWith = (value: string) =>
     testCommand({ [VARIABLE]: value, ...seedVariable(run.seed, running) }, running);
   const isShown = whyNotShown(run.scenario) === undefined;
@@ -46,13 +46,13 @@ function commandsFor(running: RunningTest, run: Observed, isExplained: boolean):
 }
 
 /** Writes the viewer for a run and returns a line that reports success or failure. */
-function writePage(file: string, run: Observed): string {
+function writePage(file: string, run: ObservedRun): string {
   const why = whyNotShown(run.scenario);
   if (why !== undefined) return `Cannot write ${file}: ${run.scenario.name} ${why}`;
   // Show an unfinished run only up to its current time.
   const scenario = { ...replayScenario(run.record()), durationTicks: Math.max(1, run.now) };
   try {
-    writeFileSync(file, pageText({ scenario, seed: run.seed }));
+    writeFileSync(file, renderViewerHtml({ scenario, seed: run.seed }));
   } catch (error) {
     // Do not throw, which would hide the matcher's own message.
     return `Cannot write ${file}: ${(error as Error).message}`;

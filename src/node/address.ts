@@ -39,7 +39,7 @@ export function isClient(address: Address): boolean {
 }
 
 /** Formats an address for the course's stdout, such as `3:0`. */
-export function idAndPort(address: Address): string {
+export function formatIdAndPort(address: Address): string {
   return `${address}:0`;
 }
 
@@ -47,7 +47,7 @@ export function idAndPort(address: Address): string {
  * Formats an address for the course's logs, as the little-endian bytes of its id: 257 is
  * `1.1.0.0:0`.
  */
-export function dottedBytes(address: Address): string {
+export function formatDottedAddress(address: Address): string {
   return `${address & 255}.${(address >>> 8) & 255}.${(address >>> 16) & 255}.${address >>> 24}:0`;
 }
 

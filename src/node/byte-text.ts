@@ -4,7 +4,7 @@
  * strings are encoded as UTF-8.
  */
 
-import { type ByteReader, type Field, requireWhole } from './fields';
+import { type ByteReader, type Field, requireUnsigned } from './fields';
 import { utf8Length } from './utf8';
 
 /**
@@ -36,7 +36,7 @@ export function byteText(maxBytes: number): Field<string> {
     },
     write: (value, writer) => {
       const length = byteLength(value);
-      requireWhole(length, maxBytes);
+      requireUnsigned(length, maxBytes);
       const isWide = length > value.length;
       if (isLong(value, length)) {
         writer.u16(LONG);

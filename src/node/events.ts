@@ -5,7 +5,7 @@
  */
 
 import { Fingerprint } from './fingerprint';
-import type { Catalogue } from './message';
+import type { Catalog } from './message';
 
 /** Events that the simulation kernel records. Protocol events are numbered from 32. */
 export const KERNEL_EVENTS = {
@@ -90,7 +90,7 @@ export interface EventView {
    * The catalog for describing messages. Undefined if the event did not come from an event log that
    * has one.
    */
-  readonly messages?: Catalogue;
+  readonly messages?: Catalog;
 }
 
 /**
@@ -101,7 +101,7 @@ export interface EventSink {
   on(event: EventView): void;
 }
 
-interface Numbered {
+interface NumberedKind {
   readonly name: string;
   readonly number: number;
 }
@@ -122,12 +122,12 @@ export class EventLog {
   /**
    * @param recorded the protocols' event kinds, numbered from 32 to 255
    * @param messages the protocols' message catalog, needed to describe events as text
-   * @param isCompared false to skip fingerprinting, if the run will not be compared with another
+   * @param hasFingerprint false to skip fingerprinting, if the run will not be compared with another
    */
   constructor(
-    recorded: readonly Numbered[],
-    messages?: Catalogue,
-    readonly isCompared = true,
+    recorded: readonly NumberedKind[],
+    messages?: Catalog,
+    readonly hasFingerprint = true,
   ) {
     this.view = {
       id: 0,
@@ -178,16 +178,16 @@ export class EventLog {
     digestHigh: number,
   ): number {
     const id = ++this.lastId;
-    if (this.isCompared) {
+    if (this.hasFingerprint) {
       const { time, cause } = this;
       this.fingerprint.add(kind + (node << 8), time, cause, a, b, c, digestLow, digestHigh);
     }
     const sinks = this.sinks[kind]!;
-    if (sinks.length > 0) this.show(sinks, id, kind, node, a, b, c, data);
+    if (sinks.length > 0) this.dispatch(sinks, id, kind, node, a, b, c, data);
     return id;
   }
 
-  private show(
+  private dispatch(
     sinks: readonly EventSink[],
     id: number,
     kind: number,

@@ -11,7 +11,7 @@ interface Field<D, W, R> {
   read(reader: R): unknown;
 }
 
-export interface FieldByField<T, D, W, R> {
+export interface StructCodec<T, D, W, R> {
   size(value: T): number;
   digest(value: T, digest: D): void;
   write(value: T, writer: W): void;
@@ -22,10 +22,10 @@ export interface FieldByField<T, D, W, R> {
  * Compiles a codec that processes the fields in declaration order.
  * @param kind if given, `read` sets it as the `kind` property of each decoded object
  */
-export function fieldByField<T, D, W, R>(
+export function compileCodec<T, D, W, R>(
   fields: Readonly<Record<string, Field<D, W, R>>>,
   kind?: string,
-): FieldByField<T, D, W, R> {
+): StructCodec<T, D, W, R> {
   const names = Object.keys(fields).map((name) => JSON.stringify(name));
   const each = (of: (name: string, i: number) => string) => names.map(of);
   const kindOf = kind === undefined ? [] : [`kind: ${JSON.stringify(kind)}`];
@@ -37,6 +37,6 @@ export function fieldByField<T, D, W, R>(
     read: (reader) => ({ ${[...kindOf, ...each((name, i) => `${name}: field${i}.read(reader)`)].join(', ')} }),
   };`;
   // eslint-disable-next-line @typescript-eslint/no-implied-eval -- built only from quoted field names
-  const make = new Function('fields', body) as (types: unknown) => FieldByField<T, D, W, R>;
+  const make = new Function('fields', body) as (types: unknown) => StructCodec<T, D, W, R>;
   return make(Object.values(fields));
 }

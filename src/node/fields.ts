@@ -1,8 +1,8 @@
 /** Field types for messages and events. Each type defines its size, digest and wire encoding. */
 
 import { nodeName } from './address';
-import { fieldByField } from './field-by-field';
-import { narrowText, utf8Bytes, utf8Length, utf8Text } from './utf8';
+import { compileCodec } from './field-by-field';
+import { decodeLatin1, utf8Bytes, utf8Length, utf8Text } from './utf8';
 
 /** Cached because global lookups are slow in Jest's sandbox. */
 const { imul } = Math;
@@ -143,27 +143,27 @@ export class ByteWriter {
 export class ByteReader {
   private position = 0;
   private end: number;
-  private damaged = false;
+  private isInvalid = false;
 
   constructor(private readonly content: Uint8Array) {
     this.end = content.length;
   }
 
   /** Resets the reader to the bytes from `start` to `end`, and clears any earlier error. */
-  goTo(start: number, end: number): void {
+  seek(start: number, end: number): void {
     this.position = start;
     this.end = end;
-    this.damaged = false;
+    this.isInvalid = false;
   }
 
   /** Whether all reads were valid and consumed the input exactly. */
-  intact(): boolean {
-    return !this.damaged && this.position === this.end;
+  isFullyRead(): boolean {
+    return !this.isInvalid && this.position === this.end;
   }
 
   /** Marks the input as invalid, for example because a value is out of range. */
   refuse(): void {
-    this.damaged = true;
+    this.isInvalid = true;
   }
 
   /** The number of unread bytes. Every decoded length must be checked against it. */
@@ -199,7 +199,7 @@ export class ByteReader {
 
   /** Reads one character per byte. The caller must check `remaining` first. */
   narrow(bytes: number): string {
-    return narrowText(this.next(bytes));
+    return decodeLatin1(this.next(bytes));
   }
 
   private next(bytes: number): Uint8Array {
@@ -209,7 +209,7 @@ export class ByteReader {
 
   private has(bytes: number): boolean {
     if (this.position + bytes <= this.end) return true;
-    this.damaged = true;
+    this.isInvalid = true;
     return false;
   }
 }
@@ -240,7 +240,7 @@ export function plainValue<T>(field: Field<T>, value: T): unknown {
 
 /** An integer from 0 to `max`, encoded in 1, 2 or 4 bytes as `max` requires. */
 export function unsigned(max: number): Field<number> {
-  requireWhole(max, 0xffff_ffff);
+  requireUnsigned(max, 0xffff_ffff);
   const bytes = max <= 0xff ? 1 : max <= 0xffff ? 2 : 4;
   return {
     size: () => bytes,
@@ -248,7 +248,7 @@ export function unsigned(max: number): Field<number> {
       digest.add(value);
     },
     write: (value, writer) => {
-      requireWhole(value, max);
+      requireUnsigned(value, max);
       if (bytes === 1) writer.u8(value);
       else if (bytes === 2) writer.u16(value);
       else writer.u32(value);
@@ -268,7 +268,7 @@ export const counter: Field<number> = {
     digest.addLong(value);
   },
   write: (value, writer) => {
-    requireWhole(value, Number.MAX_SAFE_INTEGER);
+    requireUnsigned(value, Number.MAX_SAFE_INTEGER);
     writer.u32(value % 0x1_0000_0000);
     writer.u32(Math.floor(value / 0x1_0000_0000));
   },
@@ -290,7 +290,7 @@ export const address: Field<number> = {
     digest.add(value);
   },
   write: (value, writer) => {
-    requireWhole(value, 0x7fffffff);
+    requireUnsigned(value, 0x7fffffff);
     writer.u32(value);
     writer.u16(0);
   },
@@ -332,7 +332,7 @@ export function oneOf<T extends string>(...words: readonly T[]): Field<T> {
  * A string of up to `maxBytes` bytes of UTF-8. Rejects lone surrogates, which UTF-8 cannot encode.
  */
 export function text(maxBytes: number): Field<string> {
-  requireWhole(maxBytes, 0xffff);
+  requireUnsigned(maxBytes, 0xffff);
   return {
     size: (value) => 2 + utf8Length(value),
     digest: (value, digest) => {
@@ -340,7 +340,7 @@ export function text(maxBytes: number): Field<string> {
     },
     write: (value, writer) => {
       const length = utf8Length(value);
-      requireWhole(length, maxBytes);
+      requireUnsigned(length, maxBytes);
       writer.u16(length);
       if (length === value.length) writer.narrow(value);
       else writer.utf8(value);
@@ -356,7 +356,7 @@ export function text(maxBytes: number): Field<string> {
 
 /** A list of at most maxItems values of one type. */
 export function listOf<T>(item: Field<T>, maxItems: number): Field<readonly T[]> {
-  requireWhole(maxItems, 0xffff);
+  requireUnsigned(maxItems, 0xffff);
   return {
     size: (values) => {
       let size = 2;
@@ -368,7 +368,7 @@ export function listOf<T>(item: Field<T>, maxItems: number): Field<readonly T[]>
       for (const value of values) item.digest(value, digest);
     },
     write: (values, writer) => {
-      requireWhole(values.length, maxItems);
+      requireUnsigned(values.length, maxItems);
       writer.u16(values.length);
       for (const value of values) item.write(value, writer);
     },
@@ -388,7 +388,7 @@ export function struct<T extends object>(fields: {
 }): Field<T> {
   const names = Object.keys(fields) as (keyof T)[];
   return {
-    ...fieldByField<T, Digest, ByteWriter, ByteReader>(fields),
+    ...compileCodec<T, Digest, ByteWriter, ByteReader>(fields),
     plain: (value) =>
       Object.fromEntries(names.map((name) => [name, plainValue(fields[name], value[name])])),
   };
@@ -425,7 +425,7 @@ function boundedLength(
 }
 
 /** @throws RangeError unless `value` is an integer from 0 to `max` */
-export function requireWhole(value: number, max: number): void {
+export function requireUnsigned(value: number, max: number): void {
   if (!Number.isSafeInteger(value) || value < 0 || value > max) {
     throw new RangeError(`${value} is not an integer from 0 to ${max}`);
   }

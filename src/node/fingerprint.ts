@@ -7,7 +7,7 @@
 const { imul } = Math;
 
 /** The value of a run's fingerprint after a given number of events. */
-export interface CheckPoint {
+export interface FingerprintCheckpoint {
   /** The number of events hashed so far. */
   readonly events: number;
   /** The tick of the last hashed event. */
@@ -17,16 +17,16 @@ export interface CheckPoint {
 }
 
 /** At this many checkpoints, every other one is dropped and the interval between them doubles. */
-const CHECK_POINTS_MAX = 128;
-const FIRST_DISTANCE = 1024;
+const CHECKPOINTS_MAX = 128;
+const FIRST_INTERVAL = 1024;
 
 export class Fingerprint {
   private low = 0x243f6a88;
   private high = 0x85a308d3 | 0;
   private added = 0;
-  private untilCheckPoint = FIRST_DISTANCE;
-  private distance = FIRST_DISTANCE;
-  private points: CheckPoint[] = [];
+  private untilCheckpoint = FIRST_INTERVAL;
+  private interval = FIRST_INTERVAL;
+  private points: FingerprintCheckpoint[] = [];
 
   /**
    * Adds one event. Its words are multiplied independently, so that the CPU can overlap the work.
@@ -58,7 +58,7 @@ export class Fingerprint {
     this.low = (low ^ (high >>> 15)) | 0;
     this.high = (high ^ (low >>> 13)) | 0;
     this.added++;
-    if (--this.untilCheckPoint === 0) this.checkPoint(time);
+    if (--this.untilCheckpoint === 0) this.checkPoint(time);
   }
 
   /** The number of events added. */
@@ -67,7 +67,7 @@ export class Fingerprint {
   }
 
   /** The low 32 bits, for cheap comparison after every event. */
-  get half(): number {
+  get low32(): number {
     return this.low;
   }
 
@@ -76,17 +76,17 @@ export class Fingerprint {
     return hex(this.high) + hex(this.low);
   }
 
-  checkPoints(): readonly CheckPoint[] {
+  checkPoints(): readonly FingerprintCheckpoint[] {
     return this.points;
   }
 
   private checkPoint(time: number): void {
     this.points.push({ events: this.added, time, fingerprint: this.toString() });
-    if (this.points.length === CHECK_POINTS_MAX) {
+    if (this.points.length === CHECKPOINTS_MAX) {
       this.points = this.points.filter((_, index) => index % 2 === 1);
-      this.distance *= 2;
+      this.interval *= 2;
     }
-    this.untilCheckPoint = this.distance;
+    this.untilCheckpoint = this.interval;
   }
 }
 

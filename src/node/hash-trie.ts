@@ -10,16 +10,16 @@ import { murmur3 } from './ring/murmur3';
 const KEYS_MAX = 1_024;
 const HASH_BITS = 32;
 const BITS = 4;
-const PARTS = 1 << BITS;
+const FAN_OUT = 1 << BITS;
 
-interface Part<V> {
+interface TrieNode<V> {
   /** Empty once this node has split. */
   readonly entries: Map<string, V>;
-  parts: readonly Part<V>[] | undefined;
+  children: readonly TrieNode<V>[] | undefined;
 }
 
 export class HashTrie<V> {
-  private readonly whole = emptyPart<V>();
+  private readonly root = createLeaf<V>();
   private count = 0;
 
   get size(): number {
@@ -39,7 +39,7 @@ export class HashTrie<V> {
     const before = entries.size;
     entries.set(key, value);
     this.count += entries.size - before;
-    if (entries.size > KEYS_MAX) this.burst(key);
+    if (entries.size > KEYS_MAX) this.splitLeaf(key);
   }
 
   /** Returns false if the key was not present. */
@@ -55,7 +55,7 @@ export class HashTrie<V> {
    * again.
    */
   [Symbol.iterator](): Generator<readonly [string, V], void> {
-    return entriesOf(this.whole);
+    return entriesOf(this.root);
   }
 
   *keys(): Generator<string, void> {
@@ -64,52 +64,52 @@ export class HashTrie<V> {
 
   private entriesFor(key: string): Map<string, V> {
     // Until the first split, there is no need to hash the key.
-    return this.whole.parts === undefined ? this.whole.entries : this.partFor(key).part.entries;
+    return this.root.children === undefined ? this.root.entries : this.findLeaf(key).part.entries;
   }
 
-  private partFor(key: string): { part: Part<V>; shift: number } {
+  private findLeaf(key: string): { part: TrieNode<V>; shift: number } {
     const hash = murmur3(key);
-    let part = this.whole;
+    let part = this.root;
     let shift = 0;
-    for (; part.parts !== undefined; shift += BITS) part = partAt(part.parts, hash, shift);
+    for (; part.children !== undefined; shift += BITS) part = childAt(part.children, hash, shift);
     return { part, shift };
   }
 
   /** Splits the leaf that contains a key. */
-  private burst(key: string): void {
-    const { part, shift } = this.partFor(key);
+  private splitLeaf(key: string): void {
+    const { part, shift } = this.findLeaf(key);
     // Keys with identical hashes cannot be split any further.
     if (shift === HASH_BITS) return;
-    const parts = Array.from({ length: PARTS }, () => emptyPart<V>());
+    const children = Array.from({ length: FAN_OUT }, () => createLeaf<V>());
     for (const [each, value] of part.entries) {
-      partAt(parts, murmur3(each), shift).entries.set(each, value);
+      childAt(children, murmur3(each), shift).entries.set(each, value);
     }
     part.entries.clear();
-    part.parts = parts;
+    part.children = children;
   }
 }
 
-function emptyPart<V>(): Part<V> {
-  return { entries: new Map(), parts: undefined };
+function createLeaf<V>(): TrieNode<V> {
+  return { entries: new Map(), children: undefined };
 }
 
-function partAt<V>(parts: readonly Part<V>[], hash: number, shift: number): Part<V> {
-  return parts[(hash >>> shift) & (PARTS - 1)]!;
+function childAt<V>(children: readonly TrieNode<V>[], hash: number, shift: number): TrieNode<V> {
+  return children[(hash >>> shift) & (FAN_OUT - 1)]!;
 }
 
-function* entriesOf<V>(part: Part<V>): Generator<readonly [string, V], void> {
+function* entriesOf<V>(part: TrieNode<V>): Generator<readonly [string, V], void> {
   const { size } = part.entries;
-  const shown: string[] = [];
+  const visited: string[] = [];
   for (const entry of part.entries) {
     // Stop at the initial size, so that concurrent inserts cannot prolong the iteration forever.
-    if (shown.length === size) break;
-    shown.push(entry[0]);
+    if (visited.length === size) break;
+    visited.push(entry[0]);
     yield entry;
   }
-  if (part.parts === undefined) return;
+  if (part.children === undefined) return;
   // If the leaf split during iteration, repeating its keys could double the size of a snapshot.
-  const skipped = new Set(shown);
-  for (const each of part.parts) {
+  const skipped = new Set(visited);
+  for (const each of part.children) {
     for (const entry of entriesOf(each)) if (!skipped.has(entry[0])) yield entry;
   }
 }

@@ -5,7 +5,7 @@
 
 import type { Allocate, Field } from './fields';
 import { ByteReader, ByteWriter, type Digest, plainValue } from './fields';
-import { type FieldByField, fieldByField } from './field-by-field';
+import { type StructCodec, compileCodec } from './field-by-field';
 
 /** A message or event: an immutable plain object with a `kind` discriminator. */
 export interface Kinded {
@@ -37,12 +37,12 @@ interface AnyDeclaration {
 }
 
 /** A declared kind. */
-export interface Kind {
+export interface KindId {
   readonly name: string;
   readonly number: number;
 }
 
-export interface DeclaredKind extends Kind, FieldByField<Kinded, Digest, ByteWriter, ByteReader> {
+export interface DeclaredKind extends KindId, StructCodec<Kinded, Digest, ByteWriter, ByteReader> {
   readonly isDivisible: boolean;
   readonly fieldNames: readonly string[];
   readonly fieldTypes: readonly Field<unknown>[];
@@ -51,7 +51,7 @@ export interface DeclaredKind extends Kind, FieldByField<Kinded, Digest, ByteWri
 /** Size of the header, which holds the kind's number. */
 const KIND_BYTES = 1;
 
-export class Catalogue {
+export class Catalog {
   private readonly byName = new Map<string, DeclaredKind>();
   private readonly byNumber = new Map<number, DeclaredKind>();
   /** Lookup cache: the most recently used kind for each name length. */
@@ -75,8 +75,8 @@ export class Catalogue {
   /**
    * Declares the kinds of the union U. Numbers range from 1 to 255 and must never be reassigned.
    */
-  static of<U extends Kinded>(declarations: Declarations<U>): Catalogue {
-    return new Catalogue(
+  static of<U extends Kinded>(declarations: Declarations<U>): Catalog {
+    return new Catalog(
       Object.entries(declarations as unknown as Record<string, AnyDeclaration>).map(
         ([name, { number, fields, isDivisible = false }]) => ({
           name,
@@ -84,18 +84,18 @@ export class Catalogue {
           isDivisible,
           fieldNames: Object.keys(fields),
           fieldTypes: Object.values(fields),
-          ...fieldByField<Kinded, Digest, ByteWriter, ByteReader>(fields, name),
+          ...compileCodec<Kinded, Digest, ByteWriter, ByteReader>(fields, name),
         }),
       ),
     );
   }
 
   /** Merges several catalogs. Throws if a name or number is declared twice. */
-  static union(...catalogues: readonly Catalogue[]): Catalogue {
-    return new Catalogue(catalogues.flatMap((catalogue) => [...catalogue.byName.values()]));
+  static union(...catalogs: readonly Catalog[]): Catalog {
+    return new Catalog(catalogs.flatMap((catalog) => [...catalog.byName.values()]));
   }
 
-  kinds(): readonly Kind[] {
+  kinds(): readonly KindId[] {
     return [...this.byName.values()];
   }
 
@@ -151,7 +151,7 @@ export class Catalogue {
     const kind = this.byNumber.get(reader.u8());
     if (kind === undefined) return undefined;
     const value = kind.read(reader);
-    return reader.intact() ? value : undefined;
+    return reader.isFullyRead() ? value : undefined;
   }
 
   private declared(name: string): DeclaredKind {

@@ -12,9 +12,9 @@ import type { MembershipOptions } from './membership/parameters';
 import { phiMessages } from './membership/phi/phi-messages';
 import { protocolOf } from './membership/protocols';
 import { swimMessages } from './membership/swim/swim-messages';
-import { Catalogue, type Message } from './message';
+import { Catalog, type Message } from './message';
 import type { RingFacts } from './ring/diagnosis';
-import { FollowView } from './ring/follow-view';
+import { AutoRing } from './ring/follow-view';
 import { type OperatorOptions, OperatorRing } from './ring/operator-ring';
 import { ringEvents } from './ring/ring-events';
 import { ringMessages } from './ring/ring-messages';
@@ -23,9 +23,9 @@ import type { RingStatus } from './ring/ring-status';
 import type { RingVersion } from './ring/ring-version';
 import { storageEvents } from './storage/storage-events';
 import type { StorageOptions } from './storage/storage-options';
-import { type KeysFrom, Store, type StoreOptions, type StoreStatus } from './store/store';
+import { type LocalKeyPage, Store, type StoreOptions, type StoreStatus } from './store/store';
 import type { Version } from './store/record';
-import type { WorldOptions } from './store/replica';
+import type { ReplicaRuntimeOptions } from './store/replica';
 import { storeEvents } from './store/store-events';
 import { type Operation, type OperationOptions, storeMessages } from './store/store-messages';
 
@@ -42,7 +42,7 @@ export interface NodeStatus {
 export interface NodeOptions {
   readonly membership: MembershipOptions;
   /** Undefined for a node that runs only the membership protocol. */
-  readonly store: (StoreOptions & WorldOptions) | undefined;
+  readonly store: (StoreOptions & ReplicaRuntimeOptions) | undefined;
   /** The storage engine. By default, records are kept in memory. */
   readonly storage?: StorageOptions | undefined;
   readonly ring: RingOptions;
@@ -50,10 +50,10 @@ export interface NodeOptions {
   readonly isLegacyPeer?: ((peer: Address) => boolean) | undefined;
 }
 
-export const nodeMessages = Catalogue.union(
+export const nodeMessages = Catalog.union(
   ...[heartbeatMessages, swimMessages, phiMessages, ringMessages, storeMessages, clockMessages],
 );
-export const nodeEvents = Catalogue.union(
+export const nodeEvents = Catalog.union(
   membershipEvents,
   ringEvents,
   storeEvents,
@@ -61,7 +61,7 @@ export const nodeEvents = Catalogue.union(
   clockEvents,
 );
 
-const NOBODY: MembershipListener = {
+const NO_OP_LISTENER: MembershipListener = {
   joined: () => undefined,
   returned: () => undefined,
   suspected: () => undefined,
@@ -84,7 +84,7 @@ export class Node implements Program {
     options: NodeOptions,
     views?: ViewStore,
   ) {
-    let listener = NOBODY;
+    let listener = NO_OP_LISTENER;
     if (options.store !== undefined) {
       const onVersion = (version: RingVersion) => {
         this.store?.onRing(version);
@@ -95,7 +95,7 @@ export class Node implements Program {
       const { replicas, readQuorum, writeQuorum, offerRetryTicks: retryTicks } = options.store;
       const isUp = (node: Address) => this.isUp(node);
       const status = () => this.store!.status();
-      const ofOperator: OperatorOptions = {
+      const operatorOptions: OperatorOptions = {
         initial,
         pending,
         replicas,
@@ -103,17 +103,17 @@ export class Node implements Program {
         members: () => this.membership.view.members(),
         isUp,
         store: reportsHealth ? { readQuorum, writeQuorum, status } : undefined,
-        keep: (kept, then) => this.store?.keepRing(kept, then),
+        persist: (kept, then) => this.store?.persistRing(kept, then),
       };
       const ring =
         settings.policy === 'auto'
-          ? new FollowView(host, initial, onVersion)
-          : new OperatorRing(host, ofOperator, onVersion);
+          ? new AutoRing(host, initial, onVersion)
+          : new OperatorRing(host, operatorOptions, onVersion);
       this.ring = ring;
       this.clockGuard = this.makeClockGuard(options.store, options.isLegacyPeer);
       const store = new Store(host, options.store, {
         ring: () => ring.current,
-        ringNamed: (name) => ring.named(name),
+        ringNamed: (name) => ring.versionNamed(name),
         isUp,
         clock: this.clockGuard,
         storage: options.storage,
@@ -124,14 +124,14 @@ export class Node implements Program {
         serving: () => this.clockGuard?.start(),
         hasVotes: () => ring.hasVotes,
         streamed: (version) => {
-          ring.streamed(version);
+          ring.onStreamingDone(version);
         },
-        refusedBy: (node) => {
-          ring.compareWith(node);
+        onRingMismatch: (node) => {
+          ring.syncWith(node);
         },
       });
       this.store = store;
-      listener = followWith(ring, this.believedUp, store, this.clockGuard);
+      listener = createMembershipListener(ring, this.believedUp, store, this.clockGuard);
     }
     const { membership } = options;
     this.membership = protocolOf(membership).create(host, membership, listener, views);
@@ -139,7 +139,7 @@ export class Node implements Program {
 
   start(): void {
     this.store?.start();
-    if (this.ring !== undefined) this.learnFirstView(this.ring);
+    if (this.ring !== undefined) this.reportInitialView(this.ring);
     this.membership.start();
   }
 
@@ -190,8 +190,8 @@ export class Node implements Program {
   }
 
   /** Returns about `count` local keys, possibly more, starting at a ring position. */
-  keysFrom(point: number, count: number): KeysFrom {
-    return this.store!.keysFrom(point, count);
+  keysFrom(token: number, count: number): LocalKeyPage {
+    return this.store!.keysFrom(token, count);
   }
 
   /** Returns the node that should coordinate writes to a key. */
@@ -250,7 +250,7 @@ export class Node implements Program {
   }
 
   /** Reports a converged initial view to the ring. All of its members are on their first boot. */
-  private learnFirstView(ring: RingPolicy): void {
+  private reportInitialView(ring: RingPolicy): void {
     const { view } = this.membership;
     if (view.size <= 1) return;
     for (const member of view.members()) {
@@ -263,7 +263,7 @@ export class Node implements Program {
 /**
  * Creates the listener that forwards view changes to the ring, and liveness changes to the store.
  */
-function followWith(
+function createMembershipListener(
   ring: RingPolicy,
   up: Set<Address>,
   store: Store,

@@ -4,12 +4,12 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /** A safe number of arguments for a single function call. */
 const ARGUMENTS_MAX = 4096;
-const SHORT_MAX = 64;
-const SHORT_TO_READ_MAX = 32;
+const FAST_ENCODE_MAX = 64;
+const FAST_DECODE_MAX = 32;
 
 /** Encodes a string as UTF-8. Throws a RangeError if it contains a lone surrogate. */
 export function utf8Bytes(text: string): Uint8Array {
-  return (text.length <= SHORT_MAX ? asciiBytes(text) : undefined) ?? encoded(text);
+  return (text.length <= FAST_ENCODE_MAX ? asciiBytes(text) : undefined) ?? encodeNative(text);
 }
 
 /**
@@ -26,7 +26,7 @@ function asciiBytes(text: string): Uint8Array | undefined {
   return bytes;
 }
 
-function encoded(text: string): Uint8Array {
+function encodeNative(text: string): Uint8Array {
   // TextEncoder would silently substitute U+FFFD.
   if (/\p{Surrogate}/u.test(text))
     throw new RangeError('string contains a lone surrogate, which UTF-8 cannot encode');
@@ -49,7 +49,7 @@ export function utf8Length(text: string): number {
 
 /** Decodes UTF-8. Returns undefined for malformed input, including overlong encodings. */
 export function utf8Text(bytes: Uint8Array): string | undefined {
-  const short = bytes.length <= SHORT_TO_READ_MAX ? asciiText(bytes) : undefined;
+  const short = bytes.length <= FAST_DECODE_MAX ? asciiText(bytes) : undefined;
   if (short !== undefined) return short;
   try {
     return decoder.decode(bytes);
@@ -75,7 +75,7 @@ function isAscii(bytes: Uint8Array): boolean {
 }
 
 /** Decodes Latin-1: one character per byte. */
-export function narrowText(bytes: Uint8Array): string {
+export function decodeLatin1(bytes: Uint8Array): string {
   // ASCII is valid UTF-8, so the native decoder can be used.
   if (isAscii(bytes)) return decoder.decode(bytes);
   let text = '';

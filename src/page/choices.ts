@@ -6,7 +6,7 @@ import { element } from './elements';
  * @param onChange receives the unchecked values
  * @param signal removes the document's click listener when aborted
  */
-export function choices<T>(
+export function mountFilterMenu<T>(
   menu: HTMLDetailsElement,
   all: readonly (readonly [value: T, name: string])[],
   onChange: (hidden: ReadonlySet<T>) => void,
@@ -14,17 +14,17 @@ export function choices<T>(
 ): void {
   const hidden = new Set<T>();
   const boxes = all.map(([value, name]) => {
-    return checkBox(name, (isChosen) => {
-      if (isChosen) hidden.delete(value);
+    return checkBox(name, (isChecked) => {
+      if (isChecked) hidden.delete(value);
       else hidden.add(value);
       every.box.checked = hidden.size === 0;
       onChange(hidden);
     });
   });
-  const every = checkBox('All', (isChosen) => {
-    for (const { box } of boxes) box.checked = isChosen;
+  const every = checkBox('All', (isChecked) => {
+    for (const { box } of boxes) box.checked = isChecked;
     for (const [value] of all) {
-      if (isChosen) hidden.delete(value);
+      if (isChecked) hidden.delete(value);
       else hidden.add(value);
     }
     onChange(hidden);
@@ -41,7 +41,7 @@ export function choices<T>(
   document.addEventListener('click', closeOutside, { signal });
 }
 
-function checkBox(name: string, onChange: (isChosen: boolean) => void) {
+function checkBox(name: string, onChange: (isChecked: boolean) => void) {
   const box = element('input', '');
   box.type = 'checkbox';
   box.checked = true;

@@ -1,11 +1,11 @@
 /** Reconstructs node states and membership views at any point of a run by replaying its events. */
 
-import type { Columns } from './columns';
+import type { EventColumns } from './columns';
 
 export type NodeState = 'not started' | 'up' | 'down' | 'paused';
 
 /** How many live nodes consider a given node alive, suspect it, or do not have it in their view. */
-export interface Seen {
+export interface PeerStatusCounts {
   readonly known: number;
   readonly suspected: number;
   readonly unknown: number;
@@ -35,9 +35,9 @@ const VIEWS: Readonly<Record<string, number>> = {
 };
 
 /** Number of snapshots kept, so that seeking backward does not replay from the start. */
-const COPIES_MAX = 16;
+const SNAPSHOTS_MAX = 16;
 
-interface Folded {
+interface ClusterSnapshot {
   /** Number of entries of `changes` applied. */
   readonly done: number;
   readonly states: readonly NodeState[];
@@ -59,31 +59,32 @@ export class ClusterState {
   /** Number of entries of `changes` applied. */
   private done = 0;
   /** In event order. The first snapshot is the initial state. */
-  private readonly copies: Folded[] = [];
+  private readonly snapshots: ClusterSnapshot[] = [];
 
   constructor(
-    private readonly columns: Columns,
+    private readonly columns: EventColumns,
     private readonly nodes: number,
   ) {
     this.views = new Uint8Array((nodes + 1) ** 2);
     this.counts = new Int32Array((nodes + 1) * VIEW_KINDS);
     const { kinds, kind } = columns;
-    const tells = kinds.map((name) => name in STATES || name in VIEWS || name === 'knewAll');
-    for (let i = 0; i < kind.length; i++) if (tells[kind[i]!]) this.changes.push(i);
+    const isRelevant = kinds.map((name) => name in STATES || name in VIEWS || name === 'knewAll');
+    for (let i = 0; i < kind.length; i++) if (isRelevant[kind[i]!]) this.changes.push(i);
     for (let node = 0; node <= nodes; node++) this.states[node] = 'not started';
-    this.copies.push(this.copy());
+    this.snapshots.push(this.takeSnapshot());
   }
 
   /** Seeks to just before the event at the given index. */
-  goTo(place: number): void {
-    const { changes, copies } = this;
-    const isBefore = ({ done }: Folded) => done === 0 || changes[done - 1]! < place;
-    if (this.done > 0 && changes[this.done - 1]! >= place) this.restore(copies.findLast(isBefore)!);
-    const apart = Math.ceil(changes.length / COPIES_MAX);
-    while (this.done < changes.length && changes[this.done]! < place) {
+  goTo(index: number): void {
+    const { changes, snapshots } = this;
+    const isBefore = ({ done }: ClusterSnapshot) => done === 0 || changes[done - 1]! < index;
+    if (this.done > 0 && changes[this.done - 1]! >= index)
+      this.restore(snapshots.findLast(isBefore)!);
+    const interval = Math.ceil(changes.length / SNAPSHOTS_MAX);
+    while (this.done < changes.length && changes[this.done]! < index) {
       this.apply(changes[this.done]!);
       this.done++;
-      if (this.done === copies.length * apart) copies.push(this.copy());
+      if (this.done === snapshots.length * interval) snapshots.push(this.takeSnapshot());
     }
   }
 
@@ -91,12 +92,12 @@ export class ClusterState {
     return this.states[node]!;
   }
 
-  seen(node: number): Seen {
+  peerStatus(node: number): PeerStatusCounts {
     const of = (view: number) => this.counts[node * VIEW_KINDS + view]!;
     return { known: of(KNOWN), suspected: of(SUSPECTED), unknown: of(NOT_KNOWN) };
   }
 
-  private copy(): Folded {
+  private takeSnapshot(): ClusterSnapshot {
     const { done, states, views, counts, knewAll } = this;
     return {
       done,
@@ -107,7 +108,7 @@ export class ClusterState {
     };
   }
 
-  private restore({ done, states, views, counts, knewAll }: Folded): void {
+  private restore({ done, states, views, counts, knewAll }: ClusterSnapshot): void {
     this.done = done;
     this.states = [...states];
     this.views.set(views);
@@ -115,37 +116,37 @@ export class ClusterState {
     this.knewAll = [...knewAll];
   }
 
-  private apply(place: number): void {
+  private apply(index: number): void {
     const { columns, nodes } = this;
-    const name = columns.kinds[columns.kind[place]!]!;
-    const node = columns.node[place]!;
+    const name = columns.kinds[columns.kind[index]!]!;
+    const node = columns.node[index]!;
     if (name === 'knewAll') {
       for (const other of this.knewAll) {
-        this.see(node, other, KNOWN);
-        this.see(other, node, KNOWN);
+        this.setView(node, other, KNOWN);
+        this.setView(other, node, KNOWN);
       }
       this.knewAll.push(node);
-    } else if (name in VIEWS) this.see(node, columns.peer[place]!, VIEWS[name]!);
+    } else if (name in VIEWS) this.setView(node, columns.peer[index]!, VIEWS[name]!);
     else {
       // A restarted node begins with an empty view.
       if (name === 'started' && this.states[node] !== 'not started') {
-        for (let member = 1; member <= nodes; member++) this.see(node, member, NOT_KNOWN);
+        for (let member = 1; member <= nodes; member++) this.setView(node, member, NOT_KNOWN);
       }
-      this.change(node, STATES[name]!);
+      this.setState(node, STATES[name]!);
     }
   }
 
-  private see(observer: number, member: number, view: number): void {
-    const place = member * (this.nodes + 1) + observer;
+  private setView(observer: number, member: number, view: number): void {
+    const index = member * (this.nodes + 1) + observer;
     if (this.states[observer] === 'up' && observer !== member) {
-      this.counts[member * VIEW_KINDS + this.views[place]!]!--;
+      this.counts[member * VIEW_KINDS + this.views[index]!]!--;
       this.counts[member * VIEW_KINDS + view]!++;
     }
-    this.views[place] = view;
+    this.views[index] = view;
   }
 
   /** Sets a node's state and updates the counts, which include only live observers. */
-  private change(node: number, state: NodeState): void {
+  private setState(node: number, state: NodeState): void {
     const by = Number(state === 'up') - Number(this.states[node] === 'up');
     this.states[node] = state;
     if (by === 0) return;

@@ -8,7 +8,7 @@ import type { Outcome, Reason } from '../node/store/store-messages';
 import { classifyOutcome, OUTCOMES } from './outcomes';
 
 /** An event has the same index in every column. Its id is that index plus 1. */
-export interface Columns {
+export interface EventColumns {
   /**
    * Event time, strictly increasing: the tick, plus a fraction that orders events within the tick.
    */
@@ -25,7 +25,7 @@ export interface Columns {
    * For a message, an index into `types`. For a finished operation, 1 plus an index into
    * `OUTCOMES`.
    */
-  readonly word: Uint8Array<ArrayBuffer>;
+  readonly subtype: Uint8Array<ArrayBuffer>;
   /**
    * For a sent message, the index of its delivery, loss or drop. For the start of an operation, the
    * index of its end. Otherwise -1.
@@ -46,7 +46,7 @@ export interface Columns {
 const BLOCK = 1024;
 
 /** The event payload fields that the columns use. */
-interface Said {
+interface EventPayload {
   readonly key?: string;
   readonly member?: number;
   readonly client?: number;
@@ -57,7 +57,7 @@ interface Said {
 
 const MESSAGES = ['sent', 'delivered', 'lost', 'dropped'];
 
-export function columnsOf(history: History): Columns {
+export function buildColumns(history: History): EventColumns {
   const { length, kinds } = history;
   const numbers = () => new Int32Array(length);
   const [node, cause, peer, key] = [numbers(), numbers(), numbers(), numbers()];
@@ -65,7 +65,7 @@ export function columnsOf(history: History): Columns {
   const columns = {
     at: new Float64Array(length),
     kind: new Uint8Array(length),
-    word: new Uint8Array(length),
+    subtype: new Uint8Array(length),
     ...{ node, cause, peer, key, end, kinds },
   };
   const numberOf = new Map(kinds.map((kind, number) => [kind, number]));
@@ -74,7 +74,7 @@ export function columnsOf(history: History): Columns {
   const begun = new Map<string, number>();
   const keys = new Map([['', 0]]);
   const keyOf = ({ kind, data, cause: before }: EventView) => {
-    const { key: own } = typeof data === 'object' ? (data as Said) : {};
+    const { key: own } = typeof data === 'object' ? (data as EventPayload) : {};
     // A timer does not inherit the key of the event that set it, because it may work on any key.
     if (own === undefined) return before === 0 || kind === 'timer' ? 0 : key[before - 1]!;
     if (!keys.has(own)) keys.set(own, keys.size);
@@ -89,24 +89,25 @@ export function columnsOf(history: History): Columns {
     key[i] = keyOf(event);
     if (MESSAGES.includes(event.kind)) {
       peer[i] = event.a;
-      columns.word[i] = event.c;
+      columns.subtype[i] = event.c;
       types[event.c] ??= event.messages!.nameOf(event.c);
       if (event.kind !== 'sent') end[event.cause - 1] = i;
     } else if (typeof event.data === 'object') {
-      const said = event.data as Said;
-      peer[i] = said.member ?? 0;
-      const id = `${said.client} ${said.request}`;
-      if (isOnce('asked', 'invoked', event.kind, said)) begun.set(id, i);
-      else if (isOnce('answered', 'completed', event.kind, said)) {
-        columns.word[i] = OUTCOMES.indexOf(classifyOutcome(said.outcome!, said.reason!)) + 1;
+      const payload = event.data as EventPayload;
+      peer[i] = payload.member ?? 0;
+      const id = `${payload.client} ${payload.request}`;
+      if (isCountedEvent('asked', 'invoked', event.kind, payload)) begun.set(id, i);
+      else if (isCountedEvent('answered', 'completed', event.kind, payload)) {
+        columns.subtype[i] =
+          OUTCOMES.indexOf(classifyOutcome(payload.outcome!, payload.reason!)) + 1;
         end[begun.get(id) ?? i] = i;
         begun.delete(id);
       }
     }
     i++;
   };
-  history.show({ kinds, on });
-  spread(columns.at);
+  history.replayInto({ kinds, on });
+  spreadWithinTicks(columns.at);
   const lastEnds = new Int32Array(Math.ceil(length / BLOCK)).map((_, block) => {
     return end.subarray(block * BLOCK, (block + 1) * BLOCK).reduce((a, b) => Math.max(a, b), -1);
   });
@@ -124,12 +125,17 @@ export function columnsOf(history: History): Columns {
  * Counts an operation once: by its client's events if it has a client, otherwise by its
  * coordinator's.
  */
-function isOnce(ofClient: string, ofNode: string, kind: string, { client = 0 }: Said): boolean {
-  return kind === (client > 0 ? ofClient : ofNode);
+function isCountedEvent(
+  clientKind: string,
+  nodeKind: string,
+  kind: string,
+  { client = 0 }: EventPayload,
+): boolean {
+  return kind === (client > 0 ? clientKind : nodeKind);
 }
 
 /** Spreads the events of each tick evenly over that tick, so that every event has a unique time. */
-function spread(at: Float64Array): void {
+function spreadWithinTicks(at: Float64Array): void {
   for (let first = 0; first < at.length;) {
     let next = first + 1;
     while (next < at.length && at[next] === at[first]) next++;
@@ -140,7 +146,7 @@ function spread(at: Float64Array): void {
 }
 
 /** Returns the index of the first event after the given time. */
-export function placeAfter(at: Float64Array, moment: number): number {
+export function indexAfter(at: Float64Array, moment: number): number {
   let [low, high] = [0, at.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
@@ -153,12 +159,12 @@ export function placeAfter(at: Float64Array, moment: number): number {
 /**
  * Returns the start indexes of the messages and operations in flight just before the given event.
  */
-export function underWay({ end, lastEnds }: Columns, place: number): number[] {
+export function findInFlight({ end, lastEnds }: EventColumns, index: number): number[] {
   const found = [];
-  for (let first = 0; first < place; first += BLOCK) {
-    if (lastEnds[first / BLOCK]! < place) continue;
-    const next = Math.min(place, first + BLOCK);
-    for (let i = first; i < next; i++) if (end[i]! >= place) found.push(i);
+  for (let first = 0; first < index; first += BLOCK) {
+    if (lastEnds[first / BLOCK]! < index) continue;
+    const next = Math.min(index, first + BLOCK);
+    for (let i = first; i < next; i++) if (end[i]! >= index) found.push(i);
   }
   return found;
 }

@@ -1,31 +1,31 @@
 /** Shows two runs side by side with a shared player, starting where they diverge. */
 
-import { momentInWords } from '../scenario/time-words';
+import { formatTime } from '../scenario/time-words';
 import { element, link } from './elements';
-import { figure } from './in-words';
+import { formatNumber } from './in-words';
 import { Player } from './player';
 import { RunView } from './run-view';
-import type { Outcome, ShownRun } from './shown-run';
-import { copyOf, simulate } from './simulated-run';
+import type { ViewerOutcome, ViewerRun } from './shown-run';
+import { cloneTemplate, simulate } from './simulated-run';
 
 /** Length in ticks of the initial range around the divergence. */
 const LENGTH = 40;
 
-export function mountComparison(place: HTMLElement, runs: readonly ShownRun[]): void {
+export function mountComparison(container: HTMLElement, runs: readonly ViewerRun[]): void {
   const { signal } = new AbortController();
-  const controls = copyOf('player');
+  const controls = cloneTemplate('player');
   controls.hidden = true;
-  const parting = element('p', 'parting', 'Running both scenarios…');
-  const head = element('header', 'both', parting, controls);
-  const views = runs.map(() => copyOf('run-view'));
-  place.replaceChildren(head, element('div', 'side-by-side', ...views));
+  const status = element('p', 'parting', 'Running both scenarios…');
+  const head = element('header', 'both', status, controls);
+  const views = runs.map(() => cloneTemplate('run-view'));
+  container.replaceChildren(head, element('div', 'side-by-side', ...views));
   const { tickMicros } = runs[0]!.scenario;
   const player = new Player(controls, tickMicros, signal);
-  const outcomes: Outcome[] = [];
+  const outcomes: ViewerOutcome[] = [];
   const shown: RunView[] = [];
   for (const [i, run] of runs.entries()) {
     const view = views[i]!;
-    const show = (outcome: Outcome, ask: ConstructorParameters<typeof RunView>[3]) => {
+    const show = (outcome: ViewerOutcome, ask: ConstructorParameters<typeof RunView>[3]) => {
       outcomes[i] = outcome;
       shown[i] = new RunView(view, run, outcome, ask, player, signal);
       const [a, b] = outcomes;
@@ -33,42 +33,45 @@ export function mountComparison(place: HTMLElement, runs: readonly ShownRun[]): 
       return shown[i];
     };
     const onFailure = () => {
-      parting.textContent = 'Cannot compare the runs because one simulation stopped with an error.';
+      status.textContent = 'Cannot compare the runs because one simulation stopped with an error.';
     };
     simulate(view, run, signal, { show, onFailure });
   }
 
-  function begin(a: Outcome, b: Outcome): void {
-    const event = partingOf(a, b);
+  function begin(a: ViewerOutcome, b: ViewerOutcome): void {
+    const event = findDivergence(a, b);
     const moments = [a, b].map(({ columns }) => columns.at[event] ?? Infinity);
     const first = Math.min(...moments);
     controls.hidden = false;
     player.begin(shown, LENGTH);
     if (first === Infinity) {
-      parting.textContent =
+      status.textContent =
         a.fingerprint === b.fingerprint
           ? 'The runs are identical.'
           : 'The runs diverge after the last event that the viewer can show.';
       player.goTo(runs[0]!.scenario.durationTicks / 2);
       return;
     }
-    const goThere = () => {
-      player.choose(first, LENGTH);
+    const goToDivergence = () => {
+      player.selectAt(first, LENGTH);
       // Select the first differing event in each run, even if the two have different times.
       for (const [i, moment] of moments.entries()) {
         if (moment !== Infinity) shown[i]!.show(moment, { middle: moment, length: LENGTH }, true);
       }
     };
-    const inWords = momentInWords(Math.floor(first), tickMicros);
-    parting.replaceChildren(
-      link(`The runs diverge at event ${figure(event + 1)}, at ${inWords}.`, goThere),
+    const time = formatTime(Math.floor(first), tickMicros);
+    status.replaceChildren(
+      link(`The runs diverge at event ${formatNumber(event + 1)}, at ${time}.`, goToDivergence),
     );
-    goThere();
+    goToDivergence();
   }
 }
 
 /** Returns the index of the first event that differs between the runs or exists in only one. */
-function partingOf({ prints: a }: Outcome, { prints: b }: Outcome): number {
+function findDivergence(
+  { fingerprints: a }: ViewerOutcome,
+  { fingerprints: b }: ViewerOutcome,
+): number {
   let event = 0;
   while (event < a.length && a[event] === b[event]) event++;
   return event;

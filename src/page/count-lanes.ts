@@ -3,24 +3,24 @@
 import { max, range, sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { stack } from 'd3-shape';
-import { figure } from './in-words';
-import type { Lane, Named } from './lane';
+import { formatNumber } from './in-words';
+import type { Lane, LegendItem } from './lane';
 import { OUTCOME_COLORS, OUTCOMES } from './outcomes';
-import type { Counted, Counts } from './time-counts';
+import type { CountedKind, TimelineCounts } from './time-counts';
 
 /** Distance between bars in pixels. It also determines the time span of a bucket. */
-export const STEP = 3;
-const BARS = 40;
-const MARK = 7;
+export const BAR_PITCH = 3;
+const BAR_HEIGHT = 40;
+const MARK_HEIGHT = 7;
 
-const COLOURS: Readonly<Record<Counted, string>> = {
+const COLORS: Readonly<Record<CountedKind, string>> = {
   ...OUTCOME_COLORS,
   suspected: 'open',
   removed: 'bad',
 };
 
 /** Formats a count for the legend, such as `2 failed`. */
-export function countInWords(name: Counted, count: number): string {
+export function formatCount(name: CountedKind, count: number): string {
   const words = {
     ok: 'ok',
     notFound: 'key not found',
@@ -30,19 +30,19 @@ export function countInWords(name: Counted, count: number): string {
     suspected: count === 1 ? 'suspicion' : 'suspicions',
     removed: count === 1 ? 'removal' : 'removals',
   };
-  return `${figure(count)} ${words[name]}`;
+  return `${formatNumber(count)} ${words[name]}`;
 }
 
-function named(counts: Counts, name: Counted): Named {
+function legendItem(counts: TimelineCounts, name: CountedKind): LegendItem {
   const total = sum(counts[name]);
-  return [countInWords(name, total), total === 0 ? 'line' : COLOURS[name]];
+  return [formatCount(name, total), total === 0 ? 'line' : COLORS[name]];
 }
 
-export function operationsLane(counts: Counts): Lane {
+export function operationsLane(counts: TimelineCounts): Lane {
   const bars = range(counts.ok.length);
   const most = max(bars, (bar) => sum(OUTCOMES, (name) => counts[name][bar]!))!;
-  const height = scaleLinear([0, most], [0, BARS]);
-  const stacked = stack<number, Counted>()
+  const height = scaleLinear([0, most], [0, BAR_HEIGHT]);
+  const stacked = stack<number, CountedKind>()
     .keys(['fail', 'unknown', 'exists', 'notFound', 'ok'])
     .value((bar, name) => {
       const count = counts[name][bar]!;
@@ -54,30 +54,31 @@ export function operationsLane(counts: Counts): Lane {
     (name) => (name !== 'notFound' && name !== 'exists') || sum(counts[name]) > 0,
   );
   return {
-    names: [['operations'], ...listed.map((name) => named(counts, name))],
-    height: BARS + 4,
-    draw: ({ context, colour }, x, top) => {
-      const bottom = top + BARS + 4;
+    names: [['operations'], ...listed.map((name) => legendItem(counts, name))],
+    height: BAR_HEIGHT + 4,
+    draw: ({ context, color }, x, top) => {
+      const bottom = top + BAR_HEIGHT + 4;
       for (const outcome of stacked) {
-        context.fillStyle = colour(COLOURS[outcome.key]);
+        context.fillStyle = color(COLORS[outcome.key]);
         for (const [bar, [low, high]] of outcome.entries()) {
-          context.fillRect(x(0) + bar * STEP, bottom - high, STEP - 1, high - low);
+          context.fillRect(x(0) + bar * BAR_PITCH, bottom - high, BAR_PITCH - 1, high - low);
         }
       }
     },
   };
 }
 
-export function membersLane(counts: Counts): Lane {
+export function membersLane(counts: TimelineCounts): Lane {
   const names = ['suspected', 'removed'] as const;
   return {
-    names: names.map((name) => named(counts, name)),
-    height: names.length * MARK,
-    draw: ({ context, colour }, x, top) => {
+    names: names.map((name) => legendItem(counts, name)),
+    height: names.length * MARK_HEIGHT,
+    draw: ({ context, color }, x, top) => {
       for (const [row, name] of names.entries()) {
-        context.fillStyle = colour(COLOURS[name]);
+        context.fillStyle = color(COLORS[name]);
         for (const [bar, count] of counts[name].entries()) {
-          if (count > 0) context.fillRect(x(0) + bar * STEP, top + row * MARK, 2, MARK - 1);
+          if (count > 0)
+            context.fillRect(x(0) + bar * BAR_PITCH, top + row * MARK_HEIGHT, 2, MARK_HEIGHT - 1);
         }
       }
     },

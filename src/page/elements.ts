@@ -5,7 +5,7 @@ export function byId(id: string): HTMLElement {
 }
 
 /** Finds an element of a view by class name. Ids would not be unique when a page has two views. */
-export function part(view: HTMLElement, name: string): HTMLElement {
+export function findPart(view: HTMLElement, name: string): HTMLElement {
   return view.querySelector<HTMLElement>(`.${name}`)!;
 }
 
@@ -23,12 +23,14 @@ export function element<K extends keyof HTMLElementTagNameMap>(
 /**
  * Replaces an element's children. If a button had focus, focuses the new button with the same text.
  */
-export function refill(place: Element, ...content: readonly Node[]): void {
+export function replaceKeepingFocus(container: Element, ...content: readonly Node[]): void {
   const { activeElement } = document;
-  const words = place.contains(activeElement) ? activeElement!.textContent : undefined;
-  place.replaceChildren(...content);
-  if (words === undefined) return;
-  const again = [...place.querySelectorAll('button')].find((each) => each.textContent === words);
+  const focusedText = container.contains(activeElement) ? activeElement!.textContent : undefined;
+  container.replaceChildren(...content);
+  if (focusedText === undefined) return;
+  const again = [...container.querySelectorAll('button')].find(
+    (each) => each.textContent === focusedText,
+  );
   again?.focus({ preventScroll: true });
 }
 

@@ -1,7 +1,7 @@
 /** Converts the fault steps of a run into labeled time intervals. */
 
-import { changeInWords } from '../analysis/explain/change-words';
-import { listed } from '../analysis/explain/listed';
+import { describeFault } from '../analysis/explain/change-words';
+import { joinWithAnd } from '../analysis/explain/listed';
 import { nodesIn } from '../analysis/explain/steps';
 import { nodeName } from '../node/address';
 import type { ResolvedFault, Target } from '../scenario/fault-plan';
@@ -19,7 +19,7 @@ export interface FaultBand {
 
 /** The action that ends each kind of node fault. */
 const ENDED_BY = { crash: 'start', leave: 'start', pause: 'resume' } as const;
-const DONE = { crash: 'down', leave: 'left the cluster', pause: 'paused' } as const;
+const STATE_LABELS = { crash: 'down', leave: 'left the cluster', pause: 'paused' } as const;
 
 export function faultBands(
   faults: readonly ResolvedFault[],
@@ -40,7 +40,7 @@ export function faultBands(
       return [...new Set(ends)].map((to) => {
         const together = nodes.filter((_, place) => ends[place] === to);
         return {
-          text: `${listed(together.map(nodeName))} ${DONE[action]}`,
+          text: `${joinWithAnd(together.map(nodeName))} ${STATE_LABELS[action]}`,
           from,
           to,
           isState: true,
@@ -48,13 +48,13 @@ export function faultBands(
       });
     }
     if ('partition' in step || 'link' in step) {
-      const heal = later.find((other) => 'heal' in other && isOf(other.heal, step.id));
+      const heal = later.find((other) => 'heal' in other && isStepOrRepeat(other.heal, step.id));
       const sides = 'partition' in step ? { sides: step.partition.map(nodesIn) } : {};
       return [
-        { text: changeInWords(step, tickMicros), from, to: heal?.at ?? durationTicks, ...sides },
+        { text: describeFault(step, tickMicros), from, to: heal?.at ?? durationTicks, ...sides },
       ];
     }
-    const text = changeInWords(step, tickMicros);
+    const text = describeFault(step, tickMicros);
     return text === '' || 'heal' in step ? [] : [{ text, from, to: from }];
   });
 }
@@ -65,6 +65,6 @@ function targetOf(step: ResolvedFault, action: string): readonly number[] {
 }
 
 /** Whether `id` names the healed step. Each repetition of a step has an id with a ` #N` suffix. */
-function isOf(healed: string, id: string): boolean {
+function isStepOrRepeat(healed: string, id: string): boolean {
   return id === healed || id.startsWith(`${healed} #`);
 }

@@ -1,7 +1,12 @@
 /** Chooses the time range that the diagram shows for a failed check. */
 
-import { placeAfter } from './columns';
-import type { Stretch } from './player';
+import { indexAfter } from './columns';
+
+/** The time range that the diagrams show, in ticks. */
+export interface TimeRange {
+  readonly middle: number;
+  readonly length: number;
+}
 
 /** Margin on each side, as a fraction of the time between the cause and the failure. */
 const MARGIN = 0.1;
@@ -18,10 +23,10 @@ export function fitRange(
   at: Float64Array,
   [from, to]: readonly [from: number, to: number],
   limits: { readonly ticks: number; readonly events: number },
-): Stretch {
+): TimeRange {
   for (let span = to - from; ; span *= SHRINK) {
     const [middle, length] = [to - span / 2, span * (1 + 2 * MARGIN)];
-    const events = placeAfter(at, middle + length / 2) - placeAfter(at, middle - length / 2);
+    const events = indexAfter(at, middle + length / 2) - indexAfter(at, middle - length / 2);
     const fits = length <= limits.ticks && events <= limits.events;
     if (fits || span < MIN_SPAN_TICKS) return { middle, length };
   }

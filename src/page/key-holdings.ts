@@ -1,7 +1,7 @@
 /** Computes, in the worker, which version of each key every replica holds at a point of the run. */
 
-import { Copies, type KeyCopies } from '../analysis/checks/copies';
-import { quoted } from '../analysis/explain/words';
+import { ReplicaTracker, type KeyReplication } from '../analysis/checks/copies';
+import { quoteValue } from '../analysis/explain/words';
 import { WriteVersions } from '../analysis/explain/write-versions';
 import type { History } from '../history/history';
 import type { Address } from '../node/address';
@@ -29,7 +29,7 @@ export interface KeyRow {
 }
 
 /** The most recently changed keys. `count` is the total number of keys that match the filter. */
-export interface KeysShown {
+export interface KeysResponse {
   readonly place: number;
   readonly rows: readonly KeyRow[];
   readonly count: number;
@@ -39,7 +39,7 @@ const ROWS_MAX = 8;
 
 export class KeyHoldings {
   private readonly writes = new WriteVersions();
-  private copies: Copies;
+  private copies: ReplicaTracker;
   /** Number of events replayed into `copies`. */
   private place = 0;
 
@@ -47,21 +47,21 @@ export class KeyHoldings {
     private readonly history: History,
     private readonly scenario: Scenario,
   ) {
-    this.copies = this.noCopies();
+    this.copies = this.emptyCopies();
     const on = ({ id, data }: EventView) => {
-      const told = data as StoreEvent;
-      if (told.kind === 'served' || told.kind === 'completed') this.writes.on(id, told);
+      const payload = data as StoreEvent;
+      if (payload.kind === 'served' || payload.kind === 'completed') this.writes.on(id, payload);
     };
-    history.show({ kinds: ['served', 'completed'], on });
+    history.replayInto({ kinds: ['served', 'completed'], on });
   }
 
   /** Returns the keys that contain `text`, as of just before the event at the given index. */
-  at(place: number, text: string): KeysShown {
+  at(place: number, text: string): KeysResponse {
     if (place < this.place) {
-      this.copies = this.noCopies();
+      this.copies = this.emptyCopies();
       this.place = 0;
     }
-    this.history.show(this.copies, this.place, place);
+    this.history.replayInto(this.copies, this.place, place);
     this.place = place;
     const found = [...this.copies.keys].filter(([key]) => key.includes(text));
     const latest = found.sort(([, a], [, b]) => b.changedAt - a.changedAt).slice(0, ROWS_MAX);
@@ -72,19 +72,19 @@ export class KeyHoldings {
     return { place, rows, count: found.length };
   }
 
-  private noCopies(): Copies {
+  private emptyCopies(): ReplicaTracker {
     const { cluster } = this.scenario;
-    return new Copies(cluster.store?.replicas ?? 0, ringPlan(cluster));
+    return new ReplicaTracker(cluster.store?.replicas ?? 0, ringPlan(cluster));
   }
 
   /** @param isExpired whether the last acknowledged write has expired */
   private holdings(
     key: string,
-    { acknowledged, held, isWritten }: KeyCopies,
-    isOver: boolean,
+    { acknowledged, held, isWritten }: KeyReplication,
+    isExpired: boolean,
   ): Holding[] {
     const { copies } = this;
-    const nodes = new Set([...copies.rightNodes(key), ...copies.keepers(key)]);
+    const nodes = new Set([...copies.liveReplicas(key), ...copies.nodesStoring(key)]);
     const versionOf = (node: Address) => held.get(node) ?? NO_VERSION;
     const newestFirst = [...nodes].sort((a, b) => {
       return compareVersions(versionOf(b), versionOf(a)) || a - b;
@@ -95,10 +95,10 @@ export class KeyHoldings {
       const version = versionOf(node);
       if (last === undefined || compareVersions(version, last) !== 0) {
         const newer = compareVersions(version, acknowledged);
-        const ofNothing = isWritten ? 'short' : 'muted';
-        const present = version === NO_VERSION ? ofNothing : newer < 0 ? 'unknown' : 'good';
-        const state = isOver && newer <= 0 ? 'muted' : present;
-        const text = isOver && newer === 0 ? 'expired' : this.textOf(version);
+        const missingState = isWritten ? 'short' : 'muted';
+        const present = version === NO_VERSION ? missingState : newer < 0 ? 'unknown' : 'good';
+        const state = isExpired && newer <= 0 ? 'muted' : present;
+        const text = isExpired && newer === 0 ? 'expired' : this.textOf(version);
         holdings.push({ text, nodes: [], state });
       }
       holdings.at(-1)!.nodes.push(node);
@@ -109,8 +109,8 @@ export class KeyHoldings {
 
   private textOf(version: Version): string {
     if (version === NO_VERSION) return 'missing';
-    const told = this.writes.of(version)?.told;
-    if (told === undefined) return 'unknown value';
-    return told.operation === 'delete' ? 'deleted' : quoted(told.value);
+    const payload = this.writes.of(version)?.result;
+    if (payload === undefined) return 'unknown value';
+    return payload.operation === 'delete' ? 'deleted' : quoteValue(payload.value);
   }
 }

@@ -1,14 +1,14 @@
 /** The key table: the most recently changed keys and the value on each replica. */
 
 import { nodeName } from '../node/address';
-import { element, link, part, refill } from './elements';
-import { figure } from './in-words';
-import type { KeysShown } from './key-holdings';
+import { element, link, findPart, replaceKeepingFocus } from './elements';
+import { formatNumber } from './in-words';
+import type { KeysResponse } from './key-holdings';
 
 /** @param choose called with the clicked key */
 export function showKeys(
   view: HTMLElement,
-  { rows, count }: KeysShown,
+  { rows, count }: KeysResponse,
   choose: (key: string) => void,
 ): void {
   const cells = rows.map(({ key, holdings }) => {
@@ -22,14 +22,14 @@ export function showKeys(
     });
     return element('tr', '', name, element('td', '', element('ul', '', ...lines)));
   });
-  const keys = part(view, 'keys');
+  const keys = findPart(view, 'keys');
   keys.hidden = false;
-  refill(keys.querySelector('tbody')!, ...cells);
-  part(view, 'keys-count').textContent = countInWords(rows.length, count);
+  replaceKeepingFocus(keys.querySelector('tbody')!, ...cells);
+  findPart(view, 'keys-count').textContent = formatKeyCount(rows.length, count);
 }
 
-function countInWords(shown: number, count: number): string {
+function formatKeyCount(shown: number, count: number): string {
   if (count === 0) return 'No keys yet.';
-  const all = `${figure(count)} ${count === 1 ? 'key' : 'keys'}`;
+  const all = `${formatNumber(count)} ${count === 1 ? 'key' : 'keys'}`;
   return count > shown ? `Showing the ${shown} most recently changed of ${all}.` : `${all}.`;
 }

@@ -1,13 +1,13 @@
 /** A lane is one horizontal section of the timeline: a legend with a chart below it. */
 
-import type { Pen } from './pen';
+import type { DrawingContext } from './pen';
 import type { TimeScale } from './time-scale';
 
 /** A legend label, with the color of its swatch if it has one. */
-export type Named = readonly [text: string, colour?: string];
+export type LegendItem = readonly [text: string, colour?: string];
 
 export interface Lane {
-  readonly names: readonly Named[];
+  readonly names: readonly LegendItem[];
   readonly height: number;
-  readonly draw: (pen: Pen, x: TimeScale, top: number) => void;
+  readonly draw: (pen: DrawingContext, x: TimeScale, top: number) => void;
 }

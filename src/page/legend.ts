@@ -1,7 +1,7 @@
 /** The legend above a timeline lane. It wraps onto more lines on narrow screens. */
 
-import type { Named } from './lane';
-import { measureText, type Pen } from './pen';
+import type { LegendItem } from './lane';
+import { measureText, type DrawingContext } from './pen';
 
 // Sizes in pixels.
 const LINE_HEIGHT = 18;
@@ -12,11 +12,11 @@ const SWATCH_ADVANCE = 13;
 
 export interface Legend {
   readonly height: number;
-  readonly draw: (pen: Pen, top: number) => void;
+  readonly draw: (pen: DrawingContext, top: number) => void;
 }
 
 /** Lays out `items` between the x coordinates `left` and `right`. */
-export function layOutLegend(items: readonly Named[], left: number, right: number): Legend {
+export function layOutLegend(items: readonly LegendItem[], left: number, right: number): Legend {
   let [x, line] = [left, 0];
   const placed = items.map(([text, swatch]) => {
     const indent = swatch === undefined ? 0 : SWATCH_ADVANCE;
@@ -28,13 +28,13 @@ export function layOutLegend(items: readonly Named[], left: number, right: numbe
   });
   return {
     height: TOP_MARGIN + (line + 1) * LINE_HEIGHT,
-    draw: ({ context, colour }, top) => {
+    draw: ({ context, color }, top) => {
       for (const item of placed) {
         if (item.swatch !== undefined) {
-          context.fillStyle = colour(item.swatch);
+          context.fillStyle = color(item.swatch);
           context.fillRect(item.x, top + item.y - 6, SWATCH_SIZE, SWATCH_SIZE);
         }
-        context.fillStyle = colour('muted');
+        context.fillStyle = color('muted');
         context.fillText(item.text, item.x + item.indent, top + item.y - 1);
       }
     },

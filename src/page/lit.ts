@@ -1,8 +1,8 @@
 /** Finds the causes and effects to highlight for the selected event. */
 
-import type { Columns } from './columns';
+import type { EventColumns } from './columns';
 
-export interface Lit {
+export interface CausalHighlight {
   readonly event: number;
   readonly causes: ReadonlySet<number>;
   /** In event order, at most `EFFECTS_MAX`. */
@@ -15,11 +15,11 @@ const EFFECTS_MAX = 200;
  * Effects stop at timers, because a periodic timer would extend them to the end of the run.
  * @param messages indexes of additional `sent` events to highlight as causes
  */
-export function litBy(
-  { cause, end, kind, kinds }: Columns,
+export function findHighlight(
+  { cause, end, kind, kinds }: EventColumns,
   event: number,
   messages: readonly number[] = [],
-): Lit {
+): CausalHighlight {
   const causes = new Set<number>();
   for (let i = cause[event]!; i >= 0; i = cause[i]!) causes.add(i);
   for (const sent of messages) causes.add(sent).add(Math.max(sent, end[sent]!));

@@ -2,31 +2,32 @@
 
 import { Application } from '../experiment/application';
 import type { Address } from '../node/address';
-import type { ShownRun } from './shown-run';
+import type { ViewerRun } from './shown-run';
 
-export class NodeStates {
+export class NodeInspector {
   private application: Application;
   /** The event count of the previous query. */
-  private place = 0;
+  private eventCount = 0;
 
-  constructor(private readonly run: ShownRun) {
-    this.application = this.begun();
+  constructor(private readonly run: ViewerRun) {
+    this.application = this.restart();
   }
 
   /**
    * Returns a node's state after the given number of events and their immediate effects, or
    * undefined if the node is down.
    */
-  at(place: number, node: Address): unknown {
+  at(eventCount: number, node: Address): unknown {
     // A simulation cannot run backward, so restart it.
-    if (place < this.place) this.application = this.begun();
-    this.place = place;
+    if (eventCount < this.eventCount) this.application = this.restart();
+    this.eventCount = eventCount;
     const { simulation } = this.application;
-    if (place > simulation.log.count) this.application.advance(place - simulation.log.count);
+    if (eventCount > simulation.log.count)
+      this.application.advance(eventCount - simulation.log.count);
     return simulation.inspect(node);
   }
 
-  private begun(): Application {
+  private restart(): Application {
     return new Application(this.run.scenario, this.run.seed);
   }
 }

@@ -1,15 +1,15 @@
 /** The node table: each node's state, and its status in the other nodes' membership views. */
 
 import { nodeName } from '../node/address';
-import type { ClusterState, Seen } from './cluster-state';
-import { element, link, part, refill } from './elements';
+import type { ClusterState, PeerStatusCounts } from './cluster-state';
+import { element, link, findPart, replaceKeepingFocus } from './elements';
 import type { FaultBand } from './fault-bands';
-import { type ShownNode, STATE_COLOURS } from './ring-drawing';
-import { figure } from './in-words';
-import type { Outcome } from './shown-run';
+import { type RingNode, STATE_COLORS } from './ring-drawing';
+import { formatNumber } from './in-words';
+import type { ViewerOutcome } from './shown-run';
 
-export interface NodeRow extends ShownNode {
-  readonly seen: Seen;
+export interface NodeRow extends RingNode {
+  readonly seen: PeerStatusCounts;
 }
 
 /** Maximum number of rows. For a larger cluster, the table lists only unhealthy nodes. */
@@ -17,15 +17,17 @@ const ROWS_MAX = 24;
 
 /** Returns one row per node, in ring order. */
 export function nodeRows(
-  { ring, faults }: Outcome,
+  { ring, faults }: ViewerOutcome,
   state: ClusterState,
   moment: number,
 ): NodeRow[] {
-  const cuts = inForce(faults, moment).flatMap(({ sides }) => (sides === undefined ? [] : [sides]));
+  const partitions = activeFaults(faults, moment).flatMap(({ sides }) =>
+    sides === undefined ? [] : [sides],
+  );
   return ring.map((node) => {
     const own = state.stateOf(node);
-    const seen = state.seen(node);
-    const isCut = own === 'up' && cutFrom(cuts, node) > (ring.length - 1) / 2;
+    const seen = state.peerStatus(node);
+    const isCut = own === 'up' && countUnreachable(partitions, node) > (ring.length - 1) / 2;
     const isDoubted = seen.suspected + seen.unknown > 0;
     return { node, seen, state: isCut ? 'cut off' : own, isDoubted };
   });
@@ -35,17 +37,17 @@ export function nodeRows(
 export function showNodes(
   view: HTMLElement,
   rows: readonly NodeRow[],
-  { faults }: Outcome,
+  { faults }: ViewerOutcome,
   moment: number,
   choose: (node: number) => void,
 ): void {
-  const told = [...rows].sort((a, b) => a.node - b.node);
-  const telling = told.length <= ROWS_MAX ? told : told.filter(isTelling);
-  const some = telling.slice(0, ROWS_MAX);
-  part(view, 'nodes-count').textContent = countInWords(told.length, telling.length);
+  const sorted = [...rows].sort((a, b) => a.node - b.node);
+  const notable = sorted.length <= ROWS_MAX ? sorted : sorted.filter(isUnhealthy);
+  const some = notable.slice(0, ROWS_MAX);
+  findPart(view, 'nodes-count').textContent = formatRowCount(sorted.length, notable.length);
   const cells = some.map(({ node, state, seen }) => {
-    const patch = element('span', 'state', state);
-    patch.style.color = `var(--${STATE_COLOURS[state]})`;
+    const badge = element('span', 'state', state);
+    badge.style.color = `var(--${STATE_COLORS[state]})`;
     const chooseIt = () => {
       choose(node);
     };
@@ -55,34 +57,37 @@ export function showNodes(
       'tr',
       '',
       name,
-      element('td', '', patch),
-      element('td', '', state === 'not started' ? '' : seenInWords(seen)),
+      element('td', '', badge),
+      element('td', '', state === 'not started' ? '' : formatPeerStatus(seen)),
     );
   });
-  refill(part(view, 'nodes').querySelector('tbody')!, ...cells);
-  const others = inForce(faults, moment).filter(({ isState }) => isState !== true);
+  replaceKeepingFocus(findPart(view, 'nodes').querySelector('tbody')!, ...cells);
+  const others = activeFaults(faults, moment).filter(({ isState }) => isState !== true);
   const lines = others.map(({ text }) => element('li', '', text));
-  part(view, 'faults').replaceChildren(...lines);
+  findPart(view, 'faults').replaceChildren(...lines);
 }
 
 /** @param notable number of nodes that qualify for the table; equal to `all` in a small cluster */
-function countInWords(all: number, telling: number): string {
-  if (all === telling) return '';
-  const quiet = `${figure(all - telling)} of ${figure(all)} nodes are up and seen as alive by all peers.`;
-  return telling > ROWS_MAX ? `${quiet} Showing the first ${ROWS_MAX} of the rest.` : quiet;
+function formatRowCount(all: number, notable: number): string {
+  if (all === notable) return '';
+  const quiet = `${formatNumber(all - notable)} of ${formatNumber(all)} nodes are up and seen as alive by all peers.`;
+  return notable > ROWS_MAX ? `${quiet} Showing the first ${ROWS_MAX} of the rest.` : quiet;
 }
 
-function isTelling({ state, isDoubted }: NodeRow): boolean {
+function isUnhealthy({ state, isDoubted }: NodeRow): boolean {
   return state !== 'up' || isDoubted;
 }
 
-function inForce(faults: readonly FaultBand[], moment: number): FaultBand[] {
+function activeFaults(faults: readonly FaultBand[], moment: number): FaultBand[] {
   return faults.filter(({ from, to }) => from <= moment && moment < to);
 }
 
 /** Returns the number of nodes that the active partitions separate from `node`. */
-function cutFrom(cuts: readonly (readonly (readonly number[])[])[], node: number): number {
-  const others = cuts.flatMap((sides) => {
+function countUnreachable(
+  partitions: readonly (readonly (readonly number[])[])[],
+  node: number,
+): number {
+  const others = partitions.flatMap((sides) => {
     return sides.some((side) => side.includes(node))
       ? sides.filter((side) => !side.includes(node))
       : [];
@@ -90,7 +95,7 @@ function cutFrom(cuts: readonly (readonly (readonly number[])[])[], node: number
   return new Set(others.flat()).size;
 }
 
-function seenInWords({ known, suspected, unknown }: Seen): string {
+function formatPeerStatus({ known, suspected, unknown }: PeerStatusCounts): string {
   const all = known + suspected + unknown;
   if (all === 0) return 'no live peers';
   if (known === all) return `seen alive by all ${all}`;

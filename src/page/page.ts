@@ -3,9 +3,9 @@
 import { mountComparison } from './comparison';
 import { byId } from './elements';
 import { mountRun } from './mount-run';
-import type { ShownRun } from './shown-run';
+import type { ViewerRun } from './shown-run';
 
-const runs = JSON.parse(byId('run').textContent) as ShownRun[];
+const runs = JSON.parse(byId('run').textContent) as ViewerRun[];
 document.title = runs.map(({ scenario, seed }) => `${scenario.name}, seed ${seed}`).join(' | ');
 if (runs.length === 1) mountRun(byId('runs'), runs[0]!);
 else mountComparison(byId('runs'), runs);

@@ -1,11 +1,11 @@
 /** Canvas helpers: device pixel scaling, theme colors and text measurement. */
 
-export interface Pen {
+export interface DrawingContext {
   readonly context: CanvasRenderingContext2D;
   readonly width: number;
   readonly height: number;
   /** Returns the value of the CSS color variable `--name`. */
-  readonly colour: (name: string) => string;
+  readonly color: (name: string) => string;
 }
 
 const FONT = '12px system-ui, sans-serif';
@@ -19,7 +19,7 @@ export function measureText(text: string): number {
 }
 
 /** Clears a canvas and sizes it to `height` and to the width of its parent. */
-export function penOn(canvas: HTMLCanvasElement, height: number): Pen {
+export function prepareCanvas(canvas: HTMLCanvasElement, height: number): DrawingContext {
   const width = canvas.parentElement!.clientWidth;
   const scale = devicePixelRatio;
   const [across, down] = [Math.round(width * scale), Math.round(height * scale)];
@@ -35,13 +35,13 @@ export function penOn(canvas: HTMLCanvasElement, height: number): Pen {
   context.font = FONT;
   context.textBaseline = 'middle';
   const styles = getComputedStyle(canvas);
-  const colours = new Map<string, string>();
-  const colour = (name: string) => {
-    const known = colours.get(name) ?? styles.getPropertyValue(`--${name}`);
-    colours.set(name, known);
+  const colorCache = new Map<string, string>();
+  const color = (name: string) => {
+    const known = colorCache.get(name) ?? styles.getPropertyValue(`--${name}`);
+    colorCache.set(name, known);
     return known;
   };
-  return { context, width, height, colour };
+  return { context, width, height, color };
 }
 
 /** Truncates `text` with an ellipsis to fit in `width` pixels. */

@@ -1,39 +1,34 @@
 /** Playback controls. The player owns the current time and zoom of one run or of a comparison. */
 
-import { momentInWords } from '../scenario/time-words';
-import { part } from './elements';
-
-/** The time range that the diagrams show, in ticks. */
-export interface Stretch {
-  readonly middle: number;
-  readonly length: number;
-}
+import { formatTime } from '../scenario/time-words';
+import { findPart } from './elements';
+import type { TimeRange } from './fit-range';
 
 /** A view that follows the player's current time. */
-export interface Follower {
+export interface PlayerListener {
   readonly durationTicks: number;
   /** The longest range, in ticks, that the view's diagram can show. */
   readonly lengthMax: number;
   /** @param isSelected whether to select the event at exactly this time */
-  show(moment: number, seen: Stretch, isChosen: boolean): void;
+  show(moment: number, range: TimeRange, isSelected: boolean): void;
   /** Returns the time of the next or previous visible event, or undefined if there is none. */
   next(by: 1 | -1): number | undefined;
 }
 
 /** Playback speed: real seconds needed to play through the visible range. */
-const PASSING_SECONDS = 4;
-export const LEAST_TICKS = 4;
+const SECONDS_PER_SCREEN = 4;
+export const MIN_RANGE_TICKS = 4;
 /** Selector for input fields, in which keyboard shortcuts are disabled. */
 const FIELDS = 'textarea, select, input:not([type=range], [type=checkbox]), [contenteditable=true]';
 
 export class Player {
-  private followers: readonly Follower[] = [];
+  private listeners: readonly PlayerListener[] = [];
   private moment = 0;
   /** Length of the visible range in ticks. */
-  private length = LEAST_TICKS;
+  private length = MIN_RANGE_TICKS;
   private middle = 0;
   /** Timestamp of the previous animation frame, or undefined while paused. */
-  private playedAt: number | undefined;
+  private lastFrameAt: number | undefined;
   private readonly slider: HTMLInputElement;
 
   /**
@@ -45,15 +40,15 @@ export class Player {
     private readonly tickMicros: number | undefined,
     signal: AbortSignal,
   ) {
-    this.slider = part(controls, 'slider') as HTMLInputElement;
+    this.slider = findPart(controls, 'slider') as HTMLInputElement;
     this.slider.addEventListener('input', () => {
       this.goTo(Number(this.slider.value));
     });
     const on = (name: string, action: () => void) => {
-      part(controls, name).addEventListener('click', action);
+      findPart(controls, name).addEventListener('click', action);
     };
     on('play', () => {
-      this.play(this.playedAt === undefined);
+      this.play(this.lastFrameAt === undefined);
     });
     on('back', () => {
       this.step(-1);
@@ -71,9 +66,9 @@ export class Player {
   }
 
   /** @param length initial length of the visible range, in ticks */
-  begin(followers: readonly Follower[], length: number): void {
-    this.followers = followers;
-    this.length = this.possible(length);
+  begin(listeners: readonly PlayerListener[], length: number): void {
+    this.listeners = listeners;
+    this.length = this.clampLength(length);
     this.slider.max = String(this.durationTicks);
   }
 
@@ -83,58 +78,58 @@ export class Player {
   }
 
   /** Moves to the time of an event and selects that event. */
-  choose(moment: number, length = this.length, middle = moment): void {
+  selectAt(moment: number, length = this.length, middle = moment): void {
     this.play(false);
-    this.length = this.possible(length);
+    this.length = this.clampLength(length);
     this.show(moment, true, middle);
   }
 
   /** @param factor multiplies the length of the visible range */
   zoom(factor: number): void {
-    this.look({ middle: this.middle, length: this.length * factor });
+    this.setRange({ middle: this.middle, length: this.length * factor });
   }
 
   /** Pans or zooms without changing the current time. */
-  look({ middle, length }: Stretch): void {
-    this.length = this.possible(length);
-    this.show(this.moment, this.isChosen, middle);
+  setRange({ middle, length }: TimeRange): void {
+    this.length = this.clampLength(length);
+    this.show(this.moment, this.isSelected, middle);
   }
 
-  private possible(length: number): number {
-    const most = this.followers.map(({ lengthMax }) => lengthMax);
-    return Math.max(LEAST_TICKS, Math.min(length, ...most));
+  private clampLength(length: number): number {
+    const most = this.listeners.map(({ lengthMax }) => lengthMax);
+    return Math.max(MIN_RANGE_TICKS, Math.min(length, ...most));
   }
 
-  private isChosen = false;
+  private isSelected = false;
 
   private get durationTicks(): number {
-    return Math.max(...this.followers.map(({ durationTicks }) => durationTicks));
+    return Math.max(...this.listeners.map(({ durationTicks }) => durationTicks));
   }
 
-  private show(moment: number, isChosen: boolean, middle = moment): void {
+  private show(moment: number, isSelected: boolean, middle = moment): void {
     this.moment = Math.min(moment, this.durationTicks);
     this.middle = middle;
-    this.isChosen = isChosen;
-    const inWords = momentInWords(Math.floor(this.moment), this.tickMicros);
-    part(this.controls, 'now').textContent = inWords;
+    this.isSelected = isSelected;
+    const label = formatTime(Math.floor(this.moment), this.tickMicros);
+    findPart(this.controls, 'now').textContent = label;
     this.slider.value = String(this.moment);
-    this.slider.setAttribute('aria-valuetext', inWords);
-    const seen = { middle, length: this.length };
-    for (const follower of this.followers) follower.show(this.moment, seen, isChosen);
+    this.slider.setAttribute('aria-valuetext', label);
+    const range = { middle, length: this.length };
+    for (const listener of this.listeners) listener.show(this.moment, range, isSelected);
   }
 
   private step(by: 1 | -1): void {
-    const moments = this.followers.flatMap((follower) => follower.next(by) ?? []);
-    if (moments.length > 0) this.choose(by * Math.min(...moments.map((moment) => by * moment)));
+    const moments = this.listeners.flatMap((listener) => listener.next(by) ?? []);
+    if (moments.length > 0) this.selectAt(by * Math.min(...moments.map((moment) => by * moment)));
   }
 
   /** Space toggles playback and the arrow keys step, unless the focused element uses these keys. */
   private onKey(event: KeyboardEvent): void {
-    if (this.followers.length === 0 || event.altKey || event.ctrlKey || event.metaKey) return;
+    if (this.listeners.length === 0 || event.altKey || event.ctrlKey || event.metaKey) return;
     const target = event.target as HTMLElement;
     if (target.closest(FIELDS) !== null) return;
     if (event.key === ' ' && target.closest('button, summary, input[type=checkbox]') === null) {
-      this.play(this.playedAt === undefined);
+      this.play(this.lastFrameAt === undefined);
     } else if (event.key === 'ArrowRight') this.step(1);
     else if (event.key === 'ArrowLeft') this.step(-1);
     else return;
@@ -142,30 +137,30 @@ export class Player {
   }
 
   private play(isOn: boolean): void {
-    if (isOn === (this.playedAt !== undefined)) return;
-    const button = part(this.controls, 'play');
+    if (isOn === (this.lastFrameAt !== undefined)) return;
+    const button = findPart(this.controls, 'play');
     button.classList.toggle('playing', isOn);
     button.setAttribute('aria-label', isOn ? 'Pause' : 'Play');
-    this.playedAt = isOn ? performance.now() : undefined;
+    this.lastFrameAt = isOn ? performance.now() : undefined;
     if (!isOn) return;
     if (this.moment >= this.durationTicks) this.moment = 0;
     requestAnimationFrame(() => {
-      this.playOn();
+      this.advanceFrame();
     });
   }
 
-  private playOn(): void {
-    if (this.playedAt === undefined) return;
+  private advanceFrame(): void {
+    if (this.lastFrameAt === undefined) return;
     const now = performance.now();
-    const seconds = (now - this.playedAt) / 1000;
-    this.playedAt = now;
-    this.show(this.moment + (seconds * this.length) / PASSING_SECONDS, false);
+    const seconds = (now - this.lastFrameAt) / 1000;
+    this.lastFrameAt = now;
+    this.show(this.moment + (seconds * this.length) / SECONDS_PER_SCREEN, false);
     if (this.moment >= this.durationTicks) {
       this.play(false);
       return;
     }
     requestAnimationFrame(() => {
-      this.playOn();
+      this.advanceFrame();
     });
   }
 }

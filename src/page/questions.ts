@@ -1,22 +1,22 @@
 /** Throttles queries to the worker, since the current time can change faster than it responds. */
 
 /** Keeps one request in flight. Of the requests made in the meantime, only the latest is sent. */
-export class Questions<Q> {
-  private isAsked = false;
+export class RequestThrottle<Q> {
+  private isInFlight = false;
   private waiting: Q | undefined;
   /** The previous request as JSON, used to skip duplicates. */
   private last = '';
 
-  constructor(private readonly send: (question: Q) => void) {}
+  constructor(private readonly send: (query: Q) => void) {}
 
-  ask(question: Q): void {
-    const text = JSON.stringify(question);
+  request(query: Q): void {
+    const text = JSON.stringify(query);
     if (text === this.last) return;
     this.last = text;
-    if (this.isAsked) this.waiting = question;
+    if (this.isInFlight) this.waiting = query;
     else {
-      this.isAsked = true;
-      this.send(question);
+      this.isInFlight = true;
+      this.send(query);
     }
   }
 
@@ -24,7 +24,7 @@ export class Questions<Q> {
   next(): void {
     const { waiting } = this;
     this.waiting = undefined;
-    this.isAsked = waiting !== undefined;
+    this.isInFlight = waiting !== undefined;
     if (waiting !== undefined) this.send(waiting);
   }
 }

@@ -1,43 +1,43 @@
 /** Renders a finished run at the player's current time and handles input on its panels. */
 
 import { type Address, isClient, nodeName } from '../node/address';
-import { choices } from './choices';
+import { mountFilterMenu } from './choices';
 import { ClusterState } from './cluster-state';
-import { placeAfter } from './columns';
+import { indexAfter } from './columns';
 import { Diagram, EVENTS_MAX, HOSTS_MAX } from './diagram';
-import { element, link, part } from './elements';
-import { fitRange } from './fit-range';
-import { type Lit, litBy } from './lit';
+import { element, link, findPart } from './elements';
+import { fitRange, type TimeRange } from './fit-range';
+import { type CausalHighlight, findHighlight } from './lit';
 import { nodeRows, showNodes } from './node-table';
-import { type Follower, LEAST_TICKS, type Player, type Stretch } from './player';
-import { Questions } from './questions';
-import { figure } from './in-words';
-import { drawRing, hostNear, type Places } from './ring-drawing';
+import { type PlayerListener, MIN_RANGE_TICKS, type Player } from './player';
+import { RequestThrottle } from './questions';
+import { formatNumber } from './in-words';
+import { drawRing, hostNear, type HostPositions } from './ring-drawing';
 import { showKeys } from './key-table';
-import type { KeysShown } from './key-holdings';
+import type { KeysResponse } from './key-holdings';
 import { StateView } from './state-view';
 import type {
   FailureCause,
-  KeysAsked,
-  NodeStateShown,
-  StateAsked,
-  Outcome,
-  ShownCheck,
-  ShownRun,
-  Story,
-  ToSimulator,
+  KeysRequest,
+  NodeStateResponse,
+  NodeStateRequest,
+  ViewerOutcome,
+  ViewerCheck,
+  ViewerRun,
+  EventDetails,
+  WorkerRequest,
 } from './shown-run';
-import { showExplained, showStory } from './story-view';
-import { TimeLine } from './time-line';
+import { showExplanation, showEventDetails } from './story-view';
+import { Timeline } from './time-line';
 import { TimeZoom } from './time-zoom';
 
 /** Approximate number of events in the initial diagram, assuming that they are evenly spaced. */
-const EVENTS_SHOWN = 120;
+const INITIAL_EVENTS = 120;
 /** Number of causes that the diagram zooms to when it jumps to an event. */
 const CAUSES_SHOWN = 6;
 const ZOOM = 2;
 const HINT = 'Click an event or a message to see its causes and effects.';
-const RESULTS: Readonly<Record<ShownCheck['result'], string>> = {
+const RESULTS: Readonly<Record<ViewerCheck['result'], string>> = {
   good: 'passed',
   short: 'failed',
   unknown: 'undecided',
@@ -48,13 +48,13 @@ const EXPECTED_FAILURE_RESULTS: typeof RESULTS = {
   unknown: 'undecided',
 };
 
-export class RunView implements Follower {
+export class RunView implements PlayerListener {
   readonly durationTicks: number;
   readonly lengthMax: number;
   private readonly tickMicros: number | undefined;
   private moment = 0;
-  private lit: Lit | undefined;
-  private seen: Stretch = { middle: 0, length: 1 };
+  private highlight: CausalHighlight | undefined;
+  private range: TimeRange = { middle: 0, length: 1 };
   private hiddenHosts: ReadonlySet<number> = new Set();
   private hiddenTypes: ReadonlySet<number> = new Set();
   /** Only keys that contain this text are shown. An empty string disables the filter. */
@@ -65,14 +65,14 @@ export class RunView implements Follower {
   private readonly state: ClusterState;
   private readonly diagram: Diagram;
   private readonly diagramZoom: TimeZoom;
-  private readonly timeLine: TimeLine;
+  private readonly timeLine: Timeline;
   /** Positions of the nodes and clients on the ring canvas, for hit testing. */
-  private places: Places = new Map();
-  private readonly keys: Questions<KeysAsked>;
-  private readonly states: Questions<StateAsked>;
+  private positions: HostPositions = new Map();
+  private readonly keys: RequestThrottle<KeysRequest>;
+  private readonly states: RequestThrottle<NodeStateRequest>;
   private readonly stateView: StateView;
   /** The node whose internal state is displayed. */
-  private inside: Address | undefined;
+  private inspectedNode: Address | undefined;
 
   /**
    * @param view an instance of the `run-view` template
@@ -80,30 +80,30 @@ export class RunView implements Follower {
    */
   constructor(
     private readonly view: HTMLElement,
-    run: ShownRun,
-    private readonly outcome: Outcome,
-    private readonly ask: (what: ToSimulator) => void,
+    run: ViewerRun,
+    private readonly outcome: ViewerOutcome,
+    private readonly request: (what: WorkerRequest) => void,
     private readonly player: Player,
     private readonly signal: AbortSignal,
   ) {
-    this.keys = new Questions<KeysAsked>(ask);
-    this.states = new Questions<StateAsked>(ask);
+    this.keys = new RequestThrottle<KeysRequest>(request);
+    this.states = new RequestThrottle<NodeStateRequest>(request);
     this.stateView = new StateView(view);
     const { columns } = outcome;
     const { cluster, durationTicks } = run.scenario;
     this.state = new ClusterState(columns, cluster.nodes);
-    this.timeLine = new TimeLine(part(view, 'time-line') as HTMLCanvasElement, run, outcome);
-    const diagram = part(view, 'diagram') as HTMLCanvasElement;
+    this.timeLine = new Timeline(findPart(view, 'time-line') as HTMLCanvasElement, run, outcome);
+    const diagram = findPart(view, 'diagram') as HTMLCanvasElement;
     this.diagram = new Diagram(diagram, columns, run.scenario);
     this.durationTicks = durationTicks;
     this.tickMicros = run.scenario.tickMicros;
     this.lengthMax = durationTicks * Math.min(1, EVENTS_MAX / columns.at.length);
-    const lengths = [LEAST_TICKS, this.lengthMax] as const;
-    this.diagramZoom = new TimeZoom(diagram, durationTicks, lengths, (seen) => {
-      player.look(seen);
+    const lengths = [MIN_RANGE_TICKS, this.lengthMax] as const;
+    this.diagramZoom = new TimeZoom(diagram, durationTicks, lengths, (range) => {
+      player.setRange(range);
     });
     this.showChecks();
-    this.listen();
+    this.addListeners();
     // Run the two slow steps as separate tasks to keep the page responsive.
     setTimeout(() => {
       this.state.goTo(columns.at.length);
@@ -116,10 +116,10 @@ export class RunView implements Follower {
   }
 
   /** Jumps to the first failed check, or to the given time if no check failed. */
-  begin(moment: number): void {
+  open(moment: number): void {
     const { checks, columns } = this.outcome;
     // The diagram draws at most HOSTS_MAX hosts, so a large cluster needs a longer range.
-    const events = EVENTS_SHOWN * Math.max(1, columns.hosts.length / HOSTS_MAX);
+    const events = INITIAL_EVENTS * Math.max(1, columns.hosts.length / HOSTS_MAX);
     this.player.begin([this], (this.durationTicks * events) / columns.at.length);
     // Unexpected failures are sorted before expected ones.
     const failed = checks.find(({ cause }) => cause !== undefined);
@@ -127,75 +127,75 @@ export class RunView implements Follower {
     else this.jump(failed.event!, failed.cause);
   }
 
-  show(moment: number, seen: Stretch, isChosen: boolean): void {
+  show(moment: number, range: TimeRange, isSelected: boolean): void {
     this.moment = Math.min(moment, this.durationTicks);
-    this.seen = seen;
+    this.range = range;
     const { at } = this.outcome.columns;
-    const event = placeAfter(at, moment) - 1;
-    if (isChosen && at[event] === moment) this.tellOf(event);
-    else this.tellNothing();
+    const event = indexAfter(at, moment) - 1;
+    if (isSelected && at[event] === moment) this.highlightEvent(event);
+    else this.clearHighlight();
     this.draw();
   }
 
   next(by: 1 | -1): number | undefined {
     const { at } = this.outcome.columns;
-    const next = placeAfter(at, this.moment);
-    let event = by === 1 ? next : (this.lit?.event ?? next) - 1;
+    const next = indexAfter(at, this.moment);
+    let event = by === 1 ? next : (this.highlight?.event ?? next) - 1;
     while (event >= 0 && event < at.length && !this.isShown(event)) event += by;
     return at[event];
   }
 
   /** Shows the worker's description of an event, unless the selection has changed since. */
-  tell(story: Story): void {
-    if (story.event !== this.lit?.event) return;
-    showStory(this.view, story, this.outcome.columns, this.tickMicros, {
+  showEvent(story: EventDetails): void {
+    if (story.event !== this.highlight?.event) return;
+    showEventDetails(this.view, story, this.outcome.columns, this.tickMicros, {
       choose: (event) => {
-        this.choose(event);
+        this.selectEvent(event);
       },
       explain: (event) => {
-        this.ask({ explain: event });
+        this.request({ explain: event });
       },
     });
   }
 
   /** Shows the full explanation of an event, unless the selection has changed since. */
   explain(event: number, lines: readonly string[]): void {
-    if (event === this.lit?.event) showExplained(this.view, lines);
+    if (event === this.highlight?.event) showExplanation(this.view, lines);
   }
 
-  showKeys(keys: KeysShown): void {
+  showKeys(keys: KeysResponse): void {
     this.keys.next();
     showKeys(this.view, keys, (key) => {
-      this.chooseKeys(key);
+      this.filterKeys(key);
     });
   }
 
-  showState(inside: NodeStateShown): void {
+  showState(inspectedNode: NodeStateResponse): void {
     this.states.next();
     // Ignore the response if a different node is now selected. Keep it if the panel is closed:
     // reopening the same node would not repeat the request.
-    if (this.inside !== undefined && inside.node !== this.inside) return;
-    this.stateView.show(inside);
+    if (this.inspectedNode !== undefined && inspectedNode.node !== this.inspectedNode) return;
+    this.stateView.show(inspectedNode);
   }
 
-  private chooseNode(node: Address | undefined): void {
-    part(this.view, 'inside').hidden = node === undefined;
+  private selectNode(node: Address | undefined): void {
+    findPart(this.view, 'inside').hidden = node === undefined;
     if (node !== undefined) {
-      const title = part(this.view, 'inside-title');
+      const title = findPart(this.view, 'inside-title');
       title.textContent = `State of ${nodeName(node)}`;
       // Focusing scrolls the panel into view; it may be far from the clicked node.
       title.focus();
-      if (node !== this.inside) {
+      if (node !== this.inspectedNode) {
         const waiting = element('li', 'muted', 'Replaying the run to this point…');
-        part(this.view, 'node-state').replaceChildren(waiting);
+        findPart(this.view, 'node-state').replaceChildren(waiting);
       }
     }
-    this.inside = node;
+    this.inspectedNode = node;
     this.draw();
   }
 
-  private chooseKeys(text: string): void {
-    (part(this.view, 'key') as HTMLInputElement).value = text;
+  private filterKeys(text: string): void {
+    (findPart(this.view, 'key') as HTMLInputElement).value = text;
     this.keyText = text;
     const { keys } = this.outcome.columns;
     this.shownKeys = new Set(keys.flatMap((key, i) => (i > 0 && key.includes(text) ? [i] : [])));
@@ -219,16 +219,16 @@ export class RunView implements Follower {
         );
       },
     );
-    part(this.view, 'checks').replaceChildren(...rows);
+    findPart(this.view, 'checks').replaceChildren(...rows);
   }
 
-  private listen(): void {
+  private addListeners(): void {
     const { signal } = this;
     const on = (name: string, action: () => void) => {
-      part(this.view, name).addEventListener('click', action);
+      findPart(this.view, name).addEventListener('click', action);
     };
     on('close', () => {
-      this.chooseNode(undefined);
+      this.selectNode(undefined);
     });
     on('closer', () => {
       this.player.zoom(1 / ZOOM);
@@ -236,31 +236,31 @@ export class RunView implements Follower {
     on('farther', () => {
       this.player.zoom(ZOOM);
     });
-    const key = part(this.view, 'key') as HTMLInputElement;
+    const key = findPart(this.view, 'key') as HTMLInputElement;
     key.hidden = this.outcome.columns.keys.length === 1;
     key.addEventListener('input', () => {
-      this.chooseKeys(key.value);
+      this.filterKeys(key.value);
     });
-    part(this.view, 'time-line').addEventListener('click', ({ offsetX }) => {
-      this.player.goTo(this.timeLine.momentAt(offsetX));
+    findPart(this.view, 'time-line').addEventListener('click', ({ offsetX }) => {
+      this.player.goTo(this.timeLine.timeAt(offsetX));
     });
-    part(this.view, 'ring').addEventListener('click', ({ offsetX, offsetY }) => {
-      const node = hostNear(this.places, offsetX, offsetY);
-      if (node !== undefined) this.chooseNode(node);
+    findPart(this.view, 'ring').addEventListener('click', ({ offsetX, offsetY }) => {
+      const node = hostNear(this.positions, offsetX, offsetY);
+      if (node !== undefined) this.selectNode(node);
     });
-    part(this.view, 'diagram').addEventListener('click', ({ offsetX, offsetY }) => {
+    findPart(this.view, 'diagram').addEventListener('click', ({ offsetX, offsetY }) => {
       const event = this.diagram.eventNear(offsetX, offsetY);
-      if (event !== undefined) this.choose(event);
+      if (event !== undefined) this.selectEvent(event);
     });
     const drawAll = () => {
       this.timeLine.draw();
       this.draw();
     };
     addEventListener('resize', drawAll, { signal });
-    const colours = matchMedia('(prefers-color-scheme: dark)');
-    colours.addEventListener('change', drawAll, { signal });
-    choices(
-      part(this.view, 'hosts') as HTMLDetailsElement,
+    const colorScheme = matchMedia('(prefers-color-scheme: dark)');
+    colorScheme.addEventListener('change', drawAll, { signal });
+    mountFilterMenu(
+      findPart(this.view, 'hosts') as HTMLDetailsElement,
       this.outcome.columns.hosts.map((host) => [host, nodeName(host)]),
       (hidden) => {
         this.hiddenHosts = hidden;
@@ -271,8 +271,8 @@ export class RunView implements Follower {
     const types = this.outcome.columns.types.flatMap((name, type) => {
       return name === '' ? [] : [[type, name] as const];
     });
-    choices(
-      part(this.view, 'types') as HTMLDetailsElement,
+    mountFilterMenu(
+      findPart(this.view, 'types') as HTMLDetailsElement,
       types,
       (hidden) => {
         this.hiddenTypes = hidden;
@@ -283,53 +283,53 @@ export class RunView implements Follower {
   }
 
   /** Returns a note on why the diagram is empty or incomplete, or '' if none is needed. */
-  private leftOut(hosts: number): string {
+  private describeOmissions(hosts: number): string {
     if (hosts === 0) return 'No nodes are selected.';
     if (this.keyText !== '' && this.shownKeys.size === 0) {
       return `No key contains ${JSON.stringify(this.keyText)}.`;
     }
     if (hosts <= HOSTS_MAX) return '';
-    return `Showing ${HOSTS_MAX} of ${figure(hosts)} nodes and clients. Use the Nodes menu to select others.`;
+    return `Showing ${HOSTS_MAX} of ${formatNumber(hosts)} nodes and clients. Use the Nodes menu to select others.`;
   }
 
   private isShown(event: number): boolean {
-    const { node, kind, kinds, word, key } = this.outcome.columns;
+    const { node, kind, kinds, subtype, key } = this.outcome.columns;
     if (this.keyText !== '' && !this.shownKeys.has(key[event]!)) return false;
     if (this.hiddenHosts.has(node[event]!)) return false;
     const isMessage = ['sent', 'delivered', 'lost', 'dropped'].includes(kinds[kind[event]!]!);
-    return !isMessage || !this.hiddenTypes.has(word[event]!);
+    return !isMessage || !this.hiddenTypes.has(subtype[event]!);
   }
 
-  private choose(event: number): void {
-    this.player.choose(this.outcome.columns.at[event]!);
+  private selectEvent(event: number): void {
+    this.player.selectAt(this.outcome.columns.at[event]!);
   }
 
   /** Selects an event and zooms to its nearest causes, or to the whole cause of a failure. */
   private jump(event: number, cause: FailureCause | undefined): void {
     const { columns } = this.outcome;
-    const { causes } = litBy(columns, event);
+    const { causes } = findHighlight(columns, event);
     const first = [...causes].slice(0, CAUSES_SHOWN).at(-1) ?? event;
     const moment = columns.at[event]!;
     const from = Math.min(columns.at[first]!, cause?.from ?? moment);
     const limits = { ticks: this.lengthMax, events: EVENTS_MAX };
     const { middle, length } = fitRange(columns.at, [from, moment], limits);
-    this.player.choose(moment, length, middle);
+    this.player.selectAt(moment, length, middle);
   }
 
-  private tellOf(event: number): void {
-    if (event === this.lit?.event) return;
+  private highlightEvent(event: number): void {
+    if (event === this.highlight?.event) return;
     const { checks, columns } = this.outcome;
     const failed = checks.find((check) => check.event === event && check.cause !== undefined);
-    this.lit = litBy(columns, event, failed?.cause?.messages);
-    this.ask({ describe: event, effects: this.lit.effects });
+    this.highlight = findHighlight(columns, event, failed?.cause?.messages);
+    this.request({ describe: event, effects: this.highlight.effects });
   }
 
-  private tellNothing(): void {
-    this.lit = undefined;
+  private clearHighlight(): void {
+    this.highlight = undefined;
     // Avoid updating the DOM on every frame during playback.
-    if (part(this.view, 'event').textContent === HINT) return;
-    part(this.view, 'event').textContent = HINT;
-    part(this.view, 'story').replaceChildren();
+    if (findPart(this.view, 'event').textContent === HINT) return;
+    findPart(this.view, 'event').textContent = HINT;
+    findPart(this.view, 'story').replaceChildren();
   }
 
   /** Schedules a redraw, at most one per animation frame. */
@@ -345,29 +345,32 @@ export class RunView implements Follower {
   private drawNow(): void {
     const { outcome, moment } = this;
     const { columns } = outcome;
-    const place = placeAfter(columns.at, moment);
-    this.state.goTo(place);
+    const index = indexAfter(columns.at, moment);
+    this.state.goTo(index);
     const rows = nodeRows(outcome, this.state, moment);
     // Draw the canvases first. They read their width, which would force a reflow after a DOM
     // update.
-    const ring = part(this.view, 'ring') as HTMLCanvasElement;
-    this.places = drawRing(
+    const ring = findPart(this.view, 'ring') as HTMLCanvasElement;
+    this.positions = drawRing(
       ring,
       rows,
       this.outcome.columns.hosts.filter(isClient),
       columns,
       moment,
-      place,
+      index,
     );
     const hosts = this.outcome.columns.hosts.filter((host) => !this.hiddenHosts.has(host));
-    part(this.view, 'left-out').textContent = this.leftOut(hosts.length);
+    findPart(this.view, 'left-out').textContent = this.describeOmissions(hosts.length);
     const isShown = (event: number) => this.isShown(event);
-    this.diagramZoom.follow(this.diagram.draw(moment, this.seen, { hosts, isShown }, this.lit));
-    part(this.view, 'marker').style.setProperty('--at', String(moment / this.durationTicks));
+    this.diagramZoom.sync(
+      this.diagram.draw(moment, this.range, { hosts, isShown }, this.highlight),
+    );
+    findPart(this.view, 'marker').style.setProperty('--at', String(moment / this.durationTicks));
     showNodes(this.view, rows, outcome, moment, (node) => {
-      this.chooseNode(node);
+      this.selectNode(node);
     });
-    if (this.inside !== undefined) this.states.ask({ stateOf: this.inside, at: place });
-    if (columns.keys.length > 1) this.keys.ask({ keysAt: place, text: this.keyText });
+    if (this.inspectedNode !== undefined)
+      this.states.request({ stateOf: this.inspectedNode, at: index });
+    if (columns.keys.length > 1) this.keys.request({ keysAt: index, text: this.keyText });
   }
 }

@@ -2,12 +2,12 @@
 
 import type { Address } from '../node/address';
 import type { Scenario } from '../scenario/scenario';
-import type { Columns } from './columns';
+import type { EventColumns } from './columns';
 import type { FaultBand } from './fault-bands';
-import type { KeysShown } from './key-holdings';
+import type { KeysResponse } from './key-holdings';
 
 /** The input from which the viewer reproduces a run. */
-export interface ShownRun {
+export interface ViewerRun {
   readonly scenario: Scenario;
   readonly seed: string;
   /** The file or directory named on the command line. It labels the run in a comparison. */
@@ -19,7 +19,7 @@ export interface ShownRun {
 }
 
 /** The result of a check or of a course test. */
-export interface ShownCheck {
+export interface ViewerCheck {
   readonly name: string;
   readonly result: 'good' | 'short' | 'unknown';
   /** True for a check under `expectFailure`, whose `result` is `good` when the check fails. */
@@ -43,66 +43,66 @@ export interface FailureCause {
 }
 
 /** The results and events of a finished run. */
-export interface Outcome {
+export interface ViewerOutcome {
   readonly fingerprint: string;
   /** Total number of events. It exceeds the length of `columns` if the history was truncated. */
   readonly events: number;
-  readonly result: ShownCheck['result'];
-  readonly inWords: string;
+  readonly result: ViewerCheck['result'];
+  readonly summary: string;
   /** Sorted by result: failed, undecided, passed. */
-  readonly checks: readonly ShownCheck[];
+  readonly checks: readonly ViewerCheck[];
   readonly faults: readonly FaultBand[];
   /** Node addresses, ordered by their first token on the ring. */
   readonly ring: readonly number[];
-  readonly columns: Columns;
+  readonly columns: EventColumns;
   /** The running 32-bit half of the fingerprint after each event, to find where runs diverge. */
-  readonly prints: Int32Array<ArrayBuffer>;
+  readonly fingerprints: Int32Array<ArrayBuffer>;
 }
 
 /** The description of an event. `event` is its index in the columns. */
-export interface ToldEvent {
+export interface DescribedEvent {
   readonly event: number;
   readonly text: string;
 }
 
-export interface Story extends ToldEvent {
+export interface EventDetails extends DescribedEvent {
   /** The causal chain, latest first. */
-  readonly causes: readonly ToldEvent[];
-  readonly effects: readonly ToldEvent[];
+  readonly causes: readonly DescribedEvent[];
+  readonly effects: readonly DescribedEvent[];
 }
 
-export type ToSimulator =
-  | { readonly run: ShownRun }
+export type WorkerRequest =
+  | { readonly run: ViewerRun }
   /** The page computes the effects itself and asks only for their descriptions. */
   | { readonly describe: number; readonly effects: readonly number[] }
   | { readonly explain: number }
-  | KeysAsked
-  | StateAsked;
+  | KeysRequest
+  | NodeStateRequest;
 
 /** Requests a node's internal state after the first `at` events. */
-export interface StateAsked {
+export interface NodeStateRequest {
   readonly stateOf: Address;
   readonly at: number;
 }
 
-export interface NodeStateShown {
+export interface NodeStateResponse {
   readonly node: Address;
   /** Plain data, or undefined if the node is down. */
   readonly state: unknown;
 }
 
 /** Requests the keys and their replicas' values just before the event at index `keysAt`. */
-export interface KeysAsked {
+export interface KeysRequest {
   readonly keysAt: number;
   /** Only keys that contain this text are returned. */
   readonly text: string;
 }
 
-export type FromSimulator =
+export type WorkerResponse =
   | { readonly doneTicks: number }
-  | { readonly outcome: Outcome }
-  | { readonly story: Story }
+  | { readonly outcome: ViewerOutcome }
+  | { readonly story: EventDetails }
   | { readonly explained: number; readonly lines: readonly string[] }
-  | { readonly keys: KeysShown }
-  | { readonly nodeState: NodeStateShown }
+  | { readonly keys: KeysResponse }
+  | { readonly nodeState: NodeStateResponse }
   | { readonly problem: string };

@@ -1,24 +1,24 @@
 /** Runs a scenario in a web worker and routes the worker's messages to the view. */
 
-import { ticksInWords } from '../scenario/time-words';
-import { byId, element, part } from './elements';
-import { figure } from './in-words';
+import { formatDuration } from '../scenario/time-words';
+import { byId, element, findPart } from './elements';
+import { formatNumber } from './in-words';
 import type { RunView } from './run-view';
-import type { FromSimulator, Outcome, ShownRun, ToSimulator } from './shown-run';
+import type { WorkerResponse, ViewerOutcome, ViewerRun, WorkerRequest } from './shown-run';
 
 const simulatorUrl = URL.createObjectURL(
   new Blob([byId('simulator').textContent], { type: 'text/javascript' }),
 );
 
 /** Clones the `<template>` element with the given id. */
-export function copyOf(template: string): HTMLElement {
+export function cloneTemplate(template: string): HTMLElement {
   const { content } = byId(template) as HTMLTemplateElement;
   return element('article', '', content.cloneNode(true));
 }
 
 export interface RunActions {
   /** Creates the view once the simulation has finished. */
-  readonly show: (outcome: Outcome, ask: (what: ToSimulator) => void) => RunView;
+  readonly show: (outcome: ViewerOutcome, request: (what: WorkerRequest) => void) => RunView;
   /** Called if the worker reports an error. */
   readonly onFailure?: () => void;
 }
@@ -29,39 +29,39 @@ export interface RunActions {
  */
 export function simulate(
   view: HTMLElement,
-  run: ShownRun,
+  run: ViewerRun,
   signal: AbortSignal,
   { show, onFailure }: RunActions,
 ): void {
   const { scenario, seed, given } = run;
   const simulator = new Worker(simulatorUrl);
-  const ask = (what: ToSimulator) => {
+  const request = (what: WorkerRequest) => {
     simulator.postMessage(what);
   };
   let shown: RunView | undefined;
   const fail = (problem: string) => {
     onFailure?.();
-    const verdict = part(view, 'verdict');
+    const verdict = findPart(view, 'verdict');
     verdict.textContent = `Simulation error: ${problem}`;
     verdict.classList.add('short');
   };
 
-  const length = ticksInWords(scenario.durationTicks, scenario.tickMicros);
-  part(view, 'title').textContent = scenario.name;
+  const length = formatDuration(scenario.durationTicks, scenario.tickMicros);
+  findPart(view, 'title').textContent = scenario.name;
   const name = given === undefined ? '' : `${given}: `;
-  part(view, 'facts').textContent =
-    `${name}seed ${seed}, ${figure(scenario.cluster.nodes)} nodes, ${length}`;
-  part(view, 'verdict').textContent = 'Running…';
-  simulator.addEventListener('message', ({ data }: MessageEvent<FromSimulator>) => {
+  findPart(view, 'facts').textContent =
+    `${name}seed ${seed}, ${formatNumber(scenario.cluster.nodes)} nodes, ${length}`;
+  findPart(view, 'verdict').textContent = 'Running…';
+  simulator.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) => {
     // A terminated worker may still have messages in the queue.
     if (signal.aborted) return;
     if ('doneTicks' in data) {
-      const progress = part(view, 'progress') as HTMLProgressElement;
+      const progress = findPart(view, 'progress') as HTMLProgressElement;
       progress.value = data.doneTicks / scenario.durationTicks;
     } else if ('outcome' in data) {
       showOutcome(view, run, data.outcome);
-      shown = show(data.outcome, ask);
-    } else if ('story' in data) shown!.tell(data.story);
+      shown = show(data.outcome, request);
+    } else if ('story' in data) shown!.showEvent(data.story);
     else if ('explained' in data) shown!.explain(data.explained, data.lines);
     else if ('nodeState' in data) shown!.showState(data.nodeState);
     else if ('keys' in data) shown!.showKeys(data.keys);
@@ -73,21 +73,23 @@ export function simulate(
   signal.addEventListener('abort', () => {
     simulator.terminate();
   });
-  ask({ run });
+  request({ run });
 }
 
-function showOutcome(view: HTMLElement, { before }: ShownRun, outcome: Outcome): void {
-  part(view, 'progress').remove();
-  const { fingerprint, events, inWords, result } = outcome;
+function showOutcome(view: HTMLElement, { before }: ViewerRun, outcome: ViewerOutcome): void {
+  findPart(view, 'progress').remove();
+  const { fingerprint, events, summary, result } = outcome;
   const kept = outcome.columns.at.length;
-  const shown = kept < events ? ` (showing the first ${figure(kept)})` : '';
-  part(view, 'facts').append(`, ${figure(events)} events${shown}, fingerprint ${fingerprint}`);
-  const verdict = part(view, 'verdict');
-  verdict.textContent = `The run ${inWords}.`;
+  const shown = kept < events ? ` (showing the first ${formatNumber(kept)})` : '';
+  findPart(view, 'facts').append(
+    `, ${formatNumber(events)} events${shown}, fingerprint ${fingerprint}`,
+  );
+  const verdict = findPart(view, 'verdict');
+  verdict.textContent = `The run ${summary}.`;
   verdict.classList.add(result);
   if (before !== undefined && before.fingerprint !== fingerprint) {
-    part(view, 'other').textContent =
+    findPart(view, 'other').textContent =
       `${before.ifOther} The saved fingerprint is ${before.fingerprint}.`;
   }
-  part(view, 'shown').hidden = false;
+  findPart(view, 'shown').hidden = false;
 }

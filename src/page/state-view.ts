@@ -2,8 +2,8 @@
  * Shows a node's internal state as a tree. Short values fit on a line; long ones are collapsible.
  */
 
-import { element, part } from './elements';
-import type { NodeStateShown } from './shown-run';
+import { element, findPart } from './elements';
+import type { NodeStateResponse } from './shown-run';
 
 /** Maximum length, in characters, of a value shown on one line. */
 const LINE_MAX = 160;
@@ -20,7 +20,7 @@ export class StateView {
 
   constructor(private readonly view: HTMLElement) {}
 
-  show({ node, state }: NodeStateShown): void {
+  show({ node, state }: NodeStateResponse): void {
     if (node !== this.node) this.now.clear();
     this.node = node;
     this.before = this.now;
@@ -29,12 +29,12 @@ export class StateView {
       state === undefined
         ? [element('li', 'muted', 'The node is not running.')]
         : entriesOf(state).map(([name, value]) => this.branch('', name, value));
-    part(this.view, 'node-state').replaceChildren(...parts);
+    findPart(this.view, 'node-state').replaceChildren(...parts);
   }
 
-  private branch(above: string, name: string, value: unknown, isInList = false): HTMLElement {
-    const path = `${above}/${name}`;
-    const line = inLine(value);
+  private branch(parentPath: string, name: string, value: unknown, isInList = false): HTMLElement {
+    const path = `${parentPath}/${name}`;
+    const line = formatInline(value);
     const entries = entriesOf(value);
     const isList = Array.isArray(value);
     const isLong = isList && entries.some(([, each]) => typeof each === 'object');
@@ -46,7 +46,7 @@ export class StateView {
     const rest = more > 0 ? [element('li', 'muted', `and ${more} more`)] : [];
     const summary = element('summary', '', name, element('span', 'muted', ` ${entries.length}`));
     const details = element('details', '', summary, element('ul', '', ...shown, ...rest));
-    details.open = this.isOpen.get(path) ?? above === '';
+    details.open = this.isOpen.get(path) ?? parentPath === '';
     details.addEventListener('toggle', () => {
       this.isOpen.set(path, details.open);
     });
@@ -66,14 +66,15 @@ function entriesOf(value: unknown): [name: string, value: unknown][] {
 }
 
 /** Formats a value as `member 3, state alive`. Stops once the line exceeds `LINE_MAX`. */
-function inLine(value: unknown): string {
+function formatInline(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return String(value);
   const entries = entriesOf(value);
   if (entries.length === 0) return 'none';
   let line = '';
   for (const [name, each] of entries) {
-    const text = typeof each === 'object' && each !== null ? `(${inLine(each)})` : inLine(each);
+    const text =
+      typeof each === 'object' && each !== null ? `(${formatInline(each)})` : formatInline(each);
     line += `${line === '' ? '' : ', '}${Array.isArray(value) ? '' : `${name} `}${text}`;
     if (line.length > LINE_MAX) break;
   }

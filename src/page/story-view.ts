@@ -1,39 +1,39 @@
 /** The panel that describes the selected event and links to its causes and effects. */
 
-import { momentInWords } from '../scenario/time-words';
-import { element, link, part } from './elements';
-import type { Columns } from './columns';
-import type { Story, ToldEvent } from './shown-run';
+import { formatTime } from '../scenario/time-words';
+import { element, link, findPart } from './elements';
+import type { EventColumns } from './columns';
+import type { EventDetails, DescribedEvent } from './shown-run';
 
 /** Number of list entries shown before the "more" link. */
 const LINES = 8;
 
-export interface StoryActions {
+export interface EventPanelActions {
   readonly choose: (event: number) => void;
   /** Requests the full explanation, which arrives asynchronously. */
   readonly explain: (event: number) => void;
 }
 
-export function showStory(
+export function showEventDetails(
   view: HTMLElement,
-  { event, text, causes, effects }: Story,
-  { at }: Columns,
+  { event, text, causes, effects }: EventDetails,
+  { at }: EventColumns,
   tickMicros: number | undefined,
-  { choose, explain }: StoryActions,
+  { choose, explain }: EventPanelActions,
 ): void {
-  const timeOf = (index: number) => momentInWords(Math.floor(at[index]!), tickMicros);
-  part(view, 'event').textContent = `${text}.`;
+  const timeOf = (index: number) => formatTime(Math.floor(at[index]!), tickMicros);
+  findPart(view, 'event').textContent = `${text}.`;
   const id = element('p', 'tick', `${timeOf(event)}, event ${event + 1}`);
-  const listOf = (name: string, events: readonly ToldEvent[]) => {
+  const listOf = (name: string, events: readonly DescribedEvent[]) => {
     if (events.length === 0) return [];
-    const rows = events.map((told) => {
-      const tick = element('span', 'tick', timeOf(told.event));
+    const rows = events.map((entry) => {
+      const tick = element('span', 'tick', timeOf(entry.event));
       return element(
         'li',
         '',
         tick,
-        link(told.text, () => {
-          choose(told.event);
+        link(entry.text, () => {
+          choose(entry.event);
         }),
       );
     });
@@ -54,7 +54,7 @@ export function showStory(
   full.addEventListener('toggle', () => {
     if (full.open) explain(event);
   });
-  part(view, 'story').replaceChildren(
+  findPart(view, 'story').replaceChildren(
     id,
     ...listOf('Causes, latest first', causes),
     ...listOf('Effects', effects),
@@ -62,6 +62,6 @@ export function showStory(
   );
 }
 
-export function showExplained(view: HTMLElement, lines: readonly string[]): void {
-  part(view, 'story').querySelector('pre')!.textContent = lines.join('\n');
+export function showExplanation(view: HTMLElement, lines: readonly string[]): void {
+  findPart(view, 'story').querySelector('pre')!.textContent = lines.join('\n');
 }

@@ -1,21 +1,25 @@
 /** Counts operations by outcome, suspicions and removals in equal time buckets. */
 
-import type { Columns } from './columns';
+import type { EventColumns } from './columns';
 import { OUTCOMES } from './outcomes';
 
 export const COUNTED = [...OUTCOMES, 'suspected', 'removed'] as const;
-export type Counted = (typeof COUNTED)[number];
-export type Counts = Readonly<Record<Counted, Uint32Array>>;
+export type CountedKind = (typeof COUNTED)[number];
+export type TimelineCounts = Readonly<Record<CountedKind, Uint32Array>>;
 
 /**
  * @param length length of a bucket in ticks
  * @param bucketCount number of buckets; the last one also counts all later events
  */
-export function countsOf(columns: Columns, length: number, stretches: number): Counts {
+export function countByBucket(
+  columns: EventColumns,
+  length: number,
+  bucketCount: number,
+): TimelineCounts {
   const counts = Object.fromEntries(
-    COUNTED.map((name) => [name, new Uint32Array(stretches)]),
-  ) as Counts;
-  const { at, kind, kinds, word } = columns;
+    COUNTED.map((name) => [name, new Uint32Array(bucketCount)]),
+  ) as TimelineCounts;
+  const { at, kind, kinds, subtype } = columns;
   const ends = [undefined, ...OUTCOMES.map((name) => counts[name])];
   /** The counter to increment, indexed by event kind and then by the `subtype` column. */
   const countsFor = kinds.map((name) => {
@@ -23,8 +27,8 @@ export function countsOf(columns: Columns, length: number, stretches: number): C
     return name === 'suspected' || name === 'removed' ? [counts[name]] : [];
   });
   for (let i = 0; i < kind.length; i++) {
-    const counted = countsFor[kind[i]!]![word[i]!];
-    if (counted !== undefined) counted[Math.min(stretches - 1, Math.floor(at[i]! / length))]!++;
+    const counted = countsFor[kind[i]!]![subtype[i]!];
+    if (counted !== undefined) counted[Math.min(bucketCount - 1, Math.floor(at[i]! / length))]!++;
   }
   return counts;
 }

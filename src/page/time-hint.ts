@@ -3,7 +3,7 @@
 import { element } from './elements';
 
 /** @param linesAt returns the tooltip lines for an x coordinate, starting with the time */
-export function hintOn(canvas: HTMLCanvasElement, linesAt: (x: number) => string[]): void {
+export function attachTooltip(canvas: HTMLCanvasElement, linesAt: (x: number) => string[]): void {
   const hint = element('div', 'hint');
   // Screen readers get this information from the slider and the canvas label.
   hint.ariaHidden = 'true';

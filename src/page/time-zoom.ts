@@ -3,11 +3,11 @@
 import { scaleLinear } from 'd3-scale';
 import { select } from 'd3-selection';
 import { type D3ZoomEvent, zoom, zoomIdentity } from 'd3-zoom';
-import type { Stretch } from './player';
+import type { TimeRange } from './fit-range';
 import type { TimeScale } from './time-scale';
 
 /** Maximum mouse movement, in pixels, that still counts as a click. */
-const CLICK = 4;
+const CLICK_DISTANCE = 4;
 
 type Gesture = D3ZoomEvent<HTMLCanvasElement, undefined>;
 
@@ -16,7 +16,7 @@ export class TimeZoom {
   private readonly zoom = zoom<HTMLCanvasElement, undefined>();
   /** The scale of the whole run, to which the zoom transform is applied. */
   private whole: TimeScale = scaleLinear();
-  private isUnderWay = false;
+  private isGestureActive = false;
 
   /**
    * The third argument is the minimum and maximum length of the visible range, in ticks.
@@ -26,23 +26,23 @@ export class TimeZoom {
     canvas: HTMLCanvasElement,
     private readonly durationTicks: number,
     [least, most]: readonly [number, number],
-    look: (seen: Stretch) => void,
+    onRangeChange: (seen: TimeRange) => void,
   ) {
     this.canvas = select<HTMLCanvasElement, undefined>(canvas);
     this.zoom
-      .filter(isMeant)
+      .filter(isZoomGesture)
       .scaleExtent([durationTicks / most, durationTicks / least])
-      .clickDistance(CLICK)
+      .clickDistance(CLICK_DISTANCE)
       .on('start', () => {
-        this.isUnderWay = true;
+        this.isGestureActive = true;
       })
       .on('zoom', ({ transform, sourceEvent }: Gesture) => {
         if (sourceEvent === null) return;
         const [from = 0, to = 0] = transform.rescaleX(this.whole).domain();
-        look({ middle: (from + to) / 2, length: to - from });
+        onRangeChange({ middle: (from + to) / 2, length: to - from });
       })
       .on('end', () => {
-        this.isUnderWay = false;
+        this.isGestureActive = false;
       });
     this.canvas.call(this.zoom).on('dblclick.zoom', null);
   }
@@ -50,8 +50,8 @@ export class TimeZoom {
   /**
    * Syncs the zoom transform with the visible range, which the buttons and the player also change.
    */
-  follow(x: TimeScale): void {
-    if (this.isUnderWay) return;
+  sync(x: TimeScale): void {
+    if (this.isGestureActive) return;
     const [[from = 0, to = 0], [left = 0, right = 0]] = [x.domain(), x.range()];
     this.whole = scaleLinear([0, this.durationTicks], [left, right]);
     const factor = this.durationTicks / (to - from);
@@ -66,7 +66,7 @@ export class TimeZoom {
 }
 
 /** Ignores one-finger touches and the plain wheel, which scroll the page. */
-function isMeant(event: MouseEvent | TouchEvent | WheelEvent): boolean {
+function isZoomGesture(event: MouseEvent | TouchEvent | WheelEvent): boolean {
   if ('touches' in event) return event.touches.length > 1;
   return event.type === 'wheel' ? event.ctrlKey : event.button === 0;
 }

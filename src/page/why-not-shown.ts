@@ -1,6 +1,6 @@
 /** Limits on the scenarios that the viewer can run. */
 
-import { usersProtocolOf } from '../node/membership/protocols';
+import { customProtocolOf } from '../node/membership/protocols';
 import { estimatedMemory } from '../scenario/memory';
 import type { Scenario } from '../scenario/scenario';
 
@@ -12,9 +12,9 @@ const MEMORY_MAX = 2e9;
 /**
  * Returns why the viewer cannot run a scenario, worded to follow its name, or undefined if it can.
  */
-export function whyNotShown(scenario: Scenario): string | undefined {
+export function findViewerLimit(scenario: Scenario): string | undefined {
   const { cluster } = scenario;
-  if (usersProtocolOf(cluster.membership) !== undefined) {
+  if (customProtocolOf(cluster.membership) !== undefined) {
     return 'uses a custom protocol, which the viewer cannot load';
   }
   const { nodes } = cluster;

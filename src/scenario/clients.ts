@@ -51,7 +51,7 @@ export interface ClientsOptions {
 }
 
 /** Returns the expected number of operations. A closed loop issues fewer. */
-export function operationsOf({
+export function expectedOperationCount({
   count,
   intervalTicks,
   firstTick,

@@ -3,26 +3,26 @@
 import type { FaultStep } from './fault-plan';
 import type { Address } from '../node/address';
 import {
-  type GivenOptions,
+  type MembershipInput,
   protocolOf,
   PROTOCOLS,
   type Protocols,
 } from '../node/membership/protocols';
 import type { StoreOptions } from '../node/store/store';
 import type { DiskOptions } from '../simulation/disk';
-import { leastTicks } from '../simulation/delay';
+import { minDelayTicks } from '../simulation/delay';
 import type { NetworkOptions } from '../simulation/emulnet';
 import { type Expectation, needsAllPairs, PAIRS_NODES_MAX } from './expectation';
 import { type ErrorLocation, fieldAt } from './field-location';
 import { InputError } from './input-error';
 import { membershipOptions, requireMembership } from './membership';
-import { requireMoves } from './moves';
-import { NEEDS_STORE, oneOf, requireFields, requireNodes, whole } from './require';
+import { requireOwnerChanges } from './moves';
+import { NEEDS_STORE, requireOneOf, requireFields, requireNodes, requireInteger } from './require';
 import { requireClients } from './require-clients';
-import { requireFaults, requireHealed } from './require-faults';
+import { requireFaults, requireStepReferences } from './require-faults';
 import { requireNetwork } from './require-network';
 import { requireOperations } from './require-operations';
-import { defaultReplicas, type GivenRing, presetOf, ringSettings } from './ring';
+import { defaultReplicas, type RingInput, presetOf, ringSettings } from './ring';
 import { requirePreset } from './require-preset';
 import { requireRing } from './require-ring';
 import type { Scenario } from './scenario';
@@ -30,7 +30,7 @@ import { COURSE_STORE, requireStore } from './require-store';
 import { clientsOf, type CoordinatorRole } from './clients';
 import { expectations } from './scenario-shape';
 import { disk as fields } from './shapes';
-import { type GivenStorage, requireStorage, storageOptions } from './storage';
+import { type StorageInput, requireStorage, storageOptions } from './storage';
 
 /** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {
@@ -57,7 +57,7 @@ export interface ClusterOptions {
    * 1, TFAIL 5, TREMOVE 20 and join retry 5. The scenario reference lists the defaults of other
    * protocols.
    */
-  readonly membership?: GivenOptions;
+  readonly membership?: MembershipInput;
   /**
    * Enables the store. `true` means three replicas with quorums of two. By default, nodes run only
    * membership.
@@ -69,7 +69,7 @@ export interface ClusterOptions {
    */
   readonly network?: Partial<NetworkOptions>;
   /** Storage engine: memory (default) or a write-ahead log on a simulated disk. */
-  readonly storage?: GivenStorage;
+  readonly storage?: StorageInput;
   /** Default: no latency and a capacity of 10 million records. */
   readonly disk?: Partial<DiskOptions>;
   /** Client operations, or one of the course's tests. Default: none. */
@@ -81,7 +81,7 @@ export interface ClusterOptions {
    * Ring settings, or only the ownership policy. With `auto` (default), the members in each node's
    * view own the ring. With `operator`, the initial nodes own it, up or down.
    */
-  readonly ring?: GivenRing;
+  readonly ring?: RingInput;
   /** Default: `node`. The other roles need the `operator` ring policy. */
   readonly coordinator?: CoordinatorRole;
   /** Nodes that stay down until a `start` step. */
@@ -110,8 +110,8 @@ export function cluster(
   protocols: Protocols = PROTOCOLS,
 ): Scenario {
   const { name = 'cluster', nodes, durationTicks = DURATION_TICKS } = options;
-  whole('nodes', nodes, 1, NODES_MAX);
-  whole('durationTicks', durationTicks, 1, TICKS_MAX);
+  requireInteger('nodes', nodes, 1, NODES_MAX);
+  requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
   const scenario: Scenario = {
     name,
     tickMicros: options.tickMicros,
@@ -122,7 +122,7 @@ export function cluster(
       start: options.start ?? 'joining',
       starts:
         options.starts ??
-        (options.start === 'converged' ? { nodes, ticks: 1 } : startsInTime(nodes)),
+        (options.start === 'converged' ? { nodes, ticks: 1 } : defaultStartRate(nodes)),
       later: options.later ?? [],
       nodeOrder: options.nodeOrder ?? 'arrival',
       membership: membershipOptions(options.membership, protocols),
@@ -146,13 +146,13 @@ export function cluster(
   };
   expectations(scenario.expect, 'expect');
   expectations(scenario.expectFailure, 'expectFailure');
-  requireSense(scenario);
-  requireHealed(scenario.faults);
-  requireMoves(scenario);
+  validateScenario(scenario);
+  requireStepReferences(scenario.faults);
+  requireOwnerChanges(scenario);
   return scenario;
 }
 
-function startsInTime(nodes: number): Scenario['cluster']['starts'] {
+function defaultStartRate(nodes: number): Scenario['cluster']['starts'] {
   const inTime = Math.floor((nodes - 1) / STARTS_PER_TICK) <= LAST_START_TICK;
   return inTime ? { nodes: STARTS_PER_TICK, ticks: 1 } : { nodes, ticks: LAST_START_TICK };
 }
@@ -172,13 +172,13 @@ function storeOptions(given: ClusterOptions['store'], replicas: number): StoreOp
  * Validates a complete scenario, including rules that involve several sections.
  * @throws InputError for the first invalid value
  */
-export function requireSense(scenario: Scenario): void {
+export function validateScenario(scenario: Scenario): void {
   const { cluster: built, network, disk, workload, faults, durationTicks } = scenario;
-  whole('nodes', built.nodes, 1, NODES_MAX);
-  whole('durationTicks', durationTicks, 1, TICKS_MAX);
-  whole(fieldAt('starts', 'nodes'), built.starts.nodes, 1, NODES_MAX);
-  whole(fieldAt('starts', 'ticks'), built.starts.ticks, 1, TICKS_MAX);
-  requireMembership(built.membership, built.nodes, 2 * leastTicks(network.delay));
+  requireInteger('nodes', built.nodes, 1, NODES_MAX);
+  requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
+  requireInteger(fieldAt('starts', 'nodes'), built.starts.nodes, 1, NODES_MAX);
+  requireInteger(fieldAt('starts', 'ticks'), built.starts.ticks, 1, TICKS_MAX);
+  requireMembership(built.membership, built.nodes, 2 * minDelayTicks(network.delay));
   requireStart(built);
   requirePreset(scenario);
   if (built.store !== undefined) requireStore(built.store);
@@ -204,8 +204,8 @@ export function requireSense(scenario: Scenario): void {
     ring: built.ring,
     storage: built.storage,
   });
-  requireTellable('expect', scenario.expect, built.nodes);
-  requireTellable('expectFailure', scenario.expectFailure, built.nodes);
+  requireCheckableSize('expect', scenario.expect, built.nodes);
+  requireCheckableSize('expectFailure', scenario.expectFailure, built.nodes);
   if (scenario.expectFailure.some(({ check }) => check === 'sometimes')) {
     throw new InputError(
       'expectFailure',
@@ -215,16 +215,16 @@ export function requireSense(scenario: Scenario): void {
 }
 
 /** Rejects checks that track every node's view if the cluster is too large for that. */
-function requireTellable(
+function requireCheckableSize(
   place: ErrorLocation,
   expected: readonly Expectation[],
   nodes: number,
 ): void {
-  const untold = expected.find(({ check }) => needsAllPairs(check));
-  if (untold === undefined || nodes <= PAIRS_NODES_MAX) return;
+  const unsupported = expected.find(({ check }) => needsAllPairs(check));
+  if (unsupported === undefined || nodes <= PAIRS_NODES_MAX) return;
   const instead = 'use detectionTime, disseminationTime, falseSuspicions or messageLoad instead';
   const why = `tracks every node's view and supports at most ${PAIRS_NODES_MAX} nodes; ${instead}`;
-  throw new InputError(place, `${untold.check} ${why}`);
+  throw new InputError(place, `${unsupported.check} ${why}`);
 }
 
 function requireStart({ start, starts, nodes, membership }: Scenario['cluster']): void {
@@ -246,7 +246,7 @@ function requireStart({ start, starts, nodes, membership }: Scenario['cluster'])
 
 function requireCoordinator({ cluster: built, workload }: Scenario): void {
   const { coordinator = 'node', store, ring } = built;
-  oneOf('coordinator', coordinator, ['node', 'client', 'server']);
+  requireOneOf('coordinator', coordinator, ['node', 'client', 'server']);
   if (coordinator === 'node') return;
   if (store === undefined) throw new InputError('coordinator', NEEDS_STORE);
   if ('course' in workload) {
@@ -260,7 +260,7 @@ function requireCoordinator({ cluster: built, workload }: Scenario): void {
     const why = 'cannot use sloppy quorums, because it has no failure detector';
     throw new InputError('coordinator', `a ${coordinator} coordinator ${why}`);
   }
-  if (store.hints !== undefined && !isThroughNodes(workload)) {
+  if (store.hints !== undefined && !hasNodeCoordinator(workload)) {
     const why = 'only nodes have a disk to store hints';
     throw new InputError(
       fieldAt('store', 'hints'),
@@ -270,7 +270,7 @@ function requireCoordinator({ cluster: built, workload }: Scenario): void {
 }
 
 /** True if a scripted operation names a node as its coordinator. */
-function isThroughNodes(workload: Scenario['workload']): boolean {
+function hasNodeCoordinator(workload: Scenario['workload']): boolean {
   return (
     'operations' in workload &&
     workload.operations.some(({ coordinator }) => coordinator !== undefined)

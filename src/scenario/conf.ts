@@ -4,9 +4,9 @@ import { closest, distance } from 'fastest-levenshtein';
 import type { FaultStep } from './fault-plan';
 import { COURSE_TESTS, type CourseTest } from './script';
 import { cluster } from './cluster';
-import { InputError, onOneLine } from './input-error';
+import { InputError, escapeControlCharacters } from './input-error';
 import type { CourseScenario, Rubric } from './scenario';
-import { textOf } from './text-encoding';
+import { decodeText } from './text-encoding';
 
 /** The node limit of the course's original framework. */
 const NODES_MAX = 1000;
@@ -29,7 +29,7 @@ const KEYS = ['MAX_NNB', 'SINGLE_FAILURE', 'DROP_MSG', 'MSG_DROP_PROB', 'CRUD_TE
 export type ConfKey = (typeof KEYS)[number];
 const MEMBERSHIP_KEYS: readonly ConfKey[] = ['SINGLE_FAILURE', 'DROP_MSG', 'MSG_DROP_PROB'];
 /** Maximum edit distance at which an unknown key is treated as a typo. */
-const SLIP_MAX = 4;
+const TYPO_DISTANCE_MAX = 4;
 
 interface Entry {
   readonly value: string;
@@ -53,11 +53,11 @@ export function readConf(file: string, bytes: Uint8Array, part?: Part): ReadScen
       `too large: a .conf file is limited to ${CONF_BYTES_MAX} bytes`,
     );
   }
-  const { settings, lines } = parse(file, textOf(file, bytes));
+  const { settings, lines } = parse(file, decodeText(file, bytes));
   const reader = new SettingReader(file, settings, lines);
   const isMembership = MEMBERSHIP_KEYS.some((key) => settings.has(key));
   const chosen = part ?? (isMembership ? 'membership' : 'store');
-  const name = onOneLine(file.replace(/^.*[\\/]/, '').replace(/\.conf$/i, ''));
+  const name = escapeControlCharacters(file.replace(/^.*[\\/]/, '').replace(/\.conf$/i, ''));
   const warnings: string[] = [];
   const crud = settings.get('CRUD_TEST');
   if (isMembership && chosen === 'membership' && crud !== undefined) {
@@ -65,7 +65,7 @@ export function readConf(file: string, bytes: Uint8Array, part?: Part): ReadScen
     warnings.push(`${place}: CRUD_TEST is ignored in a membership run (--part store runs it)`);
   }
   // Read the keys of both parts, so that an invalid value is reported whichever part runs.
-  const nodes = reader.whole('MAX_NNB', 1, NODES_MAX);
+  const nodes = reader.integer('MAX_NNB', 1, NODES_MAX);
   const membership = readMembership(reader, chosen === 'membership');
   const test = reader.oneOf('CRUD_TEST', COURSE_TESTS, chosen === 'store');
   const scenario =
@@ -142,8 +142,8 @@ function parseLine(file: string, content: string, line: number): [ConfKey, Entry
 
 function unknownKey(word: string): string {
   const known = closest(word.toUpperCase(), KEYS);
-  const isSlip = distance(word.toUpperCase(), known) <= SLIP_MAX;
-  const hint = isSlip ? `did you mean ${known}?` : `expected one of ${KEYS.join(', ')}`;
+  const isTypo = distance(word.toUpperCase(), known) <= TYPO_DISTANCE_MAX;
+  const hint = isTypo ? `did you mean ${known}?` : `expected one of ${KEYS.join(', ')}`;
   return `unknown key ${shown(word)}, ${hint}`;
 }
 
@@ -155,11 +155,11 @@ class SettingReader {
     private readonly lines: number,
   ) {}
 
-  whole(key: ConfKey, min: number, max: number): number {
+  integer(key: ConfKey, min: number, max: number): number {
     const allowed = `an integer from ${min} to ${max}`;
     const setting = this.required(key, allowed);
     const value = /^[0-9]{1,15}$/.test(setting.value) ? Number(setting.value) : NaN;
-    if (!(value >= min && value <= max)) throw this.wrong(key, setting, allowed);
+    if (!(value >= min && value <= max)) throw this.invalidValue(key, setting, allowed);
     return value;
   }
 
@@ -174,7 +174,7 @@ class SettingReader {
     if (setting === undefined) return undefined;
     const isNumber = /^([0-9]{1,15}(\.[0-9]*)?|\.[0-9]+)$/.test(setting.value);
     const value = isNumber ? Number(setting.value) : NaN;
-    if (!(value >= 0 && value <= 1)) throw this.wrong(key, setting, allowed);
+    if (!(value >= 0 && value <= 1)) throw this.invalidValue(key, setting, allowed);
     return value;
   }
 
@@ -183,7 +183,7 @@ class SettingReader {
     const setting = this.find(key, required, allowed);
     if (setting === undefined) return undefined;
     const word = words.find((known) => known === setting.value);
-    if (word === undefined) throw this.wrong(key, setting, allowed);
+    if (word === undefined) throw this.invalidValue(key, setting, allowed);
     return word;
   }
 
@@ -197,7 +197,11 @@ class SettingReader {
     throw new InputError(`${this.file}:${this.lines}:1`, `${key} is missing: expected ${allowed}`);
   }
 
-  private wrong(key: ConfKey, { line, valueColumn, value }: Entry, allowed: string): InputError {
+  private invalidValue(
+    key: ConfKey,
+    { line, valueColumn, value }: Entry,
+    allowed: string,
+  ): InputError {
     const place = `${this.file}:${line}:${valueColumn}`;
     return new InputError(place, `${key} cannot be ${shown(value)}: expected ${allowed}`);
   }

@@ -25,7 +25,7 @@ export interface EventPattern {
 }
 
 /** True if an event matches the pattern's filters. The caller must have checked its kind. */
-export function fits({ node, data }: EventView, pattern: EventPattern): boolean {
+export function matchesPattern({ node, data }: EventView, pattern: EventPattern): boolean {
   const { member, key } = (data ?? {}) as { readonly member?: Address; readonly key?: string };
   return (
     (pattern.node === undefined || pattern.node === node) &&
@@ -47,7 +47,7 @@ export function isIncident(action: Action): action is Incident {
 }
 
 /** One step of a fault plan: a trigger, an action and an id. */
-export type FaultStep = Trigger & Action & StepName & Drawn;
+export type FaultStep = Trigger & Action & StepName & StepRanges;
 
 /** The id of a fault step, and the lines that it prints. */
 export interface StepName {
@@ -58,7 +58,7 @@ export interface StepName {
 }
 
 /** The parts of a repeating step that vary between occurrences. */
-export interface Drawn {
+export interface StepRanges {
   /** Numeric fields that are sampled again on each occurrence, overriding the stored values. */
   readonly ranges?: readonly FieldRange[];
 }
@@ -74,7 +74,7 @@ export type ResolvedFault = Action &
     readonly rule: Action;
   };
 
-const NOT_THE_ACTION = [
+const NON_ACTION_FIELDS = [
   'id',
   'announce',
   'ranges',
@@ -90,6 +90,6 @@ const NOT_THE_ACTION = [
 
 /** Returns a step's action, without its id and trigger. */
 export function actionOf(step: FaultStep | ResolvedFault): Action {
-  const fields = Object.entries(step).filter(([name]) => !NOT_THE_ACTION.includes(name));
+  const fields = Object.entries(step).filter(([name]) => !NON_ACTION_FIELDS.includes(name));
   return Object.fromEntries(fields) as unknown as Action;
 }

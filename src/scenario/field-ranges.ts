@@ -14,10 +14,10 @@ export function isFraction({ field }: FieldRange): boolean {
 }
 
 /** Trigger fields that are fixed for the whole run. */
-const ONCE = ['at', 'first', 'last', 'times'];
+const ONCE_PER_RUN_FIELDS = ['at', 'first', 'last', 'times'];
 
-export function isOfEachTime({ field }: FieldRange): boolean {
-  return !ONCE.includes(field[0]!);
+export function isPerOccurrence({ field }: FieldRange): boolean {
+  return !ONCE_PER_RUN_FIELDS.includes(field[0]!);
 }
 
 /** Returns a range for each number that differs between two otherwise identical steps. */

@@ -66,7 +66,7 @@ export interface HealableStep extends Step {
 }
 
 /** Adds non-enumerable methods to an object. */
-export function withHidden<T extends object, M extends object>(data: T, methods: M): T & M {
+export function withHiddenMethods<T extends object, M extends object>(data: T, methods: M): T & M {
   const entries = Object.entries(methods) as [string, unknown][];
   const properties = Object.fromEntries(entries.map(([name, value]) => [name, { value }]));
   return Object.defineProperties(data, properties) as T & M;

@@ -4,7 +4,7 @@ import { type ErrorLocation, type FieldLocation, toFieldLocation } from './field
  * Escapes control characters, line separators and bidirectional marks, so that text is safe to
  * print.
  */
-export function onOneLine(text: string): string {
+export function escapeControlCharacters(text: string): string {
   // Fast path for printable ASCII.
   if (/^[ -~]*$/.test(text)) return text;
   return text.replace(
@@ -31,7 +31,7 @@ export class InputError extends Error {
   constructor(place: ErrorLocation, problem: string);
   constructor(place: ErrorLocation, problem: string) {
     const location = toFieldLocation(place);
-    super(onOneLine(`${location.text}: ${problem}`));
+    super(escapeControlCharacters(`${location.text}: ${problem}`));
     this.place = location.text;
     this.problem = problem;
     this.location = location;
@@ -41,7 +41,7 @@ export class InputError extends Error {
 /** Maximum number of characters of user input to quote in a message. */
 const SHOWN_MAX = 40;
 
-export function shortened(word: string): string {
+export function truncateInput(word: string): string {
   return word.length > SHOWN_MAX ? `${word.slice(0, SHOWN_MAX)}...` : word;
 }
 
@@ -50,17 +50,17 @@ export class InputErrors extends InputError {
   /** @param lines messages in the form `file:line:column: problem` */
   constructor(lines: readonly string[]) {
     super('', '');
-    this.message = lines.map(onOneLine).join('\n');
+    this.message = lines.map(escapeControlCharacters).join('\n');
   }
 }
 
 /** Truncates and quotes user input for an error message. */
-export function shown(word: string): string {
-  return JSON.stringify(shortened(word));
+export function quoteInput(word: string): string {
+  return JSON.stringify(truncateInput(word));
 }
 
 /** Formats alternatives as `a, b or c`. */
-export function choiceOf(words: readonly unknown[]): string {
+export function formatChoices(words: readonly unknown[]): string {
   const last = words.slice(-1).join('');
   return words.length < 2 ? last : `${words.slice(0, -1).join(', ')} or ${last}`;
 }

@@ -2,7 +2,7 @@
 
 import type { HeartbeatOptions } from '../node/membership/heartbeat';
 import type { PhiOptions } from '../node/membership/phi/phi';
-import type { UsersName } from '../node/membership/protocols';
+import type { CustomProtocolName } from '../node/membership/protocols';
 import type { SwimOptions } from '../node/membership/swim/swim-options';
 import type { Count, Duration, NodeWord } from './value-words';
 
@@ -47,7 +47,7 @@ export interface MembershipWordsOf {
  * parameters.
  */
 export interface UsersMembershipWords extends IntroducerWords {
-  readonly protocol: UsersName;
+  readonly protocol: CustomProtocolName;
   readonly [parameter: string]: unknown;
 }
 

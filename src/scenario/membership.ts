@@ -11,26 +11,26 @@ import {
   type AnyProtocol,
   PROTOCOLS,
   type Protocols,
-  usersProtocolOf,
+  customProtocolOf,
   withProtocol,
 } from '../node/membership/protocols';
 import { type ErrorLocation, fieldAt } from './field-location';
 import { InputError } from './input-error';
-import { hintOf } from './nearest-word';
-import { requireNodes, whole } from './require';
-import { timeOf } from './yaml/quantities';
+import { suggestName } from './nearest-word';
+import { requireNodes, requireInteger } from './require';
+import { parseTime } from './yaml/quantities';
 
 const TICKS_MAX = 0x7fff_ffff;
 const DEFAULT_PROTOCOL = 'heartbeat';
 
 /** Partial protocol options, keyed by their `Scenario` field names. */
-export type GivenMembership = {
+export type PartialMembershipOptions = {
   readonly protocol?: string;
   readonly introducers?: readonly Address[];
 } & Readonly<Record<string, unknown>>;
 
 /** Returns a parameter's key in scenario files, which drops the `Ticks` suffix. */
-export function fileWord(parameter: string): string {
+export function fileKeyOf(parameter: string): string {
   return parameter.replace(/Ticks$/, '');
 }
 
@@ -39,13 +39,13 @@ export function fileWord(parameter: string): string {
  * @throws InputError if the protocol is unknown
  */
 export function membershipOptions(
-  given: GivenMembership = {},
+  given: PartialMembershipOptions = {},
   protocols: Protocols = PROTOCOLS,
 ): MembershipOptions {
   const { protocol = DEFAULT_PROTOCOL, introducers = [1] } = given;
-  const { parameters } = usersProtocolOf(given) ?? protocolNamed(protocol, protocols);
+  const { parameters } = customProtocolOf(given) ?? protocolNamed(protocol, protocols);
   const defaults = Object.entries<Parameter>(parameters).map(([name, parameter]) => {
-    return [name, ticksByDefault(parameter)] as const;
+    return [name, parameterDefault(parameter)] as const;
   });
   const options = { protocol, ...Object.fromEntries(defaults), ...given, introducers };
   return withProtocol(options, protocols);
@@ -55,10 +55,10 @@ export function membershipOptions(
  * Returns a parameter's default. A time uses the course's value if there is one, and otherwise
  * assumes 1 ms ticks.
  */
-export function ticksByDefault(parameter: Parameter): ParameterValue {
+export function parameterDefault(parameter: Parameter): ParameterValue {
   if (parameter.kind !== 'time') return parameter.default;
   if (parameter.inCourse !== undefined) return parameter.inCourse;
-  const time = timeOf(parameter.default);
+  const time = parseTime(parameter.default);
   if (time === undefined) return NaN;
   return 'ticks' in time ? time.ticks : Math.ceil(time.micros / 1000);
 }
@@ -66,7 +66,7 @@ export function ticksByDefault(parameter: Parameter): ParameterValue {
 function protocolNamed(name: unknown, protocols: Protocols): AnyProtocol {
   const protocol = protocols.get(name as string);
   if (protocol !== undefined) return protocol;
-  const hint = hintOf(String(name), [...protocols.keys()]);
+  const hint = suggestName(String(name), [...protocols.keys()]);
   throw new InputError(
     fieldAt('membership', 'protocol'),
     `unknown protocol ${JSON.stringify(name)}, ${hint}`,
@@ -84,13 +84,13 @@ export function requireMembership(
   roundTripTicks: number,
 ): void {
   const { protocol: name, introducers } = options;
-  const protocol = usersProtocolOf(options) ?? protocolNamed(name, PROTOCOLS);
+  const protocol = customProtocolOf(options) ?? protocolNamed(name, PROTOCOLS);
   if (introducers.length === 0)
     throw new InputError(fieldAt('membership', 'introducers'), 'needs at least one node');
   requireNodes(fieldAt('membership', 'introducers'), introducers, nodes);
   for (const given of Object.keys(options)) {
     if (given === 'protocol' || given === 'introducers' || given in protocol.parameters) continue;
-    const hint = hintOf(given, Object.keys(protocol.parameters));
+    const hint = suggestName(given, Object.keys(protocol.parameters));
     throw new InputError(fieldAt('membership', given), `${name} has no such parameter, ${hint}`);
   }
   for (const [parameter, declared] of Object.entries<Parameter>(protocol.parameters)) {
@@ -105,10 +105,10 @@ export function requireMembership(
 export function requireParameter(place: ErrorLocation, value: unknown, declared: Parameter): void {
   switch (declared.kind) {
     case 'time':
-      whole(place, value as number, declared.min, TICKS_MAX);
+      requireInteger(place, value as number, declared.min, TICKS_MAX);
       return;
     case 'count':
-      whole(place, value as number, declared.min, declared.max);
+      requireInteger(place, value as number, declared.min, declared.max);
       return;
     case 'number': {
       const { min, max } = declared;

@@ -1,7 +1,7 @@
 /** Estimates the memory that a run needs for membership views and keys. */
 
 import { protocolOf } from '../node/membership/protocols';
-import { operationsOf } from './clients';
+import { expectedOperationCount } from './clients';
 import { needsStore, PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';
 
@@ -10,9 +10,9 @@ export interface MemoryEstimate {
   /** JavaScript objects, which count toward the heap limit. */
   readonly objects: number;
   /** Total, including typed arrays. */
-  readonly all: number;
+  readonly total: number;
   /** The part of `objects` that keys use. */
-  readonly ofKeys: number;
+  readonly keyBytes: number;
   /** Expected number of distinct keys. */
   readonly keys: number;
 }
@@ -33,18 +33,19 @@ const CHECKED_KEY_BYTES = 1200;
 export function estimatedMemory(scenario: Scenario): MemoryEstimate {
   const { cluster, expect, expectFailure } = scenario;
   const { nodes, membership, store, start } = cluster;
-  const unsaid = { objects: MEMBER_BYTES * nodes, columns: 0 };
-  const view = protocolOf(membership).viewBytes?.(membership, nodes, start) ?? unsaid;
+  const defaultView = { objects: MEMBER_BYTES * nodes, columns: 0 };
+  const view = protocolOf(membership).viewBytes?.(membership, nodes, start) ?? defaultView;
   const checks = [...expect, ...expectFailure];
   const isChecked = checks.length > 0 && nodes <= PAIRS_NODES_MAX;
   const perPair = (isChecked ? PAIR_BYTES : 0) + (store === undefined ? 0 : OWNER_BYTES);
-  const keys = keysChosen(scenario);
+  const keys = expectedDistinctKeys(scenario);
   const perKey =
     RECORD_BYTES * (store?.replicas ?? 0) +
     (checks.some(({ check }) => needsStore(check)) ? CHECKED_KEY_BYTES : 0);
-  const ofKeys = keys * perKey;
-  const objects = PROGRAM_BYTES + ofKeys + nodes * (NODE.objects + view.objects + perPair * nodes);
-  return { objects, all: objects + nodes * (NODE.columns + view.columns), ofKeys, keys };
+  const keyBytes = keys * perKey;
+  const objects =
+    PROGRAM_BYTES + keyBytes + nodes * (NODE.objects + view.objects + perPair * nodes);
+  return { objects, total: objects + nodes * (NODE.columns + view.columns), keyBytes, keys };
 }
 
 const HALVINGS = 10;
@@ -52,13 +53,13 @@ const HALVINGS = 10;
 /**
  * Returns the expected number of distinct keys that clients use, assuming a uniform distribution.
  */
-function keysChosen({ workload }: Scenario): number {
+function expectedDistinctKeys({ workload }: Scenario): number {
   const clients = 'clients' in workload ? workload.clients : undefined;
   if (clients === undefined) return 0;
   const { count } = clients.keys;
   // A key is never chosen with probability exp(-operations / count). Repeated squaring approximates
   // this, because Math.exp differs between engines.
-  let missed = Math.max(0, 1 - operationsOf(clients) / count / (1 << HALVINGS));
+  let missed = Math.max(0, 1 - expectedOperationCount(clients) / count / (1 << HALVINGS));
   for (let i = 0; i < HALVINGS; i++) missed *= missed;
   return Math.round(count * (1 - missed));
 }

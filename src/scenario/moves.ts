@@ -6,16 +6,16 @@ import { itemAt } from './field-location';
 import { InputError } from './input-error';
 import { type Scenario, startingNodes } from './scenario';
 
-export interface IdleMove {
+export interface RejectedOwnerChange {
   /** Index of the step in the fault plan. */
   readonly index: number;
-  readonly action: Move['action'];
+  readonly action: OwnerChange['action'];
   readonly problem: string;
   /** True if no ordering of the steps can succeed; false if the step only comes too early. */
   readonly isAlways: boolean;
 }
 
-interface Move {
+interface OwnerChange {
   readonly action: 'addOwner' | 'removeOwner';
   readonly member: Address;
   /** True if the member is removed because another node replaces it. */
@@ -23,43 +23,43 @@ interface Move {
 }
 
 /** @throws InputError if a step changes the owners in a way that can never succeed */
-export function requireMoves(scenario: Scenario): void {
-  const idle = idleMoves(scenario).find(({ isAlways }) => isAlways);
+export function requireOwnerChanges(scenario: Scenario): void {
+  const idle = findRejectedOwnerChanges(scenario).find(({ isAlways }) => isAlways);
   if (idle === undefined) return;
   throw new InputError(itemAt('faults', scenario.faults[idle.index]!.id), idle.problem);
 }
 
 /** Returns the steps that add an existing owner, remove a non-owner, or leave too few owners. */
-export function idleMoves({ faults, cluster }: Scenario): IdleMove[] {
+export function findRejectedOwnerChanges({ faults, cluster }: Scenario): RejectedOwnerChange[] {
   const owners = new Set(startingNodes(cluster));
-  const earliest = earliestMoves(faults);
+  const earliest = earliestChanges(faults);
   const replicas = cluster.store?.replicas ?? 0;
   return faults.flatMap((step, index) => {
     const action = 'addOwner' in step ? 'addOwner' : 'removeOwner';
-    return movesOf(step).flatMap((move): IdleMove[] => {
+    return ownerChangesOf(step).flatMap((move): RejectedOwnerChange[] => {
       if (owners.has(move.member) !== (move.action === 'addOwner')) {
-        const problem = tooFewProblem(step, move, owners, earliest, replicas);
+        const problem = describeTooFewOwners(step, move, owners, earliest, replicas);
         return problem === undefined ? [] : [{ index, action, problem, isAlways: true }];
       }
       const opposite = move.action === 'addOwner' ? earliest.removeOwner : earliest.addOwner;
       const before = opposite.get(move.member);
       if (before !== undefined && before <= latestOf(step)) return [];
       const isAlways = before === undefined;
-      return [{ index, action, problem: problemOf(move, isAlways), isAlways }];
+      return [{ index, action, problem: describeRejection(move, isAlways), isAlways }];
     });
   });
 }
 
 /** The earliest tick at which each member is added or removed. */
-type EarliestMoves = Readonly<Record<Move['action'], ReadonlyMap<Address, number>>>;
+type EarliestChanges = Readonly<Record<OwnerChange['action'], ReadonlyMap<Address, number>>>;
 
-function earliestMoves(faults: readonly FaultStep[]): EarliestMoves {
+function earliestChanges(faults: readonly FaultStep[]): EarliestChanges {
   const earliest = {
     addOwner: new Map<Address, number>(),
     removeOwner: new Map<Address, number>(),
   };
   for (const step of faults) {
-    for (const { action, member } of movesOf(step)) {
+    for (const { action, member } of ownerChangesOf(step)) {
       const ofAction = earliest[action];
       ofAction.set(member, Math.min(ofAction.get(member) ?? Infinity, earliestOf(step)));
     }
@@ -68,11 +68,11 @@ function earliestMoves(faults: readonly FaultStep[]): EarliestMoves {
 }
 
 /** Describes a removal that leaves too few owners even if every earlier addition succeeds. */
-function tooFewProblem(
+function describeTooFewOwners(
   step: FaultStep,
-  { action, member, isReplaced }: Move,
+  { action, member, isReplaced }: OwnerChange,
   owners: ReadonlySet<Address>,
-  { addOwner }: EarliestMoves,
+  { addOwner }: EarliestChanges,
   replicas: number,
 ): string | undefined {
   if (action === 'addOwner' || isReplaced) return undefined;
@@ -83,12 +83,12 @@ function tooFewProblem(
   return `removing ${nodeName(member)} would leave ${most - 1} owners, but each key needs ${replicas} replicas`;
 }
 
-function movesOf(step: FaultStep): Move[] {
+function ownerChangesOf(step: FaultStep): OwnerChange[] {
   if ('removeOwner' in step) {
     return [{ action: 'removeOwner', member: step.removeOwner, isReplaced: false }];
   }
   if (!('addOwner' in step)) return [];
-  const comes: Move = { action: 'addOwner', member: step.addOwner, isReplaced: false };
+  const comes: OwnerChange = { action: 'addOwner', member: step.addOwner, isReplaced: false };
   if (step.replaces === undefined) return [comes];
   return [comes, { action: 'removeOwner', member: step.replaces, isReplaced: true }];
 }
@@ -103,7 +103,7 @@ function latestOf(step: FaultStep): number {
   return 'every' in step ? step.last : Infinity;
 }
 
-function problemOf({ action, member }: Move, isAlways: boolean): string {
+function describeRejection({ action, member }: OwnerChange, isAlways: boolean): string {
   const [is, undoes] =
     action === 'addOwner' ? ['is already an owner', 'removes'] : ['is not an owner', 'adds'];
   const why = isAlways ? `no step ${undoes} it` : `the step that ${undoes} it comes later`;

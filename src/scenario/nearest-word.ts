@@ -3,30 +3,30 @@
 import { closest, distance } from 'fastest-levenshtein';
 
 /** Maximum edit distance at which a word is treated as a typo. */
-const SLIP_MAX = 2;
+const TYPO_DISTANCE_MAX = 2;
 
 /** Returns the closest known word if the input looks like a typo of it. */
 export function nearestWord(word: string, known: readonly string[]): string | undefined {
   if (known.length === 0) return undefined;
   const found = closest(word, known);
-  const slipMax = Math.min(SLIP_MAX, found.length >> 1);
-  return distance(word, found) <= slipMax || isMixedUp(word, found) ? found : undefined;
+  const maxDistance = Math.min(TYPO_DISTANCE_MAX, found.length >> 1);
+  return distance(word, found) <= maxDistance || isTransposition(word, found) ? found : undefined;
 }
 
 /**
  * Detects transpositions such as `rnu` for `run`, whose edit distance of 2 is too high for a short
  * word.
  */
-function isMixedUp(word: string, found: string): boolean {
+function isTransposition(word: string, found: string): boolean {
   const letters = (text: string) => Array.from(text).sort().join('');
-  return distance(word, found) <= SLIP_MAX && letters(word) === letters(found);
+  return distance(word, found) <= TYPO_DISTANCE_MAX && letters(word) === letters(found);
 }
 
 /** Maximum number of valid names to list in a message. */
 const NAMES_SHOWN = 10;
 
 /** Returns a "did you mean" suggestion, or else a list of the valid names. */
-export function hintOf(name: string, names: readonly string[]): string {
+export function suggestName(name: string, names: readonly string[]): string {
   const meant = nearestWord(name, names);
   if (meant !== undefined) return `did you mean ${meant}?`;
   if (names.length === 0) return 'none are defined';

@@ -1,13 +1,13 @@
 import type { ClientsOptions } from './clients';
 import { fieldAt } from './field-location';
 import { InputError } from './input-error';
-import { between, NEEDS_STORE, requireFields, whole } from './require';
+import { requireBetween, NEEDS_STORE, requireFields, requireInteger } from './require';
 import type { Scenario } from './scenario';
 import { clients as fields } from './shapes';
 
 const TICKS_MAX = 0x7fff_ffff;
 /** Rounding tolerance when checking that shares add up to 1. */
-const SLACK = 1e-9;
+const TOLERANCE = 1e-9;
 
 /** @throws InputError if the client options are invalid for the scenario */
 export function requireClients(clients: ClientsOptions, scenario: Scenario): void {
@@ -16,12 +16,12 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
   if (scenario.cluster.store === undefined) {
     throw new InputError(place, NEEDS_STORE);
   }
-  between(fieldAt(place, 'intervalTicks'), clients.intervalTicks, 1, TICKS_MAX);
-  whole(fieldAt(place, 'firstTick'), clients.firstTick, 0, last);
-  whole(fieldAt(place, 'lastTick'), clients.lastTick, clients.firstTick, last);
+  requireBetween(fieldAt(place, 'intervalTicks'), clients.intervalTicks, 1, TICKS_MAX);
+  requireInteger(fieldAt(place, 'firstTick'), clients.firstTick, 0, last);
+  requireInteger(fieldAt(place, 'lastTick'), clients.lastTick, clients.firstTick, last);
   requireFields(place, clients, fields);
   const { mix } = clients;
   const sum = mix.read + mix.update + mix.delete + (mix.put ?? 0);
-  if (Math.abs(sum - 1) < SLACK) return;
+  if (Math.abs(sum - 1) < TOLERANCE) return;
   throw new InputError(fieldAt(place, 'mix'), `the shares must add up to 1, not ${sum}`);
 }

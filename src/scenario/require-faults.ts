@@ -1,23 +1,29 @@
 /** Validates a fault plan against its cluster. */
 
-import { type FieldRange, isFraction, isOfEachTime, numberIn, withNumbers } from './field-ranges';
+import {
+  type FieldRange,
+  isFraction,
+  isPerOccurrence,
+  numberIn,
+  withNumbers,
+} from './field-ranges';
 import { type Action, type FaultStep, isIncident, type Target } from './fault-plan';
-import { healingNames, stepNames } from './step-names';
+import { healableIds, parentStepIds } from './step-names';
 import { type Address, nodeName } from '../node/address';
 import { RING_SIZE } from '../node/ring/course-hash';
 import type { RingSettings } from '../node/ring/ring-settings';
 import type { StorageOptions } from '../node/storage/storage-options';
 import type { MembershipOptions } from '../node/membership/parameters';
-import { usersProtocolOf } from '../node/membership/protocols';
+import { customProtocolOf } from '../node/membership/protocols';
 import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogues';
 import { nodeMessages } from '../node/node';
 import { KERNEL_EVENTS, RENAMED_EVENTS } from '../node/events';
 import { type ErrorLocation, itemAt, withDetail } from './field-location';
-import { InputError, shortened } from './input-error';
-import { hintOf } from './nearest-word';
-import { between, type Hosts, requireHosts, requireNodes, whole } from './require';
+import { InputError, truncateInput } from './input-error';
+import { suggestName } from './nearest-word';
+import { requireBetween, type Hosts, requireHosts, requireNodes, requireInteger } from './require';
 import { requireDelay } from './require-network';
-import type { Shape } from './shape';
+import type { Validator } from './shape';
 import { faults } from './shapes';
 import { targets } from './value-shapes';
 
@@ -44,11 +50,11 @@ export function requireFaults(steps: readonly FaultStep[], limits: Limits): void
   for (const [index, step] of steps.entries()) {
     const { id } = step;
     if (ids.has(id)) {
-      const twice = JSON.stringify(shortened(id));
+      const twice = JSON.stringify(truncateInput(id));
       throw new InputError('faults', `two steps have the id ${twice}`);
     }
     ids.add(id);
-    const place = itemAt('faults', shortened(id), index);
+    const place = itemAt('faults', truncateInput(id), index);
     for (const range of step.ranges ?? []) requireRange(place, range, step);
     for (const extreme of extremesOf(step)) {
       requireTrigger(place, extreme, limits);
@@ -60,14 +66,14 @@ export function requireFaults(steps: readonly FaultStep[], limits: Limits): void
 function requireRange(place: ErrorLocation, range: FieldRange, step: FaultStep): void {
   const { field, low, high } = range;
   const name = field.join('.');
-  if (!isOfEachTime(range) || numberIn(step, field) === undefined) {
+  if (!isPerOccurrence(range) || numberIn(step, field) === undefined) {
     throw new InputError(
       withDetail(place, 'ranges'),
       `${JSON.stringify(name)} is not a number that can be sampled per occurrence`,
     );
   }
-  if (isFraction(range)) between(withDetail(place, name), low, -Infinity, high);
-  else for (const end of [low, high]) whole(withDetail(place, name), end, low, high);
+  if (isFraction(range)) requireBetween(withDetail(place, name), low, -Infinity, high);
+  else for (const end of [low, high]) requireInteger(withDetail(place, name), end, low, high);
 }
 
 /** Returns the step with its ranges at their extremes. If these are valid, every sample is. */
@@ -84,22 +90,22 @@ function extremesOf(step: FaultStep): FaultStep[] {
  * @throws InputError if a `heal` step refers to no partition or link, or an id collides with a
  * derived one
  */
-export function requireHealed(steps: readonly FaultStep[]): void {
+export function requireStepReferences(steps: readonly FaultStep[]): void {
   const changes = steps.filter((step) => 'partition' in step || 'link' in step);
   const ids = new Set(changes.map(({ id }) => id));
   // In a resolved plan, each occurrence is its own step, which the original step's id also heals.
-  const healable = new Set(changes.flatMap(({ id }) => healingNames(id)));
+  const healable = new Set(changes.flatMap(({ id }) => healableIds(id)));
   for (const step of steps) {
     if (!('heal' in step) || healable.has(step.heal)) continue;
-    if (healingNames(step.heal).some((name) => ids.has(name))) continue;
+    if (healableIds(step.heal).some((name) => ids.has(name))) continue;
     const problem = `no partition or link has the id ${JSON.stringify(step.heal)}`;
     throw new InputError(itemAt('faults', step.id), problem);
   }
   const byId = new Map(steps.map((step) => [step.id, step]));
   for (const { id } of steps) {
-    const maker = stepNames(id)
+    const maker = parentStepIds(id)
       .map((name) => byId.get(name))
-      .find((step) => step !== undefined && isMadeBy(step, id));
+      .find((step) => step !== undefined && isDerivedId(step, id));
     if (maker === undefined) continue;
     const problem = `the id ${JSON.stringify(id)} is reserved for a step derived from this one`;
     throw new InputError(itemAt('faults', maker.id), problem);
@@ -107,7 +113,7 @@ export function requireHealed(steps: readonly FaultStep[]): void {
 }
 
 /** True if `name` is the derived id of an occurrence of the step, or of a step that undoes it. */
-function isMadeBy(step: FaultStep, name: string): boolean {
+function isDerivedId(step: FaultStep, name: string): boolean {
   if (!name.startsWith(`${step.id} `)) return false;
   const isRepeated = !('at' in step);
   const rest = name.slice(step.id.length);
@@ -121,13 +127,13 @@ function isMadeBy(step: FaultStep, name: string): boolean {
 function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): void {
   const { durationTicks } = limits;
   const last = durationTicks - 1;
-  if ('at' in step) whole(withDetail(place, 'at'), step.at, 0, last);
+  if ('at' in step) requireInteger(withDetail(place, 'at'), step.at, 0, last);
   else if ('every' in step) {
-    whole(withDetail(place, 'every'), step.every, 1, TICKS_MAX);
-    whole(withDetail(place, 'first'), step.first, 0, last);
-    whole(withDetail(place, 'last'), step.last, step.first, last);
+    requireInteger(withDetail(place, 'every'), step.every, 1, TICKS_MAX);
+    requireInteger(withDetail(place, 'first'), step.first, 0, last);
+    requireInteger(withDetail(place, 'last'), step.last, step.first, last);
     const count = Math.floor((step.last - step.first) / step.every) + 1;
-    whole(withDetail(place, 'number of occurrences'), count, 1, OCCURRENCES_MAX);
+    requireInteger(withDetail(place, 'number of occurrences'), count, 1, OCCURRENCES_MAX);
   } else {
     const { kind, node, member } = step.when;
     if (!EVENT_KINDS.includes(kind)) {
@@ -138,8 +144,8 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
       );
     }
     requireHosts(withDetail(place, 'when'), [node ?? 1, member ?? 1], limits);
-    whole(withDetail(place, 'after'), step.after, 1, TICKS_MAX);
-    whole(withDetail(place, 'times'), step.times, 1, OCCURRENCES_MAX);
+    requireInteger(withDetail(place, 'after'), step.after, 1, TICKS_MAX);
+    requireInteger(withDetail(place, 'times'), step.times, 1, OCCURRENCES_MAX);
   }
 }
 
@@ -147,17 +153,17 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
   if (isIncident(step) && limits.preset === undefined)
     throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
   // These faults apply only to nodes: clients are not members and have no disk.
-  const struck =
+  const targetLimits =
     'leave' in step || 'disk' in step || 'forceRemove' in step || isIncident(step)
       ? { ...limits, clients: [] }
       : limits;
-  for (const target of targetsOf(step)) requireTarget(place, target, struck);
+  for (const target of targetsOf(step)) requireTarget(place, target, targetLimits);
   if ('link' in step && step.link.delay !== undefined) {
     requireDelay(withDetail(place, 'link.delay'), step.link.delay);
   }
   const fields = step as unknown as Readonly<Record<string, unknown>>;
   const shapes = Object.entries(faults).filter(([name]) => name in step);
-  for (const [name, shape] of shapes.flatMap(([, each]) => Object.entries<Shape>(each))) {
+  for (const [name, shape] of shapes.flatMap(([, each]) => Object.entries<Validator>(each))) {
     shape(fields[name], withDetail(place, name));
   }
   if ('lose' in step) {
@@ -169,10 +175,10 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
     if (step.replaces === step.addOwner) {
       throw new InputError(withDetail(place, 'replaces'), 'a node cannot replace itself');
     }
-    requireMove(place, [step.addOwner, step.replaces, step.by], limits);
+    requireOwnerChange(place, [step.addOwner, step.replaces, step.by], limits);
   }
-  if ('removeOwner' in step) requireMove(place, [step.removeOwner, step.by], limits);
-  if ('forceRemove' in step) requireMove(place, [step.by], limits);
+  if ('removeOwner' in step) requireOwnerChange(place, [step.removeOwner, step.by], limits);
+  if ('forceRemove' in step) requireOwnerChange(place, [step.by], limits);
   if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
   if ('partition' in step) requireGroups(place, step.partition);
   if ('link' in step) requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
@@ -184,17 +190,17 @@ function requireMessages(
   named: readonly string[],
   { membership, preset }: Limits,
 ): void {
-  const own = usersProtocolOf(membership)?.messages.kinds() ?? [];
+  const own = customProtocolOf(membership)?.messages.kinds() ?? [];
   const builtIn = preset === undefined ? nodeMessages : clusterNodeMessages;
   const known = [...builtIn.kinds(), ...own].map(({ name }) => name);
   const unknown = named.find((name) => !known.includes(name));
   if (unknown === undefined) return;
-  const asked = JSON.stringify(shortened(unknown));
-  throw new InputError(place, `unknown message kind ${asked}, ${hintOf(unknown, known)}`);
+  const asked = JSON.stringify(truncateInput(unknown));
+  throw new InputError(place, `unknown message kind ${asked}, ${suggestName(unknown, known)}`);
 }
 
 /** Validates an ownership change, which needs the `operator` ring policy. */
-function requireMove(
+function requireOwnerChange(
   place: ErrorLocation,
   named: readonly (Address | undefined)[],
   { nodes, ring }: Limits,
@@ -235,7 +241,7 @@ function requireFiles(
   if (step.rot === undefined)
     throw new InputError(withDetail(place, 'bytes'), 'applies only with `rot`');
   const [from, to] = step.bytes;
-  whole(withDetail(place, 'bytes'), to, from, TICKS_MAX);
+  requireInteger(withDetail(place, 'bytes'), to, from, TICKS_MAX);
 }
 
 function requireGroups(place: ErrorLocation, groups: readonly Target[]): void {
@@ -258,8 +264,9 @@ function targetsOf(step: object): readonly Target[] {
 function requireTarget(place: ErrorLocation, target: Target, limits: Limits): void {
   const { nodes, ring } = limits;
   if ('nodes' in target) requireHosts(place, target.nodes, limits);
-  if ('random' in target) whole(withDetail(place, 'random'), target.random, 1, nodes);
-  if ('replicas' in target) whole(withDetail(place, 'replicas'), target.replicas, 1, nodes);
+  if ('random' in target) requireInteger(withDetail(place, 'random'), target.random, 1, nodes);
+  if ('replicas' in target)
+    requireInteger(withDetail(place, 'replicas'), target.replicas, 1, nodes);
   if (!('slots' in target)) return;
   if (ring.hash !== 'course') {
     throw new InputError(
@@ -267,5 +274,6 @@ function requireTarget(place: ErrorLocation, target: Target, limits: Limits): vo
       'applies only with the `course` hash; list the nodes instead',
     );
   }
-  for (const slot of target.slots) whole(withDetail(place, 'slots'), slot, 0, RING_SIZE - 1);
+  for (const slot of target.slots)
+    requireInteger(withDetail(place, 'slots'), slot, 0, RING_SIZE - 1);
 }

@@ -4,7 +4,7 @@ import type { Delay } from '../simulation/delay';
 import type { NetworkOptions } from '../simulation/emulnet';
 import { type ErrorLocation, fieldAt } from './field-location';
 import { InputError } from './input-error';
-import { between, requireFields, whole } from './require';
+import { requireBetween, requireFields, requireInteger } from './require';
 import { network as fields } from './shapes';
 
 const TICKS_MAX = 0x7fff_ffff;
@@ -17,7 +17,7 @@ export function requireNetwork(network: NetworkOptions, membership: MembershipOp
   requireDelay(fieldAt('network', 'delay'), network.delay);
   requireFields('network', network, fields);
   const { leastMessageBytes = 1 } = protocolOf(membership);
-  whole(
+  requireInteger(
     fieldAt('network', 'maxMessageBytes'),
     network.maxMessageBytes,
     leastMessageBytes,
@@ -29,21 +29,21 @@ export function requireNetwork(network: NetworkOptions, membership: MembershipOp
 export function requireDelay(place: ErrorLocation, delay: Delay): void {
   switch (delay.distribution) {
     case 'constant':
-      whole(fieldAt(place, 'ticks'), delay.ticks, 1, TICKS_MAX);
+      requireInteger(fieldAt(place, 'ticks'), delay.ticks, 1, TICKS_MAX);
       return;
     case 'uniform':
-      whole(fieldAt(place, 'minTicks'), delay.minTicks, 1, TICKS_MAX);
-      whole(fieldAt(place, 'maxTicks'), delay.maxTicks, delay.minTicks, TICKS_MAX);
+      requireInteger(fieldAt(place, 'minTicks'), delay.minTicks, 1, TICKS_MAX);
+      requireInteger(fieldAt(place, 'maxTicks'), delay.maxTicks, delay.minTicks, TICKS_MAX);
       return;
     case 'exponential':
-      whole(fieldAt(place, 'floorTicks'), delay.floorTicks, 1, TICKS_MAX);
-      between(fieldAt(place, 'meanTicks'), delay.meanTicks, delay.floorTicks, TICKS_MAX);
+      requireInteger(fieldAt(place, 'floorTicks'), delay.floorTicks, 1, TICKS_MAX);
+      requireBetween(fieldAt(place, 'meanTicks'), delay.meanTicks, delay.floorTicks, TICKS_MAX);
       return;
     case 'tail':
-      whole(fieldAt(place, 'minTicks'), delay.minTicks, 1, TICKS_MAX);
-      whole(fieldAt(place, 'maxTicks'), delay.maxTicks, delay.minTicks, TICKS_MAX);
-      between(fieldAt(place, 'slowShare'), delay.slowShare, 0, 1);
-      whole(fieldAt(place, 'slowTicks'), delay.slowTicks, delay.maxTicks, TICKS_MAX);
+      requireInteger(fieldAt(place, 'minTicks'), delay.minTicks, 1, TICKS_MAX);
+      requireInteger(fieldAt(place, 'maxTicks'), delay.maxTicks, delay.minTicks, TICKS_MAX);
+      requireBetween(fieldAt(place, 'slowShare'), delay.slowShare, 0, 1);
+      requireInteger(fieldAt(place, 'slowTicks'), delay.slowTicks, delay.maxTicks, TICKS_MAX);
       return;
     default: {
       // JavaScript callers can pass anything, such as a plain number of ticks.

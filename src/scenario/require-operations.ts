@@ -6,22 +6,22 @@ import { byteLength } from '../node/byte-text';
 import { utf8Length } from '../node/utf8';
 import type { OperationStep } from './script';
 import { type ErrorLocation, fieldAt, itemAt, withDetail } from './field-location';
-import { InputError, shortened } from './input-error';
-import { NEEDS_STORE, requireNodes, whole } from './require';
+import { InputError, truncateInput } from './input-error';
+import { NEEDS_STORE, requireNodes, requireInteger } from './require';
 import type { Scenario } from './scenario';
 
 const TICKS_MAX = 0x7fff_ffff;
 const OPERATIONS = fieldAt('workload', 'operations');
 
 /** The fields of an operation that determine which quorums it must intersect. */
-export type OwnQuorum = Pick<OperationStep, 'id' | 'operation' | 'quorum'>;
+export type OperationQuorum = Pick<OperationStep, 'id' | 'operation' | 'quorum'>;
 
 /** True for operations that store no value, and so cannot have a TTL. */
 export function isWithoutValue(operation: OperationStep['operation']): boolean {
   return operation === 'read' || operation === 'delete';
 }
 
-export const NO_LIFETIME = 'applies only to create, update and put';
+export const TTL_NOT_APPLICABLE = 'applies only to create, update and put';
 
 /** @throws InputError for the first operation that the scenario cannot run */
 export function requireOperations(operations: readonly OperationStep[], scenario: Scenario): void {
@@ -31,17 +31,17 @@ export function requireOperations(operations: readonly OperationStep[], scenario
   }
   requireIds(OPERATIONS, operations, durationTicks);
   for (const [index, step] of operations.entries()) {
-    requireOperation(itemAt(OPERATIONS, shortened(step.id), index), step, built);
+    requireOperation(itemAt(OPERATIONS, truncateInput(step.id), index), step, built);
   }
-  if (built.store !== undefined) requireMeeting(operations, built.store);
+  if (built.store !== undefined) requireQuorumIntersection(operations, built.store);
 }
 
 /**
  * Checks that per-operation read and write quorums intersect each other.
  * @throws InputError if they do not and the store uses strict quorums
  */
-export function requireMeeting(
-  operations: readonly OwnQuorum[],
+export function requireQuorumIntersection(
+  operations: readonly OperationQuorum[],
   { replicas, quorum: kind }: StoreOptions,
 ): void {
   if (kind !== 'strict') return;
@@ -54,7 +54,7 @@ export function requireMeeting(
   if (read === undefined || write === undefined) return;
   if (read.quorum + write.quorum > replicas) return;
   const sum = `${read.quorum} + ${write.quorum} <= ${replicas}`;
-  const both = `${shortened(read.id)} and ${shortened(write.id)}`;
+  const both = `${truncateInput(read.id)} and ${truncateInput(write.id)}`;
   const why = `strict quorums need R + W > N, but ${sum}`;
   throw new InputError(OPERATIONS, `quorums of ${both}: ${why}`);
 }
@@ -67,10 +67,11 @@ export function requireOperation(
 ): void {
   requireKeyAndValue(place, key, value);
   if (quorum !== undefined)
-    requireOwnQuorum(withDetail(place, 'quorum'), operation, quorum, store!);
+    requireOperationQuorum(withDetail(place, 'quorum'), operation, quorum, store!);
   if (ttlTicks !== undefined) {
-    whole(withDetail(place, 'ttlTicks'), ttlTicks, 1, TICKS_MAX);
-    if (isWithoutValue(operation)) throw new InputError(withDetail(place, 'ttlTicks'), NO_LIFETIME);
+    requireInteger(withDetail(place, 'ttlTicks'), ttlTicks, 1, TICKS_MAX);
+    if (isWithoutValue(operation))
+      throw new InputError(withDetail(place, 'ttlTicks'), TTL_NOT_APPLICABLE);
   }
   if (coordinator !== undefined) requireNodes(place, [coordinator], nodes);
 }
@@ -78,13 +79,13 @@ export function requireOperation(
 /**
  * Validates a per-operation quorum against the store's quorum for the opposite kind of operation.
  */
-function requireOwnQuorum(
+function requireOperationQuorum(
   place: ErrorLocation,
   operation: OperationStep['operation'],
   own: number,
   { replicas, readQuorum, writeQuorum, quorum }: StoreOptions,
 ): void {
-  whole(place, own, 1, replicas);
+  requireInteger(place, own, 1, replicas);
   const other = operation === 'read' ? writeQuorum : readQuorum;
   if (quorum !== 'strict' || own + other > replicas) return;
   const sum = `${own} + ${other} <= ${replicas}`;
@@ -108,8 +109,8 @@ function requireKeyAndValue(place: ErrorLocation, key: string, value: string): v
       'a key cannot start with U+0000, which is reserved for system records',
     );
   }
-  whole(withDetail(place, 'key length in bytes'), utf8Length(key), 1, KEY_BYTES_MAX);
-  whole(withDetail(place, 'value length in bytes'), byteLength(value), 0, VALUE_BYTES_MAX);
+  requireInteger(withDetail(place, 'key length in bytes'), utf8Length(key), 1, KEY_BYTES_MAX);
+  requireInteger(withDetail(place, 'value length in bytes'), byteLength(value), 0, VALUE_BYTES_MAX);
 }
 
 /** Validates times and ids. Ids must be unique because they name random streams. */
@@ -121,9 +122,14 @@ function requireIds(
   const ids = new Set<string>();
   for (const [index, { id, at }] of steps.entries()) {
     if (ids.has(id)) {
-      throw new InputError(place, `two steps have the id ${JSON.stringify(shortened(id))}`);
+      throw new InputError(place, `two steps have the id ${JSON.stringify(truncateInput(id))}`);
     }
     ids.add(id);
-    whole(withDetail(itemAt(place, shortened(id), index), 'at'), at, 0, durationTicks - 1);
+    requireInteger(
+      withDetail(itemAt(place, truncateInput(id), index), 'at'),
+      at,
+      0,
+      durationTicks - 1,
+    );
   }
 }

@@ -1,4 +1,4 @@
-import { usersProtocolOf } from '../node/membership/protocols';
+import { customProtocolOf } from '../node/membership/protocols';
 import {} from './field-location';
 import { InputError } from './input-error';
 import { type Scenario, startingNodes } from './scenario';
@@ -17,7 +17,7 @@ export function requirePreset({ cluster, tickMicros }: Scenario): void {
     '`coordinator: node`': (cluster.coordinator ?? 'node') === 'node',
     '`replication`': cluster.store !== undefined,
     'the `operator` ring policy': cluster.ring.policy === 'operator',
-    'a built-in membership protocol': usersProtocolOf(cluster.membership) === undefined,
+    'a built-in membership protocol': customProtocolOf(cluster.membership) === undefined,
     'a node that is not in `later`': startingNodes(cluster).length > 0,
     [`at most ${NODES_MAX} nodes`]: cluster.nodes <= NODES_MAX,
   };

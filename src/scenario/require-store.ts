@@ -1,7 +1,7 @@
 import type { StoreOptions } from '../node/store/store';
 import { fieldAt } from './field-location';
 import { InputError } from './input-error';
-import { requireFields, whole } from './require';
+import { requireFields, requireInteger } from './require';
 import { store as fields } from './shapes';
 
 /** Capacity of the list of target replicas that each replica request carries. */
@@ -13,8 +13,8 @@ export const COURSE_STORE = { operationTimeoutTicks: 10, offerRetryTicks: 5 };
 export function requireStore(store: StoreOptions): void {
   requireFields('store', store, fields);
   const { replicas, readQuorum, writeQuorum, quorum, hints } = store;
-  whole(fieldAt('store', 'readQuorum'), readQuorum, 1, replicas);
-  whole(fieldAt('store', 'writeQuorum'), writeQuorum, 1, replicas);
+  requireInteger(fieldAt('store', 'readQuorum'), readQuorum, 1, replicas);
+  requireInteger(fieldAt('store', 'writeQuorum'), writeQuorum, 1, replicas);
   if (quorum === 'strict' && readQuorum + writeQuorum <= replicas) {
     const sum = `${readQuorum} + ${writeQuorum} <= ${replicas}`;
     const rule = `R + W > N so that read and write quorums intersect, but ${sum}`;

@@ -2,18 +2,23 @@
 
 import { type Address, isClient, nodeName } from '../node/address';
 import { type ErrorLocation, fieldAt, withDetail } from './field-location';
-import { choiceOf, InputError } from './input-error';
-import type { FieldsOf, Shape } from './shape';
+import { formatChoices, InputError } from './input-error';
+import type { FieldsOf, Validator } from './shape';
 
 /** @throws InputError unless the value is an integer from `min` to `max` */
-export function whole(place: ErrorLocation, value: number, min: number, max: number): void {
+export function requireInteger(
+  place: ErrorLocation,
+  value: number,
+  min: number,
+  max: number,
+): void {
   if (Number.isInteger(value) && value >= min && value <= max) return;
   throw new InputError(place, `cannot be ${value}: expected an integer from ${min} to ${max}`);
 }
 
 /** @throws InputError unless every address is from 1 to `last` */
 export function requireNodes(place: ErrorLocation, nodes: readonly Address[], last: number): void {
-  for (const node of nodes) whole(withDetail(place, 'node'), node, 1, last);
+  for (const node of nodes) requireInteger(withDetail(place, 'node'), node, 1, last);
 }
 
 /** The nodes and clients that a fault can target. */
@@ -24,7 +29,10 @@ export interface Hosts {
 }
 
 /** Returns an error message if no node or client has the address, or else undefined. */
-export function whyNoHost(address: Address, { nodes, clients }: Hosts): string | undefined {
+export function describeUnknownHost(
+  address: Address,
+  { nodes, clients }: Hosts,
+): string | undefined {
   const exists = isClient(address)
     ? clients.includes(address)
     : Number.isInteger(address) && address >= 1 && address <= nodes;
@@ -46,22 +54,30 @@ export function requireHosts(
   hosts: Hosts,
 ): void {
   for (const address of addresses) {
-    const why = whyNoHost(address, hosts);
+    const why = describeUnknownHost(address, hosts);
     if (why !== undefined) throw new InputError(place, why);
   }
 }
 
 /** @throws InputError unless the value is a number from `min` to `max` */
-export function between(place: ErrorLocation, value: number, min: number, max: number): void {
+export function requireBetween(
+  place: ErrorLocation,
+  value: number,
+  min: number,
+  max: number,
+): void {
   // JavaScript callers can pass a string, which the comparisons would coerce.
   if (typeof value === 'number' && value >= min && value <= max) return;
   throw new InputError(place, `cannot be ${value}: expected a number from ${min} to ${max}`);
 }
 
 /** @throws InputError unless the value is in `allowed` */
-export function oneOf(place: ErrorLocation, word: string, allowed: readonly string[]): void {
+export function requireOneOf(place: ErrorLocation, word: string, allowed: readonly string[]): void {
   if (allowed.includes(word)) return;
-  throw new InputError(place, `cannot be ${JSON.stringify(word)}: expected ${choiceOf(allowed)}`);
+  throw new InputError(
+    place,
+    `cannot be ${JSON.stringify(word)}: expected ${formatChoices(allowed)}`,
+  );
 }
 
 /** The error message for a setting that needs the store when there is none. */
@@ -74,7 +90,7 @@ export function requireFields<T extends object>(
   value: T,
   fields: FieldsOf<T>,
 ): void {
-  for (const [name, shape] of Object.entries<Shape>(fields)) {
+  for (const [name, shape] of Object.entries<Validator>(fields)) {
     shape((value as Readonly<Record<string, unknown>>)[name], fieldAt(place, name));
   }
 }

@@ -1,6 +1,6 @@
 /** Ring options and their defaults. */
 
-import { COURSE_RING, type RingSettings, TOKENS } from '../node/ring/ring-settings';
+import { COURSE_RING, type RingSettings, DEFAULT_TOKENS } from '../node/ring/ring-settings';
 import { fieldAt } from './field-location';
 import { oneOf } from './shape';
 
@@ -11,7 +11,7 @@ export const RING_PRESETS = ['course', 'dstore'] as const;
 export type RingPreset = (typeof RING_PRESETS)[number];
 
 /** Detailed ring options for `cluster`. */
-export interface RingChoices {
+export interface RingOptions {
   /**
    * Defaults for the other options. `course` uses the course's hash. `dstore` uses MurmurHash3, one
    * token per node, the `operator` policy and, by default, one replica per key.
@@ -37,7 +37,7 @@ export interface RingChoices {
 }
 
 /** An ownership policy, or detailed ring options. */
-export type GivenRing = RingSettings['policy'] | RingChoices;
+export type RingInput = RingSettings['policy'] | RingOptions;
 
 /** A scenario's ring settings, with the preset if one was selected. */
 export interface NamedRing extends RingSettings {
@@ -49,7 +49,7 @@ export interface NamedRing extends RingSettings {
  * @throws InputError if `epochCheck` or `preset` is invalid, which the conversion would otherwise
  * hide
  */
-export function ringSettings(given: GivenRing = 'auto'): NamedRing {
+export function ringSettings(given: RingInput = 'auto'): NamedRing {
   if (typeof given === 'string') return { ...COURSE_RING, policy: given };
   const { epochCheck = 'off', ...choices } = given;
   oneOf('on', 'off')(epochCheck, fieldAt('ring', 'epochCheck'));
@@ -59,14 +59,14 @@ export function ringSettings(given: GivenRing = 'auto'): NamedRing {
   return {
     ...COURSE_RING,
     policy: isNaive ? 'operator' : 'auto',
-    tokens: hash === 'course' || isNaive ? 1 : TOKENS,
+    tokens: hash === 'course' || isNaive ? 1 : DEFAULT_TOKENS,
     hash,
     ...choices,
     epochCheck: epochCheck === 'on',
   };
 }
 
-export function presetOf(given: GivenRing | undefined): RingPreset | undefined {
+export function presetOf(given: RingInput | undefined): RingPreset | undefined {
   return typeof given === 'object' ? given.preset : undefined;
 }
 

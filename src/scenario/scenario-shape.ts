@@ -13,7 +13,7 @@ import type { Expectation } from './expectation';
 import type { Announcement, ResolvedOperation, Script } from './script';
 import type { Scenario } from './scenario';
 import {
-  chosen,
+  dynamic,
   type FieldsOf,
   flag,
   list,
@@ -21,17 +21,17 @@ import {
   number,
   object,
   oneOf,
-  onlyOf,
+  selectByKey,
   optional,
-  type Shape,
+  type Validator,
   text,
-  wordOf,
+  selectByTag,
 } from './shape';
 import { checks, clients, disk, faults, log, network, operation, ring, store } from './shapes';
 
-type Fields = Readonly<Record<string, Shape>>;
+type Fields = Readonly<Record<string, Validator>>;
 
-const action = chosen((value, place) => object(onlyOf(faults, value, place)));
+const action = dynamic((value, place) => object(selectByKey(faults, value, place)));
 
 const event = object({
   kind: text,
@@ -47,17 +47,17 @@ const TRIGGERS: Readonly<Record<string, Fields>> = {
 const NAMED: Fields = { id: text, announce: optional(list(text)) };
 
 const ranges = optional(list(object<FieldRange>({ field: list(text), low: number, high: number })));
-const faultStep = chosen((value, place) => {
-  const trigger = onlyOf(TRIGGERS, value, place);
-  return object({ ...NAMED, ranges, ...trigger, ...onlyOf(faults, value, place) });
+const faultStep = dynamic((value, place) => {
+  const trigger = selectByKey(TRIGGERS, value, place);
+  return object({ ...NAMED, ranges, ...trigger, ...selectByKey(faults, value, place) });
 });
 
-export const resolvedFault: Shape = chosen((value, place) => {
+export const resolvedFault: Validator = dynamic((value, place) => {
   const own: FieldsOf<Pick<ResolvedFault, 'at'> & Partial<Pick<ResolvedFault, 'rule'>>> = {
     at: natural,
     rule: optional(action),
   };
-  return object({ ...NAMED, ...own, ...onlyOf(faults, value, place) });
+  return object({ ...NAMED, ...own, ...selectByKey(faults, value, place) });
 });
 
 export const resolvedOperation = object<ResolvedOperation>({
@@ -68,7 +68,7 @@ export const resolvedOperation = object<ResolvedOperation>({
 
 export const announcement = object<Announcement>({ at: natural, lines: list(text) });
 
-const ofClients = object<ClientsOptions>({
+const clientOptions = object<ClientsOptions>({
   ...clients,
   loop: oneOf('open', 'closed'),
   intervalTicks: number,
@@ -78,7 +78,7 @@ const courseTest = oneOf('CREATE', 'READ', 'UPDATE', 'DELETE');
 const script = object<Script>({
   announcements: list(announcement),
   operations: list(object(operation)),
-  clients: optional(ofClients),
+  clients: optional(clientOptions),
 });
 const WORKLOADS = { course: object({ course: courseTest }), operations: script };
 
@@ -87,15 +87,15 @@ const RUBRICS = {
   store: object({ part: text, test: courseTest }),
 };
 
-const EXPECTATIONS: Readonly<Record<string, Shape>> = Object.fromEntries(
+const EXPECTATIONS: Readonly<Record<string, Validator>> = Object.fromEntries(
   Object.entries(checks).map(([check, fields]) => [check, object({ check: text, ...fields })]),
 );
 
 export const expectations = list<Expectation>(
-  chosen((value, place) => wordOf(EXPECTATIONS, 'check', value, place)),
+  dynamic((value, place) => selectByTag(EXPECTATIONS, 'check', value, place)),
 );
 
-const PARAMETERS: Readonly<Record<Parameter['kind'], Shape>> = {
+const PARAMETERS: Readonly<Record<Parameter['kind'], Validator>> = {
   time: natural,
   count: natural,
   number,
@@ -103,7 +103,7 @@ const PARAMETERS: Readonly<Record<Parameter['kind'], Shape>> = {
   word: text,
 };
 
-function membershipShape(protocols: Protocols): Shape {
+function membershipValidator(protocols: Protocols): Validator {
   const all = Array.from(protocols, ([name, { parameters }]) => {
     const shapes = Object.entries<Parameter>(parameters).map(([parameter, { kind, before }]) => {
       const shape = PARAMETERS[kind];
@@ -113,16 +113,16 @@ function membershipShape(protocols: Protocols): Shape {
     return [name, object(fields)] as const;
   });
   const shapes = Object.fromEntries(all);
-  return chosen((value, place) => wordOf(shapes, 'protocol', value, place));
+  return dynamic((value, place) => selectByTag(shapes, 'protocol', value, place));
 }
 
-const STORAGES: Readonly<Record<string, Shape>> = {
+const STORAGES: Readonly<Record<string, Validator>> = {
   memory: object<MemoryOptions>({ kind: oneOf('memory') }),
   log: object<LogOptions>({ ...log, kind: oneOf('log') }),
 };
-const storage = chosen((value, place) => wordOf(STORAGES, 'kind', value, place));
+const storage = dynamic((value, place) => selectByTag(STORAGES, 'kind', value, place));
 /** Validates only the structure of a saved scenario; `validateScenario` checks its consistency. */
-export const scenarioShapeWith = (protocols: Protocols): Shape =>
+export const scenarioValidatorWith = (protocols: Protocols): Validator =>
   object<Scenario>({
     name: text,
     tickMicros: optional(number),
@@ -134,7 +134,7 @@ export const scenarioShapeWith = (protocols: Protocols): Shape =>
       starts: object({ nodes: natural, ticks: natural }),
       later: list(natural),
       nodeOrder: oneOf('arrival', 'falling'),
-      membership: membershipShape(protocols),
+      membership: membershipValidator(protocols),
       store: optional(object(store)),
       storage: optional(storage),
       coordinator: optional(oneOf('node', 'client', 'server')),
@@ -142,12 +142,12 @@ export const scenarioShapeWith = (protocols: Protocols): Shape =>
     }),
     network: object(network),
     disk: object(disk),
-    workload: chosen((value, place) => onlyOf(WORKLOADS, value, place)),
+    workload: dynamic((value, place) => selectByKey(WORKLOADS, value, place)),
     faults: list(faultStep),
     expect: expectations,
     expectFailure: expectations,
-    rubric: optional(chosen((value, place) => wordOf(RUBRICS, 'part', value, place))),
+    rubric: optional(dynamic((value, place) => selectByTag(RUBRICS, 'part', value, place))),
   });
 
 /** The validator with only the built-in membership protocols. */
-export const scenarioShape = scenarioShapeWith(PROTOCOLS);
+export const scenarioValidator = scenarioValidatorWith(PROTOCOLS);

@@ -2,7 +2,7 @@ import type { FaultStep } from './fault-plan';
 import type { Address } from '../node/address';
 import type { MembershipOptions } from '../node/membership/parameters';
 import type { RingPlan } from '../node/ring/newest-ring';
-import { ringSpace } from '../node/ring/ring-space';
+import { createTokenSpace } from '../node/ring/ring-space';
 import type { StorageOptions } from '../node/storage/storage-options';
 import type { StoreOptions } from '../node/store/store';
 import type { DiskOptions } from '../simulation/disk';
@@ -75,7 +75,7 @@ export function startTick({ cluster }: Scenario, node: number): number {
 /** Returns the ring's token space and, under the `operator` policy, its initial owners. */
 export function ringPlan(cluster: Scenario['cluster']): RingPlan {
   const owners = cluster.ring.policy === 'auto' ? undefined : startingNodes(cluster);
-  return { space: ringSpace(cluster.ring), owners };
+  return { space: createTokenSpace(cluster.ring), owners };
 }
 
 /** Returns the nodes that are not in `later`. */

@@ -4,42 +4,42 @@
  */
 
 import { type ErrorLocation, fieldAt } from './field-location';
-import { choiceOf, InputError } from './input-error';
+import { formatChoices, InputError } from './input-error';
 
 /** @throws InputError if the value is invalid. A missing value is passed as undefined. */
-export type Shape = (value: unknown, place: ErrorLocation) => void;
+export type Validator = (value: unknown, place: ErrorLocation) => void;
 /** A validator for type `T`. The phantom `of` field lets the compiler tell validators apart. */
-export type ShapeOf<T> = Shape & { readonly of?: (value: T) => T };
+export type ValidatorOf<T> = Validator & { readonly of?: (value: T) => T };
 /** A validator for each field of `T`. */
-export type FieldsOf<T> = { readonly [K in keyof Required<T>]: ShapeOf<T[K]> };
-type Fields = Readonly<Record<string, Shape>>;
+export type FieldsOf<T> = { readonly [K in keyof Required<T>]: ValidatorOf<T[K]> };
+type Fields = Readonly<Record<string, Validator>>;
 
 const SHOWN_MAX = 40;
-const WHOLE_MAX = 0x7fff_ffff;
+const INTEGER_MAX = 0x7fff_ffff;
 
-export const text: ShapeOf<string> = (value, place) => {
-  if (typeof value !== 'string') refuse(place, value, 'a string');
+export const text: ValidatorOf<string> = (value, place) => {
+  if (typeof value !== 'string') reject(place, value, 'a string');
 };
 
-export const flag: ShapeOf<boolean> = (value, place) => {
-  if (typeof value !== 'boolean') refuse(place, value, 'true or false');
+export const flag: ValidatorOf<boolean> = (value, place) => {
+  if (typeof value !== 'boolean') reject(place, value, 'true or false');
 };
 
-export const number: ShapeOf<number> = (value, place) => {
-  if (!Number.isFinite(value)) refuse(place, value, 'a number');
+export const number: ValidatorOf<number> = (value, place) => {
+  if (!Number.isFinite(value)) reject(place, value, 'a number');
 };
 
-export function between(min: number, max: number): ShapeOf<number> {
+export function between(min: number, max: number): ValidatorOf<number> {
   return (value, place) => {
     const fits = typeof value === 'number' && value >= min && value <= max;
-    if (!fits) refuse(place, value, `a number from ${min} to ${max}`);
+    if (!fits) reject(place, value, `a number from ${min} to ${max}`);
   };
 }
 
-export function whole(min: number, max = WHOLE_MAX): ShapeOf<number> {
+export function whole(min: number, max = INTEGER_MAX): ValidatorOf<number> {
   return (value, place) => {
     const fits = Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
-    if (!fits) refuse(place, value, `an integer from ${min} to ${max}`);
+    if (!fits) reject(place, value, `an integer from ${min} to ${max}`);
   };
 }
 
@@ -47,39 +47,41 @@ export function whole(min: number, max = WHOLE_MAX): ShapeOf<number> {
 export const natural = whole(0);
 
 /** A non-negative safe integer, such as a number of events or bytes. */
-export const count: ShapeOf<number> = (value, place) => {
+export const count: ValidatorOf<number> = (value, place) => {
   if (!Number.isSafeInteger(value) || Number(value) < 0)
-    refuse(place, value, 'a non-negative integer');
+    reject(place, value, 'a non-negative integer');
 };
 
-export function oneOf<T extends string | number | boolean>(...allowed: readonly T[]): ShapeOf<T> {
+export function oneOf<T extends string | number | boolean>(
+  ...allowed: readonly T[]
+): ValidatorOf<T> {
   return (value, place) => {
-    if (!allowed.some((word) => word === value)) refuse(place, value, choiceOf(allowed));
+    if (!allowed.some((word) => word === value)) reject(place, value, formatChoices(allowed));
   };
 }
 
-export function optional<T>(shape: ShapeOf<T>): ShapeOf<T | undefined> {
+export function optional<T>(shape: ValidatorOf<T>): ValidatorOf<T | undefined> {
   return (value, place) => {
     if (value !== undefined) shape(value, place);
   };
 }
 
-export function list<T>(shape: ShapeOf<T>): ShapeOf<readonly T[]> {
+export function list<T>(shape: ValidatorOf<T>): ValidatorOf<readonly T[]> {
   return (value, place) => {
-    if (!Array.isArray(value)) return refuse(place, value, 'a list');
+    if (!Array.isArray(value)) return reject(place, value, 'a list');
     for (const [i, each] of value.entries()) shape(each, fieldAt(place, i));
   };
 }
 
-export function pair<T>(shape: ShapeOf<T>): ShapeOf<readonly [T, T]> {
+export function pair<T>(shape: ValidatorOf<T>): ValidatorOf<readonly [T, T]> {
   return (value, place) => {
     list(shape)(value, place);
-    if ((value as readonly T[]).length !== 2) refuse(place, value, 'two values');
+    if ((value as readonly T[]).length !== 2) reject(place, value, 'two values');
   };
 }
 
 /** An object with arbitrary keys whose values all match one validator. */
-export function table(shape: Shape): Shape {
+export function table(shape: Validator): Validator {
   return (value, place) => {
     for (const [name, each] of Object.entries(asObject(value, place))) {
       shape(each, child(place, name));
@@ -88,7 +90,7 @@ export function table(shape: Shape): Shape {
 }
 
 /** An object with these fields and no others. */
-export function object<T>(fields: FieldsOf<NoInfer<T>>): ShapeOf<T> {
+export function object<T>(fields: FieldsOf<NoInfer<T>>): ValidatorOf<T> {
   const shapes = fields as Fields;
   return (value, place) => {
     const given = asObject(value, place);
@@ -102,14 +104,14 @@ export function object<T>(fields: FieldsOf<NoInfer<T>>): ShapeOf<T> {
 }
 
 /** A validator that is selected by inspecting the value. */
-export function chosen(choose: (value: unknown, place: ErrorLocation) => Shape): Shape {
+export function dynamic(choose: (value: unknown, place: ErrorLocation) => Validator): Validator {
   return (value, place) => {
     choose(value, place)(value, place);
   };
 }
 
 /** Returns the choice whose name is a field of the value. Exactly one name must match. */
-export function onlyOf<T>(
+export function selectByKey<T>(
   choices: Readonly<Record<string, T>>,
   value: unknown,
   place: ErrorLocation,
@@ -122,7 +124,7 @@ export function onlyOf<T>(
 }
 
 /** Returns the choice that the value's discriminator field names. */
-export function wordOf<T>(
+export function selectByTag<T>(
   choices: Readonly<Record<string, T>>,
   field: string,
   value: unknown,
@@ -137,20 +139,20 @@ function asObject(value: unknown, place: ErrorLocation): Readonly<Record<string,
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
     return value as Readonly<Record<string, unknown>>;
   }
-  return refuse(place, value, 'an object');
+  return reject(place, value, 'an object');
 }
 
 function child(place: ErrorLocation, name: string): ErrorLocation {
   return fieldAt(place, name.slice(0, SHOWN_MAX));
 }
 
-function refuse(place: ErrorLocation, value: unknown, allowed: string): never {
+function reject(place: ErrorLocation, value: unknown, allowed: string): never {
   if (value === undefined) throw new InputError(place, `is missing: expected ${allowed}`);
-  throw new InputError(place, `cannot be ${shown(value)}: expected ${allowed}`);
+  throw new InputError(place, `cannot be ${summarize(value)}: expected ${allowed}`);
 }
 
 /** Summarizes a value for an error message without serializing large or deep structures. */
-function shown(value: unknown): string {
+function summarize(value: unknown): string {
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object' && value !== null) return 'an object';
   const json = JSON.stringify(value);

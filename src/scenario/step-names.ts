@@ -7,17 +7,17 @@
  * Returns the ids that a `heal` step may use for a link change: its own, and each prefix before `
  * #`.
  */
-export function healingNames(id: string): string[] {
+export function healableIds(id: string): string[] {
   const names = [id];
   for (let i = id.indexOf(' #'); i >= 0; i = id.indexOf(' #', i + 1)) names.push(id.slice(0, i));
   return names;
 }
 
-const UNDOING = /( heal| resume| restart)$/;
+const UNDO_SUFFIX = /( heal| resume| restart)$/;
 const NUMBER = / #[0-9]+$/;
 
 /** Returns the ids of the steps that this id could be derived from. */
-export function stepNames(id: string): string[] {
-  const done = id.replace(UNDOING, '');
+export function parentStepIds(id: string): string[] {
+  const done = id.replace(UNDO_SUFFIX, '');
   return [done, done.replace(NUMBER, '')];
 }

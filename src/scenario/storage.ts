@@ -8,7 +8,7 @@ import {
 } from '../node/storage/storage-options';
 import { fieldAt } from './field-location';
 import { InputError } from './input-error';
-import { NEEDS_STORE, oneOf, requireFields } from './require';
+import { NEEDS_STORE, requireOneOf, requireFields } from './require';
 import type { Scenario } from './scenario';
 import { log } from './shapes';
 
@@ -16,10 +16,10 @@ import { log } from './shapes';
  * Storage options for `cluster`: memory, or a write-ahead log whose omitted settings take their
  * defaults.
  */
-export type GivenStorage = MemoryOptions | (Pick<LogOptions, 'kind'> & Partial<LogOptions>);
+export type StorageInput = MemoryOptions | (Pick<LogOptions, 'kind'> & Partial<LogOptions>);
 
 /** @throws InputError if batch settings are given without `fsync: 'batch'` */
-export function storageOptions(given: GivenStorage | undefined): StorageOptions | undefined {
+export function storageOptions(given: StorageInput | undefined): StorageOptions | undefined {
   if (given?.kind !== 'log') return given;
   for (const name of ['batchTicks', 'batchRecords'] as const) {
     if (given[name] === undefined || given.fsync === 'batch') continue;
@@ -34,7 +34,7 @@ export function requireStorage({
   store,
 }: Pick<Scenario['cluster'], 'storage' | 'store'>): void {
   if (storage === undefined) return;
-  oneOf(fieldAt('storage', 'kind'), storage.kind, ['memory', 'log']);
+  requireOneOf(fieldAt('storage', 'kind'), storage.kind, ['memory', 'log']);
   if (store === undefined) throw new InputError('storage', NEEDS_STORE);
   if (storage.kind !== 'log') return;
   requireFields('storage', storage, log);

@@ -7,7 +7,7 @@ import { InputError } from './input-error';
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
-const UTF_8_MARK = [0xef, 0xbb, 0xbf];
+const UTF_8_BOM = [0xef, 0xbb, 0xbf];
 
 /**
  * Detects the encoding from the byte-order mark or, without one, from a zero byte in the first
@@ -23,7 +23,7 @@ function encodingOf([first = 1, second = 1]: Uint8Array): Encoding {
  * Decodes a whole file, dropping any byte-order mark.
  * @throws InputError with the line and column of the first invalid byte sequence
  */
-export function textOf(file: string, bytes: Uint8Array): string {
+export function decodeText(file: string, bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
@@ -37,7 +37,7 @@ export function textOf(file: string, bytes: Uint8Array): string {
   }
 }
 
-const NOTHING = new Uint8Array();
+const EMPTY = new Uint8Array();
 
 /**
  * Converts a stream of chunks to UTF-8 without a byte-order mark. Invalid UTF-16 is replaced with
@@ -45,7 +45,7 @@ const NOTHING = new Uint8Array();
  */
 export class Utf8Converter {
   /** Buffers the first bytes until there are enough to detect a byte-order mark. */
-  private start: Uint8Array | undefined = NOTHING;
+  private start: Uint8Array | undefined = EMPTY;
   /** Set only if the input is not UTF-8. */
   private decoder: InstanceType<typeof TextDecoder> | undefined;
   private readonly encoder = new TextEncoder();
@@ -54,14 +54,14 @@ export class Utf8Converter {
   add(bytes: Uint8Array): Uint8Array {
     if (this.start === undefined) return this.converted(bytes);
     const start = this.start.length === 0 ? bytes : Uint8Array.from([...this.start, ...bytes]);
-    if (start.length >= UTF_8_MARK.length) return this.begin(start);
+    if (start.length >= UTF_8_BOM.length) return this.begin(start);
     this.start = Uint8Array.from(start);
-    return NOTHING;
+    return EMPTY;
   }
 
   /** Returns any buffered output at the end of the input. */
   finish(): Uint8Array {
-    const short = this.start === undefined ? NOTHING : this.begin(this.start);
+    const short = this.start === undefined ? EMPTY : this.begin(this.start);
     const rest = this.encoder.encode(this.decoder?.decode());
     return rest.length === 0 ? short : Uint8Array.from([...short, ...rest]);
   }
@@ -70,8 +70,8 @@ export class Utf8Converter {
     this.start = undefined;
     const encoding = encodingOf(start);
     if (encoding !== 'utf-8') this.decoder = new TextDecoder(encoding);
-    const isMarked = UTF_8_MARK.every((byte, i) => start[i] === byte);
-    return this.converted(isMarked ? start.subarray(UTF_8_MARK.length) : start);
+    const isMarked = UTF_8_BOM.every((byte, i) => start[i] === byte);
+    return this.converted(isMarked ? start.subarray(UTF_8_BOM.length) : start);
   }
 
   private converted(bytes: Uint8Array): Uint8Array {

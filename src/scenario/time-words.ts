@@ -3,13 +3,13 @@
 /** Significant digits to print. Later digits are floating-point noise from the division. */
 const DIGITS = 12;
 /** Minimum run lengths of at least this many seconds are rounded up to whole seconds. */
-const WHOLE_FROM = 10;
+const ROUND_UP_FROM_SECONDS = 10;
 
 /**
  * Formats a duration: `60 s`, `2.5 ms` or `40 us` if ticks have a length, otherwise `700 ticks`.
  * @param tickMicros tick length in microseconds, if the scenario has one
  */
-export function ticksInWords(ticks: number, tickMicros: number | undefined): string {
+export function formatDuration(ticks: number, tickMicros: number | undefined): string {
   if (tickMicros === undefined) return `${ticks} tick${ticks === 1 ? '' : 's'}`;
   const micros = ticks * tickMicros;
   if (micros >= 1_000_000) return `${rounded(micros / 1_000_000)} s`;
@@ -17,18 +17,20 @@ export function ticksInWords(ticks: number, tickMicros: number | undefined): str
 }
 
 /** Formats a minimum run length, rounding long ones up to whole seconds. */
-export function lengthInWords(ticks: number, tickMicros: number | undefined): string {
+export function formatRunLength(ticks: number, tickMicros: number | undefined): string {
   const seconds = (ticks * (tickMicros ?? 0)) / 1_000_000;
-  return seconds >= WHOLE_FROM ? `${Math.ceil(seconds)} s` : ticksInWords(ticks, tickMicros);
+  return seconds >= ROUND_UP_FROM_SECONDS
+    ? `${Math.ceil(seconds)} s`
+    : formatDuration(ticks, tickMicros);
 }
 
 /**
  * Formats a point in simulated time: `10.072 s` or `250 ms` if ticks have a length, otherwise
  * `tick 150`.
  */
-export function momentInWords(tick: number, tickMicros: number | undefined): string {
+export function formatTime(tick: number, tickMicros: number | undefined): string {
   if (tickMicros === undefined) return `tick ${tick}`;
-  return tick === 0 ? '0 s' : ticksInWords(tick, tickMicros);
+  return tick === 0 ? '0 s' : formatDuration(tick, tickMicros);
 }
 
 /** Matches a JSON string, `tick 150` or `700 ticks`. */
@@ -40,8 +42,8 @@ const STRING_OR_TICKS = /"(?:[^"\\]|\\.)*"|\btick (\d+)\b|\b(\d+) ticks\b/g;
  */
 export function convertTicks(text: string, tickMicros: number | undefined): string {
   return text.replace(STRING_OR_TICKS, (match, tick?: string, ticks?: string) => {
-    if (tick !== undefined) return momentInWords(Number(tick), tickMicros);
-    return ticks === undefined ? match : ticksInWords(Number(ticks), tickMicros);
+    if (tick !== undefined) return formatTime(Number(tick), tickMicros);
+    return ticks === undefined ? match : formatDuration(Number(ticks), tickMicros);
   });
 }
 

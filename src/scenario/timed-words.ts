@@ -69,7 +69,13 @@ export interface ScenarioWords extends ClusterWords {
 
 /** Keys that exist only in scenario file syntax, and so distinguish it from options in ticks. */
 export type TimedMark = 'duration' | 'tick' | 'replication' | 'order' | 'preset';
-export const MARKS: readonly TimedMark[] = ['duration', 'tick', 'replication', 'order', 'preset'];
+export const FILE_SYNTAX_KEYS: readonly TimedMark[] = [
+  'duration',
+  'tick',
+  'replication',
+  'order',
+  'preset',
+];
 
 /**
  * Options for `cluster` in scenario file syntax. At least one of `duration`, `tick`, `replication`,
@@ -79,7 +85,7 @@ export type TimedOptions = ScenarioWords &
   { [K in TimedMark]: Required<Pick<ScenarioWords, K>> }[TimedMark];
 
 /** Maps each option in ticks to its equivalent in scenario file syntax, for error messages. */
-export const INSTEAD: ReadonlyMap<string, string> = new Map([
+export const FILE_SYNTAX_EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['durationTicks', "duration: '60s'"],
   ['tickMicros', "tick: '1ms'"],
   ['store', 'replication: {}'],

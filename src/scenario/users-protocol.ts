@@ -3,7 +3,7 @@
 import type { Address } from '../node/address';
 import type { Field } from '../node/fields';
 import type { Host } from '../node/host';
-import { HeldToContract } from '../node/membership/contract';
+import { CheckedMembership } from '../node/membership/contract';
 import type { Membership, MembershipListener } from '../node/membership/membership';
 import type { ParameterProblem, Promises } from '../node/membership/membership-protocol';
 import type { Parameter, ParameterValue } from '../node/membership/parameters';
@@ -11,15 +11,15 @@ import {
   type AnyProtocol,
   PROTOCOLS,
   type Protocols,
-  type UsersName,
+  type CustomProtocolName,
 } from '../node/membership/protocols';
-import { Catalogue } from '../node/message';
+import { Catalog } from '../node/message';
 import { nodeMessages } from '../node/node';
 import { InputError } from './input-error';
-import { fileWord, requireParameter, ticksByDefault } from './membership';
+import { fileKeyOf, requireParameter, parameterDefault } from './membership';
 
 /** Declares a message kind of a custom protocol. */
-export interface UsersMessage {
+export interface CustomMessage {
   /** Type number on the wire: 224 to 255, unique within the protocol. */
   readonly number: number;
   /** Fields other than `kind`, in encoding order. Create them with `fields`. */
@@ -29,7 +29,7 @@ export interface UsersMessage {
 /**
  * The options that a custom protocol receives: its parameters (times in ticks) and the introducers.
  */
-export type UsersOptions = Readonly<Record<string, ParameterValue>> & {
+export type CustomProtocolOptions = Readonly<Record<string, ParameterValue>> & {
   readonly introducers: readonly Address[];
 };
 
@@ -38,11 +38,11 @@ export type UsersOptions = Readonly<Record<string, ParameterValue>> & {
  * object must interact with the world only through its host, finish its work before each handler
  * returns, and keep no state outside itself.
  */
-export interface UsersProtocol<Options = UsersOptions> extends Promises<Options> {
+export interface CustomProtocol<Options = CustomProtocolOptions> extends Promises<Options> {
   /** The name that scenarios use: up to 31 letters, digits and dashes, starting with a letter. */
   readonly name: string;
   /** Message kinds by name. */
-  readonly messages: Readonly<Record<string, UsersMessage>>;
+  readonly messages: Readonly<Record<string, CustomMessage>>;
   /** Parameters by name. In scenario files, a name drops its `Ticks` suffix. */
   readonly parameters: Readonly<Record<string, Parameter>>;
   /** Checks that individually valid options are consistent. Returns undefined if they are. */
@@ -52,8 +52,10 @@ export interface UsersProtocol<Options = UsersOptions> extends Promises<Options>
 }
 
 /** A custom protocol that has passed validation. */
-export interface KnownProtocol<Options = UsersOptions> extends UsersProtocol<Options> {
-  readonly name: UsersName;
+export interface ValidatedProtocol<
+  Options = CustomProtocolOptions,
+> extends CustomProtocol<Options> {
+  readonly name: CustomProtocolName;
 }
 
 const NUMBER_MIN = 224;
@@ -66,11 +68,11 @@ const PLACE = 'protocol';
  *
  * @throws InputError if a required member is missing or invalid
  */
-export function membershipProtocol<Options = UsersOptions>(
-  protocol: UsersProtocol<Options>,
-): KnownProtocol<Options> {
+export function membershipProtocol<Options = CustomProtocolOptions>(
+  protocol: CustomProtocol<Options>,
+): ValidatedProtocol<Options> {
   requireProtocol(protocol, PLACE);
-  return protocol as KnownProtocol<Options>;
+  return protocol as ValidatedProtocol<Options>;
 }
 
 /**
@@ -81,7 +83,7 @@ export function protocolsWith(users: readonly unknown[] = []): Protocols {
   if (users.length === 0) return PROTOCOLS;
   const all = new Map(PROTOCOLS);
   for (const user of users) {
-    const [name, protocol] = knownProtocol(user, PLACE);
+    const [name, protocol] = adaptProtocol(user, PLACE);
     if (all.has(name))
       throw new InputError(`${PLACE}.name`, `a protocol named ${name} already exists`);
     all.set(name, protocol);
@@ -94,12 +96,12 @@ export function protocolsWith(users: readonly unknown[] = []): Protocols {
  * @param origin the protocol's source, for error messages
  * @throws InputError if a required member is missing or invalid
  */
-export function knownProtocol(given: unknown, origin: string): [string, AnyProtocol] {
+export function adaptProtocol(given: unknown, origin: string): [string, AnyProtocol] {
   const messages = requireProtocol(given, origin);
-  const protocol = given as UsersProtocol<unknown>;
+  const protocol = given as CustomProtocol<unknown>;
   const { name, parameters } = protocol;
   /** Calls user code before the run starts, reporting an exception as an input error. */
-  const said = <T>(part: string, ask: () => T): T => {
+  const callUserCode = <T>(part: string, ask: () => T): T => {
     try {
       return ask();
     } catch (error) {
@@ -112,7 +114,7 @@ export function knownProtocol(given: unknown, origin: string): [string, AnyProto
     options: unknown,
     nodes: number,
   ): number => {
-    const ticks: unknown = said(part, () => protocol[part]?.(options, nodes) ?? 0);
+    const ticks: unknown = callUserCode(part, () => protocol[part]?.(options, nodes) ?? 0);
     if (Number.isSafeInteger(ticks) && Number(ticks) >= 0) return Number(ticks);
     const allowed = 'expected a non-negative integer number of ticks';
     throw new InputError(`${origin}: ${part}`, `returned ${String(ticks)}: ${allowed}`);
@@ -122,13 +124,13 @@ export function knownProtocol(given: unknown, origin: string): [string, AnyProto
     parameters,
     origin,
     problem: (options: unknown, nodes: number) =>
-      said('problem', () => protocol.problem?.(options, nodes)),
+      callUserCode('problem', () => protocol.problem?.(options, nodes)),
     noticeTicks: (options: unknown, nodes: number) => ticksOf('noticeTicks', options, nodes),
     patienceTicks: (options: unknown, nodes: number) => ticksOf('patienceTicks', options, nodes),
     mergeTicks: (options: unknown, nodes: number) => ticksOf('mergeTicks', options, nodes),
     lossStood: protocol.lossStood ?? 0,
     create: (host: Host, options: unknown, listener: MembershipListener) =>
-      new HeldToContract(protocol.create(host, options, listener)),
+      new CheckedMembership(protocol.create(host, options, listener)),
   };
   // The cast is safe because options are validated against `parameters` before the protocol sees
   // them.
@@ -136,36 +138,36 @@ export function knownProtocol(given: unknown, origin: string): [string, AnyProto
 }
 
 /** Validates a protocol and returns its message catalog. */
-function requireProtocol(given: unknown, origin: string): Catalogue {
-  const refuse = (part: string, problem: string): never => {
+function requireProtocol(given: unknown, origin: string): Catalog {
+  const reject = (part: string, problem: string): never => {
     throw new InputError(part === '' ? origin : `${origin}: ${part}`, problem);
   };
-  if (typeof given !== 'object' || given === null) refuse('', 'a protocol must be an object');
+  if (typeof given !== 'object' || given === null) reject('', 'a protocol must be an object');
   const { name, messages, parameters, ...rest } = given as Readonly<Record<string, unknown>>;
   if (typeof name !== 'string' || !/^[a-z][a-z0-9-]{0,30}$/i.test(name)) {
-    refuse('name', 'must start with a letter and have at most 31 letters, digits and dashes');
+    reject('name', 'must start with a letter and have at most 31 letters, digits and dashes');
   }
   if (PROTOCOLS.has(name as string))
-    refuse('name', `a protocol named ${String(name)} already exists`);
+    reject('name', `a protocol named ${String(name)} already exists`);
   for (const method of ['noticeTicks', 'create']) {
-    if (typeof rest[method] !== 'function') refuse(method, 'must be a function');
+    if (typeof rest[method] !== 'function') reject(method, 'must be a function');
   }
-  for (const [parameter, declared] of Object.entries(tableOf(parameters, 'parameters', refuse))) {
+  for (const [parameter, declared] of Object.entries(tableOf(parameters, 'parameters', reject))) {
     if (['protocol', 'introducers', 'preset'].includes(parameter)) {
-      refuse(`parameters.${parameter}`, 'this name is reserved');
+      reject(`parameters.${parameter}`, 'this name is reserved');
     }
     const place = `${origin}: parameters.${parameter}`;
     requireDeclared(place, declared as Parameter);
-    requireOwnWord(place, parameter, declared as Parameter);
+    requireCompatibleKind(place, parameter, declared as Parameter);
   }
-  return catalogueOf(tableOf(messages, 'messages', refuse), refuse);
+  return catalogueOf(tableOf(messages, 'messages', reject), reject);
 }
 
-type Refuse = (part: string, problem: string) => never;
+type Reject = (part: string, problem: string) => never;
 
-function tableOf(value: unknown, part: string, refuse: Refuse): Readonly<Record<string, unknown>> {
+function tableOf(value: unknown, part: string, reject: Reject): Readonly<Record<string, unknown>> {
   if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
-  return refuse(part, 'must be an object, which may be empty');
+  return reject(part, 'must be an object, which may be empty');
 }
 
 const KINDS: readonly string[] = ['time', 'count', 'number', 'flag', 'word'];
@@ -184,18 +186,18 @@ function requireDeclared(place: string, declared: Parameter): void {
   for (const limit of limitsOf(declared)) {
     if (!Number.isFinite(limit)) throw new InputError(place, 'min and max must be numbers');
   }
-  requireParameter(`${place}.default`, ticksByDefault(declared), declared);
+  requireParameter(`${place}.default`, parameterDefault(declared), declared);
 }
 
 /**
  * All protocols share one schema, so a key that a built-in protocol also has must be of the same
  * kind.
  */
-function requireOwnWord(place: string, parameter: string, declared: Parameter): void {
-  const word = fileWord(parameter);
+function requireCompatibleKind(place: string, parameter: string, declared: Parameter): void {
+  const word = fileKeyOf(parameter);
   for (const [protocol, { parameters }] of PROTOCOLS) {
     for (const [name, known] of Object.entries<Parameter>(parameters)) {
-      if (fileWord(name) !== word || isLike(known, declared)) continue;
+      if (fileKeyOf(name) !== word || isSameKind(known, declared)) continue;
       throw new InputError(
         place,
         `conflicts with the \`${word}\` parameter of ${protocol}, which has a different kind`,
@@ -204,7 +206,7 @@ function requireOwnWord(place: string, parameter: string, declared: Parameter): 
   }
 }
 
-function isLike(known: Parameter, declared: Parameter): boolean {
+function isSameKind(known: Parameter, declared: Parameter): boolean {
   if (known.kind !== 'word' || declared.kind !== 'word') return known.kind === declared.kind;
   return known.words.join() === declared.words.join();
 }
@@ -214,24 +216,24 @@ function limitsOf(declared: Parameter): readonly unknown[] {
   return 'min' in declared ? [declared.min, declared.max] : [];
 }
 
-function catalogueOf(messages: Readonly<Record<string, unknown>>, refuse: Refuse): Catalogue {
+function catalogueOf(messages: Readonly<Record<string, unknown>>, reject: Reject): Catalog {
   const ours = nodeMessages.kinds().map(({ name }) => name);
   const numbers = new Set<unknown>();
   for (const [kind, declared] of Object.entries(messages)) {
-    const { number, fields } = (declared as Partial<UsersMessage> | null) ?? {};
+    const { number, fields } = (declared as Partial<CustomMessage> | null) ?? {};
     const part = `messages.${kind}`;
-    if (ours.includes(kind)) refuse(part, 'a built-in message already has this name');
+    if (ours.includes(kind)) reject(part, 'a built-in message already has this name');
     const isInRange = Number.isInteger(number) && number! >= NUMBER_MIN && number! <= NUMBER_MAX;
     if (!isInRange || numbers.has(number)) {
       const allowed = `expected a unique integer from ${NUMBER_MIN} to ${NUMBER_MAX}`;
-      refuse(`${part}.number`, `cannot be ${String(number)}: ${allowed}`);
+      reject(`${part}.number`, `cannot be ${String(number)}: ${allowed}`);
     }
     numbers.add(number);
-    for (const [field, type] of Object.entries(tableOf(fields, `${part}.fields`, refuse))) {
+    for (const [field, type] of Object.entries(tableOf(fields, `${part}.fields`, reject))) {
       const { size, digest, write, read } = (type as Partial<Field<unknown>> | null) ?? {};
-      const isWhole = [size, digest, write, read].every((each) => typeof each === 'function');
-      if (!isWhole) refuse(`${part}.fields.${field}`, 'must be a field type from `fields`');
+      const isFieldType = [size, digest, write, read].every((each) => typeof each === 'function');
+      if (!isFieldType) reject(`${part}.fields.${field}`, 'must be a field type from `fields`');
     }
   }
-  return Catalogue.of(messages as Parameters<typeof Catalogue.of>[0]);
+  return Catalog.of(messages as Parameters<typeof Catalog.of>[0]);
 }

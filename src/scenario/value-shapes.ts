@@ -3,24 +3,24 @@
 import type { Address } from '../node/address';
 import type { Delay } from '../simulation/delay';
 import {
-  chosen,
+  dynamic,
   list,
   natural,
   number,
   object,
   oneOf,
-  onlyOf,
-  type Shape,
-  type ShapeOf,
+  selectByKey,
+  type Validator,
+  type ValidatorOf,
   text,
-  wordOf,
+  selectByTag,
 } from './shape';
 import { REPLICA_RANKS, type Target } from './target';
 
 /** The address of a node or client. */
-export const address: ShapeOf<Address> = natural;
+export const address: ValidatorOf<Address> = natural;
 
-const DELAYS: Readonly<Record<string, Shape>> = {
+const DELAYS: Readonly<Record<string, Validator>> = {
   constant: object({ distribution: text, ticks: natural }),
   uniform: object({ distribution: text, minTicks: natural, maxTicks: natural }),
   exponential: object({ distribution: text, floorTicks: natural, meanTicks: number }),
@@ -32,12 +32,12 @@ const DELAYS: Readonly<Record<string, Shape>> = {
     slowTicks: natural,
   }),
 };
-export const delay: ShapeOf<Delay> = chosen((value, place) =>
-  wordOf(DELAYS, 'distribution', value, place),
+export const delay: ValidatorOf<Delay> = dynamic((value, place) =>
+  selectByTag(DELAYS, 'distribution', value, place),
 );
 
 /** One validator per selector key. */
-export const targets: Readonly<Record<string, Shape>> = {
+export const targets: Readonly<Record<string, Validator>> = {
   nodes: object({ nodes: list(natural) }),
   draw: object({ draw: oneOf('one', 'half') }),
   random: object({ random: natural }),
@@ -48,4 +48,6 @@ export const targets: Readonly<Record<string, Shape>> = {
   introducers: object({ introducers: oneOf(true) }),
   slots: object({ slots: list(natural) }),
 };
-export const target: ShapeOf<Target> = chosen((value, place) => onlyOf(targets, value, place));
+export const target: ValidatorOf<Target> = dynamic((value, place) =>
+  selectByKey(targets, value, place),
+);

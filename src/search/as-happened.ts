@@ -2,7 +2,7 @@
 
 import type { EventSink, EventView } from '../node/events';
 import { isClient } from '../node/address';
-import type { InvokedEvent } from '../node/store/store-events';
+import type { StoreInvokedEvent } from '../node/store/store-events';
 import type { RunRecord } from '../history/run';
 import { replayScenario } from '../history/replay-scenario';
 import { actionOf, type FaultStep, type ResolvedFault } from '../scenario/fault-plan';
@@ -10,21 +10,21 @@ import type { Scenario } from '../scenario/scenario';
 import type { OperationStep } from '../scenario/script';
 
 /** Fields that end a fault. A resolved plan has a separate step for each end. */
-const ENDS = ['for', 'restartAfter', 'wipe'];
+const END_FIELDS = ['for', 'restartAfter', 'wipe'];
 
 /**
  * Turns each occurrence of a fault into a step with a fixed tick, fixed nodes and its original
  * duration.
  */
-export function asHappened(run: RunRecord): Scenario {
+export function materialize(run: RunRecord): Scenario {
   const { faults: rules } = run.scenario;
   const names = new Set(rules.map(({ id }) => id));
   const isOwn = ({ id }: ResolvedFault) => names.has(id) || names.has(id.replace(/ #[0-9]+$/, ''));
-  const struck = run.plan.faults.filter((step) => isOwn(step) && !hitNobody(step));
-  return { ...replayScenario(run), faults: struck.map(withEnd) };
+  const applied = run.plan.faults.filter((step) => isOwn(step) && !hasEmptyTarget(step));
+  return { ...replayScenario(run), faults: applied.map(withEnd) };
 }
 
-function hitNobody(step: ResolvedFault): boolean {
+function hasEmptyTarget(step: ResolvedFault): boolean {
   const nodes = Object.values(actionOf(step)).map((target) => {
     return (target as { readonly nodes?: readonly unknown[] } | undefined)?.nodes;
   });
@@ -32,17 +32,17 @@ function hitNobody(step: ResolvedFault): boolean {
 }
 
 function withEnd({ rule, ...step }: ResolvedFault): FaultStep {
-  const ends = Object.entries(rule).filter(([name]) => ENDS.includes(name));
+  const ends = Object.entries(rule).filter(([name]) => END_FIELDS.includes(name));
   return { ...step, ...Object.fromEntries(ends) };
 }
 
 /** Collects the requests that coordinators received from clients, as scripted operations. */
-export class AskedByClients implements EventSink {
+export class ClientRequestRecorder implements EventSink {
   readonly kinds = ['invoked'];
   readonly operations: OperationStep[] = [];
 
   on({ node, time, data }: EventView): void {
-    const { client, operation, key, value, options } = data as InvokedEvent;
+    const { client, operation, key, value, options } = data as StoreInvokedEvent;
     if (client === 0) return;
     const { quorum, ttlTicks } = options ?? {};
     this.operations.push({

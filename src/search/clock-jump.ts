@@ -4,7 +4,7 @@ import type { Address } from '../node/address';
 import type { FaultStep } from '../scenario/fault-plan';
 import type { Scenario } from '../scenario/scenario';
 import type { RandomRoot, Stream } from '../simulation/random';
-import { anyScale, oneOf } from './scales';
+import { logUniform, oneOf } from './scales';
 
 /** An hour in ticks of 1 ms: longer than a run, and shorter than every jump. */
 const TTL_TICKS = 3_600_000;
@@ -23,7 +23,7 @@ export function clockJump(
   // Always the same node, so that overlapping jumps never form a majority. Not the first node,
   // which has no peers to check its clock against while it founds the cluster.
   const clock = { nodes: nodes.slice(1, 2) };
-  const stepTicks = anyScale(draw, JUMP_TICKS.min, JUMP_TICKS.max) * oneOf(draw, [1, 1, -1]);
+  const stepTicks = logUniform(draw, JUMP_TICKS.min, JUMP_TICKS.max) * oneOf(draw, [1, 1, -1]);
   // A node that boots with a wrong clock sees no step.
   const reboot = { id: `${id} reboots`, at, crash: clock, restartAfter: Math.ceil(ticks / 4) };
   return [

@@ -12,14 +12,14 @@ const FEW_READS = 0.1;
  * Picks a key count and an operation mix. With few keys, operations contend. With many, a corrupted
  * key is not overwritten before a check sees it.
  */
-export function withDrawnClients(scenario: Scenario, random: RandomRoot): Scenario {
+export function withGeneratedWorkload(scenario: Scenario, random: RandomRoot): Scenario {
   const { workload } = scenario;
   if ('course' in workload || workload.clients === undefined) return scenario;
   const { keys, mix } = workload.clients;
   const draw = random.stream('search: clients');
   const clients = {
     ...workload.clients,
-    keys: { ...keys, count: oneOf(draw, [keys.count, draw.whole(1, 2), draw.whole(16, 48)]) },
+    keys: { ...keys, count: oneOf(draw, [keys.count, draw.integer(1, 2), draw.integer(16, 48)]) },
     mix: draw.below(2) === 0 ? mix : mostlyWrites(mix),
   };
   return { ...scenario, workload: { ...workload, clients } };

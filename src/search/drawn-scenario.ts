@@ -10,59 +10,65 @@ import type { Script } from '../scenario/script';
 import { typicalTicks } from '../simulation/delay';
 import { RandomRoot } from '../simulation/random';
 import { isClockJump, survivesClockJumps, withTtls } from './clock-jump';
-import { withDrawnClients } from './drawn-clients';
-import { drawnFaults } from './drawn-faults';
-import type { Struck } from './fault-kinds';
-import { promisedChecks } from './promised-checks';
+import { withGeneratedWorkload } from './drawn-clients';
+import { generateFaults } from './drawn-faults';
+import type { FaultTargets } from './fault-kinds';
+import { guaranteedChecks } from './promised-checks';
 import { oneOf, someOf } from './scales';
-import { ticksApart } from './ticks-apart';
+import { maxClockSkew } from './ticks-apart';
 import { withSmallLimits } from './small-limits';
-import { withoutMending } from './without-mending';
-import { HARMS, isPromise, isSafe, type Survived, survivedBy } from './survived';
+import { withoutRepair } from './without-mending';
+import {
+  FAULT_CLASSES,
+  isGuarantee,
+  isSafe,
+  type FaultTolerance,
+  faultToleranceOf,
+} from './survived';
 
-export interface DrawOptions {
+export interface GenerateOptions {
   /** Whether to generate more faults than the settings are guaranteed to tolerate. */
   readonly beyond?: boolean;
 }
 
 /** Maximum number of nodes that faults target, to keep steps small in large clusters. */
-const STRUCK_MAX = 500;
+const TARGETS_MAX = 500;
 /** Maximum number of workload keys that faults target. */
 const KEYS_MAX = 20;
 const BOOTSTRAP_TICKS = 2000;
 const TIMEOUTS = 20;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
 /** Allows every fault. */
-const ANYTHING: Survived = { harms: new Set(HARMS), lostDisks: Infinity };
+const ALL_FAULTS: FaultTolerance = { classes: new Set(FAULT_CLASSES), lostDisks: Infinity };
 
 /**
  * Adds generated faults and reduced limits to a scenario, and extends it so that the cluster can
  * converge after the last fault has healed.
  */
-export function drawnScenario(
+export function generateScenario(
   scenario: Scenario,
   seed: string,
-  { beyond = false }: DrawOptions = {},
+  { beyond = false }: GenerateOptions = {},
 ): Scenario {
   const random = new RandomRoot(seed);
-  const limited = withoutMending(
-    withSmallLimits(withDrawnClients(scenario, random), random, roundTripTicksOf(scenario)),
+  const limited = withoutRepair(
+    withSmallLimits(withGeneratedWorkload(scenario, random), random, roundTripTicksOf(scenario)),
     random,
   );
-  const { harms, lostDisks } = beyond ? ANYTHING : survivedBy(scenario);
-  const drawn = drawnFaults(
+  const { classes, lostDisks } = beyond ? ALL_FAULTS : faultToleranceOf(scenario);
+  const drawn = generateFaults(
     random,
     prefixFor(scenario.faults),
-    struckOf(limited, random, lostDisks),
-    harms,
+    faultTargetsOf(limited, random, lostDisks),
+    classes,
     // Clients keep running after the faults, so they observe the fate of their writes.
     {
       firstTick: firstTickOf(scenario, random),
       lastTick: Math.floor(scenario.durationTicks * 0.75),
-      usualTicks: usualTicksOf(limited),
+      scaleTicks: scaleTicksOf(limited),
     },
   );
-  const durationTicks = scenario.durationTicks + restTicksOf(limited);
+  const durationTicks = scenario.durationTicks + convergenceTicksOf(limited);
   return {
     ...limited,
     cluster: beyond ? limited.cluster : withLongerGrace(limited.cluster, drawn, durationTicks),
@@ -93,7 +99,8 @@ function withLongerGrace(
   const small = faults.filter((step) => !isClockJump(step));
   // The clock guard replaces a clock that has jumped with an estimate of bounded error.
   const estimateTicks = small.length < faults.length ? (store.maxClockOffsetTicks ?? 0) : 0;
-  const graceTicks = store.graceTicks + estimateTicks + Math.ceil(ticksApart(small, durationTicks));
+  const graceTicks =
+    store.graceTicks + estimateTicks + Math.ceil(maxClockSkew(small, durationTicks));
   return { ...cluster, store: { ...store, graceTicks } };
 }
 
@@ -105,22 +112,22 @@ function roundTripTicksOf({ cluster: { storage }, network, disk }: Scenario): nu
 }
 
 /** The time within which most faults are detected, or the affected operations time out. */
-function usualTicksOf({ cluster }: Scenario): number {
+function scaleTicksOf({ cluster }: Scenario): number {
   const { membership, nodes, store } = cluster;
   const noticeTicks = protocolOf(membership).noticeTicks(membership, nodes);
   return Math.min(noticeTicks, TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity));
 }
 
 /** The time after which a cluster that has not converged counts as stuck. */
-function restTicksOf(scenario: Scenario): number {
+function convergenceTicksOf(scenario: Scenario): number {
   const settleTicks = settleTicksOf(scenario);
   // Earlier faults can still cause false removals during the extra half.
   return Math.ceil(1.5 * settleTicks) + mergeTicksOf(scenario) + antiEntropyCycleTicks(scenario);
 }
 
-function struckOf(scenario: Scenario, random: RandomRoot, lostDisks: number): Struck {
+function faultTargetsOf(scenario: Scenario, random: RandomRoot, lostDisks: number): FaultTargets {
   const { cluster, workload, faults, network } = scenario;
-  const nodes = startingNodes(cluster).slice(0, STRUCK_MAX);
+  const nodes = startingNodes(cluster).slice(0, TARGETS_MAX);
   const { clients, operations } = 'course' in workload ? NO_SCRIPT : workload;
   const keys = [
     ...operations.map(({ key }) => key),
@@ -132,8 +139,8 @@ function struckOf(scenario: Scenario, random: RandomRoot, lostDisks: number): St
   const spare = nodes.length - (cluster.store?.replicas ?? Infinity);
   return {
     nodes,
-    clients: clientsOf('node', clients).slice(0, STRUCK_MAX),
-    losers: someOf(random.stream('search: lost disks'), nodes, lostDisks),
+    clients: clientsOf('node', clients).slice(0, TARGETS_MAX),
+    wipeable: someOf(random.stream('search: lost disks'), nodes, lostDisks),
     keys: cluster.store === undefined ? [] : keys,
     incidents:
       cluster.preset &&
@@ -149,11 +156,11 @@ function struckOf(scenario: Scenario, random: RandomRoot, lostDisks: number): St
 function checksOf(scenario: Scenario): Expectation[] {
   const { cluster, expect } = scenario;
   const own = expect
-    .filter((each) => each.check !== 'sometimes' && isPromise(each, scenario))
+    .filter((each) => each.check !== 'sometimes' && isGuarantee(each, scenario))
     .map(({ check }) => ({ check }) as Expectation);
   const atRest: Expectation[] = cluster.nodes > PAIRS_NODES_MAX ? [] : [{ check: 'viewsAgree' }];
   const goals = expect.filter(({ check }) => check === 'sometimes');
-  const all = [...own, ...atRest, ...(isSafe(scenario) ? promisedChecks(scenario) : [])];
+  const all = [...own, ...atRest, ...(isSafe(scenario) ? guaranteedChecks(scenario) : [])];
   return [...goals, ...new Map(all.map((each) => [each.check, each])).values()];
 }
 

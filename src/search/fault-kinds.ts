@@ -7,15 +7,15 @@ import type { Faults } from '../scenario/shapes';
 import { DISK_ERRORS } from '../simulation/disk';
 import type { Stream } from '../simulation/random';
 import { clockJump } from './clock-jump';
-import { anyScale, oneOf, someOf } from './scales';
-import type { Harm } from './survived';
+import { logUniform, oneOf, someOf } from './scales';
+import type { FaultClass } from './survived';
 
 /** The parts of a scenario that faults can target. */
-export interface Struck {
+export interface FaultTargets {
   readonly nodes: readonly Address[];
   readonly clients: readonly Address[];
   /** Nodes that may lose their data. */
-  readonly losers: readonly Address[];
+  readonly wipeable: readonly Address[];
   /** A sample of the workload's keys. */
   readonly keys: readonly string[];
   readonly hasLog: boolean;
@@ -50,19 +50,19 @@ export interface FaultKind {
    */
   readonly focuses?: readonly Focus[];
   /** The fault is generated only if the settings tolerate this class. */
-  readonly harm?: Harm;
+  readonly faultClass?: FaultClass;
   /** Whether the fault applies to the cluster; true by default. */
-  readonly isFor?: (struck: Struck) => boolean;
+  readonly appliesTo?: (targets: FaultTargets) => boolean;
   /** The steps must undo the fault by the end of the span. */
-  readonly steps: (draw: Stream, span: Span, struck: Struck) => readonly FaultStep[];
+  readonly steps: (draw: Stream, span: Span, targets: FaultTargets) => readonly FaultStep[];
 }
 
 /** Maximum number of on/off cycles of an intermittent fault. */
-const TURNS_MAX = 16;
+const CYCLES_MAX = 16;
 const STORE_MESSAGES = storeMessages.kinds().map(({ name }) => name);
-const SHARES = [0.05, 0.3, 0.9] as const;
+const RATES = [0.05, 0.3, 0.9] as const;
 /** Events that mark work in progress, which a triggered fault interrupts. */
-const MOMENTS = [
+const TRIGGER_EVENTS = [
   'started',
   'suspected',
   'removed',
@@ -76,75 +76,75 @@ const MOMENTS = [
 
 export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   crash: {
-    harm: 'apart',
-    steps: (draw, span, { nodes }) => crashes(draw, span, { crash: some(draw, nodes) }),
+    faultClass: 'apart',
+    steps: (draw, span, { nodes }) => crashes(draw, span, { crash: someNodes(draw, nodes) }),
   },
   'crash in the middle': {
-    harm: 'apart',
+    faultClass: 'apart',
     steps: (draw, span, { nodes }) => {
       const node = oneOf(draw, nodes);
       const action = { crash: { nodes: [node] }, restartAfter: span.ticks };
-      return [inTheMiddle(draw, span, node, action)];
+      return [triggeredStep(draw, span, node, action)];
     },
   },
   'cut off in the middle': {
-    harm: 'apart',
+    faultClass: 'apart',
     steps: (draw, span, { nodes }) => {
       const node = oneOf(draw, nodes);
       const partition = [{ nodes: [node] }, { nodes: nodes.filter((other) => other !== node) }];
-      return [inTheMiddle(draw, span, node, { partition, for: span.ticks })];
+      return [triggeredStep(draw, span, node, { partition, for: span.ticks })];
     },
-    isFor: ({ nodes }) => nodes.length > 1,
+    appliesTo: ({ nodes }) => nodes.length > 1,
   },
   partition: {
-    harm: 'apart',
-    isFor: ({ nodes }) => nodes.length > 1,
+    faultClass: 'apart',
+    appliesTo: ({ nodes }) => nodes.length > 1,
     steps: (draw, { id, at, ticks }, { nodes, clients }) => {
       const hosts = draw.below(2) === 0 ? nodes : [...nodes, ...clients];
-      const side = someOf(draw, hosts, draw.whole(1, hosts.length - 1));
+      const side = someOf(draw, hosts, draw.integer(1, hosts.length - 1));
       const rest = hosts.filter((host) => !side.includes(host));
       const partition = [{ nodes: side }, { nodes: rest }];
       return [{ id, at, partition, oneWay: draw.below(3) === 0, for: ticks }];
     },
   },
   'replicas cut off': {
-    harm: 'apart',
-    isFor: ({ keys }) => keys.length > 0,
+    faultClass: 'apart',
+    appliesTo: ({ keys }) => keys.length > 0,
     steps: (draw, { id, at, ticks }, { nodes, keys }) => {
-      const side = { replicas: draw.whole(1, 2), of: oneOf(draw, keys) };
+      const side = { replicas: draw.integer(1, 2), of: oneOf(draw, keys) };
       return [{ id, at, partition: [side, { nodes }], oneWay: draw.below(3) === 0, for: ticks }];
     },
   },
   loss: {
-    harm: 'apart',
+    faultClass: 'apart',
     steps: (draw, { id, at, ticks }, { nodes }) => [
-      { id, at, link: { loss: oneOf(draw, SHARES) }, ...links(draw, nodes), for: ticks },
+      { id, at, link: { loss: oneOf(draw, RATES) }, ...links(draw, nodes), for: ticks },
     ],
   },
   duplicates: {
     focuses: ['order'],
     steps: (draw, { id, at, ticks }, { nodes }) => [
-      { id, at, link: { duplicate: oneOf(draw, SHARES) }, ...links(draw, nodes), for: ticks },
+      { id, at, link: { duplicate: oneOf(draw, RATES) }, ...links(draw, nodes), for: ticks },
     ],
   },
   reordering: {
     focuses: ['order'],
     steps: (draw, { id, at, ticks }, { nodes }) => [
-      { id, at, link: { reorder: oneOf(draw, SHARES) }, ...links(draw, nodes), for: ticks },
+      { id, at, link: { reorder: oneOf(draw, RATES) }, ...links(draw, nodes), for: ticks },
     ],
   },
   delay: {
     focuses: ['order'],
-    harm: 'late',
+    faultClass: 'late',
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
-      const maxTicks = anyScale(draw, 1, Math.min(ticks, shortTicks));
+      const maxTicks = logUniform(draw, 1, Math.min(ticks, shortTicks));
       const delay = { distribution: 'uniform', minTicks: 1, maxTicks } as const;
       return [{ id, at, link: { delay }, ...links(draw, nodes), for: ticks }];
     },
   },
   hold: {
     focuses: ['order'],
-    harm: 'late',
+    faultClass: 'late',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { hold: true }, ...links(draw, nodes), for: ticks },
     ],
@@ -152,44 +152,48 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   // Other traffic continues, so the held messages reach a store that has moved far ahead.
   'some messages held': {
     focuses: ['order'],
-    harm: 'late',
-    isFor: ({ keys }) => keys.length > 0,
+    faultClass: 'late',
+    appliesTo: ({ keys }) => keys.length > 0,
     steps: (draw, { id, at, ticks }, { nodes }) => {
-      const messages = someOf(draw, STORE_MESSAGES, draw.whole(1, 4));
+      const messages = someOf(draw, STORE_MESSAGES, draw.integer(1, 4));
       return [{ id, at, link: { hold: true }, ...links(draw, nodes), messages, for: ticks }];
     },
   },
   // The replica is never marked down, so no rejoin triggers its repair.
   'missed writes': {
     focuses: ['ranges'],
-    harm: 'apart',
-    isFor: ({ keys }) => keys.length > 0,
-    steps: (draw, span, { nodes }) => [missedWrites(span, one(draw, nodes))],
+    faultClass: 'apart',
+    appliesTo: ({ keys }) => keys.length > 0,
+    steps: (draw, span, { nodes }) => [missedWrites(span, oneNode(draw, nodes))],
   },
   pause: {
     focuses: ['order'],
-    harm: 'late',
+    faultClass: 'late',
     steps: (draw, { id, at, ticks }, { nodes }) => [
-      { id, at, pause: some(draw, nodes), for: ticks },
+      { id, at, pause: someNodes(draw, nodes), for: ticks },
     ],
   },
   'clock step': {
-    harm: 'clocks',
+    faultClass: 'clocks',
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
-      const clock = one(draw, nodes);
-      const stepTicks = anyScale(draw, 1, shortTicks) * oneOf(draw, [-1, 1]);
+      const clock = oneNode(draw, nodes);
+      const stepTicks = logUniform(draw, 1, shortTicks) * oneOf(draw, [-1, 1]);
       return [
         { id, at, clock, stepTicks },
         { id: `${id} ends`, at: at + ticks, clock, stepTicks: -stepTicks },
       ];
     },
   },
-  'clock jump': { harm: 'clocks', isFor: (struck) => struck.survivesClockJumps, steps: clockJump },
+  'clock jump': {
+    faultClass: 'clocks',
+    appliesTo: (targets) => targets.survivesClockJumps,
+    steps: clockJump,
+  },
   'clock drift': {
-    harm: 'clocks',
+    faultClass: 'clocks',
     steps: (draw, { id, at, ticks }, { nodes }) => {
-      const clock = one(draw, nodes);
-      const driftPpm = anyScale(draw, 100, 50_000) * oneOf(draw, [-1, 1]);
+      const clock = oneNode(draw, nodes);
+      const driftPpm = logUniform(draw, 100, 50_000) * oneOf(draw, [-1, 1]);
       return [
         { id, at, clock, driftPpm },
         { id: `${id} ends`, at: at + ticks, clock, driftPpm: 0 },
@@ -199,9 +203,9 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   'slow disk': {
     focuses: FOCUSES,
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
-      const disk = some(draw, nodes);
+      const disk = someNodes(draw, nodes);
       return [
-        { id, at, disk, slowTicks: anyScale(draw, 1, shortTicks) },
+        { id, at, disk, slowTicks: logUniform(draw, 1, shortTicks) },
         { id: `${id} ends`, at: at + ticks, disk, slowTicks: 0 },
       ];
     },
@@ -209,7 +213,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   'full disk': {
     focuses: ['disks'],
     steps: (draw, { id, at, ticks }, { nodes }) => {
-      const disk = some(draw, nodes);
+      const disk = someNodes(draw, nodes);
       return [
         { id, at, disk, full: true },
         { id: `${id} ends`, at: at + ticks, disk, full: false },
@@ -219,7 +223,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   // The disk is also slow, so more writes are queued when it reports that it is full.
   'full disk in the middle': {
     focuses: ['disks'],
-    isFor: ({ hasLog }) => hasLog,
+    appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, ticks }, { nodes, shortTicks }) => {
       const node = oneOf(draw, nodes);
       const disk = { nodes: [node] };
@@ -227,8 +231,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
         kind: oneOf(draw, ['snapshotBegun', 'hinted', 'removing']),
         node,
       };
-      const times = draw.whole(1, 3);
-      const slowTicks = anyScale(draw, 1, shortTicks);
+      const times = draw.integer(1, 3);
+      const slowTicks = logUniform(draw, 1, shortTicks);
       return [
         { id, when, after: 1, times, disk, full: true, slowTicks },
         { id: `${id} ends`, when, after: ticks, times, disk, full: false, slowTicks: 0 },
@@ -239,10 +243,10 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   'nearly full disk': {
     focuses: ['disks'],
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
-      const disk = some(draw, nodes);
-      const every = anyScale(draw, Math.ceil(ticks / TURNS_MAX) + 1, ticks);
-      const fullTicks = draw.whole(1, every - 1);
-      const slowTicks = anyScale(draw, 1, Math.min(every, shortTicks));
+      const disk = someNodes(draw, nodes);
+      const every = logUniform(draw, Math.ceil(ticks / CYCLES_MAX) + 1, ticks);
+      const fullTicks = draw.integer(1, every - 1);
+      const slowTicks = logUniform(draw, 1, Math.min(every, shortTicks));
       const last = at + ticks - every;
       return [
         { id, every, first: at, last, disk, full: true, slowTicks },
@@ -261,12 +265,12 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   // Mistakes in recovery show only at the following boot, and only until a snapshot replaces the
   // files.
   'crash loop': {
-    harm: 'apart',
-    isFor: ({ hasLog }) => hasLog,
+    faultClass: 'apart',
+    appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
-      const crash = one(draw, nodes);
-      const every = anyScale(draw, Math.ceil(ticks / TURNS_MAX) + 1, ticks);
-      const slowTicks = anyScale(draw, 1, Math.min(Math.ceil(every / 16), shortTicks));
+      const crash = oneNode(draw, nodes);
+      const every = logUniform(draw, Math.ceil(ticks / CYCLES_MAX) + 1, ticks);
+      const slowTicks = logUniform(draw, 1, Math.min(Math.ceil(every / 16), shortTicks));
       return [
         { id: `${id} is slow`, at, disk: crash, slowTicks },
         { id, every, first: at, last: at + ticks - 1, crash, restartAfter: 1 },
@@ -275,51 +279,51 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   'failing disk': {
-    harm: 'disks',
-    isFor: ({ hasLog }) => hasLog,
+    faultClass: 'disks',
+    appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
-      const disk = one(draw, nodes);
-      const fails = someOf(draw, DISK_ERRORS, draw.whole(1, DISK_ERRORS.length));
+      const disk = oneNode(draw, nodes);
+      const fails = someOf(draw, DISK_ERRORS, draw.integer(1, DISK_ERRORS.length));
       return [
-        { id, at, disk, fails, restartAfter: draw.whole(1, shortTicks) },
+        { id, at, disk, fails, restartAfter: draw.integer(1, shortTicks) },
         { id: `${id} ends`, at: at + ticks, disk, fails: [] },
       ];
     },
   },
   'power failure': {
-    harm: 'disks',
-    isFor: ({ hasLog }) => hasLog,
+    faultClass: 'disks',
+    appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, span, { nodes }) => {
       const unsynced = oneOf(draw, ['lost', 'torn'] as const);
-      return crashes(draw, span, { crash: some(draw, nodes), unsynced });
+      return crashes(draw, span, { crash: someNodes(draw, nodes), unsynced });
     },
   },
   // A failed append is rolled back, and the rollback must be crash-safe too.
   'power failure on a full disk': {
     focuses: ['disks'],
-    harm: 'disks',
-    isFor: ({ hasLog }) => hasLog,
+    faultClass: 'disks',
+    appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes }) => {
-      const node = one(draw, nodes);
-      const before = draw.whole(1, ticks - 1);
-      const restartAfter = draw.whole(1, ticks - before);
+      const node = oneNode(draw, nodes);
+      const before = draw.integer(1, ticks - 1);
+      const restartAfter = draw.integer(1, ticks - before);
       const unsynced = oneOf(draw, ['lost', 'torn'] as const);
       return [
         { id, at, disk: node, full: true },
         { id: `${id} fails`, at: at + before, crash: node, unsynced, restartAfter },
-        { id: `${id} ends`, at: at + draw.whole(1, ticks), disk: node, full: false },
+        { id: `${id} ends`, at: at + draw.integer(1, ticks), disk: node, full: false },
       ];
     },
   },
   'lost disk': {
-    isFor: ({ losers }) => losers.length > 0,
-    steps: (draw, span, { losers }) =>
-      crashes(draw, span, { crash: one(draw, losers) }, { wipe: true }),
+    appliesTo: ({ wipeable }) => wipeable.length > 0,
+    steps: (draw, span, { wipeable }) =>
+      crashes(draw, span, { crash: oneNode(draw, wipeable) }, { wipe: true }),
   },
   'rotten snapshot': {
-    isFor: ({ losers, hasLog }) => hasLog && losers.length > 0,
-    steps: (draw, { id, at, ticks }, { losers }) => {
-      const node = one(draw, losers);
+    appliesTo: ({ wipeable, hasLog }) => hasLog && wipeable.length > 0,
+    steps: (draw, { id, at, ticks }, { wipeable }) => {
+      const node = oneNode(draw, wipeable);
       return [
         { id, at, disk: node, rot: 'snapshot' },
         { id: `${id} is read`, at, crash: node, restartAfter: ticks },
@@ -327,8 +331,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   'owner away': {
-    harm: 'moves',
-    isFor: ({ hasSpareOwners }) => hasSpareOwners,
+    faultClass: 'moves',
+    appliesTo: ({ hasSpareOwners }) => hasSpareOwners,
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const owner = oneOf(draw, nodes);
       const [first, second] = [oneOf(draw, nodes), oneOf(draw, nodes)];
@@ -341,8 +345,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   // The dead owner's ranges are streamed from several replicas, one of which is behind.
   'dead owner removed': {
     focuses: ['ranges'],
-    harm: 'moves',
-    isFor: ({ hasSpareOwners }) => hasSpareOwners,
+    faultClass: 'moves',
+    appliesTo: ({ hasSpareOwners }) => hasSpareOwners,
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const [owner, by] = someOf(draw, nodes, 2) as [Address, Address];
       const before = Math.ceil(ticks / 2);
@@ -356,8 +360,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   'owners replaced': {
-    harm: 'moves',
-    isFor: ({ hasSpareOwners }) => hasSpareOwners,
+    faultClass: 'moves',
+    appliesTo: ({ hasSpareOwners }) => hasSpareOwners,
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const [owner, other] = someOf(draw, nodes, 2) as [Address, Address];
       const by = oneOf(draw, nodes);
@@ -374,13 +378,13 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
 };
 
-function one(draw: Stream, nodes: readonly Address[]): Target {
+function oneNode(draw: Stream, nodes: readonly Address[]): Target {
   return { nodes: [oneOf(draw, nodes)] };
 }
 
 /** Targets a single node half of the time, and otherwise a random subset. */
-export function some(draw: Stream, nodes: readonly Address[]): Target {
-  const count = draw.below(2) === 0 ? 1 : draw.whole(1, nodes.length);
+export function someNodes(draw: Stream, nodes: readonly Address[]): Target {
+  const count = draw.below(2) === 0 ? 1 : draw.integer(1, nodes.length);
   return { nodes: someOf(draw, nodes, count) };
 }
 
@@ -393,7 +397,7 @@ function crashes(
 ): FaultStep[] {
   if (draw.below(2) === 0) return [{ id, at, ...crash, ...atFirst, restartAfter: ticks }];
   const restartAfter = Math.ceil(ticks / 3);
-  const again = at + restartAfter + draw.whole(1, restartAfter);
+  const again = at + restartAfter + draw.integer(1, restartAfter);
   return [
     { id, at, ...crash, ...atFirst, restartAfter },
     { id: `${id} again`, at: again, ...crash, restartAfter },
@@ -406,12 +410,12 @@ function missedWrites({ id, at, ticks }: Span, to: Target): FaultStep {
 
 /** Selects all links, or the inbound or outbound links of one node. */
 function links(draw: Stream, nodes: readonly Address[]): { from?: Target; to?: Target } {
-  const node = one(draw, nodes);
+  const node = oneNode(draw, nodes);
   return oneOf(draw, [{}, { from: node }, { to: node }]);
 }
 
 /** A step that fires shortly after a node records one of the trigger events. */
-function inTheMiddle(draw: Stream, { id }: Span, node: Address, action: Action): FaultStep {
-  const when: EventPattern = { kind: oneOf(draw, MOMENTS), node };
-  return { id, when, after: anyScale(draw, 1, 20), times: draw.whole(1, 3), ...action };
+function triggeredStep(draw: Stream, { id }: Span, node: Address, action: Action): FaultStep {
+  const when: EventPattern = { kind: oneOf(draw, TRIGGER_EVENTS), node };
+  return { id, when, after: logUniform(draw, 1, 20), times: draw.integer(1, 3), ...action };
 }

@@ -3,7 +3,7 @@
  * single items. Yields each candidate; the caller passes back whether it still reproduces the
  * failure.
  */
-export function* fewest<T>(items: readonly T[]): Generator<readonly T[], readonly T[], boolean> {
+export function* minimize<T>(items: readonly T[]): Generator<readonly T[], readonly T[], boolean> {
   let kept = items;
   let size = kept.length;
   while (kept.length > 0) {
@@ -24,8 +24,8 @@ export function* fewest<T>(items: readonly T[]): Generator<readonly T[], readonl
  * Binary search for the smallest integer that reproduces the failure. Yields candidates like
  * `minimize`.
  */
-export function* least(tooSmall: number, does: number): Generator<number, number, boolean> {
-  let [low, high] = [tooSmall, does];
+export function* bisect(tooSmall: number, largeEnough: number): Generator<number, number, boolean> {
+  let [low, high] = [tooSmall, largeEnough];
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     if (yield middle) high = middle;

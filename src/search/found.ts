@@ -3,11 +3,11 @@
  * split.
  */
 
-import type { Judgement } from '../experiment/judge';
+import type { RunEvaluation } from '../experiment/judge';
 import { nodeName } from '../node/address';
 import type { Expectation } from '../scenario/expectation';
 import type { EventPattern } from '../scenario/fault-plan';
-import { type Failure, failureOf } from './failure';
+import { type FailureSignature, failureSignature } from './failure';
 
 /** A `sometimes` expectation, and the number of runs that reached its event. */
 export interface Goal {
@@ -15,68 +15,68 @@ export interface Goal {
   readonly runs: number;
 }
 
-export interface Outcome {
+export interface SeedResult {
   /** Undefined if the run did not fail. */
-  readonly failure: Failure | undefined;
+  readonly failure: FailureSignature | undefined;
   /** Whether no check failed but at least one was undecided. */
   readonly isUnknown: boolean;
   readonly goals: readonly Goal[];
 }
 
 /** Runs that failed the same check for the same reason. */
-export interface FailedAlike extends Failure {
+export interface FailureGroup extends FailureSignature {
   readonly runs: number;
   /** The lowest seed in the group. */
   readonly seed: number;
 }
 
-export interface Found {
+export interface SearchResults {
   readonly runs: number;
   readonly unknown: number;
   /** Ordered by first seed. */
-  readonly failures: readonly FailedAlike[];
+  readonly failures: readonly FailureGroup[];
   readonly goals: readonly Goal[];
 }
 
-export const NOTHING_FOUND: Found = { runs: 0, unknown: 0, failures: [], goals: [] };
+export const NO_RESULTS: SearchResults = { runs: 0, unknown: 0, failures: [], goals: [] };
 
 /** @param asked the checks whose undecided verdict makes the run undecided; all by default */
-export function outcomeOf(judgement: Judgement, asked?: readonly Expectation[]): Outcome {
+export function seedResultOf(judgement: RunEvaluation, asked?: readonly Expectation[]): SeedResult {
   const goals = (judgement.expected ?? []).flatMap(({ expectation, verdict }): Goal[] => {
     if (expectation.check !== 'sometimes') return [];
-    return [{ goal: goalInWords(expectation), runs: verdict.evidence.length > 0 ? 1 : 0 }];
+    return [{ goal: formatGoal(expectation), runs: verdict.evidence.length > 0 ? 1 : 0 }];
   });
   const isAsked = (name: string) => asked?.some(({ check }) => check === name) !== false;
-  const { result, shortfalls } = judgement;
-  const isUnknown = result === 'unknown' && shortfalls.some(({ name }) => isAsked(name));
-  return { failure: failureOf(judgement), isUnknown, goals };
+  const { result, unmet } = judgement;
+  const isUnknown = result === 'unknown' && unmet.some(({ name }) => isAsked(name));
+  return { failure: failureSignature(judgement), isUnknown, goals };
 }
 
 /** For example, `removed on n3 of n4`. */
-function goalInWords({ kind, node, member, key }: EventPattern): string {
+function formatGoal({ kind, node, member, key }: EventPattern): string {
   const on = node === undefined ? '' : ` on ${nodeName(node)}`;
   const of = member === undefined ? '' : ` of ${nodeName(member)}`;
   return `${kind}${on}${of}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
 }
 
 /** Accumulates results in seed order. */
-export class Finding {
+export class ResultAccumulator {
   private runs = 0;
   private unknown = 0;
-  private readonly failures = new Map<string, FailedAlike>();
+  private readonly failures = new Map<string, FailureGroup>();
   private readonly goals = new Map<string, number>();
 
-  constructor(before: Found = NOTHING_FOUND) {
+  constructor(before: SearchResults = NO_RESULTS) {
     this.addAll(before);
   }
 
-  add(seed: number, { failure, isUnknown, goals }: Outcome): void {
+  add(seed: number, { failure, isUnknown, goals }: SeedResult): void {
     const failures = failure === undefined ? [] : [{ ...failure, runs: 1, seed }];
     this.addAll({ runs: 1, unknown: isUnknown ? 1 : 0, failures, goals });
   }
 
   /** Adds the results of later seeds. */
-  addAll({ runs, unknown, failures, goals }: Found): void {
+  addAll({ runs, unknown, failures, goals }: SearchResults): void {
     this.runs += runs;
     this.unknown += unknown;
     for (const failure of failures) {
@@ -87,7 +87,7 @@ export class Finding {
     for (const { goal, runs } of goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + runs);
   }
 
-  found(): Found {
+  results(): SearchResults {
     const { runs, unknown } = this;
     const goals = [...this.goals].map(([goal, times]) => ({ goal, runs: times }));
     return { runs, unknown, failures: [...this.failures.values()], goals };

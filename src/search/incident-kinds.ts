@@ -1,7 +1,7 @@
 /** The operational incidents that a search generates under the production preset. */
 
 import type { FaultStep, Target } from '../scenario/fault-plan';
-import { type FaultKind, some, type Span } from './fault-kinds';
+import { type FaultKind, someNodes, type Span } from './fault-kinds';
 import { oneOf } from './scales';
 
 /** An early backup misses the most writes and deletes. */
@@ -9,15 +9,16 @@ const LATEST_BACKUP_TICK = 3000;
 
 export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
   'first node loses its disk': {
-    isFor: ({ incidents, losers, nodes }) => incidents !== undefined && losers.includes(nodes[0]!),
+    appliesTo: ({ incidents, wipeable, nodes }) =>
+      incidents !== undefined && wipeable.includes(nodes[0]!),
     steps: (_, { id, at, ticks }, { nodes }) => [
       { id, at, crash: { nodes: nodes.slice(0, 1) }, wipe: true, restartAfter: ticks },
     ],
   },
   'old copy': {
-    isFor: ({ incidents, losers }) => incidents === 'restores' && losers.length > 0,
-    steps: (draw, span, { losers }) => {
-      const node = { nodes: [oneOf(draw, losers)] };
+    appliesTo: ({ incidents, wipeable }) => incidents === 'restores' && wipeable.length > 0,
+    steps: (draw, span, { wipeable }) => {
+      const node = { nodes: [oneOf(draw, wipeable)] };
       return [
         ...backup(span, node),
         { id: span.id, at: span.at + span.ticks, restore: node, ifOutdated: true },
@@ -25,9 +26,9 @@ export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   clone: {
-    isFor: ({ incidents, losers }) => incidents !== undefined && losers.length > 0,
-    steps: (draw, span, { losers }) => {
-      const node = { nodes: [oneOf(draw, losers)] };
+    appliesTo: ({ incidents, wipeable }) => incidents !== undefined && wipeable.length > 0,
+    steps: (draw, span, { wipeable }) => {
+      const node = { nodes: [oneOf(draw, wipeable)] };
       return [
         ...backup(span, node),
         { id: span.id, at: span.at + span.ticks, clone: node, ifOutdated: true },
@@ -35,10 +36,10 @@ export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   'addresses change': {
-    harm: 'apart',
-    isFor: ({ incidents }) => incidents === 'addresses',
+    faultClass: 'apart',
+    appliesTo: ({ incidents }) => incidents === 'addresses',
     steps: (draw, { id, at }, { nodes }) => [
-      { id, at, changeAddress: draw.below(2) === 0 ? { nodes } : some(draw, nodes) },
+      { id, at, changeAddress: draw.below(2) === 0 ? { nodes } : someNodes(draw, nodes) },
     ],
   },
 };

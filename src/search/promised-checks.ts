@@ -3,7 +3,7 @@
 import type { Expectation } from '../scenario/expectation';
 import { type Scenario, startingNodes } from '../scenario/scenario';
 
-export function promisedChecks({ cluster, workload }: Scenario): Expectation[] {
+export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[] {
   const { store, storage } = cluster;
   if (store === undefined) return [];
   const clients = 'clients' in workload ? workload.clients : undefined;
@@ -22,8 +22,8 @@ export function promisedChecks({ cluster, workload }: Scenario): Expectation[] {
   // Only anti-entropy is certain to repair a replica that missed the last write of a key.
   if (store.antiEntropy !== undefined) checks.push('replicasAgree', 'replicated');
   // Read quorums must intersect, so that a read sees the repair made by the previous one.
-  const readsMeet = 2 * store.readQuorum > store.replicas;
-  if (store.readRepair === 'blocking' && readsMeet) checks.push('readsAreMonotone');
+  const readsIntersect = 2 * store.readQuorum > store.replicas;
+  if (store.readRepair === 'blocking' && readsIntersect) checks.push('readsAreMonotone');
   if (clients?.stamp === 'client') checks.push('oneVersionPerRequest');
   return checks.map((check) => ({ check }) as Expectation);
 }

@@ -1,10 +1,10 @@
 /** The file format of a saved search, which covers one shard or all seeds. */
 
-import { canonical } from '../history/canonical';
-import { parsedJson, requireFormat } from '../history/format';
+import { canonicalJson } from '../history/canonical';
+import { parseJson, requireFormat } from '../history/format';
 import { InputError } from '../scenario/input-error';
-import { count, list, object, oneOf, optional, type ShapeOf, text } from '../scenario/shape';
-import { type FailedAlike, Finding, type Found, type Goal } from './found';
+import { count, list, object, oneOf, optional, type ValidatorOf, text } from '../scenario/shape';
+import { type FailureGroup, ResultAccumulator, type SearchResults, type Goal } from './found';
 
 const FORMAT = 'ringsim search';
 const VERSION = 1;
@@ -16,7 +16,7 @@ export interface SeedRange {
 }
 
 /** Whether seeds generate no faults, only tolerated faults, or faults beyond the guarantees. */
-export type DrawnFaults = 'none' | 'survivable' | 'beyond';
+export type FaultMode = 'none' | 'survivable' | 'beyond';
 
 /** The parameters that identify a search. */
 export interface Search {
@@ -27,7 +27,7 @@ export interface Search {
   readonly digest: string;
   /** Path of the `--protocol` module. */
   readonly protocol?: string | undefined;
-  readonly faults: DrawnFaults;
+  readonly faults: FaultMode;
   /** The seeds of all shards together. */
   readonly seeds: SeedRange;
 }
@@ -37,7 +37,7 @@ export interface SavedSearch {
   /** The seeds of this shard. */
   readonly part: SeedRange;
   /** Covers a prefix of `part` if the search was interrupted. */
-  readonly found: Found;
+  readonly found: SearchResults;
 }
 
 interface SearchFile extends SavedSearch {
@@ -49,8 +49,8 @@ export function searchFile(saved: SavedSearch): SearchFile {
   return { format: FORMAT, version: VERSION, ...saved };
 }
 
-const seeds: ShapeOf<SeedRange> = object<SeedRange>({ first: count, last: count });
-const searchShape = object<SearchFile>({
+const seeds: ValidatorOf<SeedRange> = object<SeedRange>({ first: count, last: count });
+const validateSearchFile = object<SearchFile>({
   format: oneOf(FORMAT),
   version: oneOf(VERSION),
   search: object<Search>({
@@ -62,19 +62,19 @@ const searchShape = object<SearchFile>({
     seeds,
   }),
   part: seeds,
-  found: object<Found>({
+  found: object<SearchResults>({
     runs: count,
     unknown: count,
-    failures: list(object<FailedAlike>({ check: text, reason: text, runs: count, seed: count })),
+    failures: list(object<FailureGroup>({ check: text, reason: text, runs: count, seed: count })),
     goals: list(object<Goal>({ goal: text, runs: count })),
   }),
 });
 
 /** @throws InputError if the JSON is not a valid saved search */
 export function readSearch(place: string, json: string): SavedSearch {
-  const value = parsedJson(place, json);
+  const value = parseJson(place, json);
   requireFormat(place, value, FORMAT, VERSION);
-  searchShape(value, `${place}: search`);
+  validateSearchFile(value, `${place}: search`);
   const { search, part, found } = value as SearchFile;
   const isWithin = part.first >= search.seeds.first && part.last <= search.seeds.last;
   if (!isWithin || found.runs > countOf(part)) {
@@ -88,9 +88,9 @@ export function countOf({ first, last }: SeedRange): number {
 }
 
 /** The combined results of several shards, and the seeds that none of them ran. */
-export interface Merged {
+export interface MergedSearch {
   readonly search: Search;
-  readonly found: Found;
+  readonly found: SearchResults;
   readonly missing: readonly SeedRange[];
 }
 
@@ -99,10 +99,10 @@ export interface Merged {
  * @param parts at least one shard, by file name
  * @throws InputError if the shards overlap or belong to different searches
  */
-export function merged(parts: ReadonlyMap<string, SavedSearch>): Merged {
+export function mergeShards(parts: ReadonlyMap<string, SavedSearch>): MergedSearch {
   const sorted = [...parts].sort(([, a], [, b]) => a.part.first - b.part.first);
   const [[firstFile, { search }]] = sorted as [[string, SavedSearch]];
-  const finding = new Finding();
+  const accumulator = new ResultAccumulator();
   const missing: SeedRange[] = [];
   let next = search.seeds.first;
   const skipTo = (seed: number) => {
@@ -110,21 +110,21 @@ export function merged(parts: ReadonlyMap<string, SavedSearch>): Merged {
     next = seed;
   };
   for (const [file, { search: other, part, found }] of sorted) {
-    if (whatIs(other) !== whatIs(search)) {
+    if (identityOf(other) !== identityOf(search)) {
       throw new InputError(file, `belongs to a different search than ${firstFile}`);
     }
     if (part.first < next)
       throw new InputError(file, 'its seeds overlap with another file; list each shard once');
     skipTo(part.first);
-    finding.addAll(found);
+    accumulator.addAll(found);
     next += found.runs;
     skipTo(part.last + 1);
   }
   skipTo(search.seeds.last + 1);
-  return { search, found: finding.found(), missing };
+  return { search, found: accumulator.results(), missing };
 }
 
 /** Ignores paths, which may differ between machines. */
-function whatIs({ file: _, protocol: __, ...search }: Search): string {
-  return canonical(search);
+function identityOf({ file: _, protocol: __, ...search }: Search): string {
+  return canonicalJson(search);
 }

@@ -6,11 +6,11 @@ import type { Stream } from '../simulation/random';
  * An integer from `low` (at least 1) to `high`, in which every power-of-two interval is equally
  * likely.
  */
-export function anyScale(draw: Stream, low: number, high: number): number {
+export function logUniform(draw: Stream, low: number, high: number): number {
   const doublings = [];
   for (let least = low; least <= high; least *= 2) doublings.push(least);
   const least = oneOf(draw, doublings);
-  return draw.whole(least, Math.min(2 * least - 1, high));
+  return draw.integer(least, Math.min(2 * least - 1, high));
 }
 
 export function oneOf<T>(draw: Stream, choices: readonly T[]): T {

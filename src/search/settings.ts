@@ -1,37 +1,37 @@
 /** Removes unnecessary settings from a scenario, working on its scenario-file representation. */
 
-import { PROTOCOLS, usersProtocolOf } from '../node/membership/protocols';
+import { PROTOCOLS, customProtocolOf } from '../node/membership/protocols';
 import { InputErrors } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
 import { treeOf } from '../scenario/yaml/plain-tree';
 import { readTree } from '../scenario/yaml/read-tree';
-import { textOfWords, wordsOf } from '../scenario/yaml/write';
-import { fewest } from './fewest';
+import { stringifyFileObject, toFileObject } from '../scenario/yaml/write';
+import { minimize } from './fewest';
 
 type Path = readonly string[];
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Optional keys of a step or operation, which shrinking may remove without changing its action. */
-const OF_ITEMS = ['id', 'announce', 'quorum', 'ttl'];
+const OPTIONAL_STEP_KEYS = ['id', 'announce', 'quorum', 'ttl'];
 /** Keys of a step or operation that often have their default value. */
-const OFTEN_USUAL = ['id', 'value', 'from', 'to', 'after', 'times'];
+const DEFAULTED_STEP_KEYS = ['id', 'value', 'from', 'to', 'after', 'times'];
 
 /** The scenario as YAML, without settings that equal their defaults. */
-export function briefText(scenario: Scenario): string {
-  return textOfWords(briefWords(scenario));
+export function minimalYaml(scenario: Scenario): string {
+  return stringifyFileObject(minimalInput(scenario));
 }
 
 /** The paths of the non-default settings, and a function that resets all but some of them. */
 export function settingsOf(scenario: Scenario) {
-  const words = briefWords(scenario);
-  const said = pathsIn(words).filter(isSetting);
-  const without = (kept: readonly Path[]) => read(withoutPaths(words, said, kept), scenario);
-  return { said, without };
+  const input = minimalInput(scenario);
+  const paths = pathsIn(input).filter(isSetting);
+  const without = (kept: readonly Path[]) => read(withoutPaths(input, paths, kept), scenario);
+  return { said: paths, without };
 }
 
 function isSetting(path: Path): boolean {
   const [part, key] = path;
-  if (part === 'faults' || key === 'operations') return OF_ITEMS.includes(path.at(-1)!);
+  if (part === 'faults' || key === 'operations') return OPTIONAL_STEP_KEYS.includes(path.at(-1)!);
   // Resetting `keys` would undo the shrinking of the key count.
   if (key === undefined || key === 'keys') return false;
   return ['cluster', 'network', 'disk', 'workload'].includes(part!);
@@ -41,27 +41,27 @@ function isSetting(path: Path): boolean {
  * Testing every key would be slow, so this skips required keys and the arguments of steps and
  * checks.
  */
-function isMaybeUsual(path: Path): boolean {
+function mayBeDefault(path: Path): boolean {
   const [part = '', key = ''] = path;
   const item = part === 'faults' ? path.slice(2) : key === 'operations' ? path.slice(3) : undefined;
   if (item !== undefined && item.length > 0)
-    return item.length === 1 && OFTEN_USUAL.includes(item[0]!);
+    return item.length === 1 && DEFAULTED_STEP_KEYS.includes(item[0]!);
   if (path.length > 1) return key !== 'nodes' && part !== 'expectFailure' && part !== 'expect';
   return !['name', 'duration', 'cluster'].includes(part);
 }
 
-function briefWords(scenario: Scenario): object {
-  const words = wordsOf(scenario);
-  const wanted = JSON.stringify(read(words, scenario));
-  const paths = pathsIn(words).filter(isMaybeUsual);
-  const search = fewest(paths);
+function minimalInput(scenario: Scenario): object {
+  const input = toFileObject(scenario);
+  const wanted = JSON.stringify(read(input, scenario));
+  const paths = pathsIn(input).filter(mayBeDefault);
+  const search = minimize(paths);
   let asked = search.next();
   while (asked.done !== true) {
-    asked = search.next(isAlike(withoutPaths(words, paths, asked.value)));
+    asked = search.next(isEquivalent(withoutPaths(input, paths, asked.value)));
   }
-  return withoutPaths(words, paths, asked.value);
+  return withoutPaths(input, paths, asked.value);
 
-  function isAlike(shorter: object): boolean {
+  function isEquivalent(shorter: object): boolean {
     try {
       return JSON.stringify(read(shorter, scenario)) === wanted;
     } catch (error) {
@@ -72,12 +72,12 @@ function briefWords(scenario: Scenario): object {
 }
 
 /** @throws InputErrors if the input is not a valid scenario */
-function read(words: object, { name, cluster: { membership } }: Scenario): Scenario {
-  const users = usersProtocolOf(membership);
+function read(input: object, { name, cluster: { membership } }: Scenario): Scenario {
+  const users = customProtocolOf(membership);
   const protocols =
     users === undefined ? PROTOCOLS : new Map([...PROTOCOLS, [membership.protocol, users]]);
   const linesOf = () => [];
-  const tree = treeOf(words, []);
+  const tree = treeOf(input, []);
   return readTree({ tree, problems: [], place: name, name: '', protocols, linesOf }).scenarioFor(
     '1',
   );
@@ -93,7 +93,7 @@ function pathsIn(value: unknown, path: Path = []): Path[] {
 }
 
 /** A copy without the `paths` that are missing from `kept`. */
-function withoutPaths(words: object, paths: readonly Path[], kept: readonly Path[]): object {
+function withoutPaths(input: object, paths: readonly Path[], kept: readonly Path[]): object {
   const staying = new Set(kept);
   const gone = new Set(paths.filter((path) => !staying.has(path)).map((path) => path.join('\n')));
   const copy = (value: unknown, place: string): unknown => {
@@ -102,13 +102,13 @@ function withoutPaths(words: object, paths: readonly Path[], kept: readonly Path
       const under = place === '' ? key : `${place}\n${key}`;
       return gone.has(under) ? [] : [[key, copy(field, under)] as const];
     });
-    return Array.isArray(value) ? fields.map(([, field]) => field) : inShort(fields);
+    return Array.isArray(value) ? fields.map(([, field]) => field) : abbreviateTarget(fields);
   };
-  return copy(words, '') as object;
+  return copy(input, '') as object;
 }
 
 /** Uses the short forms of a target: `n1` for `[n1]`, and `[n1, n2]` for `{ nodes: [n1, n2] }`. */
-function inShort(fields: readonly (readonly [string, unknown])[]): unknown {
+function abbreviateTarget(fields: readonly (readonly [string, unknown])[]): unknown {
   const short = fields.map(([key, field]) => {
     const isOne = key === 'nodes' && Array.isArray(field) && field.length === 1;
     return [key, isOne ? (field as readonly unknown[])[0] : field] as const;

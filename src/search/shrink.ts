@@ -6,12 +6,12 @@ import type { ClientsOptions } from '../scenario/clients';
 import { InputError } from '../scenario/input-error';
 import { allNodes, type Scenario } from '../scenario/scenario';
 import type { Script } from '../scenario/script';
-import { AskedByClients, asHappened } from './as-happened';
-import type { Failure } from './failure';
-import { fewest, least } from './fewest';
+import { ClientRequestRecorder, materialize } from './as-happened';
+import type { FailureSignature } from './failure';
+import { minimize, bisect } from './fewest';
 import { settingsOf } from './settings';
-import { endingAt, grainsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
-import { runOf, Trials, type Trying } from './trials';
+import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
+import { runAndCheck, Trials, type ShrinkStep } from './trials';
 import { withNodes } from './without-nodes';
 
 /**
@@ -23,18 +23,22 @@ import { withNodes } from './without-nodes';
 export function* shrink(
   scenario: Scenario,
   seed: string,
-  failure: Failure,
+  failure: FailureSignature,
 ): Generator<Scenario, void> {
-  const alone = failingAlone(scenario, seed, failure);
+  const alone = isolateFailingCheck(scenario, seed, failure);
   if (alone === undefined) return;
   const trials = new Trials(alone, seed, failure);
-  for (const smaller of cutDown(trials)) {
+  for (const smaller of runPasses(trials)) {
     yield { ...smaller, expect: [], expectFailure: smaller.expect };
   }
 }
 
 /** Keeps only the failing check, whether it came from `expect` or `expectFailure`. */
-function failingAlone(scenario: Scenario, seed: string, failure: Failure): Scenario | undefined {
+function isolateFailingCheck(
+  scenario: Scenario,
+  seed: string,
+  failure: FailureSignature,
+): Scenario | undefined {
   const { check, reason } = failure;
   const named = [...scenario.expect, ...scenario.expectFailure].filter(
     (each) => each.check === check,
@@ -43,16 +47,16 @@ function failingAlone(scenario: Scenario, seed: string, failure: Failure): Scena
   return candidates
     .map((expect) => ({ ...scenario, rubric: undefined, expect, expectFailure: [] }))
     .find((alone) => {
-      const found = runOf(alone, seed).failure;
+      const found = runAndCheck(alone, seed).failure;
       return found?.check === check && found.reason === reason;
     });
 }
 
-function* cutDown(trials: Trials): Trying<void> {
+function* runPasses(trials: Trials): ShrinkStep<void> {
   yield trials.smallest;
   yield* shorter(trials);
   const { run } = trials;
-  if (run !== undefined) yield* trials.take(() => asHappened(run));
+  if (run !== undefined) yield* trials.attempt(() => materialize(run));
   yield* fewerSteps(trials);
   yield* asOperations(trials);
   // Repeat until no pass makes progress, skipping any pass whose input has not changed.
@@ -77,42 +81,42 @@ const PASSES = [
 ];
 
 /** Shortens the run in whole seconds, or in tens of ticks for course scenarios. */
-function* shorter(trials: Trials): Trying<void> {
+function* shorter(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
   const { durationTicks, tickMicros } = whole;
   const grain = tickMicros === undefined ? 10 : Math.max(1, Math.round(1_000_000 / tickMicros));
-  yield* trials.search(least(0, Math.ceil(durationTicks / grain)), (grains) =>
+  yield* trials.search(bisect(0, Math.ceil(durationTicks / grain)), (grains) =>
     endingAt(whole, Math.min(grains * grain, durationTicks)),
   );
-  yield* trials.take(() => withoutLateEnds(trials.smallest));
+  yield* trials.attempt(() => withoutLateEnds(trials.smallest));
 }
 
-function* fewerSteps(trials: Trials): Trying<void> {
+function* fewerSteps(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
-  yield* trials.search(fewest(whole.faults), (faults) => ({ ...whole, faults }));
+  yield* trials.search(minimize(whole.faults), (faults) => ({ ...whole, faults }));
 }
 
 /**
  * Replaces the clients with scripted operations at the same nodes and times. If that changes the
  * failure, tries the operations of each key alone.
  */
-function* asOperations(trials: Trials): Trying<void> {
+function* asOperations(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
   const { workload } = whole;
   if ('course' in workload || workload.clients === undefined) return;
-  const asked = new AskedByClients();
-  runOf(whole, trials.seed, [asked]);
+  const asked = new ClientRequestRecorder();
+  runAndCheck(whole, trials.seed, [asked]);
   const all = [...workload.operations, ...asked.operations];
   const { announcements } = workload;
   for (const wanted of [undefined, ...new Set(all.map(({ key }) => key))]) {
     const operations = all.filter(({ key }) => key === (wanted ?? key));
     const make = () => ({ ...whole, workload: { announcements, operations } });
-    if (yield* trials.take(make)) return;
+    if (yield* trials.attempt(make)) return;
   }
 }
 
 /** For failures that need real clients, such as those caused by retries. */
-function* fewerClients(trials: Trials): Trying<void> {
+function* fewerClients(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
   const { workload } = whole;
   if ('course' in workload || workload.clients === undefined) return;
@@ -121,8 +125,10 @@ function* fewerClients(trials: Trials): Trying<void> {
     const { clients, ...others } = smallest.workload as Script;
     return { ...smallest, workload: { ...others, clients: { ...clients!, ...change(clients!) } } };
   };
-  yield* trials.search(least(0, workload.clients.count), (count) => withClients(() => ({ count })));
-  yield* trials.search(least(0, workload.clients.keys.count), (count) =>
+  yield* trials.search(bisect(0, workload.clients.count), (count) =>
+    withClients(() => ({ count })),
+  );
+  yield* trials.search(bisect(0, workload.clients.keys.count), (count) =>
     withClients(({ keys }) => ({ keys: { ...keys, count } })),
   );
   const slower = () =>
@@ -131,40 +137,40 @@ function* fewerClients(trials: Trials): Trying<void> {
         throw new InputError('clients', 'would send no requests');
       return { intervalTicks: 2 * Math.ceil(intervalTicks) };
     });
-  while (yield* trials.take(slower));
+  while (yield* trials.attempt(slower));
 }
 
-function* fewerOperations(trials: Trials): Trying<void> {
+function* fewerOperations(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
   const { workload } = whole;
   if (!('operations' in workload)) return;
   const keys = [...new Set(workload.operations.map(({ key }) => key))];
-  yield* trials.search(fewest(keys), (kept) => {
+  yield* trials.search(minimize(keys), (kept) => {
     const operations = workload.operations.filter(({ key }) => kept.includes(key));
     return { ...whole, workload: { ...workload, operations } };
   });
   const { smallest } = trials;
   const left = (smallest.workload as typeof workload).operations;
-  yield* trials.search(fewest(left), (operations) => {
+  yield* trials.search(minimize(left), (operations) => {
     return { ...smallest, workload: { ...workload, announcements: [], operations } };
   });
 }
 
-function* fewerNodes(trials: Trials): Trying<void> {
+function* fewerNodes(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
-  yield* trials.search(fewest(allNodes(whole.cluster.nodes)), (kept) => withNodes(whole, kept));
+  yield* trials.search(minimize(allNodes(whole.cluster.nodes)), (kept) => withNodes(whole, kept));
 }
 
-function* fewerSettings(trials: Trials): Trying<void> {
+function* fewerSettings(trials: Trials): ShrinkStep<void> {
   const { said, without } = settingsOf(trials.smallest);
-  yield* trials.search(fewest(said), without);
+  yield* trials.search(minimize(said), without);
 }
 
-function* rounderTimes(trials: Trials): Trying<void> {
-  for (const grain of grainsOf(trials.smallest)) {
+function* rounderTimes(trials: Trials): ShrinkStep<void> {
+  for (const grain of roundingUnitsOf(trials.smallest)) {
     const whole = trials.smallest;
     const uneven = unevenTimes(whole, grain);
-    yield* trials.search(fewest(uneven), (kept) => {
+    yield* trials.search(minimize(uneven), (kept) => {
       const rounded = uneven.filter((place) => !kept.includes(place));
       return withRoundTimes(whole, rounded, grain);
     });

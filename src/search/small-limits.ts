@@ -5,39 +5,39 @@ import { protocolOf } from '../node/membership/protocols';
 import { numberIn, withNumbers } from '../scenario/field-ranges';
 import type { Scenario } from '../scenario/scenario';
 import type { RandomRoot } from '../simulation/random';
-import { anyScale } from './scales';
+import { logUniform } from './scales';
 
 /** An absolute value, or a multiple of the round-trip time. */
 type Size = number | { readonly roundTrips: number };
 
 interface Limit {
   readonly field: readonly string[];
-  readonly least: Size;
+  readonly min: Size;
   /** Defaults to the scenario's value. */
-  readonly most?: number;
+  readonly max?: number;
 }
 
 /** A generated value never exceeds the scenario's. Each comment names the case that it provokes. */
 const LIMITS: readonly Limit[] = [
   // Compaction, and crashes during it, even in a short run.
-  { field: ['cluster', 'storage', 'snapshotEvery'], least: 2, most: 60 },
+  { field: ['cluster', 'storage', 'snapshotEvery'], min: 2, max: 60 },
   // Operations that time out.
-  { field: ['cluster', 'store', 'operationTimeoutTicks'], least: { roundTrips: 2 } },
+  { field: ['cluster', 'store', 'operationTimeoutTicks'], min: { roundTrips: 2 } },
   // Duplicate copies and hints.
-  { field: ['cluster', 'store', 'offerRetryTicks'], least: { roundTrips: 1 } },
+  { field: ['cluster', 'store', 'offerRetryTicks'], min: { roundTrips: 1 } },
   // Tombstones purged during writes.
-  { field: ['cluster', 'store', 'graceTicks'], least: { roundTrips: 2 } },
+  { field: ['cluster', 'store', 'graceTicks'], min: { roundTrips: 2 } },
   // Anti-entropy during writes.
-  { field: ['cluster', 'store', 'antiEntropy', 'everyTicks'], least: { roundTrips: 20 } },
+  { field: ['cluster', 'store', 'antiEntropy', 'everyTicks'], min: { roundTrips: 20 } },
   // Replicas that are down for longer than the hint window.
-  { field: ['cluster', 'store', 'hints', 'windowTicks'], least: { roundTrips: 1 } },
+  { field: ['cluster', 'store', 'hints', 'windowTicks'], min: { roundTrips: 1 } },
   // Suspects with little time to refute.
-  { field: ['cluster', 'membership', 'awarenessMax'], least: 1 },
-  { field: ['cluster', 'membership', 'suspicionMaxTimeoutMult'], least: 1 },
+  { field: ['cluster', 'membership', 'awarenessMax'], min: 1 },
+  { field: ['cluster', 'membership', 'suspicionMaxTimeoutMult'], min: 1 },
   // A very unbalanced ring.
-  { field: ['cluster', 'ring', 'tokens'], least: 1 },
+  { field: ['cluster', 'ring', 'tokens'], min: 1 },
   // Lists split across several messages.
-  { field: ['network', 'maxMessageBytes'], least: 1500 },
+  { field: ['network', 'maxMessageBytes'], min: 1500 },
 ];
 
 /** Reduces each limit in half of the runs. */
@@ -49,12 +49,12 @@ export function withSmallLimits(
   const sizeOf = (size: Size) =>
     typeof size === 'number' ? size : size.roundTrips * roundTripTicks;
   return LIMITS.reduce(
-    (limited, { field, least, most = Infinity }) => {
-      const low = sizeOf(least);
-      const high = Math.min(numberIn(scenario, field) ?? 0, most);
+    (limited, { field, min, max = Infinity }) => {
+      const low = sizeOf(min);
+      const high = Math.min(numberIn(scenario, field) ?? 0, max);
       const draw = random.stream(`search: ${field.join('.')}`);
       if (high <= low || draw.below(2) === 0) return limited;
-      return withNumbers(limited, [{ field, low, high }], () => anyScale(draw, low, high));
+      return withNumbers(limited, [{ field, low, high }], () => logUniform(draw, low, high));
     },
     withSlowDisks(withFastMembership(scenario, roundTripTicks), random, roundTripTicks),
   );
@@ -87,6 +87,6 @@ function withSlowDisks(scenario: Scenario, random: RandomRoot, mostTicks: number
   const { disk, cluster } = scenario;
   const draw = random.stream('search: disk');
   if (cluster.storage?.kind !== 'log' || draw.below(2) === 0) return scenario;
-  const fsyncTicks = (disk.fsyncTicks ?? 0) + anyScale(draw, 1, mostTicks);
+  const fsyncTicks = (disk.fsyncTicks ?? 0) + logUniform(draw, 1, mostTicks);
   return { ...scenario, disk: { ...disk, fsyncTicks } };
 }

@@ -4,7 +4,7 @@ import { type Expectation, needsStore } from '../scenario/expectation';
 import { type Scenario, startingNodes } from '../scenario/scenario';
 
 /** Classes of faults that can affect correctness, not just speed. */
-export type Harm =
+export type FaultClass =
   /** Crashes, partitions and message loss. */
   | 'apart'
   /** Requests that arrive long after their sender timed out. */
@@ -16,14 +16,14 @@ export type Harm =
   /** Ring changes. */
   | 'moves';
 
-export interface Survived {
-  readonly harms: ReadonlySet<Harm>;
+export interface FaultTolerance {
+  readonly classes: ReadonlySet<FaultClass>;
   /** Number of nodes that may lose their data. */
   readonly lostDisks: number;
 }
 
 /** Performance checks, which no settings can guarantee under faults. */
-const MEASURED: readonly Expectation['check'][] = [
+const PERFORMANCE_CHECKS: readonly Expectation['check'][] = [
   'noFalseRemovals',
   'availability',
   'messageLoad',
@@ -36,40 +36,41 @@ const MEASURED: readonly Expectation['check'][] = [
 /**
  * Checks that need anti-entropy; without it, a replica may never receive a write that it missed.
  */
-const OF_REPLICAS: readonly Expectation['check'][] = ['replicated', 'replicasAgree'];
+const CONVERGENCE_CHECKS: readonly Expectation['check'][] = ['replicated', 'replicasAgree'];
 
 /** Whether an expectation can be guaranteed under faults. */
-export function isPromise({ check }: Expectation, { cluster }: Scenario): boolean {
-  if (OF_REPLICAS.includes(check)) return cluster.store?.antiEntropy !== undefined;
-  return !MEASURED.includes(check);
+export function isGuarantee({ check }: Expectation, { cluster }: Scenario): boolean {
+  if (CONVERGENCE_CHECKS.includes(check)) return cluster.store?.antiEntropy !== undefined;
+  return !PERFORMANCE_CHECKS.includes(check);
 }
 
 /** Whether acknowledged writes survive all node, network, clock and power faults. */
 export function isSafe(scenario: Scenario): boolean {
-  return HARMS.every((harm) => harm === 'moves' || SURVIVES[harm](scenario));
+  return FAULT_CLASSES.every((harm) => harm === 'moves' || TOLERATES[harm](scenario));
 }
 
 /** The faults under which the scenario's expectations are still guaranteed. */
-export function survivedBy(scenario: Scenario): Survived {
+export function faultToleranceOf(scenario: Scenario): FaultTolerance {
   const { cluster, expect } = scenario;
   const expectsNothing = !expect.some(
-    (each) => needsStore(each.check) && isPromise(each, scenario),
+    (each) => needsStore(each.check) && isGuarantee(each, scenario),
   );
   const nodes = startingNodes(cluster).length;
-  if (expectsNothing && !isSafe(scenario)) return { harms: new Set(HARMS), lostDisks: nodes };
-  const harms = new Set(HARMS.filter((harm) => SURVIVES[harm](scenario)));
+  if (expectsNothing && !isSafe(scenario))
+    return { classes: new Set(FAULT_CLASSES), lostDisks: nodes };
+  const classes = new Set(FAULT_CLASSES.filter((harm) => TOLERATES[harm](scenario)));
   // A majority of the owners must keep their Paxos votes.
   const voters = Math.floor((nodes - 1) / 2);
   const lostDisks = Math.min((cluster.store?.writeQuorum ?? 1) - 1, voters);
-  return { harms, lostDisks: harms.has('apart') && !losesData(scenario) ? lostDisks : 0 };
+  return { classes, lostDisks: classes.has('apart') && !losesData(scenario) ? lostDisks : 0 };
 }
 
-const SURVIVES: Readonly<Record<Harm, (scenario: Scenario) => boolean>> = {
+const TOLERATES: Readonly<Record<FaultClass, (scenario: Scenario) => boolean>> = {
   apart: ({ cluster: { store, ring } }) => {
     if (store === undefined) return true;
     const { replicas, readQuorum, writeQuorum, quorum } = store;
-    const doMeet = readQuorum + writeQuorum > replicas && 2 * writeQuorum > replicas;
-    return ring.policy === 'operator' && quorum !== 'sloppy' && doMeet;
+    const quorumsIntersect = readQuorum + writeQuorum > replicas && 2 * writeQuorum > replicas;
+    return ring.policy === 'operator' && quorum !== 'sloppy' && quorumsIntersect;
   },
   late: isStampedOnce,
   clocks: (scenario) => {
@@ -83,7 +84,7 @@ const SURVIVES: Readonly<Record<Harm, (scenario: Scenario) => boolean>> = {
   moves: ({ cluster: { ring } }) =>
     ring.pending !== 'none' && ring.streamFrom === 'replaced' && ring.epochCheck,
 };
-export const HARMS = Object.keys(SURVIVES) as Harm[];
+export const FAULT_CLASSES = Object.keys(TOLERATES) as FaultClass[];
 
 /**
  * Whether every attempt of a write has the same version, so that a retry cannot overwrite a later

@@ -4,16 +4,16 @@ import type { FaultStep } from '../scenario/fault-plan';
 import type { Scenario } from '../scenario/scenario';
 
 /** Rounding units in microseconds, and in ticks for course scenarios. */
-const GRAINS = [10_000_000, 5_000_000, 1_000_000, 100_000, 10_000, 1000];
-const GRAINS_OF_COURSE = [100, 50, 10, 5];
+const UNITS_MICROS = [10_000_000, 5_000_000, 1_000_000, 100_000, 10_000, 1000];
+const COURSE_UNITS = [100, 50, 10, 5];
 
 /** Fields that hold the duration of a fault. */
-const ENDS = ['for', 'restartAfter'];
+const DURATION_FIELDS = ['for', 'restartAfter'];
 
 /** Rounding units in ticks, largest first. */
-export function grainsOf({ tickMicros }: Scenario): readonly number[] {
-  if (tickMicros === undefined) return GRAINS_OF_COURSE;
-  return GRAINS.map((micros) => micros / tickMicros).filter(
+export function roundingUnitsOf({ tickMicros }: Scenario): readonly number[] {
+  if (tickMicros === undefined) return COURSE_UNITS;
+  return UNITS_MICROS.map((micros) => micros / tickMicros).filter(
     (ticks) => Number.isInteger(ticks) && ticks > 1,
   );
 }
@@ -52,7 +52,7 @@ export function withoutLateEnds(scenario: Scenario): Scenario {
   const faults = scenario.faults.map((step) => {
     if (!('at' in step)) return step;
     const ends = Object.entries(step).filter(([field, ticks]) => {
-      return ENDS.includes(field) && step.at + Number(ticks) >= scenario.durationTicks;
+      return DURATION_FIELDS.includes(field) && step.at + Number(ticks) >= scenario.durationTicks;
     });
     const late = ends.map(([field]) => field);
     const fields = Object.entries(step).filter(([field]) => !late.includes(field));
@@ -67,20 +67,20 @@ function cutOff<T extends object>(span: T, lastTick: number): T {
 }
 
 /** Locates a time field of a fault step or operation. */
-export interface TimePlace {
+export interface TimeField {
   readonly list: 'faults' | 'operations';
   readonly index: number;
   readonly field: string;
 }
 
-const TIMES = ['at', ...ENDS];
+const TIMES = ['at', ...DURATION_FIELDS];
 
 /** The times that exceed the rounding unit and are not a multiple of it. */
-export function unevenTimes(scenario: Scenario, grain: number): readonly TimePlace[] {
-  const of = (list: TimePlace['list'], steps: readonly object[]) =>
+export function unevenTimes(scenario: Scenario, unit: number): readonly TimeField[] {
+  const of = (list: TimeField['list'], steps: readonly object[]) =>
     steps.flatMap((step, index) =>
       Object.entries(step as Readonly<Record<string, number>>)
-        .filter(([field, ticks]) => TIMES.includes(field) && ticks > grain && ticks % grain > 0)
+        .filter(([field, ticks]) => TIMES.includes(field) && ticks > unit && ticks % unit > 0)
         .map(([field]) => ({ list, index, field })),
     );
   const { workload, faults } = scenario;
@@ -93,15 +93,15 @@ export function unevenTimes(scenario: Scenario, grain: number): readonly TimePla
 /** Rounds the given times to the nearest multiple of the unit. */
 export function withRoundTimes(
   scenario: Scenario,
-  places: readonly TimePlace[],
-  grain: number,
+  places: readonly TimeField[],
+  unit: number,
 ): Scenario {
-  const rounded = <T extends object>(list: TimePlace['list'], steps: readonly T[]): readonly T[] =>
+  const rounded = <T extends object>(list: TimeField['list'], steps: readonly T[]): readonly T[] =>
     steps.map((step, index) => {
       const fields = places.filter((place) => place.list === list && place.index === index);
       const times = fields.map(({ field }) => {
         const ticks = Number((step as Readonly<Record<string, unknown>>)[field]);
-        return [field, Math.round(ticks / grain) * grain] as const;
+        return [field, Math.round(ticks / unit) * unit] as const;
       });
       return { ...step, ...Object.fromEntries(times) };
     });

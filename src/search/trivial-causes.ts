@@ -10,35 +10,35 @@ import type { ResolvedFault } from '../scenario/fault-plan';
 import type { Scenario } from '../scenario/scenario';
 import type { ResolvedOperation } from '../scenario/script';
 import type { Target } from '../scenario/target';
-import { promisedChecks } from './promised-checks';
-import { survivedBy } from './survived';
+import { guaranteedChecks } from './promised-checks';
+import { faultToleranceOf } from './survived';
 
 /**
  * Whether a candidate tolerates fewer faults than the original, or no longer guarantees the failing
  * check.
  */
-export function promisesLess(scenario: Scenario, than: Scenario): boolean {
+export function guaranteesLess(scenario: Scenario, than: Scenario): boolean {
   if (!than.expect.some(({ check }) => needsStore(check))) return false;
   const { workload } = than;
   const promised = [scenario, than].map((each) => {
-    const checks = promisedChecks({ ...each, workload }).map(({ check }) => check);
+    const checks = guaranteedChecks({ ...each, workload }).map(({ check }) => check);
     return than.expect.some(({ check }) => checks.includes(check));
   });
   if (!promised[0] && promised[1]!) return true;
-  const [now, before] = [scenario, than].map((each) => survivedBy({ ...each, faults: [] }));
+  const [now, before] = [scenario, than].map((each) => faultToleranceOf({ ...each, faults: [] }));
   const losesDisks = scenario.faults.some((step) => 'wipe' in step && step.wipe);
-  const isAsSafe = [...before!.harms].every((harm) => now!.harms.has(harm));
+  const isAsSafe = [...before!.classes].every((harm) => now!.classes.has(harm));
   return !isAsSafe || (losesDisks && now!.lostDisks < before!.lostDisks);
 }
 
 type Plan = RunRecord['plan'];
 
 /** Convergence checks, which can pass only after all faults have ended. */
-const AT_REST = ['viewsAgree', 'failedRemoved', 'replicated', 'replicasAgree'];
+const CONVERGENCE_CHECKS = ['viewsAgree', 'failedRemoved', 'replicated', 'replicasAgree'];
 
 /** Counts the trivial causes of a check's failure in a plan. */
 export function trivialCauses(check: string, { faults, operations }: Plan): number {
-  if (AT_REST.includes(check)) return openTroubles(faults);
+  if (CONVERGENCE_CHECKS.includes(check)) return countActiveFaults(faults);
   // An operation on a key that was never written always fails.
   return check === 'outcome' ? onUnwrittenKeys(operations) : 0;
 }
@@ -54,7 +54,7 @@ function onUnwrittenKeys(operations: readonly ResolvedOperation[]): number {
 /**
  * Counts the faults still active at the end: crashed or paused nodes, link rules and disk faults.
  */
-function openTroubles(faults: readonly ResolvedFault[]): number {
+function countActiveFaults(faults: readonly ResolvedFault[]): number {
   const open = new Set<string>();
   const note = (what: string, isOpen: boolean) => {
     if (isOpen) open.add(what);

@@ -6,26 +6,30 @@
 
 import { antiEntropyCycleTicks } from '../analysis/checks/settle';
 import { Application } from '../experiment/application';
-import { Judge, type Judgement } from '../experiment/judge';
+import { RunEvaluator, type RunEvaluation } from '../experiment/judge';
 import type { Scenario } from '../scenario/scenario';
 
 /** Number of retry intervals allowed for an exchange to recover from lost messages. */
 const RETRIES = 10;
 
 /** @param lastTick the tick at which clients and timed faults stop */
-export function judgedAtRest(scenario: Scenario, seed: string, lastTick: number): Judgement {
-  const judge = new Judge(scenario);
-  const application = new Application(scenario, seed, judge.sinks, { isCompared: false });
+export function runUntilQuiescent(
+  scenario: Scenario,
+  seed: string,
+  lastTick: number,
+): RunEvaluation {
+  const judge = new RunEvaluator(scenario);
+  const application = new Application(scenario, seed, judge.sinks, { hasFingerprint: false });
   const { cluster, durationTicks } = scenario;
   const { store } = cluster;
-  const forgetTicks = (store?.graceTicks ?? 0) + RETRIES * (store?.offerRetryTicks ?? Infinity);
+  const purgeTicks = (store?.graceTicks ?? 0) + RETRIES * (store?.offerRetryTicks ?? Infinity);
   const restTicks = durationTicks - lastTick - antiEntropyCycleTicks(scenario);
-  const lookTicks = Math.ceil(Math.min(forgetTicks, restTicks / 4));
+  const pollTicks = Math.ceil(Math.min(purgeTicks, restTicks / 4));
   let wasAtRest = false;
-  for (let tick = lastTick + lookTicks; tick < durationTicks; tick += lookTicks) {
+  for (let tick = lastTick + pollTicks; tick < durationTicks; tick += pollTicks) {
     application.advanceTo(tick);
     const run = application.run();
-    const isAtRest = judge.isAtRest(run, tick);
+    const isAtRest = judge.isSettled(run, tick);
     if (isAtRest && wasAtRest) return judge.finish(run, tick);
     wasAtRest = isAtRest;
   }

@@ -10,7 +10,7 @@ import { isSafe } from './survived';
 /**
  * Disables hinted handoff, anti-entropy and read repair in a third of the runs with safe settings.
  */
-export function withoutMending(scenario: Scenario, random: RandomRoot): Scenario {
+export function withoutRepair(scenario: Scenario, random: RandomRoot): Scenario {
   const { cluster } = scenario;
   const isDrawn = random.stream('search: mending').below(3) === 0;
   if (cluster.store === undefined || !isSafe(scenario) || !isDrawn) return scenario;

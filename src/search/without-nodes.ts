@@ -5,7 +5,7 @@ import { InputError } from '../scenario/input-error';
 import type { Scenario } from '../scenario/scenario';
 
 /** Scenario fields that hold an address or a list of addresses. */
-const OF_NODES = [
+const ADDRESS_FIELDS = [
   'nodes',
   'from',
   'to',
@@ -58,7 +58,10 @@ function renamed<T>(value: T, names: Names): T {
   if (Array.isArray(value)) return value.map((each: unknown) => renamed(each, names)) as T;
   if (typeof value !== 'object' || value === null) return value;
   const fields = Object.entries(value).map(([name, field]: [string, unknown]) => {
-    return [name, OF_NODES.includes(name) ? newAddresses(field, names) : renamed(field, names)];
+    return [
+      name,
+      ADDRESS_FIELDS.includes(name) ? newAddresses(field, names) : renamed(field, names),
+    ];
   });
   return Object.fromEntries(fields) as T;
 }

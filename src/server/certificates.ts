@@ -14,18 +14,18 @@ export interface Certificates {
 
 export type { Contact };
 
-const HANDSHAKE_MS = 10_000;
+const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 /** Creates a TLS server that does not listen itself: pass it sockets by emitting `connection`. */
-export function tlsServer(
+export function createTlsServer(
   { cert, key, ca }: Certificates,
   onSocket: (socket: TLSSocket) => void,
-  handshakeTimeout = HANDSHAKE_MS,
+  handshakeTimeout = HANDSHAKE_TIMEOUT_MS,
 ): Server {
   const pems = { cert: Buffer.from(cert), key: Buffer.from(key), ca: ca && Buffer.from(ca) };
   // Clients authenticate with a password, so they need no certificate.
-  const asked = { requestCert: ca !== undefined, rejectUnauthorized: false };
-  const server = createServer({ ...pems, ...asked, handshakeTimeout }, onSocket);
+  const clientAuth = { requestCert: ca !== undefined, rejectUnauthorized: false };
+  const server = createServer({ ...pems, ...clientAuth, handshakeTimeout }, onSocket);
   // Node.js reports a handshake timeout but leaves the connection open.
   return server.on('tlsClientError', (_, socket) => socket.destroy());
 }
@@ -36,7 +36,7 @@ export function serverNameOf(host: string): string | undefined {
 }
 
 /** Connects to another node. */
-export function connectTo({ host, port }: Contact, certificates?: Certificates): Socket {
+export function connectToPeer({ host, port }: Contact, certificates?: Certificates): Socket {
   if (certificates === undefined) return connect({ host, port, noDelay: true });
   const { cert, key, ca } = certificates;
   return connectTls({

@@ -3,20 +3,20 @@
 import type { Socket } from 'node:net';
 import { nodeName } from '../node/address';
 import type { ActiveNode } from '../node/cluster/active-node';
-import { connectionsMax } from './connections-max';
-import { withIdsOf } from './node-ids';
-import { NodeStore } from './node-store';
+import { maxClientConnections } from './connections-max';
+import { withNodeIds } from './node-ids';
+import { RouterStore } from './node-store';
 import { RespServer } from './resp/resp-server';
 import { RingOperator } from './ring-operator';
 import type { ServeOptions } from './serve-options';
-import type { Traffic } from './traffic';
-import { type LatencyObserver, MeasuredStore } from './watch/measured-store';
+import type { TrafficCounter } from './traffic';
+import { type LatencyObserver, InstrumentedStore } from './watch/measured-store';
 import type { MetricsSnapshot } from './watch/metrics';
-import { clusterFacts, troubleOf } from './watch/node-facts';
+import { clusterInfo, findHealthProblem } from './watch/node-facts';
 
 export class ClientServices {
   readonly operator: RingOperator;
-  private readonly store: MeasuredStore;
+  private readonly store: InstrumentedStore;
   private readonly resp: RespServer;
   private readonly sockets = new Set<Socket>();
 
@@ -29,10 +29,10 @@ export class ClientServices {
   ) {
     const { id, port, version = '', password } = options;
     const { keeper, node } = active;
-    const info = () => clusterFacts(withIdsOf(active, active.status()));
+    const info = () => clusterInfo(withNodeIds(active, active.status()));
     const server = { ringsim_version: version, node: id, tcp_port: port };
     const sections = () => ({ Server: server, Cluster: info() });
-    this.store = new MeasuredStore(new NodeStore(active, call), sections, observer);
+    this.store = new InstrumentedStore(new RouterStore(active, call), sections, observer);
     this.operator = new RingOperator({
       status: () => active.status(),
       facts: () => node.ringFacts()!,
@@ -47,7 +47,7 @@ export class ClientServices {
     });
     this.resp = new RespServer(this.store, {
       password,
-      connectionsMax: connectionsMax(),
+      connectionsMax: maxClientConnections(),
       ring: this.operator,
     });
   }
@@ -58,11 +58,11 @@ export class ClientServices {
     this.resp.accept(socket);
   }
 
-  trouble(): string | undefined {
-    return troubleOf(nodeName(this.active.host.self), this.active.status());
+  healthProblem(): string | undefined {
+    return findHealthProblem(nodeName(this.active.host.self), this.active.status());
   }
 
-  metricsSnapshot(peerTraffic: Traffic): MetricsSnapshot {
+  metricsSnapshot(peerTraffic: TrafficCounter): MetricsSnapshot {
     const { id, version = '' } = this.options;
     return {
       id,

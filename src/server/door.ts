@@ -7,36 +7,36 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Server as TlsServer } from 'node:tls';
 import { InputError } from '../scenario/input-error';
-import { type Certificates, type Contact, tlsServer } from './certificates';
-import { NODE_MARK } from './peer-greeting';
-import { Strangers } from './strangers';
+import { type Certificates, type Contact, createTlsServer } from './certificates';
+import { MAGIC_BYTES } from './peer-greeting';
+import { PendingConnections } from './strangers';
 
 /** Time limit for a new connection to be authenticated as a peer or accepted as a client. */
-const PATIENCE_MS = 60_000;
+const PENDING_TIMEOUT_MS = 60_000;
 /** Idle time before TCP keep-alive probes start. */
 const KEEP_ALIVE_MS = 60_000;
 
-export interface DoorOptions {
+export interface NodeListenerOptions {
   readonly certificates: Certificates | undefined;
   /** Maximum number of connections that are not yet identified as a peer or a client. */
-  readonly strangersMax: number;
+  readonly pendingMax: number;
   /**
    * Receives a peer connection after its magic bytes. Must call `onAccepted` once the peer is
    * authenticated.
    */
-  readonly toNodes: (socket: Socket, onKnown: () => void) => void;
+  readonly onPeer: (socket: Socket, onAccepted: () => void) => void;
   /** Receives a client connection. Must call `onAccepted` when it starts serving the client. */
-  readonly toClients: (socket: Socket, onKnown: () => void) => void;
+  readonly onClient: (socket: Socket, onAccepted: () => void) => void;
 }
 
-export class Door {
-  private readonly strangers: Strangers;
+export class NodeListener {
+  private readonly pending: PendingConnections;
   private readonly tls: TlsServer | undefined;
   /**
    * Allows half-open connections, so that a client that has finished sending still gets its
    * replies.
    */
-  private readonly listener: Server = createServer(
+  private readonly server: Server = createServer(
     {
       allowHalfOpen: true,
       noDelay: true,
@@ -45,28 +45,28 @@ export class Door {
     },
     (socket) => {
       socket.on('error', () => socket.destroy());
-      this.strangers.add(socket);
-      if (this.tls === undefined) this.hear(socket);
+      this.pending.add(socket);
+      if (this.tls === undefined) this.detectProtocol(socket);
       else this.tls.emit('connection', socket);
     },
   );
 
-  constructor(private readonly options: DoorOptions) {
-    const { certificates, strangersMax } = options;
-    this.strangers = new Strangers(strangersMax, PATIENCE_MS);
+  constructor(private readonly options: NodeListenerOptions) {
+    const { certificates, pendingMax } = options;
+    this.pending = new PendingConnections(pendingMax, PENDING_TIMEOUT_MS);
     this.tls =
       certificates &&
-      tlsServer(certificates, (socket) => {
+      createTlsServer(certificates, (socket) => {
         socket.on('error', () => socket.destroy());
-        this.hear(socket);
+        this.detectProtocol(socket);
       });
   }
 
   /** @throws InputError if the address is unavailable */
   async open({ host, port }: Contact): Promise<void> {
-    this.listener.listen(port, host);
+    this.server.listen(port, host);
     try {
-      await once(this.listener, 'listening');
+      await once(this.server, 'listening');
     } catch (error) {
       const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
       const problem = isTaken
@@ -78,31 +78,31 @@ export class Door {
 
   /** Stops accepting connections, and resolves once all existing ones have closed. */
   async close(): Promise<void> {
-    const closed = once(this.listener, 'close');
-    this.listener.close();
-    this.strangers.close();
+    const closed = once(this.server, 'close');
+    this.server.close();
+    this.pending.close();
     await closed;
   }
 
   /** Reads until the first bytes either are the magic bytes or differ from them; TCP may split them anywhere. */
-  private hear(socket: Socket, received: Buffer = Buffer.alloc(0)): void {
+  private detectProtocol(socket: Socket, received: Buffer = Buffer.alloc(0)): void {
     const close = () => socket.destroy();
     socket.once('end', close);
     socket.once('readable', () => {
       socket.off('end', close);
       const chunk = socket.read() as Buffer | null;
-      const begin = chunk === null ? received : Buffer.concat([received, chunk]);
-      const isNode = begin
-        .subarray(0, NODE_MARK.length)
-        .equals(NODE_MARK.subarray(0, begin.length));
-      if (isNode && begin.length < NODE_MARK.length) {
-        this.hear(socket, begin);
+      const prefix = chunk === null ? received : Buffer.concat([received, chunk]);
+      const isNode = prefix
+        .subarray(0, MAGIC_BYTES.length)
+        .equals(MAGIC_BYTES.subarray(0, prefix.length));
+      if (isNode && prefix.length < MAGIC_BYTES.length) {
+        this.detectProtocol(socket, prefix);
         return;
       }
-      socket.unshift(isNode ? begin.subarray(NODE_MARK.length) : begin);
-      const { toNodes, toClients } = this.options;
-      (isNode ? toNodes : toClients)(socket, () => {
-        this.strangers.known(socket);
+      socket.unshift(isNode ? prefix.subarray(MAGIC_BYTES.length) : prefix);
+      const { onPeer, onClient } = this.options;
+      (isNode ? onPeer : onClient)(socket, () => {
+        this.pending.release(socket);
       });
     });
   }

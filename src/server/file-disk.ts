@@ -21,13 +21,13 @@ import { callbackify, promisify } from 'node:util';
 import type { Disk, DiskOperation, DiskResult, DiskToken, FileOperation } from '../node/host';
 
 /** Open flags for appending to a file without creating it. */
-const EXISTING = constants.O_WRONLY | constants.O_APPEND;
+const APPEND_EXISTING = constants.O_WRONLY | constants.O_APPEND;
 
 /** Error codes for a full disk, an exceeded quota and the file size limit. */
-const NO_ROOM: readonly (string | undefined)[] = ['ENOSPC', 'EDQUOT', 'EFBIG'];
+const DISK_FULL_CODES: readonly (string | undefined)[] = ['ENOSPC', 'EDQUOT', 'EFBIG'];
 
 /** Bytes to write before yielding, which blocks the event loop for about a millisecond at most. */
-const BYTES_AT_A_TIME = 65_536;
+const YIELD_AFTER_BYTES = 65_536;
 
 interface Content {
   readonly bytes: Uint8Array;
@@ -37,34 +37,37 @@ interface Content {
 type Done = (error?: NodeJS.ErrnoException | null, content?: Content) => void;
 
 /** Operations that use a path instead of a cached file descriptor. */
-type ByName = Exclude<FileOperation, { kind: 'append' | 'fsync' | 'truncate' | 'fsyncNames' }>;
+type PathOperation = Exclude<
+  FileOperation,
+  { kind: 'append' | 'fsync' | 'truncate' | 'fsyncNames' }
+>;
 
-interface Submitted {
+interface QueuedOperation {
   readonly token: DiskToken;
   readonly operation: FileOperation;
 }
 
 export class FileDisk implements Disk {
-  private readonly waiting: Submitted[] = [];
+  private readonly queue: QueuedOperation[] = [];
   private isBusy = false;
-  private tokens = 0;
+  private lastToken = 0;
   /** Appended files stay open, because writes to the WAL and to a snapshot are interleaved. */
   private readonly descriptors = new Map<string, number>();
   /** Bytes written since the last yield to the event loop. */
-  private bytes = 0;
+  private bytesSinceYield = 0;
   /** Called when the queue is next empty. */
   private readonly onIdle: (() => void)[] = [];
 
   /** @param onResult receives the result of each operation, always after `submit` has returned */
   constructor(
-    private readonly folder: string,
+    private readonly directory: string,
     private readonly onResult: (token: DiskToken, result: DiskResult) => void,
   ) {}
 
   submit(operation: DiskOperation): DiskToken {
-    const token = ++this.tokens;
+    const token = ++this.lastToken;
     // Record-level operations occur only in simulations; real nodes always use the WAL.
-    this.waiting.push({ token, operation: operation as FileOperation });
+    this.queue.push({ token, operation: operation as FileOperation });
     if (!this.isBusy) {
       this.isBusy = true;
       process.nextTick(() => {
@@ -84,7 +87,7 @@ export class FileDisk implements Disk {
   }
 
   private next(): void {
-    const submitted = this.waiting.shift();
+    const submitted = this.queue.shift();
     this.isBusy = submitted !== undefined;
     if (submitted === undefined) {
       while (this.onIdle.length > 0) this.onIdle.pop()!();
@@ -92,7 +95,7 @@ export class FileDisk implements Disk {
     }
     const { token, operation } = submitted;
     this.perform(operation, (error, content) => {
-      this.onResult(token, resultOf(error, content));
+      this.onResult(token, toDiskResult(error, content));
       this.next();
     });
   }
@@ -101,26 +104,26 @@ export class FileDisk implements Disk {
     switch (operation.kind) {
       case 'append':
         this.withFile(operation.file, 'a', done, (fd) => {
-          const error = errorOf(() => {
+          const error = catchError(() => {
             writeAll(fd, operation.bytes);
           });
-          this.soon(operation.bytes.length, () => {
+          this.continueAfterWrite(operation.bytes.length, () => {
             done(error);
           });
         });
         return;
       case 'fsync':
-        this.withFile(operation.file, EXISTING, done, (fd) => {
+        this.withFile(operation.file, APPEND_EXISTING, done, (fd) => {
           fdatasync(fd, done);
         });
         return;
       case 'truncate':
-        this.withFile(operation.file, EXISTING, done, (fd) => {
+        this.withFile(operation.file, APPEND_EXISTING, done, (fd) => {
           ftruncate(fd, operation.size, done);
         });
         return;
       case 'fsyncNames':
-        open(this.folder, 'r', (error, fd) => {
+        open(this.directory, 'r', (error, fd) => {
           if (error !== null) done(error);
           else
             fsync(fd, (failure) => {
@@ -131,9 +134,9 @@ export class FileDisk implements Disk {
         });
         return;
       default:
-        this.letGo(namesTaken(operation), (failure) => {
+        this.closeDescriptors(invalidatedNames(operation), (failure) => {
           if (failure) done(failure);
-          else this.replace(operation, done);
+          else this.performByPath(operation, done);
         });
     }
   }
@@ -142,18 +145,18 @@ export class FileDisk implements Disk {
    * Continues right after a small write, but yields to the event loop during bulk writes such as
    * snapshots.
    */
-  private soon(bytes: number, then: () => void): void {
-    this.bytes += bytes;
-    if (this.bytes < BYTES_AT_A_TIME) {
+  private continueAfterWrite(bytesSinceYield: number, then: () => void): void {
+    this.bytesSinceYield += bytesSinceYield;
+    if (this.bytesSinceYield < YIELD_AFTER_BYTES) {
       process.nextTick(then);
       return;
     }
-    this.bytes = 0;
+    this.bytesSinceYield = 0;
     setImmediate(then);
   }
 
-  private replace(operation: ByName, done: Done): void {
-    const path = join(this.folder, operation.file);
+  private performByPath(operation: PathOperation, done: Done): void {
+    const path = join(this.directory, operation.file);
     switch (operation.kind) {
       case 'writeFile':
         writeFile(path, operation.bytes, done);
@@ -168,7 +171,7 @@ export class FileDisk implements Disk {
         unlink(path, ignoringMissing(done));
         return;
       case 'rename':
-        rename(path, join(this.folder, operation.to), ignoringMissing(done));
+        rename(path, join(this.directory, operation.to), ignoringMissing(done));
         return;
     }
   }
@@ -183,7 +186,7 @@ export class FileDisk implements Disk {
       use(known);
       return;
     }
-    open(join(this.folder, file), flags, (error, fd) => {
+    open(join(this.directory, file), flags, (error, fd) => {
       if (error !== null) {
         (flags === 'a' ? done : ignoringMissing(done))(error);
         return;
@@ -193,19 +196,19 @@ export class FileDisk implements Disk {
     });
   }
 
-  private letGo([file, ...others]: readonly string[], done: Done): void {
+  private closeDescriptors([file, ...others]: readonly string[], done: Done): void {
     if (file === undefined) {
       done();
       return;
     }
     const fd = this.descriptors.get(file);
     this.descriptors.delete(file);
-    const goOn: Done = (error) => {
+    const closeRest: Done = (error) => {
       if (error) done(error);
-      else this.letGo(others, done);
+      else this.closeDescriptors(others, done);
     };
-    if (fd === undefined) goOn();
-    else close(fd, goOn);
+    if (fd === undefined) closeRest();
+    else close(fd, closeRest);
   }
 }
 
@@ -255,12 +258,12 @@ async function overwrite(path: string, bytes: Uint8Array, offset: number): Promi
 }
 
 /** The file names that the operation removes or replaces, which invalidates their descriptors. */
-function namesTaken(operation: ByName): readonly string[] {
+function invalidatedNames(operation: PathOperation): readonly string[] {
   if (operation.kind === 'rename') return [operation.file, operation.to];
   return operation.kind === 'unlink' ? [operation.file] : [];
 }
 
-function errorOf(action: () => void): NodeJS.ErrnoException | undefined {
+function catchError(action: () => void): NodeJS.ErrnoException | undefined {
   try {
     action();
     return undefined;
@@ -276,8 +279,11 @@ function ignoringMissing(done: Done): Done {
   };
 }
 
-function resultOf(error: NodeJS.ErrnoException | null | undefined, content?: Content): DiskResult {
+function toDiskResult(
+  error: NodeJS.ErrnoException | null | undefined,
+  content?: Content,
+): DiskResult {
   if (!error) return { ok: true, entries: [], ...content };
   const { code } = error;
-  return { ok: false, reason: NO_ROOM.includes(code) ? 'full' : 'failed', code };
+  return { ok: false, reason: DISK_FULL_CODES.includes(code) ? 'full' : 'failed', code };
 }

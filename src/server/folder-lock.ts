@@ -37,20 +37,23 @@ const CANNOT_SYNC: readonly (string | undefined)[] = [
  * Creates the directory if necessary, and holds its lock until the returned server is closed.
  * @throws InputError if another process holds the lock, or the directory is unusable
  */
-export async function lockFolder(folder: string): Promise<Server> {
+export async function lockDirectory(directory: string): Promise<Server> {
   try {
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     // An empty directory may never have been synced, even if an operator or a crashed start created
     // it.
-    if (readdirSync(folder).length === 0) syncAncestors(realpathSync(folder));
-    const path = join(folder, LOCK);
+    if (readdirSync(directory).length === 0) syncAncestors(realpathSync(directory));
+    const path = join(directory, LOCK);
     const isShort = Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX;
-    const lock = await (isShort ? acquire(path) : acquireByAlias(folder));
+    const lock = await (isShort ? acquire(path) : acquireByAlias(directory));
     if (lock !== undefined) return lock;
   } catch (error) {
-    throw new InputError(folder, `cannot be used as a data directory: ${(error as Error).message}`);
+    throw new InputError(
+      directory,
+      `cannot be used as a data directory: ${(error as Error).message}`,
+    );
   }
-  throw new InputError(folder, 'is locked by another process; stop that process first');
+  throw new InputError(directory, 'is locked by another process; stop that process first');
 }
 
 /** A new directory survives a power loss only once its parent is synced. */
@@ -72,15 +75,15 @@ function syncAncestors(directory: string): void {
 /** Resolves with undefined if another process holds the lock. */
 async function acquire(path: string): Promise<Server | undefined> {
   const lock = await listenOn(path);
-  if (lock !== undefined || (await isAnswered(path))) return lock;
+  if (lock !== undefined || (await isListening(path))) return lock;
   unlinkSync(path);
   return listenOn(path);
 }
 
-async function acquireByAlias(folder: string): Promise<Server | undefined> {
+async function acquireByAlias(directory: string): Promise<Server | undefined> {
   // Earlier versions listen on the truncated path.
-  if (await isAnswered(join(folder, LOCK))) return undefined;
-  const { path, release } = shortAlias(folder);
+  if (await isListening(join(directory, LOCK))) return undefined;
+  const { path, release } = shortAlias(directory);
   let lock: Server | undefined;
   try {
     lock = await acquire(join(path, LOCK));
@@ -127,7 +130,7 @@ async function listenOn(path: string): Promise<Server | undefined> {
   return server.unref();
 }
 
-function isAnswered(path: string): Promise<boolean> {
+function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path, () => {
       socket.destroy();

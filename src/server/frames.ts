@@ -7,12 +7,12 @@
 const FRAME_BYTES_MAX = 4 * 1024 * 1024;
 const LENGTH_BYTES = 4;
 
-export function frameOf(bytes: Uint8Array): Buffer {
-  return framesOf([bytes]);
+export function encodeFrame(bytes: Uint8Array): Buffer {
+  return encodeFrames([bytes]);
 }
 
 /** Encodes several frames into one buffer. */
-export function framesOf(contents: readonly Uint8Array[]): Buffer {
+export function encodeFrames(contents: readonly Uint8Array[]): Buffer {
   let size = 0;
   for (const bytes of contents) size += LENGTH_BYTES + bytes.length;
   const frames = Buffer.allocUnsafe(size);
@@ -27,20 +27,20 @@ export function framesOf(contents: readonly Uint8Array[]): Buffer {
 
 /** Reassembles frames from the chunks of a byte stream. */
 export class FrameReader {
-  private pieces: Buffer[] = [];
+  private chunks: Buffer[] = [];
   private size = 0;
 
   /**
    * Calls `onFrame` for each complete frame.
    * @returns false if a frame exceeds the size limit, in which case the stream is unusable
    */
-  read(piece: Buffer, onFrame: (bytes: Buffer) => void): boolean {
-    this.pieces.push(piece);
-    this.size += piece.length;
+  read(chunk: Buffer, onFrame: (bytes: Buffer) => void): boolean {
+    this.chunks.push(chunk);
+    this.size += chunk.length;
     // Concatenate a large frame only once, after all of it has arrived.
-    if (this.size < LENGTH_BYTES || this.size < LENGTH_BYTES + this.lengthOfNext())
-      return this.fits();
-    let rest = this.pieces.length === 1 ? piece : Buffer.concat(this.pieces);
+    if (this.size < LENGTH_BYTES || this.size < LENGTH_BYTES + this.nextFrameLength())
+      return this.isWithinLimit();
+    let rest = this.chunks.length === 1 ? chunk : Buffer.concat(this.chunks);
     while (rest.length >= LENGTH_BYTES) {
       const length = rest.readUInt32LE(0);
       if (length > FRAME_BYTES_MAX) return false;
@@ -48,17 +48,17 @@ export class FrameReader {
       onFrame(rest.subarray(LENGTH_BYTES, LENGTH_BYTES + length));
       rest = rest.subarray(LENGTH_BYTES + length);
     }
-    this.pieces = rest.length === 0 ? [] : [rest];
+    this.chunks = rest.length === 0 ? [] : [rest];
     this.size = rest.length;
-    return this.fits();
+    return this.isWithinLimit();
   }
 
-  private fits(): boolean {
-    return this.size < LENGTH_BYTES || this.lengthOfNext() <= FRAME_BYTES_MAX;
+  private isWithinLimit(): boolean {
+    return this.size < LENGTH_BYTES || this.nextFrameLength() <= FRAME_BYTES_MAX;
   }
 
-  private lengthOfNext(): number {
-    if (this.pieces[0]!.length < LENGTH_BYTES) this.pieces = [Buffer.concat(this.pieces)];
-    return this.pieces[0]!.readUInt32LE(0);
+  private nextFrameLength(): number {
+    if (this.chunks[0]!.length < LENGTH_BYTES) this.chunks = [Buffer.concat(this.chunks)];
+    return this.chunks[0]!.readUInt32LE(0);
   }
 }

@@ -11,10 +11,10 @@ export class IdentityWriter {
   private retry: NodeJS.Timeout | undefined;
   private writing: Promise<void> | undefined;
 
-  /** @param failed called after each failed write, which is then retried */
+  /** @param onFailure called after each failed write, which is then retried */
   constructor(
-    private readonly folder: string,
-    private readonly failed: (error: Error) => void,
+    private readonly directory: string,
+    private readonly onFailure: (error: Error) => void,
   ) {}
 
   save(identity: StoredIdentity, then?: () => void): void {
@@ -35,12 +35,12 @@ export class IdentityWriter {
       const identity = this.unsaved;
       const covered = this.callbacks.length;
       try {
-        await writeIdentity(this.folder, identity);
+        await writeIdentity(this.directory, identity);
       } catch (error) {
         this.retry = setTimeout(() => {
           this.writing ??= this.write();
         }, RETRY_MS);
-        this.failed(error as Error);
+        this.onFailure(error as Error);
         break;
       }
       if (this.unsaved === identity) this.unsaved = undefined;

@@ -12,10 +12,10 @@ const FILE = 'node.json';
 const FORMAT = 2;
 
 /** @throws InputError if the file is damaged or was written by a newer version */
-export function readStoredIdentity(folder: string): StoredIdentity | undefined {
-  const path = join(folder, FILE);
+export function readStoredIdentity(directory: string): StoredIdentity | undefined {
+  const path = join(directory, FILE);
   if (!existsSync(path)) return undefined;
-  const json = parsed(path);
+  const json = readJson(path);
   const { format } = (json ?? {}) as { readonly format?: unknown };
   if (typeof format === 'number' && format > FORMAT) {
     throw new InputError(
@@ -32,24 +32,24 @@ export function readStoredIdentity(folder: string): StoredIdentity | undefined {
 }
 
 /** Returns undefined if the directory belongs to no cluster yet. */
-export function readIdentity(folder: string): Identity | undefined {
-  const stored = readStoredIdentity(folder);
+export function readIdentity(directory: string): Identity | undefined {
+  const stored = readStoredIdentity(directory);
   return stored !== undefined && 'cluster' in stored ? stored : undefined;
 }
 
 /** @throws InputError if a node's data is one level down, as after `cp -r` into an existing directory */
-export function rejectNestedCopy(folder: string, id: string): void {
-  const nested = readdirSync(folder).find(
-    (name) => !name.startsWith('set-aside-') && readIdentity(join(folder, name))?.id === id,
+export function rejectNestedCopy(directory: string, id: string): void {
+  const nested = readdirSync(directory).find(
+    (name) => !name.startsWith('set-aside-') && readIdentity(join(directory, name))?.id === id,
   );
   if (nested === undefined) return;
   throw new InputError(
-    folder,
+    directory,
     `has no data, but its subdirectory ${nested} has the data of ${id}. Move those files up, or move the subdirectory away to start empty.`,
   );
 }
 
-function parsed(path: string): unknown {
+function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8').trim());
   } catch (error) {
@@ -58,11 +58,11 @@ function parsed(path: string): unknown {
 }
 
 /** Replaces the file atomically. On failure, rejects with an InputError and leaves the old file in place. */
-export async function writeIdentity(folder: string, identity: StoredIdentity): Promise<void> {
-  const path = join(folder, FILE);
+export async function writeIdentity(directory: string, identity: StoredIdentity): Promise<void> {
+  const path = join(directory, FILE);
   const text = `${JSON.stringify({ format: FORMAT, ...identity }, undefined, 2)}\n`;
   try {
-    await mkdir(folder, { recursive: true });
+    await mkdir(directory, { recursive: true });
     const file = await open(`${path}.new`, 'w');
     try {
       await file.writeFile(text);
@@ -71,25 +71,25 @@ export async function writeIdentity(folder: string, identity: StoredIdentity): P
       await file.close();
     }
     await rename(`${path}.new`, path);
-    await syncDirectory(folder);
+    await syncDirectory(directory);
   } catch (error) {
     throw new InputError(path, `cannot be written: ${(error as Error).message}`);
   }
 }
 
 /** Moves the data to a new `set-aside-N` subdirectory. The identity changes last, so an interrupted reset is repeated. */
-export async function resetDirectory(folder: string, candidate: Candidate): Promise<void> {
+export async function resetDirectory(directory: string, candidate: Candidate): Promise<void> {
   let count = 1;
-  while (existsSync(join(folder, `set-aside-${count}`))) count++;
-  const target = join(folder, `set-aside-${count}`);
+  while (existsSync(join(directory, `set-aside-${count}`))) count++;
+  const target = join(directory, `set-aside-${count}`);
   await mkdir(target);
-  await copyFile(join(folder, FILE), join(target, FILE));
+  await copyFile(join(directory, FILE), join(target, FILE));
   for (const file of RECORD_FILES) {
-    if (existsSync(join(folder, file))) await rename(join(folder, file), join(target, file));
+    if (existsSync(join(directory, file))) await rename(join(directory, file), join(target, file));
   }
   await syncDirectory(target);
-  await syncDirectory(folder);
-  await writeIdentity(folder, candidate);
+  await syncDirectory(directory);
+  await writeIdentity(directory, candidate);
 }
 
 async function syncDirectory(path: string): Promise<void> {

@@ -2,7 +2,7 @@
 export type Info = Readonly<Record<string, Readonly<Record<string, string | number>>>>;
 
 /** Merges section by section. If a field occurs more than once, the last value wins. */
-export function together(...infos: readonly Info[]): Info {
+export function mergeInfo(...infos: readonly Info[]): Info {
   const names = new Set(infos.flatMap((info) => Object.keys(info)));
   return Object.fromEntries(
     [...names].map((name) => [

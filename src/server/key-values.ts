@@ -6,7 +6,7 @@
 import type { KeyPage } from '../node/router/cluster-scan';
 import type { Info } from './info';
 
-export type Answer =
+export type StoreResult =
   /** For a read, carries the value and its expiry time (Unix milliseconds), if it has one. */
   | { readonly outcome: 'ok'; readonly value: string; readonly expiresAt?: number | undefined }
   /** The key to read or delete does not exist. */
@@ -26,16 +26,16 @@ export type { KeyPage };
  * U+0000. A value is up to 1 MiB of binary data, passed as a Latin-1 string (one character per
  * byte).
  */
-export interface KeyValues {
-  read(key: string, done: (answer: Answer) => void): void;
+export interface KeyValueStore {
+  read(key: string, done: (answer: StoreResult) => void): void;
   /** @param expiresAt expiry time in Unix milliseconds; undefined if the key never expires */
   put(
     key: string,
     value: string,
     expiresAt: number | undefined,
-    done: (answer: Answer) => void,
+    done: (answer: StoreResult) => void,
   ): void;
-  remove(key: string, done: (answer: Answer) => void): void;
+  remove(key: string, done: (answer: StoreResult) => void): void;
   /**
    * Returns a page of about `count` keys, or undefined if too few nodes respond. A key that exists
    * for the whole scan appears in at least one page.

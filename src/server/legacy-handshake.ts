@@ -7,7 +7,7 @@ import type { Greeting, GreetingReply, Profile } from '../node/cluster/greeting'
 import type { Peer } from '../node/cluster/identity';
 import { suffixOf } from '../node/cluster/node-numbers';
 import { legacyHelloSchema, legacyWelcomeSchema } from './cluster-schemas';
-import { Refused } from './peer-greeting';
+import { HandshakeError } from './peer-greeting';
 
 /**
  * Version 0.2 admits any sender that includes the cluster ID, so only an active node includes it.
@@ -28,14 +28,16 @@ export function fromLegacyHello(json: unknown): Greeting {
 export function toLegacyWelcome(peer: Profile, reply: GreetingReply, isAdmitted: boolean): object {
   const { sender, founders, peers, rejection, duplicate } = reply;
   if (sender.member?.state !== 'active') throw new Error('this node is still starting');
-  if (rejection !== undefined) throw new Refused(rejection);
+  if (rejection !== undefined) throw new HandshakeError(rejection);
   if (duplicate !== undefined || peer.id === sender.id)
-    throw new Refused(`another node with the ID ${peer.id} is running`);
+    throw new HandshakeError(`another node with the ID ${peer.id} is running`);
   if (founders.length > 1 || peers.some(({ id, number }) => suffixOf(id) !== number)) {
-    throw new Refused(`this cluster needs a newer version; upgrade ${peer.id}`);
+    throw new HandshakeError(`this cluster needs a newer version; upgrade ${peer.id}`);
   }
   if (peer.member !== undefined && !isAdmitted) {
-    throw new Refused(`the data directory of ${peer.id} is an old copy; start with an empty one`);
+    throw new HandshakeError(
+      `the data directory of ${peer.id} is an old copy; start with an empty one`,
+    );
   }
   return { cluster: sender.member.cluster, founder: founders[0], peers };
 }

@@ -2,15 +2,15 @@
 
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { RandomRoot, type Stream } from '../simulation/random';
-import type { Reply } from './resp/reply-reader';
-import { type Access, Disconnected, RespClient } from './resp/resp-client';
+import type { RespReply } from './resp/reply-reader';
+import { type ClientCredentials, ConnectionError, RespClient } from './resp/resp-client';
 import type { Contact } from '../node/cluster/identity';
 
 /** One client's connection. Requests reject with ConnectionError if it is lost. */
 export interface LoadConnection {
   readonly isConnected: boolean;
-  read(key: string): Promise<Reply>;
-  write(key: string, value: string): Promise<Reply>;
+  read(key: string): Promise<RespReply>;
+  write(key: string, value: string): Promise<RespReply>;
   close(): void;
 }
 
@@ -19,12 +19,12 @@ export interface LoadOptions {
    * Clients are assigned round-robin. A client that loses its connection moves to the next server.
    */
   readonly servers: readonly Contact[];
-  readonly access?: Access | undefined;
+  readonly credentials?: ClientCredentials | undefined;
   readonly clients: number;
   /** Total across all clients. */
   readonly operations: number;
   /** Fraction of operations that are reads, from 0 to 1. */
-  readonly reads: number;
+  readonly readRatio: number;
   /** Number of distinct keys; each operation picks one uniformly at random. */
   readonly keys: number;
   readonly valueBytes: number;
@@ -52,21 +52,21 @@ export interface LoadResult {
   /** Number of failed operations, by error message. */
   readonly failures: ReadonlyMap<string, number>;
   /** Operations that were not sent because no server was reachable. */
-  readonly notAsked: number;
+  readonly skipped: number;
 }
 
 /** Keeps benchmark keys separate from application keys. */
 const KEY_PREFIX = 'load:';
-const NANOSECONDS_A_MILLISECOND = 1_000_000;
+const NANOSECONDS_PER_MILLISECOND = 1_000_000;
 
-async function connect(server: Contact, access?: Access): Promise<LoadConnection> {
+async function connect(server: Contact, access?: ClientCredentials): Promise<LoadConnection> {
   const client = await RespClient.connect(server, access);
   return {
     get isConnected() {
       return client.isConnected;
     },
-    read: (key) => client.ask('GET', key),
-    write: (key, value) => client.ask('SET', key, value),
+    read: (key) => client.send('GET', key),
+    write: (key, value) => client.send('SET', key, value),
     close: () => {
       client.close();
     },
@@ -74,51 +74,51 @@ async function connect(server: Contact, access?: Access): Promise<LoadConnection
 }
 
 /** Rejects with ConnectionError if a client cannot make its initial connection. */
-export async function load(options: LoadOptions): Promise<LoadResult> {
-  const { servers, operations, onProgress, access } = options;
-  const tally = new Tally(onProgress);
+export async function generateLoad(options: LoadOptions): Promise<LoadResult> {
+  const { servers, operations, onProgress, credentials } = options;
+  const tally = new LoadStats(onProgress);
   const random = new RandomRoot(options.seed);
   const value = 'x'.repeat(options.valueBytes);
   const clients: LoadClient[] = [];
   try {
     for (let i = 0; i < options.clients; i++) {
       const server = i % servers.length;
-      const connection = await connect(servers[server]!, access);
+      const connection = await connect(servers[server]!, credentials);
       const stream = random.stream(`client ${i}`);
       clients.push(new LoadClient(options, tally, stream, value, connection, server));
     }
-    const beganAt = performance.now();
+    const startedAt = performance.now();
     const upTo = (client: number) => Math.floor((client * operations) / clients.length);
     await Promise.all(clients.map((client, i) => client.run(upTo(i + 1) - upTo(i))));
-    return tally.result((performance.now() - beganAt) / 1000);
+    return tally.result((performance.now() - startedAt) / 1000);
   } finally {
     for (const client of clients) client.close();
   }
 }
 
-class Tally {
+class LoadStats {
   private readonly reads = createHistogram();
   private readonly writes = createHistogram();
   private readonly failures = new Map<string, number>();
-  private ended = 0;
+  private completed = 0;
   missing = 0;
-  notAsked = 0;
+  skipped = 0;
 
   constructor(private readonly onProgress: (operations: number) => void) {}
 
   succeeded(isRead: boolean, milliseconds: number): void {
-    const nanoseconds = Math.max(1, Math.round(milliseconds * NANOSECONDS_A_MILLISECOND));
+    const nanoseconds = Math.max(1, Math.round(milliseconds * NANOSECONDS_PER_MILLISECOND));
     (isRead ? this.reads : this.writes).record(nanoseconds);
-    this.onProgress(++this.ended);
+    this.onProgress(++this.completed);
   }
 
   failed(reason: string): void {
     this.failures.set(reason, (this.failures.get(reason) ?? 0) + 1);
-    this.onProgress(++this.ended);
+    this.onProgress(++this.completed);
   }
 
   result(seconds: number): LoadResult {
-    const { reads, writes, missing, failures, notAsked } = this;
+    const { reads, writes, missing, failures, skipped } = this;
     const all = createHistogram();
     all.add(reads);
     all.add(writes);
@@ -127,21 +127,21 @@ class Tally {
       writes: latenciesOf(writes),
       all: latenciesOf(all),
     };
-    return { seconds, ...latencies, missing, failures, notAsked };
+    return { seconds, ...latencies, missing, failures, skipped };
   }
 }
 
 function latenciesOf(histogram: RecordableHistogram): Latencies {
   const { count } = histogram;
   const at = (percentile: number) =>
-    count === 0 ? NaN : histogram.percentile(percentile) / NANOSECONDS_A_MILLISECOND;
+    count === 0 ? NaN : histogram.percentile(percentile) / NANOSECONDS_PER_MILLISECOND;
   return { count, p50: at(50), p95: at(95), p99: at(99) };
 }
 
 class LoadClient {
   constructor(
     private readonly options: LoadOptions,
-    private readonly tally: Tally,
+    private readonly tally: LoadStats,
     private readonly random: Stream,
     private readonly value: string,
     private connection: LoadConnection,
@@ -156,18 +156,18 @@ class LoadClient {
   async run(operations: number): Promise<void> {
     for (let left = operations; left > 0; left--) {
       if (!this.connection.isConnected && !(await this.reconnect())) {
-        this.tally.notAsked += left;
+        this.tally.skipped += left;
         return;
       }
-      await this.operate();
+      await this.runOperation();
     }
   }
 
-  private async operate(): Promise<void> {
-    const { reads, keys } = this.options;
-    const isRead = this.random.next() < reads * 0x1_0000_0000;
+  private async runOperation(): Promise<void> {
+    const { readRatio, keys } = this.options;
+    const isRead = this.random.next() < readRatio * 0x1_0000_0000;
     const key = `${KEY_PREFIX}${this.random.below(keys)}`;
-    const askedAt = performance.now();
+    const sentAt = performance.now();
     try {
       const { connection, value } = this;
       const { isError, bytes } = await (isRead
@@ -177,24 +177,24 @@ class LoadClient {
         this.tally.failed(String(bytes));
         return;
       }
-      this.tally.succeeded(isRead, performance.now() - askedAt);
+      this.tally.succeeded(isRead, performance.now() - sentAt);
       if (bytes === undefined) this.tally.missing++;
     } catch (error) {
-      if (!(error instanceof Disconnected)) throw error;
+      if (!(error instanceof ConnectionError)) throw error;
       this.tally.failed(error.message);
     }
   }
 
   /** Tries each server once, starting with the next one. Returns false if none is reachable. */
   private async reconnect(): Promise<boolean> {
-    const { servers, access } = this.options;
+    const { servers, credentials } = this.options;
     for (let left = servers.length; left > 0; left--) {
       this.server = (this.server + 1) % servers.length;
       try {
-        this.connection = await connect(servers[this.server]!, access);
+        this.connection = await connect(servers[this.server]!, credentials);
         return true;
       } catch (error) {
-        if (!(error instanceof Disconnected)) throw error;
+        if (!(error instanceof ConnectionError)) throw error;
       }
     }
     return false;

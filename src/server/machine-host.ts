@@ -13,26 +13,26 @@ import type { Credentials } from './outbound-connection';
 import { Peers } from './peers';
 
 /** The longest delay that `setTimeout` supports; a longer one would fire immediately. */
-const WAIT_MAX_MS = 0x7fff_ffff;
+const TIMER_DELAY_MAX_MS = 0x7fff_ffff;
 
 /** Why a node ended its session. */
-export type Exit =
+export type SessionExit =
   | { readonly kind: 'diskFailed' }
   | { readonly kind: 'halt'; readonly reason: string }
   | { readonly kind: 'restart'; readonly reset: Candidate | undefined };
 
 /** Unwinds the node's stack when it ends its session. */
 class NodeExit extends Error {
-  constructor(readonly exit: Exit) {
+  constructor(readonly exit: SessionExit) {
     super(exit.kind);
   }
 }
 
-export interface HostOptions {
-  readonly folder: string;
+export interface MachineHostOptions {
+  readonly directory: string;
   readonly credentials: Credentials;
   readonly record: (event: RecordedEvent) => void;
-  readonly exited: (exit: Exit) => void;
+  readonly exited: (exit: SessionExit) => void;
 }
 
 export class MachineHost implements ClusterHost {
@@ -47,14 +47,14 @@ export class MachineHost implements ClusterHost {
   private toSelf: Message[] = [];
   private node: ClusterNode | undefined;
 
-  constructor(private readonly options: HostOptions) {
+  constructor(private readonly options: MachineHostOptions) {
     this.peers = new Peers(options.credentials, this.call);
-    this.disk = new FileDisk(options.folder, (token, result) => {
+    this.disk = new FileDisk(options.directory, (token, result) => {
       this.call((node) => {
         node.onDisk(token, result);
       });
     });
-    this.identity = new IdentityWriter(options.folder, ({ message }) => {
+    this.identity = new IdentityWriter(options.directory, ({ message }) => {
       // An active node keeps serving while the write is retried.
       if (this.node?.active === undefined) this.call(() => this.halt(message));
     });
@@ -113,7 +113,7 @@ export class MachineHost implements ClusterHost {
 
   setTimer(delay: number, kind: TimerKind, data = 0): TimerId {
     const timer = ++this.lastTimer;
-    this.wait(timer, delay, () => {
+    this.schedule(timer, delay, () => {
       this.timers.delete(timer);
       this.call((node) => {
         node.onTimer(kind, data);
@@ -150,14 +150,14 @@ export class MachineHost implements ClusterHost {
     for (const message of messages) node.onOwnMessage(message);
   };
 
-  private wait(timer: TimerId, delay: number, then: () => void): void {
+  private schedule(timer: TimerId, delay: number, then: () => void): void {
     const next = () => {
-      this.wait(timer, delay - WAIT_MAX_MS, then);
+      this.schedule(timer, delay - TIMER_DELAY_MAX_MS, then);
     };
     const waiting =
       delay === 0
         ? setImmediate(then)
-        : setTimeout(delay > WAIT_MAX_MS ? next : then, Math.min(delay, WAIT_MAX_MS));
+        : setTimeout(delay > TIMER_DELAY_MAX_MS ? next : then, Math.min(delay, TIMER_DELAY_MAX_MS));
     this.timers.set(timer, waiting);
   }
 }

@@ -12,16 +12,16 @@ export type WithIds<T> = T extends NodeName
 
 const NAME = /^n[0-9]+$/;
 /** Lists of IDs are space-separated, so an ID that contains whitespace is not substituted. */
-const ONE_WORD = /^[^\s\p{C}]{1,253}$/u;
+const LISTABLE_ID = /^[^\s\p{C}]{1,253}$/u;
 
 /** @param value JSON-serializable data; names with no known ID are left unchanged */
-export function withIdsOf<T>(node: ActiveNode | undefined, value: T): WithIds<T> {
+export function withNodeIds<T>(node: ActiveNode | undefined, value: T): WithIds<T> {
   const { identity, peers } = node?.keeper ?? {};
-  const named = (_: string, each: unknown): unknown => {
+  const replaceName = (_: string, each: unknown): unknown => {
     if (typeof each !== 'string' || !NAME.test(each)) return each;
     const number = parseAddress(each)!;
     const id = number === identity?.number ? identity.id : peers?.get(number)?.id;
-    return id !== undefined && ONE_WORD.test(id) ? id : each;
+    return id !== undefined && LISTABLE_ID.test(id) ? id : each;
   };
-  return JSON.parse(JSON.stringify(value), named) as WithIds<T>;
+  return JSON.parse(JSON.stringify(value), replaceName) as WithIds<T>;
 }

@@ -6,25 +6,25 @@ import { ClusterNode } from '../node/cluster/cluster-node';
 import { contactOf, type StoredIdentity } from '../node/cluster/identity';
 import type { RecordedEvent } from '../node/message';
 import { ClientServices } from './client-services';
-import { connectionsMax } from './connections-max';
-import { Door } from './door';
-import { type Exit, MachineHost } from './machine-host';
-import { withIdsOf } from './node-ids';
-import { Secret } from './secret';
+import { maxClientConnections } from './connections-max';
+import { NodeListener } from './door';
+import { type SessionExit, MachineHost } from './machine-host';
+import { withNodeIds } from './node-ids';
+import { ClusterSecret } from './secret';
 import type { ServeOptions } from './serve-options';
 import type { Metrics } from './watch/metrics';
 
 const RECOVERY_POLL_MS = 10;
 
-export interface ServerListener {
+export interface NodeServerCallbacks {
   ready(services: ClientServices): void;
-  exited(exit: Exit): void;
+  exited(exit: SessionExit): void;
 }
 
 export class NodeServer {
   private readonly host: MachineHost;
   private readonly node: ClusterNode;
-  private readonly door: Door;
+  private readonly tcpListener: NodeListener;
   private readonly collector: Metrics | undefined;
   /** Clients that connected before the node was ready. The listener bounds their number and age. */
   private readonly earlyClients = new Map<Socket, () => void>();
@@ -34,11 +34,11 @@ export class NodeServer {
 
   constructor(
     private readonly options: ServeOptions,
-    private readonly listener: ServerListener,
+    private readonly callbacks: NodeServerCallbacks,
   ) {
     const {
       id,
-      folder,
+      directory,
       join,
       bootstrapExpect,
       isSpare = false,
@@ -48,14 +48,17 @@ export class NodeServer {
     } = options;
     this.collector = options.createMetrics?.();
     this.host = new MachineHost({
-      folder,
-      credentials: { secret: secret === undefined ? undefined : new Secret(secret), certificates },
+      directory,
+      credentials: {
+        secret: secret === undefined ? undefined : new ClusterSecret(secret),
+        certificates,
+      },
       record: (event) => {
         this.onEvent(event);
       },
       exited: (exit) => {
         this.services?.disconnect();
-        listener.exited(exit);
+        callbacks.exited(exit);
       },
     });
     this.node = new ClusterNode(this.host, {
@@ -67,29 +70,29 @@ export class NodeServer {
       // Only the simulator's checks need the value that a write replaced.
       settings: { ...settings, store: { ...settings.store!, tellsReplaced: false } },
     });
-    this.door = new Door({
+    this.tcpListener = new NodeListener({
       certificates,
-      strangersMax: connectionsMax(),
-      toNodes: (socket, onKnown) => {
-        this.host.peers.accept(socket, onKnown);
+      pendingMax: maxClientConnections(),
+      onPeer: (socket, onAccepted) => {
+        this.host.peers.accept(socket, onAccepted);
       },
-      toClients: (socket, onKnown) => {
-        this.acceptClient(socket, onKnown);
+      onClient: (socket, onAccepted) => {
+        this.acceptClient(socket, onAccepted);
       },
     });
   }
 
   /** @throws InputError if the port is unavailable */
   async open(stored: StoredIdentity | undefined): Promise<void> {
-    await this.door.open(this.options);
+    await this.tcpListener.open(this.options);
     this.recoveryPoll = setInterval(() => {
       this.serveIfRecovered();
     }, RECOVERY_POLL_MS);
     this.host.run(this.node, stored);
   }
 
-  trouble(): string | undefined {
-    if (this.services !== undefined) return this.services.trouble();
+  healthProblem(): string | undefined {
+    if (this.services !== undefined) return this.services.healthProblem();
     return this.node.active === undefined ? this.startupStep : 'replaying the WAL';
   }
 
@@ -100,7 +103,7 @@ export class NodeServer {
 
   async close(): Promise<void> {
     clearInterval(this.recoveryPoll);
-    const closed = this.door.close();
+    const closed = this.tcpListener.close();
     await this.services?.close();
     await this.host.close();
     await closed;
@@ -111,17 +114,17 @@ export class NodeServer {
     if (active?.status().store?.isRecovered !== true) return;
     clearInterval(this.recoveryPoll);
     this.services = new ClientServices(active, this.options, this.host.call, this.collector);
-    for (const [socket, onKnown] of this.earlyClients) this.acceptClient(socket, onKnown);
+    for (const [socket, onAccepted] of this.earlyClients) this.acceptClient(socket, onAccepted);
     this.earlyClients.clear();
-    this.listener.ready(this.services);
+    this.callbacks.ready(this.services);
   }
 
-  private acceptClient(socket: Socket, onKnown: () => void): void {
+  private acceptClient(socket: Socket, onAccepted: () => void): void {
     if (this.services === undefined) {
-      this.earlyClients.set(socket, onKnown);
+      this.earlyClients.set(socket, onAccepted);
       socket.once('close', () => this.earlyClients.delete(socket));
     } else if (!socket.destroyed) {
-      onKnown();
+      onAccepted();
       this.services.accept(socket);
     }
   }
@@ -132,9 +135,9 @@ export class NodeServer {
     if (kind === 'startup') this.startupStep = (event as StartupEvent).text;
     if (kind === 'peerFailed') {
       const { address, rejection } = event as PeerFailedEvent;
-      this.options.waits(address, rejection === '' ? undefined : rejection);
+      this.options.onPeerFailure(address, rejection === '' ? undefined : rejection);
     }
-    this.options.log(event, (value) => withIdsOf(this.node.active, value));
+    this.options.log(event, (value) => withNodeIds(this.node.active, value));
     this.services?.operator.onEvent(event);
   }
 }

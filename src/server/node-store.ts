@@ -1,12 +1,12 @@
 /** Adapts a node's router and scan to the interface that the RESP server uses. */
 
 import type { ActiveNode } from '../node/cluster/active-node';
-import type { ClientRequest, Result } from '../node/router/request-router';
-import type { Answer, KeyPage, KeyValues } from './key-values';
+import type { ClientRequest, RoutedResult } from '../node/router/request-router';
+import type { StoreResult, KeyPage, KeyValueStore } from './key-values';
 
-type Done = (answer: Answer) => void;
+type Done = (answer: StoreResult) => void;
 
-export class NodeStore implements KeyValues {
+export class RouterStore implements KeyValueStore {
   /** @param call runs an action unless the node has stopped */
   constructor(
     private readonly node: ActiveNode,
@@ -37,7 +37,7 @@ export class NodeStore implements KeyValues {
     });
   }
 
-  info(): ReturnType<KeyValues['info']> {
+  info(): ReturnType<KeyValueStore['info']> {
     const { keys, expiring } = this.node.status().store!;
     return { Keyspace: { db0: `keys=${keys},expires=${expiring},avg_ttl=0` } };
   }
@@ -45,16 +45,16 @@ export class NodeStore implements KeyValues {
   private submit(request: ClientRequest, done: Done): void {
     this.call(() => {
       this.node.router.submit(request, (result) => {
-        done(answerOf(request, result));
+        done(toStoreResult(request, result));
       });
     });
   }
 }
 
-function answerOf(
+function toStoreResult(
   { operation }: ClientRequest,
-  { outcome, reason, value, expiresAt }: Result,
-): Answer {
+  { outcome, reason, value, expiresAt }: RoutedResult,
+): StoreResult {
   if (outcome === 'ok') return { outcome, value: operation === 'read' ? value : '', expiresAt };
   if (outcome === 'unknown') return { outcome, reason };
   return reason === 'no such key' ? { outcome: 'missing' } : { outcome: 'failed', reason };

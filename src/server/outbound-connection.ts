@@ -3,12 +3,12 @@
 import type { Socket } from 'node:net';
 import type { Greeting, GreetingReply } from '../node/cluster/greeting';
 import type { Contact } from '../node/cluster/identity';
-import { type Certificates, connectTo } from './certificates';
+import { type Certificates, connectToPeer } from './certificates';
 import { replySchema } from './cluster-schemas';
-import { framesOf } from './frames';
+import { encodeFrames } from './frames';
 import { fromLegacyWelcome, toLegacyHello } from './legacy-handshake';
-import { greet, refusalIn } from './peer-greeting';
-import type { Secret } from './secret';
+import { initiateHandshake, rejectionReason } from './peer-greeting';
+import type { ClusterSecret } from './secret';
 
 /** First byte of a frame that holds a greeting. No message kind has this number. */
 export const GREETING_TAG = 0;
@@ -19,7 +19,7 @@ const REPLY_TIMEOUT_MS = 10_000;
 const QUEUED_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface Credentials {
-  readonly secret?: Secret | undefined;
+  readonly secret?: ClusterSecret | undefined;
   readonly certificates?: Certificates | undefined;
 }
 
@@ -41,19 +41,24 @@ export class OutboundConnection {
 
   constructor(
     contact: Contact,
-    private readonly first: Greeting,
+    private readonly firstGreeting: Greeting,
     { secret, certificates }: Credentials,
     private readonly listener: OutboundListener,
   ) {
-    const socket = connectTo(contact, certificates);
+    const socket = connectToPeer(contact, certificates);
     let rejection: string | undefined;
     this.socket = socket;
-    greet(socket, { ...toLegacyHello(first.sender), greeting: first }, secret, (json) => {
-      this.onReply(json);
-    });
+    initiateHandshake(
+      socket,
+      { ...toLegacyHello(firstGreeting.sender), greeting: firstGreeting },
+      secret,
+      (json) => {
+        this.onReply(json);
+      },
+    );
     socket.setTimeout(IDLE_TIMEOUT_MS, () => socket.destroy());
     socket.on('error', (error) => {
-      rejection = refusalIn(socket, error);
+      rejection = rejectionReason(socket, error);
     });
     socket.on('close', () => {
       listener.closed(rejection);
@@ -63,7 +68,8 @@ export class OutboundConnection {
   /** Whether a new handshake is needed: version 0.2 accepts messages only after the hello of an active node. */
   isOutdatedFor({ sender }: Greeting): boolean {
     return (
-      this.legacyReply !== undefined && sender.member?.state !== this.first.sender.member?.state
+      this.legacyReply !== undefined &&
+      sender.member?.state !== this.firstGreeting.sender.member?.state
     );
   }
 
@@ -90,7 +96,7 @@ export class OutboundConnection {
   }
 
   private onReply(json: Readonly<Record<string, unknown>>): void {
-    if (!('sender' in json)) this.legacyReply = fromLegacyWelcome(json, this.first.sentAt);
+    if (!('sender' in json)) this.legacyReply = fromLegacyWelcome(json, this.firstGreeting.sentAt);
     const reply = this.legacyReply ?? replySchema.parse(json);
     this.session = reply.sender.session;
     this.unansweredSince = undefined;
@@ -111,6 +117,6 @@ export class OutboundConnection {
     );
     this.queue = [];
     this.queuedBytes = 0;
-    if (frames.length > 0) this.socket.write(framesOf(frames.map(({ bytes }) => bytes)));
+    if (frames.length > 0) this.socket.write(encodeFrames(frames.map(({ bytes }) => bytes)));
   };
 }

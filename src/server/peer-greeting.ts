@@ -5,21 +5,21 @@
 
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { shortened } from '../scenario/input-error';
-import { FrameReader, frameOf } from './frames';
-import { isNonce, newNonce, type Secret } from './secret';
+import { truncateInput } from '../scenario/input-error';
+import { FrameReader, encodeFrame } from './frames';
+import { isNonce, newNonce, type ClusterSecret } from './secret';
 
 /** The first bytes of a peer connection. No Redis request starts with them. */
-export const NODE_MARK = Buffer.from('\0ringsim');
+export const MAGIC_BYTES = Buffer.from('\0ringsim');
 /** Time limit for the acceptor to complete the handshake. */
-const GREETING_MS = 10_000;
+const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Maximum length of a rejection reason received from a peer. */
-const REASON_MAX = 200;
+const REASON_LENGTH_MAX = 200;
 
-const OTHER_SECRET = 'the cluster secrets do not match';
+const SECRET_MISMATCH = 'the cluster secrets do not match';
 
 /** One side rejected the handshake. The message gives the reason. */
-export class Refused extends Error {
+export class HandshakeError extends Error {
   override readonly name = 'HandshakeError';
 }
 
@@ -27,31 +27,31 @@ export class Refused extends Error {
  * Returns the reason for a permanent handshake failure, or undefined for a transient error such as
  * a peer being down.
  */
-export function refusalIn(socket: Socket, error: Error): string | undefined {
-  if (error instanceof Refused) return error.message;
+export function rejectionReason(socket: Socket, error: Error): string | undefined {
+  if (error instanceof HandshakeError) return error.message;
   if (!(socket instanceof TLSSocket)) return undefined;
   // Despite its declared type, `authorizationError` holds the code of the certificate error.
-  const isOfCertificate =
+  const isCertificateError =
     String(socket.authorizationError) === (error as NodeJS.ErrnoException).code;
-  return isOfCertificate ? `the peer's certificate was rejected: ${error.message}` : undefined;
+  return isCertificateError ? `the peer's certificate was rejected: ${error.message}` : undefined;
 }
 
-type Said = Readonly<Record<string, unknown>>;
+type HandshakeMessage = Readonly<Record<string, unknown>>;
 
-export function say(socket: Socket, said: object): void {
-  socket.write(frameOf(bytesOf(said)));
+export function sendJson(socket: Socket, message: object): void {
+  socket.write(encodeFrame(encodeJson(message)));
 }
 
-function bytesOf(said: object): Buffer {
-  return Buffer.from(JSON.stringify(said));
+function encodeJson(message: object): Buffer {
+  return Buffer.from(JSON.stringify(message));
 }
 
 /** @throws Error if the frame is not JSON, or HandshakeError if it is a rejection from the peer */
-function heard(bytes: Buffer): Said {
-  const said = (JSON.parse(bytes.toString()) ?? {}) as Said;
-  const { refused } = said;
-  if (typeof refused === 'string') throw new Refused(refused.slice(0, REASON_MAX));
-  return said;
+function parseHandshakeFrame(bytes: Buffer): HandshakeMessage {
+  const message = (JSON.parse(bytes.toString()) ?? {}) as HandshakeMessage;
+  const { refused } = message;
+  if (typeof refused === 'string') throw new HandshakeError(refused.slice(0, REASON_LENGTH_MAX));
+  return message;
 }
 
 /**
@@ -59,40 +59,40 @@ function heard(bytes: Buffer): Said {
  * `onReply`, closes the connection. The socket's error is a HandshakeError if there is a reason to
  * report.
  */
-export function greet(
+export function initiateHandshake(
   socket: Socket,
   hello: object,
-  secret: Secret | undefined,
-  onReply: (reply: Said) => void,
+  secret: ClusterSecret | undefined,
+  onReply: (reply: HandshakeMessage) => void,
 ): void {
   const reader = new FrameReader();
-  const greeting = bytesOf(secret === undefined ? hello : { ...hello, nonce: newNonce() });
+  const helloBytes = encodeJson(secret === undefined ? hello : { ...hello, nonce: newNonce() });
   let nonce: string | undefined;
   let isAuthenticated = false;
   const onFrame = (bytes: Buffer) => {
-    const said = heard(bytes);
+    const message = parseHandshakeFrame(bytes);
     if (secret !== undefined && nonce === undefined) {
-      if (!isNonce(said['nonce']))
-        throw new Refused('this node has a cluster secret, but the peer has none');
-      nonce = said['nonce'];
-      say(socket, { proof: secret.proof('connects', socket, greeting, nonce) });
+      if (!isNonce(message['nonce']))
+        throw new HandshakeError('this node has a cluster secret, but the peer has none');
+      nonce = message['nonce'];
+      sendJson(socket, { proof: secret.proof('connects', socket, helloBytes, nonce) });
       return;
     }
     if (
       !isAuthenticated &&
-      secret?.isProven(said['proof'], 'accepts', socket, greeting, nonce!) === false
+      secret?.verifyProof(message['proof'], 'accepts', socket, helloBytes, nonce!) === false
     ) {
-      throw new Refused(OTHER_SECRET);
+      throw new HandshakeError(SECRET_MISMATCH);
     }
-    clearTimeout(patience);
+    clearTimeout(timer);
     isAuthenticated = true;
-    onReply(said);
+    onReply(message);
   };
-  const patience = setTimeout(() => socket.destroy(), GREETING_MS);
-  socket.write(Buffer.concat([NODE_MARK, frameOf(greeting)]));
-  socket.on('data', (piece) => {
+  const timer = setTimeout(() => socket.destroy(), HANDSHAKE_TIMEOUT_MS);
+  socket.write(Buffer.concat([MAGIC_BYTES, encodeFrame(helloBytes)]));
+  socket.on('data', (chunk) => {
     try {
-      if (!reader.read(piece, onFrame)) socket.destroy();
+      if (!reader.read(chunk, onFrame)) socket.destroy();
     } catch (error) {
       socket.destroy(error as Error);
     }
@@ -100,7 +100,7 @@ export function greet(
   // The node retries unreachable peers, so closing the socket is enough.
   socket.on('error', () => socket.destroy());
   socket.on('close', () => {
-    clearTimeout(patience);
+    clearTimeout(timer);
   });
 }
 
@@ -108,14 +108,14 @@ export function greet(
  * The acceptor's side of the handshake. It sends its proof last, because anyone can connect, and a
  * proof allows offline guessing of the secret.
  */
-export class Greeted {
-  private greeting: Buffer | undefined;
-  private hello: Said | undefined;
+export class InboundHandshake {
+  private helloBytes: Buffer | undefined;
+  private hello: HandshakeMessage | undefined;
   private readonly nonce = newNonce();
 
   constructor(
     private readonly socket: Socket,
-    private readonly secret: Secret | undefined,
+    private readonly secret: ClusterSecret | undefined,
   ) {}
 
   /**
@@ -123,27 +123,28 @@ export class Greeted {
    * @returns the initiator's hello once it is authenticated, and undefined before that
    * @throws Error for an invalid frame, or HandshakeError if there is a reason to send to the peer
    */
-  take(bytes: Buffer): Said | undefined {
-    const { socket, secret, nonce, greeting, hello } = this;
-    const said = heard(bytes);
-    if (greeting !== undefined && secret !== undefined) {
-      if (secret.isProven(said['proof'], 'connects', socket, greeting, nonce)) return hello;
-      throw new Refused(OTHER_SECRET);
+  onFrame(bytes: Buffer): HandshakeMessage | undefined {
+    const { socket, secret, nonce, helloBytes, hello } = this;
+    const message = parseHandshakeFrame(bytes);
+    if (helloBytes !== undefined && secret !== undefined) {
+      if (secret.verifyProof(message['proof'], 'connects', socket, helloBytes, nonce)) return hello;
+      throw new HandshakeError(SECRET_MISMATCH);
     }
-    const { id } = said;
+    const { id } = message;
     if (typeof id !== 'string') throw new Error('invalid hello: missing node ID');
-    if (secret === undefined) return said;
-    if (!isNonce(said['nonce'])) throw new Refused(`${shortened(id)} has no cluster secret`);
-    this.greeting = Buffer.from(bytes);
-    this.hello = said;
-    say(socket, { nonce });
+    if (secret === undefined) return message;
+    if (!isNonce(message['nonce']))
+      throw new HandshakeError(`${truncateInput(id)} has no cluster secret`);
+    this.helloBytes = Buffer.from(bytes);
+    this.hello = message;
+    sendJson(socket, { nonce });
     return undefined;
   }
 
   /** Completes the handshake by sending the welcome and this side's proof. */
   welcome(welcome: object): void {
-    const { socket, secret, nonce, greeting } = this;
-    const proof = greeting && secret?.proof('accepts', socket, greeting, nonce);
-    say(socket, { ...welcome, proof });
+    const { socket, secret, nonce, helloBytes } = this;
+    const proof = helloBytes && secret?.proof('accepts', socket, helloBytes, nonce);
+    sendJson(socket, { ...welcome, proof });
   }
 }

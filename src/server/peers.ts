@@ -20,16 +20,16 @@ import {
   IDLE_TIMEOUT_MS,
   OutboundConnection,
 } from './outbound-connection';
-import { Greeted, Refused, say } from './peer-greeting';
-import { Traffic } from './traffic';
+import { InboundHandshake, HandshakeError, sendJson } from './peer-greeting';
+import { TrafficCounter } from './traffic';
 
 /** Delay before redialing an address that rejected the handshake. */
-const REJECTED_MS = 5000;
+const REDIAL_DELAY_MS = 5000;
 /** Limit on the input from an unauthenticated connection. */
 const HANDSHAKE_BYTES_MAX = 16_384;
 
 export class Peers {
-  readonly traffic = new Traffic();
+  readonly traffic = new TrafficCounter();
   private readonly outbound = new Map<string, OutboundConnection>();
   private readonly inbound = new Set<Socket>();
   private readonly rejectedAt = new Map<string, number>();
@@ -45,7 +45,7 @@ export class Peers {
     if (this.outbound.get(address)?.isOutdatedFor(greeting) === true) this.drop(address);
     const connection = this.outbound.get(address);
     if (connection !== undefined) connection.greet(greeting);
-    else if (performance.now() - (this.rejectedAt.get(address) ?? -Infinity) >= REJECTED_MS)
+    else if (performance.now() - (this.rejectedAt.get(address) ?? -Infinity) >= REDIAL_DELAY_MS)
       this.dial(contact, greeting);
   }
 
@@ -60,7 +60,7 @@ export class Peers {
     this.inbound.add(socket);
     this.traffic.add(socket);
     const reader = new FrameReader();
-    const handshake = new Greeted(socket, this.credentials.secret);
+    const handshake = new InboundHandshake(socket, this.credentials.secret);
     let sender: Profile | undefined;
     let handshakeBytes = 0;
     const onFrame = (bytes: Buffer) => {
@@ -72,9 +72,9 @@ export class Peers {
       else this.onMessage(sender, bytes);
     };
     socket.setTimeout(IDLE_TIMEOUT_MS, () => socket.destroy());
-    socket.on('data', (piece) => {
-      if (!reader.read(piece, onFrame)) socket.destroy();
-      if (sender === undefined && (handshakeBytes += piece.length) > HANDSHAKE_BYTES_MAX)
+    socket.on('data', (chunk) => {
+      if (!reader.read(chunk, onFrame)) socket.destroy();
+      if (sender === undefined && (handshakeBytes += chunk.length) > HANDSHAKE_BYTES_MAX)
         socket.destroy();
     });
     socket.on('error', () => socket.destroy());
@@ -87,14 +87,20 @@ export class Peers {
     for (const socket of this.inbound) socket.destroy();
   }
 
-  private onHandshake(socket: Socket, handshake: Greeted, bytes: Buffer): Profile | undefined {
+  private onHandshake(
+    socket: Socket,
+    handshake: InboundHandshake,
+    bytes: Buffer,
+  ): Profile | undefined {
     const greeting = orClose(socket, () => {
-      const hello = handshake.take(bytes);
+      const hello = handshake.onFrame(bytes);
       if (hello === undefined) return undefined;
       const parsed: Greeting =
         'greeting' in hello ? greetingSchema.parse(hello['greeting']) : fromLegacyHello(hello);
       if (isTrusted(socket, this.credentials.certificates)) return parsed;
-      throw new Refused(`${parsed.sender.id} did not present a certificate signed by the CA`);
+      throw new HandshakeError(
+        `${parsed.sender.id} did not present a certificate signed by the CA`,
+      );
     });
     if (greeting === undefined) return undefined;
     const { sender } = greeting;
@@ -122,7 +128,7 @@ export class Peers {
     if (greeting === undefined) return undefined;
     this.call((node) => {
       const reply = node.onGreeting(greeting);
-      if (reply !== undefined && !socket.writableNeedDrain) say(socket, reply);
+      if (reply !== undefined && !socket.writableNeedDrain) sendJson(socket, reply);
     });
     return greeting.sender;
   }
@@ -171,8 +177,8 @@ function orClose<T>(socket: Socket, step: () => T): T | undefined {
   try {
     return step();
   } catch (error) {
-    if (error instanceof Refused) {
-      say(socket, { refused: error.message });
+    if (error instanceof HandshakeError) {
+      sendJson(socket, { refused: error.message });
       socket.end();
     } else socket.destroy();
     return undefined;

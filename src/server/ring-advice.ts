@@ -8,16 +8,16 @@ import {
   diagnose,
   exposureOf,
   isBlocking,
-  type Problem,
+  type DiagnosedProblem,
   type RingFacts,
-  unavailableShare,
+  unavailableFraction,
 } from '../node/ring/diagnosis';
 import { forcedState } from '../node/ring/forced-change';
 import {
   forcedLeavers,
   isMoving,
   participantsOf,
-  stateAfter,
+  stateAfterMovement,
   votersOf,
 } from '../node/ring/ring-state';
 import type { Info } from './info';
@@ -28,7 +28,7 @@ export type ListIds = (nodes: readonly Address[]) => string;
 type Advice = readonly [problem: string, fix: string, command?: string];
 
 /** Display text for the rejection reasons that ring events store. */
-const REFUSAL_TEXTS: Readonly<Record<string, string>> = {
+const REJECTION_TEXTS: Readonly<Record<string, string>> = {
   'a movement is under way': 'another ring change is in progress; wait for it to finish',
   'it is on the ring': 'the node is already an owner',
   'it is not on the ring': 'the node is not an owner',
@@ -36,8 +36,8 @@ const REFUSAL_TEXTS: Readonly<Record<string, string>> = {
   'the ring would not fit a message': 'the ring state would exceed the maximum message size',
 };
 
-export function describeRefusal(reason: string): string {
-  return REFUSAL_TEXTS[reason] ?? reason.replace(/^it /, 'the node ');
+export function describeRingRejection(reason: string): string {
+  return REJECTION_TEXTS[reason] ?? reason.replace(/^it /, 'the node ');
 }
 
 /** The fields that RING STATUS adds to the cluster section of INFO. */
@@ -45,7 +45,7 @@ export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
   const { state, isUp } = facts;
   const problems = diagnose(facts);
   const fields: Record<string, string> = {
-    ring_health: healthOf(facts, problems),
+    ring_health: ringHealth(facts, problems),
     down: list(participantsOf(state).filter((node) => !isUp(node))),
     force_removing: list(forcedLeavers(state)),
   };
@@ -58,13 +58,13 @@ export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
   return fields;
 }
 
-function healthOf({ state }: RingFacts, problems: readonly Problem[]): string {
+function ringHealth({ state }: RingFacts, problems: readonly DiagnosedProblem[]): string {
   if (problems.some(isBlocking)) return 'blocked';
   if (problems.length > 0) return 'degraded';
   return isMoving(state) ? 'changing' : 'ok';
 }
 
-function adviceFor({ cause, nodes }: Problem, facts: RingFacts, list: ListIds): Advice {
+function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: ListIds): Advice {
   const ids = list(nodes);
   const first = list(nodes.slice(0, 1));
   const restart = `Restart ${ids}; if a node is already running, its log shows what it is waiting for. If a restart is impossible, run:`;
@@ -78,7 +78,7 @@ function adviceFor({ cause, nodes }: Problem, facts: RingFacts, list: ListIds): 
       return outage('The ring cannot change, because no majority of the owners can vote.');
     case 'noQuorum':
       return outage(
-        `${percent(unavailableShare(facts))} of the key space has no quorum, and ring changes that affect those keys cannot finish.`,
+        `${formatPercent(unavailableFraction(facts))} of the key space has no quorum, and ring changes that affect those keys cannot finish.`,
       );
     case 'movementStuck':
       return outage(
@@ -148,13 +148,13 @@ export function forceWarnings(
   if (members.length === 0) return RESET_WARNINGS;
   const { state, replicas } = facts;
   const forced = forcedState(state, members, replicas);
-  const remaining = votersOf(stateAfter(forced));
-  const cancelled = state.moving.filter((node) => ![...forced.moving, ...members].includes(node));
+  const remaining = votersOf(stateAfterMovement(forced));
+  const canceled = state.moving.filter((node) => ![...forced.moving, ...members].includes(node));
   const ids = list(members);
   return [
     `This removes ${ids} from the ring without copying the data stored there. Remaining owners: ${list(remaining)}. No files are deleted.`,
     ...lossWarnings(facts),
-    ...(cancelled.length > 0 ? [`Pending ring changes are canceled for: ${list(cancelled)}.`] : []),
+    ...(canceled.length > 0 ? [`Pending ring changes are canceled for: ${list(canceled)}.`] : []),
     ...(remaining.length < replicas
       ? [`Each key will have only ${remaining.length} of ${replicas} replicas. ${ADD_NODES}`]
       : []),
@@ -175,15 +175,15 @@ function lossWarnings(facts: RingFacts): string[] {
       'Every acknowledged write has a surviving copy, unless a remaining owner also lost data.',
     ];
   }
-  const stale = `Acknowledged writes and deletes may be lost in ${percent(atRisk)} of the key space: those that no remaining owner has stored.`;
+  const stale = `Acknowledged writes and deletes may be lost in ${formatPercent(atRisk)} of the key space: those that no remaining owner has stored.`;
   if (lost === 0) return [stale];
   return [
     stale,
-    `All keys may be lost in ${percent(lost)} of the key space, which has no intact replica.`,
+    `All keys may be lost in ${formatPercent(lost)} of the key space, which has no intact replica.`,
   ];
 }
 
 /** Rounds up, so that a small loss never reads as 0%. */
-function percent(share: number): string {
+function formatPercent(share: number): string {
   return `${Math.ceil(100 * share)}%`;
 }

@@ -4,14 +4,14 @@ import { type Address, nodeName, type NodeName, parseAddress } from '../node/add
 import type { RecordedEvent } from '../node/message';
 import type { NodeStatus } from '../node/node';
 import { diagnose, type RingFacts } from '../node/ring/diagnosis';
-import { forceRefusal, isForcedSince } from '../node/ring/forced-change';
-import type { Refused } from '../node/ring/moves';
-import type { Refusal, RingEvent } from '../node/ring/ring-events';
+import { validateForcedChange, isForcedSince } from '../node/ring/forced-change';
+import type { RejectedChange } from '../node/ring/moves';
+import type { RingRejectionReason, RingEvent } from '../node/ring/ring-events';
 import type { ForceCommand, RingCommand } from '../node/ring/ring-messages';
 import { participantsOf } from '../node/ring/ring-state';
 import type { RingStatus } from '../node/ring/ring-status';
 import type { Info } from './info';
-import { describeRefusal, diagnosisFields, forceWarnings, type ListIds } from './ring-advice';
+import { describeRingRejection, diagnosisFields, forceWarnings, type ListIds } from './ring-advice';
 import type { ForcePlan, OwnerChange, RingControl, RingOutcome } from './ring-control';
 
 export interface OperatorAccess {
@@ -24,23 +24,23 @@ export interface OperatorAccess {
   command(command: RingCommand | ForceCommand): void;
 }
 
-interface Asked {
+interface PendingRingRequest {
   readonly command: RingCommand | ForceCommand;
   /** Returns the error text for a rejection, or undefined if it concerns another request. */
-  readonly rejection: (refused: Refused) => string | undefined;
-  readonly isBegun: () => boolean;
+  readonly rejection: (refused: RejectedChange) => string | undefined;
+  readonly hasStarted: () => boolean;
   readonly end: (outcome: RingOutcome) => void;
 }
 
 /** Ample time for the owners to agree on a change, if they are up. */
-const DECISION_MS = 5_000;
+const DECISION_TIMEOUT_MS = 5_000;
 /** Longer than the ring takes to abandon a forced change, with the default settings. */
-const FORCED_DECISION_MS = 30_000;
+const FORCED_DECISION_TIMEOUT_MS = 30_000;
 const UNDECIDED =
   'the owners have not agreed yet; the change will start once they do, unless this node stops first. Run "owners" or RING STATUS to see the cause';
 
 /** Rejections specific to forced changes. Each text is printed after the node's ID. */
-const FORCE_REFUSALS: Partial<Record<Refusal, string>> = {
+const FORCE_REJECTIONS: Partial<Record<RingRejectionReason, string>> = {
   'it is up':
     'is up; use "owners remove" or "owners replace", or stop it and wait until every owner shows it as down',
   'it is down and was not named': 'is down; start it, or name it in "owners force-remove"',
@@ -49,7 +49,7 @@ const FORCE_REFUSALS: Partial<Record<Refusal, string>> = {
 };
 
 export class RingOperator implements RingControl {
-  private readonly asked = new Set<Asked>();
+  private readonly pending = new Set<PendingRingRequest>();
 
   constructor(private readonly node: OperatorAccess) {}
 
@@ -62,7 +62,7 @@ export class RingOperator implements RingControl {
   }
 
   change(change: OwnerChange, done: (outcome: RingOutcome) => void): void {
-    const problem = this.problemOf(change);
+    const problem = this.validateChange(change);
     if (problem !== undefined) {
       done({ outcome: 'refused', reason: problem });
       return;
@@ -71,13 +71,13 @@ export class RingOperator implements RingControl {
     const member = ids.get(change.member)!;
     const replaced = change.kind === 'replace' ? ids.get(change.replaced)! : undefined;
     const willOwn = (address: Address) => willBeOwner(this.node.status().ring!, nodeName(address));
-    this.submit(DECISION_MS, {
-      command: commandOf(change.kind, member, replaced),
+    this.submit(DECISION_TIMEOUT_MS, {
+      command: toRingCommand(change.kind, member, replaced),
       rejection: ({ member: about, reason }) =>
-        [member, replaced].includes(about) && !(reason in FORCE_REFUSALS)
-          ? describeRefusal(reason)
+        [member, replaced].includes(about) && !(reason in FORCE_REJECTIONS)
+          ? describeRingRejection(reason)
           : undefined,
-      isBegun: () =>
+      hasStarted: () =>
         willOwn(member) === (change.kind !== 'remove') &&
         (replaced === undefined || !willOwn(replaced)),
       end: done,
@@ -85,25 +85,25 @@ export class RingOperator implements RingControl {
   }
 
   planForce(ids: readonly string[]): ForcePlan {
-    const reason = this.problemOfForce(ids);
+    const reason = this.validateForce(ids);
     if (reason !== undefined) return { outcome: 'refused', reason };
     const warnings = forceWarnings(this.node.facts(), this.addressesOf(ids), this.list);
     return { outcome: 'planned', warnings };
   }
 
   force(ids: readonly string[], done: (outcome: RingOutcome) => void): void {
-    const reason = this.problemOfForce(ids);
+    const reason = this.validateForce(ids);
     if (reason !== undefined) {
       done({ outcome: 'refused', reason });
       return;
     }
     const members = this.addressesOf(ids);
     const { epoch } = this.node.facts().state;
-    this.submit(FORCED_DECISION_MS, {
+    this.submit(FORCED_DECISION_TIMEOUT_MS, {
       command: { kind: 'forceRemove', members },
       rejection: (refused) =>
-        refused.reason in FORCE_REFUSALS ? this.forceRejection(refused) : undefined,
-      isBegun: () => isForcedSince(this.node.facts().state, epoch, members),
+        refused.reason in FORCE_REJECTIONS ? this.forceRejection(refused) : undefined,
+      hasStarted: () => isForcedSince(this.node.facts().state, epoch, members),
       end: done,
     });
   }
@@ -111,36 +111,36 @@ export class RingOperator implements RingControl {
   /** Must be called with every event that the node records. */
   onEvent(event: RecordedEvent): void {
     const ofRing = event as RingEvent;
-    if (ofRing.kind === 'ringChanged') this.look();
+    if (ofRing.kind === 'ringChanged') this.completeStarted();
     if (ofRing.kind !== 'moveRefused') return;
-    for (const { rejection, end } of this.asked) {
+    for (const { rejection, end } of this.pending) {
       const reason = rejection(ofRing);
       if (reason !== undefined) end({ outcome: 'refused', reason });
     }
   }
 
   close(): void {
-    for (const { end } of this.asked)
+    for (const { end } of this.pending)
       end({
         outcome: 'unknown',
         reason: 'this node is shutting down; check RING STATUS on another node',
       });
   }
 
-  private submit(timeoutMs: number, request: Asked): void {
+  private submit(timeoutMs: number, request: PendingRingRequest): void {
     const timeout = setTimeout(() => {
-      asked.end({ outcome: 'unknown', reason: UNDECIDED });
+      pending.end({ outcome: 'unknown', reason: UNDECIDED });
     }, timeoutMs);
-    const asked: Asked = {
+    const pending: PendingRingRequest = {
       ...request,
       end: (outcome) => {
         clearTimeout(timeout);
-        if (this.asked.delete(asked)) request.end(outcome);
+        if (this.pending.delete(pending)) request.end(outcome);
       },
     };
-    this.asked.add(asked);
+    this.pending.add(pending);
     this.node.command(request.command);
-    this.look();
+    this.completeStarted();
   }
 
   /**
@@ -167,43 +167,43 @@ export class RingOperator implements RingControl {
       .join(' ');
   };
 
-  private problemOfForce(ids: readonly string[]): string | undefined {
-    if ([...this.asked].some(({ command }) => command.kind === 'forceRemove')) {
+  private validateForce(ids: readonly string[]): string | undefined {
+    if ([...this.pending].some(({ command }) => command.kind === 'forceRemove')) {
       return 'another forced change is in progress; wait for it to finish';
     }
-    const unknown = unknownAmong(ids, this.idsWithOwners());
+    const unknown = checkUnknownIds(ids, this.idsWithOwners());
     if (unknown !== undefined) return unknown;
     const facts = this.node.facts();
-    const refused = forceRefusal(facts.state, this.addressesOf(ids), facts.isUp);
+    const refused = validateForcedChange(facts.state, this.addressesOf(ids), facts.isUp);
     if (refused !== undefined) return this.forceRejection(refused);
     const isNeeded = ids.length > 0 || diagnose(facts).some(({ cause }) => cause === 'votesLost');
     return isNeeded ? undefined : 'enough owners can vote; there is nothing to reset';
   }
 
-  private forceRejection({ member, reason }: Refused): string {
+  private forceRejection({ member, reason }: RejectedChange): string {
     if (reason === 'too few owners would be left')
       return 'no owners would remain; restore one from a backup first';
-    return `${this.list([member])} ${FORCE_REFUSALS[reason] ?? 'is not an owner'}`;
+    return `${this.list([member])} ${FORCE_REJECTIONS[reason] ?? 'is not an owner'}`;
   }
 
   /** Completes the pending requests whose change has started. */
-  private look(): void {
-    for (const { isBegun, end } of this.asked) if (isBegun()) end({ outcome: 'begun' });
+  private completeStarted(): void {
+    for (const { hasStarted, end } of this.pending) if (hasStarted()) end({ outcome: 'begun' });
   }
 
   /** Detects invalid changes up front; the ring would report them late or not at all. */
-  private problemOf(change: OwnerChange): string | undefined {
+  private validateChange(change: OwnerChange): string | undefined {
     const ids = this.node.ids();
     const { members, ring } = this.node.status();
     const named = change.kind === 'replace' ? [change.replaced, change.member] : [change.member];
-    const unknown = unknownAmong(named, ids);
+    const unknown = checkUnknownIds(named, ids);
     if (unknown !== undefined) return unknown;
     const nameOf = (id: string) => nodeName(ids.get(id)!);
     const isChanging = (id: string) =>
-      changesIn(ring!).some(({ member, replaces }) => [member, replaces].includes(nameOf(id)));
-    const goes = change.kind === 'replace' ? change.replaced : change.member;
-    if (change.kind !== 'add' && !isChanging(goes) && !willBeOwner(ring!, nameOf(goes))) {
-      return `${goes} is not an owner`;
+      pendingChanges(ring!).some(({ member, replaces }) => [member, replaces].includes(nameOf(id)));
+    const leaving = change.kind === 'replace' ? change.replaced : change.member;
+    if (change.kind !== 'add' && !isChanging(leaving) && !willBeOwner(ring!, nameOf(leaving))) {
+      return `${leaving} is not an owner`;
     }
     if (change.kind === 'remove') return undefined;
     const { member } = change;
@@ -217,7 +217,7 @@ export class RingOperator implements RingControl {
   }
 }
 
-function unknownAmong(
+function checkUnknownIds(
   named: readonly string[],
   ids: ReadonlyMap<string, Address>,
 ): string | undefined {
@@ -226,7 +226,7 @@ function unknownAmong(
   return `unknown node ${unknown}; known nodes: ${[...ids.keys()].sort().join(' ')}`;
 }
 
-function commandOf(
+function toRingCommand(
   kind: OwnerChange['kind'],
   member: Address,
   replaced: Address | undefined,
@@ -235,13 +235,13 @@ function commandOf(
   return { kind: kind === 'remove' ? 'removeOwner' : 'addOwner', member };
 }
 
-function changesIn({ movement, next }: RingStatus): RingStatus['next'] {
+function pendingChanges({ movement, next }: RingStatus): RingStatus['next'] {
   return movement === undefined ? next : [movement, ...next];
 }
 
 /** Whether a node will be an owner once all current and queued changes finish. */
 function willBeOwner(ring: RingStatus, name: NodeName): boolean {
-  const last = changesIn(ring).findLast(
+  const last = pendingChanges(ring).findLast(
     ({ member, replaces }) => member === name || replaces === name,
   );
   if (last === undefined) return ring.owners.includes(name);

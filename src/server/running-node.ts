@@ -2,12 +2,16 @@
 
 import type { ActiveNode } from '../node/cluster/active-node';
 import type { StoredIdentity } from '../node/cluster/identity';
-import { differenceOf, permanentSettings, sharedSettings } from '../node/cluster/shared-settings';
+import {
+  describeMismatch,
+  permanentSettings,
+  sharedSettings,
+} from '../node/cluster/shared-settings';
 import type { NodeStatus } from '../node/node';
 import { InputError } from '../scenario/input-error';
-import { lockFolder } from './folder-lock';
+import { lockDirectory } from './folder-lock';
 import { readStoredIdentity, rejectNestedCopy, resetDirectory } from './identity';
-import type { Exit } from './machine-host';
+import type { SessionExit } from './machine-host';
 import { NodeServer } from './node-server';
 import type { ServeOptions } from './serve-options';
 import { defaultSettings } from './settings';
@@ -21,7 +25,7 @@ export class RunningNode {
   active: ActiveNode | undefined;
   private finished!: Promise<void>;
   private server: NodeServer | undefined;
-  private endSession: ((exit?: Exit) => void) | undefined;
+  private endSession: ((exit?: SessionExit) => void) | undefined;
   private isStopping = false;
 
   constructor(private readonly options: ServeOptions) {
@@ -29,7 +33,7 @@ export class RunningNode {
       this.finished = this.run(resolve).catch((error: unknown) => {
         const failure = error as Error;
         if (this.active === undefined) reject(failure);
-        else options.ended(failure.message);
+        else options.onExit(failure.message);
       });
     });
   }
@@ -46,8 +50,8 @@ export class RunningNode {
   }
 
   /** The reason why the node is unhealthy, if it is. */
-  trouble(): string | undefined {
-    return this.server === undefined ? 'starting' : this.server.trouble();
+  healthProblem(): string | undefined {
+    return this.server === undefined ? 'starting' : this.server.healthProblem();
   }
 
   /** In the Prometheus text format; undefined if metrics are off or the node is starting. */
@@ -63,28 +67,28 @@ export class RunningNode {
   }
 
   private async run(ready: () => void): Promise<void> {
-    const { id, folder, ended } = this.options;
-    const lock = await lockFolder(folder);
+    const { id, directory, onExit } = this.options;
+    const lock = await lockDirectory(directory);
     try {
       let exit = await this.runSession(ready);
       while (exit?.kind === 'restart') {
-        if (exit.reset !== undefined) await resetDirectory(folder, exit.reset);
+        if (exit.reset !== undefined) await resetDirectory(directory, exit.reset);
         exit = await this.runSession(ready);
       }
       if (exit?.kind === 'halt') throw new InputError(id, exit.reason);
       if (exit === undefined) return;
-      ended();
-      if (this.active === undefined) throw new InputError(folder, 'cannot be read');
+      onExit();
+      if (this.active === undefined) throw new InputError(directory, 'cannot be read');
     } finally {
       lock.close();
     }
   }
 
   /** Resolves with undefined after `stop`. */
-  private async runSession(ready: () => void): Promise<Exit | undefined> {
+  private async runSession(ready: () => void): Promise<SessionExit | undefined> {
     if (this.isStopping) return undefined;
-    const stored = identityFor(this.options);
-    const ended = new Promise<Exit | undefined>((resolve) => {
+    const stored = loadIdentity(this.options);
+    const ended = new Promise<SessionExit | undefined>((resolve) => {
       this.endSession = resolve;
     });
     const server = new NodeServer(this.options, {
@@ -104,23 +108,26 @@ export class RunningNode {
 }
 
 /** @throws InputError if the flags contradict the data directory */
-function identityFor({ id, folder, settings }: ServeOptions): StoredIdentity | undefined {
-  const stored = readStoredIdentity(folder);
-  if (stored === undefined) rejectNestedCopy(folder, id);
+function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity | undefined {
+  const stored = readStoredIdentity(directory);
+  if (stored === undefined) rejectNestedCopy(directory, id);
   if (stored === undefined || !('cluster' in stored)) return stored;
   if (stored.id !== id)
     throw new InputError(
-      folder,
+      directory,
       `belongs to node ${stored.id}, not ${id}; check --node-id and --data-dir`,
     );
   // Early versions had only the defaults, and did not record them.
   const recorded = stored.settings ?? sharedSettings(defaultSettings());
-  const difference = differenceOf(
+  const difference = describeMismatch(
     permanentSettings(sharedSettings(settings)),
     recorded,
     'the data directory',
     id,
   );
   if (difference === undefined) return stored;
-  throw new InputError(folder, `${difference}: this setting cannot change after the first start`);
+  throw new InputError(
+    directory,
+    `${difference}: this setting cannot change after the first start`,
+  );
 }

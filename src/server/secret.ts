@@ -8,7 +8,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
 /** The prover's role is part of the proof, which prevents reflection attacks. */
-type Side = 'connects' | 'accepts';
+type HandshakeRole = 'connects' | 'accepts';
 
 const NONCE_BYTES = 16;
 const NONCE = /^[0-9a-f]{32}$/;
@@ -21,21 +21,21 @@ export function isNonce(value: unknown): value is string {
   return typeof value === 'string' && NONCE.test(value);
 }
 
-export class Secret {
+export class ClusterSecret {
   constructor(private readonly secret: string) {}
 
   /**
    * @param hello the initiator's first frame, which includes its nonce
    * @param nonce the acceptor's nonce
    */
-  proof(side: Side, socket: Socket, hello: Uint8Array, nonce: string): string {
+  proof(side: HandshakeRole, socket: Socket, hello: Uint8Array, nonce: string): string {
     return createHmac('sha256', this.secret)
-      .update(`${side} ${nonce} ${sessionOf(socket)} `)
+      .update(`${side} ${nonce} ${channelBinding(socket)} `)
       .update(hello)
       .digest('hex');
   }
 
-  isProven(given: unknown, ...of: Parameters<Secret['proof']>): boolean {
+  verifyProof(given: unknown, ...of: Parameters<ClusterSecret['proof']>): boolean {
     const proof = Buffer.from(this.proof(...of));
     const other = Buffer.from(typeof given === 'string' ? given : '');
     return other.length === proof.length && timingSafeEqual(other, proof);
@@ -46,7 +46,7 @@ export class Secret {
  * TLS channel binding. A man in the middle has a different value with each end, so it cannot relay
  * proofs.
  */
-function sessionOf(socket: Socket): string {
+function channelBinding(socket: Socket): string {
   if (!(socket instanceof TLSSocket)) return '';
   return socket
     .exportKeyingMaterial(32, 'EXPORTER-ringsim-secret', Buffer.alloc(0))

@@ -8,7 +8,7 @@ import type { Metrics } from './watch/metrics';
 export interface ServeOptions {
   readonly id: string;
   /** Data directory. */
-  readonly folder: string;
+  readonly directory: string;
   /** Listen address. */
   readonly host: string;
   readonly port: number;
@@ -29,9 +29,9 @@ export interface ServeOptions {
   /** Called once per session. If omitted, the node collects no metrics. */
   readonly createMetrics?: (() => Metrics) | undefined;
   /** Receives every event. `withIds` replaces node names in plain data with node IDs. */
-  readonly log: (event: RecordedEvent, named: <T>(value: T) => WithIds<T>) => void;
+  readonly log: (event: RecordedEvent, withIds: <T>(value: T) => WithIds<T>) => void;
   /** Called when a peer does not respond while this node joins, or when a handshake is rejected. */
-  readonly waits: (address: string, rejection?: string) => void;
+  readonly onPeerFailure: (address: string, rejection?: string) => void;
   /** Called when the node stops on its own. If there is no reason, its disk failed. */
-  readonly ended: (reason?: string) => void;
+  readonly onExit: (reason?: string) => void;
 }

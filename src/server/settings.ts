@@ -1,15 +1,15 @@
 /** Reads the config file of a real node: the `cluster` section of a scenario file, with production defaults. */
 
 import { InputErrors } from '../scenario/input-error';
-import { textOf } from '../scenario/text-encoding';
+import { decodeText } from '../scenario/text-encoding';
 import { YamlDocument } from '../scenario/yaml/document';
 import { YAML_BYTES_MAX } from '../scenario/yaml/read';
 import { type ClusterSettings, readClusterSettings } from '../scenario/yaml/read-settings';
-import { refusal } from '../scenario/yaml/read-tree';
+import { toInputErrors } from '../scenario/yaml/read-tree';
 import type { Problem } from '../scenario/yaml/tree';
-import { pathText } from '../scenario/yaml/values';
+import { formatKeyPath } from '../scenario/yaml/values';
 import { defaultMaxMemory } from './memory-limit';
-import { simulatedOnly } from './simulated-only';
+import { findSimulationOnlySettings } from './simulated-only';
 
 export type { ClusterSettings };
 
@@ -24,16 +24,16 @@ export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
       `${file}:1:1: larger than ${YAML_BYTES_MAX} bytes, the limit for a config file`,
     ]);
   }
-  const yaml = new YamlDocument(textOf(file, bytes));
+  const yaml = new YamlDocument(decodeText(file, bytes));
   const linesOf = (problems: readonly Problem[]) =>
     problems.map((problem) => {
       const location = `${file}:${yaml.lineAndColumn(yaml.offsetOfProblem(problem))}`;
-      const path = pathText(problem.path);
+      const path = formatKeyPath(problem.path);
       return `${location}: ${path === '' ? '' : `${path}: `}${problem.text}`;
     });
-  const problems = [...yaml.problems, ...simulatedOnly(yaml.tree)];
+  const problems = [...yaml.problems, ...findSimulationOnlySettings(yaml.tree)];
   const result = problems.length > 0 ? { problems } : readClusterSettings(yaml.tree);
-  if ('problems' in result) throw refusal({ place: file, linesOf }, result.problems);
+  if ('problems' in result) throw toInputErrors({ place: file, linesOf }, result.problems);
   const { settings } = result;
   return { ...settings, store: { maxMemoryBytes: defaultMaxMemory(), ...settings.store! } };
 }

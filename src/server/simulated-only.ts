@@ -3,15 +3,15 @@
 import { isLeaf, type Path, type Problem, type Tree } from '../scenario/yaml/document';
 import { isMap } from '../scenario/yaml/preset';
 
-const COMES_AND_GOES = 'applies only to simulations; start each real node with `serve`';
+const FIXED_NODE_LIST = 'applies only to simulations; start each real node with `serve`';
 const LOSES_DATA = 'this value can lose acknowledged writes, so it is allowed only in simulations';
 
 /** If an entry has a value, only that value is rejected; otherwise the key is. */
-const REFUSED: readonly (readonly [path: string, reason: string, value?: string])[] = [
-  ['cluster.nodes', COMES_AND_GOES],
-  ['cluster.start', COMES_AND_GOES],
-  ['cluster.starts', COMES_AND_GOES],
-  ['cluster.later', COMES_AND_GOES],
+const REJECTED: readonly (readonly [path: string, reason: string, value?: string])[] = [
+  ['cluster.nodes', FIXED_NODE_LIST],
+  ['cluster.start', FIXED_NODE_LIST],
+  ['cluster.starts', FIXED_NODE_LIST],
+  ['cluster.later', FIXED_NODE_LIST],
   [
     'cluster.coordinator',
     'applies only to simulations; the node that receives a request coordinates it',
@@ -37,9 +37,9 @@ const REFUSED: readonly (readonly [path: string, reason: string, value?: string]
 ];
 
 /** Runs before schema validation, so the tree may have any structure. */
-export function simulatedOnly(tree: Tree): readonly Problem[] {
+export function findSimulationOnlySettings(tree: Tree): readonly Problem[] {
   const others = isMap(tree) ? Object.keys(tree).filter((key) => key !== 'cluster') : [];
-  const ring = at(tree, ['cluster', 'ring']);
+  const ring = valueAt(tree, ['cluster', 'ring']);
   return [
     ...others.map((key) => ({
       path: [key],
@@ -49,16 +49,16 @@ export function simulatedOnly(tree: Tree): readonly Problem[] {
     ...(isLeaf(ring)
       ? [{ path: ['cluster', 'ring'], text: 'must be a map of the ring settings to override' }]
       : []),
-    ...REFUSED.flatMap(([name, text, value]) => {
+    ...REJECTED.flatMap(([name, text, value]) => {
       const path = name.split('.');
-      const found = at(tree, path);
-      const isRefused =
+      const found = valueAt(tree, path);
+      const isRejected =
         found !== undefined && (value === undefined || (isLeaf(found) && found() === value));
-      return isRefused ? [{ path, isOfKey: value === undefined, text }] : [];
+      return isRejected ? [{ path, isOfKey: value === undefined, text }] : [];
     }),
   ];
 }
 
-function at(tree: Tree, path: Path): Tree {
+function valueAt(tree: Tree, path: Path): Tree {
   return path.reduce<Tree>((found, key) => (isMap(found) ? found[key] : undefined), tree);
 }

@@ -5,51 +5,51 @@
 
 import type { Socket } from 'node:net';
 
-interface Stranger {
+interface PendingConnection {
   readonly socket: Socket;
-  readonly patience: NodeJS.Timeout;
+  readonly timer: NodeJS.Timeout;
 }
 
-export class Strangers {
+export class PendingConnections {
   /**
    * Keyed by remote address and port, because TLS wraps the accepted socket in a different object.
    */
-  private readonly waiting = new Map<string, Stranger>();
+  private readonly waiting = new Map<string, PendingConnection>();
 
   constructor(
-    private readonly most: number,
-    private readonly patienceMs: number,
+    private readonly limit: number,
+    private readonly timeoutMs: number,
   ) {}
 
   add(socket: Socket): void {
-    const [longest] = this.waiting;
-    if (longest !== undefined && this.waiting.size >= this.most) {
-      longest[1].socket.destroy();
-      this.forget(longest[0]);
+    const [oldest] = this.waiting;
+    if (oldest !== undefined && this.waiting.size >= this.limit) {
+      oldest[1].socket.destroy();
+      this.remove(oldest[0]);
     }
-    const name = nameOf(socket);
-    const patience = setTimeout(() => socket.destroy(), this.patienceMs);
-    this.waiting.set(name, { socket, patience });
+    const name = remoteKey(socket);
+    const timer = setTimeout(() => socket.destroy(), this.timeoutMs);
+    this.waiting.set(name, { socket, timer });
     socket.on('close', () => {
-      if (this.waiting.get(name)?.socket === socket) this.forget(name);
+      if (this.waiting.get(name)?.socket === socket) this.remove(name);
     });
   }
 
   /** Stops tracking a connection that has been identified. */
-  known(socket: Socket): void {
-    this.forget(nameOf(socket));
+  release(socket: Socket): void {
+    this.remove(remoteKey(socket));
   }
 
   close(): void {
     for (const { socket } of this.waiting.values()) socket.destroy();
   }
 
-  private forget(name: string): void {
-    clearTimeout(this.waiting.get(name)?.patience);
+  private remove(name: string): void {
+    clearTimeout(this.waiting.get(name)?.timer);
     this.waiting.delete(name);
   }
 }
 
-function nameOf({ remoteAddress = '', remotePort = 0 }: Socket): string {
+function remoteKey({ remoteAddress = '', remotePort = 0 }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }

@@ -2,10 +2,10 @@ import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
 /** Counts the open connections of one kind, and the total bytes that they have transferred. */
-export class Traffic {
+export class TrafficCounter {
   private readonly open = new Set<Socket>();
-  private receivedBefore = 0;
-  private sentBefore = 0;
+  private receivedByClosed = 0;
+  private sentByClosed = 0;
 
   /** Tracks a connection until it closes. Ignores streams that are not sockets. */
   add(socket: Duplex): void {
@@ -13,8 +13,8 @@ export class Traffic {
     this.open.add(socket);
     socket.once('close', () => {
       this.open.delete(socket);
-      this.receivedBefore += socket.bytesRead;
-      this.sentBefore += socket.bytesWritten;
+      this.receivedByClosed += socket.bytesRead;
+      this.sentByClosed += socket.bytesWritten;
     });
   }
 
@@ -23,10 +23,10 @@ export class Traffic {
   }
 
   get received(): number {
-    return [...this.open].reduce((sum, { bytesRead }) => sum + bytesRead, this.receivedBefore);
+    return [...this.open].reduce((sum, { bytesRead }) => sum + bytesRead, this.receivedByClosed);
   }
 
   get sent(): number {
-    return [...this.open].reduce((sum, { bytesWritten }) => sum + bytesWritten, this.sentBefore);
+    return [...this.open].reduce((sum, { bytesWritten }) => sum + bytesWritten, this.sentByClosed);
   }
 }

@@ -5,7 +5,7 @@
 
 import type { Address } from '../node/address';
 import type { EventLog } from '../node/events';
-import type { SentMessages } from './sent-messages';
+import type { MutationDetector } from './sent-messages';
 
 /** Wraps an exception thrown by a node's program, which is available as `cause`. */
 export class ProgramError extends Error {
@@ -17,7 +17,7 @@ export class Aborted extends Error {
   override readonly name = 'Aborted';
 }
 
-export class AtWork {
+export class ExecutionContext {
   /** 0 when no node is running. */
   private node: Address = 0;
 
@@ -27,7 +27,7 @@ export class AtWork {
    */
   constructor(
     private readonly log: EventLog,
-    private readonly sent: SentMessages | undefined,
+    private readonly sent: MutationDetector | undefined,
     private readonly takeDown: (node: Address) => void,
   ) {}
 
@@ -56,12 +56,12 @@ export class AtWork {
 
   /** Stops the running node if it aborted, and rethrows any other error. */
   endIfAborted(error: unknown): void {
-    if (!(error instanceof Aborted)) throw this.errorOf(error);
+    if (!(error instanceof Aborted)) throw this.wrapError(error);
     this.takeDown(this.node);
   }
 
   /** Adds the running node and its current event to an error. */
-  errorOf(error: unknown): unknown {
+  wrapError(error: unknown): unknown {
     if (this.node === 0) return error;
     const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     const where = `node n${this.node}, tick ${this.log.time}, event ${this.log.cause}`;

@@ -28,7 +28,7 @@ export type Delay =
     };
 
 /** Random numbers lie in [0, 2^32). */
-const DRAWS = 0x1_0000_0000;
+const RANDOM_RANGE = 0x1_0000_0000;
 /** Up to this mean, a linear search over powers is faster than repeated squaring. */
 const SMALL_MEAN = 32;
 
@@ -38,13 +38,16 @@ export function delayOf(delay: Delay, draw: number): number {
     case 'constant':
       return delay.ticks;
     case 'uniform':
-      return uniform(delay.minTicks, delay.maxTicks, draw / DRAWS);
+      return uniform(delay.minTicks, delay.maxTicks, draw / RANDOM_RANGE);
     case 'exponential':
       // Adding 0.5 avoids a probability of 0, which q^k never reaches.
-      return delay.floorTicks + geometric(delay.meanTicks - delay.floorTicks, (draw + 0.5) / DRAWS);
+      return (
+        delay.floorTicks +
+        geometric(delay.meanTicks - delay.floorTicks, (draw + 0.5) / RANDOM_RANGE)
+      );
     case 'tail': {
       const { minTicks, maxTicks, slowShare, slowTicks } = delay;
-      const share = draw / DRAWS;
+      const share = draw / RANDOM_RANGE;
       if (share >= slowShare)
         return uniform(minTicks, maxTicks, (share - slowShare) / (1 - slowShare));
       return uniform(maxTicks, slowTicks, share / slowShare);
@@ -52,7 +55,7 @@ export function delayOf(delay: Delay, draw: number): number {
   }
 }
 
-export function leastTicks(delay: Delay): number {
+export function minDelayTicks(delay: Delay): number {
   if (delay.distribution === 'constant') return delay.ticks;
   return delay.distribution === 'exponential' ? delay.floorTicks : delay.minTicks;
 }

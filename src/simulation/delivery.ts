@@ -5,16 +5,16 @@
 
 import type { Address } from '../node/address';
 import type { Message } from '../node/message';
-import type { AtWork } from './at-work';
-import type { SentMessages } from './sent-messages';
+import type { ExecutionContext } from './at-work';
+import type { MutationDetector } from './sent-messages';
 import type { World } from './simulated-host';
 
 export class Delivery {
   /** @param sent present if messages are checked for mutation */
   constructor(
     private readonly world: World,
-    private readonly atWork: AtWork,
-    private readonly sent: SentMessages | undefined,
+    private readonly context: ExecutionContext,
+    private readonly sent: MutationDetector | undefined,
   ) {}
 
   deliver(
@@ -35,10 +35,10 @@ export class Delivery {
       return;
     }
     const id = net.arrive(from, to, type, sentId);
-    this.atWork.enter(to, id);
-    this.sent?.give(message);
+    this.context.enter(to, id);
+    this.sent?.onDeliver(message);
     const known = program.onMessage(from, message);
-    this.atWork.exit();
+    this.context.exit();
     if (!known) net.dropUnknown(from, to, type, sentId);
   }
 }

@@ -4,7 +4,7 @@
  * writes after an fsync. Data survives restarts until the disk is wiped.
  */
 
-import { type ByteRange, type Draws, Files, type Unsynced } from './files';
+import { type ByteRange, type RandomSource, Files, type Unsynced } from './files';
 
 /** An operation on keyed records. */
 export type RecordOperation =
@@ -14,7 +14,7 @@ export type RecordOperation =
 
 /** An operation on files. */
 export type FileOperation =
-  | Writing
+  | FileWrite
   | { readonly kind: 'writeAgain'; readonly file: string; readonly bytes: Uint8Array }
   | { readonly kind: 'readFile'; readonly file: string; readonly range?: ByteRange }
   | { readonly kind: 'fsync' | 'unlink'; readonly file: string }
@@ -22,7 +22,7 @@ export type FileOperation =
   | { readonly kind: 'rename'; readonly file: string; readonly to: string }
   | { readonly kind: 'fsyncNames' };
 
-interface Writing {
+interface FileWrite {
   readonly kind: 'append' | 'writeFile';
   readonly file: string;
   readonly bytes: Uint8Array;
@@ -87,7 +87,7 @@ export class SimulatedDisk {
     private readonly node: number,
     private readonly options: DiskOptions,
     /** Picks the length of partial writes. */
-    private readonly draws: Draws = { below: () => 0 },
+    private readonly draws: RandomSource = { below: () => 0 },
   ) {}
 
   /** Ticks from submission to completion, excluding fsync time. */
@@ -130,12 +130,12 @@ export class SimulatedDisk {
   }
 
   /** Discards unsynced writes, or all but a random prefix of them. */
-  losePower(unsynced: Unsynced, draws: Draws): void {
+  losePower(unsynced: Unsynced, draws: RandomSource): void {
     this.files.losePower(unsynced, draws);
   }
 
   /** Flips a random bit; see `Files.rot`. */
-  rot(file: string, range: readonly [number, number], draws: Draws): number | undefined {
+  rot(file: string, range: readonly [number, number], draws: RandomSource): number | undefined {
     return this.files.rot(file, range, draws);
   }
 
@@ -152,7 +152,7 @@ export class SimulatedDisk {
       this.files.append(name, bytes);
       this.files.sync(name);
     }
-    this.files.syncNames();
+    this.files.syncDirectory();
   }
 
   wipe(): void {
@@ -197,12 +197,12 @@ export class SimulatedDisk {
         return DONE;
       case 'fsyncNames':
         if (errors.includes('sync')) return FAILED;
-        files.syncNames();
+        files.syncDirectory();
         return DONE;
     }
   }
 
-  private writeToFile({ kind, file, bytes }: Writing): StorageResult {
+  private writeToFile({ kind, file, bytes }: FileWrite): StorageResult {
     const fails = this.errors.includes('write');
     const isCut = this.isFull || fails;
     const written = isCut ? bytes.subarray(0, this.draws.below(Math.max(1, bytes.length))) : bytes;

@@ -14,7 +14,7 @@ import { LinkLoad } from './link-load';
 import { LinkRules } from './link-rules';
 import type { LinkRule, LinkSettings } from './links';
 import type { FilteredMessage } from './message-filter';
-import { isDrawn, MessageDraws } from './message-draws';
+import { isRandomized, MessageRandomness } from './message-draws';
 import type { RandomRoot } from './random';
 import { SendOrder } from './send-order';
 
@@ -81,7 +81,7 @@ export interface Transport {
   /** The node's current boot, to which a message sent now is addressed. */
   bootOf(node: number): number;
   /** Schedules a delivery after `ticks`. */
-  carry(
+  scheduleDelivery(
     from: number,
     to: number,
     boot: number,
@@ -91,7 +91,7 @@ export interface Transport {
     ticks: number,
   ): void;
   /** Visits every scheduled, undelivered message, in no particular order. */
-  eachCarried(visit: (from: number, to: number) => void): void;
+  forEachInFlight(visit: (from: number, to: number) => void): void;
 }
 
 /** A message waiting on a held link. */
@@ -127,18 +127,18 @@ export class EmulNet {
   private readonly sentOfType = new Float64Array(TYPES);
   private readonly bytesOfType = new Float64Array(TYPES);
   private readonly order = new SendOrder();
-  private readonly draws: MessageDraws;
+  private readonly draws: MessageRandomness;
   private readonly rules = new LinkRules();
   /** Default link settings outside and inside the `options.loss` window. */
-  private readonly calm: LinkSettings;
+  private readonly lossless: LinkSettings;
   private readonly lossy: LinkSettings;
   /**
    * Fast path: the constant delay if default links have no randomness or capacity limit; otherwise
    * 0.
    */
-  private readonly calmTicks: number;
+  private readonly fastPathTicks: number;
   /** Messages that the plan loses, by tick. */
-  private readonly named = new Map<number, Set<string>>();
+  private readonly plannedLosses = new Map<number, Set<string>>();
   private held: HeldMessage[] = [];
   /** Tracked only once some link has a capacity. */
   private load: LinkLoad | undefined;
@@ -155,13 +155,13 @@ export class EmulNet {
     private readonly transport: Transport,
     private readonly hasLinks: (address: number) => boolean = () => false,
   ) {
-    this.draws = new MessageDraws(random);
+    this.draws = new MessageRandomness(random);
     const { delay, loss, duplicate = 0, reorder = 0, linkCapacity: capacity = Infinity } = options;
-    this.calm = { delay, loss: 0, duplicate, reorder, capacity, cut: false, hold: false };
-    this.lossy = { ...this.calm, loss: loss?.probability ?? 0 };
+    this.lossless = { delay, loss: 0, duplicate, reorder, capacity, cut: false, hold: false };
+    this.lossy = { ...this.lossless, loss: loss?.probability ?? 0 };
     if (capacity !== Infinity) this.load = new LinkLoad();
-    const isPlain = capacity === Infinity && !isDrawn(this.calm);
-    this.calmTicks = isPlain && delay.distribution === 'constant' ? delay.ticks : 0;
+    const isPlain = capacity === Infinity && !isRandomized(this.lossless);
+    this.fastPathTicks = isPlain && delay.distribution === 'constant' ? delay.ticks : 0;
   }
 
   /** Throws if a rule with this name exists. */
@@ -178,8 +178,8 @@ export class EmulNet {
   }
 
   /** Whether an active rule has matched any message. */
-  hasMet(name: string): boolean {
-    return this.rules.hasMet(name);
+  hasMatched(name: string): boolean {
+    return this.rules.hasMatched(name);
   }
 
   /**
@@ -190,13 +190,13 @@ export class EmulNet {
     if (time < this.log.time) {
       throw new RangeError(`cannot lose a message of tick ${time}: it is tick ${this.log.time}`);
     }
-    const inTick = this.named.get(time) ?? new Set();
-    this.named.set(time, inTick.add(nameOf(from, to, order)));
+    const inTick = this.plannedLosses.get(time) ?? new Set();
+    this.plannedLosses.set(time, inTick.add(nameOf(from, to, order)));
   }
 
   /** Whether a message named in `lose` has been sent and lost. */
   isLost(from: number, to: number, time: number, order: number): boolean {
-    return this.named.get(time)?.has(nameOf(from, to, order)) === false;
+    return this.plannedLosses.get(time)?.has(nameOf(from, to, order)) === false;
   }
 
   /** Decides the message's fate now. Only a receiver that is down can still drop it on arrival. */
@@ -262,14 +262,14 @@ export class EmulNet {
     const { time } = this.log;
     const { type, content } = parcel;
     const link = this.linkOf(from, to, parcel);
-    if (link === this.calm && this.calmTicks > 0 && this.named.size === 0) {
+    if (link === this.lossless && this.fastPathTicks > 0 && this.plannedLosses.size === 0) {
       this.enter(from, to);
       const boot = this.transport.bootOf(to);
-      this.transport.carry(from, to, boot, type, content, sentId, this.calmTicks);
+      this.transport.scheduleDelivery(from, to, boot, type, content, sentId, this.fastPathTicks);
       return;
     }
-    const inTick = this.named.size === 0 ? undefined : this.named.get(time);
-    const isCounted = isDrawn(link) || link.hold || inTick !== undefined;
+    const inTick = this.plannedLosses.size === 0 ? undefined : this.plannedLosses.get(time);
+    const isCounted = isRandomized(link) || link.hold || inTick !== undefined;
     const order = isCounted ? this.order.ofLast() : 0;
     if (inTick?.delete(nameOf(from, to, order)) === true) {
       this.loseNow(from, to, type, sentId);
@@ -298,13 +298,13 @@ export class EmulNet {
   ): void {
     const { draws, transport } = this;
     const ticks = draws.ticks(link, from, to, time, order);
-    transport.carry(from, to, boot, type, content, sentId, ticks);
+    transport.scheduleDelivery(from, to, boot, type, content, sentId, ticks);
     if (!draws.isDuplicated(link, from, to, time, order)) return;
     if (this.inFlight >= this.options.maxInFlight || this.isFull(link, from, to)) return;
     this.counts.duplicated++;
     this.enter(from, to);
     const copyTicks = draws.copyTicks(link, from, to, time, order);
-    transport.carry(from, to, boot, type, content, sentId, copyTicks);
+    transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks);
   }
 
   /** Releases, in send order, the messages that no rule holds any more. */
@@ -328,7 +328,7 @@ export class EmulNet {
     const { loss } = this.options;
     const { time } = this.log;
     const isCalm = loss === undefined || time < loss.firstTick || time > loss.lastTick;
-    return this.rules.applyTo(isCalm ? this.calm : this.lossy, from, to, message);
+    return this.rules.applyTo(isCalm ? this.lossless : this.lossy, from, to, message);
   }
 
   private isFull(link: LinkSettings, from: number, to: number): boolean {
@@ -348,7 +348,7 @@ export class EmulNet {
   /** Counts the messages already in flight when load tracking starts. */
   private countLoad(): LinkLoad {
     const load = new LinkLoad();
-    this.transport.eachCarried((from, to) => {
+    this.transport.forEachInFlight((from, to) => {
       load.add(from, to);
     });
     for (const { from, to } of this.held) load.add(from, to);

@@ -6,7 +6,7 @@
  */
 
 /** A source of uniform integers in [0, bound). */
-export interface Draws {
+export interface RandomSource {
   below(bound: number): number;
 }
 
@@ -96,12 +96,12 @@ export class Files {
   }
 
   /** An fsync of the directory. */
-  syncNames(): void {
+  syncDirectory(): void {
     this.states = [this.names];
   }
 
   /** The directory and each file are torn independently. */
-  losePower(unsynced: Unsynced, draws: Draws): void {
+  losePower(unsynced: Unsynced, draws: RandomSource): void {
     const kept = unsynced === 'torn' ? draws.below(this.states.length) : 0;
     const names = this.states[kept]!;
     for (const file of new Set(names.values())) file.losePower(unsynced, draws);
@@ -112,7 +112,7 @@ export class Files {
    * Flips a random durable bit within an inclusive byte range. Returns the byte's offset, or
    * undefined if the file has no durable data in the range.
    */
-  rot(name: string, range: readonly [number, number], draws: Draws): number | undefined {
+  rot(name: string, range: readonly [number, number], draws: RandomSource): number | undefined {
     return this.file(name)?.rot(range, draws);
   }
 
@@ -164,7 +164,7 @@ class SimulatedFile {
   }
 
   sync(): void {
-    for (const change of this.takeChanges()) this.carryOut(this.onDisk(change));
+    for (const change of this.takeChanges()) this.persist(this.onDisk(change));
     if (this.failed.size > 0) this.failed.clear();
   }
 
@@ -195,7 +195,7 @@ class SimulatedFile {
     return seen;
   }
 
-  losePower(unsynced: Unsynced, draws: Draws): void {
+  losePower(unsynced: Unsynced, draws: RandomSource): void {
     const { weight } = this;
     const changes = this.takeChanges();
     if (unsynced === 'lost') return;
@@ -208,11 +208,11 @@ class SimulatedFile {
         return;
       }
       left -= weightOf(change);
-      this.carryOut(this.onDisk(change));
+      this.persist(this.onDisk(change));
     }
   }
 
-  rot([from, to]: readonly [number, number], draws: Draws): number | undefined {
+  rot([from, to]: readonly [number, number], draws: RandomSource): number | undefined {
     const bytes = Math.min(to + 1, this.size) - from;
     if (bytes <= 0) return undefined;
     const offset = from + draws.below(bytes);
@@ -223,9 +223,9 @@ class SimulatedFile {
   /**
    * Keeps a prefix of an append. The file size may already have been extended, which leaves zeros.
    */
-  private tear(bytes: Uint8Array, there: number, draws: Draws): void {
-    this.add(bytes.subarray(0, there));
-    if (draws.below(2) === 1) this.add(new Uint8Array(bytes.length - there));
+  private tear(bytes: Uint8Array, keptBytes: number, draws: RandomSource): void {
+    this.add(bytes.subarray(0, keptBytes));
+    if (draws.below(2) === 1) this.add(new Uint8Array(bytes.length - keptBytes));
   }
 
   private onDisk(change: Change): Change {
@@ -247,7 +247,7 @@ class SimulatedFile {
     return changes;
   }
 
-  private carryOut(change: Change): void {
+  private persist(change: Change): void {
     if (typeof change === 'number') this.size = Math.min(this.size, change);
     else this.add(change);
   }
@@ -255,9 +255,9 @@ class SimulatedFile {
   private add(bytes: Uint8Array): void {
     const size = this.size + bytes.length;
     if (size > this.disk.length) {
-      const roomy = new Uint8Array(Math.max(size, 2 * this.disk.length));
-      roomy.set(this.disk);
-      this.disk = roomy;
+      const larger = new Uint8Array(Math.max(size, 2 * this.disk.length));
+      larger.set(this.disk);
+      this.disk = larger;
     }
     this.disk.set(bytes, this.size);
     this.size = size;

@@ -7,19 +7,19 @@ import { type Address, clientNumber, isClient } from '../node/address';
 import { Digest } from '../node/fields';
 import type { Program, TimerKind } from '../node/host';
 import type { Message } from '../node/message';
-import { AtWork } from './at-work';
+import { ExecutionContext } from './at-work';
 import { Delivery } from './delivery';
 import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './files';
 import { EmulNet, type NetworkOptions, type Transport } from './emulnet';
 import { EventLog, type EventSink, KERNEL_EVENTS } from '../node/events';
 import { withLeakGuard } from './leak-guard';
-import { LookAhead } from './look-ahead';
+import { Prefetcher } from './look-ahead';
 import type { NodeClock } from './node-clock';
 import { ParcelMaker } from './parcel-maker';
 import { RandomRoot } from './random';
 import { Scheduler } from './scheduler';
-import { SentMessages } from './sent-messages';
+import { MutationDetector } from './sent-messages';
 import { ENTRY, LANE, LANES, type ProgramEntry, SimulatedHost, type World } from './simulated-host';
 import { TimerDigests } from './timer-digests';
 
@@ -44,7 +44,7 @@ export interface KernelOptions {
   /** Verifies on delivery that a message has not been mutated since it was sent. Slow. */
   readonly checkMessages?: boolean;
   /** False skips the fingerprint, which is faster. */
-  readonly isCompared?: boolean;
+  readonly hasFingerprint?: boolean;
 }
 
 /** Used when the fingerprint is off. */
@@ -67,9 +67,9 @@ export class Kernel {
   /** Indexed by slot, and created on first use. */
   private readonly hosts: (SimulatedHost | undefined)[];
   private readonly world: World;
-  private readonly atWork: AtWork;
+  private readonly context: ExecutionContext;
   private readonly delivery: Delivery;
-  private readonly lookAhead: LookAhead;
+  private readonly prefetcher: Prefetcher;
   private readonly timerDigests = new TimerDigests();
   private readonly digest = new Digest();
   private eventsAtTickStart = 0;
@@ -79,14 +79,15 @@ export class Kernel {
     const { nodes, clients } = options;
     const falling = options.nodeOrder === 'falling';
     this.random = new RandomRoot(options.seed);
-    const { isCompared = true } = options;
-    this.log = new EventLog(program.events.kinds(), program.messages, isCompared);
+    const { hasFingerprint = true } = options;
+    this.log = new EventLog(program.events.kinds(), program.messages, hasFingerprint);
     this.scheduler = new Scheduler({ lanes: LANES.length, ranks: falling ? nodes + 1 : 1 });
     this.net = new EmulNet(network, nodes, this.random, this.log, this.transport(), (address) =>
       this.exists(address),
     );
-    const sent = options.checkMessages === true ? new SentMessages(program.messages) : undefined;
-    this.atWork = new AtWork(this.log, sent, (node) => {
+    const sent =
+      options.checkMessages === true ? new MutationDetector(program.messages) : undefined;
+    this.context = new ExecutionContext(this.log, sent, (node) => {
       this.takeDown(this.host(node), isClient(node) ? clientCrashed : crashed);
     });
     const slots = nodes + 1 + (clients === undefined ? 0 : clients + 1);
@@ -97,7 +98,7 @@ export class Kernel {
       random: this.random,
       disk,
       entry: program,
-      parcels: new ParcelMaker(program.messages, isCompared, sent, program.bytesOf),
+      parcels: new ParcelMaker(program.messages, hasFingerprint, sent, program.bytesOf),
       eventDigest: new Digest(),
       maxMessageBytes: network.maxMessageBytes,
       boots: new Int32Array(slots),
@@ -107,9 +108,9 @@ export class Kernel {
       // Clients come after all nodes.
       rankOf: falling ? (node) => (isClient(node) ? nodes : nodes - node) : () => 0,
     };
-    this.delivery = new Delivery(this.world, this.atWork, sent);
+    this.delivery = new Delivery(this.world, this.context, sent);
     this.hosts = new Array<SimulatedHost | undefined>(slots).fill(undefined);
-    this.lookAhead = new LookAhead(this.scheduler, this.world, this.hosts);
+    this.prefetcher = new Prefetcher(this.scheduler, this.world, this.hosts);
   }
 
   /** The clock, in ticks. */
@@ -142,7 +143,7 @@ export class Kernel {
     const { boot, storageId } = host;
     const kind = isClient(node) ? KERNEL_EVENTS.clientStarted : KERNEL_EVENTS.started;
     const id = this.log.emit(kind, node, boot + 1, storageId, 0, undefined, 0, 0);
-    this.atWork.run(node, id, () => {
+    this.context.run(node, id, () => {
       host.startProgram().start();
     });
   }
@@ -167,7 +168,7 @@ export class Kernel {
     const { program } = host;
     if (program === undefined) throw new Error(`node ${node} is down already`);
     if (host.deferred !== undefined) throw new Error(`node ${node} is paused: resume it first`);
-    this.atWork.run(node, this.log.cause, () => {
+    this.context.run(node, this.log.cause, () => {
       program.leave();
     });
     // The handler may have aborted.
@@ -195,7 +196,7 @@ export class Kernel {
   }
 
   /** Whether a paused node has deferred events. */
-  hasWaiting(node: Address): boolean {
+  hasDeferredEvents(node: Address): boolean {
     return (this.host(node).deferred?.length ?? 0) > 0;
   }
 
@@ -228,9 +229,9 @@ export class Kernel {
   /** Flips a random bit of a node's file; see `Files.rot`. */
   rot(node: Address, file: string, range: readonly [number, number]): number | undefined {
     const { machine } = this.host(node);
-    const draws = this.random.stream(`bit rot, node ${node}, ${machine.rots}`);
+    const draws = this.random.stream(`bit rot, node ${node}, ${machine.flippedBits}`);
     const offset = machine.storage.rot(file, range, draws);
-    if (offset !== undefined) machine.rots++;
+    if (offset !== undefined) machine.flippedBits++;
     return offset;
   }
 
@@ -248,11 +249,11 @@ export class Kernel {
     }
     const { messages } = this.options.program;
     this.digest.reset();
-    if (this.log.isCompared) messages.digest(command, this.digest);
+    if (this.log.hasFingerprint) messages.digest(command, this.digest);
     const { low, high } = this.digest;
     const type = messages.numberOf(command.kind);
     const id = this.log.emit(KERNEL_EVENTS.command, node, type, 0, 0, command, low, high);
-    this.atWork.run(node, id, () => {
+    this.context.run(node, id, () => {
       program.onCommand(command);
     });
   }
@@ -291,7 +292,7 @@ export class Kernel {
       try {
         return this.run(limit, this.log.count + maxEvents);
       } catch (error) {
-        throw this.atWork.errorOf(error);
+        throw this.context.wrapError(error);
       }
     });
   }
@@ -301,8 +302,8 @@ export class Kernel {
       try {
         return this.handleEvents(limit, lastEvent);
       } catch (error) {
-        this.atWork.endIfAborted(error);
-        this.atWork.exit();
+        this.context.endIfAborted(error);
+        this.context.exit();
       }
     }
   }
@@ -315,7 +316,7 @@ export class Kernel {
         return true;
       }
       this.enterTick();
-      this.lookAhead.step();
+      this.prefetcher.step();
       this.dispatch(entry);
     }
     return false;
@@ -338,13 +339,13 @@ export class Kernel {
     const data = scheduler.data(entry);
     const cause = scheduler.cause(entry);
     const ref = scheduler.takeRef(entry);
-    const what = scheduler.what(entry);
-    if (this.world.paused.size > 0 && what !== ENTRY.action && this.world.paused.has(node)) {
+    const tag = scheduler.tag(entry);
+    if (this.world.paused.size > 0 && tag !== ENTRY.action && this.world.paused.has(node)) {
       const handle = scheduler.handleOfTaken(entry);
-      this.defer(this.host(node), what, x, boot, data, cause, ref, handle);
+      this.defer(this.host(node), tag, x, boot, data, cause, ref, handle);
       return;
     }
-    switch (what) {
+    switch (tag) {
       case ENTRY.delivery:
         this.delivery.deliver(x, node, boot, data, cause, ref as Message);
         return;
@@ -363,7 +364,7 @@ export class Kernel {
   /** Queues an entry for a paused node. Messages beyond the limit are dropped. */
   private defer(
     host: SimulatedHost,
-    what: number,
+    tag: number,
     x: number,
     boot: number,
     data: number,
@@ -372,11 +373,11 @@ export class Kernel {
     handle: number,
   ): void {
     const deferred = host.deferred!;
-    if (what === ENTRY.delivery && deferred.length >= DEFERRED_MAX) {
+    if (tag === ENTRY.delivery && deferred.length >= DEFERRED_MAX) {
       this.net.purge(x, host.self, data, cause, 'mailbox full');
       return;
     }
-    deferred.push({ what, lane: laneOf(what, ref), x, boot, data, cause, ref, handle });
+    deferred.push({ tag, lane: laneOf(tag, ref), x, boot, data, cause, ref, handle });
   }
 
   private deferCommand(host: SimulatedHost, command: Message): void {
@@ -390,15 +391,15 @@ export class Kernel {
       if (host.program !== undefined && host.boot === boot) this.command(self, command);
     };
     const waiting = { x: 0, boot, data: 0, cause: this.log.cause, ref, handle: 0 };
-    machine.deferred!.push({ what: ENTRY.action, lane: LANE.application, ...waiting });
+    machine.deferred!.push({ tag: ENTRY.action, lane: LANE.application, ...waiting });
   }
 
   private takeDown(host: SimulatedHost, kind: number): void {
     const { self, boot } = host;
     const deferred = host.stopProgram();
     this.log.emit(kind, self, boot, 0, 0, undefined, 0, 0);
-    for (const { what, x, data, cause } of deferred) {
-      if (what === ENTRY.delivery) this.net.purge(x, self, data, cause);
+    for (const { tag, x, data, cause } of deferred) {
+      if (tag === ENTRY.delivery) this.net.purge(x, self, data, cause);
     }
   }
 
@@ -406,7 +407,7 @@ export class Kernel {
     const { scheduler } = this;
     return {
       bootOf: (node) => this.world.boots[this.world.slotOf(node)]!,
-      carry: (from, to, boot, type, content, sentId, ticks) => {
+      scheduleDelivery: (from, to, boot, type, content, sentId, ticks) => {
         const time = scheduler.now + ticks;
         const rank = this.world.rankOf(to);
         const { deliveries } = LANE;
@@ -423,14 +424,14 @@ export class Kernel {
           content,
         );
       },
-      eachCarried: (visit) => {
+      forEachInFlight: (visit) => {
         for (const entry of scheduler.queued()) {
-          if (scheduler.what(entry) !== ENTRY.delivery) continue;
+          if (scheduler.tag(entry) !== ENTRY.delivery) continue;
           visit(scheduler.x(entry), scheduler.node(entry));
         }
         for (const node of this.world.paused) {
-          for (const { what, x } of this.host(node).deferred ?? []) {
-            if (what === ENTRY.delivery) visit(x, node);
+          for (const { tag, x } of this.host(node).deferred ?? []) {
+            if (tag === ENTRY.delivery) visit(x, node);
           }
         }
       },
@@ -449,11 +450,13 @@ export class Kernel {
     const program = programs[slot];
     if (program === undefined || boots[slot] !== boot) return;
     this.log.cause = cause;
-    const { low, high } = this.log.isCompared ? this.timerDigests.of(kind.name, data) : NO_DIGEST;
+    const { low, high } = this.log.hasFingerprint
+      ? this.timerDigests.of(kind.name, data)
+      : NO_DIGEST;
     const id = this.log.emit(KERNEL_EVENTS.timer, node, data, 0, 0, kind.name, low, high);
-    this.atWork.enter(node, id);
+    this.context.enter(node, id);
     program.onTimer(kind, data);
-    this.atWork.exit();
+    this.context.exit();
   }
 
   private completeDisk(
@@ -469,9 +472,9 @@ export class Kernel {
     this.log.cause = cause;
     const id = this.log.emit(KERNEL_EVENTS.stored, node, token, 0, 0, undefined, 0, 0);
     const result = host.completeDisk(operation);
-    this.atWork.enter(node, id);
+    this.context.enter(node, id);
     program.onDisk(token, result);
-    this.atWork.exit();
+    this.context.exit();
   }
 
   private host(node: Address): SimulatedHost {
@@ -499,8 +502,8 @@ export class Kernel {
   }
 }
 
-function laneOf(what: number, ref: unknown): number {
-  if (what === ENTRY.delivery) return LANE.deliveries;
-  if (what === ENTRY.disk) return LANE.disk;
+function laneOf(tag: number, ref: unknown): number {
+  if (tag === ENTRY.delivery) return LANE.deliveries;
+  if (tag === ENTRY.disk) return LANE.disk;
   return (ref as TimerKind).layer === 'membership' ? LANE.membership : LANE.store;
 }

@@ -85,29 +85,29 @@ export function withLeakGuard<T>(slice: () => T): T {
 
 function forbid(owner: object, name: string, shown: string): Saved {
   const own = Object.getOwnPropertyDescriptor(owner, name);
-  const refuse = refusal(shown);
+  const stub = throwingStub(shown);
   const original: unknown = own?.value;
-  if (typeof original === 'function') refuseStatics(refuse, original, shown);
-  const instead = OBJECTS.includes(name) ? { get: refuse } : { value: refuse, writable: true };
+  if (typeof original === 'function') forbidStatics(stub, original, shown);
+  const instead = OBJECTS.includes(name) ? { get: stub } : { value: stub, writable: true };
   Object.defineProperty(owner, name, { ...instead, configurable: true });
   return { owner, name, own };
 }
 
 /** Also guards static methods, such as `Date.now` and `Promise.all`. */
-function refuseStatics(refuse: () => never, original: object, shown: string): void {
+function forbidStatics(stub: () => never, original: object, shown: string): void {
   for (const key of Object.getOwnPropertyNames(original)) {
     if (typeof Reflect.get(original, key) !== 'function') continue;
-    const value = refusal(`${shown}.${key}`);
-    Object.defineProperty(refuse, key, { value, writable: true, configurable: true });
+    const value = throwingStub(`${shown}.${key}`);
+    Object.defineProperty(stub, key, { value, writable: true, configurable: true });
   }
 }
 
-function refusal(shown: string): () => never {
+function throwingStub(shown: string): () => never {
   // Not an arrow function, so that it also works with `new`.
-  const refuse = function (): never {
-    throw new LeakError(`${shown} was used inside the simulation${caller(refuse)}`);
+  const stub = function (): never {
+    throw new LeakError(`${shown} was used inside the simulation${caller(stub)}`);
   };
-  return refuse;
+  return stub;
 }
 
 /** ` by FUNCTION (FILE:LINE:COLUMN)`, from the stack above the guarded global. */

@@ -4,9 +4,14 @@
  */
 
 import type { LinkRule, LinkSettings } from './links';
-import { type FilteredMessage, filterOf, type MessageFilter, passes } from './message-filter';
+import {
+  type FilteredMessage,
+  filterOf,
+  type MessageFilter,
+  matchesFilter,
+} from './message-filter';
 
-interface StandingRule {
+interface ActiveRule {
   /** Later rules have higher numbers. */
   readonly order: number;
   readonly from: ReadonlySet<number> | 'all';
@@ -19,22 +24,22 @@ interface StandingRule {
    */
   readonly subject: string;
   /** Neighbors in the list of rules with the same subject. */
-  earlier: StandingRule | undefined;
-  later: StandingRule | undefined;
+  earlier: ActiveRule | undefined;
+  later: ActiveRule | undefined;
   /** Caches the latest input and result, which usually repeat. */
   last: { readonly settings: LinkSettings; readonly changed: LinkSettings } | undefined;
 }
 
 /** A rule with at most this many senders is indexed by sender. Others go in a shared list. */
 const OWN_SENDERS_MAX = 100;
-const NONE: readonly StandingRule[] = [];
+const NONE: readonly ActiveRule[] = [];
 
 export class LinkRules {
-  private readonly rules = new Map<string, StandingRule>();
-  private readonly latest = new Map<string, StandingRule>();
+  private readonly rules = new Map<string, ActiveRule>();
+  private readonly latest = new Map<string, ActiveRule>();
   /** The latest rule of each subject, sorted by `order`: by sender, and in the shared list. */
-  private readonly ofSender = new Map<number, StandingRule[]>();
-  private readonly ofMany: StandingRule[] = [];
+  private readonly bySender = new Map<number, ActiveRule[]>();
+  private readonly shared: ActiveRule[] = [];
   private count = 0;
 
   /** Throws if a rule with this name exists. */
@@ -44,7 +49,7 @@ export class LinkRules {
     const filter = filterOf(changes);
     const subject = JSON.stringify([from, to, filter, fieldsOf(changes)]);
     const earlier = this.latest.get(subject);
-    const rule: StandingRule = {
+    const rule: ActiveRule = {
       order: ++this.count,
       from: setOf(from),
       to: setOf(to),
@@ -58,9 +63,9 @@ export class LinkRules {
     this.rules.set(name, rule);
     if (earlier !== undefined) {
       earlier.later = rule;
-      this.takeOut(earlier);
+      this.unindex(earlier);
     }
-    this.putIn(rule);
+    this.index(rule);
   }
 
   /** Returns the rule's changes. Throws if no rule has this name. */
@@ -72,15 +77,15 @@ export class LinkRules {
     if (earlier !== undefined) earlier.later = later;
     if (later !== undefined) later.earlier = earlier;
     else {
-      this.takeOut(rule);
+      this.unindex(rule);
       if (earlier === undefined) this.latest.delete(rule.subject);
-      else this.putIn(earlier);
+      else this.index(earlier);
     }
     return changes;
   }
 
   /** Whether an active rule has matched any message. */
-  hasMet(name: string): boolean {
+  hasMatched(name: string): boolean {
     return this.rules.get(name)?.last !== undefined;
   }
 
@@ -92,40 +97,40 @@ export class LinkRules {
     message: FilteredMessage,
   ): LinkSettings {
     if (this.rules.size === 0) return settings;
-    const { ofMany } = this;
-    const own = this.ofSender.get(from) ?? NONE;
+    const { shared } = this;
+    const own = this.bySender.get(from) ?? NONE;
     let applied = settings;
-    for (let i = 0, j = 0; i < own.length || j < ofMany.length;) {
-      const isOwn = j === ofMany.length || (i < own.length && own[i]!.order < ofMany[j]!.order);
-      const rule = isOwn ? own[i++]! : ofMany[j++]!;
+    for (let i = 0, j = 0; i < own.length || j < shared.length;) {
+      const isOwn = j === shared.length || (i < own.length && own[i]!.order < shared[j]!.order);
+      const rule = isOwn ? own[i++]! : shared[j++]!;
       const isMet =
-        (isOwn || has(rule.from, from)) && has(rule.to, to) && passes(message, rule.filter);
+        (isOwn || has(rule.from, from)) && has(rule.to, to) && matchesFilter(message, rule.filter);
       if (isMet) applied = changedBy(rule, applied);
     }
     return applied;
   }
 
-  private putIn(rule: StandingRule): void {
+  private index(rule: ActiveRule): void {
     this.latest.set(rule.subject, rule);
-    for (const list of this.listsOf(rule)) list.splice(placeOf(rule, list), 0, rule);
+    for (const list of this.listsOf(rule)) list.splice(indexOf(rule, list), 0, rule);
   }
 
-  private takeOut(rule: StandingRule): void {
-    for (const list of this.listsOf(rule)) list.splice(placeOf(rule, list), 1);
+  private unindex(rule: ActiveRule): void {
+    for (const list of this.listsOf(rule)) list.splice(indexOf(rule, list), 1);
   }
 
-  private listsOf({ from }: StandingRule): StandingRule[][] {
-    if (from === 'all' || from.size > OWN_SENDERS_MAX) return [this.ofMany];
+  private listsOf({ from }: ActiveRule): ActiveRule[][] {
+    if (from === 'all' || from.size > OWN_SENDERS_MAX) return [this.shared];
     return [...from].map((sender) => {
-      const list = this.ofSender.get(sender) ?? [];
-      this.ofSender.set(sender, list);
+      const list = this.bySender.get(sender) ?? [];
+      this.bySender.set(sender, list);
       return list;
     });
   }
 }
 
 /** Binary search for the rule's index or insertion point. */
-function placeOf({ order }: StandingRule, list: readonly StandingRule[]): number {
+function indexOf({ order }: ActiveRule, list: readonly ActiveRule[]): number {
   let low = 0;
   let high = list.length;
   while (low < high) {
@@ -149,7 +154,7 @@ function has(nodes: ReadonlySet<number> | 'all', node: number): boolean {
   return nodes === 'all' || nodes.has(node);
 }
 
-function changedBy(rule: StandingRule, settings: LinkSettings): LinkSettings {
+function changedBy(rule: ActiveRule, settings: LinkSettings): LinkSettings {
   if (rule.last?.settings === settings) return rule.last.changed;
   const changed = changedSettings(settings, rule.changes);
   rule.last = { settings, changed };

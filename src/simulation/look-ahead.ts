@@ -12,7 +12,7 @@ const EVENTS = 16;
 /** With fewer pending entries, the working set already fits in the cache. */
 const PENDING_MIN = 5_000;
 
-export class LookAhead {
+export class Prefetcher {
   /** Accumulates all reads, so that the compiler cannot eliminate them. */
   seen = 0;
   private readonly entries = new Int32Array(EVENTS);
@@ -30,7 +30,7 @@ export class LookAhead {
     this.untilNext = EVENTS;
     const { scheduler, hosts, entries } = this;
     const { programs, boots } = this.world;
-    const count = scheduler.comingUp(entries);
+    const count = scheduler.peek(entries);
     let seen = 0;
     for (let i = 0; i < count; i++) {
       const entry = entries[i]!;

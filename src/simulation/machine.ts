@@ -5,12 +5,12 @@
 
 import type { Disk, DiskOperation, TimerId } from '../node/host';
 import { type DiskOptions, SimulatedDisk } from './disk';
-import type { Draws } from './files';
+import type { RandomSource } from './files';
 import { NodeClock } from './node-clock';
 
 /** A scheduler entry that became due while its node was paused. */
 export interface Deferred {
-  readonly what: number;
+  readonly tag: number;
   readonly lane: number;
   readonly x: number;
   readonly boot: number;
@@ -30,19 +30,19 @@ export class Machine {
   /** Completion time of the latest disk operation. Operations complete in order. */
   diskBusyUntil = 0;
   /** Number of bits flipped so far. */
-  rots = 0;
+  flippedBits = 0;
   /** Entries waiting for the node to resume; undefined unless it is paused. */
   deferred: Deferred[] | undefined;
   /** Number of client commands in `deferred`. */
   deferredCommands = 0;
   /** Maps the program's id of a timer rescheduled after a pause to its new handle. */
-  readonly renamed = new Map<TimerId, TimerId>();
+  readonly rescheduledTimers = new Map<TimerId, TimerId>();
 
   /** @param draws picks the length of partial writes */
   constructor(
     node: number,
     options: DiskOptions,
-    draws: Draws,
+    draws: RandomSource,
     submit: (operation: DiskOperation) => number,
   ) {
     this.storage = new SimulatedDisk(node, options, draws);
@@ -53,6 +53,6 @@ export class Machine {
   reboot(): void {
     this.diskTokens = 0;
     this.diskBusyUntil = 0;
-    this.renamed.clear();
+    this.rescheduledTimers.clear();
   }
 }

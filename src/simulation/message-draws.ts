@@ -6,15 +6,15 @@
 
 import { type Delay, delayOf } from './delay';
 import type { LinkSettings } from './links';
-import type { KeyedDraw, RandomRoot } from './random';
+import type { KeyedRandom, RandomRoot } from './random';
 
-export class MessageDraws {
-  private readonly loss: KeyedDraw;
-  private readonly delay: KeyedDraw;
-  private readonly reorder: KeyedDraw;
-  private readonly reorderDelay: KeyedDraw;
-  private readonly duplicate: KeyedDraw;
-  private readonly duplicateDelay: KeyedDraw;
+export class MessageRandomness {
+  private readonly loss: KeyedRandom;
+  private readonly delay: KeyedRandom;
+  private readonly reorder: KeyedRandom;
+  private readonly reorderDelay: KeyedRandom;
+  private readonly duplicate: KeyedRandom;
+  private readonly duplicateDelay: KeyedRandom;
 
   constructor(random: RandomRoot) {
     this.loss = random.keyed('loss');
@@ -57,7 +57,7 @@ export class MessageDraws {
 }
 
 /** Whether the link makes any random decision, and so needs message sequence numbers. */
-export function isDrawn({ delay, loss, duplicate, reorder }: LinkSettings): boolean {
+export function isRandomized({ delay, loss, duplicate, reorder }: LinkSettings): boolean {
   return delay.distribution !== 'constant' || loss > 0 || duplicate > 0 || reorder > 0;
 }
 
@@ -70,7 +70,7 @@ function lossOfAny(loss: number, parts: number): number {
 
 function ticksOf(
   delay: Delay,
-  draw: KeyedDraw,
+  draw: KeyedRandom,
   from: number,
   to: number,
   time: number,

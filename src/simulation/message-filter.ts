@@ -20,7 +20,10 @@ export function filterOf({ messages }: MessageFilter): MessageFilter {
 }
 
 /** A message of unknown kind matches only a filter that accepts everything. */
-export function passes({ kind }: Partial<FilteredMessage>, { messages }: MessageFilter): boolean {
+export function matchesFilter(
+  { kind }: Partial<FilteredMessage>,
+  { messages }: MessageFilter,
+): boolean {
   return messages === undefined || (kind !== undefined && messages.includes(kind));
 }
 
@@ -28,7 +31,7 @@ export function passes({ kind }: Partial<FilteredMessage>, { messages }: Message
  * Returns text such as ` for ping and ack`, or an empty string if every message matches.
  * @param listed formats a list
  */
-export function filterInWords(
+export function describeFilter(
   { messages }: MessageFilter,
   listed: (parts: readonly string[]) => string,
 ): string {

@@ -6,14 +6,14 @@ export class NodeClock {
   /** Drift of both clocks in parts per million; greater than -1,000,000. */
   private driftPpm = 0;
   /** The monotonic reading, in millionths of a tick, when the drift last changed. */
-  private shown = 0;
-  private shownAt = 0;
+  private reading = 0;
+  private readingAt = 0;
   /** Offset of the wall clock from the monotonic clock, in ticks. */
   private ahead = 0;
 
   /** Never decreases. */
   monotonic(now: number): number {
-    if (this.driftPpm === 0 && this.shown === this.shownAt * MILLION) return now;
+    if (this.driftPpm === 0 && this.reading === this.readingAt * MILLION) return now;
     return Math.floor(this.millionths(now) / MILLION);
   }
 
@@ -28,8 +28,8 @@ export class NodeClock {
 
   /** Sets the drift from now on. Positive values make the clocks run fast. */
   drift(ppm: number, now: number): void {
-    this.shown = this.millionths(now);
-    this.shownAt = now;
+    this.reading = this.millionths(now);
+    this.readingAt = now;
     this.driftPpm = ppm;
   }
 
@@ -40,6 +40,6 @@ export class NodeClock {
   }
 
   private millionths(now: number): number {
-    return this.shown + (now - this.shownAt) * (MILLION + this.driftPpm);
+    return this.reading + (now - this.readingAt) * (MILLION + this.driftPpm);
   }
 }

@@ -23,7 +23,7 @@ export class PairLists {
   private readonly filled: Int32Array;
   private chunks = new Int32Array(CHUNK_WORDS * 64);
   /** Offset of the first chunk that has never been allocated. */
-  private untouched = 0;
+  private allocated = 0;
   /** Head of the free list of chunks. */
   private free = NONE;
 
@@ -114,13 +114,13 @@ export class PairLists {
       this.free = this.chunks[chunk]!;
       return chunk;
     }
-    if (this.untouched === this.chunks.length) {
+    if (this.allocated === this.chunks.length) {
       const larger = new Int32Array(2 * this.chunks.length);
       larger.set(this.chunks);
       this.chunks = larger;
     }
-    this.untouched += CHUNK_WORDS;
-    return this.untouched - CHUNK_WORDS;
+    this.allocated += CHUNK_WORDS;
+    return this.allocated - CHUNK_WORDS;
   }
 
   private release(chunk: number): void {

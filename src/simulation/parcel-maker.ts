@@ -1,9 +1,9 @@
 /** Wraps messages in parcels. Consecutive sends of one message reuse its size and digest. */
 
 import { Digest } from '../node/fields';
-import type { Catalogue, Message } from '../node/message';
+import type { Catalog, Message } from '../node/message';
 import type { Parcel } from './emulnet';
-import type { SentMessages } from './sent-messages';
+import type { MutationDetector } from './sent-messages';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -27,12 +27,12 @@ export class ParcelMaker {
    * @param sent present if messages are checked for mutation
    */
   constructor(
-    private readonly messages: Catalogue,
-    isCompared: boolean,
-    private readonly sent: SentMessages | undefined,
+    private readonly messages: Catalog,
+    hasFingerprint: boolean,
+    private readonly sent: MutationDetector | undefined,
     private readonly bytesOf?: (message: Message) => number | undefined,
   ) {
-    this.isDigested = isCompared || sent !== undefined;
+    this.isDigested = hasFingerprint || sent !== undefined;
   }
 
   /** The result is valid until the next call. */
@@ -52,7 +52,7 @@ export class ParcelMaker {
     parcel.type = kind.number;
     parcel.digestLow = digest.low;
     parcel.digestHigh = digest.high;
-    this.sent?.note(message, digest.low, digest.high);
+    this.sent?.onSend(message, digest.low, digest.high);
     return parcel;
   }
 }

@@ -21,7 +21,7 @@ export class RandomRoot {
   private readonly words: readonly [number, number, number, number];
 
   constructor(seed: string) {
-    const expand = seedrandom(spelledOut(seed));
+    const expand = seedrandom(encodeSeed(seed));
     this.words = [expand.int32(), expand.int32(), expand.int32(), expand.int32()];
   }
 
@@ -31,8 +31,8 @@ export class RandomRoot {
   }
 
   /** A stateless function from keys to random numbers for this name. */
-  keyed(name: string): KeyedDraw {
-    return new KeyedDraw(...this.keys(name));
+  keyed(name: string): KeyedRandom {
+    return new KeyedRandom(...this.keys(name));
   }
 
   /** Derives the two hash keys for a name. */
@@ -51,7 +51,7 @@ export class RandomRoot {
  * ARC4 repeats its key and uses only the low byte of each character, so `1` and `11` would be the
  * same seed. A length prefix and four hex digits per code unit give each seed a distinct key.
  */
-function spelledOut(seed: string): string {
+function encodeSeed(seed: string): string {
   const units = Array.from({ length: seed.length }, (_, i) =>
     seed.charCodeAt(i).toString(16).padStart(4, '0'),
   );
@@ -80,7 +80,7 @@ export class Stream {
   }
 
   /** A uniform integer in [low, high]. */
-  whole(low: number, high: number): number {
+  integer(low: number, high: number): number {
     return low + this.below(high - low + 1);
   }
 
@@ -90,7 +90,7 @@ export class Stream {
   }
 }
 
-export class KeyedDraw {
+export class KeyedRandom {
   constructor(
     private readonly key0: number,
     private readonly key1: number,

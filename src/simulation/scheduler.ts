@@ -34,7 +34,7 @@ const SWEEP_FROM = 1024;
 const RECORD_WORDS = 10;
 const RECORD_DOUBLES = RECORD_WORDS / 2;
 const [DATA, CAUSE] = [0, 1] as const;
-const [NODE, X, Y, WHAT, BUCKET, GENERATION] = [4, 5, 6, 7, 8, 9] as const;
+const [NODE, X, Y, TAG, BUCKET, GENERATION] = [4, 5, 6, 7, 8, 9] as const;
 
 /** Identifies a queued entry for `cancel`. */
 export type Handle = number;
@@ -57,7 +57,7 @@ export class Scheduler {
   private readonly refs: unknown[] = [];
   private capacity = 0;
   /** Index of the first entry that has never been allocated. */
-  private untouched = 0;
+  private allocated = 0;
   /** A stack of free entries, with `freed` elements. */
   private free = new Int32Array(0);
   private freed = 0;
@@ -91,7 +91,7 @@ export class Scheduler {
     time: number,
     lane: number,
     rank: number,
-    what: number,
+    tag: number,
     node: number,
     x: number,
     y: number,
@@ -111,7 +111,7 @@ export class Scheduler {
     words[word + NODE] = node;
     words[word + X] = x;
     words[word + Y] = y;
-    words[word + WHAT] = what;
+    words[word + TAG] = tag;
     words[word + BUCKET] = lane * this.order.ranks + rank;
     words[word + GENERATION] = generation;
     this.refs[entry] = ref;
@@ -122,8 +122,8 @@ export class Scheduler {
 
   // Payload accessors, valid from `take` until the next call of `schedule`.
 
-  what(entry: number): number {
-    return this.words[entry * RECORD_WORDS + WHAT]!;
+  tag(entry: number): number {
+    return this.words[entry * RECORD_WORDS + TAG]!;
   }
 
   node(entry: number): number {
@@ -164,7 +164,7 @@ export class Scheduler {
 
   has(handle: Handle): boolean {
     const entry = entryOf(handle);
-    if (entry >= this.untouched) return false;
+    if (entry >= this.allocated) return false;
     const generation = this.generation(entry);
     return isQueued(generation) && handle === generation * CAPACITY_MAX + entry;
   }
@@ -209,13 +209,13 @@ export class Scheduler {
   }
 
   /** Fills `entries` with the next entries of the current tick and lane, and returns the count. */
-  comingUp(entries: Int32Array): number {
+  peek(entries: Int32Array): number {
     return this.firstList === this.nearLists ? 0 : this.lists.peek(this.firstList, entries);
   }
 
   /** All queued entries, in no particular order. */
   *queued(): Generator<number> {
-    for (let entry = 0; entry < this.untouched; entry++) {
+    for (let entry = 0; entry < this.allocated; entry++) {
       if (isQueued(this.generation(entry))) yield entry;
     }
   }
@@ -235,7 +235,7 @@ export class Scheduler {
       const start = this.windowStart + (((passed & ~255) + slot) << (8 * level));
       if (start > limit) return this.stopAt(limit);
       this.now = start;
-      this.empty(first + slot);
+      this.cascade(first + slot);
       return true;
     }
     const time = this.overflow.firstTime();
@@ -272,7 +272,7 @@ export class Scheduler {
   }
 
   /** Reinserts a slot's entries in order. Each moves down at least one level. */
-  private empty(list: number): void {
+  private cascade(list: number): void {
     const { lists } = this;
     for (let entry = lists.shift(list); entry !== NONE; entry = lists.shift(list)) {
       this.placeInWindow(lists.second, entry);
@@ -315,8 +315,8 @@ export class Scheduler {
 
   private newEntry(): number {
     if (this.freed > 0) return this.free[--this.freed]!;
-    if (this.untouched === this.capacity) this.grow(this.capacity * 2);
-    return this.untouched++;
+    if (this.allocated === this.capacity) this.grow(this.capacity * 2);
+    return this.allocated++;
   }
 
   /** The entry must already have been removed from its list. */
@@ -388,7 +388,7 @@ class OverflowHeap {
 
   add(time: number, entry: number): void {
     this.items.push({ time, sequence: this.sequence++, entry });
-    this.rise(this.items.length - 1);
+    this.siftUp(this.items.length - 1);
   }
 
   take(): number {
@@ -396,7 +396,7 @@ class OverflowHeap {
     const last = this.items.pop()!;
     if (this.items.length > 0) {
       this.items[0] = last;
-      this.sink();
+      this.siftDown();
     }
     return entry;
   }
@@ -406,11 +406,11 @@ class OverflowHeap {
     this.items.length = 0;
     for (const item of items) {
       this.items.push(item);
-      this.rise(this.items.length - 1);
+      this.siftUp(this.items.length - 1);
     }
   }
 
-  private rise(index: number): void {
+  private siftUp(index: number): void {
     for (let child = index; child > 0;) {
       const parent = (child - 1) >>> 1;
       if (!this.swapIfBefore(child, parent)) return;
@@ -418,7 +418,7 @@ class OverflowHeap {
     }
   }
 
-  private sink(): void {
+  private siftDown(): void {
     for (let parent = 0; ;) {
       let child = 2 * parent + 1;
       if (child >= this.items.length) return;

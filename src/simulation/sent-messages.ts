@@ -4,9 +4,9 @@
  */
 
 import { Digest } from '../node/fields';
-import type { Catalogue, Message } from '../node/message';
+import type { Catalog, Message } from '../node/message';
 
-export class SentMessages {
+export class MutationDetector {
   private readonly digests = new WeakMap<
     Message,
     { readonly low: number; readonly high: number }
@@ -15,16 +15,16 @@ export class SentMessages {
   /** Messages that the running handler has received or sent. */
   private held: Message[] = [];
 
-  constructor(private readonly messages: Catalogue) {}
+  constructor(private readonly messages: Catalog) {}
 
   /** Records a send. The digest from the first send is the reference. */
-  note(message: Message, low: number, high: number): void {
+  onSend(message: Message, low: number, high: number): void {
     if (!this.digests.has(message)) this.digests.set(message, { low, high });
     this.held.push(message);
   }
 
   /** Records a delivery. Throws if the message has changed. */
-  give(message: Message): void {
+  onDeliver(message: Message): void {
     this.requireUnchanged(message);
     this.held.push(message);
   }

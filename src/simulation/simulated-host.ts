@@ -16,7 +16,7 @@ import type {
   TimerId,
   TimerKind,
 } from '../node/host';
-import type { Catalogue, Message, RecordedEvent } from '../node/message';
+import type { Catalog, Message, RecordedEvent } from '../node/message';
 import { Aborted } from './at-work';
 import { type DiskOptions, storageIdOf, type StorageOperation } from './disk';
 import type { EmulNet } from './emulnet';
@@ -49,8 +49,8 @@ export const ENTRY = { delivery: 1, timer: 2, disk: 3, action: 4 } as const;
 
 /** Describes a node program: its factory, messages and events. */
 export interface ProgramEntry {
-  readonly messages: Catalogue;
-  readonly events: Catalogue;
+  readonly messages: Catalog;
+  readonly events: Catalog;
   create(host: Host): Program;
   /** The size to report for a message, if it differs from the encoded size. */
   readonly bytesOf?: ((message: Message) => number | undefined) | undefined;
@@ -172,7 +172,7 @@ export class SimulatedHost extends Stream implements Host {
   }
 
   cancel(timer: TimerId): void {
-    const renamed = this.machineIfAny?.renamed.get(timer);
+    const renamed = this.machineIfAny?.rescheduledTimers.get(timer);
     this.world.scheduler.cancel(renamed ?? timer);
   }
 
@@ -186,8 +186,8 @@ export class SimulatedHost extends Stream implements Host {
     machine.deferred = [];
     machine.deferredCommands = 0;
     const { scheduler } = this.world;
-    for (const [timer, handle] of machine.renamed) {
-      if (!scheduler.has(handle)) machine.renamed.delete(timer);
+    for (const [timer, handle] of machine.rescheduledTimers) {
+      if (!scheduler.has(handle)) machine.rescheduledTimers.delete(timer);
     }
   }
 
@@ -196,21 +196,21 @@ export class SimulatedHost extends Stream implements Host {
     const { scheduler } = this.world;
     const { machine } = this;
     const rank = this.world.rankOf(this.self);
-    const known = new Map([...machine.renamed].map(([timer, handle]) => [handle, timer]));
+    const known = new Map([...machine.rescheduledTimers].map(([timer, handle]) => [handle, timer]));
     const deferred = machine.deferred ?? [];
     machine.deferred = undefined;
     this.world.paused.delete(this.self);
-    for (const { what, lane, x, boot, data, cause, ref, handle } of deferred) {
+    for (const { tag, lane, x, boot, data, cause, ref, handle } of deferred) {
       const { now } = scheduler;
-      const again = scheduler.schedule(now, lane, rank, what, this.self, x, boot, data, cause, ref);
-      if (what === ENTRY.timer) machine.renamed.set(known.get(handle) ?? handle, again);
+      const again = scheduler.schedule(now, lane, rank, tag, this.self, x, boot, data, cause, ref);
+      if (tag === ENTRY.timer) machine.rescheduledTimers.set(known.get(handle) ?? handle, again);
     }
   }
 
   record(event: RecordedEvent): void {
     const { entry, eventDigest, log } = this.world;
     const kind = entry.events.kindOf(event);
-    if (log.isCompared) {
+    if (log.hasFingerprint) {
       eventDigest.reset();
       entry.events.digest(event, eventDigest, kind);
     }

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
-import { plannedNodes } from '../../src/cli/cluster-plan';
+import { planNodes } from '../../src/cli/cluster-plan';
 import { writeIdentity } from '../../src/server/identity';
 import { RespClient } from '../../src/server/resp/resp-client';
 import { ask } from '../support/ask-program';
@@ -43,7 +43,7 @@ function store(
 
 /** Names, ports and whom they join. */
 async function planIn(here: Folder, count: number, first = 7001): Promise<string[]> {
-  const plan = await plannedNodes(here.at('data'), count, first);
+  const plan = await planNodes(here.at('data'), count, first);
   return plan.map(({ id, port, join }) => [id, port, ...join].join(' '));
 }
 
@@ -122,7 +122,7 @@ test('nodes go on with their data, with new ones, and end with the command, howe
   const first = start(a.here, 1, port);
   await first.printed(/^To talk to them: /);
   const client = await RespClient.connect({ host: 'localhost', port });
-  await client.ask('SET', 'k', 'v');
+  await client.send('SET', 'k', 'v');
   client.close();
   first.program.kill('SIGKILL');
   await once(first.program, 'close');
@@ -131,7 +131,7 @@ test('nodes go on with their data, with new ones, and end with the command, howe
   const second = start(a.here, 2, port);
   await second.printed(/^To talk to them: /);
   const other = await RespClient.connect({ host: 'localhost', port: port + 1 });
-  expect(String((await other.ask('GET', 'k')).bytes)).toBe('v');
+  expect(String((await other.send('GET', 'k')).bytes)).toBe('v');
   other.close();
   second.program.kill('SIGTERM');
   expect(await once(second.program, 'close')).toEqual([0, null]);

@@ -1,5 +1,5 @@
 import { mkdirSync, readdirSync, statSync, symlinkSync, truncateSync, utimesSync } from 'node:fs';
-import { copyFolder } from '../../src/cli/copy-folder';
+import { copyDirectory } from '../../src/cli/copy-folder';
 import { folderPerTest } from '../support/cli-program';
 
 const a = folderPerTest();
@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 
 const copied = () => {
-  copyFolder(a.here.at('from'), a.here.at('to'));
+  copyDirectory(a.here.at('from'), a.here.at('to'));
   return readdirSync(a.here.at('to'), { recursive: true }).sort();
 };
 
@@ -33,7 +33,7 @@ test('a link to a folder that it is in has an end, and so has a copy into the fo
   mkdirSync(here.at('from/in'));
   symlinkSync('..', here.at('from/in/up'));
   mkdirSync(here.at('from/tmp'));
-  copyFolder(here.at('from'), here.at('from/tmp/copy'));
+  copyDirectory(here.at('from'), here.at('from/tmp/copy'));
   expect(readdirSync(here.at('from/tmp/copy'), { recursive: true })).toEqual(['in']);
 });
 

@@ -1,7 +1,7 @@
 import '../support/as-application';
 import { spawnSync } from 'node:child_process';
-import { fitted } from '../../src/cli/fitted';
-import { shellWord } from '../../src/cli/shell';
+import { wrapTerminalLine } from '../../src/cli/fitted';
+import { quoteShellArg } from '../../src/cli/shell';
 
 const width = (text: string) => text.length;
 
@@ -29,13 +29,13 @@ test.each([
     ['replay   ./Application \\', '           run \\', '           x.conf'],
   ],
 ])('of %s', (_, line, lines) => {
-  expect(fitted(line, 20, width)).toEqual(lines);
+  expect(wrapTerminalLine(line, 20, width)).toEqual(lines);
 });
 
 test('a shell takes a broken command for the whole one', () => {
   const words = ['run', "it's", 'a  b', '7\u200b x', 'C:\\x', '"$HOME"', '--seed=-1 2'];
-  const command = `./Application ${words.map((word) => shellWord(word, 'posix')).join(' ')}`;
-  const lines = fitted(`Replay: ${command}`, 20, width);
+  const command = `./Application ${words.map((word) => quoteShellArg(word, 'posix')).join(' ')}`;
+  const lines = wrapTerminalLine(`Replay: ${command}`, 20, width);
   expect(lines.length).toBeGreaterThan(words.length);
   const print = lines.slice(1).join('\n').replace('./Application', "printf '%s\\n'");
   expect(spawnSync('sh', ['-c', print], { encoding: 'utf8' }).stdout).toBe(`${words.join('\n')}\n`);
@@ -43,9 +43,9 @@ test('a shell takes a broken command for the whole one', () => {
 
 test('a command stays on the line where there is room for it', () => {
   const line = 'Some of it failed for want of time. Replay: ./Application run x.conf';
-  expect(fitted(line, 50, width)).toEqual([
+  expect(wrapTerminalLine(line, 50, width)).toEqual([
     'Some of it failed for want of time. Replay:',
     '  ./Application run x.conf',
   ]);
-  expect(fitted(line, 68, width)).toEqual([line]);
+  expect(wrapTerminalLine(line, 68, width)).toEqual([line]);
 });

@@ -23,7 +23,9 @@ function healthy(nodes: readonly RunningNode[]): Promise<void> {
     nodes.every((node) => {
       const { owners, movement } = node.status().ring!;
       return (
-        node.trouble() === undefined && owners.length === nodes.length && movement === undefined
+        node.healthProblem() === undefined &&
+        owners.length === nodes.length &&
+        movement === undefined
       );
     }),
   );
@@ -40,7 +42,7 @@ async function startAll(
     const port = ports[number - 1];
     started.push(
       await nodes.start(number, {
-        folder: `${directory}/${number}`,
+        directory: `${directory}/${number}`,
         ...(port === undefined ? {} : { port }),
       }),
     );
@@ -93,7 +95,7 @@ test.each(['intact', 'damaged'])(
       await succeeds('./Application salvage --data-dir drill/1 --yes');
     }
     const join = [{ host: LOOPBACK, port: live.ports[1]! }];
-    const node = await copies.start(1, { folder: a.here.at('drill/1'), join });
+    const node = await copies.start(1, { directory: a.here.at('drill/1'), join });
     await succeeds(
       `./Application owners force-remove node2 node3 --port ${copies.ports[0]!} --yes`,
     );

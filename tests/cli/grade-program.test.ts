@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { ask, askCommand, resultOf } from '../support/ask-program';
 import { APPLICATION, ENVIRONMENT, type Folder, folderPerTest, ROOT } from '../support/cli-program';
 import { gradeProgramCommand } from '../../src/cli/grade-program';
-import { runInTurns, ScenarioRuns } from '../../src/cli/program-runs';
+import { runRoundRobin, ScenarioRuns } from '../../src/cli/program-runs';
 import { readCourseScenarios } from '../../src/cli/scenario-file';
 import { fileOf, WRITTEN_LOGS, type WrittenName } from '../course/grade/written-logs';
 
@@ -96,7 +96,7 @@ test('the points of every run, their spread, and what the worst lacks', async ()
   expect(stdout).toContain(`
 singlefailure: 1 of 4 runs crashed (SIGSEGV)
 singlefailure, the worst run, number 3, earned 0 of 30 points: it crashed (SIGSEGV)
-It said: no such node
+It lastError: no such node
 `);
   expect(lines.at(-1)).toBe(
     '2 of 4 runs did not earn all 30 points. Again: ./Application grade --program mp --runs 4',
@@ -222,10 +222,10 @@ describe('a run that fails earns nothing, whatever its log has', () => {
       Promise.resolve({
         log: undefined,
         failure: 'failed',
-        isTooLate: tooLate[scenario.runs.length]!,
-        said: '',
+        isTimedOut: tooLate[scenario.runs.length]!,
+        lastError: '',
       });
-    await runInTurns({ run }, [scenario], tooLate.length, limits);
+    await runRoundRobin({ run }, [scenario], tooLate.length, limits);
     expect(scenario.runs).toHaveLength(tooLate.length);
   });
 

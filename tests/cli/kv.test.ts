@@ -52,10 +52,10 @@ test.each([
   [['info'], ['  ── Cluster Members (3) ──\n    [ALIVE] n1\n    [ALIVE] n3\n    [DOWN]  n2']],
 ])('%j', async (lines, expected) => {
   await withServer(new ClusterKeyValues(), async (port) => {
-    const session = await KvSession.begin({ host, port });
+    const session = await KvSession.connect({ host, port });
     const said: unknown[] = [];
-    for (const line of lines) said.push((await session.answer(line))?.text);
-    session.end();
+    for (const line of lines) said.push((await session.execute(line))?.text);
+    session.close();
     expect(said).toEqual(expected);
   });
 });
@@ -65,10 +65,10 @@ test('a server that asks for a password is told it, by load, too', async () => {
   writeFileSync(join(a.here.path, 'password'), `${password}\n`);
   const answered = async (port: number) => {
     const server = { host, port };
-    await expect(KvSession.begin(server)).rejects.toThrow('NOAUTH');
-    const session = await KvSession.begin(server, { password });
-    expect(await session.answer('put k v')).toEqual({ text: '  OK', exitCode: 0 });
-    session.end();
+    await expect(KvSession.connect(server)).rejects.toThrow('NOAUTH');
+    const session = await KvSession.connect(server, { password });
+    expect(await session.execute('put k v')).toEqual({ text: '  OK', exitCode: 0 });
+    session.close();
     const flags = ['--host', host, '--port', String(port), '--ops', '10'];
     expect(await ask(a.here, 'load', ...flags)).toMatchObject({ code: 2 });
     const told = await ask(a.here, 'load', ...flags, '--password-file', 'password');
@@ -88,9 +88,9 @@ test.each([
   ['get a b', 2, 'type get KEY'],
 ])('%s is an error', async (line, exitCode, problem) => {
   await withServer(new ClusterKeyValues(), async (port) => {
-    const session = await KvSession.begin({ host, port });
-    expect(await session.answer(line)).toEqual({ text: `  ERROR: ${problem}`, exitCode });
-    session.end();
+    const session = await KvSession.connect({ host, port });
+    expect(await session.execute(line)).toEqual({ text: `  ERROR: ${problem}`, exitCode });
+    session.close();
   });
 });
 
@@ -98,16 +98,16 @@ test('where the server has gone it says so, and finds it when it is back', async
   const store = new MapKeyValues();
   const first = new RespServer(store);
   const { port } = await first.listen(0, host);
-  const session = await KvSession.begin({ host, port });
-  await session.answer('put k v');
+  const session = await KvSession.connect({ host, port });
+  await session.execute('put k v');
   await first.close();
-  const gone = await session.answer('get k');
+  const gone = await session.execute('get k');
   expect(gone?.exitCode).toBe(1);
   expect(gone?.text).toMatch(/nothing was done. The next command connects again.$/);
   const second = new RespServer(store);
   await second.listen(port, host);
-  expect(await session.answer('get k')).toEqual({ text: '  VALUE: v', exitCode: 0 });
-  session.end();
+  expect(await session.execute('get k')).toEqual({ text: '  VALUE: v', exitCode: 0 });
+  session.close();
   await second.close();
 });
 
@@ -117,8 +117,8 @@ test.each([
   ['get k', 'nothing was done'],
 ])('%s, and then no answer: %s', async (line, outcome) => {
   await withAnswers(['+PONG\r\n'], async (port) => {
-    const session = await KvSession.begin({ host, port });
-    expect((await session.answer(line))?.text).toContain(`the connection was lost; ${outcome}`);
+    const session = await KvSession.connect({ host, port });
+    expect((await session.execute(line))?.text).toContain(`the connection was lost; ${outcome}`);
   });
 });
 

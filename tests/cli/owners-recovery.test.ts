@@ -33,13 +33,13 @@ async function start(...nodes: number[]): Promise<void> {
     const started = await RunningNode.start({
       id: `node${node}`,
       ...contactOf(node),
-      folder: folderOf(node),
+      directory: folderOf(node),
       join: founders.map(contactOf),
       bootstrapExpect: founders.includes(node) ? founders.length : undefined,
       settings,
       log: () => undefined,
-      waits: () => undefined,
-      ended: () => undefined,
+      onPeerFailure: () => undefined,
+      onExit: () => undefined,
     });
     running.set(node, started);
   };
@@ -57,7 +57,7 @@ async function createCluster(size: number): Promise<void> {
   for (const node of range(1, 5)) ports.set(node, await freePort());
   founders = range(1, size);
   await start(...founders);
-  await until(() => [...running.values()].every((node) => node.trouble() === undefined));
+  await until(() => [...running.values()].every((node) => node.healthProblem() === undefined));
   await untilStatus(ALL_WELL);
   expect(await redis(1, 'MSET', ...KEYS.flatMap((key) => [key, key]))).toBe('OK');
   await until(() => copies() === 3);
@@ -71,7 +71,7 @@ function copies(): number {
 
 async function redis(node: number, ...words: string[]): Promise<string> {
   const client = await RespClient.connect(contactOf(node));
-  const { bytes } = await client.ask(...words);
+  const { bytes } = await client.send(...words);
   client.close();
   return String(bytes);
 }

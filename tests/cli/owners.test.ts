@@ -132,15 +132,15 @@ test('a spare takes the place of an owner, which then serves clients and owns no
     const access = { password: 'of clients', certificates: OF_NODE };
     const first = await nodes.start(1, access);
     const second = await nodes.start(2, access);
-    const folder = a.here.at('spare');
-    await nodes.start(3, { ...access, folder, isSpare: true });
+    const directory = a.here.at('spare');
+    await nodes.start(3, { ...access, directory, isSpare: true });
     const until = async (isSo: () => boolean) => {
       while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 20));
     };
     await until(() => second.status().ring!.owners.join(' ') === 'n1 n2');
     await until(() => second.status().members.length === 3);
     // From then on it does not ask to be one.
-    await until(() => readIdentity(folder)!.isMember);
+    await until(() => readIdentity(directory)!.isMember);
     expect(second.status().ring!.owners).toEqual(['n1', 'n2']);
     const port = String(nodes.ports[1]);
     const node = ['--host', '127.0.0.1', '--port', port, '--tls-ca', 'ca.pem'];

@@ -1,7 +1,7 @@
 import { ask, askCommand } from '../support/ask-program';
 import { Application } from '../../src/experiment/application';
 import { advance } from '../../src/cli/advance';
-import { protocolsFrom } from '../../src/cli/protocol-module';
+import { loadProtocols } from '../../src/cli/protocol-module';
 import { readYaml } from '../../src/scenario/yaml/read';
 import { folderPerTest } from '../support/cli-program';
 import { BEATS, bent, doingInPeriod, LIVES, NOTING_LIVES } from '../support/users-protocols';
@@ -254,7 +254,7 @@ describe('a module that breaks the contract', () => {
 
   test('does not end', async () => {
     a.here.write('mine.js', doingInPeriod('for (;;);'));
-    const protocols = await protocolsFrom(a.here.at('mine.js'));
+    const protocols = await loadProtocols(a.here.at('mine.js'));
     const text = new TextEncoder().encode(SCENARIO);
     const scenario = readYaml('x.yaml', text, [], protocols).scenarioFor('1');
     const application = new Application(scenario, '1');

@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => nodes.end());
 
-const start = () => nodes.start(1, { folder: a.here.at('data/1') });
+const start = () => nodes.start(1, { directory: a.here.at('data/1') });
 const port = () => nodes.ports.at(-1)!;
 const files = () =>
   Object.fromEntries(
@@ -37,7 +37,7 @@ test.each([0, 2])(
   async (starts) => {
     const log = await damageNode();
     for (let i = 0; i < starts; i++) {
-      expect((await start()).trouble()).toContain('salvage');
+      expect((await start()).healthProblem()).toContain('salvage');
       await nodes.stop();
     }
     const before = files();
@@ -48,7 +48,7 @@ test.each([0, 2])(
 
     expect(await askCommand(a.here, SALVAGE)).toMatchObject({ code: 0, stderr: '' });
     expect(Object.values(files())).toContainEqual(log);
-    expect((await start()).trouble()).toBeUndefined();
+    expect((await start()).healthProblem()).toBeUndefined();
     expect(await call(port(), 'MGET', 'a', 'b', 'c')).toEqual(['value a', null, 'value c']);
     expect(await call(port(), 'SET', 'b', 'new')).toBe('OK');
     await nodes.stop();

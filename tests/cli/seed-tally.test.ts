@@ -1,5 +1,5 @@
-import type { Shortfall } from '../../src/experiment/judge';
-import type { JudgedRun } from '../../src/cli/judged-runs';
+import type { UnmetExpectation } from '../../src/experiment/judge';
+import type { CheckedRun } from '../../src/cli/judged-runs';
 import { SeedTally } from '../../src/cli/seed-tally';
 
 interface Told {
@@ -10,28 +10,28 @@ interface Told {
 }
 
 /** A run with a seed in which these checks failed, those are open, and these steps did nothing. */
-function runOf(seed: string, { file = 'x', fails = [], open = [], idle = [] }: Told): JudgedRun {
-  const shortfalls = [...fails, ...open].map((name): Shortfall => {
-    const isOpen = open.includes(name);
-    const did = isOpen ? 'is open' : 'failed';
+function runOf(seed: string, { file = 'x', fails = [], open = [], idle = [] }: Told): CheckedRun {
+  const unmet = [...fails, ...open].map((name): UnmetExpectation => {
+    const isUndecided = open.includes(name);
+    const verb = isUndecided ? 'is open' : 'failed';
     const reason = `seen with ${seed}`;
-    const place = name.charCodeAt(0);
-    return { name, did, reason, line: '', isOpen, isExplained: !isOpen, place };
+    const index = name.charCodeAt(0);
+    return { name, verb, reason, line: '', isUndecided, isExplainable: !isUndecided, index };
   });
   return {
     file,
     name: file,
     seed,
     fingerprint: '',
-    judgement: { result: 'good', inWords: '', shortfalls },
+    judgement: { result: 'good', summary: '', unmet },
     idleSteps: idle.map((id) => ({ id, why: 'no such message' })),
     replay: `run ${seed}`,
     view: undefined,
-    explain: ({ name, isExplained }) => (isExplained ? `explain ${seed} ${name}` : undefined),
+    explain: ({ name, isExplainable }) => (isExplainable ? `explain ${seed} ${name}` : undefined),
   };
 }
 
-function tallyOf(...runs: readonly JudgedRun[]): SeedTally {
+function tallyOf(...runs: readonly CheckedRun[]): SeedTally {
   const tally = new SeedTally();
   for (const run of runs) tally.add(run);
   return tally;

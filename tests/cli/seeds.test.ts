@@ -1,4 +1,4 @@
-import { onOneLine } from '../../src/scenario/input-error';
+import { escapeControlCharacters } from '../../src/scenario/input-error';
 import { ask, askCommand } from '../support/ask-program';
 import { folderPerTest, QUICK, type Result, SHORT } from '../support/cli-program';
 
@@ -36,7 +36,7 @@ test.each(['-5', '--json', 'two words', '$(false)', "it's", 'é', '~', '*', 'a\u
     const { here } = a;
     const run = await ask(here, 'x.conf', `--seed=${seed}`);
     expect(run.code).toBe(0);
-    expect(run.firstLine.endsWith(`, seed ${onOneLine(seed)}`)).toBe(true);
+    expect(run.firstLine.endsWith(`, seed ${escapeControlCharacters(seed)}`)).toBe(true);
     const again = await askCommand(here, run.replay);
     expect(again.firstLine).toBe(run.firstLine);
     expect(again.fingerprint).toBe(run.fingerprint);

@@ -8,7 +8,7 @@ test('disk errors are logged with their code, and a full disk once a minute', ()
   const log = new ServeLog('node1', 'json');
   const fail = (kind: 'diskFull' | 'diskFailed', code: string) => {
     const event: StorageEvent = { kind, operation: 'append', file: 'log', code };
-    log.sayEvent(
+    log.writeEvent(
       event,
       (value) => value as never,
       () => undefined,

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
-import { type Shell, shellWord, withEnvironment } from '../../src/cli/shell';
-import { onOneLine } from '../../src/scenario/input-error';
+import { type Shell, quoteShellArg, withEnvironment } from '../../src/cli/shell';
+import { escapeControlCharacters } from '../../src/scenario/input-error';
 import { tries } from '../support/trials';
 
 const SHELLS: readonly Shell[] = ['posix', 'cmd', 'powershell'];
@@ -69,7 +69,7 @@ function windowsArguments(line: string): string[] {
 
 test.each(SHELLS)('plain words stay as they are in %s', (shell) => {
   for (const word of ['7', '007', 'testcases/create.conf', './x.conf', 'a_b-c.d:e']) {
-    expect(shellWord(word, shell)).toBe(word);
+    expect(quoteShellArg(word, shell)).toBe(word);
   }
 });
 
@@ -95,14 +95,14 @@ test.each([
   ['powershell', "it's\u202e", "('it''s'+[char]0x202e+'')"],
   ['cmd', 'a\u202eb', '"a\\u202eb"'],
 ] as const)('%s takes %j as %s', (shell, text, word) => {
-  expect(shellWord(text, shell)).toBe(word);
+  expect(quoteShellArg(text, shell)).toBe(word);
 });
 
 test('a real shell takes back any words', () => {
   const print = 'process.stdout.write(JSON.stringify(process.argv.slice(1)))';
   fc.assert(
     fc.property(fc.array(anyWord, { minLength: 40, maxLength: 80 }), (words) => {
-      const spelled = words.map((word) => shellWord(word, 'posix')).join(' ');
+      const spelled = words.map((word) => quoteShellArg(word, 'posix')).join(' ');
       const command = `'${process.execPath}' -e '${print}' -- ${spelled}`;
       const { stdout } = spawnSync('sh', ['-c', command], { encoding: 'utf8' });
       expect(JSON.parse(stdout)).toEqual(words);
@@ -112,12 +112,12 @@ test('a real shell takes back any words', () => {
 });
 
 /** What cmd has a way to write. */
-const cmdWord = anyWord.filter((text) => onOneLine(text) === text);
+const cmdWord = anyWord.filter((text) => escapeControlCharacters(text) === text);
 
 test('cmd and the program behind it take back any words', () => {
   fc.assert(
     fc.property(fc.array(cmdWord, { maxLength: 6 }), (words) => {
-      const spelled = words.map((word) => shellWord(word, 'cmd')).join(' ');
+      const spelled = words.map((word) => quoteShellArg(word, 'cmd')).join(' ');
       expect(windowsArguments(throughCmd(spelled))).toEqual(words);
     }),
     { seed: 2, numRuns: tries(3000) },
@@ -128,7 +128,7 @@ test('cmd takes them back from a batch file, such as npx is', () => {
   fc.assert(
     fc.property(cmdWord, (word) => {
       // A batch file passes its arguments on without looking for names again.
-      const once = throughCmd(shellWord(word, 'cmd'));
+      const once = throughCmd(quoteShellArg(word, 'cmd'));
       const twice = throughCmd(once.replaceAll('%', '\ue000')).replaceAll('\ue000', '%');
       expect(windowsArguments(twice)).toEqual([word]);
     }),
@@ -152,7 +152,7 @@ function throughPowershell(spelled: string): string {
 test('PowerShell takes back any words', () => {
   fc.assert(
     fc.property(anyWord, (word) => {
-      const spelled = shellWord(word, 'powershell');
+      const spelled = quoteShellArg(word, 'powershell');
       if (spelled === word) expect(word).toMatch(/^[\w./\\:][\w./\\:@+=-]*$/);
       else expect(throughPowershell(spelled)).toBe(word);
     }),

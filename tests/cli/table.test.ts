@@ -1,4 +1,4 @@
-import { tableText } from '../../src/cli/table';
+import { formatTable } from '../../src/cli/table';
 
 test('columns are as wide as what stands in them on the screen', () => {
   const columns = [
@@ -11,7 +11,7 @@ test('columns are as wide as what stands in them on the screen', () => {
     ['\u001b[32mgreen\u001b[39m', 1234567, ''],
     ['', '-', 'e\u0301 last'],
   ];
-  expect(tableText(columns, rows).split('\n')).toEqual([
+  expect(formatTable(columns, rows).split('\n')).toEqual([
     'key      count  of',
     '古い         7  a',
     '\u001b[32mgreen\u001b[39m  1234567',
@@ -25,13 +25,13 @@ test('a table that is too wide has its heads folded, then its widest column', ()
     { head: 'cluster.membership.remove', align: 'right' },
   ] as const;
   const rows = [['false suspicions', 10]];
-  expect(tableText(columns, rows, 30).split('\n')).toEqual([
+  expect(formatTable(columns, rows, 30).split('\n')).toEqual([
     'measure               cluster.',
     '                   membership.',
     '                        remove',
     'false suspicions            10',
   ]);
-  expect(tableText(columns, rows, 21).split('\n')).toEqual([
+  expect(formatTable(columns, rows, 21).split('\n')).toEqual([
     'measure      cluster.',
     '              members',
     '                 hip.',
@@ -42,5 +42,5 @@ test('a table that is too wide has its heads folded, then its widest column', ()
 });
 
 test('a table without rows is its head', () => {
-  expect(tableText([{ head: 'key', align: 'left' }], [])).toBe('key');
+  expect(formatTable([{ head: 'key', align: 'left' }], [])).toBe('key');
 });

@@ -1,4 +1,4 @@
-import { thisShell } from '../../src/cli/this-shell';
+import { detectShell } from '../../src/cli/this-shell';
 
 const WINDOWS_PATHS = 'C:\\Program Files\\WindowsPowerShell\\Modules;C:\\WINDOWS\\Modules';
 
@@ -12,9 +12,9 @@ test.each([
   ['win32', { MSYSTEM: 'MINGW64', PSModulePath: `C:\\x;${WINDOWS_PATHS}` }, 'posix'],
   ['win32', { SHELL: '/usr/bin/bash' }, 'posix'],
 ] as const)('on %s with %j it is %s', (platform, env, shell) => {
-  expect(thisShell(platform, env)).toBe(shell);
+  expect(detectShell(platform, env)).toBe(shell);
 });
 
 test('here it is one of the three', () => {
-  expect(['posix', 'cmd', 'powershell']).toContain(thisShell());
+  expect(['posix', 'cmd', 'powershell']).toContain(detectShell());
 });

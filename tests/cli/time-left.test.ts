@@ -1,10 +1,10 @@
-import { roughly, TimeLeft } from '../../src/cli/time-left';
+import { formatRoughDuration, TimeLeft } from '../../src/cli/time-left';
 
 /** What is told when so much is done, and what is true, of work that takes `secondsAt`. */
 function told(total: number, steps: readonly number[], secondsAt: (done: number) => number) {
   const timeLeft = new TimeLeft(total);
   return steps.map((done) => {
-    const left = timeLeft.after(done, secondsAt(done));
+    const left = timeLeft.estimate(done, secondsAt(done));
     return left === undefined ? undefined : left / (secondsAt(total) - secondsAt(done));
   });
 }
@@ -44,5 +44,5 @@ test.each([
   [5000, '83 min'],
   [52_200, '15 h'],
 ])('%d seconds are roughly %s', (seconds, words) => {
-  expect(roughly(seconds)).toBe(words);
+  expect(formatRoughDuration(seconds)).toBe(words);
 });

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { buildSync } from 'esbuild';
-import { TooLong, withinTime } from '../../src/cli/time-limit';
+import { TimeLimitError, withTimeLimit } from '../../src/cli/time-limit';
 
 const LIMIT_MS = 100;
 
@@ -15,7 +15,7 @@ test('a program that was stopped for longer than the limit resumes', () => {
     stopProcess(3 * LIMIT_MS);
     return 'done';
   };
-  expect(withinTime(work, LIMIT_MS)).toBe('done');
+  expect(withTimeLimit(work, LIMIT_MS)).toBe('done');
 });
 
 test('what does not end is ended, time after time', () => {
@@ -23,9 +23,9 @@ test('what does not end is ended, time after time', () => {
     for (;;);
   };
   for (let time = 0; time < 3; time++) {
-    expect(() => withinTime(work, LIMIT_MS)).toThrow(new TooLong(LIMIT_MS));
+    expect(() => withTimeLimit(work, LIMIT_MS)).toThrow(new TimeLimitError(LIMIT_MS));
   }
-  expect(withinTime(() => 'done', LIMIT_MS)).toBe('done');
+  expect(withTimeLimit(() => 'done', LIMIT_MS)).toBe('done');
 });
 
 /** Runs a script beside the code under test, in a program of its own: all threads of a program share its limits. */

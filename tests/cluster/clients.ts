@@ -1,6 +1,6 @@
 /** Clients of a cluster that write, read and delete a few keys, and keep a ledger of what they asked and were told. */
 
-import { Disconnected, RespClient } from '../../src/server/resp/resp-client';
+import { ConnectionError, RespClient } from '../../src/server/resp/resp-client';
 import type { RandomRoot, Stream } from '../../src/simulation/random';
 import type { Operation } from './linearizable';
 
@@ -129,7 +129,7 @@ export class Clients {
       this.connections.set(number, connection);
       return connection;
     } catch (error) {
-      if (error instanceof Disconnected) return undefined;
+      if (error instanceof ConnectionError) return undefined;
       throw error;
     }
   }
@@ -174,14 +174,14 @@ async function answerTo(
 ): Promise<Told> {
   const words = [COMMANDS[kind], key, ...rest];
   try {
-    const { isError, bytes } = await connection.ask(...words);
+    const { isError, bytes } = await connection.send(...words);
     const text = bytes?.toString();
     if (!isError) return { value: kind === 'delete' && text === '0' ? undefined : text };
     if (text?.startsWith('UNAVAILABLE') === true) return 'no effect';
     if (text?.startsWith('UNKNOWN') === true) return 'unknown';
     throw new Error(`${words.join(' ')} was answered with ${text}`);
   } catch (error) {
-    if (error instanceof Disconnected) return 'unknown';
+    if (error instanceof ConnectionError) return 'unknown';
     throw error;
   }
 }

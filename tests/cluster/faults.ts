@@ -159,8 +159,8 @@ export function* planOf(chance: Stream, nodes: number): Generator<Step, never> {
     const left = [...NAMES];
     while (left.length > 0) {
       const [fault] = left.splice(chance.below(left.length), 1);
-      const answers = chance.whole(1, ANSWERS_MAX);
-      const node = fault === 'first node wiped' ? 1 : chance.whole(1, nodes);
+      const answers = chance.integer(1, ANSWERS_MAX);
+      const node = fault === 'first node wiped' ? 1 : chance.integer(1, nodes);
       yield { fault: fault!, node, answers };
     }
   }

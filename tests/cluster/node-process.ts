@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { Disconnected, RespClient } from '../../src/server/resp/resp-client';
+import { ConnectionError, RespClient } from '../../src/server/resp/resp-client';
 import { freePort } from '../support/free-port';
 import { CLOCK_SHIM_FLAG } from './clock-shim';
 
@@ -224,13 +224,13 @@ export class NodeProcess {
       const timeout = setTimeout(() => {
         client.close();
       }, PATIENCE_MS);
-      const { isError } = await client.ask('SET', 'probe', '').finally(() => {
+      const { isError } = await client.send('SET', 'probe', '').finally(() => {
         clearTimeout(timeout);
       });
       client.close();
       return !isError;
     } catch (error) {
-      if (error instanceof Disconnected) return false;
+      if (error instanceof ConnectionError) return false;
       throw error;
     }
   }

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { type LogFilter, passes } from '../../src/course/log-filter';
+import { type LogFilter, matchesFilter } from '../../src/course/log-filter';
 import { anyCharacter } from '../support/any-character';
 import { tries } from '../support/trials';
 
@@ -9,7 +9,7 @@ const ENTRY = {
   text: 'READ OPERATION KEY: 07sZ5 VALUE: v at time: 150',
 };
 
-const told = (filter: LogFilter, text = ENTRY.text) => passes({ ...ENTRY, text }, filter);
+const told = (filter: LogFilter, text = ENTRY.text) => matchesFilter({ ...ENTRY, text }, filter);
 
 test('without a wish everything passes', () => {
   expect(told({})).toBe(true);
@@ -20,7 +20,7 @@ test('by the node that logged it, not by those it names', () => {
   expect(told({ node: 5 })).toBe(true);
   expect(told({ node: 4 })).toBe(false);
   expect(told({ node: 2 }, 'Node 2.0.0.0:0 joined at time 150')).toBe(false);
-  expect(passes({ ...ENTRY, address: 'nobody' }, { node: 5 })).toBe(false);
+  expect(matchesFilter({ ...ENTRY, address: 'nobody' }, { node: 5 })).toBe(false);
 });
 
 test.each([

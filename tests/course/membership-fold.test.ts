@@ -1,21 +1,21 @@
 import fc from 'fast-check';
-import { dottedBytes } from '../../src/node/address';
-import { MembershipFold } from '../../src/course/membership-fold';
+import { formatDottedAddress } from '../../src/node/address';
+import { MembershipSummary } from '../../src/course/membership-fold';
 
 function change(node: number, member: number, time: number, kind = 'joined') {
-  const text = `Node ${dottedBytes(member)} ${kind} at time ${time}`;
-  return { address: dottedBytes(node), time, text };
+  const text = `Node ${formatDottedAddress(member)} ${kind} at time ${time}`;
+  return { address: formatDottedAddress(node), time, text };
 }
 
 /** The text of one node's line, having joined these at tick 7. */
 function joining(...members: number[]): string {
-  const fold = new MembershipFold();
+  const fold = new MembershipSummary();
   for (const member of members) fold.add(change(1, member, 7));
   return fold.lines()[0]!.text;
 }
 
 test('a line has what a node saw joined and removed, and when', () => {
-  const fold = new MembershipFold();
+  const fold = new MembershipSummary();
   for (let member = 1; member <= 10; member++) fold.add(change(3, member, member % 5));
   fold.add(change(3, 2, 121, 'removed'));
   expect(fold.lines()).toEqual([
@@ -24,7 +24,7 @@ test('a line has what a node saw joined and removed, and when', () => {
 });
 
 test('lines are in order of the nodes, and aligned', () => {
-  const fold = new MembershipFold();
+  const fold = new MembershipSummary();
   for (const node of [10, 2, 300]) fold.add(change(node, node, 1));
   fold.add(change(300, 4, 30));
   for (const node of [10, 300, 7]) fold.add(change(node, 5, 121, 'removed'));
@@ -51,7 +51,7 @@ test.each([
 });
 
 test('what is no join or removal of a node by a node is left alone', () => {
-  const fold = new MembershipFold();
+  const fold = new MembershipSummary();
   const { address, time } = change(1, 1, 1);
   for (const text of [
     'APP',
@@ -74,7 +74,7 @@ test('a line of any course run fits 80 columns, its node before it', () => {
   const anyMembers = fc.uniqueArray(fc.integer({ min: 1, max: 1000 }), { minLength: 1 });
   fc.assert(
     fc.property(anyMembers, anyMembers, (joined, removed) => {
-      const fold = new MembershipFold();
+      const fold = new MembershipSummary();
       for (const member of joined) fold.add(change(1000, member, member % 700));
       for (const member of removed) fold.add(change(1000, member, member % 700, 'removed'));
       const [{ text } = { text: '' }] = fold.lines();
@@ -84,7 +84,7 @@ test('a line of any course run fits 80 columns, its node before it', () => {
     }),
     { seed: 1, numRuns: 500 },
   );
-  const fold = new MembershipFold();
+  const fold = new MembershipSummary();
   for (let member = 1; member <= 1000; member++) fold.add(change(1000, member, member % 140));
   for (let member = 251; member <= 750; member++) {
     fold.add(change(1000, member, 121 + (member % 10), 'removed'));
@@ -95,10 +95,10 @@ test('a line of any course run fits 80 columns, its node before it', () => {
 });
 
 test('keeps no more than a thousand nodes, nor of each, and counts the rest', () => {
-  const fold = new MembershipFold();
+  const fold = new MembershipSummary();
   for (let node = 1; node <= 1500; node++) expect(fold.add(change(node, 1, 1))).toBe(true);
   expect(fold.lines()).toHaveLength(1000);
-  expect(fold.leftOut).toBe(500);
+  expect(fold.omitted).toBe(500);
   for (let member = 1; member <= 1500; member++) fold.add(change(1, member, 2));
   expect(fold.lines()[0]!.text).toMatch(/^joined 1501: n1\.\.n1000 at 1\.\.2 *$/);
 });

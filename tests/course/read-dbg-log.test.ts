@@ -36,7 +36,7 @@ test('reads entries with the numbers of their lines', () => {
   const { entries, reader } = read(LOG);
   expect(entries).toEqual(ENTRIES);
   expect(reader.entries).toBe(2);
-  expect(reader.outOfForm).toEqual({ count: 0, first: undefined });
+  expect(reader.malformed).toEqual({ count: 0, first: undefined });
   expect(reader.tooLong).toEqual({ count: 0, first: undefined });
 });
 
@@ -72,7 +72,7 @@ test.each<[string, string, Partial<LogEntry>[]]>([
   const { entries, reader } = read(text);
   expect(entries).toHaveLength(expected.length);
   expect(entries).toMatchObject(expected);
-  expect(reader.outOfForm.count).toBe(0);
+  expect(reader.malformed.count).toBe(0);
 });
 
 test.each<[string, string, Partial<LogEntry>[]]>([
@@ -104,7 +104,7 @@ test.each<[string, string, Partial<LogEntry>[]]>([
   const { entries, reader } = read(`${LOG}\n${line}`);
   expect(entries.slice(2)).toHaveLength(expected.length);
   expect(entries.slice(2)).toMatchObject(expected);
-  expect(reader.outOfForm).toEqual({ count: 1, first: 5 });
+  expect(reader.malformed).toEqual({ count: 1, first: 5 });
 });
 
 test.each([0, 1, 7, LINE_BYTES_MAX])(
@@ -117,7 +117,7 @@ test.each([0, 1, 7, LINE_BYTES_MAX])(
     const { entries, reader } = read(`\n${line}x\n${line}y\n 2.0.0.0:0 [5] APP`, ...sizes);
     expect(entries).toEqual([{ address: '2.0.0.0:0', time: 5, text: 'APP', line: 4 }]);
     expect(reader.tooLong).toEqual({ count: 2, first: 2 });
-    expect(reader.outOfForm.count).toBe(0);
+    expect(reader.malformed.count).toBe(0);
   },
 );
 

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { dottedBytes } from '../../src/node/address';
+import { formatDottedAddress } from '../../src/node/address';
 import type { LogEntry } from '../../src/course/dbg-log';
 import type { LogFilter } from '../../src/course/log-filter';
 import { ReadableLog } from '../../src/course/readable-log';
@@ -11,8 +11,8 @@ const plain = (_: number, name: string) => name;
 /** The lines of a log, what was folded, and the verdict. */
 function read(entries: readonly LogEntry[], filter: LogFilter = {}, folds = true) {
   const log = new ReadableLog(filter, folds, plain);
-  const lines = entries.map((entry) => log.lineOf(entry)).filter((line) => line !== undefined);
-  return { lines, folded: log.foldedLines(), verdict: log.verdict(0, 0) };
+  const lines = entries.map((entry) => log.formatEntry(entry)).filter((line) => line !== undefined);
+  return { lines, folded: log.collapsedLines(), verdict: log.summaryLine(0, 0) };
 }
 
 const entry = (address: string, time: number, text: string) => ({ address, time, text });
@@ -64,9 +64,9 @@ test('what was not asked for is neither shown nor folded', () => {
 
 test('a node’s name is painted in its colour, by its number', () => {
   const log = new ReadableLog({}, true, (node, name) => `<${node}>${name}</>`);
-  expect(log.lineOf(LOG[0]!)).toBe('   0  <1>n1   </>  APP');
-  log.lineOf(LOG[1]!);
-  expect(log.foldedLines()[2]).toBe('<1>n1   </>  joined 1: n4 at 1');
+  expect(log.formatEntry(LOG[0]!)).toBe('   0  <1>n1   </>  APP');
+  log.formatEntry(LOG[1]!);
+  expect(log.collapsedLines()[2]).toBe('<1>n1   </>  joined 1: n4 at 1');
 });
 
 test('an address that is no node’s is shown as it is', () => {
@@ -75,11 +75,11 @@ test('an address that is no node’s is shown as it is', () => {
 });
 
 test('the verdict counts what was skipped or out of form, and what was left out', () => {
-  expect(new ReadableLog({}, true, plain).verdict(3, 2)).toBe(
+  expect(new ReadableLog({}, true, plain).summaryLine(3, 2)).toBe(
     "0 of 0 lines shown, 2 longer than 4096 bytes skipped, 3 not of a dbg.log's form.",
   );
   const many = Array.from({ length: 1002 }, (_, i) =>
-    entry(dottedBytes(i + 1), 1, 'Node 1.0.0.0:0 joined at time 1'),
+    entry(formatDottedAddress(i + 1), 1, 'Node 1.0.0.0:0 joined at time 1'),
   );
   expect(read(many).verdict).toBe(
     '0 of 1002 lines shown, 1002 folded (--all shows each), ' +

@@ -1,7 +1,7 @@
 import { runScenario } from '../../src/experiment/application';
-import { OperationOutcomes } from '../../src/analysis/checks/operations';
-import { idleLines, summaryLines } from '../../src/analysis/summary/run-summary';
-import { momentInWords, ticksInWords } from '../../src/scenario/time-words';
+import { OperationCounter } from '../../src/analysis/checks/operations';
+import { ineffectiveStepLines, summaryLines } from '../../src/analysis/summary/run-summary';
+import { formatTime, formatDuration } from '../../src/scenario/time-words';
 import { cluster } from '../../src/scenario/cluster';
 
 test.each([
@@ -18,12 +18,12 @@ test.each([
   [3, 0.1, '0.3 us'],
   [1, 3_600_000_000, '3600 s'],
 ])('%s ticks of %s microseconds are %j', (ticks, tickMicros, expected) => {
-  expect(ticksInWords(ticks, tickMicros)).toBe(expected);
+  expect(formatDuration(ticks, tickMicros)).toBe(expected);
 });
 
 test('a moment has its tick, and its time where there is one', () => {
-  expect(momentInWords(83, undefined)).toBe('tick 83');
-  expect(momentInWords(83, 1000)).toBe('tick 83, 83 ms');
+  expect(formatTime(83, undefined)).toBe('tick 83');
+  expect(formatTime(83, 1000)).toBe('tick 83, 83 ms');
 });
 
 /** A run of two seconds, in which n2 is paused while more is asked of it than may wait. */
@@ -41,7 +41,7 @@ function summaryOf(tickMicros: number | undefined): readonly string[] {
     workload: { announcements: [], operations },
     faults: [{ id: 'p', at: 150, pause: { nodes: [2] } }],
   });
-  const outcomes = new OperationOutcomes();
+  const outcomes = new OperationCounter();
   const run = runScenario(scenario, '1', [outcomes]);
   return summaryLines(run, outcomes.finish(), 1);
 }
@@ -63,10 +63,10 @@ test('where a tick has none it tells ticks; what did not fit is told either way'
 test('steps that did nothing are in one line, at most ten by name', () => {
   const steps = (count: number) =>
     Array.from({ length: count }, (_, i) => ({ id: `s${i}`, why: 'nothing to heal' as const }));
-  expect(idleLines([])).toEqual([]);
-  expect(idleLines(steps(2))).toEqual([
+  expect(ineffectiveStepLines([])).toEqual([]);
+  expect(ineffectiveStepLines(steps(2))).toEqual([
     'steps that did nothing: s0 (nothing to heal); s1 (nothing to heal)',
   ]);
-  const [line] = idleLines(steps(13));
+  const [line] = ineffectiveStepLines(steps(13));
   expect(line).toMatch(/s9 \(nothing to heal\); and 3 more$/);
 });

@@ -1,5 +1,5 @@
 import { runScenario } from '../../src/experiment/application';
-import { Judge } from '../../src/experiment/judge';
+import { RunEvaluator } from '../../src/experiment/judge';
 import type { Expectation } from '../../src/scenario/expectation';
 import type { Scenario } from '../../src/scenario/scenario';
 import { quiet } from '../support/course-runs';
@@ -8,10 +8,10 @@ const FAILS: Expectation = { check: 'messageLoad', atMost: 0 };
 const PASSES: Expectation = { check: 'noFalseRemovals' };
 
 function verdictLine(expect: Expectation[], expectFailure: Expectation[]): string {
-  const { rubric: _, ...base } = quiet(3, 30);
-  const scenario: Scenario = { ...base, expect, expectFailure };
-  const judge = new Judge(scenario);
-  return judge.finish(runScenario(scenario, '1', judge.sinks)).inWords;
+  const base = quiet(3, 30);
+  const scenario: Scenario = { ...base, rubric: undefined, expect, expectFailure };
+  const judge = new RunEvaluator(scenario);
+  return judge.finish(runScenario(scenario, '1', judge.sinks)).summary;
 }
 
 test('a failed check under expectFailure is reported as "failed as expected"', () => {

@@ -11,7 +11,7 @@ import { cluster as inTicks } from '../../src/scenario/cluster';
 import type { Steps } from '../../src/scenario/fluent';
 import type { StepWords, TimedOptions } from '../../src/scenario/timed-words';
 import { FAULTS } from '../../src/scenario/keys/faults';
-import { yamlText } from '../../src/scenario/yaml/write';
+import { toYaml } from '../../src/scenario/yaml/write';
 import { PLAN_NODES, PLAN_TICKS, plan } from '../support/plan-arbitraries';
 import { tries } from '../support/trials';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';
@@ -253,7 +253,7 @@ test('any plan, step by step or as a list, is what it is in a file', () => {
       const faults = [...steps].sort((a, b) => Number('heal' in a) - Number('heal' in b));
       const sizes = { nodes: PLAN_NODES, durationTicks: PLAN_TICKS };
       const drawn = inTicks({ name: 'x', ...sizes, store: true, tickMicros: 1000, faults });
-      const text = yamlText(drawn);
+      const text = toYaml(drawn);
       const file = scenarioOf(text);
       const options = optionsOf(text);
       expect(cluster(options)).toStrictEqual(file);

@@ -1,6 +1,6 @@
-import { EventLines, readEventLine, readHeader } from '../../src/history/event-lines';
-import { FollowedMessages } from '../../src/analysis/explain/messages';
-import { RecordedEvents } from '../../src/history/recorded-events';
+import { EventLogWriter, readEventLine, readHeader } from '../../src/history/event-lines';
+import { MessageTracker } from '../../src/analysis/explain/messages';
+import { EventLogComparer } from '../../src/history/recorded-events';
 import { EVENT_LEVELS } from '../../src/history/history';
 import { runScenario } from '../../src/index';
 import { cluster } from '../../src/scenario/cluster';
@@ -13,7 +13,7 @@ const named = { scenario: 'a "b"\u202e', seed: '3', level: 'messages' } as const
 
 function linesOf(maxLog: number): string[] {
   const lines: string[] = [];
-  const sink = new EventLines(named, maxLog, (line) => lines.push(line));
+  const sink = new EventLogWriter(named, maxLog, (line) => lines.push(line));
   runWith(EVERY_ACTION, '3', [sink]);
   sink.finish();
   return lines;
@@ -50,13 +50,13 @@ test('a newer version is refused in a line that names both', () => {
 });
 
 /** What comparing a run with lines comes to. */
-function compared(lines: readonly string[]): RecordedEvents {
+function compared(lines: readonly string[]): EventLogComparer {
   let at = 0;
   const next = () => {
     const line = lines[++at];
     return line === undefined ? undefined : { place: `file:${at + 1}`, line };
   };
-  const recorded = new RecordedEvents(readHeader('file:1', lines[0]!), next);
+  const recorded = new EventLogComparer(readHeader('file:1', lines[0]!), next);
   runWith(EVERY_ACTION, '3', [recorded]);
   recorded.finish();
   return recorded;
@@ -78,13 +78,13 @@ const view = (kind: string, id: number, cause: number, time: number): EventView 
 };
 
 test('a message that has arrived stays so, whatever becomes of its second copy', () => {
-  const messages = new FollowedMessages();
-  const message = messages.follow(view('sent', 5, 0, 1), 0)!;
-  expect(messages.decide(view('delivered', 6, 5, 3))).toBe(message);
-  expect(messages.decide(view('dropped', 7, 5, 9))).toBeUndefined();
+  const messages = new MessageTracker();
+  const message = messages.track(view('sent', 5, 0, 1), 0)!;
+  expect(messages.recordFate(view('delivered', 6, 5, 3))).toBe(message);
+  expect(messages.recordFate(view('dropped', 7, 5, 9))).toBeUndefined();
   expect(message).toMatchObject({ from: 'n1', to: 'n2', fate: 'arrived', fateAt: 3 });
-  messages.follow(view('sent', 8, 0, 1), 0);
-  expect(messages.decide(view('dropped', 9, 8, 1))).toMatchObject({ fate: 'cut' });
+  messages.track(view('sent', 8, 0, 1), 0);
+  expect(messages.recordFate(view('dropped', 9, 8, 1))).toMatchObject({ fate: 'cut' });
 });
 
 test('lines of version 3 are read, whose messages do not say what they said', () => {

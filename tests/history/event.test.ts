@@ -1,5 +1,5 @@
 import { cluster, runScenario, type SimulationEvent } from '../../src/index';
-import { eventOf } from '../../src/history/event';
+import { toSimulationEvent } from '../../src/history/event';
 import type { EventView } from '../../src/node/events';
 import { eventsOf } from '../support/course-runs';
 
@@ -93,7 +93,7 @@ test('what protocols record has nodes by name, and no field of its own for its k
 test('timers and storage', () => {
   expect(new Set(some('timer').map(({ timer }) => timer))).toContain('period');
   expect(some('stored').every(({ token }) => Number.isInteger(token))).toBe(true);
-  expect(eventOf(view('timer', 3, { data: 'deadline', a: 9 }))).toEqual({
+  expect(toSimulationEvent(view('timer', 3, { data: 'deadline', a: 9 }))).toEqual({
     kind: 'timer',
     id: 5,
     time: 7,
@@ -105,7 +105,9 @@ test('timers and storage', () => {
 });
 
 test('every reason for which a message is dropped has its words', () => {
-  const reasons = [0, 1, 2, 3, 4, 5].map((b) => eventOf(view('dropped', 1, { a: 2, b, c: 1 })));
+  const reasons = [0, 1, 2, 3, 4, 5].map((b) =>
+    toSimulationEvent(view('dropped', 1, { a: 2, b, c: 1 })),
+  );
   expect(reasons).toMatchObject([
     { reason: 'too large' },
     { reason: 'network full' },
@@ -117,12 +119,14 @@ test('every reason for which a message is dropped has its words', () => {
 });
 
 test('a message of a kind that the catalogue lacks shows its number', () => {
-  expect(eventOf(view('sent', 1, { a: 2, b: 10, c: 250 }))).toMatchObject({ type: '#250' });
+  expect(toSimulationEvent(view('sent', 1, { a: 2, b: 10, c: 250 }))).toMatchObject({
+    type: '#250',
+  });
 });
 
 test('a copy tells where it came from', () => {
   const data = { kind: 'copied', key: 'k', from: 4 };
-  expect(eventOf(view('copied', 3, { data }))).toEqual({
+  expect(toSimulationEvent(view('copied', 3, { data }))).toEqual({
     kind: 'copied',
     id: 5,
     time: 7,

@@ -1,5 +1,10 @@
 import { RUN_VERSION } from '../../src/history/run';
-import { editsOf, readSavedRun, savedRun, type SavedRun } from '../../src/history/saved-run';
+import {
+  detectEdits,
+  readSavedRun,
+  createSavedRun,
+  type SavedRun,
+} from '../../src/history/saved-run';
 import { cluster } from '../../src/scenario/cluster';
 import { EVERY_ACTION } from '../support/every-action';
 import { EVERY_STORE_SETTING } from '../support/every-store-setting';
@@ -26,15 +31,15 @@ test.each([
   const kept = keptRun(scenario, '3');
   const back = readSavedRun('run.json', JSON.stringify(kept, null, 2));
   expect(back).toEqual(kept);
-  expect(editsOf(back)).toEqual({ world: false, plan: false });
+  expect(detectEdits(back)).toEqual({ world: false, plan: false });
 });
 
 test('what was edited is known, be it the world or the plan', () => {
   const plan: SavedRun = { ...saved, plan: { ...saved.plan, faults: saved.plan.faults.slice(1) } };
-  expect(editsOf(plan)).toEqual({ world: false, plan: true });
-  expect(editsOf({ ...saved, seed: '4' })).toEqual({ world: true, plan: false });
+  expect(detectEdits(plan)).toEqual({ world: false, plan: true });
+  expect(detectEdits({ ...saved, seed: '4' })).toEqual({ world: true, plan: false });
   const sorted = JSON.stringify(saved, Object.keys(flat(saved)).sort());
-  expect(editsOf(JSON.parse(sorted) as SavedRun)).toEqual({ world: false, plan: false });
+  expect(detectEdits(JSON.parse(sorted) as SavedRun)).toEqual({ world: false, plan: false });
 });
 
 test('a run that was kept before a protocol had some of its parameters is as it was then', () => {
@@ -54,8 +59,8 @@ test('a run that was kept before a protocol had some of its parameters is as it 
   const before = { reliablePingTicks: 0, healLimitTicks: 0x7fff_ffff, wire: 'own' };
   expect(back.scenario.cluster.membership).toMatchObject(before);
   // Its digest was made without them.
-  const digests = savedRun(old as never, { ...kept }, '').digests;
-  expect(editsOf({ ...back, digests })).toEqual({ world: false, plan: false });
+  const digests = createSavedRun(old as never, { ...kept }, '').digests;
+  expect(detectEdits({ ...back, digests })).toEqual({ world: false, plan: false });
 });
 
 /** An object with every name of a field there is, for JSON to sort by. */

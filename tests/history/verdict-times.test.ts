@@ -1,13 +1,14 @@
-import { against, asAsked } from '../../src/history/verdict';
-import { failureOf } from '../../src/search/failure';
+import { reportProblems, finalizeVerdict } from '../../src/history/verdict';
+import { failureSignature } from '../../src/search/failure';
 
 function printed(reason: string, tickMicros?: number): string {
-  return asAsked(against('check', 'fail', [reason], []), tickMicros).reason;
+  return finalizeVerdict(reportProblems('check', 'fail', [reason], []), tickMicros).reason;
 }
 
 function generalized(reason: string): string | undefined {
-  const shortfall = { name: 'check', did: 'failed', reason, line: '', place: 0 };
-  return failureOf({ shortfalls: [{ ...shortfall, isOpen: false, isExplained: true }] })?.reason;
+  const shortfall = { name: 'check', verb: 'failed', reason, line: '', index: 0 };
+  return failureSignature({ unmet: [{ ...shortfall, isUndecided: false, isExplainable: true }] })
+    ?.reason;
 }
 
 test.each([

@@ -1,4 +1,4 @@
-import { against, pass } from '../../src/history/verdict';
+import { reportProblems, pass } from '../../src/history/verdict';
 
 test('a passed check has no evidence', () => {
   expect(pass('c', 'why')).toEqual({ check: 'c', verdict: 'pass', reason: 'why', evidence: [] });
@@ -12,11 +12,11 @@ test.each([
 ])('of %i problems three are named and ten shown', (count, reason) => {
   const ids = Array.from({ length: count }, (_, i) => i + 1);
   const problems = ids.map((id) => `p${id}`);
-  expect(against('c', 'fail', problems, ids)).toEqual({
+  expect(reportProblems('c', 'fail', problems, ids)).toEqual({
     check: 'c',
     verdict: 'fail',
     reason,
     evidence: ids.slice(0, 10),
   });
-  expect(against('c', 'unknown', problems, ids).verdict).toBe('unknown');
+  expect(reportProblems('c', 'unknown', problems, ids).verdict).toBe('unknown');
 });

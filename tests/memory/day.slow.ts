@@ -1,9 +1,9 @@
 /** A day of virtual time: what a run keeps does not grow with its length. */
 
 import { Application } from '../../src/experiment/application';
-import { OperationOutcomes } from '../../src/analysis/checks/operations';
+import { OperationCounter } from '../../src/analysis/checks/operations';
 import { RunChecks } from '../../src/analysis/checks/run-checks';
-import { Judge } from '../../src/experiment/judge';
+import { RunEvaluator } from '../../src/experiment/judge';
 import { CourseOutput } from '../../src/course/course-output';
 import { readYaml } from '../../src/scenario/yaml/read';
 import { liveBytes } from '../support/heap';
@@ -30,10 +30,10 @@ const SLACK_BYTES = 8_000_000;
 test('24 hours of ten nodes and steady clients', () => {
   const seed = '1';
   const scenario = readYaml('day.yaml', Buffer.from(DAY)).scenarioFor(seed);
-  const judge = new Judge(scenario);
+  const judge = new RunEvaluator(scenario);
   const checks = new RunChecks(scenario);
   const output = new CourseOutput(scenario, () => undefined);
-  const sinks = [...judge.sinks, ...checks.sinks, new OperationOutcomes(), output];
+  const sinks = [...judge.sinks, ...checks.sinks, new OperationCounter(), output];
   const application = new Application(scenario, seed, sinks);
   application.advanceTo(EARLY);
   const early = liveBytes();
@@ -42,5 +42,5 @@ test('24 hours of ten nodes and steady clients', () => {
   expect(late - early).toBeLessThan(SLACK_BYTES);
   const run = application.run();
   expect(run.counts.events).toBeGreaterThan(40_000_000);
-  expect(judge.finish(run).inWords).toBe('met all 3 expectations');
+  expect(judge.finish(run).summary).toBe('met all 3 expectations');
 }, 1_800_000);

@@ -1,9 +1,9 @@
 /** Folds over the operations of clients: what they keep does not grow with the length of a run. */
 
-import { Availability } from '../../src/analysis/checks/availability';
-import { Copies } from '../../src/analysis/checks/copies';
-import { Ledger } from '../../src/analysis/checks/ledger';
-import { OperationOutcomes } from '../../src/analysis/checks/operations';
+import { AvailabilityCheck } from '../../src/analysis/checks/availability';
+import { ReplicaTracker } from '../../src/analysis/checks/copies';
+import { StaleReadDetector } from '../../src/analysis/checks/ledger';
+import { OperationCounter } from '../../src/analysis/checks/operations';
 import type { OperationName } from '../../src/node/store/store-messages';
 import type { Outcome } from '../../src/node/store/store-events';
 import type { EventSink } from '../../src/node/events';
@@ -64,10 +64,10 @@ const ROUNDS = 6_000;
 
 /** With the bytes that its tables may still grow by: a part of what it is to let go by then. */
 test.each<[string, () => EventSink, number]>([
-  ['the ledger', () => new Ledger(), 500_000],
-  ['copies', () => new Copies(3, COURSE_PLAN), 100_000],
-  ['availability', () => new Availability({ atLeast: 0 }), 50_000],
-  ['outcomes of operations', () => new OperationOutcomes(), 50_000],
+  ['the ledger', () => new StaleReadDetector(), 500_000],
+  ['copies', () => new ReplicaTracker(3, COURSE_PLAN), 100_000],
+  ['availability', () => new AvailabilityCheck({ atLeast: 0 }), 50_000],
+  ['outcomes of operations', () => new OperationCounter(), 50_000],
 ])('%s', (_name, make, slack) => {
   const busy = new Busy([make()]);
   busy.operate(ROUNDS);

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import {
   ADDRESS_MAX,
-  dottedBytes,
-  idAndPort,
+  formatDottedAddress,
+  formatIdAndPort,
   nodeName,
   parseAddress,
 } from '../../src/node/address';
@@ -19,12 +19,12 @@ test.each([
   [16_909_060, 'n16909060', '16909060:0', '4.3.2.1:0'],
   [ADDRESS_MAX, 'n2147483647', '2147483647:0', '255.255.255.127:0'],
 ])('node %d is spelt %s, %s and %s', (id, name, port, bytes) => {
-  expect([nodeName(id), idAndPort(id), dottedBytes(id)]).toEqual([name, port, bytes]);
+  expect([nodeName(id), formatIdAndPort(id), formatDottedAddress(id)]).toEqual([name, port, bytes]);
 });
 
 test('every spelling of every address reads back', () => {
   const property = fc.property(address, (id) => {
-    for (const spell of [nodeName, idAndPort, dottedBytes])
+    for (const spell of [nodeName, formatIdAndPort, formatDottedAddress])
       expect(parseAddress(spell(id))).toBe(id);
   });
   fc.assert(property, { seed: 8, numRuns: 1000 });

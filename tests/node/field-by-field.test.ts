@@ -1,4 +1,4 @@
-import { fieldByField } from '../../src/node/field-by-field';
+import { compileCodec } from '../../src/node/field-by-field';
 
 /** Says what is done with it, and reads what comes next. */
 const field = (bytes: number) => ({
@@ -13,7 +13,7 @@ const field = (bytes: number) => ({
 });
 
 const of = (fields: Readonly<Record<string, ReturnType<typeof field>>>, kind?: string) =>
-  fieldByField<Record<string, string>, string[], string[], string[]>(fields, kind);
+  compileCodec<Record<string, string>, string[], string[], string[]>(fields, kind);
 
 test('fields of any name are gone through in their order', () => {
   const all = of({

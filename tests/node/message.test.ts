@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { address, counter, Digest, listOf, oneOf, text, unsigned } from '../../src/node/fields';
-import { Catalogue, type Kinded } from '../../src/node/message';
+import { Catalog, type Kinded } from '../../src/node/message';
 import { tries } from '../support/trials';
 
 type Note =
@@ -8,7 +8,7 @@ type Note =
   | { readonly kind: 'word'; readonly text: string; readonly mood: 'good' | 'bad' }
   | { readonly kind: 'list'; readonly from: number; readonly times: readonly number[] };
 
-const catalogue = Catalogue.of<Note>({
+const catalogue = Catalog.of<Note>({
   empty: { number: 1, fields: {} },
   word: { number: 7, fields: { text: text(20), mood: oneOf('good', 'bad') } },
   list: { number: 255, fields: { from: address, times: listOf(counter, 6) } },
@@ -112,11 +112,11 @@ test('the digest follows content and kind, not the order in which fields were wr
 });
 
 describe('a catalogue', () => {
-  const one = Catalogue.of<{ kind: 'one' }>({ one: { number: 1, fields: {} } });
-  const two = Catalogue.of<{ kind: 'two' }>({ two: { number: 2, fields: {} } });
+  const one = Catalog.of<{ kind: 'one' }>({ one: { number: 1, fields: {} } });
+  const two = Catalog.of<{ kind: 'two' }>({ two: { number: 2, fields: {} } });
 
   test('lists its kinds and their numbers', () => {
-    const kinds = Catalogue.union(one, two).kinds();
+    const kinds = Catalog.union(one, two).kinds();
     expect(kinds.map(({ name, number }) => [name, number])).toEqual([
       ['one', 1],
       ['two', 2],
@@ -135,20 +135,20 @@ describe('a catalogue', () => {
   });
 
   test('speaks every kind of a union', () => {
-    const both = Catalogue.union(one, two);
+    const both = Catalog.union(one, two);
     expect(both.decode(Uint8Array.from([2]))).toEqual({ kind: 'two' });
     expect(both.decode(Uint8Array.from([1]))).toEqual({ kind: 'one' });
   });
 
   test('refuses a name or a number that is declared twice', () => {
-    const again = Catalogue.of<{ kind: 'again' }>({ again: { number: 1, fields: {} } });
-    const renumbered = Catalogue.of<{ kind: 'one' }>({ one: { number: 9, fields: {} } });
-    expect(() => Catalogue.union(one, again)).toThrow('kind again (number 1) is declared twice');
-    expect(() => Catalogue.union(one, renumbered)).toThrow('declared twice');
+    const again = Catalog.of<{ kind: 'again' }>({ again: { number: 1, fields: {} } });
+    const renumbered = Catalog.of<{ kind: 'one' }>({ one: { number: 9, fields: {} } });
+    expect(() => Catalog.union(one, again)).toThrow('kind again (number 1) is declared twice');
+    expect(() => Catalog.union(one, renumbered)).toThrow('declared twice');
   });
 
   test.each([0, 256, -1, 1.5])('refuses the number %d, which one byte cannot tell', (number) => {
-    expect(() => Catalogue.of<{ kind: 'odd' }>({ odd: { number, fields: {} } })).toThrow('odd');
+    expect(() => Catalog.of<{ kind: 'odd' }>({ odd: { number, fields: {} } })).toThrow('odd');
   });
 });
 

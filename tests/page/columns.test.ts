@@ -1,15 +1,15 @@
 import { runScenario } from '../../src/experiment/run-scenario';
 import { loadScenario } from '../../src/cli/load-scenario';
 import { ClusterState } from '../../src/page/cluster-state';
-import { columnsOf, placeAfter, underWay } from '../../src/page/columns';
+import { buildColumns, indexAfter, findInFlight } from '../../src/page/columns';
 import { faultBands } from '../../src/page/fault-bands';
-import { litBy } from '../../src/page/lit';
+import { findHighlight } from '../../src/page/lit';
 import { cluster } from '../../src/scenario/cluster';
 import type { FaultStep } from '../../src/scenario/fault-plan';
 
 const EVERYTHING = { events: 'messages' } as const;
 const run = runScenario(loadScenario('testcases/singlefailure.conf'), EVERYTHING);
-const columns = columnsOf(run.events);
+const columns = buildColumns(run.events);
 const { at, kind, kinds, cause } = columns;
 const [crash] = run.events.where({ kind: 'crashed' });
 
@@ -19,11 +19,11 @@ test('an event is at the place that its id says, and moments rise', () => {
   expect(event).toMatchObject({ id: 5001, kind: kinds[kind[5000]!], cause: cause[5000]! + 1 });
   expect(Math.floor(at[5000]!)).toBe(event.time);
   expect(at.every((moment, i) => i === 0 || moment > at[i - 1]!)).toBe(true);
-  expect(placeAfter(at, at[5000]!)).toBe(5001);
+  expect(indexAfter(at, at[5000]!)).toBe(5001);
 });
 
 test('messages under way are those that were sent and have not ended', () => {
-  const place = placeAfter(at, 300.5);
+  const place = indexAfter(at, 300.5);
   const open = new Set<number>();
   for (const event of run.events) {
     if (event.id > place) break;
@@ -31,7 +31,7 @@ test('messages under way are those that were sent and have not ended', () => {
     else if (['delivered', 'lost', 'dropped'].includes(event.kind)) open.delete(event.cause - 1);
   }
   expect(open.size).toBeGreaterThan(0);
-  expect(underWay(columns, place)).toEqual([...open]);
+  expect(findInFlight(columns, place)).toEqual([...open]);
 });
 
 test('nodes are seen as they were, whichever way one comes to a moment', () => {
@@ -40,11 +40,11 @@ test('nodes are seen as they were, whichever way one comes to a moment', () => {
   const state = new ClusterState(columns, nodes);
   const atEnd = () => {
     state.goTo(at.length);
-    return [state.stateOf(failed), state.seen(failed)];
+    return [state.stateOf(failed), state.peerStatus(failed)];
   };
   expect(atEnd()).toEqual(['down', { known: 0, suspected: 0, unknown: nodes - 1 }]);
   state.goTo(crash!.id - 1);
-  expect([state.stateOf(failed), state.seen(failed).known]).toEqual(['up', nodes - 1]);
+  expect([state.stateOf(failed), state.peerStatus(failed).known]).toEqual(['up', nodes - 1]);
   state.goTo(0);
   expect(state.stateOf(failed)).toBe('not started');
   expect(atEnd()[0]).toBe('down');
@@ -57,7 +57,7 @@ test('how many see a node so is what each that is up makes of it', () => {
     { id: 'start', at: 120, start: { nodes: [2] } },
   ];
   const told = runScenario({ ...cluster({ nodes: 5, durationTicks: 200 }), faults }, EVERYTHING);
-  const state = new ClusterState(columnsOf(told.events), 5);
+  const state = new ClusterState(buildColumns(told.events), 5);
   const up = new Set<string>();
   const views = new Map<string, string>();
   const seenSo = new Set<string>();
@@ -78,7 +78,7 @@ test('how many see a node so is what each that is up makes of it', () => {
         suspected: of('suspected'),
         unknown: of('removed'),
       };
-      expect(state.seen(member)).toEqual(seen);
+      expect(state.peerStatus(member)).toEqual(seen);
       for (const [name, count] of Object.entries(seen)) if (count > 0) seenSo.add(name);
     }
   }
@@ -87,10 +87,10 @@ test('how many see a node so is what each that is up makes of it', () => {
 
 test('an event is lit with its causes and what came of it', () => {
   const arrived = run.events.where({ kind: 'delivered' })[100]!;
-  const { causes, effects } = litBy(columns, arrived.cause - 1);
+  const { causes, effects } = findHighlight(columns, arrived.cause - 1);
   expect(effects).toContain(arrived.id - 1);
   expect(causes).not.toContain(arrived.id - 1);
-  expect(litBy(columns, arrived.id - 1).causes).toContain(arrived.cause - 1);
+  expect(findHighlight(columns, arrived.id - 1).causes).toContain(arrived.cause - 1);
 });
 
 test('a fault lasts until what undoes it', () => {

@@ -1,4 +1,4 @@
-import { faultsIn, toggled } from '../../src/page/playground/fault-lines';
+import { findFaultLines, toggleEdits } from '../../src/page/playground/fault-lines';
 import { readDraft } from '../../src/page/playground/read-text';
 
 const TEXT = `duration: 20s
@@ -18,7 +18,7 @@ expect:
 
 function withToggled(text: string, index: number): string {
   const lines = text.split('\n');
-  for (const { line, from, to, insert } of toggled(faultsIn(lines)[index]!)) {
+  for (const { line, from, to, insert } of toggleEdits(findFaultLines(lines)[index]!)) {
     lines[line] = lines[line]!.slice(0, from) + insert + lines[line]!.slice(to);
   }
   return lines.join('\n');
@@ -51,6 +51,6 @@ test('a list that is all in a line is taken out as a whole', () => {
 
 test('other lists have no check boxes', () => {
   expect(
-    faultsIn(['expect: [viewsAgree]', 'workload:', '  operations:', '    - { at: 5s }']),
+    findFaultLines(['expect: [viewsAgree]', 'workload:', '  operations:', '    - { at: 5s }']),
   ).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { loadScenario } from '../../src/cli/load-scenario';
 import { runScenario, simulation } from '../../src/experiment/run-scenario';
-import { columnsOf } from '../../src/page/columns';
+import { buildColumns } from '../../src/page/columns';
 import { KeyHoldings } from '../../src/page/key-holdings';
 import { cluster } from '../../src/scenario/cluster';
 
@@ -48,10 +48,12 @@ test('what has expired is no value any more, though nodes still keep it', () => 
 });
 
 test('answers are about the key of their request, though they do not name it', () => {
-  const { key, keys, types, word, kinds, kind } = columnsOf(events);
+  const { key, keys, types, subtype, kinds, kind } = buildColumns(events);
   const [reply, heartbeat] = [types.indexOf('replicaReply'), types.indexOf('gossip')];
   const ofType = (type: number) => {
-    const places = [...word.keys()].filter((i) => word[i] === type && kinds[kind[i]!] === 'sent');
+    const places = [...subtype.keys()].filter(
+      (i) => subtype[i] === type && kinds[kind[i]!] === 'sent',
+    );
     return new Set(places.map((i) => keys[key[i]!]));
   };
   expect(ofType(reply)).toEqual(new Set(['cart']));

@@ -1,14 +1,14 @@
 import { loadScenario } from '../../src/cli/load-scenario';
 import { simulation } from '../../src/experiment/run-scenario';
 import { clientAddress } from '../../src/node/address';
-import { NodeStates } from '../../src/page/node-states';
+import { NodeInspector } from '../../src/page/node-states';
 import { cluster } from '../../src/scenario/cluster';
 
 test('a node has inside what it had then, whichever way one comes to a moment', () => {
   const seed = '7';
   const scenario = loadScenario('testcases/anomalies/S01-stale-read.fault.yaml', { seed });
   const sim = simulation(scenario, { seed, events: 'messages' });
-  const states = new NodeStates({ scenario, seed });
+  const states = new NodeInspector({ scenario, seed });
   const moments = [8000, 10_010].map((tick) => {
     const state = sim.runUntil(tick).node('n1').inspect();
     return { place: sim.events.length, state };
@@ -26,7 +26,7 @@ test('what a coordinator outside of the cluster has can be handed to the page, t
     ring: 'operator',
     durationTicks: 100,
   });
-  const state = new NodeStates({ scenario, seed: '1' }).at(500, clientAddress(0));
+  const state = new NodeInspector({ scenario, seed: '1' }).at(500, clientAddress(0));
   expect(state).toMatchObject({ ring: { owners: expect.any(Array) as unknown } });
   expect(structuredClone(state)).toEqual(state);
 });

@@ -1,8 +1,8 @@
 import { loadScenario } from '../../src/cli/load-scenario';
 import { runScenario } from '../../src/experiment/run-scenario';
 import { Simulation } from '../../src/experiment/simulation';
-import { columnsOf } from '../../src/page/columns';
-import { countsOf } from '../../src/page/time-counts';
+import { buildColumns } from '../../src/page/columns';
+import { countByBucket } from '../../src/page/time-counts';
 import { cluster } from '../../src/scenario/cluster';
 
 const sum = (counts: Uint32Array) => counts.reduce((total, count) => total + count);
@@ -11,7 +11,7 @@ test('counts each operation and membership change once, in the bucket where it h
   const { events, operations } = runScenario(loadScenario('testcases/read.conf'), {
     events: 'messages',
   });
-  const { ok, notFound, fail, unknown, removed } = countsOf(columnsOf(events), 100, 7);
+  const { ok, notFound, fail, unknown, removed } = countByBucket(buildColumns(events), 100, 7);
   const counted = [sum(ok), sum(notFound) + sum(fail), sum(unknown)];
   expect(counted).toEqual(
     ['ok', 'fail', 'unknown'].map((name) => {
@@ -37,7 +37,7 @@ test('does not count "key not found" and "already exists" as failures', () => {
   node.create('key', 'first');
   simulation.runUntil(150);
   node.create('key', 'second');
-  const counts = countsOf(columnsOf(simulation.finish().events), 300, 1);
+  const counts = countByBucket(buildColumns(simulation.finish().events), 300, 1);
   const { ok, notFound, exists, fail } = counts;
   expect([ok, notFound, exists, fail].map(sum)).toEqual([1, 2, 1, 0]);
 });

@@ -5,7 +5,7 @@ import type { OperationStep } from '../../src/scenario/script';
 import { cluster, type ClusterOptions } from '../../src/scenario/cluster';
 import { runScenario } from '../../src/experiment/application';
 import { runScenario as runInLibrary } from '../../src/experiment/run-scenario';
-import { Detection } from '../../src/analysis/measures/detection';
+import { DetectionTracker } from '../../src/analysis/measures/detection';
 
 const options: ClusterOptions = {
   nodes: 6,
@@ -71,7 +71,7 @@ test('the views of a large cluster are not tabled, and its failures are measured
     durationTicks: 45_000,
   });
   const checks = new RunChecks(scenario);
-  const detection = new Detection();
+  const detection = new DetectionTracker();
   const run = runScenario(scenario, '1', [...checks.sinks, detection]);
   expect(checks.finish(run).verdicts).toEqual([]);
   const [failure] = detection.failures();

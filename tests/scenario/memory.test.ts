@@ -8,7 +8,7 @@ const heartbeat = (nodes: number) => cluster({ nodes });
 
 test('a view of all members in each node takes the square, one that is shared does not', () => {
   const growth = (of: typeof swim) =>
-    estimatedMemory(of(200_000)).all / estimatedMemory(of(100_000)).all;
+    estimatedMemory(of(200_000)).total / estimatedMemory(of(100_000)).total;
   expect(growth(swim)).toBeLessThan(2.05);
   expect(growth(heartbeat)).toBeGreaterThan(3.9);
 });

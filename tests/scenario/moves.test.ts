@@ -1,6 +1,6 @@
 import type { FaultStep } from '../../src/scenario/fault-plan';
 import { cluster } from '../../src/scenario/cluster';
-import { idleMoves } from '../../src/scenario/moves';
+import { findRejectedOwnerChanges } from '../../src/scenario/moves';
 import { readYaml } from '../../src/scenario/yaml/read';
 import { FaultRun } from '../support/fault-runs';
 import { watched } from '../support/looks';
@@ -122,6 +122,6 @@ test('each step is looked at a few times, however many there are', () => {
   ]);
   const scenario = cluster({ ...RING, faults: planned(...again.flat()) });
   const { things, looks } = watched(scenario.faults);
-  expect(idleMoves({ ...scenario, faults: things })).toEqual([]);
+  expect(findRejectedOwnerChanges({ ...scenario, faults: things })).toEqual([]);
   expect(looks() / things.length).toBeLessThan(20);
 });

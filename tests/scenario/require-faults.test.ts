@@ -1,7 +1,7 @@
 import type { FaultStep } from '../../src/scenario/fault-plan';
 import { cluster } from '../../src/scenario/cluster';
 import { InputError } from '../../src/scenario/input-error';
-import { requireHealed } from '../../src/scenario/require-faults';
+import { requireStepReferences } from '../../src/scenario/require-faults';
 import { watched } from '../support/looks';
 
 const ID = { id: 'f' };
@@ -219,6 +219,6 @@ test('each step is compared with those that it names alone, however many there a
     { id: `h${i}`, at: 2, heal: `p${i}` },
   ]);
   const { things, looks } = watched(faults.flat());
-  requireHealed(things);
+  requireStepReferences(things);
   expect(looks() / things.length).toBeLessThan(10);
 });

@@ -1,8 +1,8 @@
 import { COURSE_RING } from '../../src/node/ring/ring-settings';
 import { cluster, type ClusterOptions } from '../../src/scenario/cluster';
 import { ringPlan } from '../../src/scenario/scenario';
-import { scenarioShape } from '../../src/scenario/scenario-shape';
-import { yamlText } from '../../src/scenario/yaml/write';
+import { scenarioValidator } from '../../src/scenario/scenario-shape';
+import { toYaml } from '../../src/scenario/yaml/write';
 import { problemsIn, scenarioOf } from '../support/yaml-files';
 
 const inFile = (ring: string, more = '') =>
@@ -42,11 +42,11 @@ test.each<[string, ClusterOptions['ring'] & object, object]>([
     const file = scenarioOf(inFile(text));
     expect(file.cluster.ring).toEqual({ ...COURSE_RING, policy: 'operator', ...expected });
     expect(cluster({ nodes: 5, ring }).cluster.ring).toEqual(file.cluster.ring);
-    expect(scenarioOf(yamlText(file)).cluster).toEqual(file.cluster);
+    expect(scenarioOf(toYaml(file)).cluster).toEqual(file.cluster);
     const json: unknown = JSON.parse(JSON.stringify(file));
     expect(json).toEqual(file);
     expect(() => {
-      scenarioShape(json, 'scenario');
+      scenarioValidator(json, 'scenario');
     }).not.toThrow();
   },
 );

@@ -1,6 +1,6 @@
-import { requireSense } from '../../src/scenario/cluster';
+import { validateScenario } from '../../src/scenario/cluster';
 import { InputError } from '../../src/scenario/input-error';
-import { scenarioShape } from '../../src/scenario/scenario-shape';
+import { scenarioValidator } from '../../src/scenario/scenario-shape';
 import { COURSE_SCENARIOS, quiet, shipped } from '../support/course-runs';
 import { EVERY_ACTION } from '../support/every-action';
 import { EVERY_STORE_SETTING } from '../support/every-store-setting';
@@ -15,15 +15,15 @@ const all = [
 
 test.each(all)('%s has the shape of a scenario, from JSON', (_, scenario) => {
   const copy = throughJson(scenario);
-  scenarioShape(copy, 'it');
-  requireSense(copy);
+  scenarioValidator(copy, 'it');
+  validateScenario(copy);
 });
 
 function problemWith(change: (scenario: Record<string, unknown>) => void): string {
   const copy = throughJson(EVERY_ACTION) as unknown as Record<string, unknown>;
   change(copy);
   try {
-    scenarioShape(copy, 'it');
+    scenarioValidator(copy, 'it');
     return '';
   } catch (error) {
     expect(error).toBeInstanceOf(InputError);

@@ -2,9 +2,9 @@ import type { FaultStep } from '../../src/scenario/fault-plan';
 import { cluster } from '../../src/experiment/cluster';
 import { LOG_DEFAULTS } from '../../src/node/storage/storage-options';
 import { InputError } from '../../src/scenario/input-error';
-import { scenarioShape } from '../../src/scenario/scenario-shape';
-import type { GivenStorage } from '../../src/scenario/storage';
-import { yamlText } from '../../src/scenario/yaml/write';
+import { scenarioValidator } from '../../src/scenario/scenario-shape';
+import type { StorageInput } from '../../src/scenario/storage';
+import { toYaml } from '../../src/scenario/yaml/write';
 import { scenarioOf } from '../support/yaml-files';
 
 const FILE = 'duration: 60s\ncluster: { nodes: 5, replication: {}, storage: STORAGE }\n';
@@ -33,15 +33,15 @@ test.each([
     { kind: 'log', fsync: 'batch', batchTicks: 20, batchRecords: 8 },
     { ...LOG_DEFAULTS, fsync: 'batch', batchTicks: 20, batchRecords: 8 },
   ],
-] as const)('%s is the same in files and in code', (text, given: GivenStorage, expected) => {
+] as const)('%s is the same in files and in code', (text, given: StorageInput, expected) => {
   const read = file(text);
   expect(read.cluster.storage).toEqual(expected);
   const built = cluster({ nodes: 5, store: { operationTimeoutTicks: 500 }, storage: given });
   expect(built.cluster.storage).toEqual(expected);
   for (const scenario of [read, { ...built, tickMicros: 1000 }]) {
-    expect(scenarioOf(yamlText(scenario), 'another')).toEqual(scenario);
+    expect(scenarioOf(toYaml(scenario), 'another')).toEqual(scenario);
     expect(() => {
-      scenarioShape(JSON.parse(JSON.stringify(scenario)), 'scenario');
+      scenarioValidator(JSON.parse(JSON.stringify(scenario)), 'scenario');
     }).not.toThrow();
   }
 });
@@ -78,9 +78,9 @@ faults:
     expect.objectContaining({ crash: { nodes: [3] }, restartAfter: 1000, unsynced: 'torn' }),
     expect.objectContaining({ disk: { nodes: [2] }, rot: 'log', bytes: [3, 8] }),
   ]);
-  expect(scenarioOf(yamlText(read), 'another')).toEqual(read);
+  expect(scenarioOf(toYaml(read), 'another')).toEqual(read);
   expect(() => {
-    scenarioShape(JSON.parse(JSON.stringify(read)), 'scenario');
+    scenarioValidator(JSON.parse(JSON.stringify(read)), 'scenario');
   }).not.toThrow();
 });
 
@@ -105,7 +105,7 @@ test.each([
     'storage.batchTicks: cannot be 10: an operation ends after 10 ticks, before the sync',
   ],
 ])('%j is refused', (storage, problem) => {
-  const build = () => cluster({ nodes: 3, store: true, storage: storage as GivenStorage });
+  const build = () => cluster({ nodes: 3, store: true, storage: storage as StorageInput });
   expect(build).toThrow(InputError);
   expect(build).toThrow(problem);
 });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { textOf, Utf8Converter } from '../../src/scenario/text-encoding';
+import { decodeText, Utf8Converter } from '../../src/scenario/text-encoding';
 
 /** How a text is saved: by its name, the mark and the letters. */
 const SAVED: readonly [string, (text: string) => Buffer][] = [
@@ -35,7 +35,7 @@ test.each(SAVED)('%s is read, whole or in any pieces', (_, save) => {
   const pieces = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
   fc.assert(
     fc.property(anyText, pieces, (text, sizes) => {
-      expect(textOf('x', save(text))).toBe(text);
+      expect(decodeText('x', save(text))).toBe(text);
       expect(converted(save(text), ...sizes).toString()).toBe(text);
     }),
   );
@@ -43,7 +43,7 @@ test.each(SAVED)('%s is read, whole or in any pieces', (_, save) => {
 
 test.each(UNMARKED)('%s is read', (_, save) => {
   const text = '131\n\n 1.0.0.0:0 [0] \u6f22\n';
-  expect(textOf('x', save(text))).toBe(text);
+  expect(decodeText('x', save(text))).toBe(text);
   expect(converted(save(text), 1).toString()).toBe(text);
 });
 
@@ -52,5 +52,5 @@ test.each<[string, Buffer, string]>([
   ['a code page', Buffer.from('a: 1\nb: caf\u00e9', 'latin1'), 'x:2:7: not UTF-8 text'],
   ['half a letter', Buffer.from([0xff, 0xfe, 0x41, 0, 0x42]), 'x:1:2: not UTF-16 text'],
 ])('%s is refused where it stands', (_, bytes, problem) => {
-  expect(() => textOf('x', bytes)).toThrow(`${problem}: save the file as UTF-8`);
+  expect(() => decodeText('x', bytes)).toThrow(`${problem}: save the file as UTF-8`);
 });

@@ -3,12 +3,12 @@ import type { Step } from '../../src/scenario/fluent';
 import type { FAULTS } from '../../src/scenario/keys/faults';
 import type * as words from '../../src/scenario/timed-words';
 import type { StepDocument } from '../../src/scenario/yaml/step-schema';
-import type { Placed, Ranged } from '../../src/scenario/yaml/values';
+import type { Located, Ranged } from '../../src/scenario/yaml/values';
 import type { ScenarioDocument } from '../../src/scenario/yaml/schema';
 
 /** The keys of all forms that a value may have, but for those of leaves and lists. */
 type Keys<T> = T extends
-  Placed<unknown> | Ranged<unknown> | string | number | readonly unknown[] | undefined
+  Located<unknown> | Ranged<unknown> | string | number | readonly unknown[] | undefined
   ? never
   : keyof T;
 type Same<A, B> = [A] extends [B] ? ([B] extends [A] ? true : never) : never;

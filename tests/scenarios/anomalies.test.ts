@@ -1,4 +1,4 @@
-import { yamlText } from '../../src/scenario/yaml/write';
+import { toYaml } from '../../src/scenario/yaml/write';
 import { ANOMALIES, misfits, verdictsOf } from '../support/anomalies';
 import { differences } from '../support/differences';
 import { problemsIn, scenarioOf } from '../support/yaml-files';
@@ -66,7 +66,7 @@ describe.each(ANOMALIES)('$name', (anomaly) => {
 
   test('survives as a file that is written', () => {
     const scenario = scenarioOf(cure, '7');
-    expect(scenarioOf(yamlText(scenario), 'another')).toEqual(scenario);
+    expect(scenarioOf(toYaml(scenario), 'another')).toEqual(scenario);
   });
 
   test('fails with the fault, and not without', () => {

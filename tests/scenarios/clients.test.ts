@@ -1,7 +1,7 @@
 /** Clients are on the network: what is lost, cut or slow for all else is so for them. */
 
 import { runScenario } from '../../src/index';
-import type { AnsweredEvent, ServedEvent } from '../../src/node/store/store-events';
+import type { StoreAnsweredEvent, StoreServedEvent } from '../../src/node/store/store-events';
 import { scenarioOf } from '../support/yaml-files';
 
 const SECONDS = 20;
@@ -18,7 +18,7 @@ ${more}`;
   return { events, answered, served };
 }
 
-const outcomes = (answered: readonly Pick<AnsweredEvent, 'outcome'>[]) => [
+const outcomes = (answered: readonly Pick<StoreAnsweredEvent, 'outcome'>[]) => [
   ...new Set(answered.map(({ outcome }) => outcome)),
 ];
 
@@ -41,7 +41,7 @@ test('with the answers alone lost each write is carried out, and ends unknown', 
   for (const create of creates) expect(done).toContain(idOf(create));
 });
 
-function idOf({ client, request }: Pick<ServedEvent, 'client' | 'request'>): string {
+function idOf({ client, request }: Pick<StoreServedEvent, 'client' | 'request'>): string {
   return `${client} ${request}`;
 }
 

@@ -1,5 +1,5 @@
 import type { Script } from '../../src/scenario/script';
-import { withDrawnClients } from '../../src/search/drawn-clients';
+import { withGeneratedWorkload } from '../../src/search/drawn-clients';
 import { RandomRoot } from '../../src/simulation/random';
 import { scenarioOf } from '../support/yaml-files';
 
@@ -11,7 +11,7 @@ cluster: { nodes: 3, replication: {} }
 workload: { clients: 2, ratePerClient: 5/s, keys: 8, mix: ${mix} }
 `);
   return Array.from({ length: 40 }, (_, seed) => {
-    const { workload } = withDrawnClients(scenario, new RandomRoot(String(seed)));
+    const { workload } = withGeneratedWorkload(scenario, new RandomRoot(String(seed)));
     return (workload as Script).clients!;
   });
 }

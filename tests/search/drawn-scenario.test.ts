@@ -1,11 +1,11 @@
 import { runScenario } from '../../src/experiment/application';
-import { Judge } from '../../src/experiment/judge';
-import { failureOf } from '../../src/search/failure';
-import { drawnScenario } from '../../src/search/drawn-scenario';
+import { RunEvaluator } from '../../src/experiment/judge';
+import { failureSignature } from '../../src/search/failure';
+import { generateScenario } from '../../src/search/drawn-scenario';
 import type { FaultStep } from '../../src/scenario/fault-plan';
 import { cluster } from '../../src/scenario/cluster';
 import type { Scenario } from '../../src/scenario/scenario';
-import { yamlText } from '../../src/scenario/yaml/write';
+import { toYaml } from '../../src/scenario/yaml/write';
 import { tries } from '../support/trials';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';
 
@@ -60,17 +60,17 @@ const SAFE = cluster({
 test('with drawn faults a scenario is one as any other', () => {
   for (const [i, [, text]] of SHIPPED_YAML.entries()) {
     const seed = String(i);
-    const whole = drawnScenario(scenarioOf(text, seed), seed, { beyond: i % 2 === 0 });
+    const whole = generateScenario(scenarioOf(text, seed), seed, { beyond: i % 2 === 0 });
     // Long runs have thousands of steps, whose text takes seconds to read.
     const drawn = { ...whole, faults: whole.faults.slice(0, 200) };
-    expect(scenarioOf(yamlText(drawn), seed)).toEqual(drawn);
+    expect(scenarioOf(toYaml(drawn), seed)).toEqual(drawn);
   }
 });
 
 test('written to a file and read again it is the same run', () => {
   for (const seed of SEEDS.slice(0, tries(24))) {
-    const drawn = drawnScenario(SAFE, seed, { beyond: true });
-    const again = scenarioOf(yamlText(drawn));
+    const drawn = generateScenario(SAFE, seed, { beyond: true });
+    const again = scenarioOf(toYaml(drawn));
     expect(runScenario(again, seed).fingerprint).toBe(runScenario(drawn, seed).fingerprint);
   }
 });
@@ -78,8 +78,8 @@ test('written to a file and read again it is the same run', () => {
 test('a longer run has the same faults, and more before the power fails everywhere', () => {
   const longer = { ...SAFE, durationTicks: 3 * SAFE.durationTicks };
   for (const seed of SEEDS.slice(0, 20)) {
-    const some = drawnScenario(SAFE, seed).faults.filter(({ id }) => id !== 'drawn blackout');
-    const more = new Map(drawnScenario(longer, seed).faults.map((step) => [step.id, step]));
+    const some = generateScenario(SAFE, seed).faults.filter(({ id }) => id !== 'drawn blackout');
+    const more = new Map(generateScenario(longer, seed).faults.map((step) => [step.id, step]));
     expect(some.map(({ id }) => more.get(id))).toEqual(some);
   }
 });
@@ -87,7 +87,7 @@ test('a longer run has the same faults, and more before the power fails everywhe
 test('nothing acknowledged is lost to faults that the settings promise to survive', () => {
   const kinds = new Set<string>();
   for (const seed of SEEDS.slice(0, tries(80))) {
-    const drawn = drawnScenario(SAFE, seed);
+    const drawn = generateScenario(SAFE, seed);
     for (const { id } of drawn.faults) kinds.add(id.replace(/ \d+.*/, ''));
     expect([seed, failureIn(drawn, seed)]).toEqual([seed, undefined]);
   }
@@ -95,17 +95,17 @@ test('nothing acknowledged is lost to faults that the settings promise to surviv
 });
 
 test('no more nodes lose their disks than leave one of those that acknowledged a write', () => {
-  const lost = SEEDS.map((seed) => losersOf(drawnScenario(SAFE, seed).faults).size);
+  const lost = SEEDS.map((seed) => losersOf(generateScenario(SAFE, seed).faults).size);
   expect(Math.max(...lost)).toBe(1);
   const beyond = SEEDS.map(
-    (seed) => losersOf(drawnScenario(SAFE, seed, { beyond: true }).faults).size,
+    (seed) => losersOf(generateScenario(SAFE, seed, { beyond: true }).faults).size,
   );
   expect(Math.max(...beyond)).toBeGreaterThan(1);
 });
 
 test('in runs that are about disks most kinds of their faults meet', () => {
   const kindsWith = (seed: string) => {
-    const kinds = drawnScenario(SAFE, seed).faults.map(({ id }) => id.replace(/ \d+.*/, ''));
+    const kinds = generateScenario(SAFE, seed).faults.map(({ id }) => id.replace(/ \d+.*/, ''));
     return new Set(kinds.filter((kind) => /(full|slow) disk/.test(kind))).size;
   };
   // Four of the five meet in 16 % of the runs, and would in 5 % if each run had a third of all kinds.
@@ -114,8 +114,8 @@ test('in runs that are about disks most kinds of their faults meet', () => {
 });
 
 function failureIn(scenario: Scenario, seed: string) {
-  const judge = new Judge(scenario);
-  return failureOf(judge.finish(runScenario(scenario, seed, judge.sinks)));
+  const judge = new RunEvaluator(scenario);
+  return failureSignature(judge.finish(runScenario(scenario, seed, judge.sinks)));
 }
 
 function losersOf(faults: readonly FaultStep[]): Set<number> {

@@ -1,23 +1,23 @@
-import type { Shortfall } from '../../src/experiment/judge';
-import { crashOf, failureOf } from '../../src/search/failure';
+import type { UnmetExpectation } from '../../src/experiment/judge';
+import { crashSignature, failureSignature } from '../../src/search/failure';
 import { ProgramError } from '../../src/simulation/at-work';
 
-function shortfall(name: string, reason: string, isOpen = false): Shortfall {
-  return { name, did: 'failed', reason, line: '', isOpen, isExplained: true, place: 0 };
+function shortfall(name: string, reason: string, isUndecided = false): UnmetExpectation {
+  return { name, verb: 'failed', reason, line: '', isUndecided, isExplainable: true, index: 0 };
 }
 
 function reasonOf(reason: string): string | undefined {
-  return failureOf({ shortfalls: [shortfall('check', reason)] })?.reason;
+  return failureSignature({ unmet: [shortfall('check', reason)] })?.reason;
 }
 
 test('a run failed by the first check that fell short, not by one that is undecided', () => {
-  const shortfalls = [
+  const unmet = [
     shortfall('viewsAgree', 'too early', true),
     shortfall('replicated', 'why'),
     shortfall('outcome', 'another'),
   ];
-  expect(failureOf({ shortfalls })).toEqual({ check: 'replicated', reason: 'why' });
-  expect(failureOf({ shortfalls: shortfalls.slice(0, 1) })).toBeUndefined();
+  expect(failureSignature({ unmet })).toEqual({ check: 'replicated', reason: 'why' });
+  expect(failureSignature({ unmet: unmet.slice(0, 1) })).toBeUndefined();
 });
 
 test.each([
@@ -51,7 +51,7 @@ test('a run that threw failed by what a node threw, whichever and whenever', () 
   const cause = new TypeError('no entry 17');
   const thrown = new ProgramError('node n3, tick 8, event 90: TypeError: no entry 17', { cause });
   const failure = { check: 'crash', reason: 'TypeError: no entry …' };
-  expect(crashOf(thrown)).toEqual(failure);
-  expect(crashOf(new TypeError('no entry 4'))).toEqual(failure);
-  expect(crashOf('no entry 4')).toEqual({ check: 'crash', reason: 'no entry …' });
+  expect(crashSignature(thrown)).toEqual(failure);
+  expect(crashSignature(new TypeError('no entry 4'))).toEqual(failure);
+  expect(crashSignature('no entry 4')).toEqual({ check: 'crash', reason: 'no entry …' });
 });

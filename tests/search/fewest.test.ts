@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { fewest, least } from '../../src/search/fewest';
+import { minimize, bisect } from '../../src/search/fewest';
 import { tries } from '../support/trials';
 
 /** What a search comes to, and how often it asked. */
@@ -15,7 +15,7 @@ test('leaves what is needed, in its order, and nothing else', () => {
   fc.assert(
     fc.property(items, fc.uniqueArray(fc.nat(500)), (all, some) => {
       const needed = all.filter((item) => some.includes(item));
-      const { found } = answered(fewest(all), (kept) =>
+      const { found } = answered(minimize(all), (kept) =>
         needed.every((item) => kept.includes(item)),
       );
       expect(found).toEqual(needed);
@@ -28,13 +28,13 @@ test('leaves out what was needed only for the sake of another', () => {
   // Each needs the next but the last: they can go one by one from the first.
   const isChain = (kept: readonly number[]) =>
     kept.at(-1) === 7 && kept.every((item, i) => item === 8 - kept.length + i);
-  expect(answered(fewest([0, 1, 2, 3, 4, 5, 6, 7]), isChain).found).toEqual([7]);
+  expect(answered(minimize([0, 1, 2, 3, 4, 5, 6, 7]), isChain).found).toEqual([7]);
 });
 
 test('finds three of ten thousand with some hundred questions', () => {
   const all = Array.from({ length: 10_000 }, (_, i) => i);
   const needed = [17, 4711, 9999];
-  const { found, asked } = answered(fewest(all), (kept) =>
+  const { found, asked } = answered(minimize(all), (kept) =>
     needed.every((item) => kept.includes(item)),
   );
   expect(found).toEqual(needed);
@@ -43,6 +43,6 @@ test('finds three of ten thousand with some hundred questions', () => {
 
 test('finds the least number by halves', () => {
   for (const wanted of [1, 2, 7, 100]) {
-    expect(answered(least(0, 100), (number) => number >= wanted).found).toBe(wanted);
+    expect(answered(bisect(0, 100), (number) => number >= wanted).found).toBe(wanted);
   }
 });

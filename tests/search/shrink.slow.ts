@@ -1,4 +1,4 @@
-import { briefText } from '../../src/search/settings';
+import { minimalYaml } from '../../src/search/settings';
 import { ANOMALIES } from '../support/anomalies';
 import { unmet } from '../support/shipped-runs';
 import { smallestOf, superfluous, withDrawnFaults } from '../support/smallest-failures';
@@ -16,7 +16,7 @@ test.each(FAILING)(
       const scenario = withDrawnFaults(scenarioOf(text, seed), seed);
       const { smallest, failure } = smallestOf(scenario, seed);
       expect({ seed, more: superfluous(smallest, seed, failure) }).toEqual({ seed, more: [] });
-      expect(unmet(briefText(smallest), seed)).toEqual([]);
+      expect(unmet(minimalYaml(smallest), seed)).toEqual([]);
     }
   },
   TIMEOUT_MS,

@@ -3,7 +3,7 @@ import { ANOMALIES } from '../support/anomalies';
 import { smallestOf, superfluous, withDrawnFaults } from '../support/smallest-failures';
 import { scenarioOf, SHIPPED_TWINS } from '../support/yaml-files';
 import { unmet } from '../support/shipped-runs';
-import { briefText } from '../../src/search/settings';
+import { minimalYaml } from '../../src/search/settings';
 
 const MINORITY = SHIPPED_TWINS.find(([file]) => file === 'twins/minority.yaml')![1];
 const STALE_READ = ANOMALIES.find(({ name }) => name.startsWith('S01'))!.fault;
@@ -16,7 +16,7 @@ test('more than a thousand operations of clients become the few that matter', ()
   const { workload, faults } = smallest;
   expect('operations' in workload && workload.operations.length).toBeLessThanOrEqual(5);
   expect(faults.length).toBeLessThanOrEqual(1);
-  expect(unmet(briefText(smallest), '1')).toEqual([]);
+  expect(unmet(minimalYaml(smallest), '1')).toEqual([]);
 });
 
 test.each(['1', '2'])('of what is left nothing can go, drawn faults or not: seed %s', (seed) => {
@@ -24,7 +24,7 @@ test.each(['1', '2'])('of what is left nothing can go, drawn faults or not: seed
   const { smallest, failure } = smallestOf(scenario, seed);
   expect(superfluous(smallest, seed, failure)).toEqual([]);
   // The text alone makes it fail again.
-  expect(unmet(briefText(smallest), seed)).toEqual([]);
+  expect(unmet(minimalYaml(smallest), seed)).toEqual([]);
 });
 
 test('a run that ends with an error is cut down to what brings that about', () => {

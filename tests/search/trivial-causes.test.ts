@@ -1,4 +1,4 @@
-import { promisesLess } from '../../src/search/trivial-causes';
+import { guaranteesLess } from '../../src/search/trivial-causes';
 import { scenarioOf } from '../support/yaml-files';
 
 const withRepair = (readRepair: string, check: string) =>
@@ -16,5 +16,5 @@ test.each([
   ['readsAreMonotone', 'blocking', 'none', false],
   ['readsWereWritten', 'none', 'blocking', false],
 ])('%s is promised by the repair of reads: %s instead of %s', (check, now, before, isLess) => {
-  expect(promisesLess(withRepair(now, check), withRepair(before, check))).toBe(isLess);
+  expect(guaranteesLess(withRepair(now, check), withRepair(before, check))).toBe(isLess);
 });

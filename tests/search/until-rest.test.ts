@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { runScenario } from '../../src/experiment/application';
-import { Judge } from '../../src/experiment/judge';
-import { drawnScenario } from '../../src/search/drawn-scenario';
-import { judgedAtRest } from '../../src/search/until-rest';
+import { RunEvaluator } from '../../src/experiment/judge';
+import { generateScenario } from '../../src/search/drawn-scenario';
+import { runUntilQuiescent } from '../../src/search/until-rest';
 import { ANOMALIES } from '../support/anomalies';
 import { tries } from '../support/trials';
 import { scenarioOf } from '../support/yaml-files';
@@ -16,10 +16,10 @@ test('a run that ends at rest comes to what it would have come to later', () => 
   const judged = Array.from({ length: tries(12) }, (_, i) => {
     const seed = String(i + 1);
     const written = scenarioOf(i % 2 === 0 ? TEXT : UNSAFE, seed);
-    const scenario = drawnScenario(written, seed, { beyond: true });
-    const judge = new Judge(scenario);
+    const scenario = generateScenario(written, seed, { beyond: true });
+    const judge = new RunEvaluator(scenario);
     const whole = judge.finish(runScenario(scenario, seed, judge.sinks));
-    expect(judgedAtRest(scenario, seed, written.durationTicks)).toEqual(whole);
+    expect(runUntilQuiescent(scenario, seed, written.durationTicks)).toEqual(whole);
     return whole.result;
   });
   // There were some of either kind.
@@ -30,9 +30,9 @@ test.each(ANOMALIES.filter(({ fault }) => /^ {2}- (replicasAgree|viewsAgree)$/m.
   '$name goes on until it is plain that it never comes to rest',
   ({ fault }) => {
     const scenario = scenarioOf(fault);
-    const judge = new Judge(scenario);
+    const judge = new RunEvaluator(scenario);
     const whole = judge.finish(runScenario(scenario, '1', judge.sinks));
     expect(whole.result).toBe('short');
-    expect(judgedAtRest(scenario, '1', scenario.durationTicks / 2)).toEqual(whole);
+    expect(runUntilQuiescent(scenario, '1', scenario.durationTicks / 2)).toEqual(whole);
   },
 );

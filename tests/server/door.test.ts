@@ -3,10 +3,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { Redis } from 'ioredis';
-import { frameOf } from '../../src/server/frames';
-import { NODE_MARK } from '../../src/server/peer-greeting';
+import { encodeFrame } from '../../src/server/frames';
+import { MAGIC_BYTES } from '../../src/server/peer-greeting';
 import { readSettings } from '../../src/server/settings';
-import { Strangers } from '../../src/server/strangers';
+import { PendingConnections } from '../../src/server/strangers';
 import { OF_NODE, OF_STRANGER } from '../support/certificates';
 import { MapKeyValues } from '../support/map-key-values';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
@@ -95,13 +95,13 @@ test('a node does not join a cluster that cannot prove its secret', async () => 
 
 const HELLO = { number: 7, id: 'node7', host: LOOPBACK, port: 7, boot: 0 };
 const greeting = (hello: object) =>
-  Buffer.concat([NODE_MARK, frameOf(Buffer.from(JSON.stringify(hello)))]);
+  Buffer.concat([MAGIC_BYTES, encodeFrame(Buffer.from(JSON.stringify(hello)))]);
 
 test('whoever only pretends to know the secret learns nothing', async () => {
   const nodes = new RealNodes();
   await nodes.start(1, { secret: ACCESS.secret });
   const socket = await arrive(nodes.ports[0]!);
-  const guess = frameOf(Buffer.from(JSON.stringify({ proof: '0'.repeat(64) })));
+  const guess = encodeFrame(Buffer.from(JSON.stringify({ proof: '0'.repeat(64) })));
   socket.write(Buffer.concat([greeting({ ...HELLO, nonce: '0'.repeat(32) }), guess]));
   const told = await untilEnd(socket);
   expect(told).toContain('"refused":"it has another secret"');
@@ -119,10 +119,10 @@ test('a node of an earlier version is answered, though it says less', async () =
 });
 
 test.each<[string, Buffer]>([
-  ['a greeting that does not end', Buffer.concat([NODE_MARK, Buffer.alloc(20_000, 1)])],
+  ['a greeting that does not end', Buffer.concat([MAGIC_BYTES, Buffer.alloc(20_000, 1)])],
   ['no greeting', greeting({ number: 'seven' })],
   ['a node that nobody can reach', greeting({ ...HELLO, port: 99_999 })],
-  ['a greeting of nobody', Buffer.concat([NODE_MARK, frameOf(Buffer.from('null'))])],
+  ['a greeting of nobody', Buffer.concat([MAGIC_BYTES, encodeFrame(Buffer.from('null'))])],
   ['a web page', Buffer.from('POST / HTTP/1.1\r\nHost: localhost\r\n\r\nSET k v\r\n')],
 ])('%s ends the connection', async (_, bytes) => {
   const socket = await arrive(open.ports[0]!);
@@ -131,7 +131,7 @@ test.each<[string, Buffer]>([
 });
 
 test('a client that gives no password is not waited for', async () => {
-  const options = { password: 'of clients', patienceMs: 50 };
+  const options = { password: 'of clients', timeoutMs: 50 };
   await withServer(
     new MapKeyValues(),
     async (port) => {
@@ -154,9 +154,9 @@ test('of too many who say nothing the first has to go, and each after a while', 
     return socket;
   };
   const [known, first, second, third] = [await come(), await come(), await come(), await come()];
-  const patient = new Strangers(2, 3_600_000);
+  const patient = new PendingConnections(2, 3_600_000);
   for (const socket of [known, first]) patient.add(socket);
-  patient.known(known);
+  patient.release(known);
   for (const socket of [second, third]) patient.add(socket);
   expect([known, first, second, third].map(({ destroyed }) => destroyed)).toEqual([
     false,
@@ -166,7 +166,7 @@ test('of too many who say nothing the first has to go, and each after a while', 
   ]);
   patient.close();
   expect(third.destroyed).toBe(true);
-  new Strangers(1, 1).add(known);
+  new PendingConnections(1, 1).add(known);
   await once(known, 'close');
   server.close();
 });

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { lockFolder } from '../../src/server/folder-lock';
+import { lockDirectory } from '../../src/server/folder-lock';
 import { folderPerTest } from '../support/cli-program';
 
 const a = folderPerTest();
@@ -21,22 +21,22 @@ describe.each([
   });
 
   test('is locked under all of its names, but its sibling is not', async () => {
-    const lock = await lockFolder(a.here.at(name, '1'));
+    const lock = await lockDirectory(a.here.at(name, '1'));
     fs.symlinkSync(a.here.at(name, '1'), a.here.at('link'));
-    await expect(lockFolder(a.here.at(name, '1'))).rejects.toThrow(IN_USE);
-    await expect(lockFolder(a.here.at('link'))).rejects.toThrow(IN_USE);
-    await release(await lockFolder(a.here.at(name, '2')));
+    await expect(lockDirectory(a.here.at(name, '1'))).rejects.toThrow(IN_USE);
+    await expect(lockDirectory(a.here.at('link'))).rejects.toThrow(IN_USE);
+    await release(await lockDirectory(a.here.at(name, '2')));
     await release(lock);
     expect(a.here.list(name, '1')).toEqual([]);
-    await release(await lockFolder(a.here.at(name, '1')));
+    await release(await lockDirectory(a.here.at(name, '1')));
   });
 
   test('can be locked after its holder died', async () => {
-    const lock = await lockFolder(a.here.at(name));
+    const lock = await lockDirectory(a.here.at(name));
     fs.renameSync(a.here.at(name, 'lock'), a.here.at('stale'));
     await release(lock);
     fs.renameSync(a.here.at('stale'), a.here.at(name, 'lock'));
-    await release(await lockFolder(a.here.at(name)));
+    await release(await lockDirectory(a.here.at(name)));
     expect(a.here.list(name)).toEqual([]);
   });
 });
@@ -52,14 +52,14 @@ test('an earlier version that listens on a truncated path holds the lock', async
   );
   // If Node.js rejects long socket paths, no earlier version can be running.
   if (!isListening) return;
-  await expect(lockFolder(a.here.at('x'.repeat(120)))).rejects.toThrow(IN_USE);
+  await expect(lockDirectory(a.here.at('x'.repeat(120)))).rejects.toThrow(IN_USE);
   await release(earlier);
 });
 
 test('the parents of a new directory are synced', async () => {
   const synced: number[] = [];
   jest.spyOn(fs, 'fsyncSync').mockImplementation((fd) => synced.push(fs.fstatSync(fd).ino));
-  await release(await lockFolder(a.here.at('new', 'data')));
+  await release(await lockDirectory(a.here.at('new', 'data')));
   const parents = [a.here.at('new'), a.here.path].map((path) => fs.statSync(path).ino);
   expect(synced.slice(0, 2)).toEqual(parents);
 });

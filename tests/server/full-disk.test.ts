@@ -25,16 +25,16 @@ test('does not start, and leaves no half of it', async () => {
 
 test('goes on where it runs, and writes later whom it has met', async () => {
   const nodes = new RealNodes();
-  const folder = a.here.at('first');
+  const directory = a.here.at('first');
   const inTheWay = a.here.at('first', 'node.json.new');
   try {
-    await nodes.start(1, { folder });
+    await nodes.start(1, { directory });
     mkdirSync(inTheWay);
     const second = await nodes.start(2);
     await until(() => second.status().members.length === 2);
-    expect(readIdentity(folder)!.peers).toEqual([]);
+    expect(readIdentity(directory)!.peers).toEqual([]);
     rmdirSync(inTheWay);
-    await until(() => readIdentity(folder)!.peers.length === 1);
+    await until(() => readIdentity(directory)!.peers.length === 1);
   } finally {
     await nodes.end();
   }

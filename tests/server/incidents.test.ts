@@ -22,7 +22,7 @@ function serve(i: number, options: Partial<ServeOptions> = {}): RunningNode {
   const ignore = () => undefined;
   return new RunningNode({
     id: IDS[i]!,
-    folder: join(root, IDS[i]!),
+    directory: join(root, IDS[i]!),
     host,
     port: ports[i]!,
     join: ports.map((port) => ({ host, port })),
@@ -30,8 +30,8 @@ function serve(i: number, options: Partial<ServeOptions> = {}): RunningNode {
     secret: 'the secret of this cluster',
     settings,
     log: ignore,
-    waits: ignore,
-    ended: ignore,
+    onPeerFailure: ignore,
+    onExit: ignore,
     ...options,
   });
 }
@@ -42,12 +42,12 @@ async function until(holds: () => boolean): Promise<void> {
 
 async function start(...indexes: number[]): Promise<void> {
   for (const i of indexes) nodes[i] = serve(i);
-  await until(() => nodes.every((node) => node.trouble() === undefined));
+  await until(() => nodes.every((node) => node.healthProblem() === undefined));
 }
 
 async function command(i: number, ...args: string[]): Promise<string> {
   const client = await RespClient.connect({ host, port: ports[i]! });
-  const { bytes } = await client.ask(...args);
+  const { bytes } = await client.send(...args);
   client.close();
   return String(bytes);
 }
@@ -67,8 +67,8 @@ afterAll(async () => {
 
 test('a node that joins only empty nodes suggests --bootstrap-expect', async () => {
   const node = serve(0, { bootstrapExpect: undefined });
-  await until(() => node.trouble()!.includes('--join'));
-  expect(node.trouble()).toContain('start every node with --bootstrap-expect');
+  await until(() => node.healthProblem()!.includes('--join'));
+  expect(node.healthProblem()).toContain('start every node with --bootstrap-expect');
   await node.stop();
 });
 
@@ -91,7 +91,7 @@ test('a backup is rejected beside the original, and rebuilt in its place', async
   await nodes[2]!.stop();
   cpSync(live, backup, { recursive: true });
   await start(2);
-  await expect(serve(2, { folder: backup, port: await freePort() }).started).rejects.toThrow(
+  await expect(serve(2, { directory: backup, port: await freePort() }).started).rejects.toThrow(
     'another us-1 is running',
   );
 
@@ -105,7 +105,7 @@ test('a backup is rejected beside the original, and rebuilt in its place', async
 
 test('a backup nested in the data directory is not mistaken for an empty node', async () => {
   cpSync(join(root, 'backup'), join(root, 'nested', 'copy'), { recursive: true });
-  await expect(serve(2, { folder: join(root, 'nested') }).started).rejects.toThrow(
+  await expect(serve(2, { directory: join(root, 'nested') }).started).rejects.toThrow(
     'its subdirectory copy has the data of us-1',
   );
 });

@@ -1,6 +1,6 @@
-import type { Answer } from '../../src/server/key-values';
-import { load, type LoadOptions } from '../../src/server/load';
-import { Disconnected, RespClient } from '../../src/server/resp/resp-client';
+import type { StoreResult } from '../../src/server/key-values';
+import { generateLoad, type LoadOptions } from '../../src/server/load';
+import { ConnectionError, RespClient } from '../../src/server/resp/resp-client';
 import { RespServer } from '../../src/server/resp/resp-server';
 import { freePort } from '../support/free-port';
 import { MapKeyValues } from '../support/map-key-values';
@@ -10,7 +10,7 @@ const host = '127.0.0.1';
 const OPTIONS: Omit<LoadOptions, 'servers'> = {
   clients: 3,
   operations: 1000,
-  reads: 0.25,
+  readRatio: 0.25,
   keys: 50,
   valueBytes: 7,
   seed: '1',
@@ -25,7 +25,7 @@ class NotingKeyValues extends MapKeyValues {
     super();
   }
 
-  override read(key: string, done: (answer: Answer) => void): void {
+  override read(key: string, done: (answer: StoreResult) => void): void {
     this.onAsked(this.asked.push(`read ${key}`));
     super.read(key, done);
   }
@@ -34,7 +34,7 @@ class NotingKeyValues extends MapKeyValues {
     key: string,
     value: string,
     expiresAt: number | undefined,
-    done: (answer: Answer) => void,
+    done: (answer: StoreResult) => void,
   ): void {
     this.onAsked(this.asked.push(`put ${key} ${value.length}`));
     super.put(key, value, expiresAt, done);
@@ -48,7 +48,12 @@ test('every operation is asked for and counted once, and the seed says which', a
     await withServer(store, async (port) => {
       let told = 0;
       const onProgress = (ended: number) => (told = ended);
-      const result = await load({ ...OPTIONS, servers: [{ host, port }], seed, onProgress });
+      const result = await generateLoad({
+        ...OPTIONS,
+        servers: [{ host, port }],
+        seed,
+        onProgress,
+      });
       const reads = store.asked.filter((each) => each.startsWith('read'));
       expect(result).toMatchObject({
         reads: { count: reads.length },
@@ -73,10 +78,10 @@ test('every operation is asked for and counted once, and the seed says which', a
 test('reads that find no value succeed, and are counted', async () => {
   await withServer(new MapKeyValues(), async (port) => {
     const options = { ...OPTIONS, servers: [{ host, port }] };
-    const before = await load({ ...options, reads: 1 });
+    const before = await generateLoad({ ...options, readRatio: 1 });
     expect(before).toMatchObject({ reads: { count: 1000 }, missing: 1000 });
-    await load({ ...options, reads: 0 });
-    expect(await load({ ...options, reads: 1 })).toMatchObject({ missing: 0 });
+    await generateLoad({ ...options, readRatio: 0 });
+    expect(await generateLoad({ ...options, readRatio: 1 })).toMatchObject({ missing: 0 });
   });
 });
 
@@ -97,8 +102,8 @@ test('clients whose server ends go on at the next one', async () => {
   const store = new NotingKeyValues();
   await withServer(store, async (port) => {
     const servers = [await endingServer(100), { host, port }];
-    const { all, failures, notAsked } = await load({ ...OPTIONS, servers });
-    expect(notAsked).toBe(0);
+    const { all, failures, skipped } = await generateLoad({ ...OPTIONS, servers });
+    expect(skipped).toBe(0);
     expect(all.count + sum(failures.values())).toBe(1000);
     expect(store.asked.length).toBeGreaterThan(850);
   });
@@ -106,9 +111,9 @@ test('clients whose server ends go on at the next one', async () => {
 
 test('where no server is left, it ends and says how many operations nobody was asked for', async () => {
   const servers = [await endingServer(100)];
-  const { all, failures, notAsked } = await load({ ...OPTIONS, servers });
-  expect(notAsked).toBeGreaterThan(850);
-  expect(all.count + sum(failures.values()) + notAsked).toBe(1000);
+  const { all, failures, skipped } = await generateLoad({ ...OPTIONS, servers });
+  expect(skipped).toBeGreaterThan(850);
+  expect(all.count + sum(failures.values()) + skipped).toBe(1000);
 });
 
 test('a server that does not answer at the beginning is told of', async () => {
@@ -117,10 +122,10 @@ test('a server that does not answer at the beginning is told of', async () => {
       { host, port },
       { host, port: await freePort() },
     ];
-    await expect(load({ ...OPTIONS, servers })).rejects.toThrow(Disconnected);
+    await expect(generateLoad({ ...OPTIONS, servers })).rejects.toThrow(ConnectionError);
     // Of the others none stays, or the program would never end.
     const client = await RespClient.connect({ host, port });
-    while (!String((await client.ask('INFO', 'clients')).bytes).includes('connected_clients:1\r'));
+    while (!String((await client.send('INFO', 'clients')).bytes).includes('connected_clients:1\r'));
     client.close();
   });
 });

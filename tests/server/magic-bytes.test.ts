@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Door } from '../../src/server/door';
+import { NodeListener } from '../../src/server/door';
 import { freePort } from '../support/free-port';
 import { arrive, untilEnd } from '../support/resp-servers';
 
@@ -20,11 +20,11 @@ test.each([
   [['\0ring'], ''],
   [[], ''],
 ])('%j', async (chunks, expected) => {
-  const listener = new Door({
+  const listener = new NodeListener({
     certificates: undefined,
-    strangersMax: 1,
-    toNodes: echoAs('peer '),
-    toClients: echoAs('client '),
+    pendingMax: 1,
+    onPeer: echoAs('peer '),
+    onClient: echoAs('client '),
   });
   const port = await freePort();
   await listener.open({ host: '127.0.0.1', port });

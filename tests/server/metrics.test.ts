@@ -1,5 +1,5 @@
 import { Redis } from 'ioredis';
-import { MeasuredStore } from '../../src/server/watch/measured-store';
+import { InstrumentedStore } from '../../src/server/watch/measured-store';
 import { Metrics } from '../../src/server/watch/metrics';
 import { MapKeyValues } from '../support/map-key-values';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
@@ -70,14 +70,14 @@ test('INFO counts operations when metrics are off', async () => {
 });
 
 test('operations are timed only if there is an observer', async () => {
-  const read = (store: MeasuredStore) =>
+  const read = (store: InstrumentedStore) =>
     new Promise((resolve) => {
       store.read('k', resolve);
     });
   const now = jest.spyOn(performance, 'now').mockReturnValueOnce(10).mockReturnValue(40);
-  await read(new MeasuredStore(new MapKeyValues(), () => ({})));
+  await read(new InstrumentedStore(new MapKeyValues(), () => ({})));
   expect(now).not.toHaveBeenCalled();
   const observeLatency = jest.fn();
-  await read(new MeasuredStore(new MapKeyValues(), () => ({}), { observeLatency }));
+  await read(new InstrumentedStore(new MapKeyValues(), () => ({}), { observeLatency }));
   expect(observeLatency.mock.calls).toEqual([['read', 0.03]]);
 });

@@ -105,9 +105,11 @@ test('how far a change is counts for that one alone', () => {
 test('who is neither there nor an owner has left, and nobody else', () => {
   const departures = new Departures();
   const coming = { member: 'n4', change: 'comes' } as const;
-  expect(departures.since({ members: ['n1', 'n2', 'n4'], ring: OWNERS })).toEqual([]);
-  expect(departures.since({ members: ['n1'], ring: { ...OWNERS, next: [coming] } })).toEqual([]);
-  expect(departures.since({ members: ['n1'], ring: { ...OWNERS, owners: ['n1', 'n3'] } })).toEqual([
-    2, 4,
-  ]);
+  expect(departures.collectDeparted({ members: ['n1', 'n2', 'n4'], ring: OWNERS })).toEqual([]);
+  expect(
+    departures.collectDeparted({ members: ['n1'], ring: { ...OWNERS, next: [coming] } }),
+  ).toEqual([]);
+  expect(
+    departures.collectDeparted({ members: ['n1'], ring: { ...OWNERS, owners: ['n1', 'n3'] } }),
+  ).toEqual([2, 4]);
 });

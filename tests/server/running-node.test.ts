@@ -23,12 +23,12 @@ async function start(
     id: `node${number}`,
     host: HOST,
     port: ports[number]!,
-    folder: join(folder, data),
+    directory: join(folder, data),
     join: number === 1 ? [] : [{ host: HOST, port: ports[1]! }],
     settings: defaultSettings(),
     log,
-    waits: () => undefined,
-    ended: () => undefined,
+    onPeerFailure: () => undefined,
+    onExit: () => undefined,
   });
   running.set(number, node);
   return node;
@@ -126,12 +126,12 @@ test.each([
     id,
     host: HOST,
     port: await freePort(),
-    folder: join(folder, 'twin'),
+    directory: join(folder, 'twin'),
     join: [{ host: HOST, port: ports[asked]! }],
     settings: defaultSettings(),
     log: () => undefined,
-    waits: () => undefined,
-    ended: () => undefined,
+    onPeerFailure: () => undefined,
+    onExit: () => undefined,
   });
   // One that starts after all is to end with the others.
   void twin.then(
@@ -159,12 +159,12 @@ test('a folder serves one process, and one that cannot be read none', async () =
     id: `node${number}`,
     host: HOST,
     port: ports[0]!,
-    folder: join(folder, data),
+    directory: join(folder, data),
     join: [],
     settings: defaultSettings(),
     log: () => undefined,
-    waits: () => undefined,
-    ended: () => undefined,
+    onPeerFailure: () => undefined,
+    onExit: () => undefined,
   });
   await expect(RunningNode.start(of(1, 'data 1'))).rejects.toThrow('another process stores there');
   mkdirSync(join(folder, 'bad', 'log'), { recursive: true });

@@ -2,9 +2,9 @@ import type { Server } from 'node:http';
 import { Redis } from 'ioredis';
 import type { NodeStatus } from '../../src/node/node';
 import type { RunningNode } from '../../src/server/running-node';
-import { BOUNDS, MeasuredStore } from '../../src/server/watch/measured-store';
-import { troubleOf } from '../../src/server/watch/node-facts';
-import { serveWatch } from '../../src/server/watch/watch-server';
+import { BOUNDS, InstrumentedStore } from '../../src/server/watch/measured-store';
+import { findHealthProblem } from '../../src/server/watch/node-facts';
+import { startHttpServer } from '../../src/server/watch/watch-server';
 import { freePort } from '../support/free-port';
 import { MapKeyValues } from '../support/map-key-values';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
@@ -17,10 +17,10 @@ let port: number;
 
 beforeAll(async () => {
   port = await freePort();
-  watch = await serveWatch(
+  watch = await startHttpServer(
     { host: LOOPBACK, port },
     {
-      trouble: () => (node === undefined ? 'it has not started yet' : node.trouble()),
+      healthProblem: () => (node === undefined ? 'it has not started yet' : node.healthProblem()),
       metrics: () => node?.metrics(),
     },
   );
@@ -81,7 +81,7 @@ test('operations are counted, for Prometheus and for INFO', async () => {
 
 test('an operation is counted among those that took as long', async () => {
   const now = jest.spyOn(performance, 'now').mockReturnValue(0);
-  const store = new MeasuredStore(new MapKeyValues(), () => ({}));
+  const store = new InstrumentedStore(new MapKeyValues(), () => ({}));
   const done = new Promise((resolve) => {
     store.read('k', resolve);
   });
@@ -118,13 +118,13 @@ test.each<[string | undefined, Partial<NodeStatus>]>([
     { store: { ...WELL.store!, isRebuilding: true } },
   ],
 ])('%s', (trouble, status) => {
-  expect(troubleOf('n1', { ...WELL, ...status })).toBe(trouble);
+  expect(findHealthProblem('n1', { ...WELL, ...status })).toBe(trouble);
 });
 
 test('a port that is taken is told of', async () => {
-  const taken = serveWatch(
+  const taken = startHttpServer(
     { host: LOOPBACK, port },
-    { trouble: () => '', metrics: () => undefined },
+    { healthProblem: () => '', metrics: () => undefined },
   );
   await expect(taken).rejects.toThrow(`--watch ${LOOPBACK}:${port}`);
 });

@@ -1,7 +1,7 @@
-import { type Draws, Files } from '../../src/simulation/files';
+import { type RandomSource, Files } from '../../src/simulation/files';
 
 const bytes = (...of: number[]) => Uint8Array.from(of);
-const drawing = (...drawn: number[]): Draws => ({ below: () => drawn.shift()! });
+const drawing = (...drawn: number[]): RandomSource => ({ below: () => drawn.shift()! });
 const NO_DRAWS = drawing();
 
 /** What a file holds. */
@@ -15,7 +15,7 @@ function synced(...of: number[]): Files {
   const files = new Files();
   files.append('f', bytes(...of));
   files.sync('f');
-  files.syncNames();
+  files.syncDirectory();
   return files;
 }
 
@@ -62,7 +62,7 @@ test('a rename is all or nothing, and on the disk once names are synced', () => 
   files.append('new', bytes(2));
   files.sync('new');
   files.rename('new', 'f');
-  files.syncNames();
+  files.syncDirectory();
   files.losePower('lost', NO_DRAWS);
   expect([held(files), held(files, 'new')]).toEqual([[2], undefined]);
 });
@@ -74,7 +74,7 @@ test('so is the end of a file', () => {
   files.losePower('lost', NO_DRAWS);
   expect(held(files)).toEqual([1]);
   files.unlink('f');
-  files.syncNames();
+  files.syncDirectory();
   files.losePower('lost', NO_DRAWS);
   expect(held(files)).toBeUndefined();
 });
@@ -82,7 +82,7 @@ test('so is the end of a file', () => {
 test('a name can be on the disk before the content is', () => {
   const files = new Files();
   files.append('f', bytes(1, 2, 3));
-  files.syncNames();
+  files.syncDirectory();
   files.losePower('lost', NO_DRAWS);
   expect(held(files)).toEqual([]);
 });
@@ -168,7 +168,7 @@ test('what nobody syncs goes to the disk when it is too much', () => {
   const files = new Files();
   const many = new Uint8Array(1_048_576).fill(1);
   files.append('f', many);
-  files.syncNames();
+  files.syncDirectory();
   for (let i = 0; i < 3; i++) files.append('f', many);
   files.losePower('lost', NO_DRAWS);
   expect(held(files)).toEqual([]);

@@ -1,4 +1,4 @@
-import { LookAhead } from '../../src/simulation/look-ahead';
+import { Prefetcher } from '../../src/simulation/look-ahead';
 import { constant, PING, scripted, simulation } from '../support/toy-protocol';
 
 const NODES = 6000;
@@ -28,9 +28,9 @@ function run() {
 
 test('looking ahead changes nothing', () => {
   const looked = run();
-  const { seen } = (looked as unknown as { lookAhead: LookAhead }).lookAhead;
+  const { seen } = (looked as unknown as { lookAhead: Prefetcher }).lookAhead;
   expect(seen).toBeGreaterThan(0);
-  const step = jest.spyOn(LookAhead.prototype, 'step').mockReturnValue();
+  const step = jest.spyOn(Prefetcher.prototype, 'step').mockReturnValue();
   const blind = run();
   step.mockRestore();
   expect(blind.net.counts.delivered).toBeGreaterThan(50_000);

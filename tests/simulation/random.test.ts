@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { type KeyedDraw, RandomRoot, type Stream } from '../../src/simulation/random';
+import { type KeyedRandom, RandomRoot, type Stream } from '../../src/simulation/random';
 
 const root = new RandomRoot('a seed');
 
@@ -97,7 +97,7 @@ describe('a stream', () => {
 type Key = [number, number, number, number];
 
 /** Worst output bit, in deviations from half, over keys that differ in one bit of one part. */
-function avalanche(draw: KeyedDraw, part: number, bit: number): number {
+function avalanche(draw: KeyedRandom, part: number, bit: number): number {
   const balance = new BitBalance();
   const keys = root.stream(`keys ${part} ${bit}`);
   for (let i = 0; i < 1500; i++) {

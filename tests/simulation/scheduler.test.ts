@@ -80,7 +80,7 @@ class Pair {
     const { wheel } = this;
     if (entry < 0) expect(expected).toBe(-1);
     else {
-      const columns = [wheel.what(entry), wheel.node(entry), wheel.x(entry), wheel.y(entry)];
+      const columns = [wheel.tag(entry), wheel.node(entry), wheel.x(entry), wheel.y(entry)];
       const id = expected;
       expect([...columns, wheel.data(entry), wheel.cause(entry), wheel.takeRef(entry)]).toEqual([
         id & 255,

@@ -1,40 +1,40 @@
 import { counter, Digest } from '../../src/node/fields';
-import { Catalogue } from '../../src/node/message';
-import { SentMessages } from '../../src/simulation/sent-messages';
+import { Catalog } from '../../src/node/message';
+import { MutationDetector } from '../../src/simulation/sent-messages';
 
 interface Word {
   readonly kind: 'word';
   value: number;
 }
 
-const words = Catalogue.of<Word>({ word: { number: 224, fields: { value: counter } } });
+const words = Catalog.of<Word>({ word: { number: 224, fields: { value: counter } } });
 const CHANGED = 'a word message was changed after it was sent';
 
 /** A message as its node sends it. */
-function sendWord(sent: SentMessages, value: number): Word {
+function sendWord(sent: MutationDetector, value: number): Word {
   const message: Word = { kind: 'word', value };
   const digest = new Digest();
   digest.reset();
   words.digest(message, digest);
-  sent.note(message, digest.low, digest.high);
+  sent.onSend(message, digest.low, digest.high);
   return message;
 }
 
 test('a message that is as it was sent is given and let go of', () => {
-  const sent = new SentMessages(words);
+  const sent = new MutationDetector(words);
   const message = sendWord(sent, 1);
   sent.release();
-  sent.give(message);
-  sent.give(message);
+  sent.onDeliver(message);
+  sent.onDeliver(message);
   sent.release();
 });
 
 test.each(['sender', 'receiver'])('a change by its %s is found when that node is done', (who) => {
-  const sent = new SentMessages(words);
+  const sent = new MutationDetector(words);
   const message = sendWord(sent, 1);
   if (who === 'receiver') {
     sent.release();
-    sent.give(message);
+    sent.onDeliver(message);
   }
   message.value = 2;
   expect(() => {
@@ -43,7 +43,7 @@ test.each(['sender', 'receiver'])('a change by its %s is found when that node is
 });
 
 test('each of several that a node had is looked at, and only once', () => {
-  const sent = new SentMessages(words);
+  const sent = new MutationDetector(words);
   const [, second] = [sendWord(sent, 1), sendWord(sent, 2), sendWord(sent, 3)];
   second.value = 0;
   expect(() => {
@@ -54,16 +54,16 @@ test('each of several that a node had is looked at, and only once', () => {
 });
 
 test('a change that came later is found where the message is given, or sent again', () => {
-  const sent = new SentMessages(words);
+  const sent = new MutationDetector(words);
   const message = sendWord(sent, 1);
   sent.release();
   message.value = 2;
   // Nobody has it in hand.
   sent.release();
   expect(() => {
-    sent.give(message);
+    sent.onDeliver(message);
   }).toThrow(CHANGED);
-  sent.note(message, 0, 0);
+  sent.onSend(message, 0, 0);
   expect(() => {
     sent.release();
   }).toThrow(CHANGED);

@@ -6,12 +6,12 @@ import type { Message } from '../../src/node/message';
 import { nodeEvents, nodeMessages } from '../../src/node/node';
 import { ringOf } from '../../src/node/ring/ring-of';
 import { COURSE_RING } from '../../src/node/ring/ring-settings';
-import { ringSpace } from '../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../src/node/ring/ring-space';
 import { NO_VERSION } from '../../src/node/store/record';
 import type { StoreOptions } from '../../src/node/store/store';
 import type { Outcome } from '../../src/node/store/store-events';
 import type {
-  Answer as AnswerMessage,
+  OperationResponse as AnswerMessage,
   Operation,
   Reason,
 } from '../../src/node/store/store-messages';
@@ -66,7 +66,7 @@ const STORE: StoreOptions = {
   operationTimeoutTicks: 20,
   offerRetryTicks: 5,
 };
-const RING = { settings: COURSE_RING, initial: ringOf(ringSpace(COURSE_RING), []) };
+const RING = { settings: COURSE_RING, initial: ringOf(createTokenSpace(COURSE_RING), []) };
 
 const ANSWER: TimerKind = { name: 'answer', layer: 'store' };
 

@@ -1,10 +1,10 @@
 /** Cases of the conformance suite, run. */
 
 import { Application } from '../../src/experiment/application';
-import type { Case } from '../../src/experiment/conformance/case';
+import type { ConformanceCase } from '../../src/experiment/conformance/case';
 import { CASES } from '../../src/experiment/conformance/cases';
 import {
-  CaseJudge,
+  CaseChecker,
   type CaseResult,
   scenarioOfCase,
 } from '../../src/experiment/conformance/conformance';
@@ -14,13 +14,13 @@ export const PROTOCOL_NAMES = [...PROTOCOLS.keys()];
 
 /** What came of a case, and the tick of the last event of each kind. */
 export function caseResult(
-  each: Case,
+  each: ConformanceCase,
   protocol: string,
   seed: string,
   protocols: Protocols = PROTOCOLS,
 ): CaseResult {
   const scenario = scenarioOfCase(each, protocol, protocols, seed);
-  const judge = new CaseJudge(each, scenario);
+  const judge = new CaseChecker(each, scenario);
   const application = new Application(scenario, seed, judge.sinks);
   application.advance();
   return judge.finish(application.run());

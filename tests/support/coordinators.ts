@@ -23,8 +23,8 @@ export function coordinatorOn(
 ): Coordinator {
   const { pending = 'none', countHints = false, epochCheck = false, clock = 'wall' } = setting;
   const { isUp = () => true, hint } = setting;
-  const { refusedBy = () => undefined, answer = () => undefined } = setting;
+  const { onRingMismatch = () => undefined, respond = () => undefined } = setting;
   const rules = { pending, countHints, epochCheck };
-  const view = { ring, isUp, hint, refusedBy, answer };
+  const view = { ring, isUp, hint, onRingMismatch, respond };
   return new Coordinator(host, options, rules, new VersionClock(host, { clock }), view);
 }

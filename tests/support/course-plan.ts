@@ -4,11 +4,11 @@ import type { Address } from '../../src/node/address';
 import type { RingPlan } from '../../src/node/ring/newest-ring';
 import { COURSE_RING } from '../../src/node/ring/ring-settings';
 import { ringOf } from '../../src/node/ring/ring-of';
-import { ringSpace } from '../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../src/node/ring/ring-space';
 import type { TokenRing } from '../../src/node/ring/token-ring';
 
 /** That of whoever is up. */
-export const COURSE_PLAN: RingPlan = { space: ringSpace(COURSE_RING), owners: undefined };
+export const COURSE_PLAN: RingPlan = { space: createTokenSpace(COURSE_RING), owners: undefined };
 
 export function courseRing(nodes: readonly Address[]): TokenRing {
   return ringOf(COURSE_PLAN.space, nodes);

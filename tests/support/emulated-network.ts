@@ -35,9 +35,9 @@ export function network(changes: Partial<NetworkOptions> = {}, nodes = NODES) {
   const boots = new Map<number, number>();
   const net = new EmulNet(options, nodes, new RandomRoot(SEED), log, {
     bootOf: (node) => boots.get(node) ?? 1,
-    carry: (from, to, boot, type, content, sentId, ticks) =>
+    scheduleDelivery: (from, to, boot, type, content, sentId, ticks) =>
       carried.push({ from, to, boot, type, content, sentId, ticks }),
-    eachCarried: (visit) => {
+    forEachInFlight: (visit) => {
       for (const { from, to } of carried) visit(from, to);
     },
   });

@@ -1,13 +1,13 @@
 /** Streams that bring something when the test says so. */
 
-import type { Arc } from '../../src/node/ring/arcs';
-import type { Stream, Streams } from '../../src/node/store/streams';
+import type { TokenRange } from '../../src/node/ring/arcs';
+import type { StreamSession, StreamSessions } from '../../src/node/store/streams';
 
-type Asked = Parameters<Streams['begin']>[0];
+type Asked = Parameters<StreamSessions['begin']>[0];
 
 interface Begun extends Asked {
-  readonly arcs: readonly Arc[];
-  readonly stream: Stream;
+  readonly arcs: readonly TokenRange[];
+  readonly stream: StreamSession;
 }
 
 export class FakeStreams {
@@ -15,15 +15,15 @@ export class FakeStreams {
   open: Begun[] = [];
   /** In the place of the real one. */
   readonly streams = {
-    begin: (asked: Asked, arcs: readonly Arc[]) => {
-      const stream = { ...asked, arcs } as unknown as Stream;
+    begin: (asked: Asked, arcs: readonly TokenRange[]) => {
+      const stream = { ...asked, arcs } as unknown as StreamSession;
       this.open.push({ ...asked, arcs, stream });
       return stream;
     },
-    end: (streams: readonly Stream[]) => {
+    end: (streams: readonly StreamSession[]) => {
       this.open = this.open.filter(({ stream }) => !streams.includes(stream));
     },
-  } as unknown as Streams;
+  } as unknown as StreamSessions;
 
   /** Who is asked, in rising order, each once. */
   get sources(): number[] {

@@ -4,7 +4,7 @@
  * whole, from which the others are rebuilt. A fold that tells where a plan asks for more.
  */
 
-import { RightNodes } from '../../src/analysis/checks/right-nodes';
+import { ReplicaPlacement } from '../../src/analysis/checks/right-nodes';
 import type { RingChangedEvent } from '../../src/node/ring/ring-events';
 import { ringPlan, type Scenario } from '../../src/scenario/scenario';
 import type { EventSink, EventView } from '../../src/node/events';
@@ -25,15 +25,15 @@ export class FaultBudget implements EventSink {
   private readonly open = new Map<number, Loss>();
   private readonly losses: Loss[] = [];
   private readonly budget: number;
-  private readonly ring: RightNodes;
+  private readonly ring: ReplicaPlacement;
   /** All that are replicas of each key at some time. */
   private readonly replicas: ReadonlyMap<string, Set<number>>;
 
   constructor({ cluster }: Scenario, keys: readonly string[]) {
     const { replicas, writeQuorum } = cluster.store!;
     this.budget = writeQuorum - 1;
-    this.ring = new RightNodes(replicas, ringPlan(cluster));
-    this.replicas = new Map(keys.map((key) => [key, new Set(this.ring.of(key))]));
+    this.ring = new ReplicaPlacement(replicas, ringPlan(cluster));
+    this.replicas = new Map(keys.map((key) => [key, new Set(this.ring.replicasOf(key))]));
   }
 
   on({ kind, node, time, b: storage, data }: EventView): void {
@@ -54,7 +54,7 @@ export class FaultBudget implements EventSink {
       case 'ringChanged':
         this.ring.onRingChanged(data as RingChangedEvent);
         for (const [key, nodes] of this.replicas) {
-          for (const each of this.ring.of(key)) nodes.add(each);
+          for (const each of this.ring.replicasOf(key)) nodes.add(each);
         }
     }
   }

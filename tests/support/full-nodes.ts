@@ -3,10 +3,10 @@
 import type { Address } from '../../src/node/address';
 import { Node, nodeMessages, type NodeOptions } from '../../src/node/node';
 import { ringOf } from '../../src/node/ring/ring-of';
-import { ringSpace } from '../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../src/node/ring/ring-space';
 import type { Version } from '../../src/node/store/record';
 import type { StoreOptions } from '../../src/node/store/store';
-import type { Answer, Operation } from '../../src/node/store/store-messages';
+import type { OperationResponse, Operation } from '../../src/node/store/store-messages';
 import { cluster } from '../../src/scenario/cluster';
 import { FakeWorld } from './protocol-world';
 
@@ -43,7 +43,7 @@ export class FullNodes extends FakeWorld<Node> {
       store: true,
       ring: { policy: 'operator', hash: 'murmur3' },
     }).cluster;
-    const ring = { settings, initial: ringOf(ringSpace(settings), all) };
+    const ring = { settings, initial: ringOf(createTokenSpace(settings), all) };
     super(
       (host) =>
         new Node(host, {
@@ -68,13 +68,13 @@ export class FullNodes extends FakeWorld<Node> {
     key: string,
     value: string,
     { ttl, above }: { ttl?: number; above?: Version } = {},
-  ): Answer {
+  ): OperationResponse {
     const expiresAt = ttl === undefined ? undefined : this.host(at).wallNow() + ttl;
     const options = this.program(at).writeOptions(key, expiresAt, above);
     return this.operate(at, { operation: 'put', key, value, options });
   }
 
-  delete(at: Address, key: string): Answer {
+  delete(at: Address, key: string): OperationResponse {
     const options = this.program(at).writeOptions(key, undefined);
     return this.operate(at, { operation: 'delete', key, value: '', options });
   }
@@ -85,12 +85,12 @@ export class FullNodes extends FakeWorld<Node> {
     return outcome === 'ok' ? value : reason;
   }
 
-  operate(at: Address, fields: Omit<Operation, 'kind' | 'client' | 'request'>): Answer {
+  operate(at: Address, fields: Omit<Operation, 'kind' | 'client' | 'request'>): OperationResponse {
     const since = this.history.length;
     const operation = { kind: 'operation', client: CLIENT, request: ++this.requests, ...fields };
     this.program(at).onMessage(CLIENT, nodeMessages.decode(nodeMessages.encode(operation))!);
     this.run(STORE.operationTimeoutTicks + 1);
-    return this.sentOf('answer', since)[0]!.message as Answer;
+    return this.sentOf('answer', since)[0]!.message as OperationResponse;
   }
 
   store(node: Address) {

@@ -1,7 +1,7 @@
 /** What the copies fold says of a run, beside what nodes really store. */
 
 import { Application } from '../../src/experiment/application';
-import { Copies } from '../../src/analysis/checks/copies';
+import { ReplicaTracker } from '../../src/analysis/checks/copies';
 import { cluster, type ClusterOptions, type FaultStep } from '../../src/index';
 import type { Version } from '../../src/node/store/record';
 import { allNodes, ringPlan, type Scenario } from '../../src/scenario/scenario';
@@ -24,19 +24,19 @@ export interface Held {
 /** What is held every so many ticks of a run, and at its end. */
 export function* heldCopies(scenario: Scenario, seed: string, between: number): Generator<Held> {
   const { cluster, disk, durationTicks } = scenario;
-  const copies = new Copies(3, ringPlan(cluster));
+  const copies = new ReplicaTracker(3, ringPlan(cluster));
   const application = new Application(scenario, seed, [copies]);
   for (let tick = 0; tick < durationTicks; tick += between) {
     application.advanceTo(tick);
     // A node that is still reading what it has stored cannot tell.
-    if (tick - copies.lastReturn > disk.latencyTicks)
+    if (tick - copies.lastRecoveryAt > disk.latencyTicks)
       yield heldNow(application, copies, cluster.nodes);
   }
   application.advanceTo(durationTicks);
   yield heldNow(application, copies, cluster.nodes);
 }
 
-function heldNow({ simulation }: Application, copies: Copies, nodes: number): Held {
+function heldNow({ simulation }: Application, copies: ReplicaTracker, nodes: number): Held {
   const up = allNodes(nodes).filter((node) => simulation.isUp(node));
   const of = (heldBy: (node: number) => object) => {
     return Object.fromEntries(up.map((node) => [`n${node}`, heldBy(node)])) as Held['told'];

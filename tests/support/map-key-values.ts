@@ -1,4 +1,4 @@
-import type { Answer, KeyPage, KeyValues } from '../../src/server/key-values';
+import type { StoreResult, KeyPage, KeyValueStore } from '../../src/server/key-values';
 
 interface Kept {
   readonly value: string;
@@ -6,10 +6,10 @@ interface Kept {
 }
 
 /** A store in this process that answers at the end of each turn, and always knows what it did. */
-export class MapKeyValues implements KeyValues {
+export class MapKeyValues implements KeyValueStore {
   private readonly kept = new Map<string, Kept>();
 
-  read(key: string, done: (answer: Answer) => void): void {
+  read(key: string, done: (answer: StoreResult) => void): void {
     const found = this.find(key);
     queueMicrotask(() => {
       done(found === undefined ? { outcome: 'missing' } : { outcome: 'ok', ...found });
@@ -20,7 +20,7 @@ export class MapKeyValues implements KeyValues {
     key: string,
     value: string,
     expiresAt: number | undefined,
-    done: (answer: Answer) => void,
+    done: (answer: StoreResult) => void,
   ): void {
     this.kept.set(key, { value, expiresAt });
     queueMicrotask(() => {
@@ -28,7 +28,7 @@ export class MapKeyValues implements KeyValues {
     });
   }
 
-  remove(key: string, done: (answer: Answer) => void): void {
+  remove(key: string, done: (answer: StoreResult) => void): void {
     const wasThere = this.find(key) !== undefined;
     this.kept.delete(key);
     queueMicrotask(() => {
@@ -50,7 +50,7 @@ export class MapKeyValues implements KeyValues {
     });
   }
 
-  info(): ReturnType<KeyValues['info']> {
+  info(): ReturnType<KeyValueStore['info']> {
     return { Store: { keys: this.kept.size } };
   }
 

@@ -4,7 +4,7 @@ import type { Address } from '../../src/node/address';
 import type { Host, Program } from '../../src/node/host';
 import type { Membership, MembershipListener } from '../../src/node/membership/membership';
 import { membershipEvents } from '../../src/node/membership/membership-events';
-import type { Catalogue } from '../../src/node/message';
+import type { Catalog } from '../../src/node/message';
 import type { NetworkOptions } from '../../src/simulation/emulnet';
 import { Kernel } from '../../src/simulation/kernel';
 
@@ -16,7 +16,7 @@ export interface Recorded {
 }
 
 export interface MembershipClusterOptions {
-  readonly messages: Catalogue;
+  readonly messages: Catalog;
   readonly create: (host: Host, listener: MembershipListener) => Membership;
   readonly nodes: number;
   readonly seed?: string;

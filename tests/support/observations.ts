@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { Application } from '../../src/experiment/application';
 import { History } from '../../src/history/history';
 import type { ClientOperation } from '../../src/history/operation';
-import type { Observed } from '../../src/jest/observation';
+import type { ObservedRun } from '../../src/jest/observation';
 import { cluster } from '../../src/scenario/cluster';
 import { Story } from './hand-made-events';
 
@@ -20,7 +20,7 @@ export function observation(
   { sink: events, now }: Story<History>,
   nodes = 5,
   operations: readonly ClientOperation[] = [],
-): Observed {
+): ObservedRun {
   const scenario = cluster({ nodes, name: 'told' });
   const record = () => new Application(scenario, SEED).run();
   return { scenario, seed: SEED, events, now, operations, idleSteps: [], record };

@@ -3,7 +3,7 @@
 import type { Address } from '../../src/node/address';
 import { positionOfKey, RING_SIZE } from '../../src/node/ring/course-hash';
 import type { RingTies } from '../../src/node/ring/ring-settings';
-import type { RingSpace } from '../../src/node/ring/ring-space';
+import type { TokenSpace } from '../../src/node/ring/ring-space';
 import { RingVersion } from '../../src/node/ring/ring-version';
 import { TokenRing } from '../../src/node/ring/token-ring';
 
@@ -19,7 +19,7 @@ export interface PlacedOwner {
 export function placedSpace(
   tokens: ReadonlyMap<Address, readonly number[]>,
   ties: RingTies = 'address',
-): RingSpace {
+): TokenSpace {
   const tokensOf = (address: Address) => Uint32Array.from(tokens.get(address)!).sort();
   return { size: RING_SIZE, ties, positionOf: positionOfKey, tokensOf };
 }

@@ -4,7 +4,7 @@ import type { Address } from '../../src/node/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';
 import type { EventSink } from '../../src/node/events';
-import type { Result } from '../../src/node/router/request-router';
+import type { RoutedResult } from '../../src/node/router/request-router';
 import type { OperationName } from '../../src/node/store/store-messages';
 import type { Action } from '../../src/scenario/fault-plan';
 import type { ScenarioWords } from '../../src/scenario/timed-words';
@@ -24,7 +24,7 @@ export class ProductionCluster {
       kinds: ['startup'],
       on: ({ node, data }) => this.log.push({ node, ...(data as StartupEvent) }),
     };
-    this.application = new Application(scenario, seed, [sink], { isCompared: false });
+    this.application = new Application(scenario, seed, [sink], { hasFingerprint: false });
   }
 
   wait(seconds: number): this {
@@ -67,7 +67,7 @@ export class ProductionCluster {
 
   /** Returns the value, or the reason for a failure. */
   request(node: Address, operation: OperationName, key: string, value = ''): string {
-    const result = this.await<Result>((done) => {
+    const result = this.await<RoutedResult>((done) => {
       this.active(node)!.router.submit({ operation, key, value }, done);
     });
     return result.outcome === 'ok' ? result.value : result.reason;

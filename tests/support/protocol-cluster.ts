@@ -4,11 +4,11 @@ import type { Address } from '../../src/node/address';
 import type { Host } from '../../src/node/host';
 import { nodeEvents, nodeMessages, Node } from '../../src/node/node';
 import { COURSE_RING } from '../../src/node/ring/ring-settings';
-import { ringSpace } from '../../src/node/ring/ring-space';
-import type { RingInspected } from '../../src/node/ring/ring-version';
+import { createTokenSpace } from '../../src/node/ring/ring-space';
+import type { RingSnapshot } from '../../src/node/ring/ring-version';
 import { TokenRing } from '../../src/node/ring/token-ring';
 import type { StoredRecord } from '../../src/node/store/record';
-import type { CompletedEvent, StoreEvent } from '../../src/node/store/store-events';
+import type { StoreCompletedEvent, StoreEvent } from '../../src/node/store/store-events';
 import type { Operation, OperationName } from '../../src/node/store/store-messages';
 import type { EventView } from '../../src/node/events';
 import { Kernel } from '../../src/simulation/kernel';
@@ -25,10 +25,10 @@ export interface ClusterOptions {
   readonly store?: boolean;
 }
 
-const SPACE = ringSpace(COURSE_RING);
+const SPACE = createTokenSpace(COURSE_RING);
 
 interface Inspected {
-  readonly ring: RingInspected;
+  readonly ring: RingSnapshot;
   readonly members: readonly { member: Address; state: string; incarnation: number }[];
   readonly store?: {
     readonly records: Readonly<Record<string, StoredRecord>>;
@@ -39,7 +39,7 @@ interface Inspected {
 
 export class Cluster {
   readonly simulation: Kernel;
-  readonly completed: CompletedEvent[] = [];
+  readonly completed: StoreCompletedEvent[] = [];
   readonly events: { time: number; node: Address; event: StoreEvent | { kind: string } }[] = [];
   private requests = 0;
   private readonly nodes: number;
@@ -122,7 +122,7 @@ export class Cluster {
   }
 
   /** How an operation ended; undefined while it has not. */
-  outcome(request: number): CompletedEvent | undefined {
+  outcome(request: number): StoreCompletedEvent | undefined {
     return this.completed.find((event) => event.request === request);
   }
 

@@ -3,7 +3,7 @@ import { Application } from '../../src/experiment/application';
 import type { RunRecord } from '../../src/history/run';
 import type { FaultStep, Target } from '../../src/scenario/fault-plan';
 import { RunChecks } from '../../src/analysis/checks/run-checks';
-import { type SavedRun, savedRun } from '../../src/history/saved-run';
+import { type SavedRun, createSavedRun } from '../../src/history/saved-run';
 import { cluster } from '../../src/scenario/cluster';
 import type { Scenario } from '../../src/scenario/scenario';
 import type { EventSink, EventView } from '../../src/node/events';
@@ -123,7 +123,7 @@ export function keptRun(scenario: Scenario, seed: string): SavedRun {
   const checks = new RunChecks(scenario);
   const run = runWith(scenario, seed, checks.sinks);
   const events = { level: 'outcomes', kept: 0, leftOut: 0 } as const;
-  return throughJson(savedRun(run, { ...checks.finish(run), events }, '0.0.0'));
+  return throughJson(createSavedRun(run, { ...checks.finish(run), events }, '0.0.0'));
 }
 
 export function runWith(scenario: Scenario, seed: string, sinks: readonly EventSink[]): RunRecord {

@@ -20,12 +20,12 @@ export class RealNodes {
       id: `node${number}`,
       host: LOOPBACK,
       port,
-      folder: join(this.folder, String(number)),
+      directory: join(this.folder, String(number)),
       join: number === 1 ? [] : [{ host: LOOPBACK, port: this.ports[0]! }],
       settings: defaultSettings(),
       log: () => undefined,
-      waits: () => undefined,
-      ended: () => undefined,
+      onPeerFailure: () => undefined,
+      onExit: () => undefined,
       ...options,
     });
     this.ports.push(port);

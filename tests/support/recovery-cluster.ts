@@ -7,9 +7,9 @@ import { diagnose, type RingFacts } from '../../src/node/ring/diagnosis';
 import type { RingEvent } from '../../src/node/ring/ring-events';
 import type { ForceCommand, RingCommand } from '../../src/node/ring/ring-messages';
 import { ringOf } from '../../src/node/ring/ring-of';
-import { ringSpace } from '../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../src/node/ring/ring-space';
 import type { TokenRing } from '../../src/node/ring/token-ring';
-import type { MemoryOptions } from '../../src/node/store/memory-budget';
+import type { MemoryLimitOptions } from '../../src/node/store/memory-budget';
 import type { StoreEvent } from '../../src/node/store/store-events';
 import type { Operation } from '../../src/node/store/store-messages';
 import { defaultSettings } from '../../src/server/settings';
@@ -36,10 +36,10 @@ export class RecoveryCluster {
   private requests = 0;
 
   /** Nodes 1 to `owners` own the ring; two more are spares. Every key starts with the value "old". */
-  constructor(owners: number, seed = '1', memory: MemoryOptions = {}) {
+  constructor(owners: number, seed = '1', memory: MemoryLimitOptions = {}) {
     const all = range(1, owners + 2);
     const settings = { ...SETTINGS.ring, tokens: 8 };
-    this.initial = ringOf(ringSpace(settings), range(1, owners));
+    this.initial = ringOf(createTokenSpace(settings), range(1, owners));
     // Background repair would hide a recovery that copies too little.
     const { hints: _, ...store } = SETTINGS.store!;
     const options = {

@@ -1,14 +1,14 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import type { KeyValues } from '../../src/server/key-values';
+import type { KeyValueStore } from '../../src/server/key-values';
 import { type RespOptions, RespServer } from '../../src/server/resp/resp-server';
 
 const HOST = '127.0.0.1';
 
 /** Has a server on the loopback for as long as the work takes. */
 export async function withServer(
-  store: KeyValues,
+  store: KeyValueStore,
   work: (port: number, server: RespServer) => Promise<void>,
   options: RespOptions = {},
 ): Promise<void> {

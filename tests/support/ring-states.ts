@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { ADDRESS_MAX } from '../../src/node/address';
-import { mergeArcs } from '../../src/node/ring/arcs';
+import { mergeRanges } from '../../src/node/ring/arcs';
 import type { RingState } from '../../src/node/ring/ring-state';
 
 const address = fc.integer({ min: 1, max: ADDRESS_MAX });
@@ -16,7 +16,7 @@ export const anyRingState: fc.Arbitrary<RingState> = fc.record({
   coordinator: address,
   boot: fc.maxSafeNat(),
   since: fc.maxSafeNat(),
-  owners: fc.array(range, { maxLength: 20 }).map(mergeArcs),
+  owners: fc.array(range, { maxLength: 20 }).map(mergeRanges),
   places,
   moving: fc.array(address, { maxLength: 5 }),
   replacing: places,

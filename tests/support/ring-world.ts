@@ -2,15 +2,15 @@
 
 import type { Address } from '../../src/node/address';
 import type { Host, Program, TimerKind } from '../../src/node/host';
-import { Catalogue, type Message } from '../../src/node/message';
+import { Catalog, type Message } from '../../src/node/message';
 import { type OperatorOptions, OperatorRing } from '../../src/node/ring/operator-ring';
 import { type RingChangedEvent, type RingEvent, ringEvents } from '../../src/node/ring/ring-events';
 import { type RingCommand, ringMessages } from '../../src/node/ring/ring-messages';
 import { ringOf } from '../../src/node/ring/ring-of';
 import { RING_CHANGE } from '../../src/node/ring/ring-policy';
 import type { PendingRule } from '../../src/node/ring/ring-settings';
-import type { KeptRing } from '../../src/node/ring/ring-text';
-import { ringSpace } from '../../src/node/ring/ring-space';
+import type { PersistedRing } from '../../src/node/ring/ring-text';
+import { createTokenSpace } from '../../src/node/ring/ring-space';
 import type { RingVersion } from '../../src/node/ring/ring-version';
 import { Kernel } from '../../src/simulation/kernel';
 import { range } from './course-logs';
@@ -35,7 +35,7 @@ export interface RingWorldOptions {
 
 /** What nodes have stored of the ring. */
 interface Disks {
-  readonly kept: Map<Address, KeptRing>;
+  readonly kept: Map<Address, PersistedRing>;
   /** Whose disk was lost at some time. */
   readonly wiped: Set<Address>;
 }
@@ -58,10 +58,10 @@ class RingProgram implements Program {
       streamTicks = 10,
     }: RingWorldOptions,
   ) {
-    const space = ringSpace({ hash: 'murmur3', tokens: 8, ties: 'address' });
+    const space = createTokenSpace({ hash: 'murmur3', tokens: 8, ties: 'address' });
     const initial = ringOf(space, range(1, owners));
     const members = () => range(1, nodes);
-    const keep: OperatorOptions['keep'] = (ring, then) => {
+    const persist: OperatorOptions['persist'] = (ring, then) => {
       this.storing.push(() => {
         disks.kept.set(host.self, ring);
         then(true);
@@ -70,7 +70,7 @@ class RingProgram implements Program {
     };
     this.ring = new OperatorRing(
       host,
-      { initial, pending, replicas, retryTicks: RETRY_TICKS, members, isUp, keep },
+      { initial, pending, replicas, retryTicks: RETRY_TICKS, members, isUp, persist },
       (version) => {
         const isOther = version.name !== this.versions.at(-1)?.name;
         this.versions.push(version);
@@ -97,7 +97,7 @@ class RingProgram implements Program {
 
   onTimer(kind: TimerKind, data: number): void {
     if (kind === RING_CHANGE) this.ring.onRingChange();
-    else if (kind === STREAM) this.ring.streamed(this.versions[data]!.name);
+    else if (kind === STREAM) this.ring.onStreamingDone(this.versions[data]!.name);
     else if (kind === STORED) this.storing.shift()!();
     else this.ring.onTimer(kind);
   }
@@ -143,7 +143,7 @@ export class RingWorld {
     };
     const isUp = (node: Address) => this.simulation.isUp(node);
     const program = {
-      messages: Catalogue.union(ringMessages),
+      messages: Catalog.union(ringMessages),
       events: ringEvents,
       create: (host: Host) => new RingProgram(host, this.disks, isUp, options),
     };

@@ -1,10 +1,10 @@
 import { EventEmitter, once } from 'node:events';
-import type { Answer } from '../../src/server/key-values';
+import type { StoreResult } from '../../src/server/key-values';
 import { MapKeyValues } from './map-key-values';
 
 /** Keys that begin with `failed` or `unknown` have such writes, and cannot be read. */
 export class FailingKeyValues extends MapKeyValues {
-  override read(key: string, done: (answer: Answer) => void): void {
+  override read(key: string, done: (answer: StoreResult) => void): void {
     if (!this.fails(key, done)) super.read(key, done);
   }
 
@@ -12,16 +12,16 @@ export class FailingKeyValues extends MapKeyValues {
     key: string,
     value: string,
     expiresAt: number | undefined,
-    done: (answer: Answer) => void,
+    done: (answer: StoreResult) => void,
   ): void {
     if (!this.fails(key, done)) super.put(key, value, expiresAt, done);
   }
 
-  override remove(key: string, done: (answer: Answer) => void): void {
+  override remove(key: string, done: (answer: StoreResult) => void): void {
     if (!this.fails(key, done)) super.remove(key, done);
   }
 
-  private fails(key: string, done: (answer: Answer) => void): boolean {
+  private fails(key: string, done: (answer: StoreResult) => void): boolean {
     const outcome = (['failed', 'unknown'] as const).find((word) => key.startsWith(word));
     if (outcome === undefined) return false;
     queueMicrotask(() => {
@@ -38,7 +38,7 @@ export class HeldKeyValues extends MapKeyValues {
   private readonly goOn = new Map<string, () => void>();
   private readonly arrivals = new EventEmitter();
 
-  override read(key: string, done: (answer: Answer) => void): void {
+  override read(key: string, done: (answer: StoreResult) => void): void {
     this.hold(key, () => {
       super.read(key, done);
     });
@@ -48,7 +48,7 @@ export class HeldKeyValues extends MapKeyValues {
     key: string,
     value: string,
     expiresAt: number | undefined,
-    done: (answer: Answer) => void,
+    done: (answer: StoreResult) => void,
   ): void {
     this.hold(key, () => {
       super.put(key, value, expiresAt, done);

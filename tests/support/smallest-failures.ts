@@ -1,8 +1,8 @@
 /** Failures that were cut down, and whether anything can still be left out of them. */
 
 import { allNodes, type Scenario } from '../../src/scenario/scenario';
-import { drawnScenario } from '../../src/search/drawn-scenario';
-import type { Failure } from '../../src/search/failure';
+import { generateScenario } from '../../src/search/drawn-scenario';
+import type { FailureSignature } from '../../src/search/failure';
 import { shrink } from '../../src/search/shrink';
 import { failureIn, Trials } from '../../src/search/trials';
 import { withNodes } from '../../src/search/without-nodes';
@@ -10,7 +10,7 @@ import { withNodes } from '../../src/search/without-nodes';
 /** A failing scenario with so many more faults that a seed draws as it can have and still fail. */
 export function withDrawnFaults(scenario: Scenario, seed: string): Scenario {
   const { faults: own, durationTicks } = scenario;
-  const { faults: all } = drawnScenario(scenario, seed, { beyond: true });
+  const { faults: all } = generateScenario(scenario, seed, { beyond: true });
   const inTime = all.filter((step) => !('at' in step) || step.at < durationTicks);
   for (let count = inTime.length; count > own.length; count = Math.floor(count / 2)) {
     const faulty = { ...scenario, faults: inTime.slice(0, count) };
@@ -29,7 +29,7 @@ export function smallestOf(scenario: Scenario, seed: string) {
 }
 
 /** What can be left out of a scenario that fails, and it fails alike all the same: steps, operations, nodes. */
-export function superfluous(smallest: Scenario, seed: string, failure: Failure): string[] {
+export function superfluous(smallest: Scenario, seed: string, failure: FailureSignature): string[] {
   const { faults, cluster, workload, expectFailure } = smallest;
   const whole = { ...smallest, expect: expectFailure, expectFailure: [] };
   const operations = 'operations' in workload ? workload.operations : [];
@@ -51,7 +51,7 @@ export function superfluous(smallest: Scenario, seed: string, failure: Failure):
   return [...without].filter(([, make]) => isTaken(make)).map(([what]) => what);
 
   function isTaken(make: () => Scenario): boolean {
-    const taking = new Trials(whole, seed, failure).take(make);
+    const taking = new Trials(whole, seed, failure).attempt(make);
     let next = taking.next();
     while (next.done !== true) next = taking.next();
     return next.value;

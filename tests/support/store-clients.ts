@@ -7,7 +7,7 @@ import type { RingVersion } from '../../src/node/ring/ring-version';
 import type { StorageOptions } from '../../src/node/storage/storage-options';
 import type { StoredRecord } from '../../src/node/store/record';
 import { Store, type StoreOptions } from '../../src/node/store/store';
-import type { CompletedEvent } from '../../src/node/store/store-events';
+import type { StoreCompletedEvent } from '../../src/node/store/store-events';
 import type {
   Operation,
   OperationName,
@@ -131,15 +131,20 @@ export class StoreClients {
   }
 
   /** Has an operation run to its end. */
-  does(operation: OperationName, key: string, value = '', asking: Asking = {}): CompletedEvent {
+  does(
+    operation: OperationName,
+    key: string,
+    value = '',
+    asking: Asking = {},
+  ): StoreCompletedEvent {
     const completed = this.world.host(asking.at ?? 1).events;
     const before = completed.length;
     const request = this.ask(operation, key, value, asking);
     const end = () => {
       const found = completed.slice(before).find((event) => {
-        return event.kind === 'completed' && (event as CompletedEvent).request === request;
+        return event.kind === 'completed' && (event as StoreCompletedEvent).request === request;
       });
-      return found as CompletedEvent | undefined;
+      return found as StoreCompletedEvent | undefined;
     };
     for (let i = 0; i < 60 && end() === undefined; i++) this.world.step();
     return end()!;

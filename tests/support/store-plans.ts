@@ -2,17 +2,17 @@
 
 import fc from 'fast-check';
 import { runScenario } from '../../src/experiment/application';
-import { judgeOf } from '../../src/analysis/checks/expectations';
-import { Folds } from '../../src/analysis/checks/folds';
-import { asGiven } from '../../src/history/verdict';
+import { createEvaluator } from '../../src/analysis/checks/expectations';
+import { SinkRegistry } from '../../src/analysis/checks/folds';
+import { finalizeDefaultVerdict } from '../../src/history/verdict';
 import type { FaultStep, Target } from '../../src/scenario/fault-plan';
 import type { StoreOptions } from '../../src/node/store/store';
 import { DISK_ERRORS, type DiskError } from '../../src/simulation/disk';
 import { cluster } from '../../src/scenario/cluster';
 import type { Scenario } from '../../src/scenario/scenario';
-import { promisedChecks } from '../../src/search/promised-checks';
-import { ticksApart } from '../../src/search/ticks-apart';
-import type { GivenStorage } from '../../src/scenario/storage';
+import { guaranteedChecks } from '../../src/search/promised-checks';
+import { maxClockSkew } from '../../src/search/ticks-apart';
+import type { StorageInput } from '../../src/scenario/storage';
 import { FaultBudget } from './fault-budget';
 
 const NODES = 5;
@@ -92,10 +92,10 @@ const lossAndCrash = fc.record({
   after: fc.integer({ min: 1, max: 20 }),
 });
 
-const log: fc.Arbitrary<GivenStorage> = fc.oneof(
+const log: fc.Arbitrary<StorageInput> = fc.oneof(
   ...[{ fsync: 'always' }, { fsync: 'batch', batchTicks: 2, batchRecords: 5 }].map((synced) =>
-    fc.constantFrom(5, 50).map((snapshotEvery): GivenStorage => {
-      return { kind: 'log', snapshotEvery, ...synced } as GivenStorage;
+    fc.constantFrom(5, 50).map((snapshotEvery): StorageInput => {
+      return { kind: 'log', snapshotEvery, ...synced } as StorageInput;
     }),
   ),
 );
@@ -267,7 +267,7 @@ export const storePlan: fc.Arbitrary<Scenario> = fc
       const { storage, stamp, tokens, lossOfMessages, spareTicks } = drawn;
       const { pending } = drawn;
       const faults = faultsOf(actions);
-      const grace = (spareTicks ?? 0) + ticksApart(faults, DURATION);
+      const grace = (spareTicks ?? 0) + maxClockSkew(faults, DURATION);
       const store = { ...drawn.store, ...(spareTicks === undefined ? {} : { graceTicks: grace }) };
       // Of attempts that are stamped anew one may undo what came after another.
       const retries = stamp === 'client' ? 3 : 0;
@@ -309,7 +309,7 @@ export const storePlan: fc.Arbitrary<Scenario> = fc
         },
         faults: [...moves, ...faults],
       });
-      return { ...scenario, expect: promisedChecks(scenario) };
+      return { ...scenario, expect: guaranteedChecks(scenario) };
     });
   });
 
@@ -317,14 +317,16 @@ const keys = Array.from({ length: KEYS }, (_, i) => `k${i + 1}`);
 
 /** What went wrong in a run that it was promised to survive; undefined where too much was asked of it. */
 export function brokenPromises(scenario: Scenario, seed: string): string[] | undefined {
-  const folds = new Folds(scenario.cluster);
-  const judges = scenario.expect.map((expectation) => judgeOf(expectation, scenario, folds));
+  const folds = new SinkRegistry(scenario.cluster);
+  const judges = scenario.expect.map((expectation) =>
+    createEvaluator(expectation, scenario, folds),
+  );
   const budget = new FaultBudget(scenario, keys);
   const run = runScenario(scenario, seed, [...folds.sinks, budget]);
   if (budget.exceeded.length > 0) return undefined;
   return judges.flatMap((judge) => {
     // Not every plan has something for every check.
-    const { check, verdict, reason } = asGiven(judge(run, scenario.durationTicks));
+    const { check, verdict, reason } = finalizeDefaultVerdict(judge(run, scenario.durationTicks));
     return verdict === 'pass' ? [] : [`${check}: ${verdict}: ${reason}`];
   });
 }

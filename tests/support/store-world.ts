@@ -3,7 +3,7 @@
 import { positionOfKey, RING_SIZE } from '../../src/node/ring/course-hash';
 import type { Host } from '../../src/node/host';
 import type { Message } from '../../src/node/message';
-import type { RingSpace } from '../../src/node/ring/ring-space';
+import type { TokenSpace } from '../../src/node/ring/ring-space';
 import { type Owner, RingVersion } from '../../src/node/ring/ring-version';
 import { TokenRing } from '../../src/node/ring/token-ring';
 import type { StoredRecord } from '../../src/node/store/record';
@@ -25,7 +25,7 @@ const OPTIONS: StoreOptions = {
 const STRANGER = 1000;
 
 /** Each node at its own sixteenth of the ring, and keys where the course has them. */
-export const SIXTEENTHS: RingSpace = {
+export const SIXTEENTHS: TokenSpace = {
   size: RING_SIZE,
   ties: 'address',
   positionOf: positionOfKey,
@@ -37,7 +37,7 @@ export class StoreProgram extends StoreNode {
   ring: RingVersion;
   readonly store: Store;
 
-  constructor(host: Host, options: StoreOptions, space: RingSpace) {
+  constructor(host: Host, options: StoreOptions, space: TokenSpace) {
     super();
     this.ring = new RingVersion(0, TokenRing.empty(space));
     this.store = new Store(host, options, { ring: () => this.ring });

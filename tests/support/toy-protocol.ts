@@ -1,6 +1,6 @@
 import { counter, oneOf, text, unsigned } from '../../src/node/fields';
 import type { DiskResult, Host, Program, TimerKind } from '../../src/node/host';
-import { Catalogue, type Message } from '../../src/node/message';
+import { Catalog, type Message } from '../../src/node/message';
 import type { StoredRecord } from '../../src/node/store/record';
 import type { Delay } from '../../src/simulation/delay';
 import type { EventSink, EventView } from '../../src/node/events';
@@ -19,7 +19,7 @@ export type ToyMessage =
   /** Nobody knows what it means. */
   | { readonly kind: 'gibberish' };
 
-export const toyMessages = Catalogue.of<ToyMessage>({
+export const toyMessages = Catalog.of<ToyMessage>({
   baton: { number: 1, fields: { laps: counter, padding: text(200) } },
   ping: { number: 2, fields: { number: unsigned(0xffff) } },
   pong: { number: 3, fields: { number: unsigned(0xffff) } },
@@ -31,7 +31,7 @@ export type ToyEvent =
   | { readonly kind: 'held'; readonly laps: number }
   | { readonly kind: 'heard'; readonly what: 'ping' | 'pong'; readonly from: number };
 
-export const toyEvents = Catalogue.of<ToyEvent>({
+export const toyEvents = Catalog.of<ToyEvent>({
   held: { number: 32, fields: { laps: counter } },
   heard: { number: 33, fields: { what: oneOf('ping', 'pong'), from: counter } },
 });

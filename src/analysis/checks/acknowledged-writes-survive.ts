@@ -3,10 +3,10 @@
  * value or find the key missing.
  */
 
-import type { Ledger } from './ledger';
+import type { StaleReadDetector } from './ledger';
 import { noStaleReads } from './stale-reads';
-import type { Judged } from '../../history/verdict';
+import type { RawVerdict } from '../../history/verdict';
 
-export function acknowledgedWritesSurvive(ledger: Ledger): Judged {
+export function acknowledgedWritesSurvive(ledger: StaleReadDetector): RawVerdict {
   return noStaleReads('acknowledgedWritesSurvive', ledger, false);
 }

@@ -9,22 +9,22 @@
  */
 
 import type { Address } from '../../node/address';
-import type { CompletedEvent } from '../../node/store/store-events';
+import type { StoreCompletedEvent } from '../../node/store/store-events';
 import type { Reason } from '../../node/store/store-messages';
 import type { EventSink, EventView } from '../../node/events';
-import { idOf, type RequestName } from '../../history/request-id';
-import { against, type Judged, nothingToJudge, pass } from '../../history/verdict';
+import { requestKey, type RequestKey } from '../../history/request-id';
+import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../history/verdict';
 import type { CheckOptions } from '../../scenario/shapes';
 
 const CHECK = 'availability';
-const BY_STATE: readonly Reason[] = ['no such key', 'exists'];
+const KEY_STATE_REASONS: readonly Reason[] = ['no such key', 'exists'];
 /** Placeholder owner for client operations, which outlive any node crash. */
 const CLIENT = 0;
 
-export class Availability implements EventSink {
+export class AvailabilityCheck implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered', 'crashed', 'stopped'];
   /** In-flight operations, each mapped to the node whose crash would abandon it. */
-  private readonly open = new Map<RequestName, Address>();
+  private readonly inFlight = new Map<RequestKey, Address>();
   private ended = 0;
   private answered = 0;
 
@@ -43,16 +43,16 @@ export class Availability implements EventSink {
       this.abandon(node);
       return;
     }
-    const told = data as CompletedEvent;
-    const isOfClient = kind === 'asked' || kind === 'answered';
+    const payload = data as StoreCompletedEvent;
+    const isClientEvent = kind === 'asked' || kind === 'answered';
     // A client operation is invoked once per attempt. Count only what the client saw.
-    if (isOfClient !== told.client > 0) return;
-    const id = idOf(told);
+    if (isClientEvent !== payload.client > 0) return;
+    const id = requestKey(payload);
     if (kind === 'asked' || kind === 'invoked') {
-      if (this.isInWindow(event.time)) this.open.set(id, isOfClient ? CLIENT : node);
-    } else if (this.open.delete(id)) {
+      if (this.isInWindow(event.time)) this.inFlight.set(id, isClientEvent ? CLIENT : node);
+    } else if (this.inFlight.delete(id)) {
       this.ended++;
-      if (isAnswered(told)) this.answered++;
+      if (isAnswered(payload)) this.answered++;
       else this.onUnanswered?.(event);
     }
   }
@@ -62,17 +62,17 @@ export class Availability implements EventSink {
     return this.ended === 0 ? undefined : this.answered / this.ended;
   }
 
-  verdict(): Judged {
+  verdict(): RawVerdict {
     const { ended, answered, options } = this;
     const { firstTick, lastTick } = options;
-    const isPart = firstTick !== undefined || lastTick !== undefined;
+    const hasWindow = firstTick !== undefined || lastTick !== undefined;
     const end = lastTick === undefined ? 'the end of the run' : `tick ${lastTick}`;
     const window = ` that began between tick ${firstTick ?? 0} and ${end}`;
-    const which = `operations${isPart ? window : ''}`;
+    const which = `operations${hasWindow ? window : ''}`;
     const reason = `${answered} of ${ended} ${which} were answered`;
-    if (ended === 0) return nothingToJudge(CHECK, 'operations finished');
+    if (ended === 0) return nothingToCheck(CHECK, 'operations finished');
     if (answered >= options.atLeast * ended) return pass(CHECK, reason);
-    return against(CHECK, 'fail', [reason], []);
+    return reportProblems(CHECK, 'fail', [reason], []);
   }
 
   private isInWindow(time: number): boolean {
@@ -82,14 +82,14 @@ export class Availability implements EventSink {
 
   /** Counts the scripted operations of a coordinator that went down as unanswered. */
   private abandon(node: Address): void {
-    for (const [id, coordinator] of this.open) {
+    for (const [id, coordinator] of this.inFlight) {
       if (coordinator !== node) continue;
-      this.open.delete(id);
+      this.inFlight.delete(id);
       this.ended++;
     }
   }
 }
 
-function isAnswered({ outcome, reason }: CompletedEvent): boolean {
-  return outcome === 'ok' || (outcome === 'fail' && BY_STATE.includes(reason));
+function isAnswered({ outcome, reason }: StoreCompletedEvent): boolean {
+  return outcome === 'ok' || (outcome === 'fail' && KEY_STATE_REASONS.includes(reason));
 }

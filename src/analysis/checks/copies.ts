@@ -10,16 +10,16 @@ import type { RingChangedEvent } from '../../node/ring/ring-events';
 import type { StorageEvent } from '../../node/storage/storage-events';
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
 import type {
-  CompletedEvent,
-  InvokedEvent,
-  ServedEvent,
+  StoreCompletedEvent,
+  StoreInvokedEvent,
+  StoreServedEvent,
   StoreEvent,
 } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
-import { RightNodes } from './right-nodes';
+import { ReplicaPlacement } from './right-nodes';
 
 /** Replication state of one key. */
-export interface KeyCopies {
+export interface KeyReplication {
   /** The newest acknowledged version, or NO_VERSION before the first write. */
   acknowledged: Version;
   /** False before the first acknowledged write, or if the newest write is a delete. */
@@ -31,14 +31,14 @@ export interface KeyCopies {
   /** The newest version stored on each node, including nodes that are down. */
   readonly held: Map<Address, Version>;
   /** The tick since which a live replica has lacked the value; undefined if none lacks it. */
-  shortSince: number | undefined;
+  underReplicatedSince: number | undefined;
   /** The last tick at which a node stored or dropped the key. */
   changedAt: number;
   /** The longest period of under-replication that has since ended, in ticks. */
-  longestShort: number;
+  longestUnderReplication: number;
 }
 
-export class Copies implements EventSink {
+export class ReplicaTracker implements EventSink {
   readonly kinds = [
     'started',
     'crashed',
@@ -56,34 +56,34 @@ export class Copies implements EventSink {
     'recalled',
     'invoked',
   ];
-  readonly keys = new Map<string, KeyCopies>();
+  readonly keys = new Map<string, KeyReplication>();
   /**
    * The last tick at which a node started or resumed, or a fault or ring change took effect. Repair
    * time is measured from this tick.
    */
-  lastReturn = 0;
+  lastRecoveryAt = 0;
   /** The last tick at which a node went down, which can assign its keys to new replicas. */
-  lastFailure = 0;
+  lastFailureAt = 0;
   /** True if a live node was removed while rings follow membership views, so rings diverged. */
-  wasApart = false;
+  hasDiverged = false;
   /** True once a fault has changed the clock or disk of any node. */
-  areClocksOff = false;
+  hasClockFaults = false;
   private readonly up = new Set<Address>();
   /** TTLs of in-flight writes, by coordinator and then by client and request number. */
   private readonly ttls = new Map<Address, Map<string, number>>();
   /** The storage ID that each node last started with. */
   private readonly storages = new Map<Address, number>();
-  private readonly right: RightNodes;
+  private readonly placement: ReplicaPlacement;
 
   /**
    * @param replicaCount number of nodes that should hold each key
    * @param plan the token layout and the owners of the ring
    */
   constructor(
-    wanted: number,
+    replicaCount: number,
     private readonly plan: RingPlan,
   ) {
-    this.right = new RightNodes(wanted, plan);
+    this.placement = new ReplicaPlacement(replicaCount, plan);
   }
 
   on(event: EventView): void {
@@ -95,16 +95,16 @@ export class Copies implements EventSink {
       case 'crashed':
       case 'stopped':
         this.up.delete(node);
-        this.lastFailure = time;
+        this.lastFailureAt = time;
         this.ttls.delete(node);
-        this.onUp(time);
+        this.onLiveNodesChanged(time);
         break;
       case 'changed':
-        this.areClocksOff ||= node !== 0;
-        this.lastReturn = time;
+        this.hasClockFaults ||= node !== 0;
+        this.lastRecoveryAt = time;
         break;
       case 'resumed':
-        this.lastReturn = time;
+        this.lastRecoveryAt = time;
         break;
       case 'removed':
         this.onRemoved((event.data as { readonly member: Address }).member);
@@ -125,39 +125,41 @@ export class Copies implements EventSink {
   }
 
   /** The live replicas that lack the key's acknowledged value, in ascending order. */
-  lacking(key: string): Address[] {
+  liveReplicasLacking(key: string): Address[] {
     const copies = this.keys.get(key);
-    const lacking = this.right.of(key).filter((node) => this.lacks(copies, node));
-    return lacking.sort((a, b) => a - b);
+    const liveReplicasLacking = this.placement
+      .replicasOf(key)
+      .filter((node) => this.lacks(copies, node));
+    return liveReplicasLacking.sort((a, b) => a - b);
   }
 
   /** All replicas, up or down, that lack the key's acknowledged value, in ascending order. */
-  without(key: string): Address[] {
+  replicasLacking(key: string): Address[] {
     const copies = this.keys.get(key);
-    const without = this.right
-      .of(key)
+    const replicasLacking = this.placement
+      .replicasOf(key)
       .filter((node) => copies === undefined || !holds(copies, node));
-    return without.sort((a, b) => a - b);
+    return replicasLacking.sort((a, b) => a - b);
   }
 
   /** The key's live replicas, in ascending order. */
-  rightNodes(key: string): Address[] {
-    const right = this.right.of(key).filter((node) => this.up.has(node));
-    return right.sort((a, b) => a - b);
+  liveReplicas(key: string): Address[] {
+    const placement = this.placement.replicasOf(key).filter((node) => this.up.has(node));
+    return placement.sort((a, b) => a - b);
   }
 
   /** The live nodes that store any version of the key, in ascending order. */
-  keepers(key: string): Address[] {
-    const keepers = this.keys.get(key)?.held.keys() ?? [];
-    return [...keepers].filter((node) => this.up.has(node)).sort((a, b) => a - b);
+  nodesStoring(key: string): Address[] {
+    const nodes = this.keys.get(key)?.held.keys() ?? [];
+    return [...nodes].filter((node) => this.up.has(node)).sort((a, b) => a - b);
   }
 
-  private lacks(copies: KeyCopies | undefined, node: Address): boolean {
+  private lacks(copies: KeyReplication | undefined, node: Address): boolean {
     return this.up.has(node) && (copies === undefined || !holds(copies, node));
   }
 
   private onRemoved(member: Address): void {
-    if (this.plan.owners === undefined && this.up.has(member)) this.wasApart = true;
+    if (this.plan.owners === undefined && this.up.has(member)) this.hasDiverged = true;
   }
 
   private onStart({ node, time, b: storage }: EventView): void {
@@ -166,83 +168,83 @@ export class Copies implements EventSink {
       for (const { held } of this.keys.values()) held.delete(node);
     }
     this.storages.set(node, storage);
-    this.lastReturn = time;
+    this.lastRecoveryAt = time;
     this.up.add(node);
-    this.onUp(time);
+    this.onLiveNodesChanged(time);
   }
 
-  private onRingChanged(told: RingChangedEvent, time: number): void {
+  private onRingChanged(payload: RingChangedEvent, time: number): void {
     // The new ring may assign keys to nodes that have no copy yet.
-    this.lastReturn = time;
-    this.right.onRingChanged(told);
-    for (const [key, copies] of this.keys) this.measure(key, copies, time);
+    this.lastRecoveryAt = time;
+    this.placement.onRingChanged(payload);
+    for (const [key, copies] of this.keys) this.updateReplication(key, copies, time);
   }
 
-  private onUp(time: number): void {
-    this.right.onUp(this.up);
-    for (const [key, copies] of this.keys) this.measure(key, copies, time);
+  private onLiveNodesChanged(time: number): void {
+    this.placement.onLiveNodesChanged(this.up);
+    for (const [key, copies] of this.keys) this.updateReplication(key, copies, time);
   }
 
-  private onStored({ id, node, time }: EventView, told: StoreEvent | StorageEvent): void {
-    switch (told.kind) {
+  private onStored({ id, node, time }: EventView, payload: StoreEvent | StorageEvent): void {
+    switch (payload.kind) {
       case 'served':
-        if (!isDone(told)) return;
-        this.of(told.key).held.set(node, told.version);
+        if (!isSuccessfulWrite(payload)) return;
+        this.getOrCreate(payload.key).held.set(node, payload.version);
         break;
       case 'copied':
       case 'recalled':
-        this.of(told.key).held.set(node, told.version);
+        this.getOrCreate(payload.key).held.set(node, payload.version);
         break;
       case 'handedOff':
-        this.of(told.key).held.delete(node);
+        this.getOrCreate(payload.key).held.delete(node);
         break;
       case 'purged':
-        this.onPurged(node, told.key, told.version);
+        this.onPurged(node, payload.key, payload.version);
         break;
       case 'invoked':
-        this.onInvoked(node, told);
+        this.onInvoked(node, payload);
         return;
       case 'recovered':
         this.onRecovered(node, time);
         return;
       case 'completed': {
-        const ttlTicks = this.takeTtl(node, told);
-        if (!isDone(told)) return;
-        this.acknowledge(id, told, ttlTicks);
+        const ttlTicks = this.takeTtl(node, payload);
+        if (!isSuccessfulWrite(payload)) return;
+        this.acknowledge(id, payload, ttlTicks);
         break;
       }
       default:
         return;
     }
-    const copies = this.of(told.key);
+    const copies = this.getOrCreate(payload.key);
     copies.changedAt = time;
-    this.measure(told.key, copies, time);
+    this.updateReplication(payload.key, copies, time);
   }
 
   /** Clears the node's keys. The `recalled` events that follow list the keys it recovered. */
   private onRecovered(node: Address, time: number): void {
     for (const [key, copies] of this.keys) {
-      if (copies.held.delete(node)) this.measure(key, copies, time);
+      if (copies.held.delete(node)) this.updateReplication(key, copies, time);
     }
   }
 
   /** Purging a tombstone means that every version it superseded should be gone too. */
   private onPurged(node: Address, key: string, version: Version): void {
-    const copies = this.of(key);
+    const copies = this.getOrCreate(key);
     copies.held.delete(node);
     if (compareVersions(version, copies.acknowledged) < 0) return;
     copies.acknowledged = version;
     copies.isWritten = false;
   }
 
-  private onInvoked(node: Address, { client, request, options }: InvokedEvent): void {
+  private onInvoked(node: Address, { client, request, options }: StoreInvokedEvent): void {
     if (options === undefined || options.ttlTicks === 0) return;
     const ttls = this.ttls.get(node) ?? new Map<string, number>();
     this.ttls.set(node, ttls.set(`${client} ${request}`, options.ttlTicks));
   }
 
   /** Removes and returns the TTL of a completed write, or Infinity if it has none. */
-  private takeTtl(node: Address, { client, request }: CompletedEvent): number {
+  private takeTtl(node: Address, { client, request }: StoreCompletedEvent): number {
     const ttls = this.ttls.get(node);
     if (ttls === undefined) return Infinity;
     const id = `${client} ${request}`;
@@ -251,9 +253,9 @@ export class Copies implements EventSink {
     return ttlTicks ?? Infinity;
   }
 
-  private acknowledge(event: number, told: CompletedEvent, ttlTicks: number): void {
-    const { key, operation, version } = told;
-    const copies = this.of(key);
+  private acknowledge(event: number, payload: StoreCompletedEvent, ttlTicks: number): void {
+    const { key, operation, version } = payload;
+    const copies = this.getOrCreate(key);
     if (compareVersions(version, copies.acknowledged) <= 0) return;
     copies.acknowledged = version;
     copies.isWritten = operation !== 'delete';
@@ -261,40 +263,47 @@ export class Copies implements EventSink {
     copies.expiresAt = version.timestamp + ttlTicks;
   }
 
-  private of(key: string): KeyCopies {
+  private getOrCreate(key: string): KeyReplication {
     const known = this.keys.get(key);
     if (known !== undefined) return known;
-    const copies: KeyCopies = {
+    const copies: KeyReplication = {
       changedAt: 0,
       acknowledged: NO_VERSION,
       isWritten: false,
       writtenBy: 0,
       held: new Map(),
       expiresAt: Infinity,
-      shortSince: undefined,
-      longestShort: 0,
+      underReplicatedSince: undefined,
+      longestUnderReplication: 0,
     };
     this.keys.set(key, copies);
     return copies;
   }
 
   /** Records when the key becomes under-replicated and when it recovers. */
-  private measure(key: string, copies: KeyCopies, time: number): void {
-    const isThere = copies.isWritten && time < copies.expiresAt;
-    const isShort = isThere && this.right.of(key).some((node) => this.lacks(copies, node));
-    if (isShort) copies.shortSince ??= time;
-    else if (copies.shortSince !== undefined) {
-      copies.longestShort = Math.max(copies.longestShort, time - copies.shortSince);
-      copies.shortSince = undefined;
+  private updateReplication(key: string, copies: KeyReplication, time: number): void {
+    const isLive = copies.isWritten && time < copies.expiresAt;
+    const isUnderReplicated =
+      isLive && this.placement.replicasOf(key).some((node) => this.lacks(copies, node));
+    if (isUnderReplicated) copies.underReplicatedSince ??= time;
+    else if (copies.underReplicatedSince !== undefined) {
+      copies.longestUnderReplication = Math.max(
+        copies.longestUnderReplication,
+        time - copies.underReplicatedSince,
+      );
+      copies.underReplicatedSince = undefined;
     }
   }
 }
 
-function isDone({ operation, outcome }: ServedEvent | CompletedEvent): boolean {
+function isSuccessfulWrite({
+  operation,
+  outcome,
+}: StoreServedEvent | StoreCompletedEvent): boolean {
   return operation !== 'read' && outcome === 'ok';
 }
 
-function holds({ held, acknowledged }: KeyCopies, node: Address): boolean {
+function holds({ held, acknowledged }: KeyReplication, node: Address): boolean {
   const version = held.get(node);
   return version !== undefined && compareVersions(version, acknowledged) >= 0;
 }

@@ -1,9 +1,9 @@
 /** Checks that a read that starts after an acknowledged delete never returns the deleted value. */
 
-import type { Ledger } from './ledger';
+import type { StaleReadDetector } from './ledger';
 import { noStaleReads } from './stale-reads';
-import type { Judged } from '../../history/verdict';
+import type { RawVerdict } from '../../history/verdict';
 
-export function deletesStayDeleted(ledger: Ledger): Judged {
+export function deletesStayDeleted(ledger: StaleReadDetector): RawVerdict {
   return noStaleReads('deletesStayDeleted', ledger, true);
 }

@@ -1,22 +1,22 @@
 /** Checks how quickly node failures are detected, and how quickly all nodes learn of them. */
 
-import type { Detection, MeasuredFailure } from '../measures/detection';
+import type { DetectionTracker, MeasuredFailure } from '../measures/detection';
 import { disseminationTicks } from '../measures/figures';
 import { nodeName } from '../../node/address';
 import type { Expectation } from '../../scenario/expectation';
 import {
-  against,
-  againstInTime,
-  type Judged,
-  nothingToJudge,
-  type OpenProblem,
+  reportProblems,
+  reportPendingProblems,
+  type RawVerdict,
+  nothingToCheck,
+  type PendingProblem,
   pass,
 } from '../../history/verdict';
 
 type DetectionTime = Extract<Expectation, { readonly check: 'detectionTime' }>;
 
 /** A time limit on one phase of detecting a failure. */
-interface Wanted {
+interface Deadline {
   readonly failure: MeasuredFailure;
   readonly what: string;
   readonly atMost: number;
@@ -27,9 +27,13 @@ interface Wanted {
 }
 
 /** @param now the first tick that was not run */
-export function detectionTime(detection: Detection, now: number, wanted: DetectionTime): Judged {
+export function detectionTime(
+  detection: DetectionTracker,
+  now: number,
+  wanted: DetectionTime,
+): RawVerdict {
   const { of = 'removal', firstTicks, allTicks } = wanted;
-  const asked = detection.failures().flatMap((failure): Wanted[] => {
+  const deadlines = detection.failures().flatMap((failure): Deadline[] => {
     const { first, all } = of === 'removal' ? failure.removed : failure.suspected;
     const common = { failure, since: failure.at };
     return [
@@ -37,47 +41,51 @@ export function detectionTime(detection: Detection, now: number, wanted: Detecti
       { ...common, what: `${of} by all nodes`, atMost: allTicks ?? Infinity, took: all },
     ];
   });
-  const given = asked.filter(({ atMost }) => atMost < Infinity);
-  return inTime('detectionTime', given, now);
+  const given = deadlines.filter(({ atMost }) => atMost < Infinity);
+  return checkDeadlines('detectionTime', given, now);
 }
 
 /** @param now the first tick that was not run */
-export function disseminationTime(detection: Detection, now: number, atMost: number): Judged {
-  const asked = detection.failures().map((failure): Wanted => {
+export function disseminationTime(
+  detection: DetectionTracker,
+  now: number,
+  atMost: number,
+): RawVerdict {
+  const deadlines = detection.failures().map((failure): Deadline => {
     const { first } = failure.removed;
     const since = first === undefined ? undefined : failure.at + first;
     const what = 'dissemination of the removal';
     return { failure, what, atMost, since, took: disseminationTicks(failure) };
   });
-  return inTime('disseminationTime', asked, now);
+  return checkDeadlines('disseminationTime', deadlines, now);
 }
 
-function inTime(check: string, asked: readonly Wanted[], now: number): Judged {
+function checkDeadlines(check: string, deadlines: readonly Deadline[], now: number): RawVerdict {
   // Skip nodes that restarted before their deadline: the outcome can no longer be observed.
-  const told = asked.filter(
+  const observable = deadlines.filter(
     (each) => each.took !== undefined || each.failure.returnedAt === undefined || isLate(each, now),
   );
-  const late = told.filter((each) => isLate(each, now));
-  if (late.length > 0) return against(check, 'fail', late.map(inWords), []);
-  const open = told.filter(({ took }) => took === undefined);
-  if (open.length > 0) return againstInTime(check, now, open.map(asOpen));
-  if (told.length === 0) return nothingToJudge(check, 'failures to check');
-  const [{ what, took }] = [...told].sort((a, b) => b.took! - a.took!) as [Wanted];
+  const late = observable.filter((each) => isLate(each, now));
+  if (late.length > 0) return reportProblems(check, 'fail', late.map(describeDeadline), []);
+  const open = observable.filter(({ took }) => took === undefined);
+  if (open.length > 0) return reportPendingProblems(check, now, open.map(toPendingProblem));
+  if (observable.length === 0) return nothingToCheck(check, 'failures to check');
+  const [{ what, took }] = [...observable].sort((a, b) => b.took! - a.took!) as [Deadline];
   return pass(check, `${what} took at most ${took} ticks`);
 }
 
 /** Whether the phase exceeded its limit, whether or not it has finished. */
-function isLate({ failure, atMost, since, took }: Wanted, now: number): boolean {
+function isLate({ failure, atMost, since, took }: Deadline, now: number): boolean {
   if (took !== undefined) return took > atMost;
   return since !== undefined && (failure.returnedAt ?? now) - since > atMost;
 }
 
-function asOpen(wanted: Wanted): OpenProblem {
+function toPendingProblem(wanted: Deadline): PendingProblem {
   const { since = Infinity, atMost } = wanted;
-  return { inWords: inWords(wanted), event: 0, decidedAt: since + atMost + 1 };
+  return { description: describeDeadline(wanted), event: 0, decidedAt: since + atMost + 1 };
 }
 
-function inWords({ failure: { node, at }, what, atMost, took }: Wanted): string {
+function describeDeadline({ failure: { node, at }, what, atMost, took }: Deadline): string {
   const soFar = took === undefined ? 'did not finish' : `took ${took} ticks`;
   return `${nodeName(node)} failed at tick ${at}: ${what} ${soFar} (limit: ${atMost} ticks)`;
 }

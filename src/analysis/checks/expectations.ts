@@ -1,48 +1,48 @@
 /** Evaluates the checks that a scenario lists under `expect` and `expectFailure`. */
 
 import type { RunRecord } from '../../history/run';
-import { Detection } from '../measures/detection';
+import { DetectionTracker } from '../measures/detection';
 import type { Expectation } from '../../scenario/expectation';
 import type { Scenario } from '../../scenario/scenario';
 import type { EventSink } from '../../node/events';
 import { detectionTime, disseminationTime } from './detection-time';
 import { failedRemoved } from './failed-removed';
 import { falseSuspicions } from './false-suspicions';
-import { Folds } from './folds';
-import { type StoreJudge, judgeOfStore } from './judge-of-store';
+import { SinkRegistry } from './folds';
+import { type CheckEvaluator, createStoreEvaluator } from './judge-of-store';
 import { messageLoad } from './message-load';
 import { noFalseRemovals } from './no-false-removals';
 import { antiEntropyCycleTicks, mergeTicksOf, settleTicksOf } from './settle';
-import { asAsked, type Expected } from '../../history/verdict';
+import { finalizeVerdict, type ExpectationResult } from '../../history/verdict';
 import { Sometimes } from './sometimes';
-import { Views } from './views';
+import { ViewTracker } from './views';
 import { viewsAgree } from './views-agree';
 
-interface Asked {
+interface RegisteredCheck {
   readonly expectation: Expectation;
   readonly isToFail: boolean;
-  readonly judge: StoreJudge;
+  readonly evaluate: CheckEvaluator;
 }
 
 export class Expectations {
   /** The event sinks that these checks need attached to the run. */
   readonly sinks: readonly EventSink[];
-  private readonly all: readonly Asked[];
+  private readonly all: readonly RegisteredCheck[];
 
   constructor(private readonly scenario: Scenario) {
     const { cluster, expect, expectFailure } = scenario;
-    const folds = new Folds(cluster);
-    const judged = (isToFail: boolean) => (expectation: Expectation) => {
-      return { expectation, isToFail, judge: judgeOf(expectation, scenario, folds) };
+    const folds = new SinkRegistry(cluster);
+    const register = (isToFail: boolean) => (expectation: Expectation) => {
+      return { expectation, isToFail, evaluate: createEvaluator(expectation, scenario, folds) };
     };
-    this.all = [...expect.map(judged(false)), ...expectFailure.map(judged(true))];
+    this.all = [...expect.map(register(false)), ...expectFailure.map(register(true))];
     this.sinks = folds.sinks;
   }
 
   /** True if no check has failed and none needs a longer run to be decided. */
-  areAtRest(run: RunRecord, now: number): boolean {
-    return this.all.every(({ judge }) => {
-      const { verdict, neededTicks } = judge(run, now);
+  areSettled(run: RunRecord, now: number): boolean {
+    return this.all.every(({ evaluate }) => {
+      const { verdict, neededTicks } = evaluate(run, now);
       return verdict !== 'fail' && neededTicks === undefined;
     });
   }
@@ -51,9 +51,9 @@ export class Expectations {
    * Returns the result of every check, with `expect` entries before `expectFailure` entries.
    * @param now the first tick that was not run
    */
-  finish(run: RunRecord, now = this.scenario.durationTicks): Expected[] {
-    return this.all.map(({ expectation, isToFail, judge }) => {
-      const verdict = asAsked(judge(run, now), this.scenario.tickMicros);
+  finish(run: RunRecord, now = this.scenario.durationTicks): ExpectationResult[] {
+    return this.all.map(({ expectation, isToFail, evaluate }) => {
+      const verdict = finalizeVerdict(evaluate(run, now), this.scenario.tickMicros);
       const opposite = verdict.verdict === 'pass' ? 'fail' : 'pass';
       const isOpen = !isToFail || verdict.verdict === 'unknown';
       return { expectation, isToFail, verdict, result: isOpen ? verdict.verdict : opposite };
@@ -62,35 +62,39 @@ export class Expectations {
 }
 
 /** Registers the sinks that a check needs and returns a function that evaluates the check. */
-export function judgeOf(expectation: Expectation, scenario: Scenario, folds: Folds): StoreJudge {
+export function createEvaluator(
+  expectation: Expectation,
+  scenario: Scenario,
+  folds: SinkRegistry,
+): CheckEvaluator {
   const within = 'withinTicks' in expectation ? expectation.withinTicks : undefined;
   const settleTicks = within ?? settleTicksOf(scenario);
   const mergeTicks = within === undefined ? mergeTicksOf(scenario) : 0;
   switch (expectation.check) {
     case 'viewsAgree': {
-      const views = folds.of(Views);
+      const views = folds.of(ViewTracker);
       return (_run, now) => viewsAgree(views, now, settleTicks, mergeTicks);
     }
     case 'failedRemoved': {
-      const views = folds.of(Views);
+      const views = folds.of(ViewTracker);
       return (_run, now) => failedRemoved(views, now, settleTicks);
     }
     case 'noFalseRemovals': {
-      const views = folds.of(Views);
+      const views = folds.of(ViewTracker);
       return () => noFalseRemovals(views, expectation);
     }
     case 'messageLoad':
       return (run, now) => messageLoad(run, now, expectation.atMost);
     case 'detectionTime': {
-      const detection = folds.of(Detection);
+      const detection = folds.of(DetectionTracker);
       return (_run, now) => detectionTime(detection, now, expectation);
     }
     case 'disseminationTime': {
-      const detection = folds.of(Detection);
+      const detection = folds.of(DetectionTracker);
       return (_run, now) => disseminationTime(detection, now, expectation.atMostTicks);
     }
     case 'falseSuspicions': {
-      const detection = folds.of(Detection);
+      const detection = folds.of(DetectionTracker);
       return () => falseSuspicions(detection, expectation.atMost);
     }
     case 'sometimes': {
@@ -98,7 +102,7 @@ export function judgeOf(expectation: Expectation, scenario: Scenario, folds: Fol
       return () => sometimes.verdict();
     }
     default:
-      return judgeOfStore(expectation, scenario, folds, {
+      return createStoreEvaluator(expectation, scenario, folds, {
         settleTicks: within ?? settleTicks + antiEntropyCycleTicks(scenario),
         mergeTicks,
       });

@@ -1,17 +1,17 @@
 /** Collects the violations that a check finds. Keeps the first few and counts the rest. */
 
 import {
-  against,
+  reportProblems,
   EVIDENCE_MAX,
-  type Judged,
-  NAMED_MAX,
-  nothingToJudge,
+  type RawVerdict,
+  PROBLEMS_MAX,
+  nothingToCheck,
   pass,
 } from '../../history/verdict';
 
-export class Findings {
+export class Violations {
   /** True once the check has seen an event that could have been a violation. */
-  hasJudged = false;
+  hasChecked = false;
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
   private count = 0;
@@ -22,7 +22,7 @@ export class Findings {
    */
   add(problem: string, ...events: readonly number[]): void {
     this.count++;
-    if (this.problems.length < NAMED_MAX) this.problems.push(problem);
+    if (this.problems.length < PROBLEMS_MAX) this.problems.push(problem);
     if (this.evidence.length < EVIDENCE_MAX) this.evidence.push(...events);
   }
 
@@ -30,8 +30,9 @@ export class Findings {
    * @param passed the reason to report if there are no violations
    * @param what what the run lacked if nothing was checked, such as `reads to check`
    */
-  verdict(check: string, passed: string, what: string): Judged {
-    if (this.count === 0) return this.hasJudged ? pass(check, passed) : nothingToJudge(check, what);
-    return against(check, 'fail', this.problems, this.evidence, this.count);
+  verdict(check: string, passed: string, what: string): RawVerdict {
+    if (this.count === 0)
+      return this.hasChecked ? pass(check, passed) : nothingToCheck(check, what);
+    return reportProblems(check, 'fail', this.problems, this.evidence, this.count);
   }
 }

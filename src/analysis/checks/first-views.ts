@@ -4,7 +4,7 @@
 
 import type { Address } from '../../node/address';
 
-export class FirstViews {
+export class InitialViews {
   private readonly nodes = new Set<Address>();
 
   /** Adds a node and returns the nodes that were added before it. */

@@ -2,9 +2,9 @@
 
 import type { Address } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
-import { FirstViews } from './first-views';
+import { InitialViews } from './first-views';
 
-export class Joining implements EventSink {
+export class JoinTracker implements EventSink {
   readonly kinds = ['started', 'crashed', 'stopped', 'knewAll', 'joined', 'returned'];
   /** The tick of the subject's latest start; undefined if it never started. */
   startedAt: number | undefined;
@@ -15,7 +15,7 @@ export class Joining implements EventSink {
   /** When each node, including the subject, first added the subject's latest boot to its view. */
   readonly joinedAt = new Map<Address, number>();
 
-  private readonly first = new FirstViews();
+  private readonly first = new InitialViews();
 
   constructor(private readonly subject: Address) {}
 

@@ -5,9 +5,9 @@ import type { Expectation } from '../../scenario/expectation';
 import type { Scenario } from '../../scenario/scenario';
 import type { EventSink } from '../../node/events';
 import { acknowledgedWritesSurvive } from './acknowledged-writes-survive';
-import { Availability } from './availability';
+import { AvailabilityCheck } from './availability';
 import { deletesStayDeleted } from './deletes-stay-deleted';
-import type { Folds } from './folds';
+import type { SinkRegistry } from './folds';
 import { OneVersionPerRequest } from './one-version-per-request';
 import { ScriptedOutcomes } from './outcome';
 import { QuorumsMeet } from './quorums-meet';
@@ -16,15 +16,15 @@ import { ReadsWereWritten } from './reads-were-written';
 import { replicasAgree } from './replicas-agree';
 import { replicated } from './replicated';
 import { StorageKeepsAcknowledged } from './storage-keeps-acknowledged';
-import type { Judged } from '../../history/verdict';
+import type { RawVerdict } from '../../history/verdict';
 import { VersionsNeverFall } from './versions-never-fall';
 
 /**
  * Evaluates a check after its sinks have seen the run. `now` is the first tick that was not run.
  */
-export type StoreJudge = (run: RunRecord, now: number) => Judged;
+export type CheckEvaluator = (run: RunRecord, now: number) => RawVerdict;
 
-type OfMembership =
+type MembershipCheckName =
   | 'viewsAgree'
   | 'failedRemoved'
   | 'noFalseRemovals'
@@ -34,10 +34,10 @@ type OfMembership =
   | 'falseSuspicions'
   | 'sometimes';
 
-export type StoreExpectation = Exclude<Expectation, { readonly check: OfMembership }>;
+export type StoreExpectation = Exclude<Expectation, { readonly check: MembershipCheckName }>;
 
 /** How long the cluster may take to restore missing replicas. */
-interface Patience {
+interface SettleTimes {
   readonly settleTicks: number;
   /** Extra time allowed if live nodes were removed from views. */
   readonly mergeTicks: number;
@@ -51,60 +51,62 @@ const INVARIANTS = {
   storageKeepsAcknowledged: StorageKeepsAcknowledged,
 } as const;
 
-export function judgeOfStore(
+export function createStoreEvaluator(
   expectation: StoreExpectation,
   scenario: Scenario,
-  folds: Folds,
-  { settleTicks, mergeTicks }: Patience,
-): StoreJudge {
+  registry: SinkRegistry,
+  { settleTicks, mergeTicks }: SettleTimes,
+): CheckEvaluator {
   const { cluster } = scenario;
   switch (expectation.check) {
     case 'replicated': {
-      const copies = folds.copies(expectation.copies ?? cluster.store?.replicas ?? 0);
+      const copies = registry.replicaTracker(expectation.copies ?? cluster.store?.replicas ?? 0);
       return (_run, now) => replicated(copies, now, settleTicks, mergeTicks);
     }
     case 'acknowledgedWritesSurvive': {
-      const ledger = folds.ledger(scenario);
+      const ledger = registry.staleReadDetector(scenario);
       return () => acknowledgedWritesSurvive(ledger);
     }
     case 'deletesStayDeleted': {
-      const ledger = folds.ledger(scenario);
+      const ledger = registry.staleReadDetector(scenario);
       return () => deletesStayDeleted(ledger);
     }
     case 'replicasAgree': {
-      const copies = folds.copies(cluster.store?.replicas ?? 0);
-      const forgotten = folds.forgotten();
+      const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
+      const forgotten = registry.purgeTracker();
       return (_run, now) => replicasAgree(copies, forgotten, now, settleTicks, mergeTicks);
     }
     case 'writesReachQuorum': {
-      const fold = folds.writesReachQuorum();
-      return () => fold.verdict();
+      const sink = registry.writesReachQuorum();
+      return () => sink.verdict();
     }
     case 'readsAreMonotone': {
-      const fold = folds.withForgotten(ReadsAreMonotone);
-      return () => fold.verdict();
+      const sink = registry.withPurgeTracker(ReadsAreMonotone);
+      return () => sink.verdict();
     }
     case 'quorumsKeepAcknowledged': {
-      const fold = folds.quorumsKeepAcknowledged();
-      return () => fold.verdict();
+      const sink = registry.quorumsKeepAcknowledged();
+      return () => sink.verdict();
     }
     case 'quorumsMeet': {
-      const fold = folds.withForgotten(QuorumsMeet);
-      return () => fold.verdict();
+      const sink = registry.withPurgeTracker(QuorumsMeet);
+      return () => sink.verdict();
     }
     case 'readsWereWritten':
     case 'versionsNeverFall':
     case 'oneVersionPerRequest':
     case 'storageKeepsAcknowledged': {
-      const fold = folds.of<EventSink & { verdict(): Judged }>(INVARIANTS[expectation.check]);
-      return () => fold.verdict();
+      const sink = registry.of<EventSink & { verdict(): RawVerdict }>(
+        INVARIANTS[expectation.check],
+      );
+      return () => sink.verdict();
     }
     case 'availability': {
-      const availability = folds.add(new Availability(expectation));
+      const availability = registry.add(new AvailabilityCheck(expectation));
       return () => availability.verdict();
     }
     case 'outcome': {
-      const outcomes = folds.of(ScriptedOutcomes);
+      const outcomes = registry.of(ScriptedOutcomes);
       return (run) => outcomes.verdict(run, expectation);
     }
   }

@@ -13,7 +13,7 @@ import type { Address } from '../../node/address';
 import type { Outcome } from '../../node/store/store-events';
 import type { OperationName, OperationOptions } from '../../node/store/store-messages';
 import type { EventSink, EventView } from '../../node/events';
-import { idOf, type RequestName } from '../../history/request-id';
+import { requestKey, type RequestKey } from '../../history/request-id';
 
 /** A read that returned a superseded value, or one that was never written. */
 export interface StaleRead {
@@ -24,7 +24,7 @@ export interface StaleRead {
   /** The value returned; undefined if the key was not found. */
   readonly value: string | undefined;
   /** ID of the event that acknowledged the superseding write; 0 if the value was never written. */
-  readonly ruledOutBy: number;
+  readonly supersededBy: number;
   /** True if the superseding write was a delete. */
   readonly byDelete: boolean;
 }
@@ -40,13 +40,13 @@ interface Writes {
 }
 
 /** Of a key's acknowledged writes, the one that began last. */
-interface Newest {
+interface NewestWrite {
   readonly begunAt: number;
   readonly event: number;
   readonly isDelete: boolean;
 }
 
-interface Key {
+interface KeyHistory {
   /** Writes by value. The `undefined` entry covers deletes and the initial absence of the key. */
   readonly writes: Map<string | undefined, Writes>;
   /** Values of writes with an unknown outcome; `undefined` stands for a delete. */
@@ -54,30 +54,30 @@ interface Key {
   /** The earliest `expiresFrom` among writes with an unknown outcome. */
   unknownExpiresFrom: number;
   /** In-flight operations, oldest first. */
-  readonly open: Map<RequestName, Open>;
-  newest: Newest;
+  readonly open: Map<RequestKey, TrackedOperation>;
+  newest: NewestWrite;
   /** True once a superseded value has been pruned from `writes`. */
-  hasForgotten: boolean;
+  hasPruned: boolean;
   /** True once a value has been evicted from `unknown`, although a read may still return it. */
-  hasLostUnknown: boolean;
+  hasEvictedUnknown: boolean;
 }
 
 /** The value of a write with an unknown outcome. */
 interface UnknownValue {
-  readonly key: Key;
+  readonly key: KeyHistory;
   readonly value: string;
 }
 
-interface Open {
-  readonly told: Told;
+interface TrackedOperation {
+  readonly payload: OperationPayload;
   /** The node that received the operation. */
   readonly node: Address;
   readonly begunAt: number;
   /** The newest acknowledged write at the time the operation began. */
-  readonly newest: Newest;
+  readonly newest: NewestWrite;
 }
 
-interface Told {
+interface OperationPayload {
   readonly client: number;
   readonly request: number;
   readonly operation: OperationName;
@@ -88,25 +88,25 @@ interface Told {
 }
 
 /** Maximum number of stale reads kept of each kind. The rest are only counted. */
-const KEPT_MAX = 1000;
+const STALE_READS_MAX = 1000;
 /** Maximum number of writes with an unknown outcome to remember. The oldest is evicted. */
 export const UNKNOWN_MAX = 10_000;
-const NOTHING: Newest = { begunAt: -1, event: 0, isDelete: false };
+const NOTHING: NewestWrite = { begunAt: -1, event: 0, isDelete: false };
 
-export class Ledger implements EventSink {
+export class StaleReadDetector implements EventSink {
   readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped', 'changed'];
   readonly staleReads: StaleRead[] = [];
   /** Total stale reads, by the kind of operation that superseded the value. */
   readonly staleCounts = { byWrite: 0, byDelete: 0 };
   /** Whether any read followed an acknowledged write, or delete, of its key. */
-  readonly hasJudged = { byWrite: false, byDelete: false };
+  readonly hasChecked = { byWrite: false, byDelete: false };
   /** Reads that look stale but may have returned a value that was evicted from `unknown`. */
-  readonly openCounts = { byWrite: 0, byDelete: 0 };
+  readonly undecidedCounts = { byWrite: 0, byDelete: 0 };
   /** Reads that found no value when a skewed clock may have expired it early. */
-  openByClocks = 0;
+  undecidedByClockFaults = 0;
   /** True once a fault has changed the clock or disk of any node. */
-  private areClocksOff = false;
-  private readonly keys = new Map<string, Key>();
+  private hasClockFaults = false;
+  private readonly keys = new Map<string, KeyHistory>();
   /** Eviction queue, oldest first. */
   private readonly unknown: UnknownValue[] = [];
 
@@ -122,55 +122,61 @@ export class Ledger implements EventSink {
       return;
     }
     if (event.kind === 'changed') {
-      this.areClocksOff ||= event.node !== 0;
+      this.hasClockFaults ||= event.node !== 0;
       return;
     }
-    const told = event.data as Told;
-    const isClients = event.kind === 'asked' || event.kind === 'answered';
+    const payload = event.data as OperationPayload;
+    const isClientEvent = event.kind === 'asked' || event.kind === 'answered';
     // A client operation is invoked once per attempt. Count only what the client saw.
-    if (isClients !== told.client > 0) return;
-    if (event.kind === 'asked' || event.kind === 'invoked') this.begin(event, told);
-    else this.end(event, told, told.outcome!);
+    if (isClientEvent !== payload.client > 0) return;
+    if (event.kind === 'asked' || event.kind === 'invoked') this.begin(event, payload);
+    else this.end(event, payload, payload.outcome!);
   }
 
   /** Gives the scripted operations of a coordinator that went down an unknown outcome. */
   private abandon(event: EventView): void {
     for (const { open } of this.keys.values()) {
-      for (const { told, node } of [...open.values()]) {
-        if (node === event.node && told.client === 0) this.end(event, told, 'unknown');
+      for (const { payload, node } of [...open.values()]) {
+        if (node === event.node && payload.client === 0) this.end(event, payload, 'unknown');
       }
     }
   }
 
-  private begin({ time, node }: EventView, told: Told): void {
-    const key = this.keyOf(told.key);
-    key.open.set(idOf(told), { told, node, begunAt: time, newest: key.newest });
-    if (told.operation === 'read') return;
-    const written = told.operation === 'delete' ? undefined : told.value;
+  private begin({ time, node }: EventView, payload: OperationPayload): void {
+    const key = this.keyOf(payload.key);
+    key.open.set(requestKey(payload), { payload, node, begunAt: time, newest: key.newest });
+    if (payload.operation === 'read') return;
+    const written = payload.operation === 'delete' ? undefined : payload.value;
     const writes = key.writes.get(written) ?? {
       open: 0,
       endedAt: -Infinity,
       expiresFrom: Infinity,
     };
     writes.open++;
-    const ttlTicks = told.options?.ttlTicks ?? 0;
+    const ttlTicks = payload.options?.ttlTicks ?? 0;
     if (ttlTicks > 0) writes.expiresFrom = Math.min(writes.expiresFrom, time + ttlTicks);
     key.writes.set(written, writes);
   }
 
-  private end(event: EventView, told: Told, outcome: Outcome): void {
-    const id = idOf(told);
-    const key = this.keyOf(told.key);
+  private end(event: EventView, payload: OperationPayload, outcome: Outcome): void {
+    const id = requestKey(payload);
+    const key = this.keyOf(payload.key);
     const open = key.open.get(id);
     if (open === undefined) return;
     key.open.delete(id);
-    if (told.operation === 'read') this.checkRead(event, told, outcome, open, key);
-    else this.endWrite(event, told, outcome, open, key);
+    if (payload.operation === 'read') this.checkRead(event, payload, outcome, open, key);
+    else this.endWrite(event, payload, outcome, open, key);
   }
 
-  private endWrite(event: EventView, told: Told, outcome: Outcome, open: Open, key: Key): void {
-    const isDelete = told.operation === 'delete';
-    const written = isDelete ? undefined : told.value;
+  private endWrite(
+    event: EventView,
+    payload: OperationPayload,
+    outcome: Outcome,
+    open: TrackedOperation,
+    key: KeyHistory,
+  ): void {
+    const isDelete = payload.operation === 'delete';
+    const written = isDelete ? undefined : payload.value;
     const writes = key.writes.get(written);
     // `begin` created this entry for the same value, so it should always exist.
     if (writes === undefined) return;
@@ -184,51 +190,57 @@ export class Ledger implements EventSink {
     writes.endedAt = event.time;
     if (open.begunAt < key.newest.begunAt) return;
     key.newest = { begunAt: open.begunAt, event: event.id, isDelete };
-    this.forget(key);
+    this.prune(key);
   }
 
-  private checkRead(event: EventView, told: Told, outcome: Outcome, open: Open, key: Key): void {
+  private checkRead(
+    event: EventView,
+    payload: OperationPayload,
+    outcome: Outcome,
+    open: TrackedOperation,
+    key: KeyHistory,
+  ): void {
     if (outcome === 'unknown') return;
-    const value = outcome === 'ok' ? told.value : undefined;
+    const value = outcome === 'ok' ? payload.value : undefined;
     const { newest } = open;
-    if (newest !== NOTHING) this.hasJudged[newest.isDelete ? 'byDelete' : 'byWrite'] = true;
-    if (mayStand(key.writes.get(value), newest.begunAt) || key.unknown.has(value)) return;
+    if (newest !== NOTHING) this.hasChecked[newest.isDelete ? 'byDelete' : 'byWrite'] = true;
+    if (mayBeCurrent(key.writes.get(value), newest.begunAt) || key.unknown.has(value)) return;
     const expiresFrom = value === undefined ? firstExpiry(key, newest.begunAt) : Infinity;
     if (expiresFrom <= event.time) return;
     const isNearExpiry =
       expiresFrom < Infinity && expiresFrom - event.time <= this.earlyExpiryTicks;
-    if (isNearExpiry && this.areClocksOff) {
-      this.openByClocks++;
+    if (isNearExpiry && this.hasClockFaults) {
+      this.undecidedByClockFaults++;
       return;
     }
-    if (value !== undefined && key.hasLostUnknown) {
-      this.openCounts[newest.isDelete ? 'byDelete' : 'byWrite']++;
+    if (value !== undefined && key.hasEvictedUnknown) {
+      this.undecidedCounts[newest.isDelete ? 'byDelete' : 'byWrite']++;
       return;
     }
-    const isUnheardOf = value !== undefined && !key.writes.has(value) && !key.hasForgotten;
-    const byDelete = newest.isDelete && !isUnheardOf;
-    const ruledOutBy = isUnheardOf ? 0 : newest.event;
+    const isNeverWritten = value !== undefined && !key.writes.has(value) && !key.hasPruned;
+    const byDelete = newest.isDelete && !isNeverWritten;
+    const supersededBy = isNeverWritten ? 0 : newest.event;
     const count = ++this.staleCounts[byDelete ? 'byDelete' : 'byWrite'];
-    if (count > KEPT_MAX) return;
+    if (count > STALE_READS_MAX) return;
     const { id, time } = event;
-    this.staleReads.push({ event: id, time, key: told.key, value, ruledOutBy, byDelete });
+    this.staleReads.push({ event: id, time, key: payload.key, value, supersededBy, byDelete });
   }
 
   /** Prunes values that no in-flight or future read may return. */
-  private forget(key: Key): void {
+  private prune(key: KeyHistory): void {
     const { writes, open, newest } = key;
     const [first] = open.values();
     const oldest = first === undefined ? newest.begunAt : first.newest.begunAt;
     for (const [written, all] of writes) {
-      if (mayStand(all, oldest)) continue;
+      if (mayBeCurrent(all, oldest)) continue;
       writes.delete(written);
       // The `undefined` entry stands for an absent key, not for a written value.
-      if (written !== undefined) key.hasForgotten = true;
+      if (written !== undefined) key.hasPruned = true;
     }
   }
 
   /** Remembers a write with an unknown outcome. Any later read may return its value. */
-  private keepUnknown(key: Key, written: string | undefined): void {
+  private keepUnknown(key: KeyHistory, written: string | undefined): void {
     if (key.unknown.has(written)) return;
     key.unknown.add(written);
     // Deletes take only one entry per key, so they never need eviction.
@@ -237,21 +249,21 @@ export class Ledger implements EventSink {
     if (this.unknown.length <= UNKNOWN_MAX) return;
     const oldest = this.unknown.shift()!;
     oldest.key.unknown.delete(oldest.value);
-    oldest.key.hasLostUnknown = true;
+    oldest.key.hasEvictedUnknown = true;
   }
 
-  private keyOf(name: string): Key {
+  private keyOf(name: string): KeyHistory {
     const known = this.keys.get(name);
     if (known !== undefined) return known;
     const before = { open: 0, endedAt: NOTHING.begunAt, expiresFrom: Infinity };
-    const key: Key = {
+    const key: KeyHistory = {
       writes: new Map([[undefined, before]]),
       unknown: new Set(),
       unknownExpiresFrom: Infinity,
       open: new Map(),
       newest: NOTHING,
-      hasForgotten: false,
-      hasLostUnknown: false,
+      hasPruned: false,
+      hasEvictedUnknown: false,
     };
     this.keys.set(name, key);
     return key;
@@ -262,13 +274,13 @@ export class Ledger implements EventSink {
  * Whether the key may still hold this value after a write that began at tick `newest` was
  * acknowledged.
  */
-function mayStand(writes: Writes | undefined, newest: number): boolean {
+function mayBeCurrent(writes: Writes | undefined, newest: number): boolean {
   if (writes === undefined) return false;
   return writes.open > 0 || writes.endedAt >= newest;
 }
 
 /** The earliest possible expiry among the values that the key may have held since tick `newest`. */
-function firstExpiry({ writes, unknownExpiresFrom }: Key, newest: number): number {
-  const standing = [...writes.values()].filter((all) => mayStand(all, newest));
+function firstExpiry({ writes, unknownExpiresFrom }: KeyHistory, newest: number): number {
+  const standing = [...writes.values()].filter((all) => mayBeCurrent(all, newest));
   return Math.min(unknownExpiresFrom, ...standing.map(({ expiresFrom }) => expiresFrom));
 }

@@ -4,46 +4,49 @@
  * replace the same previous value.
  */
 
-import type { RequestName } from '../../history/request-id';
-import type { CompletedEvent, InvokedEvent } from '../../node/store/store-events';
+import type { RequestKey } from '../../history/request-id';
+import type { StoreCompletedEvent, StoreInvokedEvent } from '../../node/store/store-events';
 
-export class LoneWrites {
+export class UncontendedWrites {
   /** In-flight writes by key. */
-  private readonly open = new Map<string, Set<RequestName>>();
+  private readonly inFlight = new Map<string, Set<RequestKey>>();
   /** Keys whose replicas may disagree. */
   private readonly uncertain = new Set<string>();
-  private readonly lone = new Set<RequestName>();
+  private readonly uncontended = new Set<RequestKey>();
 
-  has(name: RequestName): boolean {
-    return this.lone.has(name);
+  has(name: RequestKey): boolean {
+    return this.uncontended.has(name);
   }
 
   /**
    * Marks the key as uncertain after a write with a TTL, or after a scripted write, which has no
    * `answered` event to mark its end.
    */
-  onInvoked({ client, key, options }: Pick<InvokedEvent, 'client' | 'key' | 'options'>): void {
+  onInvoked({ client, key, options }: Pick<StoreInvokedEvent, 'client' | 'key' | 'options'>): void {
     if (client !== 0 && (options?.ttlTicks ?? 0) === 0) return;
     this.uncertain.add(key);
-    for (const other of this.open.get(key) ?? []) this.lone.delete(other);
+    for (const other of this.inFlight.get(key) ?? []) this.uncontended.delete(other);
   }
 
-  onAsked(name: RequestName, { key }: Pick<CompletedEvent, 'key'>): void {
-    const others = this.open.get(key) ?? new Set();
-    this.open.set(key, others);
-    if (others.size === 0 && !this.uncertain.has(key)) this.lone.add(name);
-    for (const other of others) this.lone.delete(other);
+  onAsked(name: RequestKey, { key }: Pick<StoreCompletedEvent, 'key'>): void {
+    const others = this.inFlight.get(key) ?? new Set();
+    this.inFlight.set(key, others);
+    if (others.size === 0 && !this.uncertain.has(key)) this.uncontended.add(name);
+    for (const other of others) this.uncontended.delete(other);
     others.add(name);
   }
 
-  onAnswered(name: RequestName, { key, outcome }: Pick<CompletedEvent, 'key' | 'outcome'>): void {
+  onAnswered(
+    name: RequestKey,
+    { key, outcome }: Pick<StoreCompletedEvent, 'key' | 'outcome'>,
+  ): void {
     if (outcome !== 'ok') this.uncertain.add(key);
-    const others = this.open.get(key);
+    const others = this.inFlight.get(key);
     others?.delete(name);
-    if (others?.size === 0) this.open.delete(key);
+    if (others?.size === 0) this.inFlight.delete(key);
   }
 
-  forget(name: RequestName): void {
-    this.lone.delete(name);
+  forget(name: RequestKey): void {
+    this.uncontended.delete(name);
   }
 }

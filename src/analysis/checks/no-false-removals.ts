@@ -1,9 +1,9 @@
 /** Accuracy check (Chandra and Toueg, 1996): no node removes a live node from its view. */
 
 import { type Address, nodeName } from '../../node/address';
-import { named } from './named';
-import { against, type Judged, nothingToJudge, pass } from '../../history/verdict';
-import type { Views } from './views';
+import { formatNodeList } from './named';
+import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../history/verdict';
+import type { ViewTracker } from './views';
 
 const CHECK = 'noFalseRemovals';
 
@@ -15,15 +15,15 @@ interface Allowed {
 }
 
 export function noFalseRemovals(
-  { falseRemovals, hasMet }: Views,
+  { falseRemovals, hasSeenPeer }: ViewTracker,
   { except = [], atMost = 0 }: Allowed = {},
-): Judged {
-  if (!hasMet) return nothingToJudge(CHECK, 'views to check: no node ever learned of another');
+): RawVerdict {
+  if (!hasSeenPeer) return nothingToCheck(CHECK, 'views to check: no node ever learned of another');
   const found = falseRemovals.filter(({ member }) => !except.includes(member));
   if (found.length <= atMost) {
     const removals = `false removal${found.length === 1 ? '' : 's'}`;
     const count = found.length === 0 ? 'no live node was removed' : `${found.length} ${removals}`;
-    const but = except.length === 0 ? '' : `, not counting ${named(except)}`;
+    const but = except.length === 0 ? '' : `, not counting ${formatNodeList(except)}`;
     return pass(CHECK, `${count}${but}`);
   }
   const problems = found.map(
@@ -31,5 +31,5 @@ export function noFalseRemovals(
       `${nodeName(observer)} removed the live node ${nodeName(member)} at tick ${time}`,
   );
   const events = found.map(({ event }) => event);
-  return against(CHECK, 'fail', problems, events);
+  return reportProblems(CHECK, 'fail', problems, events);
 }

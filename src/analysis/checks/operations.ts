@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../../node/address';
-import type { CompletedEvent, Outcome } from '../../node/store/store-events';
+import type { StoreCompletedEvent, Outcome } from '../../node/store/store-events';
 import type { Reason } from '../../node/store/store-messages';
 import type { EventSink, EventView } from '../../node/events';
 
@@ -24,7 +24,7 @@ export interface OutcomeCounts {
 /** `notFound` and `alreadyExists` are normal responses of a healthy cluster; `other` is an error. */
 type FailureKind = 'notFound' | 'alreadyExists' | 'other';
 
-export interface OutcomesOfOperations {
+export interface OperationCounts {
   readonly ok: OutcomeCounts;
   /** All failed operations. `byReason` splits them into three disjoint groups. */
   readonly fail: OutcomeCounts & { readonly byReason: Record<FailureKind, OutcomeCounts> };
@@ -38,7 +38,7 @@ interface InFlightOperation {
   readonly coordinator: Address | undefined;
 }
 
-export class OperationOutcomes implements EventSink {
+export class OperationCounter implements EventSink {
   readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped'];
   /** Keyed by client and request number. */
   private readonly inFlight = new Map<string, InFlightOperation>();
@@ -52,7 +52,7 @@ export class OperationOutcomes implements EventSink {
       this.abandon(node);
       return;
     }
-    const payload = data as CompletedEvent;
+    const payload = data as StoreCompletedEvent;
     const isClientEvent = kind === 'asked' || kind === 'answered';
     // A client operation is invoked once per attempt. Count only what the client saw.
     if (isClientEvent !== payload.client > 0) return;
@@ -62,7 +62,7 @@ export class OperationOutcomes implements EventSink {
     else this.end(id, payload, time);
   }
 
-  finish(): OutcomesOfOperations {
+  finish(): OperationCounts {
     const byReason = {
       notFound: this.summarize('notFound'),
       alreadyExists: this.summarize('alreadyExists'),
@@ -82,7 +82,7 @@ export class OperationOutcomes implements EventSink {
     return { count, latencyTicks: percentiles(histogram, count) };
   }
 
-  private end(id: string, { outcome, reason }: CompletedEvent, time: number): void {
+  private end(id: string, { outcome, reason }: StoreCompletedEvent, time: number): void {
     const operation = this.inFlight.get(id);
     if (operation === undefined) return;
     this.inFlight.delete(id);

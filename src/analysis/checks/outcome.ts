@@ -1,12 +1,12 @@
 /** Checks that a scripted operation had the expected outcome. */
 
 import type { RunRecord } from '../../history/run';
-import type { CompletedEvent, Outcome } from '../../node/store/store-events';
+import type { StoreCompletedEvent, Outcome } from '../../node/store/store-events';
 import type { Expectation } from '../../scenario/expectation';
 import type { EventSink, EventView } from '../../node/events';
-import { against, type Judged, nothingToJudge, pass } from '../../history/verdict';
+import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../history/verdict';
 
-interface End {
+interface ScriptedResult {
   readonly event: number;
   readonly outcome: Outcome;
   readonly value: string;
@@ -18,18 +18,18 @@ const CHECK = 'outcome';
 export class ScriptedOutcomes implements EventSink {
   readonly kinds = ['completed'];
   /** Keyed by request number. */
-  private readonly ends = new Map<number, End>();
+  private readonly ends = new Map<number, ScriptedResult>();
 
   on({ id, data }: EventView): void {
-    const { client, request, outcome, value, reason } = data as CompletedEvent;
+    const { client, request, outcome, value, reason } = data as StoreCompletedEvent;
     if (client === 0) this.ends.set(request, { event: id, outcome, value, reason });
   }
 
-  verdict({ plan }: RunRecord, expected: Extract<Expectation, { check: 'outcome' }>): Judged {
+  verdict({ plan }: RunRecord, expected: Extract<Expectation, { check: 'outcome' }>): RawVerdict {
     const { operation, is, value } = expected;
     const step = plan.operations.find(({ id }) => id === operation);
     if (step === undefined) {
-      return nothingToJudge(CHECK, `operation ${JSON.stringify(operation)} was started`);
+      return nothingToCheck(CHECK, `operation ${JSON.stringify(operation)} was started`);
     }
     const end = this.ends.get(step.request);
     // An operation fails if its coordinator was down. If it never completed, its outcome is
@@ -39,6 +39,6 @@ export class ScriptedOutcomes implements EventSink {
     const found = `operation ${JSON.stringify(operation)} had outcome ${outcome}${what === undefined ? '' : ` (${what})`}`;
     const isRight = outcome === is && (value === undefined || end?.value === value);
     if (isRight) return pass(CHECK, found);
-    return against(CHECK, 'fail', [found], end === undefined ? [] : [end.event]);
+    return reportProblems(CHECK, 'fail', [found], end === undefined ? [] : [end.event]);
   }
 }

@@ -10,22 +10,22 @@
 import type { Address } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
 import type { RingChangedEvent } from '../../node/ring/ring-events';
-import type { Judged } from '../../history/verdict';
+import type { RawVerdict } from '../../history/verdict';
 import { compareVersions, type Version } from '../../node/store/record';
-import type { Copies, KeyCopies } from './copies';
-import { Findings } from './findings';
-import type { Forgotten } from './forgotten';
-import { named } from './named';
+import type { ReplicaTracker, KeyReplication } from './copies';
+import { Violations } from './findings';
+import type { PurgeTracker } from './forgotten';
+import { formatNodeList } from './named';
 
 const CHECK = 'quorumsKeepAcknowledged';
 
 export class QuorumsKeepAcknowledged implements EventSink {
   readonly kinds: readonly string[];
-  private readonly findings = new Findings();
+  private readonly violations = new Violations();
   /** Keys that changed since the last check. An `undefined` entry means all keys. */
   private readonly changed = new Set<string | undefined>();
   /** Keys already reported. A violation persists for a while, so each key is reported once. */
-  private readonly found = new Set<string>();
+  private readonly reported = new Set<string>();
   /** For each key, the last acknowledged version that has no TTL. */
   private readonly values = new Map<string, Version>();
   private readonly storages = new Map<Address, number>();
@@ -41,15 +41,15 @@ export class QuorumsKeepAcknowledged implements EventSink {
    */
   constructor(
     private readonly readQuorum: number,
-    private readonly copies: Copies,
-    private readonly forgotten: Forgotten,
+    private readonly copies: ReplicaTracker,
+    private readonly purges: PurgeTracker,
   ) {
     this.kinds = [...copies.kinds, 'storageDamaged', 'rebuilt'];
   }
 
   on(event: EventView): void {
     // Check only between ticks: WAL replay reports keys one at a time within a single tick.
-    if (event.time !== this.time) this.judge();
+    if (event.time !== this.time) this.checkChangedKeys();
     this.time = event.time;
     const { kind, node } = event;
     if (kind === 'started') this.onStarted(node, event.b);
@@ -58,13 +58,13 @@ export class QuorumsKeepAcknowledged implements EventSink {
     else if (kind === 'ringChanged') this.onRingChanged(event.data as RingChangedEvent);
     this.changed.add((event.data as { readonly key?: string } | undefined)?.key);
     this.copies.on(event);
-    if (this.forgotten.kinds.includes(kind)) this.forgotten.on(event);
+    if (this.purges.kinds.includes(kind)) this.purges.on(event);
   }
 
-  verdict(): Judged {
-    this.judge();
+  verdict(): RawVerdict {
+    this.checkChangedKeys();
     const passed = 'every quorum had the latest acknowledged write of each key';
-    return this.findings.verdict(CHECK, passed, 'acknowledged writes to check');
+    return this.violations.verdict(CHECK, passed, 'acknowledged writes to check');
   }
 
   private onStarted(node: Address, storage: number): void {
@@ -79,37 +79,38 @@ export class QuorumsKeepAcknowledged implements EventSink {
     this.isMoving = moving.length > 0;
   }
 
-  private judge(): void {
+  private checkChangedKeys(): void {
     if (this.isMoving || this.changed.size === 0) return;
     const keys = this.changed.has(undefined) ? this.copies.keys.keys() : this.changed;
-    for (const key of keys) this.judgeKey(key!);
+    for (const key of keys) this.checkKey(key!);
     this.changed.clear();
   }
 
-  private judgeKey(key: string): void {
-    const kept = this.copies.keys.get(key);
-    if (kept === undefined || kept.writtenBy === 0 || this.found.has(key)) return;
-    this.findings.hasJudged = true;
-    if (kept.isWritten && kept.expiresAt === Infinity) this.values.set(key, kept.acknowledged);
-    const problem = this.problemOf(key, kept);
+  private checkKey(key: string): void {
+    const state = this.copies.keys.get(key);
+    if (state === undefined || state.writtenBy === 0 || this.reported.has(key)) return;
+    this.violations.hasChecked = true;
+    if (state.isWritten && state.expiresAt === Infinity) this.values.set(key, state.acknowledged);
+    const problem = this.findViolation(key, state);
     if (problem === undefined) return;
-    this.found.add(key);
-    this.findings.add(`${problem} at tick ${this.time}`, kept.writtenBy);
+    this.reported.add(key);
+    this.violations.add(`${problem} at tick ${this.time}`, state.writtenBy);
   }
 
-  private problemOf(key: string, { held, acknowledged }: KeyCopies): string | undefined {
-    const without = this.copies.without(key).filter((node) => !this.lost.has(node));
+  private findViolation(key: string, { held, acknowledged }: KeyReplication): string | undefined {
+    const without = this.copies.replicasLacking(key).filter((node) => !this.lost.has(node));
     if (without.length === 0) return undefined;
     const name = JSON.stringify(key);
     const value = this.values.get(key);
     // Look only for the last value: an even older version may be a harmless tombstone.
-    const isOutdated = value !== undefined && compareVersions(value, this.forgotten.of(key)) < 0;
-    const having = without.filter((node) => isOutdated && isSame(held.get(node), value));
+    const isSuperseded =
+      value !== undefined && compareVersions(value, this.purges.newestPurged(key)) < 0;
+    const having = without.filter((node) => isSuperseded && isSame(held.get(node), value));
     if (having.length > 0)
-      return `although its tombstone had been purged, ${named(having)} still held the deleted value of ${name}`;
+      return `although its tombstone had been purged, ${formatNodeList(having)} still held the deleted value of ${name}`;
     if (without.length < this.readQuorum) return undefined;
-    if (this.forgotten.has(key, acknowledged, this.time)) return undefined;
-    return `a read quorum (${named(without)}) lacked the latest acknowledged write of ${name}`;
+    if (this.purges.mayBePurged(key, acknowledged, this.time)) return undefined;
+    return `a read quorum (${formatNodeList(without)}) lacked the latest acknowledged write of ${name}`;
   }
 }
 

@@ -5,13 +5,13 @@
  */
 
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
-import type { CompletedEvent } from '../../node/store/store-events';
+import type { StoreCompletedEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
-import { Findings } from './findings';
-import type { Forgotten } from './forgotten';
-import { beginOf, endOf, isAnswer } from '../../history/operation-span';
-import { idOf, type RequestName } from '../../history/request-id';
-import type { Judged } from '../../history/verdict';
+import { Violations } from './findings';
+import type { PurgeTracker } from './forgotten';
+import { startEventKind, endEventKind, isFinalResult } from '../../history/operation-span';
+import { requestKey, type RequestKey } from '../../history/request-id';
+import type { RawVerdict } from '../../history/verdict';
 
 const CHECK = 'quorumsMeet';
 
@@ -28,44 +28,50 @@ export class QuorumsMeet implements EventSink {
   /** The newest acknowledged write of each key. */
   private readonly acknowledged = new Map<string, Write>();
   /** For each in-flight read, the newest acknowledged write at the time the read began. */
-  private readonly floors = new Map<RequestName, Write>();
-  private readonly findings = new Findings();
+  private readonly floors = new Map<RequestKey, Write>();
+  private readonly violations = new Violations();
 
-  constructor(private readonly forgotten: Forgotten) {}
+  constructor(private readonly purges: PurgeTracker) {}
 
   on(event: EventView): void {
-    const told = event.data as CompletedEvent;
-    if (told.operation === 'read') this.onRead(event, told);
-    else if (event.kind === 'completed') this.onWritten(event.id, told);
+    const payload = event.data as StoreCompletedEvent;
+    if (payload.operation === 'read') this.onRead(event, payload);
+    else if (event.kind === 'completed') this.onWritten(event.id, payload);
   }
 
-  verdict(): Judged {
+  verdict(): RawVerdict {
     const passed = 'every read reached a replica with the latest acknowledged write';
     const what = 'reads to check: no read followed an acknowledged write of its key';
-    return this.findings.verdict(CHECK, passed, what);
+    return this.violations.verdict(CHECK, passed, what);
   }
 
-  private onWritten(event: number, { key, version, outcome }: CompletedEvent): void {
+  private onWritten(event: number, { key, version, outcome }: StoreCompletedEvent): void {
     const newest = this.acknowledged.get(key) ?? NONE;
     if (outcome !== 'ok' || compareVersions(version, newest.version) <= 0) return;
     this.acknowledged.set(key, { version, event });
   }
 
-  private onRead({ kind, id, time }: EventView, told: CompletedEvent): void {
-    const name = idOf(told);
-    if (kind === beginOf(told)) this.floors.set(name, this.acknowledged.get(told.key) ?? NONE);
+  private onRead({ kind, id, time }: EventView, payload: StoreCompletedEvent): void {
+    const name = requestKey(payload);
+    if (kind === startEventKind(payload))
+      this.floors.set(name, this.acknowledged.get(payload.key) ?? NONE);
     const floor = this.floors.get(name);
     if (floor === undefined) return;
-    if (kind === 'completed' && isAnswer(told)) this.judge(id, time, told, floor);
-    if (kind === endOf(told)) this.floors.delete(name);
+    if (kind === 'completed' && isFinalResult(payload)) this.checkRead(id, time, payload, floor);
+    if (kind === endEventKind(payload)) this.floors.delete(name);
   }
 
-  private judge(event: number, time: number, { key, version }: CompletedEvent, floor: Write): void {
-    if (floor !== NONE) this.findings.hasJudged = true;
+  private checkRead(
+    event: number,
+    time: number,
+    { key, version }: StoreCompletedEvent,
+    floor: Write,
+  ): void {
+    if (floor !== NONE) this.violations.hasChecked = true;
     if (compareVersions(version, floor.version) >= 0) return;
-    if (this.forgotten.has(key, floor.version, time)) return;
+    if (this.purges.mayBePurged(key, floor.version, time)) return;
     const what = `a read of ${JSON.stringify(key)} at tick ${time}`;
     const problem = `${what} reached no replica with the latest acknowledged write`;
-    this.findings.add(problem, event, floor.event);
+    this.violations.add(problem, event, floor.event);
   }
 }

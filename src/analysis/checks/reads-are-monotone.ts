@@ -6,17 +6,17 @@
  */
 
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
-import type { CompletedEvent } from '../../node/store/store-events';
+import type { StoreCompletedEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
-import { Findings } from './findings';
-import type { Forgotten } from './forgotten';
-import { beginOf, endOf, isAnswer } from '../../history/operation-span';
-import { idOf, type RequestName } from '../../history/request-id';
-import type { Judged } from '../../history/verdict';
+import { Violations } from './findings';
+import type { PurgeTracker } from './forgotten';
+import { startEventKind, endEventKind, isFinalResult } from '../../history/operation-span';
+import { requestKey, type RequestKey } from '../../history/request-id';
+import type { RawVerdict } from '../../history/verdict';
 
 const CHECK = 'readsAreMonotone';
 
-interface Seen {
+interface ReadResult {
   readonly version: Version;
   /** False if the key was not found. */
   readonly isValue: boolean;
@@ -26,63 +26,68 @@ interface Seen {
 
 interface Read {
   /** The newest result of any read of the key that ended before this read began. */
-  readonly floor: Seen;
-  gave: Seen | undefined;
+  readonly floor: ReadResult;
+  result: ReadResult | undefined;
 }
 
-const NOTHING: Seen = { version: NO_VERSION, isValue: false, event: 0 };
+const NOTHING: ReadResult = { version: NO_VERSION, isValue: false, event: 0 };
 
 export class ReadsAreMonotone implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
   /** For each key, the newest result of a finished read. */
-  private readonly newest = new Map<string, Seen>();
-  private readonly reads = new Map<RequestName, Read>();
-  private readonly findings = new Findings();
+  private readonly newest = new Map<string, ReadResult>();
+  private readonly reads = new Map<RequestKey, Read>();
+  private readonly violations = new Violations();
 
-  constructor(private readonly forgotten: Forgotten) {}
+  constructor(private readonly purges: PurgeTracker) {}
 
   on({ kind, id, time, data }: EventView): void {
-    const told = data as CompletedEvent;
-    if (told.operation !== 'read') return;
-    const name = idOf(told);
-    if (kind === beginOf(told)) {
-      this.reads.set(name, { floor: this.newest.get(told.key) ?? NOTHING, gave: undefined });
+    const payload = data as StoreCompletedEvent;
+    if (payload.operation !== 'read') return;
+    const name = requestKey(payload);
+    if (kind === startEventKind(payload)) {
+      this.reads.set(name, { floor: this.newest.get(payload.key) ?? NOTHING, result: undefined });
     }
     const read = this.reads.get(name);
     // Ignore responses that arrive after the client has its result.
     if (read === undefined) return;
-    if (kind === 'completed' && read.gave === undefined && isAnswer(told)) {
-      read.gave = { version: told.version, isValue: told.outcome === 'ok', event: id };
-      this.judge(id, time, told, read.floor);
+    if (kind === 'completed' && read.result === undefined && isFinalResult(payload)) {
+      read.result = { version: payload.version, isValue: payload.outcome === 'ok', event: id };
+      this.checkRead(id, time, payload, read.floor);
     }
-    if (kind === endOf(told)) this.end(name, told.key, read);
+    if (kind === endEventKind(payload)) this.end(name, payload.key, read);
   }
 
-  verdict(): Judged {
+  verdict(): RawVerdict {
     const passed = 'no read returned an older value than an earlier one';
     const what = 'reads to check: no read followed a read that found the same key';
-    return this.findings.verdict(CHECK, passed, what);
+    return this.violations.verdict(CHECK, passed, what);
   }
 
-  private judge(event: number, time: number, told: CompletedEvent, floor: Seen): void {
-    const { key, value, version, outcome } = told;
-    if (floor !== NOTHING) this.findings.hasJudged = true;
+  private checkRead(
+    event: number,
+    time: number,
+    payload: StoreCompletedEvent,
+    floor: ReadResult,
+  ): void {
+    const { key, value, version, outcome } = payload;
+    if (floor !== NOTHING) this.violations.hasChecked = true;
     if (compareVersions(version, floor.version) >= 0) return;
     if (outcome !== 'ok' && !floor.isValue) return;
-    if (this.forgotten.has(key, floor.version, time)) return;
+    if (this.purges.mayBePurged(key, floor.version, time)) return;
     const what = outcome === 'ok' ? JSON.stringify(value) : 'nothing';
     const where = `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}`;
-    this.findings.add(
+    this.violations.add(
       `${where}, which is older than the result of an earlier read`,
       event,
       floor.event,
     );
   }
 
-  private end(name: RequestName, key: string, { gave }: Read): void {
+  private end(name: RequestKey, key: string, { result }: Read): void {
     this.reads.delete(name);
     const newest = this.newest.get(key) ?? NOTHING;
-    if (gave === undefined || compareVersions(gave.version, newest.version) <= 0) return;
-    this.newest.set(key, gave);
+    if (result === undefined || compareVersions(result.version, newest.version) <= 0) return;
+    this.newest.set(key, result);
   }
 }

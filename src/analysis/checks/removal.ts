@@ -2,12 +2,12 @@
 
 import type { Address } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
-import { FirstViews } from './first-views';
+import { InitialViews } from './first-views';
 
-const LIFE = ['started', 'crashed', 'stopped'];
+const LIFECYCLE_KINDS = ['started', 'crashed', 'stopped'];
 
-export class Removal implements EventSink {
-  readonly kinds = [...LIFE, 'knewAll', 'joined', 'returned', 'removed', 'left'];
+export class RemovalTracker implements EventSink {
+  readonly kinds = [...LIFECYCLE_KINDS, 'knewAll', 'joined', 'returned', 'removed', 'left'];
   /** The tick at which the subject failed; undefined if it never failed or has restarted. */
   failedAt: number | undefined;
   /** Live nodes that have had the subject in their views. */
@@ -17,12 +17,12 @@ export class Removal implements EventSink {
    */
   readonly removedAt = new Map<Address, number>();
 
-  private readonly first = new FirstViews();
+  private readonly first = new InitialViews();
 
   constructor(private readonly subject: Address) {}
 
   on({ kind, node, time, data }: EventView): void {
-    if (LIFE.includes(kind)) this.onLife(kind, node, time);
+    if (LIFECYCLE_KINDS.includes(kind)) this.onLifecycle(kind, node, time);
     else if (kind === 'knewAll') {
       for (const observer of this.first.addTo(this.subject, node)) this.onKnown(observer);
     } else if ((data as { member: Address }).member === this.subject && node !== this.subject) {
@@ -36,7 +36,7 @@ export class Removal implements EventSink {
     if (observer !== this.subject) this.observers.add(observer);
   }
 
-  private onLife(kind: string, node: Address, time: number): void {
+  private onLifecycle(kind: string, node: Address, time: number): void {
     if (node !== this.subject) {
       this.observers.delete(node);
       this.removedAt.delete(node);

@@ -5,14 +5,14 @@
 
 import type { Address } from '../../node/address';
 import { compareVersions, NO_VERSION } from '../../node/store/record';
-import type { Copies, KeyCopies } from './copies';
-import type { Forgotten } from './forgotten';
-import { named } from './named';
+import type { ReplicaTracker, KeyReplication } from './copies';
+import type { PurgeTracker } from './forgotten';
+import { formatNodeList } from './named';
 import {
-  againstInTime,
-  type Judged,
-  nothingToJudge,
-  type OpenProblem,
+  reportPendingProblems,
+  type RawVerdict,
+  nothingToCheck,
+  type PendingProblem,
   pass,
 } from '../../history/verdict';
 
@@ -24,56 +24,62 @@ const CHECK = 'replicasAgree';
  * @param mergeTicks extra time allowed if live nodes were removed from views
  */
 export function replicasAgree(
-  copies: Copies,
-  forgotten: Forgotten,
+  copies: ReplicaTracker,
+  purges: PurgeTracker,
   now: number,
   settleTicks: number,
   mergeTicks = 0,
-): Judged {
-  const problems: OpenProblem[] = [];
-  const openTicks = settleTicks + (copies.wasApart ? mergeTicks : 0);
-  const lastMove = Math.max(copies.lastReturn, copies.lastFailure);
-  for (const [key, kept] of copies.keys) {
-    const decidedAt = Math.max(kept.changedAt, lastMove) + openTicks + 1;
-    for (const [i, inWords] of problemsOf(copies, forgotten, key, kept).entries()) {
-      problems.push({ inWords, event: i === 0 ? kept.writtenBy : 0, decidedAt });
+): RawVerdict {
+  const problems: PendingProblem[] = [];
+  const openTicks = settleTicks + (copies.hasDiverged ? mergeTicks : 0);
+  const lastMove = Math.max(copies.lastRecoveryAt, copies.lastFailureAt);
+  for (const [key, state] of copies.keys) {
+    const decidedAt = Math.max(state.changedAt, lastMove) + openTicks + 1;
+    for (const [i, description] of findDisagreements(copies, purges, key, state).entries()) {
+      problems.push({ description, event: i === 0 ? state.writtenBy : 0, decidedAt });
     }
   }
-  if (copies.keys.size === 0) return nothingToJudge(CHECK, 'keys to check: no key was written');
+  if (copies.keys.size === 0) return nothingToCheck(CHECK, 'keys to check: no key was written');
   if (problems.length === 0)
     return pass(CHECK, `the replicas of every key agree (${copies.keys.size} checked)`);
-  return againstInTime(CHECK, now, problems);
+  return reportPendingProblems(CHECK, now, problems);
 }
 
 /** The keys whose replicas disagree, in order of first appearance. */
-export function differingKeys(copies: Copies, forgotten: Forgotten): string[] {
+export function differingKeys(copies: ReplicaTracker, purges: PurgeTracker): string[] {
   return [...copies.keys]
-    .filter(([key, kept]) => problemsOf(copies, forgotten, key, kept).length > 0)
+    .filter(([key, state]) => findDisagreements(copies, purges, key, state).length > 0)
     .map(([key]) => key);
 }
 
-function problemsOf(
-  copies: Copies,
-  forgotten: Forgotten,
+function findDisagreements(
+  copies: ReplicaTracker,
+  purges: PurgeTracker,
   key: string,
-  { held }: KeyCopies,
+  { held }: KeyReplication,
 ): string[] {
-  const right = copies.rightNodes(key);
+  const replicas = copies.liveReplicas(key);
   const name = JSON.stringify(key);
-  const strays = copies.keepers(key).filter((node) => !right.includes(node));
-  const [first, ...others] = right.filter((node) => held.has(node));
+  const strays = copies.nodesStoring(key).filter((node) => !replicas.includes(node));
+  const [first, ...others] = replicas.filter((node) => held.has(node));
   const versionOf = (node: Address | undefined) => held.get(node!) ?? NO_VERSION;
   const different = others.filter((node) => {
     return compareVersions(versionOf(node), versionOf(first)) !== 0;
   });
-  const missing = first === undefined ? [] : right.filter((node) => !held.has(node));
+  const missing = first === undefined ? [] : replicas.filter((node) => !held.has(node));
   // A replica without the key may simply have purged the tombstone before the others.
-  const isForgotten = compareVersions(versionOf(first), forgotten.of(key)) === 0;
+  const isPurged = compareVersions(versionOf(first), purges.newestPurged(key)) === 0;
   return [
-    ...(strays.length > 0 ? [`${named(strays)} stored ${name} despite not owning it`] : []),
-    ...(missing.length > 0 && !isForgotten ? [`${named(missing)} had no copy of ${name}`] : []),
+    ...(strays.length > 0
+      ? [`${formatNodeList(strays)} stored ${name} despite not owning it`]
+      : []),
+    ...(missing.length > 0 && !isPurged
+      ? [`${formatNodeList(missing)} had no copy of ${name}`]
+      : []),
     ...(different.length > 0
-      ? [`${named(different)} had a different version of ${name} than ${named([first!])}`]
+      ? [
+          `${formatNodeList(different)} had a different version of ${name} than ${formatNodeList([first!])}`,
+        ]
       : []),
   ];
 }

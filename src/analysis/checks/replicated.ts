@@ -3,13 +3,13 @@
  * list.
  */
 
-import type { Copies } from './copies';
-import { named } from './named';
+import type { ReplicaTracker } from './copies';
+import { formatNodeList } from './named';
 import {
-  againstInTime,
-  type Judged,
-  nothingToJudge,
-  type OpenProblem,
+  reportPendingProblems,
+  type RawVerdict,
+  nothingToCheck,
+  type PendingProblem,
   pass,
 } from '../../history/verdict';
 
@@ -21,36 +21,36 @@ const CHECK = 'replicated';
  * @param mergeTicks extra time allowed if live nodes were removed from views
  */
 export function replicated(
-  copies: Copies,
+  copies: ReplicaTracker,
   now: number,
   settleTicks: number,
   mergeTicks = 0,
-): Judged {
-  const problems: OpenProblem[] = [];
+): RawVerdict {
+  const problems: PendingProblem[] = [];
   let keys = 0;
-  const openTicks = settleTicks + (copies.wasApart ? mergeTicks : 0);
-  for (const [key, { isWritten, writtenBy, expiresAt, shortSince }] of copies.keys) {
+  const openTicks = settleTicks + (copies.hasDiverged ? mergeTicks : 0);
+  for (const [key, { isWritten, writtenBy, expiresAt, underReplicatedSince }] of copies.keys) {
     if (!isWritten || expiresAt <= now) continue;
     keys++;
-    if (shortSince === undefined) continue;
+    if (underReplicatedSince === undefined) continue;
     // With a skewed clock, the value may have legitimately expired on that replica.
-    const isInDoubt = copies.areClocksOff && expiresAt < Infinity;
+    const isInDoubt = copies.hasClockFaults && expiresAt < Infinity;
     // A node that has only just returned needs time to send or receive copies.
-    const since = Math.max(shortSince, copies.lastReturn);
+    const since = Math.max(underReplicatedSince, copies.lastRecoveryAt);
     const decidedAt = isInDoubt ? Infinity : since + openTicks + 1;
-    problems.push({ inWords: lacks(copies, key), event: writtenBy, decidedAt });
+    problems.push({ description: describeMissingCopies(copies, key), event: writtenBy, decidedAt });
   }
-  if (keys === 0) return nothingToJudge(CHECK, 'keys to check: no key has an acknowledged value');
+  if (keys === 0) return nothingToCheck(CHECK, 'keys to check: no key has an acknowledged value');
   if (problems.length === 0) return pass(CHECK, `every key is fully replicated (${keys} checked)`);
-  return againstInTime(CHECK, now, problems);
+  return reportPendingProblems(CHECK, now, problems);
 }
 
 /** Returns text such as `n3 lacks "k", which n1, n2 have`. */
-function lacks(copies: Copies, key: string): string {
-  const lacking = copies.lacking(key);
+function describeMissingCopies(copies: ReplicaTracker, key: string): string {
+  const lacking = copies.liveReplicasLacking(key);
   const holders = copies.holders(key);
-  const who = holders.length === 0 ? 'no live node' : named(holders);
+  const who = holders.length === 0 ? 'no live node' : formatNodeList(holders);
   const have = holders.length > 1 ? 'have' : 'has';
   const lack = lacking.length > 1 ? 'lack' : 'lacks';
-  return `${named(lacking)} ${lack} ${JSON.stringify(key)}, which ${who} ${have}`;
+  return `${formatNodeList(lacking)} ${lack} ${JSON.stringify(key)}, which ${who} ${have}`;
 }

@@ -4,37 +4,37 @@
  */
 
 import type { Address } from '../../node/address';
-import { NewestRing, type RingPlan } from '../../node/ring/newest-ring';
+import { ObservedRing, type RingPlan } from '../../node/ring/newest-ring';
 import type { RingChangedEvent } from '../../node/ring/ring-events';
 
-export class RightNodes {
-  private readonly ring: NewestRing;
-  private readonly known = new Map<string, readonly Address[]>();
+export class ReplicaPlacement {
+  private readonly ring: ObservedRing;
+  private readonly cache = new Map<string, readonly Address[]>();
 
   /** @param count replicas per key; a ring with fewer nodes uses all of them */
   constructor(
     private readonly count: number,
     plan: RingPlan,
   ) {
-    this.ring = new NewestRing(plan);
+    this.ring = new ObservedRing(plan);
   }
 
   /** Must be called whenever the set of live nodes changes. */
-  onUp(up: Iterable<Address>): void {
-    if (this.ring.onUp(up)) this.known.clear();
+  onLiveNodesChanged(up: Iterable<Address>): void {
+    if (this.ring.onUp(up)) this.cache.clear();
   }
 
   /** Must be called whenever a node adopts a version of the operator's ring. */
   onRingChanged(event: RingChangedEvent): void {
-    if (this.ring.onRingChanged(event)) this.known.clear();
+    if (this.ring.onRingChanged(event)) this.cache.clear();
   }
 
   /** The key's replicas, primary first. On an operator's ring, some of them may be down. */
-  of(key: string): readonly Address[] {
-    const known = this.known.get(key);
-    if (known !== undefined) return known;
+  replicasOf(key: string): readonly Address[] {
+    const cache = this.cache.get(key);
+    if (cache !== undefined) return cache;
     const nodes = this.ring.current.preferenceList(key, this.count).map(({ address }) => address);
-    this.known.set(key, nodes);
+    this.cache.set(key, nodes);
     return nodes;
   }
 }

@@ -4,13 +4,13 @@ import type { RunRecord } from '../../history/run';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/expectation';
 import type { Scenario } from '../../scenario/scenario';
 import type { EventSink } from '../../node/events';
-import { Expectations, judgeOf } from './expectations';
-import type { Expected } from '../../history/verdict';
-import { Folds } from './folds';
-import type { StoreJudge } from './judge-of-store';
-import { asGiven, type Verdict } from '../../history/verdict';
+import { Expectations, createEvaluator } from './expectations';
+import type { ExpectationResult } from '../../history/verdict';
+import { SinkRegistry } from './folds';
+import type { CheckEvaluator } from './judge-of-store';
+import { finalizeDefaultVerdict, type Verdict } from '../../history/verdict';
 
-const OF_MEMBERSHIP: readonly Expectation[] = [
+const MEMBERSHIP_CHECKS: readonly Expectation[] = [
   { check: 'viewsAgree' },
   { check: 'failedRemoved' },
   { check: 'noFalseRemovals' },
@@ -20,26 +20,28 @@ const REPLICATED: Expectation = { check: 'replicated' };
 export class RunChecks {
   /** The event sinks to attach to the run. */
   readonly sinks: readonly EventSink[];
-  private readonly common: readonly StoreJudge[];
+  private readonly common: readonly CheckEvaluator[];
   private readonly own: Expectations;
 
   constructor(private readonly scenario: Scenario) {
     const { store, nodes } = scenario.cluster;
-    const ofMembership = nodes > PAIRS_NODES_MAX ? [] : OF_MEMBERSHIP;
-    const checks = store === undefined ? ofMembership : [...ofMembership, REPLICATED];
-    const folds = new Folds(scenario.cluster);
-    this.common = checks.map((expectation) => judgeOf(expectation, scenario, folds));
+    const membershipChecks = nodes > PAIRS_NODES_MAX ? [] : MEMBERSHIP_CHECKS;
+    const checks = store === undefined ? membershipChecks : [...membershipChecks, REPLICATED];
+    const registry = new SinkRegistry(scenario.cluster);
+    this.common = checks.map((expectation) => createEvaluator(expectation, scenario, registry));
     this.own = new Expectations(scenario);
-    this.sinks = [...folds.sinks, ...this.own.sinks];
+    this.sinks = [...registry.sinks, ...this.own.sinks];
   }
 
   /** Returns the default checks' results in `verdicts` and the scenario's own in `expected`. */
   finish(run: RunRecord): {
     readonly verdicts: readonly Verdict[];
-    readonly expected: readonly Expected[];
+    readonly expected: readonly ExpectationResult[];
   } {
     const { durationTicks, tickMicros } = this.scenario;
-    const verdicts = this.common.map((judge) => asGiven(judge(run, durationTicks), tickMicros));
+    const verdicts = this.common.map((evaluate) =>
+      finalizeDefaultVerdict(evaluate(run, durationTicks), tickMicros),
+    );
     return { verdicts, expected: this.own.finish(run) };
   }
 }

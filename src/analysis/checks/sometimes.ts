@@ -1,8 +1,8 @@
 /** Coverage check: records whether an event that should occur in some runs occurred in this one. */
 
 import type { EventSink, EventView } from '../../node/events';
-import { type EventPattern, fits } from '../../scenario/fault-plan';
-import { type Judged, pass } from '../../history/verdict';
+import { type EventPattern, matchesPattern } from '../../scenario/fault-plan';
+import { type RawVerdict, pass } from '../../history/verdict';
 
 export class Sometimes implements EventSink {
   readonly kinds: readonly string[];
@@ -14,11 +14,11 @@ export class Sometimes implements EventSink {
   }
 
   on(event: EventView): void {
-    if (this.first === undefined && fits(event, this.pattern)) this.first = event.id;
+    if (this.first === undefined && matchesPattern(event, this.pattern)) this.first = event.id;
   }
 
   /** Always passes. The evidence is the first matching event, if there was one. */
-  verdict(): Judged {
+  verdict(): RawVerdict {
     const { first, pattern } = this;
     const passed = pass(
       'sometimes',

@@ -10,8 +10,8 @@ import type { StorageEvent } from '../../node/storage/storage-events';
 import { compareVersions, type Version } from '../../node/store/record';
 import type { StoreEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
-import { Findings } from './findings';
-import type { Judged } from '../../history/verdict';
+import { Violations } from './findings';
+import type { RawVerdict } from '../../history/verdict';
 
 const CHECK = 'storageKeepsAcknowledged';
 
@@ -21,19 +21,19 @@ interface Stored {
   readonly event: number;
 }
 
-interface Machine {
+interface NodeStorage {
   /** The storage ID. A new ID means an empty disk. */
   readonly storage: number;
   /** True after bit rot, when the node may detect corruption and start empty. */
-  isRotten: boolean;
+  hasBitRot: boolean;
   /** Acknowledged records that have not been removed since. */
   readonly stored: Map<string, Stored>;
   /** Acknowledged records that the current recovery has not replayed yet. */
   readonly missing: Map<string, Stored>;
   /** Number of `recalled` events still expected. */
-  toCome: number;
+  remaining: number;
   /** ID of the `recovered` event that began the current recovery. */
-  readBack: number;
+  recoveryEvent: number;
 }
 
 export class StorageKeepsAcknowledged implements EventSink {
@@ -49,38 +49,38 @@ export class StorageKeepsAcknowledged implements EventSink {
     'handedOff',
     'purged',
   ];
-  private readonly machines = new Map<number, Machine>();
+  private readonly disks = new Map<number, NodeStorage>();
   /** What each restored node had acknowledged before the restore. */
   private readonly rolledBack = new Map<number, ReadonlyMap<string, Stored>>();
   /** Restored nodes that have not started yet. */
   private readonly restoring = new Set<number>();
-  private readonly findings = new Findings();
+  private readonly violations = new Violations();
 
   on(event: EventView): void {
     const { kind, node } = event;
     if (kind === 'started') this.onStarted(node, event.b);
     else if (kind === 'changed') this.onChanged(event);
-    else this.onStorage(this.machines.get(node)!, event, event.data as StorageEvent | StoreEvent);
+    else this.onStorage(this.disks.get(node)!, event, event.data as StorageEvent | StoreEvent);
   }
 
-  verdict(): Judged {
+  verdict(): RawVerdict {
     const passed = 'every acknowledged record survived every restart';
     const what = 'recoveries to check: no node replayed a WAL with acknowledged records';
-    return this.findings.verdict(CHECK, passed, what);
+    return this.violations.verdict(CHECK, passed, what);
   }
 
   private onStarted(node: number, storage: number): void {
-    if (this.machines.get(node)?.storage === storage) return;
-    if (this.restoring.delete(node)) this.rolledBack.set(node, this.machines.get(node)!.stored);
+    if (this.disks.get(node)?.storage === storage) return;
+    if (this.restoring.delete(node)) this.rolledBack.set(node, this.disks.get(node)!.stored);
     else this.rolledBack.delete(node);
     const nothing = {
-      isRotten: false,
+      hasBitRot: false,
       stored: new Map(),
       missing: new Map(),
-      toCome: 0,
-      readBack: 0,
+      remaining: 0,
+      recoveryEvent: 0,
     };
-    this.machines.set(node, { storage, ...nothing });
+    this.disks.set(node, { storage, ...nothing });
   }
 
   /**
@@ -89,83 +89,87 @@ export class StorageKeepsAcknowledged implements EventSink {
    */
   private onChanged({ node, data }: EventView): void {
     const { text } = data as { readonly text: string };
-    const machine = this.machines.get(node);
+    const disk = this.disks.get(node);
     if (text === 'backup restored') this.restoring.add(node);
-    if (machine === undefined || !text.startsWith('disk ') || !text.includes('"rot"')) return;
-    machine.isRotten = true;
-    machine.stored.clear();
+    if (disk === undefined || !text.startsWith('disk ') || !text.includes('"rot"')) return;
+    disk.hasBitRot = true;
+    disk.stored.clear();
   }
 
-  private onStorage(machine: Machine, event: EventView, told: StorageEvent | StoreEvent): void {
-    const { stored } = machine;
-    switch (told.kind) {
+  private onStorage(disk: NodeStorage, event: EventView, payload: StorageEvent | StoreEvent): void {
+    const { stored } = disk;
+    switch (payload.kind) {
       case 'storageDamaged':
-        if (machine.isRotten) stored.clear();
+        if (disk.hasBitRot) stored.clear();
         break;
       case 'recovered':
         // A backup that was wiped before its first start is just a lost disk.
-        if (told.records === 0) this.rolledBack.delete(event.node);
-        this.beginReadingBack(machine, event, told.records);
+        if (payload.records === 0) this.rolledBack.delete(event.node);
+        this.beginRecovery(disk, event, payload.records);
         break;
       case 'recalled':
-        this.onRecalled(machine, event, told.key, told.version);
+        this.onRecalled(disk, event, payload.key, payload.version);
         break;
       // After any of these events, the key may legitimately be missing.
       case 'removing':
       case 'handedOff':
       case 'purged':
-        stored.delete(told.key);
+        stored.delete(payload.key);
         break;
       case 'served':
-        if (told.operation === 'read' || told.outcome !== 'ok') return;
-        stored.set(told.key, { version: told.version, event: event.id });
+        if (payload.operation === 'read' || payload.outcome !== 'ok') return;
+        stored.set(payload.key, { version: payload.version, event: event.id });
         break;
       case 'copied':
-        this.judgeRollback(machine, event);
-        stored.set(told.key, { version: told.version, event: event.id });
+        this.checkRollback(disk, event);
+        stored.set(payload.key, { version: payload.version, event: event.id });
     }
   }
 
   /** Called when a node receives a copy, which proves that a peer has admitted it. */
-  private judgeRollback({ stored }: Machine, { id, node, time }: EventView): void {
+  private checkRollback({ stored }: NodeStorage, { id, node, time }: EventView): void {
     for (const [key, { version, event }] of this.rolledBack.get(node) ?? []) {
       const now = stored.get(key);
       if (now !== undefined && compareVersions(now.version, version) >= 0) continue;
       const what = `${nodeName(node)} rejoined from a backup that lacked the acknowledged write of ${JSON.stringify(key)}`;
-      this.findings.add(`${what} at tick ${time}`, id, event);
+      this.violations.add(`${what} at tick ${time}`, id, event);
     }
     this.rolledBack.delete(node);
   }
 
-  private beginReadingBack(machine: Machine, { id, node, time }: EventView, records: number): void {
-    const { stored, missing } = machine;
+  private beginRecovery(disk: NodeStorage, { id, node, time }: EventView, records: number): void {
+    const { stored, missing } = disk;
     for (const [key, each] of stored) missing.set(key, each);
-    if (missing.size > 0) this.findings.hasJudged = true;
+    if (missing.size > 0) this.violations.hasChecked = true;
     stored.clear();
-    machine.toCome = records;
-    machine.readBack = id;
-    this.endIfAllCame(machine, node, time);
+    disk.remaining = records;
+    disk.recoveryEvent = id;
+    this.finishRecoveryIfComplete(disk, node, time);
   }
 
   private onRecalled(
-    machine: Machine,
+    disk: NodeStorage,
     { id, node, time }: EventView,
     key: string,
     version: Version,
   ): void {
-    const { stored, missing } = machine;
-    machine.toCome--;
+    const { stored, missing } = disk;
+    disk.remaining--;
     stored.set(key, { version, event: id });
     const before = missing.get(key);
     if (before !== undefined && compareVersions(version, before.version) >= 0) missing.delete(key);
-    this.endIfAllCame(machine, node, time);
+    this.finishRecoveryIfComplete(disk, node, time);
   }
 
-  private endIfAllCame({ toCome, missing, readBack }: Machine, node: number, time: number): void {
-    if (toCome > 0) return;
+  private finishRecoveryIfComplete(
+    { remaining, missing, recoveryEvent }: NodeStorage,
+    node: number,
+    time: number,
+  ): void {
+    if (remaining > 0) return;
     for (const [key, { event }] of missing) {
       const what = `${nodeName(node)} did not recover the acknowledged write of ${JSON.stringify(key)}`;
-      this.findings.add(`${what} when it restarted at tick ${time}`, readBack, event);
+      this.violations.add(`${what} when it restarted at tick ${time}`, recoveryEvent, event);
     }
     missing.clear();
   }

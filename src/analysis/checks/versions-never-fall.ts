@@ -7,8 +7,8 @@ import { nodeName } from '../../node/address';
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
 import type { StoreEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
-import { Findings } from './findings';
-import type { Judged } from '../../history/verdict';
+import { Violations } from './findings';
+import type { RawVerdict } from '../../history/verdict';
 
 const CHECK = 'versionsNeverFall';
 
@@ -22,7 +22,7 @@ export class VersionsNeverFall implements EventSink {
   readonly kinds = ['started', 'served', 'copied', 'handedOff', 'purged'];
   /** The last reported version, by node and key. */
   private readonly held = new Map<number, Map<string, Held>>();
-  private readonly findings = new Findings();
+  private readonly violations = new Violations();
 
   on(event: EventView): void {
     const { kind, node } = event;
@@ -30,22 +30,22 @@ export class VersionsNeverFall implements EventSink {
       this.held.set(node, new Map());
       return;
     }
-    const told = event.data as Extract<
+    const payload = event.data as Extract<
       StoreEvent,
       { kind: 'served' | 'copied' | 'handedOff' | 'purged' }
     >;
     const held = this.held.get(node)!;
-    if (told.kind === 'handedOff' || told.kind === 'purged') held.delete(told.key);
-    else this.onTold(event, held, told.key, told.version);
+    if (payload.kind === 'handedOff' || payload.kind === 'purged') held.delete(payload.key);
+    else this.onVersionReported(event, held, payload.key, payload.version);
   }
 
-  verdict(): Judged {
+  verdict(): RawVerdict {
     const passed = "no replica's version of a key decreased";
     const what = 'versions to check: no replica reported the same key twice';
-    return this.findings.verdict(CHECK, passed, what);
+    return this.violations.verdict(CHECK, passed, what);
   }
 
-  private onTold(
+  private onVersionReported(
     { id, node, time }: EventView,
     held: Map<string, Held>,
     key: string,
@@ -54,10 +54,10 @@ export class VersionsNeverFall implements EventSink {
     // A read or a rejected write may miss a key whose removal has not been reported yet.
     if (compareVersions(version, NO_VERSION) === 0) return;
     const before = held.get(key);
-    if (before !== undefined) this.findings.hasJudged = true;
+    if (before !== undefined) this.violations.hasChecked = true;
     if (before !== undefined && compareVersions(version, before.version) < 0) {
       const whose = `${nodeName(node)}'s version of ${JSON.stringify(key)}`;
-      this.findings.add(`${whose} decreased at tick ${time}`, id, before.event);
+      this.violations.add(`${whose} decreased at tick ${time}`, id, before.event);
     }
     held.set(key, { version, event: id });
   }

@@ -1,10 +1,10 @@
 /** Tracks which nodes are up and what each node's membership view contains. */
 
 import type { EventSink, EventView } from '../../node/events';
-import { FirstViews } from './first-views';
+import { InitialViews } from './first-views';
 
 /** A node's current or most recent boot. */
-export interface Life {
+export interface NodeBoot {
   readonly startedAt: number;
   /** Undefined while the node is up. */
   failedAt: number | undefined;
@@ -32,9 +32,9 @@ export interface SlowestRemoval {
 }
 
 /** Maximum number of false removals kept. The rest are only counted. */
-const KEPT_MAX = 1000;
+const FALSE_REMOVALS_MAX = 1000;
 
-export class Views implements EventSink {
+export class ViewTracker implements EventSink {
   readonly kinds = [
     'started',
     'crashed',
@@ -49,18 +49,18 @@ export class Views implements EventSink {
     'left',
   ];
   /** Every node that ever started. */
-  readonly lives = new Map<number, Life>();
+  readonly boots = new Map<number, NodeBoot>();
   readonly falseRemovals: FalseRemoval[] = [];
   falseRemovalCount = 0;
   /** Whether any node has crashed or stopped. */
   hasFailed = false;
   /** Whether any node has had another node in its view. */
-  hasMet = false;
+  hasSeenPeer = false;
   /** For each failed node, the longest time that a live observer kept it in view. */
   readonly slowestRemovals = new Map<number, SlowestRemoval>();
   /** The tick of the latest start, failure, pause, resume, false removal or other fault. */
   lastChange = 0;
-  private readonly first = new FirstViews();
+  private readonly first = new InitialViews();
 
   on(event: EventView): void {
     const { kind, node, time, id } = event;
@@ -69,38 +69,39 @@ export class Views implements EventSink {
       return;
     }
     if (kind === 'started') {
-      for (const observer of this.up()) this.noteRemoval(event, observer, node);
-      const life = { startedAt: time, failedAt: undefined, changedBy: id, view: new Map() };
-      this.lives.set(node, life);
+      for (const observer of this.up()) this.recordRemovalTime(event, observer, node);
+      const boot = { startedAt: time, failedAt: undefined, changedBy: id, view: new Map() };
+      this.boots.set(node, boot);
       this.lastChange = time;
       return;
     }
-    const life = this.lives.get(node)!;
+    const boot = this.boots.get(node)!;
     if (kind === 'crashed' || kind === 'stopped') {
       this.hasFailed = true;
-      life.failedAt = time;
-      life.changedBy = id;
+      boot.failedAt = time;
+      boot.changedBy = id;
       this.lastChange = time;
       return;
     }
     if (kind === 'knewAll') {
-      this.onKnewAll(node, life, time);
+      this.onKnewAll(node, boot, time);
       return;
     }
     const { member } = event.data as { readonly member: number };
     if (kind === 'removed' || kind === 'left') {
-      if (kind === 'removed' && this.isAliveTo(life, member)) this.addFalseRemoval(event, member);
-      this.noteRemoval(event, node, member);
-      life.view.delete(member);
+      if (kind === 'removed' && this.knowsCurrentBoot(boot, member))
+        this.addFalseRemoval(event, member);
+      this.recordRemovalTime(event, node, member);
+      boot.view.delete(member);
     } else {
-      this.hasMet ||= member !== node;
-      life.view.set(member, time);
+      this.hasSeenPeer ||= member !== node;
+      boot.view.set(member, time);
     }
   }
 
   /** The live nodes, in ascending order. */
   up(): number[] {
-    const all = [...this.lives].filter(([, { failedAt }]) => failedAt === undefined);
+    const all = [...this.boots].filter(([, { failedAt }]) => failedAt === undefined);
     return all.map(([node]) => node).sort((a, b) => a - b);
   }
 
@@ -108,34 +109,34 @@ export class Views implements EventSink {
    * ID of the removal or start event since which `member` has been missing from the observer's
    * view.
    */
-  apartSince(observer: number, member: number): number {
+  missingSince(observer: number, member: number): number {
     const removal = this.falseRemovals.findLast((one) => {
       return one.observer === observer && one.member === member;
     });
-    const starts = [observer, member].map((node) => this.lives.get(node)!.changedBy);
+    const starts = [observer, member].map((node) => this.boots.get(node)!.changedBy);
     return Math.max(removal?.event ?? 0, ...starts);
   }
 
-  private onKnewAll(node: number, { view }: Life, time: number): void {
+  private onKnewAll(node: number, { view }: NodeBoot, time: number): void {
     for (const other of this.first.add(node)) {
-      this.hasMet = true;
+      this.hasSeenPeer = true;
       view.set(other, time);
-      this.lives.get(other)!.view.set(node, time);
+      this.boots.get(other)!.view.set(node, time);
     }
     view.set(node, time);
   }
 
   /** True if the member is up and the observer knows its current boot, not an earlier one. */
-  private isAliveTo({ view }: Life, member: number): boolean {
-    const life = this.lives.get(member);
-    if (life === undefined || life.failedAt !== undefined) return false;
-    return (view.get(member) ?? -1) >= life.startedAt;
+  private knowsCurrentBoot({ view }: NodeBoot, member: number): boolean {
+    const boot = this.boots.get(member);
+    if (boot === undefined || boot.failedAt !== undefined) return false;
+    return (view.get(member) ?? -1) >= boot.startedAt;
   }
 
   /** Records how long the observer kept a failed member in its view. */
-  private noteRemoval({ id, time }: EventView, observer: number, member: number): void {
-    const failedAt = this.lives.get(member)?.failedAt;
-    if (failedAt === undefined || !this.lives.get(observer)!.view.has(member)) return;
+  private recordRemovalTime({ id, time }: EventView, observer: number, member: number): void {
+    const failedAt = this.boots.get(member)?.failedAt;
+    if (failedAt === undefined || !this.boots.get(observer)!.view.has(member)) return;
     const ticks = time - failedAt;
     const slowest = this.slowestRemovals.get(member);
     if (slowest !== undefined && slowest.ticks >= ticks) return;
@@ -145,7 +146,7 @@ export class Views implements EventSink {
   private addFalseRemoval({ id, time, node }: EventView, member: number): void {
     this.falseRemovalCount++;
     this.lastChange = time;
-    if (this.falseRemovals.length >= KEPT_MAX) return;
+    if (this.falseRemovals.length >= FALSE_REMOVALS_MAX) return;
     this.falseRemovals.push({ event: id, time, observer: node, member });
   }
 }

@@ -6,12 +6,16 @@
 
 import type { Address } from '../../node/address';
 import { compareVersions, type Version } from '../../node/store/record';
-import type { CompletedEvent, InvokedEvent, ServedEvent } from '../../node/store/store-events';
+import type {
+  StoreCompletedEvent,
+  StoreInvokedEvent,
+  StoreServedEvent,
+} from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
-import { Findings } from './findings';
-import { beginOf, endOf } from '../../history/operation-span';
-import { idOf, type RequestName } from '../../history/request-id';
-import type { Judged } from '../../history/verdict';
+import { Violations } from './findings';
+import { startEventKind, endEventKind } from '../../history/operation-span';
+import { requestKey, type RequestKey } from '../../history/request-id';
+import type { RawVerdict } from '../../history/verdict';
 
 const CHECK = 'writesReachQuorum';
 
@@ -24,31 +28,33 @@ interface Write {
 
 export class WritesReachQuorum implements EventSink {
   readonly kinds = ['asked', 'invoked', 'served', 'completed', 'answered'];
-  private readonly writes = new Map<RequestName, Write>();
-  private readonly findings = new Findings();
+  private readonly writes = new Map<RequestKey, Write>();
+  private readonly violations = new Violations();
   private acknowledged = 0;
 
   constructor(private readonly writeQuorum: number) {}
 
   on({ kind, id, node, time, data }: EventView): void {
-    const told = data as InvokedEvent | ServedEvent | CompletedEvent;
-    if (told.operation === 'read') return;
-    const name = idOf(told);
-    if (kind === beginOf(told)) this.writes.set(name, this.begun(told as InvokedEvent));
+    const payload = data as StoreInvokedEvent | StoreServedEvent | StoreCompletedEvent;
+    if (payload.operation === 'read') return;
+    const name = requestKey(payload);
+    if (kind === startEventKind(payload))
+      this.writes.set(name, this.createWrite(payload as StoreInvokedEvent));
     const write = this.writes.get(name);
     // Ignore attempts that complete after the client has its result.
     if (write === undefined) return;
-    if (kind === 'served') onServed(write, node, told as ServedEvent);
-    else if (kind === 'completed') this.onCompleted(write, id, time, told as CompletedEvent);
-    if (kind === endOf(told)) this.writes.delete(name);
+    if (kind === 'served') onServed(write, node, payload as StoreServedEvent);
+    else if (kind === 'completed')
+      this.onCompleted(write, id, time, payload as StoreCompletedEvent);
+    if (kind === endEventKind(payload)) this.writes.delete(name);
   }
 
-  verdict(): Judged {
+  verdict(): RawVerdict {
     const passed = `every acknowledged write reached its quorum (${this.acknowledged} checked)`;
-    return this.findings.verdict(CHECK, passed, 'acknowledged writes to check');
+    return this.violations.verdict(CHECK, passed, 'acknowledged writes to check');
   }
 
-  private begun({ options }: InvokedEvent): Write {
+  private createWrite({ options }: StoreInvokedEvent): Write {
     const given = options?.quorum ?? 0;
     return { stored: new Map(), quorum: given === 0 ? this.writeQuorum : given };
   }
@@ -57,22 +63,22 @@ export class WritesReachQuorum implements EventSink {
     { stored, quorum }: Write,
     event: number,
     time: number,
-    { outcome, operation, key, version }: CompletedEvent,
+    { outcome, operation, key, version }: StoreCompletedEvent,
   ): void {
     if (outcome !== 'ok') return;
     this.acknowledged++;
-    this.findings.hasJudged = true;
+    this.violations.hasChecked = true;
     // A replica that acknowledged the write stores this version or a newer one.
     const having = [...stored.values()].filter((each) => compareVersions(each, version) >= 0);
     if (having.length >= quorum) return;
     const what = `the ${operation} of ${JSON.stringify(key)} was acknowledged at tick ${time}`;
-    this.findings.add(
+    this.violations.add(
       `${what}, but only ${having.length} of the required ${quorum} nodes had stored it`,
       event,
     );
   }
 }
 
-function onServed({ stored }: Write, node: Address, { outcome, version }: ServedEvent): void {
+function onServed({ stored }: Write, node: Address, { outcome, version }: StoreServedEvent): void {
   if (outcome === 'ok') stored.set(node, version);
 }

@@ -10,15 +10,15 @@ import { murmur3 } from '../../node/ring/murmur3';
 const BITS = 0x400_0000;
 const BITS_PER_VALUE = 4;
 /** The first bits go into a Set, because zeroing the full array takes longer than a short run. */
-const FEW_BITS = 16_384;
+const SPARSE_BITS_MAX = 16_384;
 
 export class WrittenValues {
-  private readonly first = new Set<number>();
+  private readonly sparse = new Set<number>();
   private words: Uint32Array | undefined;
 
   add(key: string, value: string): void {
     for (const bit of bitsOf(key, value)) {
-      if (this.first.size < FEW_BITS) this.first.add(bit);
+      if (this.sparse.size < SPARSE_BITS_MAX) this.sparse.add(bit);
       else (this.words ??= new Uint32Array(BITS / 32))[bit >>> 5]! |= 1 << (bit & 31);
     }
   }
@@ -28,7 +28,7 @@ export class WrittenValues {
   }
 
   private isSet(bit: number): boolean {
-    return this.first.has(bit) || ((this.words?.[bit >>> 5] ?? 0) & (1 << (bit & 31))) !== 0;
+    return this.sparse.has(bit) || ((this.words?.[bit >>> 5] ?? 0) & (1 << (bit & 31))) !== 0;
   }
 }
 

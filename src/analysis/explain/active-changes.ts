@@ -3,11 +3,11 @@
 import type { RunRecord } from '../../history/run';
 import type { ResolvedFault } from '../../scenario/fault-plan';
 import { cutBetween, type LinkRule, type LinkSettings } from '../../simulation/links';
-import { type FilteredMessage, filterOf, passes } from '../../simulation/message-filter';
+import { type FilteredMessage, filterOf, matchesFilter } from '../../simulation/message-filter';
 import { nodesIn } from './steps';
 
 /** The `changed` event with which a fault step took effect. */
-export interface Change {
+export interface FaultStart {
   readonly id: number;
   readonly time: number;
 }
@@ -18,15 +18,15 @@ interface ActiveStep {
   readonly rules: readonly LinkRule[];
 }
 
-export class ActiveChanges {
+export class ActiveFaults {
   /** @param changes when each step took effect, by step id */
   constructor(
     private readonly plan: Pick<RunRecord['plan'], 'faults'>,
-    private readonly changes: ReadonlyMap<string, Change>,
+    private readonly changes: ReadonlyMap<string, FaultStart>,
   ) {}
 
   /** Returns when a step took effect, or undefined if it had not by the end of the pass. */
-  changeOf(step: ResolvedFault): Change | undefined {
+  changeOf(step: ResolvedFault): FaultStart | undefined {
     return this.changes.get(step.id);
   }
 
@@ -39,7 +39,7 @@ export class ActiveChanges {
    * Returns the active steps that affect the given nodes. A link fault must have both ends among
    * them, unless there is only one node.
    */
-  touching(event: number, nodes: readonly number[]): ResolvedFault[] {
+  affecting(event: number, nodes: readonly number[]): ResolvedFault[] {
     const isAmong = (address: number) => nodes.includes(address);
     const isEnd = (end: LinkRule['from']) => end === 'all' || end.some(isAmong);
     const isTouched = ({ from, to }: LinkRule) =>
@@ -50,7 +50,7 @@ export class ActiveChanges {
   }
 
   /** Returns the step that determined a link setting for a message. The last matching step wins. */
-  ofLink(
+  findLinkRule(
     setting: keyof LinkSettings,
     link: { readonly from: number; readonly to: number } & Partial<FilteredMessage>,
     message: number,
@@ -60,14 +60,14 @@ export class ActiveChanges {
       rules
         .filter((rule) => rule[setting] !== undefined)
         .filter(({ from, to }) => has(from, link.from) && has(to, link.to))
-        .filter((rule) => passes(link, rule))
+        .filter((rule) => matchesFilter(link, rule))
         .map((rule) => ({ step, rule })),
     );
     return deciding.at(-1);
   }
 
   /** Returns when a network fault was healed, or undefined if it never was. */
-  healOf(step: ResolvedFault): Change | undefined {
+  healOf(step: ResolvedFault): FaultStart | undefined {
     const heal = this.plan.faults.find((later) => 'heal' in later && isEndedBy(step, later));
     return heal && this.changeOf(heal);
   }
@@ -78,7 +78,7 @@ export class ActiveChanges {
       const change = this.changes.get(step.id);
       if (change === undefined || change.id >= event) continue;
       active = active.filter((earlier) => !isEndedBy(earlier.step, step));
-      if (!('heal' in step) && !isNormal(step)) active.push({ step, rules: rulesOf(step) });
+      if (!('heal' in step) && !isHealthyDisk(step)) active.push({ step, rules: rulesOf(step) });
     }
     return active;
   }
@@ -106,13 +106,13 @@ function isEndedBy(earlier: ResolvedFault, step: ResolvedFault): boolean {
   if ('heal' in step) return earlier.id === step.heal || earlier.id.startsWith(`${step.heal} #`);
   // A disk fault ends when a later step overrides all of its settings on all of its nodes.
   if (!('disk' in step) || !('disk' in earlier)) return false;
-  const isAnew =
+  const isOverridden =
     DISK_SETTINGS.every((name) => earlier[name] === undefined || step[name] !== undefined) &&
     earlier.rot === undefined;
-  return isAnew && nodesIn(earlier.disk).every((node) => nodesIn(step.disk).includes(node));
+  return isOverridden && nodesIn(earlier.disk).every((node) => nodesIn(step.disk).includes(node));
 }
 
-function isNormal(step: ResolvedFault): boolean {
+function isHealthyDisk(step: ResolvedFault): boolean {
   if (!('disk' in step) || step.rot !== undefined) return false;
   const { slowTicks = 0, slowSyncTicks = 0, fails = [], full = false } = step;
   return slowTicks === 0 && slowSyncTicks === 0 && fails.length === 0 && !full;

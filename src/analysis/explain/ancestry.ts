@@ -3,7 +3,7 @@
  * times of each node's recent gossip rounds.
  */
 
-import { type SimulationEvent, eventOf } from '../../history/event';
+import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/events';
 
@@ -41,7 +41,7 @@ export class Ancestry implements EventSink {
     (this.pages[page] ??= new Int32Array(PAGE))[id & (PAGE - 1)] = cause;
     if (event.kind === 'timer' && event.data === PERIOD) this.addRound(event);
     if (id !== this.id) return;
-    this.event = eventOf(event);
+    this.event = toSimulationEvent(event);
     this.roundsOfNode = this.rounds.get(event.node) ?? [];
     this.rounds.clear();
   }

@@ -2,47 +2,52 @@
 
 import type { AnsweredEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
-import { attemptInWords, marksOfStory, partInWords, reasonOfAttempt } from './attempt-words';
-import { fateInWords } from './fates';
-import type { Awaited, Explainer, Part, Context } from './explained';
-import { hintsPart } from './hint-words';
-import type { KeptHints } from './kept-hints';
-import { type Asking, type Attempt, OperationStory } from './operation-story';
+import {
+  summarizeAttempt,
+  marksOfOperation,
+  describeReplicaExchange,
+  explainAttemptOutcome,
+} from './attempt-words';
+import { describeFate } from './fates';
+import type { EventAnalysis, Explainer, Section, ExplainContext } from './explained';
+import { hintsSection } from './hint-words';
+import type { HintTracker } from './kept-hints';
+import { type ClientExchange, type Attempt, OperationTrace } from './operation-story';
 import { eventTimeOf, timeOf } from './times';
-import { operationOf } from './words';
+import { describeOperation } from './words';
 
 /** Number of final attempts shown in addition to the first. */
-const LAST_TOLD = 4;
+const LAST_ATTEMPTS_SHOWN = 4;
 
-export class AwaitedAnswer implements Explainer {
-  private readonly story: OperationStory;
+export class ClientOutcomeExplainer implements Explainer {
+  private readonly operationTrace: OperationTrace;
 
   constructor(
     private readonly event: AnsweredEvent,
-    kept: KeptHints | undefined,
+    hintTracker: HintTracker | undefined,
   ) {
-    this.story = new OperationStory(event, kept);
+    this.operationTrace = new OperationTrace(event, hintTracker);
   }
 
   on(event: EventView, sendOrder: () => number): void {
-    this.story.on(event, sendOrder);
+    this.operationTrace.on(event, sendOrder);
   }
 
-  awaited(context: Context): Awaited {
-    const { story, event } = this;
-    const { attempts } = story;
+  analyze(context: ExplainContext): EventAnalysis {
+    const { operationTrace, event } = this;
+    const { attempts } = operationTrace;
     const last = attempts.at(-1);
-    const replicas = last?.parts.map(({ request }) => request.to) ?? [];
+    const replicas = last?.exchanges.map(({ request }) => request.to) ?? [];
     return {
       why: this.reason(last, context),
       parts: [
-        this.attemptsInWords(context),
-        ...(last === undefined ? [] : [this.lastOf(last, context)]),
-        hintsPart(story.hints(), context),
+        this.attemptsSection(context),
+        ...(last === undefined ? [] : [this.lastAttemptSection(last, context)]),
+        hintsSection(operationTrace.hints(), context),
       ],
       marks: [
         { time: event.time, node: event.node, text: `=${event.outcome}`, weight: 4 },
-        ...marksOfStory(story, context),
+        ...marksOfOperation(operationTrace, context),
       ],
       nodes: [
         event.node,
@@ -52,76 +57,81 @@ export class AwaitedAnswer implements Explainer {
     };
   }
 
-  private reason(last: Attempt | undefined, context: Context): string {
+  private reason(last: Attempt | undefined, context: ExplainContext): string {
     const { outcome } = this.event;
-    const asking = this.story.askings.at(-1);
-    if (asking !== undefined && asking.request.fate !== 'arrived') {
-      return `The client's request to ${asking.request.to} ${fateInWords(asking.request, context)}.`;
+    const exchange = this.operationTrace.clientExchanges.at(-1);
+    if (exchange !== undefined && exchange.request.fate !== 'arrived') {
+      return `The client's request to ${exchange.request.to} ${describeFate(exchange.request, context)}.`;
     }
     if (last === undefined) return 'No node coordinated the operation.';
-    const answer = asking?.answer;
+    const answer = exchange?.answer;
     if (outcome === 'unknown' && answer !== undefined && answer.fate !== 'arrived') {
-      return `The response from ${answer.from} ${fateInWords(answer, context)}.`;
+      return `The response from ${answer.from} ${describeFate(answer, context)}.`;
     }
     if (last.end === undefined) return `Coordinator ${last.coordinator} never responded.`;
-    const reason = reasonOfAttempt(last, last.end.outcome, this.story, context);
+    const reason = explainAttemptOutcome(last, last.end.outcome, this.operationTrace, context);
     if (last.end.outcome === outcome) return reason;
     return last.end.outcome === 'fail'
       ? `${reason} However, an earlier attempt may have taken effect.`
       : 'The client timed out waiting for a response.';
   }
 
-  private attemptsInWords(context: Context): Part {
-    const { story, event } = this;
-    const { asked, askings, attempts } = story;
-    const ways =
-      askings.length === 0
-        ? attempts.map((attempt) => attemptInWords(attempt, context))
-        : askings.map((asking) => this.askingInWords(asking, context));
-    const told = ways.map((way, i) => `Attempt ${i + 1}: ${way}`);
-    const between = told.length - 1 - LAST_TOLD;
+  private attemptsSection(context: ExplainContext): Section {
+    const { operationTrace, event } = this;
+    const { asked, clientExchanges, attempts } = operationTrace;
+    const descriptions =
+      clientExchanges.length === 0
+        ? attempts.map((attempt) => summarizeAttempt(attempt, context))
+        : clientExchanges.map((exchange) => this.describeClientExchange(exchange, context));
+    const numbered = descriptions.map((way, i) => `Attempt ${i + 1}: ${way}`);
+    const between = numbered.length - 1 - LAST_ATTEMPTS_SHOWN;
     const shown =
       between <= 0
-        ? told
+        ? numbered
         : [
-            told[0]!,
+            numbered[0]!,
             `... ${between} attempt${between === 1 ? '' : 's'} omitted`,
-            ...told.slice(-LAST_TOLD),
+            ...numbered.slice(-LAST_ATTEMPTS_SHOWN),
           ];
     const began =
       asked === undefined
         ? []
         : [
-            `Client ${event.client} issued the ${operationOf(event)} at ${eventTimeOf(asked, context)}.`,
+            `Client ${event.client} issued the ${describeOperation(event)} at ${eventTimeOf(asked, context)}.`,
           ];
     return { title: 'Attempts:', lines: [...began, ...shown] };
   }
 
-  private askingInWords({ request, answer }: Asking, context: Context): string {
+  private describeClientExchange(
+    { request, answer }: ClientExchange,
+    context: ExplainContext,
+  ): string {
     const { to, sentAt, fate, fateAt } = request;
     if (fate !== 'arrived') {
-      return `the request sent to ${to} at ${timeOf(sentAt, context)} ${fateInWords(request, context)}.`;
+      return `the request sent to ${to} at ${timeOf(sentAt, context)} ${describeFate(request, context)}.`;
     }
-    const attempt = this.story.attempts.find(({ coordinator, time }) => {
+    const attempt = this.operationTrace.attempts.find(({ coordinator, time }) => {
       return coordinator === to && time === fateAt;
     });
     const took =
       attempt === undefined
         ? `${to} received a duplicate of the request at ${timeOf(fateAt, context)}.`
-        : attemptInWords(attempt, context);
+        : summarizeAttempt(attempt, context);
     if (answer === undefined || answer.fate === 'arrived') return took;
-    return `${took} The response to the client ${fateInWords(answer, context)}.`;
+    return `${took} The response to the client ${describeFate(answer, context)}.`;
   }
 
-  private lastOf(last: Attempt, context: Context): Part {
-    const count = this.story.attempts.length;
-    const goOn =
+  private lastAttemptSection(last: Attempt, context: ExplainContext): Section {
+    const count = this.operationTrace.attempts.length;
+    const nextCommand =
       last.end === undefined ? [] : [`Use --event ${last.end.id} for the coordinator's side.`];
-    const lines = last.parts.map((part) => partInWords(part, last, this.story, context));
+    const lines = last.exchanges.map((part) =>
+      describeReplicaExchange(part, last, this.operationTrace, context),
+    );
     return {
       title:
         count === 1 ? 'Replica responses:' : `Replica responses in the last attempt (${count}):`,
-      lines: [...lines, ...goOn],
+      lines: [...lines, ...nextCommand],
     };
   }
 }

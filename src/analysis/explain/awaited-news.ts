@@ -4,40 +4,40 @@
  */
 
 import {
-  eventOf,
+  toSimulationEvent,
   type MemberEvent,
   type SimulationEvent,
   type SuspicionEvent,
-  typeOf,
+  messageTypeOf,
 } from '../../history/event';
 import { parseAddress } from '../../node/address';
 import type { EventView } from '../../node/events';
-import type { Awaited, Explainer, Mark, Context } from './explained';
-import { blameOf, fatesInWords, marksOf } from './fates';
-import { type FollowedMessage, FollowedMessages } from './messages';
-import type { NewsWords } from './news-words';
-import { lastOfLife, stateInWords } from './node-state';
+import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from './explained';
+import { faultMarksOf, summarizeFates, marksOf } from './fates';
+import { type TrackedMessage, MessageTracker } from './messages';
+import type { DetectorTraits } from './news-words';
+import { lastLifecycleMark, describeNodeState } from './node-state';
 import { timeOf } from './times';
-import { inWords } from './words';
+import { describeEventWithTime } from './words';
 
 /** Diagram symbols for the changes in a member's status at the observer. */
-const NOTICES: Readonly<Record<string, string>> = {
+const STATUS_SYMBOLS: Readonly<Record<string, string>> = {
   suspected: '?',
   aliveAgain: '+',
   joined: '+',
   returned: '+',
 };
 /** With direct heartbeats, these events restart the silent period. */
-const ENTRANCES = ['joined', 'returned'];
-const NOTICES_KEPT = 3;
+const JOIN_KINDS = ['joined', 'returned'];
+const STATUS_CHANGES_MAX = 3;
 
 /** Tracks the messages that could have shown an observer that a member was alive. */
-export class News {
+export class LivenessTracker {
   /** The most recent changes in the member's status at the observer, oldest first. */
-  readonly noticed: SimulationEvent[] = [];
+  readonly statusChanges: SimulationEvent[] = [];
   /** The tick at which the silent period began. */
   since: number;
-  private messages = new FollowedMessages();
+  private messages = new MessageTracker();
   private readonly observerAddress: number;
   private readonly memberAddress: number;
 
@@ -49,7 +49,7 @@ export class News {
     readonly observer: string,
     readonly member: string,
     from: number,
-    private readonly words: NewsWords,
+    private readonly traits: DetectorTraits,
   ) {
     this.since = from;
     this.observerAddress = parseAddress(observer)!;
@@ -60,15 +60,15 @@ export class News {
     const { kind, time, node } = event;
     if (time < this.since) return;
     if (kind === 'sent') {
-      if (this.isCarrier(event)) this.messages.follow(event, sendOrder());
+      if (this.isCarrier(event)) this.messages.track(event, sendOrder());
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
-      const message = this.messages.decide(event);
-      if (this.words.isFirstHand && message?.fate === 'arrived') this.beginAt(time);
-    } else if (node === this.observerAddress && kind in NOTICES) this.onNotice(event);
+      const message = this.messages.recordFate(event);
+      if (this.traits.usesDirectHeartbeats && message?.fate === 'arrived') this.beginAt(time);
+    } else if (node === this.observerAddress && kind in STATUS_SYMBOLS) this.onStatusChange(event);
   }
 
   /** Reports what happened to the tracked messages. */
-  told(context: Context): Omit<Awaited, 'why'> {
+  report(context: ExplainContext): Omit<EventAnalysis, 'why'> {
     const { since, observer, member } = this;
     const all = [...this.messages.all.values()];
     const toObserver = all.filter(({ to }) => to === observer);
@@ -76,22 +76,24 @@ export class News {
     const toMember = all.filter(({ to }) => to === member);
     const direct = toObserver.filter(({ from }) => from === member);
     const span = `since ${timeOf(since, context)}`;
-    const said = (some: readonly FollowedMessage[], what: string) =>
-      sentence(some.length, what, fatesInWords(some, context));
-    const { isFirstHand, isRefuted, limits } = this.words;
-    const noticed = this.noticed.map((event) => `${inWords(event, context)}.`);
+    const summarize = (some: readonly TrackedMessage[], what: string) =>
+      formatMessageCount(some.length, what, summarizeFates(some, context));
+    const { usesDirectHeartbeats, usesRefutation, limits } = this.traits;
+    const statusChanges = this.statusChanges.map(
+      (event) => `${describeEventWithTime(event, context)}.`,
+    );
     const lines = [
-      stateInWords(member, context, since),
-      stateInWords(observer, context, since),
-      ...(isRefuted ? [`${said(toMember, `to ${member} ${span}`)}.`] : []),
-      ...(isFirstHand
+      describeNodeState(member, context, since),
+      describeNodeState(observer, context, since),
+      ...(usesRefutation ? [`${summarize(toMember, `to ${member} ${span}`)}.`] : []),
+      ...(usesDirectHeartbeats
         ? []
         : [
-            `${said(toObserver, `to ${observer} ${span}`)}.${this.newsless(toObserver)}`,
-            `${said(ofMember, `by ${member} ${span}`)}.`,
+            `${summarize(toObserver, `to ${observer} ${span}`)}.${this.describeUnhelpfulArrivals(toObserver)}`,
+            `${summarize(ofMember, `by ${member} ${span}`)}.`,
           ]),
-      `${said(direct, `directly from ${member} to ${observer}${isFirstHand ? ` ${span}` : ''}`)}.`,
-      ...noticed,
+      `${summarize(direct, `directly from ${member} to ${observer}${usesDirectHeartbeats ? ` ${span}` : ''}`)}.`,
+      ...statusChanges,
       ...(limits === '' ? [] : [limits]),
       ...(this.messages.leftOut > 0
         ? [`${this.messages.leftOut} further messages were not tracked.`]
@@ -100,9 +102,9 @@ export class News {
     return {
       parts: [{ title: 'Failure detection:', lines }],
       marks: [
-        ...marksOfNotices(this.noticed),
-        ...marksOfNews(all, direct, context),
-        ...[member, observer].flatMap((node) => lastOfLife(node, context)),
+        ...marksOfStatusChanges(this.statusChanges),
+        ...marksOfLiveness(all, direct, context),
+        ...[member, observer].flatMap((node) => lastLifecycleMark(node, context)),
       ],
       nodes: [observer, member, ...sendersOf(toObserver)],
     };
@@ -111,87 +113,90 @@ export class News {
   private isCarrier(event: EventView): boolean {
     const { a, node } = event;
     const { observerAddress, memberAddress } = this;
-    const { carriers, isFirstHand, isRefuted } = this.words;
-    if (!carriers.includes(typeOf(event))) return false;
-    if (isFirstHand) return a === observerAddress && node === memberAddress;
-    return a === observerAddress || node === memberAddress || (isRefuted && a === memberAddress);
+    const { carriers, usesDirectHeartbeats, usesRefutation } = this.traits;
+    if (!carriers.includes(messageTypeOf(event))) return false;
+    if (usesDirectHeartbeats) return a === observerAddress && node === memberAddress;
+    return (
+      a === observerAddress || node === memberAddress || (usesRefutation && a === memberAddress)
+    );
   }
 
   /** Restarts the silent period and discards the messages tracked so far. */
   private beginAt(time: number): void {
     this.since = time;
-    this.messages = new FollowedMessages();
+    this.messages = new MessageTracker();
   }
 
-  private newsless(messages: readonly FollowedMessage[]): string {
+  private describeUnhelpfulArrivals(messages: readonly TrackedMessage[]): string {
     if (!messages.some(({ fate }) => fate === 'arrived')) return '';
-    return this.words.isRefuted
+    return this.traits.usesRefutation
       ? ' None carried a refutation.'
       : ` None carried a newer heartbeat for ${this.member}.`;
   }
 
-  private onNotice(event: EventView): void {
+  private onStatusChange(event: EventView): void {
     const { member } = event.data as { readonly member: number };
     if (member !== this.memberAddress) return;
-    if (this.words.isFirstHand && ENTRANCES.includes(event.kind)) this.beginAt(event.time);
-    this.noticed.push(eventOf(event));
-    if (this.noticed.length > NOTICES_KEPT) this.noticed.shift();
+    if (this.traits.usesDirectHeartbeats && JOIN_KINDS.includes(event.kind))
+      this.beginAt(event.time);
+    this.statusChanges.push(toSimulationEvent(event));
+    if (this.statusChanges.length > STATUS_CHANGES_MAX) this.statusChanges.shift();
   }
 }
 
-export class AwaitedNews implements Explainer {
-  private readonly news: News;
+export class HeartbeatTimeoutExplainer implements Explainer {
+  private readonly liveness: LivenessTracker;
 
   /** @param since the tick at which the silent period began, at the earliest */
   constructor(
     private readonly event: SuspicionEvent | MemberEvent,
     since: number,
-    words: NewsWords,
+    traits: DetectorTraits,
   ) {
-    this.news = new News(event.node, event.member, since, words);
+    this.liveness = new LivenessTracker(event.node, event.member, since, traits);
   }
 
   on(event: EventView, sendOrder: () => number): void {
-    if (event.id !== this.event.id) this.news.on(event, sendOrder);
+    if (event.id !== this.event.id) this.liveness.on(event, sendOrder);
   }
 
-  awaited(context: Context): Awaited {
-    const { since } = this.news;
+  analyze(context: ExplainContext): EventAnalysis {
+    const { since } = this.liveness;
     const { node, member } = this.event;
     const why = `${node} had seen no new heartbeat from ${member} since ${timeOf(since, context)}.`;
-    return { why, ...this.news.told(context) };
+    return { why, ...this.liveness.report(context) };
   }
 }
 
 /** Marks messages, giving the most weight to undelivered ones from the member to the observer. */
-function marksOfNews(
-  all: readonly FollowedMessage[],
-  direct: readonly FollowedMessage[],
-  context: Context,
-): Mark[] {
+function marksOfLiveness(
+  all: readonly TrackedMessage[],
+  direct: readonly TrackedMessage[],
+  context: ExplainContext,
+): DiagramMark[] {
   const others = all.filter((message) => !direct.includes(message));
   return [
     ...marksOf(others, { arrived: 1, failed: 2 }),
     ...marksOf(direct, { arrived: 2, failed: 3 }),
-    ...blameOf(direct, context).filter(({ text }) => text === 'CUT'),
+    ...faultMarksOf(direct, context).filter(({ text }) => text === 'CUT'),
   ];
 }
 
-function marksOfNotices(noticed: readonly SimulationEvent[]): Mark[] {
-  return noticed.flatMap((event) => {
+function marksOfStatusChanges(statusChanges: readonly SimulationEvent[]): DiagramMark[] {
+  return statusChanges.flatMap((event) => {
     if (!('member' in event)) return [];
-    const text = `${NOTICES[event.kind] ?? ''}${event.member.slice(1)}`;
+    const text = `${STATUS_SYMBOLS[event.kind] ?? ''}${event.member.slice(1)}`;
     return [{ time: event.time, node: event.node, text, weight: 3 }];
   });
 }
 
-function sentence(count: number, what: string, fates: string): string {
+function formatMessageCount(count: number, what: string, fates: string): string {
   if (count === 0) return `No messages were sent ${what}`;
   return `${count} message${count === 1 ? ' was' : 's were'} sent ${what}: ${fates}`;
 }
 
 /** Returns the senders of these messages, most frequent first. */
-function sendersOf(messages: readonly FollowedMessage[]): string[] {
+function sendersOf(messages: readonly TrackedMessage[]): string[] {
   const counts = new Map<string, number>();
   for (const { from } of messages) counts.set(from, (counts.get(from) ?? 0) + 1);
   return [...counts].sort(([, a], [, b]) => b - a).map(([from]) => from);

@@ -6,106 +6,110 @@
 import type { MemberEvent, SuspicionEvent } from '../../history/event';
 import { type NodeName, parseAddress } from '../../node/address';
 import type { EventView } from '../../node/events';
-import { News } from './awaited-news';
-import type { Awaited, Explainer, Mark, Part, Context } from './explained';
+import { LivenessTracker } from './awaited-news';
+import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from './explained';
 import { marksOf } from './fates';
-import type { NewsWords } from './news-words';
-import { type Accusation, Suspicions } from './suspicions';
+import type { DetectorTraits } from './news-words';
+import { type SuspicionRecord, SuspicionTracker } from './suspicions';
 import { durationOf } from './times';
-import { inWords } from './words';
+import { describeEventWithTime } from './words';
 
-export class AwaitedRefutation implements Explainer {
-  private readonly suspicions: Suspicions;
+export class SwimSuspicionExplainer implements Explainer {
+  private readonly suspicions: SuspicionTracker;
   /** Tracks messages since the observer began suspecting the member; undefined if it does not. */
-  private news: News | undefined;
+  private liveness: LivenessTracker | undefined;
   /** The sender of the message that triggered the event; undefined if a timer triggered it. */
-  private teller: NodeName | undefined;
+  private informant: NodeName | undefined;
 
   constructor(
     private readonly event: SuspicionEvent | MemberEvent,
-    private readonly words: NewsWords,
+    private readonly traits: DetectorTraits,
   ) {
     const { node, member } = event;
-    this.suspicions = new Suspicions(parseAddress(node)!, parseAddress(member)!);
+    this.suspicions = new SuspicionTracker(parseAddress(node)!, parseAddress(member)!);
   }
 
   on(event: EventView, sendOrder: () => number): void {
     const { suspicions } = this;
-    const isIt = event.id === this.event.id;
-    if (isIt) this.teller = suspicions.teller;
-    if (isIt && this.event.kind === 'removed') return;
+    const isTarget = event.id === this.event.id;
+    if (isTarget) this.informant = suspicions.informant;
+    if (isTarget && this.event.kind === 'removed') return;
     const before = suspicions.own;
     suspicions.on(event, sendOrder);
     const { own } = suspicions;
-    if (own === before) this.news?.on(event, sendOrder);
+    if (own === before) this.liveness?.on(event, sendOrder);
     else {
       const { node, member } = this.event;
-      this.news = own && new News(node, member, own.event.time, this.words);
+      this.liveness = own && new LivenessTracker(node, member, own.event.time, this.traits);
     }
   }
 
-  awaited(context: Context): Awaited {
-    return this.event.kind === 'removed' ? this.ofRemoval(context) : this.ofSuspicion(context);
+  analyze(context: ExplainContext): EventAnalysis {
+    return this.event.kind === 'removed'
+      ? this.explainRemoval(context)
+      : this.explainSuspicion(context);
   }
 
-  private ofSuspicion(context: Context): Awaited {
-    const { teller, suspicions } = this;
+  private explainSuspicion(context: ExplainContext): EventAnalysis {
+    const { informant, suspicions } = this;
     const { member } = this.event;
-    const own = teller === undefined;
+    const own = informant === undefined;
     return {
       why: own
         ? `${member} did not answer its probe in time.`
-        : `It learned of the suspicion from ${teller}.`,
-      parts: partsOf(own ? suspicions.own : suspicions.first, own, member, context),
-      ...drawn(own ? suspicions.own : suspicions.first),
+        : `It learned of the suspicion from ${informant}.`,
+      parts: probeSections(own ? suspicions.own : suspicions.first, own, member, context),
+      ...drawProbe(own ? suspicions.own : suspicions.first),
     };
   }
 
-  private ofRemoval(context: Context): Awaited {
-    const { suspicions, event, news, teller } = this;
+  private explainRemoval(context: ExplainContext): EventAnalysis {
+    const { suspicions, event, liveness, informant } = this;
     const { own, first } = suspicions;
-    const accusation = own?.probe === undefined ? first : own;
-    const told = news?.told(context) ?? { parts: [], marks: [], nodes: [] };
-    const drawing = drawn(accusation);
+    const suspicion = own?.probe === undefined ? first : own;
+    const livenessReport = liveness?.report(context) ?? { parts: [], marks: [], nodes: [] };
+    const drawing = drawProbe(suspicion);
     const lines = [
-      ...this.suspicionInWords(own, context),
-      ...(teller === undefined ? [] : this.removalInWords(context)),
-      ...this.refutationsInWords(own, context),
-      ...told.parts.flatMap((part) => part.lines),
+      ...this.describeSuspicion(own, context),
+      ...(informant === undefined ? [] : this.describeFirstRemoval(context)),
+      ...this.describeRefutations(own, context),
+      ...livenessReport.parts.flatMap((part) => part.lines),
     ];
     const ticks = event.time - (own?.event.time ?? event.time);
-    const inTime = `No refutation reached ${event.node} during the ${durationOf(ticks, context)} that it suspected ${event.member}.`;
+    const timedOut = `No refutation reached ${event.node} during the ${durationOf(ticks, context)} that it suspected ${event.member}.`;
     return {
-      why: teller === undefined ? inTime : `It learned of the removal from ${teller}.`,
+      why: informant === undefined ? timedOut : `It learned of the removal from ${informant}.`,
       parts: [
         { title: 'Failure detection:', lines },
-        ...partsOf(accusation, accusation === own, event.member, context),
+        ...probeSections(suspicion, suspicion === own, event.member, context),
       ],
-      marks: [...drawing.marks, ...told.marks.filter(({ weight }) => weight > 1)],
-      nodes: [...drawing.nodes, ...told.nodes],
+      marks: [...drawing.marks, ...livenessReport.marks.filter(({ weight }) => weight > 1)],
+      nodes: [...drawing.nodes, ...livenessReport.nodes],
     };
   }
 
-  private suspicionInWords(own: Accusation | undefined, context: Context): string[] {
+  private describeSuspicion(own: SuspicionRecord | undefined, context: ExplainContext): string[] {
     if (own === undefined)
       return [`${this.event.node} had not suspected ${this.event.member} before.`];
     const how =
-      own.teller === undefined
+      own.informant === undefined
         ? 'after its own probe failed'
-        : `based on gossip from ${own.teller}`;
-    return [`${inWords(own.event, context)}, ${how}.`];
+        : `based on gossip from ${own.informant}`;
+    return [`${describeEventWithTime(own.event, context)}, ${how}.`];
   }
 
-  private removalInWords(context: Context): string[] {
+  private describeFirstRemoval(context: ExplainContext): string[] {
     const { firstRemoval } = this.suspicions;
     if (firstRemoval === undefined) return [];
-    return [`${inWords(firstRemoval, context)} and was the first node to do so.`];
+    return [`${describeEventWithTime(firstRemoval, context)} and was the first node to do so.`];
   }
 
-  private refutationsInWords(own: Accusation | undefined, context: Context): string[] {
+  private describeRefutations(own: SuspicionRecord | undefined, context: ExplainContext): string[] {
     const { refutations } = this.suspicions;
     if (refutations.length > 0) {
-      return refutations.map((event) => `${inWords(event, context)}, after a refutation.`);
+      return refutations.map(
+        (event) => `${describeEventWithTime(event, context)}, after a refutation.`,
+      );
     }
     return own === undefined
       ? []
@@ -114,29 +118,29 @@ export class AwaitedRefutation implements Explainer {
 }
 
 /** Builds the section about the failed probe that started a suspicion. */
-export function partsOf(
-  accusation: Accusation | undefined,
+export function probeSections(
+  suspicion: SuspicionRecord | undefined,
   isOwn: boolean,
   member: string,
-  context: Context,
-): Part[] {
-  if (accusation?.probe === undefined) return [];
-  const { event, probe } = accusation;
+  context: ExplainContext,
+): Section[] {
+  if (suspicion?.probe === undefined) return [];
+  const { event, probe } = suspicion;
   const found = isOwn
     ? []
     : [
-        `${inWords(event, context)}, after its own probe failed. This is the oldest unrefuted suspicion.`,
+        `${describeEventWithTime(event, context)}, after its own probe failed. This is the oldest unrefuted suspicion.`,
       ];
   const title = isOwn ? 'Failed probe:' : 'Origin of the suspicion:';
   return [{ title, lines: [...found, ...probe.lines(member, context)] }];
 }
 
 /** Returns the diagram marks and the nodes of the failed probe. */
-function drawn(accusation: Accusation | undefined): Pick<Awaited, 'marks' | 'nodes'> {
-  if (accusation?.probe === undefined) return { marks: [], nodes: [] };
-  const { event, probe } = accusation;
+function drawProbe(suspicion: SuspicionRecord | undefined): Pick<EventAnalysis, 'marks' | 'nodes'> {
+  if (suspicion?.probe === undefined) return { marks: [], nodes: [] };
+  const { event, probe } = suspicion;
   const { time, node, member } = event;
-  const suspected: Mark = { time, node, text: `?${member.slice(1)}`, weight: 3 };
+  const suspected: DiagramMark = { time, node, text: `?${member.slice(1)}`, weight: 3 };
   const messages = probe.all;
   return {
     marks: [suspected, ...marksOf(messages, { arrived: 2, failed: 3 })],

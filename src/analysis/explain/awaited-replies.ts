@@ -4,50 +4,60 @@
 
 import type { OutcomeEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
-import { attemptInWords, marksOfStory, partInWords, reasonOfAttempt } from './attempt-words';
-import type { Awaited, Explainer, Context } from './explained';
-import { hintsPart } from './hint-words';
-import type { KeptHints } from './kept-hints';
-import { OperationStory } from './operation-story';
+import {
+  summarizeAttempt,
+  marksOfOperation,
+  describeReplicaExchange,
+  explainAttemptOutcome,
+} from './attempt-words';
+import type { EventAnalysis, Explainer, ExplainContext } from './explained';
+import { hintsSection } from './hint-words';
+import type { HintTracker } from './kept-hints';
+import { OperationTrace } from './operation-story';
 
-export class AwaitedReplies implements Explainer {
-  private readonly story: OperationStory;
+export class CoordinatorOutcomeExplainer implements Explainer {
+  private readonly operationTrace: OperationTrace;
 
   /**
    * @param event a `completed` event
-   * @param kept hints for the operation's key, if hinted handoff is enabled
+   * @param hintTracker hints for the operation's key, if hinted handoff is enabled
    */
   constructor(
     private readonly event: OutcomeEvent,
-    kept: KeptHints | undefined,
+    hintTracker: HintTracker | undefined,
   ) {
-    this.story = new OperationStory(event, kept);
+    this.operationTrace = new OperationTrace(event, hintTracker);
   }
 
   on(event: EventView, sendOrder: () => number): void {
-    this.story.on(event, sendOrder);
+    this.operationTrace.on(event, sendOrder);
   }
 
-  awaited(context: Context): Awaited {
-    const { story, event } = this;
+  analyze(context: ExplainContext): EventAnalysis {
+    const { operationTrace, event } = this;
     // The operation may have had several attempts; find the one that this event completed.
-    const attempt = story.attempts.findLast(({ end }) => end?.id === event.id);
-    const parts = attempt?.parts ?? [];
-    const others = story.attempts.filter((other) => other !== attempt);
+    const attempt = operationTrace.attempts.findLast(({ end }) => end?.id === event.id);
+    const parts = attempt?.exchanges ?? [];
+    const others = operationTrace.attempts.filter((other) => other !== attempt);
     return {
-      why: attempt === undefined ? '' : reasonOfAttempt(attempt, event.outcome, story, context),
+      why:
+        attempt === undefined
+          ? ''
+          : explainAttemptOutcome(attempt, event.outcome, operationTrace, context),
       parts: [
         {
           title: 'Replica responses:',
-          lines: parts.map((part) => partInWords(part, attempt!, story, context)),
+          lines: parts.map((part) =>
+            describeReplicaExchange(part, attempt!, operationTrace, context),
+          ),
         },
         {
           title: 'Other attempts:',
-          lines: others.map((other) => attemptInWords(other, context)),
+          lines: others.map((other) => summarizeAttempt(other, context)),
         },
-        hintsPart(story.hints(), context),
+        hintsSection(operationTrace.hints(), context),
       ],
-      marks: marksOfStory(story, context),
+      marks: marksOfOperation(operationTrace, context),
       nodes: [event.node, ...parts.map(({ request }) => request.to)],
     };
   }

@@ -2,11 +2,11 @@
 
 import type { SimulationEvent } from '../../history/event';
 import { type TimedPlan, timeOf } from './times';
-import { byStep, whatHappened } from './words';
+import { formatStepSuffix, describeEvent } from './words';
 
 /** Number of lines shown from the latest and the earliest end of a long chain. */
-const NEAREST = 10;
-const FIRST = 2;
+const LATEST_SHOWN = 10;
+const EARLIEST_SHOWN = 2;
 
 /** One line of a causal chain, covering one event or several related events. */
 export interface ChainStep {
@@ -21,24 +21,24 @@ export interface ChainStep {
  * @param chain event ids, latest first
  * @param causes the events by id; those in the middle of a long chain may be absent
  */
-export function chainInWords(
+export function formatCausalChain(
   chain: readonly number[],
   causes: ReadonlyMap<number, SimulationEvent>,
   plan: TimedPlan,
 ): string[] {
   const events = chain.map((id) => causes.get(id)).filter((event) => event !== undefined);
   const steps = chainSteps(events, plan).map(({ event, text, count }) => {
-    return { text: place(event, plan) + text, count };
+    return { text: formatTimeAndId(event, plan) + text, count };
   });
   const unknown = chain.length - events.length;
-  const shown = steps.length <= NEAREST + FIRST + 1 && unknown === 0;
+  const shown = steps.length <= LATEST_SHOWN + EARLIEST_SHOWN + 1 && unknown === 0;
   if (shown) return steps.map(({ text }) => text);
-  const nearest = steps.slice(0, Math.min(NEAREST, steps.length - 1));
-  const first = steps.slice(Math.max(nearest.length, steps.length - FIRST));
+  const nearest = steps.slice(0, Math.min(LATEST_SHOWN, steps.length - 1));
+  const first = steps.slice(Math.max(nearest.length, steps.length - EARLIEST_SHOWN));
   const ends = [...nearest, ...first];
-  const told = ends.reduce((sum, { count }) => sum + count, 0);
+  const shownCount = ends.reduce((sum, { count }) => sum + count, 0);
   const texts = ends.map(({ text }) => text);
-  texts.splice(nearest.length, 0, `... ${chain.length - told} events omitted`);
+  texts.splice(nearest.length, 0, `... ${chain.length - shownCount} events omitted`);
   return texts;
 }
 
@@ -65,7 +65,7 @@ function messageStep(
   if (sent?.kind !== 'sent' || event.kind === 'sent') return undefined;
   return {
     event,
-    text: `${whatHappened(event, plan)}, sent at ${timeOf(sent.time, plan)}`,
+    text: `${describeEvent(event, plan)}, sent at ${timeOf(sent.time, plan)}`,
     count: 2,
   };
 }
@@ -85,16 +85,16 @@ function timerStep(
   }
   const count = end - i;
   const since = count === 1 ? '' : ` (${count} times since ${timeOf(events[end - 1]!.time, plan)})`;
-  return { event, text: `${whatHappened(event, plan)}${since}`, count };
+  return { event, text: `${describeEvent(event, plan)}${since}`, count };
 }
 
 function plainStep(event: SimulationEvent, plan: TimedPlan): ChainStep {
-  return { event, text: `${whatHappened(event, plan)}${byStep(event, plan)}`, count: 1 };
+  return { event, text: `${describeEvent(event, plan)}${formatStepSuffix(event, plan)}`, count: 1 };
 }
 
 const TIME_WIDTH = 10;
 const ID_WIDTH = 6;
 
-function place({ time, id }: SimulationEvent, plan: TimedPlan): string {
+function formatTimeAndId({ time, id }: SimulationEvent, plan: TimedPlan): string {
   return `${timeOf(time, plan).padEnd(TIME_WIDTH)} event ${String(id).padEnd(ID_WIDTH)} `;
 }

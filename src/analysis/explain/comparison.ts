@@ -1,11 +1,11 @@
 /** Summarizes on one screen where two runs diverge and how their outcomes differ. */
 
 import type { SimulationEvent } from '../../history/event';
-import { onOneLine } from '../../scenario/input-error';
-import type { Consequences, Side } from './consequences';
+import { escapeControlCharacters } from '../../scenario/input-error';
+import type { OutcomeDiff, Side } from './consequences';
 import { type TimedPlan, timeOf } from './times';
-import { byStep, whatHappened } from './words';
-import { clipped, wrapped } from './wrapped';
+import { formatStepSuffix, describeEvent } from './words';
+import { truncateLine, wrapLine } from './wrapped';
 
 /** Height of a 24-line terminal, minus one line for the closing replay command. */
 const LINES_MAX = 23;
@@ -13,7 +13,7 @@ const LINES_MAX = 23;
 const WRAPPED_MAX = 3;
 
 /** One run's event at the point of divergence, with its causes. */
-export interface SideSeen {
+export interface DivergencePoint {
   /** Undefined if this run had already ended. */
   readonly event: SimulationEvent | undefined;
   /** The formatted causal chain, latest first. */
@@ -32,27 +32,27 @@ interface List {
  * @param id id of the first event that differs
  * @param checks one line per check whose verdict differs
  */
-export function comparison(
+export function formatRunDiff(
   title: string,
   id: number,
-  sides: Readonly<Record<Side, SideSeen>>,
-  consequences: Consequences,
+  sides: Readonly<Record<Side, DivergencePoint>>,
+  consequences: OutcomeDiff,
   checks: readonly string[],
 ): string[] {
   const { a, b } = sides;
   const head = [
-    ...shortened(title),
+    ...wrapAndTruncate(title),
     '',
     `The runs diverge at event ${id}:`,
-    happened('A', a),
-    happened('B', b),
+    describeSide('A', a),
+    describeSide('B', b),
     ...(isAlike(a, b) ? ['  (the events differ in their payload or their cause)'] : []),
   ];
   const counts = consequences.counts().map(([kind, x, y]) => `${kind} ${x} vs ${y}`);
   const middle = [
     ...(counts.length === 0
       ? []
-      : shortened(`Event counts from there on, A vs B: ${counts.join(', ')}`)),
+      : wrapAndTruncate(`Event counts from there on, A vs B: ${counts.join(', ')}`)),
     ...(consequences.leftOut > 0 ? [`${consequences.leftOut} outcomes were not compared.`] : []),
   ];
   const only = [
@@ -64,7 +64,7 @@ export function comparison(
   const before = causesOf(a, b);
   const lists = [...before, ...only, ...verdictsOf(checks)];
   const fixed = head.length + middle.length + lists.length + 2;
-  const shown = inRoom(lists, LINES_MAX - fixed);
+  const shown = fitLists(lists, LINES_MAX - fixed);
   return [
     ...head,
     ...shown.slice(0, before.length).flat(),
@@ -77,26 +77,32 @@ export function comparison(
 
 function verdictsOf(checks: readonly string[]): List[] {
   if (checks.length === 0) return [];
-  const lines = checks.map((line) => clipped(onOneLine(`  ${line}`), ''));
+  const lines = checks.map((line) => truncateLine(escapeControlCharacters(`  ${line}`), ''));
   return [{ title: 'Checks with different results:', lines }];
 }
 
-function happened(name: string, { event, plan }: SideSeen): string {
+function describeSide(name: string, { event, plan }: DivergencePoint): string {
   if (event === undefined) return `  ${name}: the run had ended`;
-  const what = `  ${name}: ${whatHappened(event, plan)}`;
-  return clipped(onOneLine(what), ` at ${timeOf(event.time, plan)}${byStep(event, plan)}`);
+  const what = `  ${name}: ${describeEvent(event, plan)}`;
+  return truncateLine(
+    escapeControlCharacters(what),
+    ` at ${timeOf(event.time, plan)}${formatStepSuffix(event, plan)}`,
+  );
 }
 
 /** True if the two events have the same description, although they differ. */
-function isAlike(a: SideSeen, b: SideSeen): boolean {
+function isAlike(a: DivergencePoint, b: DivergencePoint): boolean {
   if (a.event === undefined || b.event === undefined) return false;
-  return happened('', a) === happened('', b);
+  return describeSide('', a) === describeSide('', b);
 }
 
-function causesOf(a: SideSeen, b: SideSeen): List[] {
-  const list = (title: string, { chain }: SideSeen): List => {
+function causesOf(a: DivergencePoint, b: DivergencePoint): List[] {
+  const list = (title: string, { chain }: DivergencePoint): List => {
     const lines = chain.length === 0 ? ['none: scheduled by the scenario'] : chain;
-    return { title, lines: lines.map((line) => clipped(onOneLine(`  ${line}`), '')) };
+    return {
+      title,
+      lines: lines.map((line) => truncateLine(escapeControlCharacters(`  ${line}`), '')),
+    };
   };
   if (a.chain.join() === b.chain.join()) return [list('Causal chain in both runs:', a)];
   return [list('Causal chain in A:', a), list('Causal chain in B:', b)];
@@ -104,33 +110,36 @@ function causesOf(a: SideSeen, b: SideSeen): List[] {
 
 function onlyIn(
   side: Side,
-  sides: Readonly<Record<Side, SideSeen>>,
-  consequences: Consequences,
+  sides: Readonly<Record<Side, DivergencePoint>>,
+  consequences: OutcomeDiff,
 ): string[] {
   const { plan } = sides[side];
   return consequences.only(side).map((event) => {
-    const end = ` at ${timeOf(event.time, plan)} (event ${event.id}${byStep(event, plan)})`;
-    return clipped(onOneLine(`  ${whatHappened(event, plan)}`), onOneLine(end));
+    const end = ` at ${timeOf(event.time, plan)} (event ${event.id}${formatStepSuffix(event, plan)})`;
+    return truncateLine(
+      escapeControlCharacters(`  ${describeEvent(event, plan)}`),
+      escapeControlCharacters(end),
+    );
   });
 }
 
 /** Wraps a line and truncates the result to `WRAPPED_MAX` lines. */
-function shortened(line: string): string[] {
-  const lines = wrapped(onOneLine(line));
+function wrapAndTruncate(line: string): string[] {
+  const lines = wrapLine(escapeControlCharacters(line));
   if (lines.length <= WRAPPED_MAX) return lines;
-  return [...lines.slice(0, WRAPPED_MAX - 1), clipped(`${lines[WRAPPED_MAX - 1]!} ...`, '')];
+  return [...lines.slice(0, WRAPPED_MAX - 1), truncateLine(`${lines[WRAPPED_MAX - 1]!} ...`, '')];
 }
 
 /**
  * Shares `room` lines evenly among the lists. A truncated list ends with a count of omitted lines.
  */
-function inRoom(lists: readonly List[], room: number): string[][] {
+function fitLists(lists: readonly List[], room: number): string[][] {
   const shares = lists.map(() => 0);
   for (let left = room; left > 0;) {
-    const hungry = lists.flatMap(({ lines }, i) => (shares[i]! < lines.length ? i : []));
-    if (hungry.length === 0) break;
-    for (const i of hungry.slice(0, left)) shares[i]!++;
-    left -= Math.min(left, hungry.length);
+    const unfilled = lists.flatMap(({ lines }, i) => (shares[i]! < lines.length ? i : []));
+    if (unfilled.length === 0) break;
+    for (const i of unfilled.slice(0, left)) shares[i]!++;
+    left -= Math.min(left, unfilled.length);
   }
   return lists.map(({ title, lines }, i) => {
     const share = shares[i]!;

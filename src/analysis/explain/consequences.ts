@@ -1,9 +1,9 @@
 /** Finds the outcome events that differ between two runs after they diverge. */
 
-import { type SimulationEvent, eventOf } from '../../history/event';
+import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/events';
-import { canonical } from '../../history/canonical';
+import { canonicalJson } from '../../history/canonical';
 
 /** Maximum number of distinct outcomes compared. Further outcomes are only counted by kind. */
 const OUTCOMES_MAX = 200_000;
@@ -12,13 +12,13 @@ const OUTCOMES_MAX = 200_000;
 export type Side = 'a' | 'b';
 
 /** A group of events that are equal except for their id, time and cause. */
-interface Alike {
+interface OutcomeGroup {
   readonly first: SimulationEvent;
   readonly times: Record<Side, number>;
 }
 
-export class Consequences {
-  private readonly alike = new Map<string, Alike>();
+export class OutcomeDiff {
+  private readonly groups = new Map<string, OutcomeGroup>();
   private readonly kinds = new Map<string, Record<Side, number>>();
   /** Number of events not compared because the limit was reached. */
   leftOut = 0;
@@ -40,7 +40,7 @@ export class Consequences {
   /** Returns the events that occurred only in this run, or more often in it, oldest first. */
   only(side: Side): SimulationEvent[] {
     const other = side === 'a' ? 'b' : 'a';
-    const found = [...this.alike.values()].filter(({ times }) => times[side] > times[other]);
+    const found = [...this.groups.values()].filter(({ times }) => times[side] > times[other]);
     return found.map(({ first }) => first).sort((x, y) => x.time - y.time || x.id - y.id);
   }
 
@@ -56,16 +56,16 @@ export class Consequences {
     const ofKind = this.kinds.get(kind) ?? { a: 0, b: 0 };
     ofKind[side]++;
     this.kinds.set(kind, ofKind);
-    const event = eventOf(view);
+    const event = toSimulationEvent(view);
     const { id: _id, time: _time, cause: _cause, ...what } = event;
-    const key = canonical(what);
-    const known = this.alike.get(key);
+    const key = canonicalJson(what);
+    const known = this.groups.get(key);
     if (known !== undefined) known.times[side]++;
-    else if (this.alike.size >= OUTCOMES_MAX) this.leftOut++;
+    else if (this.groups.size >= OUTCOMES_MAX) this.leftOut++;
     else {
       const times = { a: 0, b: 0 };
       times[side] = 1;
-      this.alike.set(key, { first: event, times });
+      this.groups.set(key, { first: event, times });
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Renders a space-time diagram as plain text, with one column per node and one row per tick. */
 
-import { cropped } from './cropped';
-import type { Drawing, Mark } from './explained';
+import { cropDiagram } from './cropped';
+import type { Drawing, DiagramMark } from './explained';
 import { timeOf } from './times';
 import { WIDTH } from './wrapped';
 
@@ -11,7 +11,7 @@ const CELL_MAX = 14;
 const TIME_WIDTH_MIN = 8;
 
 /** Legend entries, keyed by the first character of a mark. */
-const SIGNS: Readonly<Record<string, string>> = {
+const LEGEND: Readonly<Record<string, string>> = {
   '<': '<3 received from n3',
   '>': '>3 sent to n3',
   x: 'x3 message to n3 lost',
@@ -27,13 +27,16 @@ const SIGNS: Readonly<Record<string, string>> = {
 /** Suffix of a truncated cell. */
 const MORE = ' ..';
 
-export function diagram(drawing: Drawing): string[] {
+export function renderDiagram(drawing: Drawing): string[] {
   const { nodes, marks, stateAt, tickMicros } = drawing;
   const {
     nodes: columns,
     marks: shown,
     ticks: chosen,
-  } = cropped({ nodes, marks }, (all) => LINES_MAX - 1 - legendOf(all, true, all.length).length);
+  } = cropDiagram(
+    { nodes, marks },
+    (all) => LINES_MAX - 1 - legendOf(all, true, all.length).length,
+  );
   const isTimed = tickMicros !== undefined;
   const labels = chosen.map((tick) => (isTimed ? timeOf(tick, drawing) : String(tick)));
   const timeWidth = Math.max(TIME_WIDTH_MIN, ...labels.map((label) => label.length + 2));
@@ -50,13 +53,13 @@ export function diagram(drawing: Drawing): string[] {
     return `${label.padEnd(timeWidth)}${padded}`.trimEnd();
   });
   const drawn = shown.filter(({ time }) => chosen.includes(time));
-  const isCut = rows.some((row) => row.cells.some((cell) => cell.endsWith(MORE)));
+  const isTruncated = rows.some((row) => row.cells.some((cell) => cell.endsWith(MORE)));
   const leftOut = new Set(shown.map(({ time }) => time)).size - chosen.length;
-  return [...lines, ...legendOf(drawn, isCut, leftOut)];
+  return [...lines, ...legendOf(drawn, isTruncated, leftOut)];
 }
 
 /** Orders marks by descending weight, so that truncation drops the least important ones. */
-function cellOf(marks: readonly Mark[], width: number): string {
+function cellOf(marks: readonly DiagramMark[], width: number): string {
   const texts = [...marks].sort((a, b) => b.weight - a.weight).map(({ text }) => text);
   const whole = texts.join(' ');
   if (whole.length <= width) return whole;
@@ -69,11 +72,13 @@ function cellOf(marks: readonly Mark[], width: number): string {
   return `${cell}${MORE}`;
 }
 
-function legendOf(marks: readonly Mark[], isCut: boolean, leftOut: number): string[] {
-  const used = Object.keys(SIGNS).filter((sign) => marks.some(({ text }) => text.startsWith(sign)));
+function legendOf(marks: readonly DiagramMark[], isTruncated: boolean, leftOut: number): string[] {
+  const used = Object.keys(LEGEND).filter((sign) =>
+    marks.some(({ text }) => text.startsWith(sign)),
+  );
   const parts = [
-    ...used.map((sign) => SIGNS[sign]!),
-    ...(isCut ? ['.. more events'] : []),
+    ...used.map((sign) => LEGEND[sign]!),
+    ...(isTruncated ? ['.. more events'] : []),
     ...(leftOut > 0 ? [`${leftOut} row${leftOut === 1 ? '' : 's'} omitted`] : []),
   ];
   const lines: string[] = [];

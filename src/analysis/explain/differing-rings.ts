@@ -2,17 +2,17 @@
 
 import type { RingChangedEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
-import type { Mark, Part, Context } from './explained';
-import { listed } from './listed';
+import type { DiagramMark, Section, ExplainContext } from './explained';
+import { joinWithAnd } from './listed';
 import type { Attempt } from './operation-story';
-import { RingsOfNodes } from './rings-of-nodes';
+import { RingHistory } from './rings-of-nodes';
 import { eventTimeOf, timeOf } from './times';
 
 /** An operation name, such as `read`, and one of its attempts. */
-export type Asked = readonly [operation: string, attempt: Attempt];
+export type NamedAttempt = readonly [operation: string, attempt: Attempt];
 
-export class DifferingRings {
-  private readonly rings = new RingsOfNodes();
+export class RingMismatch {
+  private readonly rings = new RingHistory();
 
   on(event: EventView): void {
     this.rings.on(event);
@@ -22,17 +22,17 @@ export class DifferingRings {
    * The section is empty if both used the same replicas, or if sloppy quorums can explain the
    * difference.
    */
-  part(asked: readonly Asked[], context: Context): Part {
-    const lines = areOfOtherRings(asked, context)
-      ? asked.map(([operation, attempt]) => this.askedInWords(operation, attempt, context))
+  section(asked: readonly NamedAttempt[], context: ExplainContext): Section {
+    const lines = usedDifferentRings(asked, context)
+      ? asked.map(([operation, attempt]) => this.describeRingUsed(operation, attempt, context))
       : [];
     return { title: 'The coordinators used different rings:', lines };
   }
 
   /** Marks when each coordinator switched to the ring that it used. */
-  marks(asked: readonly Asked[], context: Context): Mark[] {
-    if (!areOfOtherRings(asked, context)) return [];
-    return asked.flatMap(([, attempt]): Mark[] => {
+  marks(asked: readonly NamedAttempt[], context: ExplainContext): DiagramMark[] {
+    if (!usedDifferentRings(asked, context)) return [];
+    return asked.flatMap(([, attempt]): DiagramMark[] => {
       const change = this.changeBefore(attempt);
       if (change === undefined) return [];
       const { time, node, epoch } = change;
@@ -40,15 +40,19 @@ export class DifferingRings {
     });
   }
 
-  private askedInWords(operation: string, attempt: Attempt, { scenario }: Context): string {
+  private describeRingUsed(
+    operation: string,
+    attempt: Attempt,
+    { scenario }: ExplainContext,
+  ): string {
     const { coordinator, time } = attempt;
-    const asked = `${coordinator} sent the ${operation} to ${listed(askedIn(attempt))} at ${timeOf(time, scenario)}`;
+    const asked = `${coordinator} sent the ${operation} to ${joinWithAnd(contactedReplicas(attempt))} at ${timeOf(time, scenario)}`;
     if (scenario.cluster.ring.policy === 'auto')
       return `${asked}, using the ring derived from its own membership view.`;
     const change = this.changeBefore(attempt);
     if (change === undefined) return `${asked}, using the initial ring.`;
     const adopted = `which it adopted at ${eventTimeOf(change, scenario)}`;
-    return `${asked}, using ring epoch ${change.epoch}, ${adopted}. That ring has ${ownersInWords(change)}.`;
+    return `${asked}, using ring epoch ${change.epoch}, ${adopted}. That ring has ${describeOwners(change)}.`;
   }
 
   /** Returns undefined if the coordinator used the initial ring or one derived from its view. */
@@ -57,18 +61,18 @@ export class DifferingRings {
   }
 }
 
-function areOfOtherRings(asked: readonly Asked[], { scenario }: Context): boolean {
+function usedDifferentRings(asked: readonly NamedAttempt[], { scenario }: ExplainContext): boolean {
   if (scenario.cluster.store?.quorum === 'sloppy') return false;
-  return new Set(asked.map(([, attempt]) => askedIn(attempt).sort().join())).size > 1;
+  return new Set(asked.map(([, attempt]) => contactedReplicas(attempt).sort().join())).size > 1;
 }
 
-function askedIn({ parts }: Attempt): string[] {
-  return parts.map(({ request: { to } }) => to);
+function contactedReplicas({ exchanges }: Attempt): string[] {
+  return exchanges.map(({ request: { to } }) => to);
 }
 
-function ownersInWords({ added, taken, moving }: RingChangedEvent): string {
-  const more = added.length === 0 ? '' : ` plus ${listed(added)}`;
-  const less = taken.length === 0 ? '' : ` minus ${listed(taken)}`;
+function describeOwners({ added, taken, moving }: RingChangedEvent): string {
+  const more = added.length === 0 ? '' : ` plus ${joinWithAnd(added)}`;
+  const less = taken.length === 0 ? '' : ` minus ${joinWithAnd(taken)}`;
   const [first] = moving;
   const under = first === undefined ? '' : `; ${first} is being added or removed`;
   return `the initial owners${less}${more}${under}`;

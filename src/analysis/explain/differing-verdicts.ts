@@ -5,7 +5,7 @@ import type { Verdict } from '../../history/verdict';
 
 type Finished = ReturnType<RunChecks['finish']>;
 
-const WORDS: Readonly<Record<Verdict['verdict'], string>> = {
+const VERDICT_LABELS: Readonly<Record<Verdict['verdict'], string>> = {
   pass: 'passed',
   fail: 'failed',
   unknown: 'was undecided',
@@ -20,12 +20,12 @@ export function differingVerdicts(a: Finished, b: Finished): string[] {
     const worse = [inA, inB].find((verdict) => verdict !== undefined && verdict.verdict !== 'pass');
     const why = worse === undefined ? '' : `: ${worse.reason}`;
     const check = (inA ?? inB)!.check;
-    return [`${check} ${wordOf(inA)} in A, ${wordOf(inB)} in B${why}`];
+    return [`${check} ${formatVerdict(inA)} in A, ${formatVerdict(inB)} in B${why}`];
   });
 }
 
-function wordOf(verdict: Verdict | undefined): string {
-  return verdict === undefined ? 'was not run' : WORDS[verdict.verdict];
+function formatVerdict(verdict: Verdict | undefined): string {
+  return verdict === undefined ? 'was not run' : VERDICT_LABELS[verdict.verdict];
 }
 
 /**

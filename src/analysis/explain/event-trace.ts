@@ -3,15 +3,15 @@
  * times, and forwards events to the explainer.
  */
 
-import { type EventKind, eventOf, type SimulationEvent } from '../../history/event';
+import { type EventKind, toSimulationEvent, type SimulationEvent } from '../../history/event';
 import { EVENT_LEVELS } from '../../history/history';
 import type { Address } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
 import { SendOrder } from '../../simulation/send-order';
-import type { Change } from './active-changes';
+import type { FaultStart } from './active-changes';
 
 /** Receives every event of the second pass. */
-export interface Watcher {
+export interface TraceObserver {
   /**
    * @param sendOrder for a `sent` event, returns the message's 0-based index on its link in that
    * tick
@@ -20,10 +20,10 @@ export interface Watcher {
 }
 
 /** Number of causes retained from the latest and the earliest end of a long chain. */
-const NEAREST = 400;
-const FIRST = 20;
-const LIVES_KEPT = 4;
-const LIFE: readonly EventKind[] = [
+const LATEST_RETAINED = 400;
+const EARLIEST_RETAINED = 20;
+const LIFECYCLE_EVENTS_MAX = 4;
+const LIFECYCLE_KINDS: readonly EventKind[] = [
   'started',
   'crashed',
   'stopped',
@@ -38,8 +38,8 @@ export class EventTrace implements EventSink {
   /** Events of the causal chain by id, omitting the middle of a long chain. */
   readonly causes = new Map<number, SimulationEvent>();
   /** When each link, clock or disk fault took effect, by step id. */
-  readonly changes = new Map<string, Change>();
-  private readonly lives = new Map<Address, SimulationEvent[]>();
+  readonly changes = new Map<string, FaultStart>();
+  private readonly lifecycles = new Map<Address, SimulationEvent[]>();
   private readonly wanted: ReadonlySet<number>;
   private readonly order = new SendOrder();
   private readonly sendOrder = () => this.order.ofLast();
@@ -50,13 +50,13 @@ export class EventTrace implements EventSink {
    */
   constructor(
     readonly chain: readonly number[],
-    private readonly watcher: Watcher,
+    private readonly watcher: TraceObserver,
     readonly last = chain[0]!,
   ) {
     const kept =
-      chain.length <= NEAREST + FIRST
+      chain.length <= LATEST_RETAINED + EARLIEST_RETAINED
         ? chain
-        : [...chain.slice(0, NEAREST), ...chain.slice(-FIRST)];
+        : [...chain.slice(0, LATEST_RETAINED), ...chain.slice(-EARLIEST_RETAINED)];
     this.wanted = new Set(kept);
   }
 
@@ -66,13 +66,13 @@ export class EventTrace implements EventSink {
   on(event: EventView): void {
     if (this.isComplete) return;
     const { id, kind, node, time } = event;
-    if (this.wanted.has(id)) this.causes.set(id, eventOf(event));
+    if (this.wanted.has(id)) this.causes.set(id, toSimulationEvent(event));
     if (kind === 'sent') this.order.add(node, event.a, time);
-    else if ((LIFE as readonly string[]).includes(kind)) {
-      const lives = this.lives.get(node) ?? [];
-      lives.push(eventOf(event));
-      if (lives.length > LIVES_KEPT) lives.shift();
-      this.lives.set(node, lives);
+    else if ((LIFECYCLE_KINDS as readonly string[]).includes(kind)) {
+      const lifecycles = this.lifecycles.get(node) ?? [];
+      lifecycles.push(toSimulationEvent(event));
+      if (lifecycles.length > LIFECYCLE_EVENTS_MAX) lifecycles.shift();
+      this.lifecycles.set(node, lifecycles);
     } else if (kind === 'changed') {
       const { step } = event.data as { readonly step: string };
       // A step that affects several nodes records one event per node; keep the first.
@@ -83,7 +83,7 @@ export class EventTrace implements EventSink {
   }
 
   /** Returns a node's most recent lifecycle events, oldest first. */
-  livesOf(node: Address): readonly SimulationEvent[] {
-    return this.lives.get(node) ?? [];
+  lifecycleOf(node: Address): readonly SimulationEvent[] {
+    return this.lifecycles.get(node) ?? [];
   }
 }

@@ -2,31 +2,31 @@
 
 import { RunChecks } from '../checks/run-checks';
 import type { Verdict } from '../../history/verdict';
-import { Views } from '../checks/views';
-import type { LifeEvent, MemberEvent } from '../../history/event';
+import { ViewTracker } from '../checks/views';
+import type { LifecycleEvent, MemberEvent } from '../../history/event';
 import { type Address, nodeName } from '../../node/address';
-import { onOneLine } from '../../scenario/input-error';
+import { escapeControlCharacters } from '../../scenario/input-error';
 import { PAIRS_NODES_MAX } from '../../scenario/expectation';
 import type { Scenario } from '../../scenario/scenario';
 import type { CheckOptions } from '../../scenario/shapes';
 import { explainEvent, explainWith, firstPass, type Passes } from './explain-event';
-import type { Told } from './explained';
+import type { RenderedExplanation } from './explained';
 import { explainReplicas } from './explain-replicas';
-import { newsWordsOf } from './news-words';
-import { Origins } from './origins';
-import { Senders } from './senders';
-import type { Ended } from './stale-read';
-import { StaysAway } from './stays-away';
-import { StillInView } from './still-in-view';
-import { Unanswered } from './unanswered';
-import { wrapped } from './wrapped';
+import { detectorTraitsOf } from './news-words';
+import { ValueOrigins } from './origins';
+import { MessageLoadCounter } from './senders';
+import type { OperationEndEvent } from './stale-read';
+import { MissingMemberExplainer } from './stays-away';
+import { UndetectedFailureExplainer } from './still-in-view';
+import { UnansweredOperations } from './unanswered';
+import { wrapLine } from './wrapped';
 
 /** A verdict together with its explanation. */
-export interface ExplainedVerdict extends Told {
+export interface ExplainedVerdict extends RenderedExplanation {
   readonly verdict: Verdict;
 }
 
-const NOTHING: Told = { lines: [] };
+const NOTHING: RenderedExplanation = { lines: [] };
 
 /**
  * Explains every failed or undecided verdict of the named check. If all passed, returns the first
@@ -40,7 +40,7 @@ export function* explainCheck(
   about?: Address,
 ): Passes<readonly ExplainedVerdict[] | { readonly names: readonly string[] }> {
   const checks = new RunChecks(scenario);
-  const views = new Views();
+  const views = new ViewTracker();
   const pairs = scenario.cluster.nodes > PAIRS_NODES_MAX ? [] : [views];
   const run = yield { sinks: [...checks.sinks, ...pairs], isEnough: () => false };
   const { verdicts, expected } = checks.finish(run);
@@ -53,55 +53,56 @@ export function* explainCheck(
   const failing = named.filter(({ verdict }) => verdict.verdict !== 'pass');
   const explained: ExplainedVerdict[] = [];
   for (const { verdict, expectation } of failing.length > 0 ? failing : named.slice(0, 1)) {
-    const isOfAnswers = expectation?.check === 'availability' && verdict.verdict !== 'pass';
-    const told = isOfAnswers
-      ? yield* unanswered(scenario, expectation)
-      : yield* toldOf(verdict, scenario, views, run.counts.events, about);
-    explained.push({ verdict, ...told });
+    const isAvailabilityFailure =
+      expectation?.check === 'availability' && verdict.verdict !== 'pass';
+    const explanation = isAvailabilityFailure
+      ? yield* explainAvailability(scenario, expectation)
+      : yield* explainVerdict(verdict, scenario, views, run.counts.events, about);
+    explained.push({ verdict, ...explanation });
   }
   return explained;
 }
 
-function* toldOf(
+function* explainVerdict(
   verdict: Verdict,
   scenario: Scenario,
-  views: Views,
+  views: ViewTracker,
   events: number,
   about: Address | undefined,
-): Passes<Told> {
+): Passes<RenderedExplanation> {
   const { check } = verdict;
   if (verdict.verdict === 'pass') return NOTHING;
   if (check === 'messageLoad') {
-    const senders = new Senders();
+    const senders = new MessageLoadCounter();
     yield { sinks: [senders], isEnough: () => false };
-    return { lines: senders.lines().flatMap(wrapped) };
+    return { lines: senders.lines().flatMap(wrapLine) };
   }
   if (check === 'replicasAgree') {
     const differ = yield* explainReplicas(scenario, events);
     if (differ !== undefined) return differ;
   }
-  const failure = about === undefined ? undefined : views.lives.get(about)?.changedBy;
+  const failure = about === undefined ? undefined : views.boots.get(about)?.changedBy;
   const [first, ...others] = new Set(failure === undefined ? verdict.evidence : [failure]);
-  const away = check === 'viewsAgree' ? firstAway(views, about) : undefined;
-  const isOfViews = check === 'failedRemoved' || check === 'viewsAgree';
-  const observer = isOfViews ? observerOf(views, first) : undefined;
+  const missing = check === 'viewsAgree' ? findMissingMember(views, about) : undefined;
+  const isMembershipCheck = check === 'failedRemoved' || check === 'viewsAgree';
+  const observer = isMembershipCheck ? findStaleObserver(views, first) : undefined;
   const found =
-    away !== undefined
-      ? yield* staysAway(scenario, away, events)
+    missing !== undefined
+      ? yield* explainMissingMember(scenario, missing, events)
       : first === undefined || observer === undefined
-        ? yield* eventTold(scenario, first)
-        : yield* stillInView(scenario, first, observer, events);
+        ? yield* explainEvidence(scenario, first)
+        : yield* explainUndetectedFailure(scenario, first, observer, events);
   const lines = [
     ...found.lines,
     ...(check === 'readsWereWritten' ? yield* originLines(scenario, first) : []),
   ];
   if (others.length === 0) return { ...found, lines };
   const which = others.length === 1 ? 'event' : 'events';
-  const said = `Related ${which}: ${others.join(', ')}. Use --event ID for details.`;
-  return { ...found, lines: [...lines, '', ...wrapped(said)] };
+  const relatedEvents = `Related ${which}: ${others.join(', ')}. Use --event ID for details.`;
+  return { ...found, lines: [...lines, '', ...wrapLine(relatedEvents)] };
 }
 
-function* eventTold(scenario: Scenario, id: number | undefined): Passes<Told> {
+function* explainEvidence(scenario: Scenario, id: number | undefined): Passes<RenderedExplanation> {
   if (id === undefined) return NOTHING;
   const found = yield* explainEvent(scenario, id);
   return 'lines' in found ? found : NOTHING;
@@ -112,22 +113,25 @@ function* originLines(scenario: Scenario, read: number | undefined): Passes<read
   if (read === undefined) return [];
   const { event } = yield* firstPass(scenario, read, []);
   if (event === undefined) return [];
-  const origins = new Origins(event as Ended, scenario);
+  const origins = new ValueOrigins(event as OperationEndEvent, scenario);
   yield { sinks: [origins], isEnough: () => origins.isOver };
-  return ['', 'Where each replica got its value:', ...origins.lines().flatMap(wrapped)];
+  return ['', 'Where each replica got its value:', ...origins.lines().flatMap(wrapLine)];
 }
 
-function* unanswered(scenario: Scenario, options: CheckOptions['availability']): Passes<Told> {
-  const operations = new Unanswered(options);
+function* explainAvailability(
+  scenario: Scenario,
+  options: CheckOptions['availability'],
+): Passes<RenderedExplanation> {
+  const operations = new UnansweredOperations(options);
   yield { sinks: [operations.sink], isEnough: () => false };
   const [first] = operations.first;
-  const told = yield* eventTold(scenario, first?.id);
-  const all = operations.lines(scenario).map(onOneLine).flatMap(wrapped);
-  return { ...told, lines: [...told.lines, '', ...all] };
+  const explanation = yield* explainEvidence(scenario, first?.id);
+  const all = operations.lines(scenario).map(escapeControlCharacters).flatMap(wrapLine);
+  return { ...explanation, lines: [...explanation.lines, '', ...all] };
 }
 
 /** A live member that is missing from an observer's view. `since` is an event id. */
-interface Away {
+interface MissingMember {
   readonly observer: Address;
   readonly member: Address;
   readonly since: number;
@@ -137,52 +141,55 @@ interface Away {
  * Finds the first live member that is missing from some node's view at the end of the run.
  * @param about if given, only this member is considered
  */
-function firstAway(views: Views, about: Address | undefined): Away | undefined {
+function findMissingMember(
+  views: ViewTracker,
+  about: Address | undefined,
+): MissingMember | undefined {
   const up = views.up();
   for (const observer of up) {
-    const { view } = views.lives.get(observer)!;
+    const { view } = views.boots.get(observer)!;
     const member = up.find((node) => !view.has(node) && (about ?? node) === node);
     if (member !== undefined)
-      return { observer, member, since: views.apartSince(observer, member) };
+      return { observer, member, since: views.missingSince(observer, member) };
   }
   return undefined;
 }
 
 /** @param events total number of events in the run, so that the pass runs to the end */
-function* staysAway(
+function* explainMissingMember(
   scenario: Scenario,
-  { observer, member, since }: Away,
+  { observer, member, since }: MissingMember,
   events: number,
-): Passes<Told> {
+): Passes<RenderedExplanation> {
   const ancestry = yield* firstPass(scenario, since, []);
-  const event = ancestry.event as LifeEvent | MemberEvent;
-  const explainer = new StaysAway(event, nodeName(observer), nodeName(member));
+  const event = ancestry.event as LifecycleEvent | MemberEvent;
+  const explainer = new MissingMemberExplainer(event, nodeName(observer), nodeName(member));
   return yield* explainWith(scenario, event, ancestry, explainer, events);
 }
 
 /**
  * Finds the first node whose final view still contains the node that went down in event `failure`.
  */
-function observerOf(views: Views, failure: number | undefined): Address | undefined {
-  for (const [node, { failedAt, changedBy }] of views.lives) {
+function findStaleObserver(views: ViewTracker, failure: number | undefined): Address | undefined {
+  for (const [node, { failedAt, changedBy }] of views.boots) {
     if (failedAt === undefined || changedBy !== failure) continue;
-    return views.up().find((one) => views.lives.get(one)!.view.has(node));
+    return views.up().find((one) => views.boots.get(one)!.view.has(node));
   }
   return undefined;
 }
 
 /** @param events total number of events in the run, so that the pass runs to the end */
-function* stillInView(
+function* explainUndetectedFailure(
   scenario: Scenario,
   failure: number,
   observer: Address,
   events: number,
-): Passes<Told> {
+): Passes<RenderedExplanation> {
   const ancestry = yield* firstPass(scenario, failure, []);
-  const explainer = new StillInView(
-    ancestry.event as LifeEvent,
+  const explainer = new UndetectedFailureExplainer(
+    ancestry.event as LifecycleEvent,
     nodeName(observer),
-    newsWordsOf(scenario),
+    detectorTraitsOf(scenario),
   );
   return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, events);
 }

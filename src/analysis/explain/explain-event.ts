@@ -5,16 +5,16 @@
 
 import type { RunRecord } from '../../history/run';
 import { earlyExpiryTicks } from '../checks/early-expiry';
-import { Ledger } from '../checks/ledger';
+import { StaleReadDetector } from '../checks/ledger';
 import type { SimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/scenario';
 import type { EventSink } from '../../node/events';
 import { Ancestry } from './ancestry';
-import type { Explainer, Told } from './explained';
+import type { Explainer, RenderedExplanation } from './explained';
 import { Explanation } from './explanation';
-import { KeptHints } from './kept-hints';
+import { HintTracker } from './kept-hints';
 import { explainerFor, roundsToKeep } from './explainers';
-import { type Ended, StaleRead } from './stale-read';
+import { type OperationEndEvent, StaleReadExplainer } from './stale-read';
 
 /** A request to replay the scenario with these sinks attached until `isEnough` returns true. */
 export interface Pass {
@@ -29,28 +29,32 @@ export type Passes<T> = Generator<Pass, T, RunRecord>;
 export function* explainEvent(
   scenario: Scenario,
   id: number,
-): Passes<Told | { readonly events: number }> {
-  const ledger = new Ledger(earlyExpiryTicks(scenario));
+): Passes<RenderedExplanation | { readonly events: number }> {
+  const ledger = new StaleReadDetector(earlyExpiryTicks(scenario));
   const ancestry = yield* firstPass(scenario, id, [ledger]);
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };
   const stale = ledger.staleReads.find((read) => read.event === id);
   // `ruledOutBy` is 0 if the value was never written, so there is no newer write to explain.
-  const newer = stale === undefined || stale.ruledOutBy === 0 ? undefined : stale.ruledOutBy;
-  const kept = 'key' in event ? yield* keptHints(scenario, event.key) : undefined;
+  const newer = stale === undefined || stale.supersededBy === 0 ? undefined : stale.supersededBy;
+  const hintTracker = 'key' in event ? yield* collectHints(scenario, event.key) : undefined;
   const explainer =
     newer === undefined
-      ? explainerFor(scenario, ancestry, kept)
-      : new StaleRead(event as Ended, (yield* firstPass(scenario, newer, [])).event as Ended, kept);
+      ? explainerFor(scenario, ancestry, hintTracker)
+      : new StaleReadExplainer(
+          event as OperationEndEvent,
+          (yield* firstPass(scenario, newer, [])).event as OperationEndEvent,
+          hintTracker,
+        );
   return yield* explainWith(scenario, event, ancestry, explainer);
 }
 
 /** Collects the hints stored for a key. Returns undefined if hinted handoff is disabled. */
-export function* keptHints(scenario: Scenario, key: string): Passes<KeptHints | undefined> {
+export function* collectHints(scenario: Scenario, key: string): Passes<HintTracker | undefined> {
   if (scenario.cluster.store?.hints === undefined) return undefined;
-  const kept = new KeptHints(key);
-  yield { sinks: [kept], isEnough: () => false };
-  return kept;
+  const hintTracker = new HintTracker(key);
+  yield { sinks: [hintTracker], isEnough: () => false };
+  return hintTracker;
 }
 
 /** Runs the second pass with the given explainer and renders the explanation. */
@@ -60,11 +64,11 @@ export function* explainWith(
   ancestry: Ancestry,
   explainer: Explainer,
   last = event.id,
-): Passes<Told> {
+): Passes<RenderedExplanation> {
   const explanation = new Explanation(scenario, event, ancestry.chain(), explainer, last);
   const { trace } = explanation;
   const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
-  return explanation.told(plan);
+  return explanation.render(plan);
 }
 
 /** Runs the first pass, which finds an event and the ids of its causes. */

@@ -1,33 +1,36 @@
 /** The passes that explain a failed `replicasAgree` check. */
 
-import { Folds } from '../checks/folds';
+import { SinkRegistry } from '../checks/folds';
 import { differingKeys } from '../checks/replicas-agree';
 import { nodeName } from '../../node/address';
 import { compareVersions } from '../../node/store/record';
 import type { Scenario } from '../../scenario/scenario';
-import type { Told } from './explained';
-import { explainWith, firstPass, keptHints, type Passes } from './explain-event';
+import type { RenderedExplanation } from './explained';
+import { explainWith, firstPass, collectHints, type Passes } from './explain-event';
 import { KeyHolders } from './key-holders';
-import { type Placing, ReplicasDiffer } from './replicas-differ';
-import type { Write } from './write-versions';
+import { type KeyPlacement, ReplicaDivergenceExplainer } from './replicas-differ';
+import type { RecordedWrite } from './write-versions';
 
 /**
  * Explains the first key whose replicas diverge. Returns undefined if there is no such key, or if
  * no event records the write of its newest version.
  * @param events total number of events in the run
  */
-export function* explainReplicas(scenario: Scenario, events: number): Passes<Told | undefined> {
+export function* explainReplicas(
+  scenario: Scenario,
+  events: number,
+): Passes<RenderedExplanation | undefined> {
   const { cluster } = scenario;
-  const folds = new Folds(cluster);
-  const copies = folds.copies(cluster.store?.replicas ?? 0);
-  const forgotten = folds.forgotten();
+  const folds = new SinkRegistry(cluster);
+  const copies = folds.replicaTracker(cluster.store?.replicas ?? 0);
+  const forgotten = folds.purgeTracker();
   yield { sinks: folds.sinks, isEnough: () => false };
   const keys = differingKeys(copies, forgotten);
   const [key] = keys;
   if (key === undefined) return undefined;
-  const replicas = copies.rightNodes(key);
-  const strays = copies.keepers(key).filter((node) => !replicas.includes(node));
-  const placing = {
+  const replicas = copies.liveReplicas(key);
+  const strays = copies.nodesStoring(key).filter((node) => !replicas.includes(node));
+  const placement = {
     key,
     keys: keys.length,
     replicas: replicas.map(nodeName),
@@ -35,16 +38,19 @@ export function* explainReplicas(scenario: Scenario, events: number): Passes<Tol
   };
   const holders = new KeyHolders(key);
   yield { sinks: [holders], isEnough: () => false };
-  const newest = newestOf(placing, holders);
+  const newest = newestOf(placement, holders);
   if (newest === undefined) return undefined;
-  const kept = yield* keptHints(scenario, key);
-  const explainer = new ReplicasDiffer(newest, placing, holders, kept);
+  const hintTracker = yield* collectHints(scenario, key);
+  const explainer = new ReplicaDivergenceExplainer(newest, placement, holders, hintTracker);
   const ancestry = yield* firstPass(scenario, newest.id, []);
   return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, events);
 }
 
 /** Finds the write that produced the newest version held by any of these nodes. */
-function newestOf({ replicas, strays }: Placing, holders: KeyHolders): Write | undefined {
+function newestOf(
+  { replicas, strays }: KeyPlacement,
+  holders: KeyHolders,
+): RecordedWrite | undefined {
   const versions = [...replicas, ...strays].flatMap((node) => {
     return holders.holdings.get(node)?.version ?? [];
   });

@@ -3,21 +3,21 @@
 import { asHeartbeat } from '../../node/membership/protocols';
 import type { Scenario } from '../../scenario/scenario';
 import type { Ancestry } from './ancestry';
-import { AwaitedAnswer } from './awaited-answer';
-import { AwaitedDelivery } from './awaited-delivery';
-import { AwaitedMessage } from './awaited-message';
-import { AwaitedNews } from './awaited-news';
-import { AwaitedReplies } from './awaited-replies';
-import { AwaitedRefutation } from './awaited-refutation';
-import type { Awaited, Explainer } from './explained';
-import type { KeptHints } from './kept-hints';
-import { hasProbes, newsWordsOf } from './news-words';
+import { ClientOutcomeExplainer } from './awaited-answer';
+import { HintExplainer } from './awaited-delivery';
+import { MessageLossExplainer } from './awaited-message';
+import { HeartbeatTimeoutExplainer } from './awaited-news';
+import { CoordinatorOutcomeExplainer } from './awaited-replies';
+import { SwimSuspicionExplainer } from './awaited-refutation';
+import type { EventAnalysis, Explainer } from './explained';
+import type { HintTracker } from './kept-hints';
+import { hasProbes, detectorTraitsOf } from './news-words';
 
 const ROUNDS_MAX = 10_000;
-const NOTHING: Awaited = { why: '', parts: [], marks: [], nodes: [] };
+const NOTHING: EventAnalysis = { why: '', parts: [], marks: [], nodes: [] };
 
 /** Used for events whose causal chain is the whole explanation. */
-export const NO_EXPLAINER: Explainer = { on: () => undefined, awaited: () => NOTHING };
+export const NO_EXPLAINER: Explainer = { on: () => undefined, analyze: () => NOTHING };
 
 /** Returns the number of silent gossip rounds after which a member is suspected and removed. */
 function roundsOf({ membership }: Scenario['cluster']): { suspect: number; remove: number } {
@@ -36,12 +36,12 @@ export function roundsToKeep({ cluster }: Scenario): number {
 
 /**
  * @param ancestry the result of a first pass that found the event
- * @param kept hints for the event's key, if hinted handoff is enabled
+ * @param hintTracker hints for the event's key, if hinted handoff is enabled
  */
 export function explainerFor(
   scenario: Scenario,
   ancestry: Ancestry,
-  kept: KeptHints | undefined,
+  hintTracker: HintTracker | undefined,
 ): Explainer {
   const { cluster } = scenario;
   const event = ancestry.event!;
@@ -49,29 +49,29 @@ export function explainerFor(
     case 'removed':
     case 'suspected': {
       const { membership } = cluster;
-      const words = newsWordsOf(scenario);
-      if (hasProbes(membership)) return new AwaitedRefutation(event, words);
-      if (words.isFirstHand) return new AwaitedNews(event, 0, words);
+      const traits = detectorTraitsOf(scenario);
+      if (hasProbes(membership)) return new SwimSuspicionExplainer(event, traits);
+      if (traits.usesDirectHeartbeats) return new HeartbeatTimeoutExplainer(event, 0, traits);
       if (asHeartbeat(membership) === undefined) return NO_EXPLAINER;
       const { suspect, remove } = roundsOf(cluster);
       const rounds = event.kind === 'removed' ? remove : suspect;
-      return new AwaitedNews(event, ancestry.roundBefore(rounds), words);
+      return new HeartbeatTimeoutExplainer(event, ancestry.roundBefore(rounds), traits);
     }
     case 'answered':
-      return new AwaitedAnswer(event, kept);
+      return new ClientOutcomeExplainer(event, hintTracker);
     case 'completed':
-      return new AwaitedReplies(event, kept);
+      return new CoordinatorOutcomeExplainer(event, hintTracker);
     case 'hinted':
     case 'hintDelivered':
     case 'hintExpired': {
-      const hint = kept?.of(event.id);
+      const hint = hintTracker?.of(event.id);
       return hint === undefined
         ? NO_EXPLAINER
-        : new AwaitedDelivery(event, hint, kept!.writeOf(hint));
+        : new HintExplainer(event, hint, hintTracker!.writeOf(hint));
     }
     case 'lost':
     case 'dropped':
-      return new AwaitedMessage(event);
+      return new MessageLossExplainer(event);
     default:
       return NO_EXPLAINER;
   }

@@ -5,20 +5,28 @@
 import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
 import { parseAddress } from '../../node/address';
-import { onOneLine } from '../../scenario/input-error';
+import { escapeControlCharacters } from '../../scenario/input-error';
 import type { Scenario } from '../../scenario/scenario';
-import { chainInWords } from './chain-words';
-import { changeInWords } from './change-words';
+import { formatCausalChain } from './chain-words';
+import { describeFault } from './change-words';
 import { EventTrace } from './event-trace';
-import { diagram } from './diagram';
-import type { Awaited, Context, Drawing, Explainer, Mark, Part, Told } from './explained';
-import { hintSign } from './hint-words';
-import { columnAt, LIFE_SIGNS, livesOf } from './node-state';
-import { ActiveChanges } from './active-changes';
-import { named } from './steps';
+import { renderDiagram } from './diagram';
+import type {
+  EventAnalysis,
+  ExplainContext,
+  Drawing,
+  Explainer,
+  DiagramMark,
+  Section,
+  RenderedExplanation,
+} from './explained';
+import { hintLabel } from './hint-words';
+import { columnAt, LIFECYCLE_LABELS, lifecycleOf } from './node-state';
+import { ActiveFaults } from './active-changes';
+import { formatStepName } from './steps';
 import { timeOf } from './times';
 import { formatHeadline } from './words';
-import { wrapped } from './wrapped';
+import { wrapLine } from './wrapped';
 
 const CHANGES_SHOWN = 5;
 /** Maximum number of causal chain events drawn in the diagram. */
@@ -43,38 +51,45 @@ export class Explanation {
   }
 
   /** @param plan the fault plan as resolved up to the end of the pass */
-  told(plan: RunRecord['plan']): Told {
+  render(plan: RunRecord['plan']): RenderedExplanation {
     const { event, trace, scenario } = this;
-    const changes = new ActiveChanges(plan, trace.changes);
+    const changes = new ActiveFaults(plan, trace.changes);
     const { tickMicros } = scenario;
-    const context: Context = { scenario, faults: plan.faults, tickMicros, trace, changes };
-    const awaited = this.explainer.awaited(context);
-    const nodes = this.nodesOf(awaited);
-    const title = `${formatHeadline(event, context)} ${awaited.why}`.trimEnd();
-    const parts: Part[] = [
-      { title: 'Active faults:', lines: this.standingInWords(context, nodes) },
+    const context: ExplainContext = { scenario, faults: plan.faults, tickMicros, trace, changes };
+    const analysis = this.explainer.analyze(context);
+    const nodes = this.nodesOf(analysis);
+    const title = `${formatHeadline(event, context)} ${analysis.why}`.trimEnd();
+    const parts: Section[] = [
+      { title: 'Active faults:', lines: this.describeActiveFaults(context, nodes) },
       {
         title: 'Causal chain, latest first:',
-        lines: chainInWords(trace.chain, trace.causes, context),
+        lines: formatCausalChain(trace.chain, trace.causes, context),
       },
     ];
-    const prose = [title, ...[...awaited.parts, ...parts].flatMap(titled)];
-    const text = prose.map(onOneLine).flatMap(wrapped);
+    const prose = [title, ...[...analysis.parts, ...parts].flatMap(formatSection)];
+    const text = prose.map(escapeControlCharacters).flatMap(wrapLine);
     if (nodes.length === 0) return { lines: text };
-    const drawing = this.drawingOf(awaited, nodes, context);
-    return { lines: [...text, '', ...diagram(drawing)], picture: { title, parts, ...drawing } };
+    const drawing = this.drawingOf(analysis, nodes, context);
+    return {
+      lines: [...text, '', ...renderDiagram(drawing)],
+      picture: { title, parts, ...drawing },
+    };
   }
 
   /** Returns the nodes involved, most relevant first. */
-  private nodesOf(awaited: Awaited): string[] {
+  private nodesOf(analysis: EventAnalysis): string[] {
     const own = this.event.node === undefined ? [] : [this.event.node];
     return [
-      ...new Set([...own, ...awaited.nodes, ...this.drawn().flatMap(({ node }) => node ?? [])]),
+      ...new Set([
+        ...own,
+        ...analysis.nodes,
+        ...this.recentCauses().flatMap(({ node }) => node ?? []),
+      ]),
     ];
   }
 
   /** Returns the most recent part of the causal chain, starting with the event itself. */
-  private drawn(): SimulationEvent[] {
+  private recentCauses(): SimulationEvent[] {
     const { chain, causes } = this.trace;
     return chain
       .slice(0, DRAWN_MAX)
@@ -83,15 +98,15 @@ export class Explanation {
   }
 
   /** Describes the most recent active faults that affect the given nodes. */
-  private standingInWords(context: Context, nodes: readonly string[]): string[] {
+  private describeActiveFaults(context: ExplainContext, nodes: readonly string[]): string[] {
     const { event } = this;
     const { changes, tickMicros } = context;
     const addresses = nodes.map((node) => parseAddress(node)!);
     const own = event.kind === 'changed' ? event.step : '';
-    const all = changes.touching(event.id, addresses).filter(({ id }) => id !== own);
+    const all = changes.affecting(event.id, addresses).filter(({ id }) => id !== own);
     const shown = all.slice(-CHANGES_SHOWN).map((step) => {
       const { id, time } = changes.changeOf(step)!;
-      return `${changeInWords(step, tickMicros)}, since ${timeOf(time, context)} (event ${id}, ${named(step)})`;
+      return `${describeFault(step, tickMicros)}, since ${timeOf(time, context)} (event ${id}, ${formatStepName(step)})`;
     });
     const more = all.length - shown.length;
     return more > 0
@@ -99,27 +114,33 @@ export class Explanation {
       : shown;
   }
 
-  private drawingOf(awaited: Awaited, nodes: readonly string[], context: Context): Drawing {
-    const causes = this.drawn();
+  private drawingOf(
+    analysis: EventAnalysis,
+    nodes: readonly string[],
+    context: ExplainContext,
+  ): Drawing {
+    const causes = this.recentCauses();
     // The causal chain can reach back to a node's start, so begin at the explainer's first mark.
-    const recent = awaited.marks.filter(({ weight }) => weight < 4);
+    const recent = analysis.marks.filter(({ weight }) => weight < 4);
     const times = (recent.length > 0 ? recent : causes).map(({ time }) => time);
     const first = times.reduce((least, time) => Math.min(least, time), Infinity);
-    const ofCauses = causes
+    const causeMarks = causes
       .filter(({ time }) => time >= first)
-      .filter((cause, i) => !isNoted(cause, awaited) && !isRepeated(cause, causes[i - 1]))
+      .filter(
+        (cause, i) => !isCoveredByFindings(cause, analysis) && !isRepeated(cause, causes[i - 1]),
+      )
       .flatMap((cause) => markOf(cause, cause === causes[0] ? 4 : 2, this.trace.causes));
-    const ofLives = nodes
-      .flatMap((node) => livesOf(node, context))
+    const lifecycleMarks = nodes
+      .flatMap((node) => lifecycleOf(node, context))
       .filter(({ time }) => time >= first)
       .flatMap((event) => markOf(event, 3, this.trace.causes));
-    const marks = [...ofCauses, ...ofLives, ...awaited.marks];
+    const marks = [...causeMarks, ...lifecycleMarks, ...analysis.marks];
     const stateAt = (node: string, time: number) => columnAt(node, context, time);
     return { nodes, marks, stateAt, tickMicros: context.tickMicros };
   }
 }
 
-function titled({ title, lines }: Part): string[] {
+function formatSection({ title, lines }: Section): string[] {
   return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
 }
 
@@ -130,14 +151,14 @@ function isRepeated(event: SimulationEvent, after: SimulationEvent | undefined):
 }
 
 /** Detects message and operation events, which the explainer's own marks already cover. */
-function isNoted({ kind }: SimulationEvent, { marks }: Awaited): boolean {
-  return marks.length > 0 && NOTED.includes(kind);
+function isCoveredByFindings({ kind }: SimulationEvent, { marks }: EventAnalysis): boolean {
+  return marks.length > 0 && COVERED_KINDS.includes(kind);
 }
 
-const NOTED = ['sent', 'delivered', 'lost', 'dropped', 'answered', 'command', 'invoked'];
+const COVERED_KINDS = ['sent', 'delivered', 'lost', 'dropped', 'answered', 'command', 'invoked'];
 
 const SIGNS: Readonly<Record<string, string>> = {
-  ...LIFE_SIGNS,
+  ...LIFECYCLE_LABELS,
   timer: '*',
   stored: 'disk',
   diskFailed: 'disk fails',
@@ -169,9 +190,9 @@ const SIGNS: Readonly<Record<string, string>> = {
 /** @param causes the events of the causal chain, by id */
 function markOf(
   event: SimulationEvent,
-  weight: Mark['weight'],
+  weight: DiagramMark['weight'],
   causes: ReadonlyMap<number, SimulationEvent>,
-): Mark[] {
+): DiagramMark[] {
   const { kind, node, time } = event;
   if (node === undefined) return [];
   const message = messageOf(event, causes);
@@ -182,7 +203,7 @@ function markOf(
 function messageOf(
   event: SimulationEvent,
   causes: ReadonlyMap<number, SimulationEvent>,
-): Mark['message'] {
+): DiagramMark['message'] {
   const { id, time } = event;
   if (event.kind === 'sent') {
     const { node, to } = event;
@@ -206,10 +227,10 @@ function textOf(event: SimulationEvent, sign: string): string {
     case 'answered':
       return `=${event.outcome}`;
     case 'hinted':
-      return hintSign(event.home);
+      return hintLabel(event.home);
     case 'hintDelivered':
     case 'hintExpired':
-      return `${hintSign(event.home)} ${sign}`;
+      return `${hintLabel(event.home)} ${sign}`;
     default:
       return 'member' in event ? `${sign}${event.member.slice(1)}` : sign;
   }

@@ -1,19 +1,19 @@
 /** Describes what happened to messages and which fault step, network setting or limit caused it. */
 
 import { parseAddress } from '../../node/address';
-import { percent } from './change-words';
-import type { Mark, Context } from './explained';
-import { listed } from './listed';
-import type { FollowedMessage } from './messages';
-import { lastOfLife, livesOf, stateInWords } from './node-state';
-import { named } from './steps';
+import { formatPercent } from './change-words';
+import type { DiagramMark, ExplainContext } from './explained';
+import { joinWithAnd } from './listed';
+import type { TrackedMessage } from './messages';
+import { lastLifecycleMark, lifecycleOf, describeNodeState } from './node-state';
+import { formatStepName } from './steps';
 import { timeOf } from './times';
-import { byStep, whatHappened } from './words';
+import { formatStepSuffix, describeEvent } from './words';
 
 /** Describes a message's fate as a verb phrase: `was lost at 8.3 s (1% network loss)`. */
-export function fateInWords(message: FollowedMessage, context: Context): string {
+export function describeFate(message: TrackedMessage, context: ExplainContext): string {
   const { fate, sentAt, fateAt, to } = message;
-  const why = reasonOf(message, context);
+  const why = describeFateCause(message, context);
   const because = why === '' ? '' : ` (${why})`;
   switch (fate) {
     case 'arrived':
@@ -25,31 +25,34 @@ export function fateInWords(message: FollowedMessage, context: Context): string 
     case 'cut':
       return `was blocked at ${timeOf(sentAt, context)}${because}`;
     case 'nobody there':
-      return `was dropped at ${timeOf(fateAt, context)} because ${stateInWords(to, context, sentAt).slice(0, -1)}`;
+      return `was dropped at ${timeOf(fateAt, context)} because ${describeNodeState(to, context, sentAt).slice(0, -1)}`;
     default:
       return `was dropped at ${timeOf(fateAt, context)} (${why})`;
   }
 }
 
 /** Counts messages by fate, failures first: `1 lost (1% network loss) and 8 arrived`. */
-export function fatesInWords(messages: readonly FollowedMessage[], context: Context): string {
-  const groups = new Map<string, { readonly isWhole: boolean; count: number }>();
+export function summarizeFates(
+  messages: readonly TrackedMessage[],
+  context: ExplainContext,
+): string {
+  const groups = new Map<string, { readonly isUneventful: boolean; count: number }>();
   for (const message of messages) {
     const { fate } = message;
-    const why = reasonOf(message, context);
-    const words = `${FATE_WORDS[fate] ?? 'dropped'}${why === '' ? '' : ` (${why})`}`;
-    const group = groups.get(words) ?? { isWhole: fate === 'arrived' || why === '', count: 0 };
+    const why = describeFateCause(message, context);
+    const words = `${FATE_LABELS[fate] ?? 'dropped'}${why === '' ? '' : ` (${why})`}`;
+    const group = groups.get(words) ?? { isUneventful: fate === 'arrived' || why === '', count: 0 };
     group.count++;
     groups.set(words, group);
   }
   const fates = [...groups].sort(
-    ([, a], [, b]) => Number(a.isWhole) - Number(b.isWhole) || b.count - a.count,
+    ([, a], [, b]) => Number(a.isUneventful) - Number(b.isUneventful) || b.count - a.count,
   );
   if (messages.length > 1 && fates.length === 1) return `all ${fates[0]![0]}`;
-  return listed(fates.map(([words, { count }]) => `${count} ${words}`));
+  return joinWithAnd(fates.map(([words, { count }]) => `${count} ${words}`));
 }
 
-const FATE_WORDS: Readonly<Record<string, string>> = {
+const FATE_LABELS: Readonly<Record<string, string>> = {
   lost: 'lost',
   cut: 'blocked',
   arrived: 'arrived',
@@ -59,28 +62,28 @@ const FATE_WORDS: Readonly<Record<string, string>> = {
 /**
  * Names the step, network setting or limit that caused a message's fate. Empty if there is none.
  */
-export function reasonOf(message: FollowedMessage, context: Context): string {
+export function describeFateCause(message: TrackedMessage, context: ExplainContext): string {
   const { changes, scenario } = context;
   const deciding = (setting: 'cut' | 'loss' | 'capacity' | 'hold') => {
-    return changes.ofLink(setting, linkOf(message), message.id);
+    return changes.findLinkRule(setting, linkOf(message), message.id);
   };
   switch (message.fate) {
     case 'arrived':
       return '';
     case 'under way': {
       const holding = deciding('hold');
-      return holding?.rule.hold === true ? `held by ${named(holding.step)}` : '';
+      return holding?.rule.hold === true ? `held by ${formatStepName(holding.step)}` : '';
     }
     case 'lost':
-      return reasonOfLoss(message, context, deciding('loss'));
+      return describeLossCause(message, context, deciding('loss'));
     case 'cut': {
       const cut = deciding('cut');
-      return cut === undefined ? '' : `link cut by ${named(cut.step)}`;
+      return cut === undefined ? '' : `link cut by ${formatStepName(cut.step)}`;
     }
     case 'link full': {
       const room = deciding('capacity');
       const at = room?.rule.capacity ?? scenario.network.linkCapacity ?? Infinity;
-      const by = room === undefined ? 'the network' : named(room.step);
+      const by = room === undefined ? 'the network' : formatStepName(room.step);
       return `link full: ${by} sets an in-flight limit of ${at} per link`;
     }
     case 'network full':
@@ -90,31 +93,31 @@ export function reasonOf(message: FollowedMessage, context: Context): string {
     case 'mailbox full':
       return `${message.to} was paused and its mailbox was full`;
     case 'nobody there': {
-      const before = livesOf(message.to, context).filter(({ time }) => time <= message.fateAt);
+      const before = lifecycleOf(message.to, context).filter(({ time }) => time <= message.fateAt);
       const end = before.at(-1);
       if (end === undefined) return `${message.to} was not running`;
-      return `${whatHappened(end, context)}${byStep(end, context)}`;
+      return `${describeEvent(end, context)}${formatStepSuffix(end, context)}`;
     }
     case 'unknown kind':
       return `${message.to} does not support this message type`;
   }
 }
 
-function reasonOfLoss(
-  { from, to, sentAt, order }: FollowedMessage,
-  { faults, scenario }: Context,
-  deciding: ReturnType<Context['changes']['ofLink']>,
+function describeLossCause(
+  { from, to, sentAt, order }: TrackedMessage,
+  { faults, scenario }: ExplainContext,
+  deciding: ReturnType<ExplainContext['changes']['findLinkRule']>,
 ): string {
-  const isIt = (end: number, name: string) => end === parseAddress(name);
+  const isSameNode = (end: number, name: string) => end === parseAddress(name);
   const step = faults.find((fault) => {
     if (!('lose' in fault) || fault.at !== sentAt) return false;
     const { lose } = fault;
-    return isIt(lose.from, from) && isIt(lose.to, to) && lose.order === order;
+    return isSameNode(lose.from, from) && isSameNode(lose.to, to) && lose.order === order;
   });
-  if (step !== undefined) return `targeted by ${named(step)}`;
+  if (step !== undefined) return `targeted by ${formatStepName(step)}`;
   const share = deciding?.rule.loss ?? scenario.network.loss?.probability ?? 0;
-  if (deciding === undefined) return `${percent(share)} network loss`;
-  return `${percent(share)} loss set by ${named(deciding.step)}`;
+  if (deciding === undefined) return `${formatPercent(share)} network loss`;
+  return `${formatPercent(share)} loss set by ${formatStepName(deciding.step)}`;
 }
 
 /** Diagram symbols for undelivered messages. Any other fate is a drop, shown as `!`. */
@@ -122,16 +125,17 @@ const SIGNS: Readonly<Record<string, string>> = { 'under way': '>', lost: 'x', c
 
 /** Marks delivered messages at the receiver and undelivered messages at the sender. */
 export function marksOf(
-  messages: readonly FollowedMessage[],
-  weights: { readonly arrived: Mark['weight']; readonly failed: Mark['weight'] },
-): Mark[] {
+  messages: readonly TrackedMessage[],
+  weights: { readonly arrived: DiagramMark['weight']; readonly failed: DiagramMark['weight'] },
+): DiagramMark[] {
   return messages.map((message) => {
     const { from, to, fate, sentAt, fateAt } = message;
     const weight = fate === 'arrived' ? weights.arrived : weights.failed;
     const common = { weight, message };
-    if (fate === 'arrived') return { time: fateAt, node: to, text: `<${bare(from)}`, ...common };
+    if (fate === 'arrived')
+      return { time: fateAt, node: to, text: `<${nodeNumber(from)}`, ...common };
     const sign = SIGNS[fate] ?? '!';
-    return { time: sentAt, node: from, text: `${sign}${bare(to)}`, ...common };
+    return { time: sentAt, node: from, text: `${sign}${nodeNumber(to)}`, ...common };
   });
 }
 
@@ -139,27 +143,30 @@ export function marksOf(
  * Marks the faults that stopped these messages: the most recent link cut, and the last lifecycle
  * event of each receiver that was down. These marks are always shown.
  */
-export function blameOf(messages: readonly FollowedMessage[], context: Context): Mark[] {
+export function faultMarksOf(
+  messages: readonly TrackedMessage[],
+  context: ExplainContext,
+): DiagramMark[] {
   const cut = messages.filter(({ fate }) => fate === 'cut').at(-1);
   const absent = messages.filter(({ fate }) => fate === 'nobody there').map(({ to }) => to);
   return [
     ...(cut === undefined ? [] : cutMarks(cut, context)),
-    ...[...new Set(absent)].flatMap((node) => lastOfLife(node, context)),
+    ...[...new Set(absent)].flatMap((node) => lastLifecycleMark(node, context)),
   ];
 }
 
-function cutMarks(message: FollowedMessage, { changes }: Context): Mark[] {
+function cutMarks(message: TrackedMessage, { changes }: ExplainContext): DiagramMark[] {
   const { from, to, id } = message;
-  const step = changes.ofLink('cut', linkOf(message), id)?.step;
+  const step = changes.findLinkRule('cut', linkOf(message), id)?.step;
   const change = step === undefined ? undefined : changes.changeOf(step);
   if (change === undefined) return [];
   return [from, to].map((node) => ({ time: change.time, node, text: 'CUT', weight: 4 }));
 }
 
-function linkOf({ from, to, type }: FollowedMessage) {
+function linkOf({ from, to, type }: TrackedMessage) {
   return { from: parseAddress(from)!, to: parseAddress(to)!, kind: type };
 }
 
-function bare(node: string): string {
+function nodeNumber(node: string): string {
   return node.replace('n', '');
 }

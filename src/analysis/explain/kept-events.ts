@@ -6,18 +6,18 @@
 import type { SimulationEvent } from '../../history/event';
 import type { EventLevel } from '../../history/history';
 import type { RunRecord } from '../../history/run';
-import { chainInWords } from './chain-words';
+import { formatCausalChain } from './chain-words';
 import type { TickLength } from './times';
 import { formatHeadline } from './words';
 
-export interface KeptHistory extends TickLength {
+export interface SavedHistory extends TickLength {
   readonly events: Iterable<SimulationEvent>;
   readonly level: EventLevel;
   readonly plan: RunRecord['plan'];
 }
 
 /** Returns the lines that explain the event with this id. */
-export function explainKept(history: KeptHistory, id: number): string[] {
+export function explainSavedEvent(history: SavedHistory, id: number): string[] {
   const { events, level, tickMicros } = history;
   const plan = { faults: history.plan.faults, tickMicros };
   const byId = new Map<number, SimulationEvent>();
@@ -26,7 +26,8 @@ export function explainKept(history: KeptHistory, id: number): string[] {
     if (event.id >= id) break;
   }
   const event = byId.get(id);
-  if (event === undefined) return [`Event ${id} is not in the saved log. ${whatIsKept(level)}`];
+  if (event === undefined)
+    return [`Event ${id} is not in the saved log. ${describeLogLevel(level)}`];
   const chain = [event];
   let cause = byId.get(event.cause);
   while (cause !== undefined) {
@@ -39,18 +40,18 @@ export function explainKept(history: KeptHistory, id: number): string[] {
     first.cause === 0
       ? []
       : [
-          `The preceding cause, event ${first.cause}, is not in the saved log. ${whatIsKept(level)}`,
+          `The preceding cause, event ${first.cause}, is not in the saved log. ${describeLogLevel(level)}`,
         ];
   return [
     formatHeadline(event, plan),
     '',
     'Causal chain, latest first:',
-    ...chainInWords(ids, byId, plan).map((line) => `  ${line}`),
+    ...formatCausalChain(ids, byId, plan).map((line) => `  ${line}`),
     ...missing,
   ];
 }
 
-function whatIsKept(level: EventLevel): string {
+function describeLogLevel(level: EventLevel): string {
   return level === 'messages'
     ? 'The log was truncated at the --max-log limit.'
     : `This run was saved at level ${level}; use --save with --level messages to save every event.`;

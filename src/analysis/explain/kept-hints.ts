@@ -8,7 +8,7 @@ import { compareVersions, type Version } from '../../node/store/record';
 import type { StoreEvent } from '../../node/store/store-events';
 import type { RequestId } from '../../node/store/store-messages';
 import type { EventSink, EventView } from '../../node/events';
-import { type Told, WriteVersions } from './write-versions';
+import { type OperationResultEvent, WriteVersions } from './write-versions';
 
 /** How a hint ended. `lost` means that its holder restarted with an empty disk. */
 export interface HintEnd {
@@ -18,7 +18,7 @@ export interface HintEnd {
 }
 
 /** A write that `node` holds for delivery to the replica `home`. */
-export interface KeptHint {
+export interface TrackedHint {
   /** Id of the `hinted` event. */
   readonly id: number;
   readonly time: number;
@@ -29,14 +29,14 @@ export interface KeptHint {
   end: HintEnd | undefined;
 }
 
-type OfHint = Extract<StoreEvent, { readonly kind: 'hinted' | 'hintDelivered' | 'hintExpired' }>;
+type HintEvent = Extract<StoreEvent, { readonly kind: 'hinted' | 'hintDelivered' | 'hintExpired' }>;
 
-export class KeptHints implements EventSink {
+export class HintTracker implements EventSink {
   readonly kinds = ['started', 'hinted', 'hintDelivered', 'hintExpired', 'served', 'completed'];
-  readonly all: KeptHint[] = [];
-  private readonly byEvent = new Map<number, KeptHint>();
+  readonly all: TrackedHint[] = [];
+  private readonly byEvent = new Map<number, TrackedHint>();
   /** Pending hints, keyed by holder and target replica. */
-  private readonly open = new Map<string, KeptHint>();
+  private readonly open = new Map<string, TrackedHint>();
   private readonly writes = new WriteVersions();
   private readonly storages = new Map<number, number>();
 
@@ -47,30 +47,30 @@ export class KeptHints implements EventSink {
       this.onStarted(event);
       return;
     }
-    const told = event.data as OfHint | Told;
-    if (told.key !== this.key) return;
-    if (told.kind === 'served' || told.kind === 'completed') this.writes.on(event.id, told);
-    else this.onHint(event, told);
+    const data = event.data as HintEvent | OperationResultEvent;
+    if (data.key !== this.key) return;
+    if (data.kind === 'served' || data.kind === 'completed') this.writes.on(event.id, data);
+    else this.onHint(event, data);
   }
 
   /** Returns the hint that the event with this id refers to. */
-  of(event: number): KeptHint | undefined {
+  of(event: number): TrackedHint | undefined {
     return this.byEvent.get(event);
   }
 
   /** Returns the write that a hint carries, or undefined if no event reported its version. */
-  writeOf({ version }: KeptHint): Told | undefined {
-    return this.writes.of(version)?.told;
+  writeOf({ version }: TrackedHint): OperationResultEvent | undefined {
+    return this.writes.of(version)?.result;
   }
 
   /** True if the hint belongs to this operation, or if its write is unknown. */
-  mayBeOf(hint: KeptHint, { client, request }: RequestId): boolean {
+  mayBelongTo(hint: TrackedHint, { client, request }: RequestId): boolean {
     const write = this.writeOf(hint);
     return write === undefined || (write.client === client && write.request === request);
   }
 
   /** Returns the hint that a node held at the time of an event. */
-  keptAt(node: string, event: number): KeptHint | undefined {
+  heldAt(node: string, event: number): TrackedHint | undefined {
     return this.all.find((hint) => {
       return hint.node === node && hint.id < event && (hint.end?.id ?? Infinity) > event;
     });
@@ -85,28 +85,28 @@ export class KeptHints implements EventSink {
     }
   }
 
-  private onHint({ id, time, node: address }: EventView, told: OfHint): void {
-    const [node, home] = [nodeName(address), nodeName(told.home)];
+  private onHint({ id, time, node: address }: EventView, data: HintEvent): void {
+    const [node, home] = [nodeName(address), nodeName(data.home)];
     const before = this.open.get(`${node} ${home}`);
-    if (told.kind !== 'hinted') {
-      const how = told.kind === 'hintDelivered' ? 'delivered' : 'expired';
+    if (data.kind !== 'hinted') {
+      const how = data.kind === 'hintDelivered' ? 'delivered' : 'expired';
       if (before !== undefined) this.end(before, { how, id, time });
       return;
     }
-    const { version } = told;
+    const { version } = data;
     if (before !== undefined && compareVersions(before.version, version) === 0) {
       // A retry of the same write stored the same hint again.
       this.byEvent.set(id, before);
       return;
     }
     if (before !== undefined) this.end(before, { how: 'replaced', id, time });
-    const hint: KeptHint = { id, time, node, home, version, end: undefined };
+    const hint: TrackedHint = { id, time, node, home, version, end: undefined };
     this.all.push(hint);
     this.byEvent.set(id, hint);
     this.open.set(`${node} ${home}`, hint);
   }
 
-  private end(hint: KeptHint, end: HintEnd): void {
+  private end(hint: TrackedHint, end: HintEnd): void {
     hint.end = end;
     this.open.delete(`${hint.node} ${hint.home}`);
     if (!this.byEvent.has(end.id)) this.byEvent.set(end.id, hint);

@@ -30,14 +30,14 @@ export class KeyHolders implements EventSink {
   readonly writes = new WriteVersions();
   readonly holdings = new Map<string, Holding>();
   /** When each node last served a request for the key or stored a copy of it. */
-  readonly heard = new Map<string, Moment>();
+  readonly lastSeen = new Map<string, Moment>();
   private readonly storages = new Map<number, number>();
 
   constructor(private readonly key: string) {}
 
   on(event: EventView): void {
     if (event.kind === 'started') this.onStarted(event);
-    else this.onTold(event, event.data as StoreEvent | StorageEvent);
+    else this.onStoreEvent(event, event.data as StoreEvent | StorageEvent);
   }
 
   private onStarted(event: EventView): void {
@@ -47,31 +47,31 @@ export class KeyHolders implements EventSink {
     if (before !== storage) this.lose(event, 'restarted with an empty disk');
   }
 
-  private onTold(event: EventView, told: StoreEvent | StorageEvent): void {
-    if (told.kind === 'recovered') {
+  private onStoreEvent(event: EventView, data: StoreEvent | StorageEvent): void {
+    if (data.kind === 'recovered') {
       // The `recalled` events that follow restore the keys that survived.
       this.lose(event, 'lost the key during recovery');
-    } else if ('key' in told && told.key === this.key) this.onKey(event, told);
+    } else if ('key' in data && data.key === this.key) this.onKey(event, data);
   }
 
-  private onKey(event: EventView, told: StoreEvent | StorageEvent): void {
+  private onKey(event: EventView, data: StoreEvent | StorageEvent): void {
     const { id, time } = event;
     const node = nodeName(event.node);
-    switch (told.kind) {
+    switch (data.kind) {
       case 'completed':
-        this.writes.on(id, told);
+        this.writes.on(id, data);
         return;
       case 'served':
-        this.writes.on(id, told);
-        this.heard.set(node, { id, time });
-        if (told.operation !== 'read' && told.outcome === 'ok') this.hold(event, told.version);
+        this.writes.on(id, data);
+        this.lastSeen.set(node, { id, time });
+        if (data.operation !== 'read' && data.outcome === 'ok') this.hold(event, data.version);
         return;
       case 'copied':
-        this.heard.set(node, { id, time });
-        this.hold(event, told.version);
+        this.lastSeen.set(node, { id, time });
+        this.hold(event, data.version);
         return;
       case 'recalled':
-        this.hold(event, told.version);
+        this.hold(event, data.version);
         return;
       case 'handedOff':
         this.lose(event, 'dropped the key after a handoff');

@@ -1,12 +1,12 @@
 /** Tracks selected messages from sending to delivery, loss or drop. */
 
-import { typeOf } from '../../history/event';
+import { messageTypeOf } from '../../history/event';
 import type { NodeName } from '../../node/address';
 import { nodeName } from '../../node/address';
 import { DROP_REASONS, type DropReason, type EventView } from '../../node/events';
 
 /** A tracked message and its state at the current point of the replay. */
-export interface FollowedMessage {
+export interface TrackedMessage {
   /** Id of the `sent` event. */
   readonly id: number;
   readonly from: NodeName;
@@ -22,24 +22,24 @@ export interface FollowedMessage {
 }
 
 /** Maximum number of messages tracked. Further messages are only counted. */
-const FOLLOWED_MAX = 20_000;
+const TRACKED_MAX = 20_000;
 
-export class FollowedMessages {
-  readonly all = new Map<number, FollowedMessage>();
+export class MessageTracker {
+  readonly all = new Map<number, TrackedMessage>();
   leftOut = 0;
 
   /** Starts tracking the message of a `sent` event. Returns undefined if the limit is reached. */
-  follow(event: EventView, order: number): FollowedMessage | undefined {
+  track(event: EventView, order: number): TrackedMessage | undefined {
     const { id, node, a, time } = event;
-    if (this.all.size >= FOLLOWED_MAX) {
+    if (this.all.size >= TRACKED_MAX) {
       this.leftOut++;
       return undefined;
     }
-    const message: FollowedMessage = {
+    const message: TrackedMessage = {
       id,
       from: nodeName(node),
       to: nodeName(a),
-      type: typeOf(event),
+      type: messageTypeOf(event),
       order,
       sentAt: time,
       fate: 'under way',
@@ -51,7 +51,7 @@ export class FollowedMessages {
   }
 
   /** Records a `delivered`, `lost` or `dropped` event. Returns the message if it was updated. */
-  decide({ kind, id, cause, b, time }: EventView): FollowedMessage | undefined {
+  recordFate({ kind, id, cause, b, time }: EventView): TrackedMessage | undefined {
     const message = this.all.get(cause);
     // Ignore duplicates of a message that has already arrived.
     if (message === undefined || message.fate === 'arrived') return undefined;

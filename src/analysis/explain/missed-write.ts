@@ -2,12 +2,12 @@
 
 import { nodeName } from '../../node/address';
 import type { EventView } from '../../node/events';
-import { partInWords, refusal } from './attempt-words';
-import type { Part, Context } from './explained';
-import { fateInWords } from './fates';
-import type { KeptHints } from './kept-hints';
-import { listed } from './listed';
-import { type Attempt, type Followed, OperationStory } from './operation-story';
+import { describeReplicaExchange, describeRejection } from './attempt-words';
+import type { Section, ExplainContext } from './explained';
+import { describeFate } from './fates';
+import type { HintTracker } from './kept-hints';
+import { joinWithAnd } from './listed';
+import { type Attempt, type OperationId, OperationTrace } from './operation-story';
 import { eventTimeOf, timeOf } from './times';
 
 /** A copy of the key that a node received from another node. */
@@ -22,24 +22,24 @@ interface Copy {
 type Purge = Omit<Copy, 'from'>;
 
 /** Number of most recent copies, and of purges, to retain. */
-const KEPT = 1000;
+const RETAINED_MAX = 1000;
 
 export class MissedWrite {
-  readonly story: OperationStory;
+  readonly operationTrace: OperationTrace;
   private readonly copies: Copy[] = [];
   private readonly purges: Purge[] = [];
 
-  /** @param kept hints for the key, if hinted handoff is enabled */
+  /** @param hintTracker hints for the key, if hinted handoff is enabled */
   constructor(
-    of: Followed,
+    of: OperationId,
     private readonly key: string,
-    kept: KeptHints | undefined,
+    hintTracker: HintTracker | undefined,
   ) {
-    this.story = new OperationStory(of, kept);
+    this.operationTrace = new OperationTrace(of, hintTracker);
   }
 
   on(event: EventView, sendOrder: () => number): void {
-    this.story.on(event, sendOrder);
+    this.operationTrace.on(event, sendOrder);
     const { kind, id, time } = event;
     if (kind !== 'copied' && kind !== 'purged') return;
     const { key, from } = event.data as { readonly key: string; readonly from: number };
@@ -50,24 +50,28 @@ export class MissedWrite {
   }
 
   /** The write's final attempt. */
-  get taken(): Attempt | undefined {
-    return this.story.attempts.at(-1);
+  get finalAttempt(): Attempt | undefined {
+    return this.operationTrace.attempts.at(-1);
   }
 
   /** Returns the coordinator and the replicas of the final attempt. */
   nodes(): string[] {
-    const { taken } = this;
-    if (taken === undefined) return [];
-    return [taken.coordinator, ...taken.parts.map(({ request }) => request.to)];
+    const { finalAttempt } = this;
+    if (finalAttempt === undefined) return [];
+    return [finalAttempt.coordinator, ...finalAttempt.exchanges.map(({ request }) => request.to)];
   }
 
   /** Builds the section that shows how each contacted replica handled the write. */
-  whoTook(title: string, context: Context): Part {
-    const { story, taken } = this;
-    const lines = story.attempts.flatMap((attempt) => {
+  writePathSection(title: string, context: ExplainContext): Section {
+    const { operationTrace, finalAttempt } = this;
+    const lines = operationTrace.attempts.flatMap((attempt) => {
       const note =
-        attempt === taken ? undefined : `earlier attempt at ${timeOf(attempt.time, context)}`;
-      return attempt.parts.map((part) => partInWords(part, attempt, story, context, note));
+        attempt === finalAttempt
+          ? undefined
+          : `earlier attempt at ${timeOf(attempt.time, context)}`;
+      return attempt.exchanges.map((part) =>
+        describeReplicaExchange(part, attempt, operationTrace, context, note),
+      );
     });
     return { title, lines };
   }
@@ -76,12 +80,12 @@ export class MissedWrite {
    * Explains why a node did not have the write at a given event.
    * @param before id of that event; copies received later are ignored
    */
-  whyNot(node: string, before: number, context: Context): string {
-    return `${this.ofRequest(node, context)}. ${this.copyInWords(node, before, context)}.`;
+  explainMissingWrite(node: string, before: number, context: ExplainContext): string {
+    return `${this.describeRequest(node, context)}. ${this.describeRepair(node, before, context)}.`;
   }
 
   /** Describes a node's purge of the key's tombstone before the given event, if there was one. */
-  forgotten(node: string, before: number, context: Context): string | undefined {
+  describePurge(node: string, before: number, context: ExplainContext): string | undefined {
     const purge = this.purges.findLast((one) => one.node === node && one.id < before);
     if (purge === undefined) return undefined;
     const copy = this.copies.find((one) => one.node === node && one.id > purge.id);
@@ -92,30 +96,31 @@ export class MissedWrite {
     return `purged the tombstone at ${eventTimeOf(purge, context)}, when the grace period expired${back}`;
   }
 
-  private ofRequest(node: string, context: Context): string {
-    const { attempts, served } = this.story;
-    const requests = attempts.flatMap(({ parts }) => parts.map(({ request }) => request));
+  private describeRequest(node: string, context: ExplainContext): string {
+    const { attempts, served } = this.operationTrace;
+    const requests = attempts.flatMap(({ exchanges }) => exchanges.map(({ request }) => request));
     const own = requests.filter(({ to }) => to === node);
     if (own.length === 0) {
-      const keeper = this.story.hints().find(({ home }) => home === node);
-      if (keeper !== undefined) {
-        return `${node} was not sent the write, which went to fallback node ${keeper.node} instead`;
+      const hint = this.operationTrace.hints().find(({ home }) => home === node);
+      if (hint !== undefined) {
+        return `${node} was not sent the write, which went to fallback node ${hint.node} instead`;
       }
-      const asked = listed([...new Set(requests.map(({ to }) => to))]);
+      const asked = joinWithAnd([...new Set(requests.map(({ to }) => to))]);
       return `${node} was not sent the write, because the coordinator's ring placed the key on ${asked}`;
     }
-    const did = served.get(node);
-    if (did?.outcome === 'ok')
-      return `${node} applied the write at ${timeOf(did.time, context)}, after the read`;
-    if (did !== undefined) return `${node} rejected the write (${refusal(did)})`;
+    const replicaResult = served.get(node);
+    if (replicaResult?.outcome === 'ok')
+      return `${node} applied the write at ${timeOf(replicaResult.time, context)}, after the read`;
+    if (replicaResult !== undefined)
+      return `${node} rejected the write (${describeRejection(replicaResult)})`;
     const missed = own.find(({ fate }) => fate !== 'arrived');
     return missed === undefined
       ? `${node} had received the write but not yet applied it`
-      : `${node} had not received the write: the request ${fateInWords(missed, context)}`;
+      : `${node} had not received the write: the request ${describeFate(missed, context)}`;
   }
 
-  private copyInWords(node: string, before: number, context: Context): string {
-    const begun = this.story.asked?.id ?? this.story.attempts[0]?.id ?? 0;
+  private describeRepair(node: string, before: number, context: ExplainContext): string {
+    const begun = this.operationTrace.asked?.id ?? this.operationTrace.attempts[0]?.id ?? 0;
     const copy = this.copies.findLast(
       (one) => one.node === node && one.id < before && one.id > begun,
     );
@@ -127,5 +132,5 @@ export class MissedWrite {
 
 function keep<T>(all: T[], one: T): void {
   all.push(one);
-  if (all.length > KEPT) all.shift();
+  if (all.length > RETAINED_MAX) all.shift();
 }

@@ -3,43 +3,46 @@
  */
 
 import type { Scenario } from '../../scenario/scenario';
-import { listed } from './listed';
-import type { Attempt, OperationStory } from './operation-story';
-import type { Pending } from './rings-of-nodes';
+import { joinWithAnd } from './listed';
+import type { Attempt, OperationTrace } from './operation-story';
+import type { PendingReplica } from './rings-of-nodes';
 
-export interface NeededQuorum {
+export interface RequiredQuorum {
   readonly count: number;
   /** A remark explaining why `count` exceeds R or W; empty if it does not. */
-  readonly more: string;
+  readonly remark: string;
   /**
    * Pairs of a pending replica and the replica it replaces. Both must reply to count as one vote.
    */
-  readonly slots: readonly Pending[];
+  readonly slots: readonly PendingReplica[];
 }
 
-export function neededBy(
+export function requiredQuorumOf(
   { quorum, coordinator, id }: Attempt,
-  { of, rings }: OperationStory,
+  { of, rings }: OperationTrace,
   scenario: Scenario,
-): NeededQuorum {
+): RequiredQuorum {
   const { store, ring } = scenario.cluster;
   const { readQuorum = 0, writeQuorum = 0 } = store ?? {};
   const own = quorum ?? (of.operation === 'read' ? readQuorum : writeQuorum);
   const pending = rings.pendingAt(coordinator, id, of.key, scenario);
-  if (ring.pending === 'slot') return { count: own, more: '', slots: pending };
-  if (ring.pending === 'none' || pending.length === 0) return { count: own, more: '', slots: [] };
-  const coming = listed(pending.map((each) => each.pending));
-  const more = ` (${own}, plus 1 for each pending replica: ${coming})`;
-  return { count: own + pending.length, more, slots: [] };
+  if (ring.pending === 'slot') return { count: own, remark: '', slots: pending };
+  if (ring.pending === 'none' || pending.length === 0) return { count: own, remark: '', slots: [] };
+  const pendingNames = joinWithAnd(pending.map((each) => each.pending));
+  const remark = ` (${own}, plus 1 for each pending replica: ${pendingNames})`;
+  return { count: own + pending.length, remark, slots: [] };
 }
 
 /** Describes replies that did not count because the other replica of their pair had not replied. */
-export function halvesInWords({ slots }: NeededQuorum, answered: readonly string[]): string {
-  const halves = slots.flatMap(({ pending, replaced }) => {
+export function describeUnpairedReplies(
+  { slots }: RequiredQuorum,
+  answered: readonly string[],
+): string {
+  const unpaired = slots.flatMap(({ pending, replaced }) => {
     if (answered.includes(pending) === answered.includes(replaced)) return [];
     return answered.includes(replaced)
       ? [`${replaced} counts only together with ${pending}, its pending replacement`]
       : [`${pending} counts only together with ${replaced}, which it is replacing`];
   });
-  return halves.length === 0 ? '' : `, of which ${listed(halves)}`;
+  return unpaired.length === 0 ? '' : `, of which ${joinWithAnd(unpaired)}`;
 }

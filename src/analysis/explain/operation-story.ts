@@ -3,30 +3,30 @@
  */
 
 import { type EventView } from '../../node/events';
-import { typeOf } from '../../history/event';
+import { messageTypeOf } from '../../history/event';
 import { nodeName } from '../../node/address';
-import { ASK_AGAIN } from '../../node/client/store-client';
+import { CLIENT_RETRY } from '../../node/client/store-client';
 import type {
-  CompletedEvent,
-  InvokedEvent,
+  StoreCompletedEvent,
+  StoreInvokedEvent,
   Outcome,
-  ServedEvent,
+  StoreServedEvent,
 } from '../../node/store/store-events';
 import type { OperationName, Reason, RequestId } from '../../node/store/store-messages';
 import type { Version } from '../../node/store/record';
-import type { KeptHint, KeptHints } from './kept-hints';
-import { type FollowedMessage, FollowedMessages } from './messages';
-import { RingsOfNodes } from './rings-of-nodes';
-import { type Told, WriteVersions } from './write-versions';
+import type { TrackedHint, HintTracker } from './kept-hints';
+import { type TrackedMessage, MessageTracker } from './messages';
+import { RingHistory } from './rings-of-nodes';
+import { type OperationResultEvent, WriteVersions } from './write-versions';
 
 /** Identifies the operation to trace. */
-export interface Followed extends RequestId {
+export interface OperationId extends RequestId {
   readonly operation: OperationName;
   readonly key: string;
 }
 
 /** The result of executing the operation on one replica, shared by all attempts. */
-export interface Served {
+export interface ReplicaResult {
   readonly id: number;
   readonly time: number;
   readonly outcome: Outcome;
@@ -39,18 +39,18 @@ export interface Served {
 }
 
 /** A client's request to a coordinator, and the response. */
-export interface Asking {
-  readonly request: FollowedMessage;
-  answer: FollowedMessage | undefined;
+export interface ClientExchange {
+  readonly request: TrackedMessage;
+  answer: TrackedMessage | undefined;
 }
 
 /** A coordinator's request to one replica in one attempt, and the reply. */
-export interface Part {
-  readonly request: FollowedMessage;
-  reply: FollowedMessage | undefined;
+export interface ReplicaExchange {
+  readonly request: TrackedMessage;
+  reply: TrackedMessage | undefined;
 }
 
-export interface End {
+export interface AttemptEnd {
   readonly id: number;
   readonly time: number;
   readonly outcome: Outcome;
@@ -67,29 +67,29 @@ export interface Attempt {
   readonly quorum: number | undefined;
   /** Id of the event that the coordinator was handling when it sent the replica requests. */
   readonly cause: number;
-  readonly parts: Part[];
+  readonly exchanges: ReplicaExchange[];
   /** Taken from the `completed` event; undefined until the attempt completes. */
-  end: End | undefined;
+  end: AttemptEnd | undefined;
 }
 
-export class OperationStory {
+export class OperationTrace {
   readonly attempts: Attempt[] = [];
   /** Empty for scripted operations and for clients that act as their own coordinator. */
-  readonly askings: Asking[] = [];
+  readonly clientExchanges: ClientExchange[] = [];
   /** Results by replica name. */
-  readonly served = new Map<string, Served>();
+  readonly served = new Map<string, ReplicaResult>();
   /** The event in which the client issued the operation. */
   asked: { readonly id: number; readonly time: number; readonly node: string } | undefined;
-  readonly messages = new FollowedMessages();
-  readonly rings = new RingsOfNodes();
+  readonly messages = new MessageTracker();
+  readonly rings = new RingHistory();
   private readonly writes = new WriteVersions();
   /**
    * Maps a reply's message id to its request. If there are several replies, the first to arrive
    * counts.
    */
-  private readonly replies = new Map<number, Part>();
+  private readonly replies = new Map<number, ReplicaExchange>();
   /** Ids of the events that can cause the client to send a request for this operation. */
-  private readonly askedFor = new Set<number>();
+  private readonly requestCauses = new Set<number>();
   /**
    * Ids of the events that can cause a coordinator to respond: a completion or a repeated request.
    */
@@ -97,33 +97,33 @@ export class OperationStory {
   /** Ids of the events that can cause a replica to reply: a request's arrival or its execution. */
   private readonly causes = new Set<number>();
 
-  /** @param kept hints for the operation's key, if hinted handoff is enabled */
+  /** @param hintTracker hints for the operation's key, if hinted handoff is enabled */
   constructor(
-    readonly of: Followed,
-    private readonly kept: KeptHints | undefined,
+    readonly of: OperationId,
+    private readonly hintTracker: HintTracker | undefined,
   ) {}
 
   /**
    * Returns the hints that coordinators and contacted nodes stored for this write during the whole
    * run.
    */
-  hints(): KeptHint[] {
-    const { attempts, kept, of } = this;
+  hints(): TrackedHint[] {
+    const { attempts, hintTracker, of } = this;
     if (of.operation === 'read') return [];
-    const keepers = attempts.flatMap(({ coordinator, parts }) => {
-      return [coordinator, ...parts.map(({ request }) => request.to)];
+    const holders = attempts.flatMap(({ coordinator, exchanges }) => {
+      return [coordinator, ...exchanges.map(({ request }) => request.to)];
     });
-    const all = kept?.all ?? [];
-    return all.filter((hint) => keepers.includes(hint.node) && kept!.mayBeOf(hint, of));
+    const all = hintTracker?.all ?? [];
+    return all.filter((hint) => holders.includes(hint.node) && hintTracker!.mayBelongTo(hint, of));
   }
 
   /**
    * Returns the hint held by a fallback node that received this request in place of a replica. For
    * a read, this is the hint that the node could have returned.
    */
-  hintAt({ request: { to, fate, fateId } }: Part): KeptHint | undefined {
+  hintAt({ request: { to, fate, fateId } }: ReplicaExchange): TrackedHint | undefined {
     if (fate !== 'arrived' || this.served.has(to)) return undefined;
-    if (this.of.operation === 'read') return this.kept?.keptAt(to, fateId);
+    if (this.of.operation === 'read') return this.hintTracker?.heldAt(to, fateId);
     return this.hints().find(({ node, end }) => node === to && (end?.id ?? Infinity) > fateId);
   }
 
@@ -131,11 +131,11 @@ export class OperationStory {
    * Returns the newer write that a replica kept instead of this one, or undefined if it applied
    * this one.
    */
-  keptInstead(node: string): Told | undefined {
+  supersedingWrite(node: string): OperationResultEvent | undefined {
     const { of, served, writes } = this;
-    const did = served.get(node);
-    if (did?.outcome !== 'ok' || of.operation === 'read') return undefined;
-    const write = writes.of(did.version)?.told;
+    const replicaResult = served.get(node);
+    if (replicaResult?.outcome !== 'ok' || of.operation === 'read') return undefined;
+    const write = writes.of(replicaResult.version)?.result;
     const isOwn = write?.client === of.client && write.request === of.request;
     return isOwn ? undefined : write;
   }
@@ -145,7 +145,8 @@ export class OperationStory {
     switch (event.kind) {
       case 'timer':
         // The client's retry timer fired.
-        if (event.data === ASK_AGAIN.name && event.a === this.of.request) this.onAskAgain(event);
+        if (event.data === CLIENT_RETRY.name && event.a === this.of.request)
+          this.onClientRetry(event);
         return;
       case 'sent':
         if (this.asked !== undefined || this.attempts.length > 0) this.onSent(event, sendOrder);
@@ -153,59 +154,60 @@ export class OperationStory {
       case 'delivered':
       case 'lost':
       case 'dropped':
-        this.onDecided(event);
+        this.onMessageFate(event);
         return;
       case 'hinted': {
-        const hint = this.kept?.of(event.id);
-        if (hint !== undefined && this.kept!.mayBeOf(hint, this.of)) this.causes.add(event.cause);
+        const hint = this.hintTracker?.of(event.id);
+        if (hint !== undefined && this.hintTracker!.mayBelongTo(hint, this.of))
+          this.causes.add(event.cause);
         return;
       }
       case 'served':
       case 'completed': {
-        const told = event.data as Told;
-        if (told.key === this.of.key) this.writes.on(event.id, told);
-        if (this.isMine(event)) this.onOwn(event);
+        const result = event.data as OperationResultEvent;
+        if (result.key === this.of.key) this.writes.on(event.id, result);
+        if (this.isTracedOperation(event)) this.onOperationEvent(event);
         return;
       }
       case 'asked':
       case 'invoked':
-        if (this.isMine(event)) this.onOwn(event);
+        if (this.isTracedOperation(event)) this.onOperationEvent(event);
     }
   }
 
-  private isMine({ data }: EventView): boolean {
+  private isTracedOperation({ data }: EventView): boolean {
     const { client, request } = data as RequestId;
     return client === this.of.client && request === this.of.request;
   }
 
-  private onOwn({ kind, id, time, cause, node: address, data }: EventView): void {
+  private onOperationEvent({ kind, id, time, cause, node: address, data }: EventView): void {
     const node = nodeName(address);
     if (kind === 'asked') {
       this.asked = { id, time, node };
-      this.askedFor.add(cause);
+      this.requestCauses.add(cause);
     } else if (kind === 'invoked') {
-      const { quorum = 0 } = (data as InvokedEvent).options ?? {};
+      const { quorum = 0 } = (data as StoreInvokedEvent).options ?? {};
       const asked = quorum === 0 ? undefined : quorum;
       const attempt = { coordinator: node, id, time, quorum: asked, cause };
-      this.attempts.push({ ...attempt, parts: [], end: undefined });
+      this.attempts.push({ ...attempt, exchanges: [], end: undefined });
     } else if (kind === 'served') {
-      const { outcome, value, reason, version } = data as ServedEvent;
+      const { outcome, value, reason, version } = data as StoreServedEvent;
       this.served.set(node, { id, time, outcome, value, reason, version });
       this.causes.add(cause);
     } else {
       const attempt = this.latestOf(node);
       this.ends.add(cause);
-      const { outcome, reason } = data as CompletedEvent;
+      const { outcome, reason } = data as StoreCompletedEvent;
       if (attempt !== undefined) attempt.end ??= { id, time, outcome, reason };
     }
   }
 
-  private onAskAgain({ id, node }: EventView): void {
-    if (nodeName(node) === this.asked?.node) this.askedFor.add(id);
+  private onClientRetry({ id, node }: EventView): void {
+    if (nodeName(node) === this.asked?.node) this.requestCauses.add(id);
   }
 
-  private onDecided(event: EventView): void {
-    const message = this.messages.decide(event);
+  private onMessageFate(event: EventView): void {
+    const message = this.messages.recordFate(event);
     if (message === undefined) return;
     if (message.type === 'operation') this.ends.add(event.id);
     else this.causes.add(event.id);
@@ -215,25 +217,25 @@ export class OperationStory {
 
   private onSent(event: EventView, sendOrder: () => number): void {
     const node = nodeName(event.node);
-    const type = typeOf(event);
-    if (type === 'operation' && this.askedFor.has(event.cause)) {
-      const request = this.messages.follow(event, sendOrder());
-      if (request !== undefined) this.askings.push({ request, answer: undefined });
+    const type = messageTypeOf(event);
+    if (type === 'operation' && this.requestCauses.has(event.cause)) {
+      const request = this.messages.track(event, sendOrder());
+      if (request !== undefined) this.clientExchanges.push({ request, answer: undefined });
     } else if (type === 'answer' && this.ends.has(event.cause)) {
-      const asking = this.askings.findLast(({ request }) => request.to === node);
-      if (asking === undefined || asking.answer?.fate === 'arrived') return;
-      asking.answer = this.messages.follow(event, sendOrder());
+      const exchange = this.clientExchanges.findLast(({ request }) => request.to === node);
+      if (exchange === undefined || exchange.answer?.fate === 'arrived') return;
+      exchange.answer = this.messages.track(event, sendOrder());
     } else if (type === 'replicaRequest') {
       const attempt = this.latestOf(node);
       if (attempt?.cause !== event.cause) return;
-      const request = this.messages.follow(event, sendOrder());
-      if (request !== undefined) attempt.parts.push({ request, reply: undefined });
+      const request = this.messages.track(event, sendOrder());
+      if (request !== undefined) attempt.exchanges.push({ request, reply: undefined });
     } else if (type === 'replicaReply' && this.causes.has(event.cause)) {
-      const part = this.latestOf(nodeName(event.a))?.parts.find(({ request }) => {
+      const part = this.latestOf(nodeName(event.a))?.exchanges.find(({ request }) => {
         return request.to === node;
       });
       if (part === undefined || part.reply?.fate === 'arrived') return;
-      part.reply = this.messages.follow(event, sendOrder());
+      part.reply = this.messages.track(event, sendOrder());
       this.replies.set(event.id, part);
     }
   }
@@ -244,7 +246,7 @@ export class OperationStory {
 }
 
 /** True if the replica's reply arrived before the attempt completed. */
-export function hasAnswered({ reply }: Part, { end }: Attempt): boolean {
+export function hasAnswered({ reply }: ReplicaExchange, { end }: Attempt): boolean {
   if (reply?.fate !== 'arrived') return false;
   return end === undefined || reply.fateId < end.id;
 }

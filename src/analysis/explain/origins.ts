@@ -6,23 +6,23 @@ import { nodeName } from '../../node/address';
 import type { Version } from '../../node/store/record';
 import type { StoreEvent } from '../../node/store/store-events';
 import type { EventSink, EventView } from '../../node/events';
-import type { Ended } from './stale-read';
+import type { OperationEndEvent } from './stale-read';
 import { eventTimeOf, type Moment, type TickLength } from './times';
 
-type Told =
+type KeyEvent =
   StoreEvent | { readonly kind: 'recalled'; readonly key: string; readonly version: Version };
 
-export class Origins implements EventSink {
+export class ValueOrigins implements EventSink {
   readonly kinds = ['crashed', 'stopped', 'served', 'copied', 'recalled'];
   /** How each node obtained its current value of the key. */
   private readonly origins = new Map<string, string>();
   private readonly downs = new Map<string, Moment>();
   /** One output line per replica that served the read. */
-  private readonly heard: string[] = [];
+  private readonly replicaLines: string[] = [];
   private over = false;
 
   constructor(
-    private readonly read: Ended,
+    private readonly read: OperationEndEvent,
     private readonly tickLength: TickLength,
   ) {}
 
@@ -31,7 +31,7 @@ export class Origins implements EventSink {
     this.over ||= event.id > this.read.id;
     if (event.kind === 'crashed' || event.kind === 'stopped') {
       this.downs.set(node, { id: event.id, time: event.time });
-    } else if (!this.over) this.onTold(node, event, event.data as Told);
+    } else if (!this.over) this.onKeyEvent(node, event, event.data as KeyEvent);
   }
 
   /** True once the replay has passed the end of the read. */
@@ -40,23 +40,23 @@ export class Origins implements EventSink {
   }
 
   lines(): string[] {
-    return this.heard;
+    return this.replicaLines;
   }
 
-  private onTold(node: string, { id, time }: EventView, told: Told): void {
-    if (!('key' in told) || told.key !== this.read.key) return;
+  private onKeyEvent(node: string, { id, time }: EventView, data: KeyEvent): void {
+    if (!('key' in data) || data.key !== this.read.key) return;
     const when = eventTimeOf({ id, time }, this.tickLength);
-    if (told.kind === 'recalled') {
+    if (data.kind === 'recalled') {
       const down = this.downs.get(node);
       const after =
         down === undefined ? '' : `, after going down at ${eventTimeOf(down, this.tickLength)}`;
       this.origins.set(node, `recovered it from disk at ${when}${after}`);
-    } else if (told.kind === 'copied') {
-      this.origins.set(node, `received a copy from ${nodeName(told.from)} at ${when}`);
-    } else if (told.kind === 'served') {
-      if (told.operation !== 'read') this.origins.set(node, `stored it at ${when}`);
-      else if (told.client === this.read.client && told.request === this.read.request) {
-        this.heard.push(`  ${node} ${this.origins.get(node) ?? 'had no value'}.`);
+    } else if (data.kind === 'copied') {
+      this.origins.set(node, `received a copy from ${nodeName(data.from)} at ${when}`);
+    } else if (data.kind === 'served') {
+      if (data.operation !== 'read') this.origins.set(node, `stored it at ${when}`);
+      else if (data.client === this.read.client && data.request === this.read.request) {
+        this.replicaLines.push(`  ${node} ${this.origins.get(node) ?? 'had no value'}.`);
       }
     }
   }

@@ -3,26 +3,26 @@
  * nodes. Messages are matched to the probe by their causes alone.
  */
 
-import { typeOf } from '../../history/event';
+import { messageTypeOf } from '../../history/event';
 import { type Address, nodeName } from '../../node/address';
 import type { EventView } from '../../node/events';
-import type { Context } from './explained';
-import { fateInWords } from './fates';
-import { listed } from './listed';
-import { type FollowedMessage, FollowedMessages } from './messages';
+import type { ExplainContext } from './explained';
+import { describeFate } from './fates';
+import { joinWithAnd } from './listed';
+import { type TrackedMessage, MessageTracker } from './messages';
 import { timeOf } from './times';
 
 /** A sequence of messages, each sent in response to the previous one. */
-type Trail = FollowedMessage[];
+type Trail = TrackedMessage[];
 
-export class Probe {
+export class ProbeTrace {
   /**
    * The direct ping and ack first, then for each helper its request, ping, ack and forwarded ack.
    */
   private readonly trails: Trail[] = [];
   /** True once a direct or forwarded ack has reached the observer. */
   isAnswered = false;
-  private readonly messages = new FollowedMessages();
+  private readonly messages = new MessageTracker();
   /** Id of the timer event that starts the indirect pings. */
   private helpId = 0;
   /** The trail of each delivered message, by the id of its `delivered` event. */
@@ -37,7 +37,7 @@ export class Probe {
     private readonly root: number,
   ) {}
 
-  get all(): readonly FollowedMessage[] {
+  get all(): readonly TrackedMessage[] {
     return this.trails.flat();
   }
 
@@ -47,7 +47,7 @@ export class Probe {
       if (event.data === 'help' && cause === this.root) this.helpId = id;
     } else if (kind === 'sent') this.onSent(event, sendOrder);
     else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
-      const message = this.messages.decide(event);
+      const message = this.messages.recordFate(event);
       if (message?.fate !== 'arrived') return;
       this.arrivals.set(
         id,
@@ -58,34 +58,34 @@ export class Probe {
   }
 
   /** Describes the direct ping and each indirect ping on a line of its own. */
-  lines(member: string, context: Context): string[] {
+  lines(member: string, context: ExplainContext): string[] {
     const [direct = [], ...helped] = this.trails;
     const [ping] = direct;
     if (ping === undefined) return [];
     const observer = nodeName(this.observer);
     const pinged = `${observer} pinged ${member} at ${timeOf(ping.sentAt, context)}`;
-    const lines = [`${pinged} (event ${ping.id}): ${trailInWords(direct, member, context)}.`];
+    const lines = [`${pinged} (event ${ping.id}): ${describeTrail(direct, member, context)}.`];
     if (helped.length === 0)
       return [...lines, `${observer} had no other nodes to use for indirect pings.`];
     const requests = helped.map(([request]) => request!);
-    const names = listed(requests.map(({ to }) => to));
+    const names = joinWithAnd(requests.map(({ to }) => to));
     return [
       ...lines,
       `At ${timeOf(requests[0]!.sentAt, context)}, ${observer} asked ${names} to ping ${member} on its behalf:`,
-      ...helped.map((trail) => `  ${trail[0]!.to}: ${trailInWords(trail, member, context)}.`),
+      ...helped.map((trail) => `  ${trail[0]!.to}: ${describeTrail(trail, member, context)}.`),
     ];
   }
 
   private onSent(event: EventView, sendOrder: () => number): void {
     const trail = this.trailOf(event);
     if (trail === undefined) return;
-    const message = this.messages.follow(event, sendOrder());
+    const message = this.messages.track(event, sendOrder());
     if (message !== undefined) trail.push(message);
   }
 
   private trailOf(event: EventView): Trail | undefined {
     const { cause, node } = event;
-    const type = typeOf(event);
+    const type = messageTypeOf(event);
     const isBegin =
       type === 'pingRequest'
         ? cause === this.helpId
@@ -102,15 +102,15 @@ export class Probe {
 /**
  * Describes a trail: `the request arrived at 83 ms; its ping was lost at 83 ms (1% network loss)`.
  */
-function trailInWords(trail: Trail, member: string, context: Context): string {
-  const told = trail.map((message, i) => {
+function describeTrail(trail: Trail, member: string, context: ExplainContext): string {
+  const hops = trail.map((message, i) => {
     const { type, from } = message;
     const whose = from === member ? `${member}'s ack` : 'the forwarded ack';
     const ping = i === 0 ? 'the ping' : 'its ping';
     const what = type === 'pingRequest' ? 'the request' : type === 'ping' ? ping : whose;
-    return `${what} ${fateInWords(message, context)}`;
+    return `${what} ${describeFate(message, context)}`;
   });
   const last = trail.at(-1)!;
   const isSilent = last.fate === 'arrived' && last.type !== 'ack';
-  return told.join('; ') + (isSilent ? ' but was not answered' : '');
+  return hops.join('; ') + (isSilent ? ' but was not answered' : '');
 }

@@ -6,19 +6,19 @@
 import { nodeName } from '../../node/address';
 import { compareTimes, compareVersions, type Version } from '../../node/store/record';
 import type { EventView } from '../../node/events';
-import { marksOfStory } from './attempt-words';
-import type { Awaited, Explainer, Mark, Part, Context } from './explained';
-import { hintsPart } from './hint-words';
-import type { KeptHints } from './kept-hints';
+import { marksOfOperation } from './attempt-words';
+import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from './explained';
+import { hintsSection } from './hint-words';
+import type { HintTracker } from './kept-hints';
 import type { Holding, KeyHolders } from './key-holders';
-import { listed } from './listed';
+import { joinWithAnd } from './listed';
 import { MissedWrite } from './missed-write';
 import { eventTimeOf, timeOf } from './times';
-import { operationOf, quoted } from './words';
-import type { Write } from './write-versions';
+import { describeOperation, quoteValue } from './words';
+import type { RecordedWrite } from './write-versions';
 
 /** Where a key should be stored, and where else it is stored. */
-export interface Placing {
+export interface KeyPlacement {
   readonly key: string;
   /** The key's replicas that are up. */
   readonly replicas: readonly string[];
@@ -28,7 +28,7 @@ export interface Placing {
   readonly keys: number;
 }
 
-export class ReplicasDiffer implements Explainer {
+export class ReplicaDivergenceExplainer implements Explainer {
   private readonly missed: MissedWrite;
   /** The tick at which each node last stored the newest version. */
   private readonly had = new Map<string, number>();
@@ -38,53 +38,56 @@ export class ReplicasDiffer implements Explainer {
    * @param kept hints for the key, if hinted handoff is enabled
    */
   constructor(
-    private readonly newest: Write,
-    private readonly placing: Placing,
+    private readonly newest: RecordedWrite,
+    private readonly placement: KeyPlacement,
     private readonly holders: KeyHolders,
-    kept: KeptHints | undefined,
+    kept: HintTracker | undefined,
   ) {
-    this.missed = new MissedWrite(newest.told, placing.key, kept);
+    this.missed = new MissedWrite(newest.result, placement.key, kept);
   }
 
   on(event: EventView, sendOrder: () => number): void {
     this.missed.on(event, sendOrder);
     if (!['served', 'copied', 'recalled'].includes(event.kind)) return;
     const { key, version } = event.data as { readonly key: string; readonly version: Version };
-    const isNewest = compareVersions(version, this.newest.told.version) === 0;
-    if (key === this.placing.key && isNewest) this.had.set(nodeName(event.node), event.time);
+    const isNewest = compareVersions(version, this.newest.result.version) === 0;
+    if (key === this.placement.key && isNewest) this.had.set(nodeName(event.node), event.time);
   }
 
-  awaited(context: Context): Awaited {
-    const { missed, newest, placing } = this;
-    const { replicas, strays } = placing;
+  analyze(context: ExplainContext): EventAnalysis {
+    const { missed, newest, placement } = this;
+    const { replicas, strays } = placement;
     const behind = replicas.filter((node) => this.isBehind(node));
-    const { operation } = newest.told;
+    const { operation } = newest.result;
     return {
       why: this.reason(behind, context),
       parts: [
-        { title: this.title(), lines: this.held().map((one) => this.inWords(one, context)) },
-        missed.whoTook(`Write path of the newest ${operation}:`, context),
-        hintsPart(missed.story.hints(), context),
-        this.missingPart(behind, context),
+        {
+          title: this.title(),
+          lines: this.held().map((one) => this.describeHolding(one, context)),
+        },
+        missed.writePathSection(`Write path of the newest ${operation}:`, context),
+        hintsSection(missed.operationTrace.hints(), context),
+        this.divergenceSection(behind, context),
       ],
-      marks: [...this.endMarks(context), ...marksOfStory(missed.story, context)],
+      marks: [...this.endMarks(context), ...marksOfOperation(missed.operationTrace, context)],
       nodes: [...behind, ...strays, ...missed.nodes(), ...replicas],
     };
   }
 
-  private reason(behind: readonly string[], { scenario }: Context): string {
-    const { key, strays } = this.placing;
-    const name = quoted(key);
-    const older = behind.length === 0 ? [] : [`${listed(behind)} did not have this version`];
+  private reason(behind: readonly string[], { scenario }: ExplainContext): string {
+    const { key, strays } = this.placement;
+    const name = quoteValue(key);
+    const older = behind.length === 0 ? [] : [`${joinWithAnd(behind)} did not have this version`];
     const kept =
-      strays.length === 0 ? [] : [`${listed(strays)} still held ${name} without owning it`];
+      strays.length === 0 ? [] : [`${joinWithAnd(strays)} still held ${name} without owning it`];
     return `When the run ended at ${timeOf(scenario.durationTicks, scenario)}, ${[...older, ...kept].join(', and ')}.`;
   }
 
   private title(): string {
-    const { key, keys } = this.placing;
+    const { key, keys } = this.placement;
     const first = keys === 1 ? '' : ` (the first of ${keys} divergent keys)`;
-    return `Final state of ${quoted(key)}${first}:`;
+    return `Final state of ${quoteValue(key)}${first}:`;
   }
 
   private versionOf(node: string): Version | undefined {
@@ -93,22 +96,22 @@ export class ReplicasDiffer implements Explainer {
 
   private isBehind(node: string): boolean {
     const version = this.versionOf(node);
-    return version === undefined || compareVersions(version, this.newest.told.version) < 0;
+    return version === undefined || compareVersions(version, this.newest.result.version) < 0;
   }
 
   /** Returns the state of each node that holds or should hold the key, up-to-date nodes first. */
   private held(): (readonly [node: string, holding: Holding | undefined])[] {
-    const { replicas, strays } = this.placing;
+    const { replicas, strays } = this.placement;
     const nodes = [...replicas, ...strays];
     const order = nodes.sort((a, b) => Number(this.isBehind(a)) - Number(this.isBehind(b)));
     return order.map((node) => [node, this.holders.holdings.get(node)]);
   }
 
-  private inWords(
+  private describeHolding(
     [node, holding]: readonly [string, Holding | undefined],
-    context: Context,
+    context: ExplainContext,
   ): string {
-    const heard = this.holders.heard.get(node);
+    const heard = this.holders.lastSeen.get(node);
     const last =
       heard === undefined
         ? 'It never saw the key'
@@ -134,25 +137,25 @@ export class ReplicasDiffer implements Explainer {
 
   /** Describes a version's value and origin: `"new" from the update of "k" (request 2)`. */
   private valueOf(version: Version): string {
-    const told = this.holders.writes.of(version)?.told;
-    if (told === undefined) return 'a value of unknown origin';
-    const what = told.operation === 'delete' ? 'a tombstone' : quoted(told.value);
-    return `${what} from the ${operationOf(told)}`;
+    const write = this.holders.writes.of(version)?.result;
+    if (write === undefined) return 'a value of unknown origin';
+    const what = write.operation === 'delete' ? 'a tombstone' : quoteValue(write.value);
+    return `${what} from the ${describeOperation(write)}`;
   }
 
   /** Explains why each stale replica lacks the newest version. */
-  private missingPart(behind: readonly string[], context: Context): Part {
+  private divergenceSection(behind: readonly string[], context: ExplainContext): Section {
     const { missed } = this;
     const lines = behind.map((node) => {
       const had = this.had.get(node);
-      if (had !== undefined) return this.lostInWords(node, had, context);
-      return missed.whyNot(node, Infinity, context);
+      if (had !== undefined) return this.describeLostVersion(node, had, context);
+      return missed.explainMissingWrite(node, Infinity, context);
     });
     return { title: 'Why the replicas diverged:', lines };
   }
 
   /** Describes a node that stored the newest version and later overwrote or lost it. */
-  private lostInWords(node: string, since: number, context: Context): string {
+  private describeLostVersion(node: string, since: number, context: ExplainContext): string {
     const holding = this.holders.holdings.get(node)!;
     const { version, how } = holding;
     const change = version === undefined ? how : `overwrote it with ${this.valueOf(version)}`;
@@ -160,11 +163,11 @@ export class ReplicasDiffer implements Explainer {
   }
 
   /** Marks each node's final value in the last row of the diagram. */
-  private endMarks({ scenario }: Context): Mark[] {
+  private endMarks({ scenario }: ExplainContext): DiagramMark[] {
     return this.held().map(([node, holding]) => {
       const version = holding?.version;
-      const told = version === undefined ? undefined : this.holders.writes.of(version)?.told;
-      const value = told?.operation === 'delete' ? 'deleted' : quoted(told?.value ?? '?');
+      const write = version === undefined ? undefined : this.holders.writes.of(version)?.result;
+      const value = write?.operation === 'delete' ? 'deleted' : quoteValue(write?.value ?? '?');
       const text = version === undefined ? 'no value' : value;
       return { time: scenario.durationTicks, node, text, weight: 4 };
     });

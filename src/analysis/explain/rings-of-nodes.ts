@@ -1,27 +1,32 @@
 /** Tracks which version of the operator-managed ring each node used over time. */
 
-import { eventOf, type RingChangedEvent } from '../../history/event';
+import { toSimulationEvent, type RingChangedEvent } from '../../history/event';
 import { nodeName, parseAddress } from '../../node/address';
 import { ringOf } from '../../node/ring/ring-of';
-import { ownersOf, ringOfOwners, type RingState, stateAfter } from '../../node/ring/ring-state';
+import {
+  ownersOf,
+  ringOfOwners,
+  type RingState,
+  stateAfterMovement,
+} from '../../node/ring/ring-state';
 import { type Replacement, RingVersion } from '../../node/ring/ring-version';
 import type { TokenRing } from '../../node/ring/token-ring';
 import { ringPlan, type Scenario } from '../../scenario/scenario';
 import type { EventView } from '../../node/events';
 
 /** A pending replica and the current replica that it replaces. */
-export interface Pending {
+export interface PendingReplica {
   readonly pending: string;
   readonly replaced: string;
 }
 
-export class RingsOfNodes {
+export class RingHistory {
   /** Each node's ring changes, oldest first. */
   private readonly changes = new Map<string, RingChangedEvent[]>();
 
   on(event: EventView): void {
     if (event.kind !== 'ringChanged') return;
-    const changed = eventOf(event) as RingChangedEvent;
+    const changed = toSimulationEvent(event) as RingChangedEvent;
     const changes = this.changes.get(changed.node);
     if (changes === undefined) this.changes.set(changed.node, [changed]);
     else changes.push(changed);
@@ -36,15 +41,17 @@ export class RingsOfNodes {
   }
 
   /** Returns a key's pending replicas according to the ring that a node used at an event. */
-  pendingAt(node: string, event: number, key: string, { cluster }: Scenario): Pending[] {
+  pendingAt(node: string, event: number, key: string, { cluster }: Scenario): PendingReplica[] {
     const change = this.before(node, event);
     const { space, owners = [] } = ringPlan(cluster);
     if (change === undefined || change.moving.length === 0) return [];
     const initial = ringOf(space, owners);
     const state = stateOfEvent(change, initial);
-    const [now, next] = [state, stateAfter(state)].map((each) => ringOfOwners(initial, each));
+    const [now, next] = [state, stateAfterMovement(state)].map((each) =>
+      ringOfOwners(initial, each),
+    );
     const version = new RingVersion(change.epoch, now!, next);
-    return version.replacedBy(key, cluster.store?.replicas ?? 0).flatMap(inNames);
+    return version.replacedBy(key, cluster.store?.replicas ?? 0).flatMap(toPendingReplicas);
   }
 }
 
@@ -70,7 +77,7 @@ function stateOfEvent(event: RingChangedEvent, initial: TokenRing): RingState {
   };
 }
 
-function inNames({ pending, replaced }: Replacement): Pending[] {
+function toPendingReplicas({ pending, replaced }: Replacement): PendingReplica[] {
   if (replaced === undefined) return [];
   return [{ pending: nodeName(pending.address), replaced: nodeName(replaced.address) }];
 }

@@ -1,15 +1,15 @@
 /** Counts sent messages by type and by sender, to explain a failed `messageLoad` check. */
 
-import { typeOf } from '../../history/event';
+import { messageTypeOf } from '../../history/event';
 import { nodeName } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
-import { percent } from './change-words';
-import { listed } from './listed';
+import { formatPercent } from './change-words';
+import { joinWithAnd } from './listed';
 
 /** Maximum number of message types, and of senders, listed individually. */
 const NAMED_MAX = 5;
 
-export class Senders implements EventSink {
+export class MessageLoadCounter implements EventSink {
   readonly kinds = ['sent'];
   private count = 0;
   private readonly byType = new Map<string, number>();
@@ -17,7 +17,7 @@ export class Senders implements EventSink {
 
   on(event: EventView): void {
     this.count++;
-    addOne(this.byType, typeOf(event));
+    addOne(this.byType, messageTypeOf(event));
     addOne(this.byNode, nodeName(event.node));
   }
 
@@ -25,17 +25,17 @@ export class Senders implements EventSink {
     if (this.count === 0) return ['No messages were sent.'];
     return [
       `Messages sent: ${this.count}.`,
-      `By type: ${this.most(this.byType)}.`,
-      `By sender: ${this.most(this.byNode)}.`,
+      `By type: ${this.formatTopCounts(this.byType)}.`,
+      `By sender: ${this.formatTopCounts(this.byNode)}.`,
     ];
   }
 
-  private most(counts: ReadonlyMap<string, number>): string {
+  private formatTopCounts(counts: ReadonlyMap<string, number>): string {
     const sorted = [...counts].sort(([, a], [, b]) => b - a);
     const first = sorted.slice(0, NAMED_MAX).map(([what, count]) => {
-      return `${what} ${count} (${percent(Math.round((1000 * count) / this.count) / 1000)})`;
+      return `${what} ${count} (${formatPercent(Math.round((1000 * count) / this.count) / 1000)})`;
     });
-    return listed([...first, ...(sorted.length > NAMED_MAX ? ['others'] : [])]);
+    return joinWithAnd([...first, ...(sorted.length > NAMED_MAX ? ['others'] : [])]);
   }
 }
 

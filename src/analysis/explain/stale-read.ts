@@ -5,16 +5,20 @@
 
 import type { AnsweredEvent, OutcomeEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
-import { marksOfStory, newerInWords, partInWords } from './attempt-words';
-import { type Asked, DifferingRings } from './differing-rings';
-import type { Awaited, Explainer, Mark, Part, Context } from './explained';
-import { hintsPart } from './hint-words';
-import type { KeptHints } from './kept-hints';
+import {
+  marksOfOperation,
+  describeSupersedingWrite,
+  describeReplicaExchange,
+} from './attempt-words';
+import { type NamedAttempt, RingMismatch } from './differing-rings';
+import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from './explained';
+import { hintsSection } from './hint-words';
+import type { HintTracker } from './kept-hints';
 import { MissedWrite } from './missed-write';
-import { livesOf, stateInWords } from './node-state';
-import { type Attempt, hasAnswered, OperationStory } from './operation-story';
+import { lifecycleOf, describeNodeState } from './node-state';
+import { type Attempt, hasAnswered, OperationTrace } from './operation-story';
 import { eventTimeOf, timeOf } from './times';
-import { operationOf, quoted } from './words';
+import { describeOperation, quoteValue } from './words';
 
 /** When a replica applied a write. */
 interface Stored {
@@ -25,25 +29,25 @@ interface Stored {
  * The event that ends an operation: the client's response, or the completion of a scripted
  * operation.
  */
-export type Ended = AnsweredEvent | OutcomeEvent;
+export type OperationEndEvent = AnsweredEvent | OutcomeEvent;
 
-export class StaleRead implements Explainer {
-  private readonly read: OperationStory;
+export class StaleReadExplainer implements Explainer {
+  private readonly read: OperationTrace;
   private readonly write: MissedWrite;
-  private readonly rings = new DifferingRings();
+  private readonly rings = new RingMismatch();
 
   /**
    * @param event the end of the stale read
    * @param newer the end of the write or delete that the read should have seen
-   * @param kept hints for the key, if hinted handoff is enabled
+   * @param hintTracker hints for the key, if hinted handoff is enabled
    */
   constructor(
-    private readonly event: Ended,
-    private readonly newer: Ended,
-    kept: KeptHints | undefined,
+    private readonly event: OperationEndEvent,
+    private readonly newer: OperationEndEvent,
+    hintTracker: HintTracker | undefined,
   ) {
-    this.read = new OperationStory(event, kept);
-    this.write = new MissedWrite(newer, newer.key, kept);
+    this.read = new OperationTrace(event, hintTracker);
+    this.write = new MissedWrite(newer, newer.key, hintTracker);
   }
 
   on(event: EventView, sendOrder: () => number): void {
@@ -52,24 +56,24 @@ export class StaleRead implements Explainer {
     this.rings.on(event);
   }
 
-  awaited(context: Context): Awaited {
+  analyze(context: ExplainContext): EventAnalysis {
     const { read, write, newer } = this;
     const used = this.usedAttempt();
-    const asked = this.askedBoth(used);
+    const asked = this.finalAttempts(used);
     return {
       why: this.reason(used, context),
       parts: [
-        this.readPart(used, context),
-        write.whoTook(`Write path of the newer ${newer.operation}:`, context),
-        hintsPart(write.story.hints(), context, this.event),
-        this.missingPart(used, context),
-        this.rings.part(asked, context),
+        this.readPathSection(used, context),
+        write.writePathSection(`Write path of the newer ${newer.operation}:`, context),
+        hintsSection(write.operationTrace.hints(), context, this.event),
+        this.missedWriteSection(used, context),
+        this.rings.section(asked, context),
       ],
       marks: [
         ...this.endMarks(),
         ...this.rings.marks(asked, context),
-        ...marksOfStory(write.story, context),
-        ...marksOfStory(read, context),
+        ...marksOfOperation(write.operationTrace, context),
+        ...marksOfOperation(read, context),
       ],
       nodes: [
         this.event.node,
@@ -79,21 +83,21 @@ export class StaleRead implements Explainer {
     };
   }
 
-  private reason(used: Attempt | undefined, context: Context): string {
+  private reason(used: Attempt | undefined, context: ExplainContext): string {
     const { newer, write } = this;
     const who = newer.kind === 'answered' ? `client ${newer.client}` : newer.node;
-    const value = newer.operation === 'delete' ? '' : ` with value ${quoted(newer.value)}`;
-    const what = `${who}'s ${operationOf(newer)}${value}`;
+    const value = newer.operation === 'delete' ? '' : ` with value ${quoteValue(newer.value)}`;
+    const what = `${who}'s ${describeOperation(newer)}${value}`;
     const when = `was acknowledged at ${eventTimeOf(newer, context)}`;
-    const heard = this.heardBy(used);
-    const [instead] = heard.map((node) => write.story.keptInstead(node));
+    const heard = this.repliesUsedBy(used);
+    const [instead] = heard.map((node) => write.operationTrace.supersedingWrite(node));
     if (instead === undefined) return `The read is stale: it missed ${what}, which ${when}.`;
-    return `The read is stale: ${what} ${when} but lost to ${newerInWords(instead)}.`;
+    return `The read is stale: ${what} ${when} but lost to ${describeSupersedingWrite(instead)}.`;
   }
 
   /** Returns the replicas whose replies the read used. */
-  private heardBy(used: Attempt | undefined): string[] {
-    const answered = used?.parts.filter((part) => hasAnswered(part, used)) ?? [];
+  private repliesUsedBy(used: Attempt | undefined): string[] {
+    const answered = used?.exchanges.filter((part) => hasAnswered(part, used)) ?? [];
     return answered.map(({ request }) => request.to);
   }
 
@@ -104,39 +108,39 @@ export class StaleRead implements Explainer {
   }
 
   /** Returns the final attempts of the write and the read, or nothing if either is missing. */
-  private askedBoth(used: Attempt | undefined): Asked[] {
-    const { taken } = this.write;
-    if (taken === undefined || used === undefined) return [];
+  private finalAttempts(used: Attempt | undefined): NamedAttempt[] {
+    const { finalAttempt } = this.write;
+    if (finalAttempt === undefined || used === undefined) return [];
     return [
-      [this.newer.operation, taken],
+      [this.newer.operation, finalAttempt],
       ['read', used],
     ];
   }
 
-  private readPart(used: Attempt | undefined, context: Context): Part {
+  private readPathSection(used: Attempt | undefined, context: ExplainContext): Section {
     if (used === undefined) return { title: 'Read path:', lines: [] };
-    const order = [...used.parts].sort(
+    const order = [...used.exchanges].sort(
       (a, b) => Number(hasAnswered(b, used)) - Number(hasAnswered(a, used)),
     );
     return {
       title: `Read path (coordinator ${used.coordinator}, started at ${timeOf(used.time, context)}):`,
       lines: order.map((part) => {
         const note = hasAnswered(part, used) ? undefined : 'not used';
-        return partInWords(part, used, this.read, context, note);
+        return describeReplicaExchange(part, used, this.read, context, note);
       }),
     };
   }
 
   /** Explains, for each replica that the read used, why it did not have the newer write. */
-  private missingPart(used: Attempt | undefined, context: Context): Part {
-    const lines = this.heardBy(used).flatMap((node) => {
+  private missedWriteSection(used: Attempt | undefined, context: ExplainContext): Section {
+    const lines = this.repliesUsedBy(used).flatMap((node) => {
       const readAt = this.read.served.get(node)?.id ?? Infinity;
-      const stored = this.write.story.served.get(node);
+      const stored = this.write.operationTrace.served.get(node);
       const hadIt = stored?.outcome === 'ok' && stored.id < readAt;
       // The write path section already reports that this replica kept a newer value.
-      if (hadIt && this.write.story.keptInstead(node) !== undefined) return [];
-      if (hadIt) return this.lostAgain(node, stored, readAt, context);
-      return [this.write.whyNot(node, readAt, context)];
+      if (hadIt && this.write.operationTrace.supersedingWrite(node) !== undefined) return [];
+      if (hadIt) return this.describeLostWrite(node, stored, readAt, context);
+      return [this.write.explainMissingWrite(node, readAt, context)];
     });
     return { title: `Why the read missed the ${this.newer.operation}:`, lines };
   }
@@ -145,15 +149,20 @@ export class StaleRead implements Explainer {
    * Explains how a replica may have lost a write that it had applied: a tombstone purge or a
    * restart.
    */
-  private lostAgain(node: string, stored: Stored, before: number, context: Context): string[] {
+  private describeLostWrite(
+    node: string,
+    stored: Stored,
+    before: number,
+    context: ExplainContext,
+  ): string[] {
     const had = `${node} applied it at ${timeOf(stored.time, context)}`;
-    const forgotten = this.write.forgotten(node, before, context);
+    const forgotten = this.write.describePurge(node, before, context);
     if (forgotten !== undefined) return [`${had} but ${forgotten}.`];
-    const ended = livesOf(node, context).some(({ time }) => time >= stored.time);
-    return ended ? [`${had}. ${stateInWords(node, context, stored.time)}`] : [];
+    const ended = lifecycleOf(node, context).some(({ time }) => time >= stored.time);
+    return ended ? [`${had}. ${describeNodeState(node, context, stored.time)}`] : [];
   }
 
-  private endMarks(): Mark[] {
+  private endMarks(): DiagramMark[] {
     const { event, newer } = this;
     return [event, newer].map(({ time, node, outcome }) => {
       return { time, node, text: `=${outcome}`, weight: 4 };
@@ -161,6 +170,6 @@ export class StaleRead implements Explainer {
   }
 }
 
-function replicasOf({ parts }: Attempt): string[] {
-  return parts.map(({ request }) => request.to);
+function replicasOf({ exchanges }: Attempt): string[] {
+  return exchanges.map(({ request }) => request.to);
 }

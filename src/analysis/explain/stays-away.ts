@@ -3,29 +3,29 @@
  * between the two since the removal, or since a later restart of either node.
  */
 
-import { eventOf, type LifeEvent, type MemberEvent } from '../../history/event';
+import { toSimulationEvent, type LifecycleEvent, type MemberEvent } from '../../history/event';
 import { type NodeName, parseAddress } from '../../node/address';
 import type { EventView } from '../../node/events';
-import type { Awaited, Explainer, Mark, Context } from './explained';
-import { blameOf, fatesInWords, marksOf } from './fates';
-import { type FollowedMessage, FollowedMessages } from './messages';
-import { lastOfLife } from './node-state';
-import { named } from './steps';
+import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from './explained';
+import { faultMarksOf, summarizeFates, marksOf } from './fates';
+import { type TrackedMessage, MessageTracker } from './messages';
+import { lastLifecycleMark } from './node-state';
+import { formatStepName } from './steps';
 import { eventTimeOf, timeOf } from './times';
 
-export class StaysAway implements Explainer {
+export class MissingMemberExplainer implements Explainer {
   /** The observer's last removal of the member, unless it has added the member again since. */
   private removal: MemberEvent | undefined;
   /** The incarnation with which the member last started. */
   private incarnation = 0;
   /** Messages sent by the member, and messages from the observer to the member. */
-  private readonly messages = new FollowedMessages();
+  private readonly messages = new MessageTracker();
   private readonly observerAddress: number;
   private readonly memberAddress: number;
 
   /** @param event the removal, or a later start of either node */
   constructor(
-    private readonly event: MemberEvent | LifeEvent,
+    private readonly event: MemberEvent | LifecycleEvent,
     private readonly observer: NodeName,
     private readonly member: NodeName,
   ) {
@@ -36,17 +36,17 @@ export class StaysAway implements Explainer {
   on(event: EventView, sendOrder: () => number): void {
     const { kind, id, node, a } = event;
     if (kind === 'sent') {
-      const isOfThem =
+      const isRelevant =
         node === this.memberAddress || (node === this.observerAddress && a === this.memberAddress);
-      if (isOfThem && id > this.event.id) this.messages.follow(event, sendOrder());
+      if (isRelevant && id > this.event.id) this.messages.track(event, sendOrder());
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
-      this.messages.decide(event);
+      this.messages.recordFate(event);
     } else if (kind === 'joined' || kind === 'removed' || kind === 'left') this.onMember(event);
   }
 
-  awaited(context: Context): Awaited {
+  analyze(context: ExplainContext): EventAnalysis {
     const { observer, member, event } = this;
-    const { turn, since } = this.turnIn(context);
+    const { prefix, since } = this.findReconnectTime(context);
     const all = [...this.messages.all.values()];
     const later = all.filter(({ sentAt }) => sentAt >= since);
     const between = (from: string, to: string) =>
@@ -55,17 +55,17 @@ export class StaysAway implements Explainer {
     const asked = between(observer, member);
     const end = timeOf(context.scenario.durationTicks, context);
     return {
-      why: `When the run ended at ${end}, ${member} was missing from ${observer}'s view. ${turn}${this.reason(heard, asked, context)}.`,
+      why: `When the run ended at ${end}, ${member} was missing from ${observer}'s view. ${prefix}${this.reason(heard, asked, context)}.`,
       parts: [
         {
           title: `Messages since ${timeOf(since, context)}:`,
           lines: [
-            sentence(`${member} to ${observer}`, heard, context),
-            sentence(`${observer} to ${member}`, asked, context),
+            formatTraffic(`${member} to ${observer}`, heard, context),
+            formatTraffic(`${observer} to ${member}`, asked, context),
             ...(heard.length > 0
               ? []
               : [
-                  sentence(
+                  formatTraffic(
                     `${member} to any node`,
                     later.filter(({ from }) => from === member),
                     context,
@@ -80,25 +80,26 @@ export class StaysAway implements Explainer {
       marks: [
         ...this.removalMarks(),
         ...marksOf([...heard, ...asked], { arrived: 1, failed: 2 }),
-        ...blameOf(heard, context),
-        ...[member, observer].flatMap((node) => lastOfLife(node, context)),
+        ...faultMarksOf(heard, context),
+        ...[member, observer].flatMap((node) => lastLifecycleMark(node, context)),
       ],
       nodes: [observer, member],
     };
   }
 
-  private removalMarks(): Mark[] {
+  private removalMarks(): DiagramMark[] {
     const { observer: node, member, removal } = this;
     if (removal === undefined) return [];
     return [{ time: removal.time, node, text: `-${member.slice(1)}`, weight: 4 }];
   }
 
   private onMember(event: EventView): void {
-    const told = event.data as { readonly member: number; readonly incarnation: number };
-    if (told.member !== this.memberAddress) return;
-    if (event.node === this.memberAddress) this.incarnation = told.incarnation;
+    const data = event.data as { readonly member: number; readonly incarnation: number };
+    if (data.member !== this.memberAddress) return;
+    if (event.node === this.memberAddress) this.incarnation = data.incarnation;
     else if (event.node === this.observerAddress) {
-      this.removal = event.kind === 'joined' ? undefined : (eventOf(event) as MemberEvent);
+      this.removal =
+        event.kind === 'joined' ? undefined : (toSimulationEvent(event) as MemberEvent);
     }
   }
 
@@ -106,32 +107,35 @@ export class StaysAway implements Explainer {
    * Finds when the two could first have reconnected: at the event, or when the partition between
    * them healed. `turn` is an introductory phrase for the second case.
    */
-  private turnIn(context: Context): { readonly turn: string; readonly since: number } {
+  private findReconnectTime(context: ExplainContext): {
+    readonly prefix: string;
+    readonly since: number;
+  } {
     const { event } = this;
     const { changes } = context;
     const step = this.cutAt(event.id, changes);
     const healed = step && changes.healOf(step);
-    if (healed === undefined || healed.time < event.time) return { turn: '', since: event.time };
-    const turn = `After the partition (${named(step!)}) healed at ${timeOf(healed.time, context)}, `;
-    return { turn, since: healed.time };
+    if (healed === undefined || healed.time < event.time) return { prefix: '', since: event.time };
+    const prefix = `After the partition (${formatStepName(step!)}) healed at ${timeOf(healed.time, context)}, `;
+    return { prefix, since: healed.time };
   }
 
   /** Returns the step that blocked messages from the member to the observer at an event. */
-  private cutAt(event: number, changes: Context['changes']) {
+  private cutAt(event: number, changes: ExplainContext['changes']) {
     const link = { from: this.memberAddress, to: this.observerAddress };
-    const cut = changes.ofLink('cut', link, event);
+    const cut = changes.findLinkRule('cut', link, event);
     return cut?.rule.cut === true ? cut.step : undefined;
   }
 
   private reason(
-    heard: readonly FollowedMessage[],
-    asked: readonly FollowedMessage[],
-    context: Context,
+    heard: readonly TrackedMessage[],
+    asked: readonly TrackedMessage[],
+    context: ExplainContext,
   ): string {
     const { observer, member, removal, incarnation } = this;
     const cut = this.cutAt(Infinity, context.changes);
     if (cut !== undefined)
-      return `${member} was still partitioned from ${observer} (${named(cut)})`;
+      return `${member} was still partitioned from ${observer} (${formatStepName(cut)})`;
     const isHeard = heard.some(({ fate }) => fate === 'arrived');
     const isAsked = asked.some(({ fate }) => fate === 'arrived');
     if (heard.length + asked.length === 0)
@@ -148,8 +152,12 @@ export class StaysAway implements Explainer {
   }
 }
 
-function sentence(what: string, messages: readonly FollowedMessage[], context: Context): string {
+function formatTraffic(
+  what: string,
+  messages: readonly TrackedMessage[],
+  context: ExplainContext,
+): string {
   const { length } = messages;
   if (length === 0) return `${what}: none sent.`;
-  return `${what}: ${length} sent, ${fatesInWords(messages, context)}.`;
+  return `${what}: ${length} sent, ${summarizeFates(messages, context)}.`;
 }

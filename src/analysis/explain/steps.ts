@@ -33,6 +33,6 @@ export function nodesIn(target: Target): readonly number[] {
 }
 
 /** Formats a reference to a step: `step "crash at 12s"`. */
-export function named({ id }: { readonly id: string }): string {
+export function formatStepName({ id }: { readonly id: string }): string {
   return `step ${JSON.stringify(id)}`;
 }

@@ -4,38 +4,38 @@
  */
 
 import {
-  eventOf,
+  toSimulationEvent,
   type MemberEvent,
   type SimulationEvent,
   type SuspicionEvent,
 } from '../../history/event';
 import { type Address, type NodeName, nodeName } from '../../node/address';
 import type { EventView } from '../../node/events';
-import { Probe } from './probe';
+import { ProbeTrace } from './probe';
 
 /** One node's suspicion of the member, and its source. */
-export interface Accusation {
+export interface SuspicionRecord {
   readonly event: SuspicionEvent;
   /** The node's own failed probe; undefined if the suspicion came from gossip. */
-  readonly probe: Probe | undefined;
+  readonly probe: ProbeTrace | undefined;
   /** The node that gossiped the suspicion, if any. */
-  readonly teller: NodeName | undefined;
+  readonly informant: NodeName | undefined;
 }
 
 const REFUTATIONS_KEPT = 3;
 
-export class Suspicions {
+export class SuspicionTracker {
   /** The observer's current suspicion of the member, if any. */
-  own: Accusation | undefined;
+  own: SuspicionRecord | undefined;
   /** The oldest probe-based suspicion at the time the observer began suspecting the member. */
-  first: Accusation | undefined;
+  first: SuspicionRecord | undefined;
   /** The first few events since then in which other nodes learned that the member is alive. */
   readonly refutations: SimulationEvent[] = [];
   /** Probe-based suspicions, and removals after a suspicion timeout, by node and oldest first. */
-  private readonly accusers = new Map<Address, Accusation>();
+  private readonly accusers = new Map<Address, SuspicionRecord>();
   private readonly removals = new Map<Address, MemberEvent>();
   /** Unanswered probes of the member, by probing node. */
-  private readonly probes = new Map<Address, Probe>();
+  private readonly probes = new Map<Address, ProbeTrace>();
   /** The timer or message currently being handled. */
   private handled: { readonly id: number; readonly timer?: string; readonly from?: NodeName } = {
     id: 0,
@@ -47,7 +47,7 @@ export class Suspicions {
   ) {}
 
   /** The sender of the message being handled; undefined while a timer is being handled. */
-  get teller(): NodeName | undefined {
+  get informant(): NodeName | undefined {
     return this.handled.from;
   }
 
@@ -57,7 +57,7 @@ export class Suspicions {
   }
 
   /** The earliest probe-based suspicion that has not been cleared. */
-  get firstAccuser(): Accusation | undefined {
+  get firstAccuser(): SuspicionRecord | undefined {
     return [...this.accusers.values()][0];
   }
 
@@ -68,8 +68,8 @@ export class Suspicions {
     else if (kind === 'crashed' || kind === 'stopped') this.forget(node);
     else if (kind === 'sent' && this.beginsProbe(event)) {
       this.probes.delete(node);
-      if (event.a === this.member) this.probes.set(node, new Probe(node, event.cause));
-    } else if (NOTICES.includes(kind)) this.onNotice(event);
+      if (event.a === this.member) this.probes.set(node, new ProbeTrace(node, event.cause));
+    } else if (STATUS_KINDS.includes(kind)) this.onStatusChange(event);
     for (const probe of this.probes.values()) {
       probe.on(event, sendOrder);
       if (probe.isAnswered) this.probes.delete(probe.observer);
@@ -80,30 +80,31 @@ export class Suspicions {
     return cause === this.handled.id && this.handled.timer === 'probe';
   }
 
-  private onNotice(event: EventView): void {
+  private onStatusChange(event: EventView): void {
     const { node, kind } = event;
     if ((event.data as { readonly member: Address }).member !== this.member) return;
     if (kind === 'suspected') this.onSuspected(event);
     else if (kind === 'removed') {
-      if (this.teller === undefined) this.removals.set(node, eventOf(event) as MemberEvent);
+      if (this.informant === undefined)
+        this.removals.set(node, toSimulationEvent(event) as MemberEvent);
     } else {
       this.forget(node);
       const isOther = this.own !== undefined && node !== this.observer;
       if (isOther && this.refutations.length < REFUTATIONS_KEPT) {
-        this.refutations.push(eventOf(event));
+        this.refutations.push(toSimulationEvent(event));
       }
     }
   }
 
   private onSuspected(event: EventView): void {
     const { node } = event;
-    const { teller } = this;
-    const probe = teller === undefined ? this.probes.get(node) : undefined;
-    const accusation = { event: eventOf(event) as SuspicionEvent, probe, teller };
+    const { informant } = this;
+    const probe = informant === undefined ? this.probes.get(node) : undefined;
+    const suspicion = { event: toSimulationEvent(event) as SuspicionEvent, probe, informant };
     this.probes.delete(node);
-    if (teller === undefined) this.accusers.set(node, accusation);
+    if (informant === undefined) this.accusers.set(node, suspicion);
     if (node !== this.observer) return;
-    this.own = accusation;
+    this.own = suspicion;
     this.first = this.firstAccuser;
     this.refutations.length = 0;
   }
@@ -116,4 +117,4 @@ export class Suspicions {
   }
 }
 
-const NOTICES = ['suspected', 'aliveAgain', 'joined', 'returned', 'removed'];
+const STATUS_KINDS = ['suspected', 'aliveAgain', 'joined', 'returned', 'removed'];

@@ -1,7 +1,7 @@
 /** Formats simulated time for explanations: in seconds if ticks have a length, otherwise in ticks. */
 
 import type { RunRecord } from '../../history/run';
-import { momentInWords, ticksInWords } from '../../scenario/time-words';
+import { formatTime, formatDuration } from '../../scenario/time-words';
 
 export interface TickLength {
   /** Microseconds per tick. Undefined for `.conf` scenarios, whose ticks have no length. */
@@ -19,7 +19,7 @@ export interface Moment {
 
 /** Formats a point in time: `10.072 s` or `tick 150`. */
 export function timeOf(tick: number, { tickMicros }: TickLength): string {
-  return momentInWords(tick, tickMicros);
+  return formatTime(tick, tickMicros);
 }
 
 /** Formats the time and id of an event: `10.072 s (event 236)`. */
@@ -29,5 +29,5 @@ export function eventTimeOf({ time, id }: Moment, tickLength: TickLength): strin
 
 /** Formats a duration: `300 ms` or `20 ticks`. */
 export function durationOf(ticks: number, { tickMicros }: TickLength): string {
-  return ticksInWords(ticks, tickMicros);
+  return formatDuration(ticks, tickMicros);
 }

@@ -1,26 +1,26 @@
 /** Collects the unanswered operations behind a failed `availability` check. */
 
-import { type AnsweredEvent, eventOf, type OutcomeEvent } from '../../history/event';
+import { type AnsweredEvent, toSimulationEvent, type OutcomeEvent } from '../../history/event';
 import type { EventView } from '../../node/events';
 import type { CheckOptions } from '../../scenario/shapes';
-import { Availability } from '../checks/availability';
-import { listed } from './listed';
+import { AvailabilityCheck } from '../checks/availability';
+import { joinWithAnd } from './listed';
 import { type TickLength, timeOf } from './times';
-import { operationOf } from './words';
+import { describeOperation } from './words';
 
 /** Maximum number of operations, and of nodes, listed individually. */
 const NAMED_MAX = 4;
 
-export class Unanswered {
+export class UnansweredOperations {
   /** The sink to attach to the replay. */
-  readonly sink: Availability;
+  readonly sink: AvailabilityCheck;
   /** The earliest unanswered operations. */
   readonly first: (AnsweredEvent | OutcomeEvent)[] = [];
   private count = 0;
   private readonly byNode = new Map<string, number>();
 
   constructor(options: CheckOptions['availability']) {
-    this.sink = new Availability(options, (view) => {
+    this.sink = new AvailabilityCheck(options, (view) => {
       this.add(view);
     });
   }
@@ -34,16 +34,16 @@ export class Unanswered {
     const nodes = where.slice(0, NAMED_MAX).map(([node, count]) => `${count} at ${node}`);
     const more = where.length > NAMED_MAX ? ['the rest at other nodes'] : [];
     const next = this.first.slice(1).map((event) => {
-      return `  client ${event.client}'s ${operationOf(event)} at ${timeOf(event.time, tickLength)}: --event ${event.id}`;
+      return `  client ${event.client}'s ${describeOperation(event)} at ${timeOf(event.time, tickLength)}: --event ${event.id}`;
     });
     return [
-      `${this.count} operation${this.count === 1 ? ' was' : 's were'} not answered: ${listed([...nodes, ...more])}.`,
+      `${this.count} operation${this.count === 1 ? ' was' : 's were'} not answered: ${joinWithAnd([...nodes, ...more])}.`,
       ...(next.length === 0 ? [] : ['Next unanswered operations:', ...next]),
     ];
   }
 
   private add(view: EventView): void {
-    const event = eventOf(view) as AnsweredEvent | OutcomeEvent;
+    const event = toSimulationEvent(view) as AnsweredEvent | OutcomeEvent;
     this.count++;
     this.byNode.set(event.node, (this.byNode.get(event.node) ?? 0) + 1);
     if (this.first.length < NAMED_MAX) this.first.push(event);

@@ -3,83 +3,83 @@
 import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../history/event';
 import type { DropReason } from '../../node/events';
 import type { DiskOperation } from '../../node/host';
-import { changeInWords } from './change-words';
-import { listed } from './listed';
-import { named, stepOf } from './steps';
+import { describeFault } from './change-words';
+import { joinWithAnd } from './listed';
+import { formatStepName, stepOf } from './steps';
 import { durationOf, type TimedPlan, timeOf } from './times';
 
 /** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */
-export function inWords(event: SimulationEvent, plan: TimedPlan): string {
-  return `${whatHappened(event, plan)} at ${formatOrigin(event, plan)}`;
+export function describeEventWithTime(event: SimulationEvent, plan: TimedPlan): string {
+  return `${describeEvent(event, plan)} at ${formatOrigin(event, plan)}`;
 }
 
 /** Formats the first sentence of an explanation: `At 8.3 s (event 281), n5 removed n6.` */
 export function formatHeadline(event: SimulationEvent, plan: TimedPlan): string {
-  return `At ${formatOrigin(event, plan)}, ${whatHappened(event, plan)}.`;
+  return `At ${formatOrigin(event, plan)}, ${describeEvent(event, plan)}.`;
 }
 
 function formatOrigin(event: SimulationEvent, plan: TimedPlan): string {
-  return `${timeOf(event.time, plan)} (event ${event.id}${byStep(event, plan)})`;
+  return `${timeOf(event.time, plan)} (event ${event.id}${formatStepSuffix(event, plan)})`;
 }
 
 /** Returns a suffix such as `, step "crash"` if a fault step caused this lifecycle event. */
-export function byStep(event: SimulationEvent, plan: TimedPlan): string {
+export function formatStepSuffix(event: SimulationEvent, plan: TimedPlan): string {
   const step = stepOf(event, plan);
-  return step === undefined ? '' : `, ${named(step)}`;
+  return step === undefined ? '' : `, ${formatStepName(step)}`;
 }
 
 /** Describes an event without its time or id: `n5 removed n6`. */
-export function whatHappened(event: SimulationEvent, plan: TimedPlan): string {
-  const who = event.node ?? 'the scenario';
+export function describeEvent(event: SimulationEvent, plan: TimedPlan): string {
+  const actor = event.node ?? 'the scenario';
   switch (event.kind) {
     case 'clientStarted':
     case 'started':
-      return event.boot === 1 ? `${who} started` : `${who} restarted (boot ${event.boot})`;
+      return event.boot === 1 ? `${actor} started` : `${actor} restarted (boot ${event.boot})`;
     case 'clientCrashed':
     case 'crashed':
-      return `${who} crashed`;
+      return `${actor} crashed`;
     case 'stopped':
-      return `${who} left the cluster`;
+      return `${actor} left the cluster`;
     case 'paused':
-      return `${who} was paused`;
+      return `${actor} was paused`;
     case 'resumed':
-      return `${who} resumed`;
+      return `${actor} resumed`;
     case 'changed':
-      return changed(event, plan);
+      return describeStepEvent(event, plan);
     case 'note':
-      return `${who} logged ${quoted(event.text)}`;
+      return `${actor} logged ${quoteValue(event.text)}`;
     case 'timer':
-      return `${who}'s timer ${quoted(event.timer)} fired`;
+      return `${actor}'s timer ${quoteValue(event.timer)} fired`;
     case 'stored':
-      return `${who}'s disk completed operation ${event.token}`;
+      return `${actor}'s disk completed operation ${event.token}`;
     case 'sent':
     case 'delivered':
     case 'lost':
     case 'dropped':
-      return messageInWords(event);
+      return describeMessageEvent(event);
     case 'groupStarted':
-      return `${who} started a new group`;
+      return `${actor} started a new group`;
     case 'joinTried':
-      return `${who} tried to join through ${event.introducer}`;
+      return `${actor} tried to join through ${event.introducer}`;
     case 'knewAll':
-      return `${who} started in a converged group of ${event.members} nodes`;
+      return `${actor} started in a converged group of ${event.members} nodes`;
     case 'clockSkewed':
-      return `${who} detected that its clock was ${durationOf(event.ticks, plan)} ${event.direction}`;
+      return `${actor} detected that its clock was ${durationOf(event.ticks, plan)} ${event.direction}`;
     default:
-      return ofMembersAndOperations(event, who);
+      return describeMemberOrOperationEvent(event, actor);
   }
 }
 
-function changed(
+function describeStepEvent(
   { step: id, text }: Extract<SimulationEvent, { readonly kind: 'changed' }>,
   { faults, tickMicros }: TimedPlan,
 ): string {
   const step = faults.find((fault) => fault.id === id);
-  const description = step === undefined ? text : changeInWords(step, tickMicros);
-  return `${named({ id })} took effect (${description})`;
+  const description = step === undefined ? text : describeFault(step, tickMicros);
+  return `${formatStepName({ id })} took effect (${description})`;
 }
 
-function messageInWords(
+function describeMessageEvent(
   event: Extract<SimulationEvent, { readonly kind: 'sent' | 'delivered' | 'lost' | 'dropped' }>,
 ): string {
   switch (event.kind) {
@@ -118,109 +118,109 @@ const RING_REJECTION_LABELS: Readonly<Record<string, string>> = {
   'its disk is full': 'disk full',
 };
 
-function ofMembersAndOperations(event: SimulationEvent, who: string): string {
+function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): string {
   switch (event.kind) {
     case 'joined':
-      return `${who} added ${event.member} to its view`;
+      return `${actor} added ${event.member} to its view`;
     case 'returned':
-      return `${who} saw ${event.member} rejoin (incarnation ${event.incarnation})`;
+      return `${actor} saw ${event.member} rejoin (incarnation ${event.incarnation})`;
     case 'removed':
-      return `${who} removed ${event.member}`;
+      return `${actor} removed ${event.member}`;
     case 'left':
-      return `${who} learned that ${event.member} is leaving`;
+      return `${actor} learned that ${event.member} is leaving`;
     case 'suspected':
-      return `${who} suspected ${event.member}`;
+      return `${actor} suspected ${event.member}`;
     case 'aliveAgain':
-      return `${who} cleared its suspicion of ${event.member}`;
+      return `${actor} cleared its suspicion of ${event.member}`;
     case 'asked':
-      return `client ${event.client} issued the ${operationOf(event)}`;
+      return `client ${event.client} issued the ${describeOperation(event)}`;
     case 'answered':
-      return `client ${event.client}'s ${operationOf(event)} ${foundBy(event)}`;
+      return `client ${event.client}'s ${describeOperation(event)} ${describeResult(event)}`;
     case 'command':
       if ('move' in event) {
         const { move, member, replaced } = event;
-        const prefix = `${who} received a command to`;
-        if (move === 'forceRemove') return `${prefix} force-remove ${listed(event.members!)}`;
+        const prefix = `${actor} received a command to`;
+        if (move === 'forceRemove') return `${prefix} force-remove ${joinWithAnd(event.members!)}`;
         if (move === 'replaceOwner') return `${prefix} replace ${replaced} with ${member}`;
         return `${prefix} ${move === 'addOwner' ? 'add' : 'remove'} ${member}`;
       }
-      return `${who} was asked to run the ${operationOf(event)}`;
+      return `${actor} was asked to run the ${describeOperation(event)}`;
     case 'ringChanged': {
       const [moving, ...waiting] = listOf(event.moving);
-      const next = waiting.length === 0 ? '' : `, then ${listed(waiting)}`;
+      const next = waiting.length === 0 ? '' : `, then ${joinWithAnd(waiting)}`;
       const change = moving === undefined ? '' : ` (adding or removing ${moving}${next})`;
-      return `${who} switched to ring epoch ${event.epoch}${change}`;
+      return `${actor} switched to ring epoch ${event.epoch}${change}`;
     }
     case 'moveRefused':
-      return `${who} rejected the ring change for ${event.member} (${RING_REJECTION_LABELS[event.reason] ?? event.reason})`;
+      return `${actor} rejected the ring change for ${event.member} (${RING_REJECTION_LABELS[event.reason] ?? event.reason})`;
     case 'invoked':
-      return `${who} began coordinating the ${operationOf(event)}`;
+      return `${actor} began coordinating the ${describeOperation(event)}`;
     case 'served':
-      return `${who} executed the ${operationOf(event)}, which ${foundBy(event)}`;
+      return `${actor} executed the ${describeOperation(event)}, which ${describeResult(event)}`;
     case 'completed':
-      return `${who}'s ${operationOf(event)} ${foundBy(event)}${replacedBy(event)}`;
+      return `${actor}'s ${describeOperation(event)} ${describeResult(event)}${describeReplacedValue(event)}`;
     default:
-      return ofCopies(event, who);
+      return describeStorageEvent(event, actor);
   }
 }
 
-function ofCopies(event: SimulationEvent, who: string): string {
+function describeStorageEvent(event: SimulationEvent, actor: string): string {
   switch (event.kind) {
     case 'copied':
-      return `${who} stored a copy of ${quoted(event.key)} from ${event.from}`;
+      return `${actor} stored a copy of ${quoteValue(event.key)} from ${event.from}`;
     case 'handedOff':
-      return `${who} dropped ${quoted(event.key)} after handing it off to its new owners`;
+      return `${actor} dropped ${quoteValue(event.key)} after handing it off to its new owners`;
     case 'clockRecovered':
-      return `${who}'s clock was back in sync`;
+      return `${actor}'s clock was back in sync`;
     case 'memoryFull':
-      return `${who} reached its memory limit`;
+      return `${actor} reached its memory limit`;
     case 'replyForgotten':
-      return `${who} evicted its cached reply to request ${event.request} from client ${event.client}`;
+      return `${actor} evicted its cached reply to request ${event.request} from client ${event.client}`;
     case 'hinted':
-      return `${who} stored ${quoted(event.key)} as a hint for ${event.home}`;
+      return `${actor} stored ${quoteValue(event.key)} as a hint for ${event.home}`;
     case 'hintDelivered':
-      return `${who} delivered its hint for ${quoted(event.key)} to ${event.home}`;
+      return `${actor} delivered its hint for ${quoteValue(event.key)} to ${event.home}`;
     case 'hintExpired':
-      return `${who} discarded the hint for ${quoted(event.key)} that it held for ${event.home}`;
+      return `${actor} discarded the hint for ${quoteValue(event.key)} that it held for ${event.home}`;
     case 'repairing':
-      return `${who} sent a read repair for ${quoted(event.key)} to ${event.to}`;
+      return `${actor} sent a read repair for ${quoteValue(event.key)} to ${event.to}`;
     case 'purged':
-      return `${who} purged the tombstone for ${quoted(event.key)}`;
+      return `${actor} purged the tombstone for ${quoteValue(event.key)}`;
     case 'synced': {
       const keys = event.differing === 1 ? '1 key differs' : `${event.differing} keys differ`;
-      return `${who} ran anti-entropy with ${event.with} (${keys})`;
+      return `${actor} ran anti-entropy with ${event.with} (${keys})`;
     }
     case 'startup':
-      return `${who}: ${event.text}`;
+      return `${actor}: ${event.text}`;
     case 'peerFailed':
-      return `${who} could not connect to ${event.address} (${event.rejection || 'no response'})`;
+      return `${actor} could not connect to ${event.address} (${event.rejection || 'no response'})`;
     case 'rebuilt':
-      return `${who} rebuilt its data from the other replicas`;
+      return `${actor} rebuilt its data from the other replicas`;
     case 'recovered':
-      return `${who} recovered ${event.records} record${event.records === 1 ? '' : 's'}`;
+      return `${actor} recovered ${event.records} record${event.records === 1 ? '' : 's'}`;
     case 'recalled':
-      return `${who} recovered ${quoted(event.key)} from disk`;
+      return `${actor} recovered ${quoteValue(event.key)} from disk`;
     case 'removing':
-      return `${who} began deleting ${quoted(event.key)} from disk`;
+      return `${actor} began deleting ${quoteValue(event.key)} from disk`;
     case 'tornTail':
-      return `${who} truncated a torn write of ${event.bytes} bytes from its WAL`;
+      return `${actor} truncated a torn write of ${event.bytes} bytes from its WAL`;
     case 'storageDamaged':
-      return `${who} found corruption in ${event.file} at byte ${event.offset}`;
+      return `${actor} found corruption in ${event.file} at byte ${event.offset}`;
     case 'storageNewer':
-      return `${who} exited because its ${event.file} has unsupported format version ${event.version}`;
+      return `${actor} exited because its ${event.file} has unsupported format version ${event.version}`;
     case 'diskFailed':
-      return `${who} exited because its disk failed to ${diskWork(event.operation, event.file)}`;
+      return `${actor} exited because its disk failed to ${describeDiskOperation(event.operation, event.file)}`;
     case 'snapshotBegun':
-      return `${who} began writing a snapshot`;
+      return `${actor} began writing a snapshot`;
     case 'snapshotTaken':
-      return `${who} compacted its WAL into a snapshot`;
+      return `${actor} compacted its WAL into a snapshot`;
     default:
-      return `${who}: ${event.kind}`;
+      return `${actor}: ${event.kind}`;
   }
 }
 
 /** Names an operation: `read of "k1" (request 7)`. */
-export function operationOf({
+export function describeOperation({
   operation,
   key,
   request,
@@ -229,21 +229,26 @@ export function operationOf({
   readonly key: string;
   readonly request: number;
 }): string {
-  return `${operation} of ${quoted(key)} (request ${request})`;
+  return `${operation} of ${quoteValue(key)} (request ${request})`;
 }
 
 /** Describes an operation's result as a verb phrase: `returned "v0"`, `succeeded`, `failed`. */
-function foundBy({ operation, outcome, reason, value }: AnsweredEvent | OutcomeEvent): string {
+function describeResult({
+  operation,
+  outcome,
+  reason,
+  value,
+}: AnsweredEvent | OutcomeEvent): string {
   const isRead = operation === 'read';
-  if (outcome === 'ok') return isRead ? `returned ${quoted(value)}` : 'succeeded';
+  if (outcome === 'ok') return isRead ? `returned ${quoteValue(value)}` : 'succeeded';
   if (outcome !== 'fail') return `ended with outcome ${outcome}`;
   return isRead && reason === 'no such key' ? 'found no value' : 'failed';
 }
 
 /** Describes the previous value that a put overwrote, if any. */
-function replacedBy({ replaced }: { readonly replaced?: readonly string[] }): string {
+function describeReplacedValue({ replaced }: { readonly replaced?: readonly string[] }): string {
   const values = listOf(replaced);
-  return values.map((value) => `, replacing ${quoted(value)}`).join('');
+  return values.map((value) => `, replacing ${quoteValue(value)}`).join('');
 }
 
 /** Reads a list field defensively: in a hand-edited event file it may be missing or malformed. */
@@ -261,17 +266,17 @@ const QUOTED_END = 40;
  * Quotes a string, abbreviating long values and runs of one character. Accepts undefined because a
  * field may be missing from a hand-edited event file.
  */
-export function quoted(text: string | undefined): string {
+export function quoteValue(text: string | undefined): string {
   if (text === undefined) return 'undefined';
-  const told = JSON.stringify(text).replace(REPEATED, (run, one: string) => {
+  const abbreviated = JSON.stringify(text).replace(REPEATED, (run, one: string) => {
     return `${one}(${run.length / one.length} times)`;
   });
-  if (told.length <= QUOTED_MAX) return told;
-  return `${told.slice(0, QUOTED_START)}... (${told.length} characters) ...${told.slice(-QUOTED_END)}`;
+  if (abbreviated.length <= QUOTED_MAX) return abbreviated;
+  return `${abbreviated.slice(0, QUOTED_START)}... (${abbreviated.length} characters) ...${abbreviated.slice(-QUOTED_END)}`;
 }
 
 /** Describes a disk operation as a verb phrase, such as `write a record`. */
-function diskWork(operation: DiskOperation['kind'], file: string): string {
+function describeDiskOperation(operation: DiskOperation['kind'], file: string): string {
   if (operation === 'fsync' || operation === 'fsyncNames')
     return `sync ${file || 'the data directory'}`;
   if (operation === 'readFile' || operation === 'scan') return `read ${file || 'stored data'}`;

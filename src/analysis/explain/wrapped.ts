@@ -9,7 +9,7 @@ const BEFORE_TIME_UNIT = /^\d (s|ms|us)\b/;
  * Wraps a line with a hanging indent. Splits words that do not fit on a line, and keeps a number
  * together with its time unit.
  */
-export function wrapped(line: string): string[] {
+export function wrapLine(line: string): string[] {
   const indent = `${/^ {0,38}/.exec(line)![0]}  `;
   const lines: string[] = [];
   let last = line;
@@ -28,7 +28,7 @@ export function wrapped(line: string): string[] {
 /**
  * Joins `what` and `end` on one line, truncating `what` if necessary so that `end` stays visible.
  */
-export function clipped(what: string, end: string): string {
+export function truncateLine(what: string, end: string): string {
   const room = WIDTH - end.length;
   return what.length <= room ? `${what}${end}` : `${what.slice(0, Math.max(0, room - 3))}...${end}`;
 }

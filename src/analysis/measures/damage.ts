@@ -46,9 +46,9 @@ export interface Damage {
   readonly rebuilt: readonly RebuiltReplica[];
 }
 
-type Told = StorageEvent | { readonly kind: 'rebuilt' };
+type DamagePayload = StorageEvent | { readonly kind: 'rebuilt' };
 
-export class DamageFound implements EventSink {
+export class DamageCollector implements EventSink {
   readonly kinds = ['diskFailed', 'storageDamaged', 'tornTail', 'rebuilt'];
   private readonly failedDisks: FailedDisk[] = [];
   private readonly damagedFiles: DamagedFile[] = [];
@@ -56,16 +56,16 @@ export class DamageFound implements EventSink {
   private readonly rebuilt: RebuiltReplica[] = [];
 
   on({ node, time: at, data }: EventView): void {
-    const told = data as Told;
-    if (told.kind === 'diskFailed') {
-      this.failedDisks.push({ node, at, operation: told.operation });
-    } else if (told.kind === 'storageDamaged')
-      this.damagedFiles.push({ node, at, file: told.file });
-    else if (told.kind === 'tornTail') this.tornTails.push({ node, at, bytes: told.bytes });
+    const payload = data as DamagePayload;
+    if (payload.kind === 'diskFailed') {
+      this.failedDisks.push({ node, at, operation: payload.operation });
+    } else if (payload.kind === 'storageDamaged')
+      this.damagedFiles.push({ node, at, file: payload.file });
+    else if (payload.kind === 'tornTail') this.tornTails.push({ node, at, bytes: payload.bytes });
     else this.rebuilt.push({ node, at });
   }
 
-  found(): Damage {
+  finish(): Damage {
     const { failedDisks, damagedFiles, tornTails, rebuilt } = this;
     return { failedDisks, damagedFiles, tornTails, rebuilt };
   }

@@ -10,7 +10,7 @@
 import type { Address } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
 import { NodeSet } from './node-set';
-import { type Noticed, Noticing } from './noticing';
+import { type DetectionTimes, DetectionProgress } from './noticing';
 
 /** A node crash and the times at which other nodes detected it. */
 export interface MeasuredFailure {
@@ -22,15 +22,15 @@ export interface MeasuredFailure {
   /** The tick at which the node restarted, which ends the measurement. */
   readonly returnedAt?: number;
   /** When other nodes suspected the crashed node. */
-  readonly suspected: Noticed;
+  readonly suspected: DetectionTimes;
   /** When other nodes removed it from their views. */
-  readonly removed: Noticed;
+  readonly removed: DetectionTimes;
 }
 
 /** A failure whose detection is being measured. The result is frozen when the node restarts. */
-class Failure {
-  readonly suspicion: Noticing;
-  readonly removal: Noticing;
+class TrackedFailure {
+  readonly suspicion: DetectionProgress;
+  readonly removal: DetectionProgress;
   private readonly observers: number;
   private ended: MeasuredFailure | undefined;
 
@@ -40,8 +40,8 @@ class Failure {
     up: NodeSet,
   ) {
     this.observers = up.size;
-    this.suspicion = new Noticing(at, up.copy());
-    this.removal = new Noticing(at, up.copy());
+    this.suspicion = new DetectionProgress(at, up.copy());
+    this.removal = new DetectionProgress(at, up.copy());
   }
 
   end(returnedAt: number): void {
@@ -49,15 +49,15 @@ class Failure {
   }
 
   /** Stops waiting for an observer to detect this failure. */
-  lose(observer: Address): void {
-    this.suspicion.lose(observer);
-    this.removal.lose(observer);
+  dropObserver(observer: Address): void {
+    this.suspicion.dropObserver(observer);
+    this.removal.dropObserver(observer);
   }
 
   measured(): MeasuredFailure {
     if (this.ended !== undefined) return this.ended;
     const { node, at, observers, suspicion, removal } = this;
-    const noticed = { suspected: suspicion.noticed(), removed: removal.noticed() };
+    const noticed = { suspected: suspicion.times(), removed: removal.times() };
     return { node, at, observers, ...noticed };
   }
 }
@@ -65,9 +65,9 @@ class Failure {
 /**
  * Maximum number of failures tracked at once, at two bits per node each. The rest are only counted.
  */
-const FOLLOWED_MAX = 1000;
+const TRACKED_MAX = 1000;
 
-export class Detection implements EventSink {
+export class DetectionTracker implements EventSink {
   readonly kinds = [
     'started',
     'crashed',
@@ -83,17 +83,17 @@ export class Detection implements EventSink {
   /** Number of removals of live nodes, excluding those that refer to an earlier boot. */
   falseRemovals = 0;
   /** Whether at least two nodes were ever up at the same time. */
-  hasTwo = false;
+  hadTwoLiveNodes = false;
   /** Number of crashes left untracked because the tracking limit was reached. */
-  leftOut = 0;
+  untracked = 0;
   private readonly up = new NodeSet();
-  private readonly crashes: Failure[] = [];
+  private readonly crashes: TrackedFailure[] = [];
   /** The latest failure of each node. */
-  private readonly latest = new Map<Address, Failure>();
+  private readonly latest = new Map<Address, TrackedFailure>();
   /** Failures that some observers have not detected yet. */
-  private readonly open = new Set<Failure>();
+  private readonly open = new Set<TrackedFailure>();
 
-  constructor(private readonly followedMax = FOLLOWED_MAX) {}
+  constructor(private readonly trackedMax = TRACKED_MAX) {}
 
   on({ kind, node, time, data }: EventView): void {
     if (kind === 'started') this.onStart(node, time);
@@ -108,7 +108,7 @@ export class Detection implements EventSink {
 
   private onStart(node: Address, time: number): void {
     this.up.add(node);
-    this.hasTwo ||= this.up.size > 1;
+    this.hadTwoLiveNodes ||= this.up.size > 1;
     this.latest.get(node)?.end(time);
   }
 
@@ -117,14 +117,14 @@ export class Detection implements EventSink {
     this.latest.get(node)?.end(time);
     this.latest.delete(node);
     for (const failure of this.open) {
-      failure.lose(node);
-      this.closeIfOver(failure);
+      failure.dropObserver(node);
+      this.closeIfComplete(failure);
     }
-    if (this.open.size >= this.followedMax) {
-      if (isCrash) this.leftOut++;
+    if (this.open.size >= this.trackedMax) {
+      if (isCrash) this.untracked++;
       return;
     }
-    const failure = new Failure(node, time, this.up);
+    const failure = new TrackedFailure(node, time, this.up);
     this.latest.set(node, failure);
     this.open.add(failure);
     if (isCrash) this.crashes.push(failure);
@@ -135,24 +135,24 @@ export class Detection implements EventSink {
     if (this.up.has(member)) this.onLive(kind, observer, failure);
     else if (failure === undefined || kind === 'joined' || kind === 'returned') return;
     else {
-      failure.suspicion.note(observer, time);
-      if (kind !== 'suspected') failure.removal.note(observer, time);
+      failure.suspicion.recordDetection(observer, time);
+      if (kind !== 'suspected') failure.removal.recordDetection(observer, time);
     }
-    if (failure !== undefined) this.closeIfOver(failure);
+    if (failure !== undefined) this.closeIfComplete(failure);
   }
 
   /** Handles an event about a live member. The observer may still be reporting its earlier boot. */
-  private onLive(kind: string, observer: Address, earlier: Failure | undefined): void {
+  private onLive(kind: string, observer: Address, earlier: TrackedFailure | undefined): void {
     const isEarlier = earlier?.removal.isPending(observer) === true;
     if (kind === 'suspected') {
       if (!isEarlier) this.falseSuspicions++;
       return;
     }
     if (kind === 'removed' && !isEarlier) this.falseRemovals++;
-    earlier?.lose(observer);
+    earlier?.dropObserver(observer);
   }
 
-  private closeIfOver(failure: Failure): void {
-    if (failure.removal.isOver) this.open.delete(failure);
+  private closeIfComplete(failure: TrackedFailure): void {
+    if (failure.removal.isComplete) this.open.delete(failure);
   }
 }

@@ -4,22 +4,22 @@ import type { Measures } from './measures';
 import type { MeasuredFailure } from './detection';
 import { medianOf } from './median';
 
-export type Unit = 'ticks' | 'times' | 'a node and second' | '% of operations';
+export type MetricUnit = 'ticks' | 'times' | 'a node and second' | '% of operations';
 
-interface Figure {
+interface RunMetric {
   readonly name: string;
-  readonly unit: Unit;
+  readonly unit: MetricUnit;
   /** Returns undefined if there was nothing to measure, or Infinity if the event never happened. */
   readonly of: (measures: Measures) => number | undefined;
 }
 
 /** All metrics, in display order. */
-export const FIGURES = [
-  ofFailures('first suspicion', ({ suspected }) => suspected.first),
-  ofFailures('all suspect', ({ suspected }) => suspected.all),
-  ofFailures('first removal', ({ removed }) => removed.first),
-  ofFailures('all removed', ({ removed }) => removed.all),
-  ofFailures('dissemination', disseminationTicks),
+export const RUN_METRICS = [
+  failureMetric('first suspicion', ({ suspected }) => suspected.first),
+  failureMetric('all suspect', ({ suspected }) => suspected.all),
+  failureMetric('first removal', ({ removed }) => removed.first),
+  failureMetric('all removed', ({ removed }) => removed.all),
+  failureMetric('dissemination', disseminationTicks),
   { name: 'false suspicions', unit: 'times', of: (measures) => measures.falseSuspicions },
   { name: 'false removals', unit: 'times', of: (measures) => measures.falseRemovals },
   {
@@ -32,9 +32,9 @@ export const FIGURES = [
     unit: 'a node and second',
     of: ({ load }) => load.perNodeSecond.bytes,
   },
-] as const satisfies readonly Figure[];
+] as const satisfies readonly RunMetric[];
 
-export type FigureName = (typeof FIGURES)[number]['name'];
+export type RunMetricName = (typeof RUN_METRICS)[number]['name'];
 
 /** Ticks from the first to the last removal of a failed node; undefined until all have happened. */
 export function disseminationTicks({ removed }: MeasuredFailure): number | undefined {
@@ -46,16 +46,16 @@ export function disseminationTicks({ removed }: MeasuredFailure): number | undef
  * Defines a metric as the median over a run's failures, skipping nodes that restarted before they
  * were detected.
  */
-function ofFailures<const Name extends string>(
+function failureMetric<const Name extends string>(
   name: Name,
   ticksOf: (failure: MeasuredFailure) => number | undefined,
 ) {
   const of = ({ failures }: Measures): number | undefined => {
-    const asked = failures.filter(
+    const measurable = failures.filter(
       (failure) => ticksOf(failure) !== undefined || failure.returnedAt === undefined,
     );
-    if (asked.length === 0) return undefined;
-    const ticks = asked.map((failure) => ticksOf(failure) ?? Infinity);
+    if (measurable.length === 0) return undefined;
+    const ticks = measurable.map((failure) => ticksOf(failure) ?? Infinity);
     return medianOf(ticks.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0)));
   };
   return { name, unit: 'ticks', of } as const;

@@ -26,50 +26,53 @@ export interface HintCounts {
   readonly left: number;
 }
 
-type OfHint = Extract<StoreEvent, { readonly kind: 'hinted' | 'hintDelivered' | 'hintExpired' }>;
+type HintPayload = Extract<
+  StoreEvent,
+  { readonly kind: 'hinted' | 'hintDelivered' | 'hintExpired' }
+>;
 
-export class HintFates implements EventSink {
+export class HintCounter implements EventSink {
   readonly kinds = ['started', 'storageDamaged', 'hinted', 'hintDelivered', 'hintExpired'];
   private readonly ended = { delivered: 0, expired: 0, replaced: 0, lost: 0 };
   /** The hinted versions on each node, by target replica and key. */
-  private readonly kept = new Map<Address, Map<string, Version>>();
+  private readonly hints = new Map<Address, Map<string, Version>>();
   private readonly storages = new Map<Address, number>();
 
   on({ kind, node, b: storage, data }: EventView): void {
     if (kind === 'started') this.onStarted(node, storage);
-    else if (kind === 'storageDamaged') this.lose(node);
-    else this.onHint(node, data as OfHint);
+    else if (kind === 'storageDamaged') this.loseHints(node);
+    else this.onHint(node, data as HintPayload);
   }
 
   counts(): HintCounts {
-    const left = [...this.kept.values()].reduce((sum, { size }) => sum + size, 0);
+    const left = [...this.hints.values()].reduce((sum, { size }) => sum + size, 0);
     const { delivered, expired, replaced, lost } = this.ended;
     const stored = delivered + expired + replaced + lost + left;
     return { stored, delivered, expired, replaced, lost, left };
   }
 
   private onStarted(node: Address, storage: number): void {
-    if (this.storages.get(node) !== storage) this.lose(node);
+    if (this.storages.get(node) !== storage) this.loseHints(node);
     this.storages.set(node, storage);
   }
 
-  private lose(node: Address): void {
-    this.ended.lost += this.kept.get(node)?.size ?? 0;
-    this.kept.delete(node);
+  private loseHints(node: Address): void {
+    this.ended.lost += this.hints.get(node)?.size ?? 0;
+    this.hints.delete(node);
   }
 
-  private onHint(node: Address, told: OfHint): void {
-    const ofNode = this.kept.get(node) ?? new Map<string, Version>();
-    this.kept.set(node, ofNode);
-    const name = `${told.home} ${told.key}`;
+  private onHint(node: Address, payload: HintPayload): void {
+    const ofNode = this.hints.get(node) ?? new Map<string, Version>();
+    this.hints.set(node, ofNode);
+    const name = `${payload.home} ${payload.key}`;
     const before = ofNode.get(name);
-    if (told.kind === 'hinted') {
+    if (payload.kind === 'hinted') {
       // A retry that stores the same version again is not a new hint.
-      const isNew = before === undefined || compareVersions(before, told.version) !== 0;
+      const isNew = before === undefined || compareVersions(before, payload.version) !== 0;
       if (before !== undefined && isNew) this.ended.replaced++;
-      ofNode.set(name, told.version);
+      ofNode.set(name, payload.version);
     } else if (ofNode.delete(name)) {
-      this.ended[told.kind === 'hintDelivered' ? 'delivered' : 'expired']++;
+      this.ended[payload.kind === 'hintDelivered' ? 'delivered' : 'expired']++;
     }
   }
 }

@@ -2,9 +2,9 @@
 
 import type { Scenario } from '../../scenario/scenario';
 import type { EventSink } from '../../node/events';
-import { Detection, type MeasuredFailure } from './detection';
-import { type KindCount, type MessageLoad, messageLoad, UpTime } from './message-load';
-import { type StoreMeasures, StoreMeasuring } from './store-measures';
+import { DetectionTracker, type MeasuredFailure } from './detection';
+import { type KindCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';
+import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
 
 /** The measurements of a run. Times are in ticks. */
 export interface Measures {
@@ -22,15 +22,15 @@ export interface Measures {
   readonly store?: StoreMeasures;
 }
 
-export class Measuring {
+export class MeasureCollector {
   /** The event sinks to attach to the run. */
   readonly sinks: readonly EventSink[];
-  private readonly detection = new Detection();
+  private readonly detection = new DetectionTracker();
   private readonly upTime = new UpTime();
-  private readonly store: StoreMeasuring | undefined;
+  private readonly store: StoreMeasureCollector | undefined;
 
   constructor(private readonly scenario: Scenario) {
-    this.store = scenario.cluster.store === undefined ? undefined : new StoreMeasuring();
+    this.store = scenario.cluster.store === undefined ? undefined : new StoreMeasureCollector();
     this.sinks = [this.detection, this.upTime, ...(this.store?.sinks ?? [])];
   }
 
@@ -42,10 +42,10 @@ export class Measuring {
     const { detection, upTime, store, scenario } = this;
     return {
       failures: detection.failures(),
-      failuresLeftOut: detection.leftOut,
+      failuresLeftOut: detection.untracked,
       falseSuspicions: detection.falseSuspicions,
       falseRemovals: detection.falseRemovals,
-      load: messageLoad(sent, upTime.nodeTicks(now), scenario.tickMicros),
+      load: computeMessageLoad(sent, upTime.nodeTicks(now), scenario.tickMicros),
       ...(store && { store: store.finish() }),
     };
   }

@@ -14,30 +14,30 @@ export interface MedianInterval {
  * @param sample at least one value, none of them NaN
  */
 export function medianInterval(sample: readonly number[]): MedianInterval {
-  const rising = [...sample].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
-  const rank = rankOfLow(rising.length);
+  const sorted = [...sample].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  const rank = lowerBoundRank(sorted.length);
   const interval =
-    rank === 0 ? undefined : ([rising[rank - 1]!, rising[rising.length - rank]!] as const);
-  return { median: medianOf(rising), interval };
+    rank === 0 ? undefined : ([sorted[rank - 1]!, sorted[sorted.length - rank]!] as const);
+  return { median: medianOf(sorted), interval };
 }
 
 /** @param sorted at least one value, in ascending order */
-export function medianOf(rising: readonly number[]): number {
-  const low = rising[Math.floor((rising.length - 1) / 2)]!;
-  const high = rising[Math.floor(rising.length / 2)]!;
+export function medianOf(sorted: readonly number[]): number {
+  const low = sorted[Math.floor((sorted.length - 1) / 2)]!;
+  const high = sorted[Math.floor(sorted.length / 2)]!;
   return low === high ? low : (low + high) / 2;
 }
 
 /** Probability mass in each tail of a 95% interval. */
 const TAIL = 0.025;
 /** The z-score that leaves `TAIL` in the upper tail of a normal distribution. */
-const DEVIATIONS = 1.959963984540054;
+const Z_SCORE = 1.959963984540054;
 /** Above this sample size, 2^-n soon underflows and the normal approximation is accurate enough. */
 const EXACT_MAX = 1000;
 
 /** The largest k for which P(fewer than k heads in n tosses) <= TAIL, or 0 if there is none. */
-export function rankOfLow(n: number): number {
-  if (n > EXACT_MAX) return Math.floor((n - DEVIATIONS * Math.sqrt(n)) / 2);
+export function lowerBoundRank(n: number): number {
+  if (n > EXACT_MAX) return Math.floor((n - Z_SCORE * Math.sqrt(n)) / 2);
   let heads = 1;
   for (let i = 0; i < n; i++) heads /= 2;
   let fewer = 0;
@@ -49,15 +49,18 @@ export function rankOfLow(n: number): number {
 }
 
 /** The 95% Wilson score interval (Wilson, 1927) for `successes` out of `trials`. */
-export function shareInterval(some: number, all: number): readonly [low: number, high: number] {
-  const square = DEVIATIONS * DEVIATIONS;
-  const share = some / all;
+export function wilsonInterval(
+  successes: number,
+  trials: number,
+): readonly [low: number, high: number] {
+  const square = Z_SCORE * Z_SCORE;
+  const share = successes / trials;
   // The bounds 0 and 1 are special-cased below, because the formula misses them by a rounding
   // error.
-  const middle = share + square / (2 * all);
-  const half = DEVIATIONS * Math.sqrt((share * (1 - share)) / all + square / (4 * all * all));
-  const scale = 1 + square / all;
-  const low = some === 0 ? 0 : (middle - half) / scale;
-  const high = some === all ? 1 : (middle + half) / scale;
+  const middle = share + square / (2 * trials);
+  const half = Z_SCORE * Math.sqrt((share * (1 - share)) / trials + square / (4 * trials * trials));
+  const scale = 1 + square / trials;
+  const low = successes === 0 ? 0 : (middle - half) / scale;
+  const high = successes === trials ? 1 : (middle + half) / scale;
   return [low, high];
 }

@@ -49,7 +49,7 @@ export class UpTime implements EventSink {
 const MICROS_PER_SECOND = 1_000_000;
 
 /** @param tickMicros tick length in microseconds; one second by default */
-export function messageLoad(
+export function computeMessageLoad(
   sent: readonly KindCount[],
   nodeTicks: number,
   tickMicros: number = MICROS_PER_SECOND,

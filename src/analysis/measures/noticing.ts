@@ -4,7 +4,7 @@ import type { Address } from '../../node/address';
 import type { NodeSet } from './node-set';
 
 /** When observers detected a failure. Times are in ticks after the failure. */
-export interface Noticed {
+export interface DetectionTimes {
   /** Number of observers that detected the failure. */
   readonly by: number;
   /** Number of observers that stayed up but did not detect the failure. */
@@ -18,7 +18,7 @@ export interface Noticed {
   readonly all: number | undefined;
 }
 
-export class Noticing {
+export class DetectionProgress {
   private by = 0;
   private first: number | undefined;
   private last: number | undefined;
@@ -35,11 +35,11 @@ export class Noticing {
   }
 
   /** True if no observer is still pending. */
-  get isOver(): boolean {
+  get isComplete(): boolean {
     return this.pending.size === 0;
   }
 
-  note(observer: Address, time: number): void {
+  recordDetection(observer: Address, time: number): void {
     if (!this.pending.delete(observer)) return;
     this.by++;
     this.first ??= time - this.failedAt;
@@ -47,12 +47,12 @@ export class Noticing {
   }
 
   /** Stops waiting for an observer, for example because it went down. */
-  lose(observer: Address): void {
+  dropObserver(observer: Address): void {
     this.pending.delete(observer);
   }
 
-  noticed(): Noticed {
-    const { by, first, isOver, pending } = this;
-    return { by, missing: pending.size, first, all: isOver ? this.last : undefined };
+  times(): DetectionTimes {
+    const { by, first, isComplete, pending } = this;
+    return { by, missing: pending.size, first, all: isComplete ? this.last : undefined };
   }
 }

@@ -2,16 +2,16 @@
 
 import { exponentialSilence, normalSilence } from '../predictions/accrual';
 import { allToAllLoad, gossipLoad, heartbeatDetection } from '../predictions/gossip';
-import { firstPingBy, messagesPerProbe } from '../predictions/probing';
-import { firstDeadBy } from '../predictions/suspicion';
+import { firstPingQuantile, messagesPerProbe } from '../predictions/probing';
+import { firstDeadQuantile } from '../predictions/suspicion';
 import { fanOutFor } from '../../node/membership/fan-out';
 import type { HeartbeatOptions } from '../../node/membership/heartbeat';
 import { rowsThatFit } from '../../node/membership/heartbeat-messages';
 import type { PhiOptions } from '../../node/membership/phi/phi';
-import type { KnownMembership } from '../../node/membership/protocols';
+import type { BuiltInMembershipOptions } from '../../node/membership/protocols';
 import type { SwimOptions } from '../../node/membership/swim/swim-options';
 import type { Scenario } from '../../scenario/scenario';
-import type { FigureName } from './figures';
+import type { RunMetricName } from './figures';
 
 /** The expected range of a metric's median, in ticks or in messages per node per second. */
 export interface Prediction {
@@ -19,34 +19,34 @@ export interface Prediction {
   readonly high: number;
 }
 
-export type Predictions = Readonly<Partial<Record<FigureName, Prediction>>>;
+export type Predictions = Readonly<Partial<Record<RunMetricName, Prediction>>>;
 
 /** Assumes that one node crashes at a random time and that message loss is the only other fault. */
-export function predicted(scenario: Scenario): Predictions {
+export function predictMetrics(scenario: Scenario): Predictions {
   if (scenario.cluster.nodes === 1) return {};
-  const { messages, ...others } = ofMembership(scenario);
+  const { messages, ...others } = predictMembership(scenario);
   // The models do not cover store traffic, so omit the message rate if there is a store.
   const isAll = messages !== undefined && scenario.cluster.store === undefined;
   return isAll ? { ...others, messages } : others;
 }
 
-function ofMembership(scenario: Scenario): Predictions {
-  const membership = scenario.cluster.membership as KnownMembership;
+function predictMembership(scenario: Scenario): Predictions {
+  const membership = scenario.cluster.membership as BuiltInMembershipOptions;
   switch (membership.protocol) {
     case 'heartbeat':
-      return ofHeartbeat(membership, scenario);
+      return predictHeartbeat(membership, scenario);
     case 'swim':
     case 'lifeguard':
-      return ofSwim(membership, scenario);
+      return predictSwim(membership, scenario);
     case 'phi':
-      return ofPhi(membership, scenario);
+      return predictPhi(membership, scenario);
     default:
       // Custom protocols have no model.
       return {};
   }
 }
 
-function ofHeartbeat(options: HeartbeatOptions, scenario: Scenario): Predictions {
+function predictHeartbeat(options: HeartbeatOptions, scenario: Scenario): Predictions {
   const { nodes } = scenario.cluster;
   const { periodTicks, failTicks, removeTicks } = options;
   const removePeriods = removeTicks / periodTicks;
@@ -60,11 +60,11 @@ function ofHeartbeat(options: HeartbeatOptions, scenario: Scenario): Predictions
   return {
     'first removal': range(first[0] * periodTicks, first[1] * periodTicks),
     'all removed': range(all[0] * periodTicks, all[1] * periodTicks),
-    messages: aNodeAndSecond(gossipLoad(nodes, fanOut, parts), periodTicks, scenario),
+    messages: perNodeSecond(gossipLoad(nodes, fanOut, parts), periodTicks, scenario),
   };
 }
 
-function ofSwim(options: SwimOptions, scenario: Scenario): Predictions {
+function predictSwim(options: SwimOptions, scenario: Scenario): Predictions {
   const { nodes } = scenario.cluster;
   const { probeIntervalTicks: probeInterval, suspicionMult: mult } = options;
   const settings = {
@@ -73,33 +73,33 @@ function ofSwim(options: SwimOptions, scenario: Scenario): Predictions {
     mult,
     maxMult: options.suspicionMaxTimeoutMult,
   };
-  const suspected = (firstPingBy(MEDIAN, nodes) + 1) * probeInterval;
-  const dead = firstDeadBy(MEDIAN, settings);
+  const suspected = (firstPingQuantile(MEDIAN, nodes) + 1) * probeInterval;
+  const dead = firstDeadQuantile(MEDIAN, settings);
   const isProbingAll = options.gossipIntervalTicks === 0 && options.pushPullIntervalTicks === 0;
   const sent = nodes * messagesPerProbe(lossOf(scenario), options.indirectChecks);
   return {
     'first suspicion': range(suspected, suspected),
     'first removal': range(dead, dead),
-    ...(isProbingAll ? { messages: aNodeAndSecond(sent, probeInterval, scenario) } : {}),
+    ...(isProbingAll ? { messages: perNodeSecond(sent, probeInterval, scenario) } : {}),
   };
 }
 
 /** The last heartbeat arrives up to one period before the crash, or two if one was lost. */
-function ofPhi(options: PhiOptions, scenario: Scenario): Predictions {
+function predictPhi(options: PhiOptions, scenario: Scenario): Predictions {
   const { nodes } = scenario.cluster;
   const { periodTicks, removeTicks } = options;
-  const silence = silenceOf(options, lossOf(scenario));
+  const silence = predictSilence(options, lossOf(scenario));
   const suspected = range(silence.low - 2 * periodTicks, silence.high);
   const removed = range(suspected.low + removeTicks, suspected.high + removeTicks);
   return {
     'first suspicion': suspected,
     'first removal': removed,
-    messages: aNodeAndSecond(allToAllLoad(nodes), periodTicks, scenario),
+    messages: perNodeSecond(allToAllLoad(nodes), periodTicks, scenario),
   };
 }
 
 /** The silence that triggers suspicion. Each lost heartbeat lengthens an interval by one period. */
-function silenceOf(options: PhiOptions, loss: number): Prediction {
+function predictSilence(options: PhiOptions, loss: number): Prediction {
   const { distribution, threshold, periodTicks, minDeviationTicks, pauseTicks } = options;
   if (distribution === 'exponential') {
     // Whether a two-period interval is sampled depends on message delays. The first sample is
@@ -125,7 +125,7 @@ function range(low: number, high: number): Prediction {
 }
 
 /** @param sent messages sent by all nodes in `ticks` ticks */
-function aNodeAndSecond(sent: number, ticks: number, scenario: Scenario): Prediction {
+function perNodeSecond(sent: number, ticks: number, scenario: Scenario): Prediction {
   const { cluster, tickMicros = 1_000_000 } = scenario;
   const seconds = (ticks * tickMicros) / 1_000_000;
   const each = sent / cluster.nodes / seconds;

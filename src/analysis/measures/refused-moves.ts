@@ -1,7 +1,7 @@
 /** Collects the ring changes that were rejected or abandoned. */
 
 import type { Address } from '../../node/address';
-import type { Refusal, RingEvent } from '../../node/ring/ring-events';
+import type { RingRejectionReason, RingEvent } from '../../node/ring/ring-events';
 import type { EventSink, EventView } from '../../node/events';
 
 /** An operator's ring change that a node rejected or abandoned. */
@@ -10,7 +10,7 @@ export interface RefusedMove {
   readonly node: Address;
   /** The node that would have joined or left the ring. */
   readonly member: Address;
-  readonly reason: Refusal;
+  readonly reason: RingRejectionReason;
   /** The tick of the rejection. */
   readonly at: number;
 }

@@ -1,7 +1,7 @@
 import type { Address } from '../../node/address';
 import type { EventSink } from '../../node/events';
-import { type Damage, DamageFound } from './damage';
-import { type HintCounts, HintFates } from './hint-counts';
+import { type Damage, DamageCollector } from './damage';
+import { type HintCounts, HintCounter } from './hint-counts';
 import { PendingMoves } from './pending-moves';
 import { type RefusedMove, RefusedMoves } from './refused-moves';
 
@@ -15,18 +15,18 @@ export interface StoreMeasures {
   readonly hints: HintCounts;
 }
 
-export class StoreMeasuring {
-  private readonly damage = new DamageFound();
+export class StoreMeasureCollector {
+  private readonly damage = new DamageCollector();
   private readonly moves = new RefusedMoves();
   private readonly pending = new PendingMoves();
-  private readonly hints = new HintFates();
+  private readonly hints = new HintCounter();
   /** The event sinks to attach to the run. */
   readonly sinks: readonly EventSink[] = [this.damage, this.moves, this.pending, this.hints];
 
   finish(): StoreMeasures {
     const { damage, moves, pending, hints } = this;
     return {
-      damage: damage.found(),
+      damage: damage.finish(),
       refusedMoves: moves.all,
       pendingMoves: pending.all,
       hints: hints.counts(),

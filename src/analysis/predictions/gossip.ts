@@ -16,7 +16,7 @@ export function gossipRounds(nodes: number, fanOut: number): number {
  * fraction `loss` of messages is lost. The number of copies that reach a node is approximately
  * Poisson distributed, which gives N e^(-copies (1 - loss)), capped at 1.
  */
-export function missed(nodes: number, copies: number, loss: number): number {
+export function missProbability(nodes: number, copies: number, loss: number): number {
   return Math.min(1, nodes * exp(-copies * (1 - loss)));
 }
 

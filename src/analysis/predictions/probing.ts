@@ -18,7 +18,7 @@ export function firstPingRounds(members: number): number {
  * The mean time until a crashed node is first pinged, if nodes probe round-robin with independent
  * phases and reshuffle the order for each pass. SWIM, section 4.3.
  */
-export function firstPing(members: number): number {
+export function meanTimeToFirstPing(members: number): number {
   const others = members - 1;
   // The wait never exceeds two passes, and in large clusters it almost never exceeds PERIODS_MAX.
   return integral((t) => unpinged(t, others), Math.min(2 * others, PERIODS_MAX));
@@ -27,7 +27,7 @@ export function firstPing(members: number): number {
 /**
  * The time by which a crashed node has been pinged with the given probability (0.5 for the median).
  */
-export function firstPingBy(probability: number, members: number): number {
+export function firstPingQuantile(probability: number, members: number): number {
   const others = members - 1;
   let low = 0;
   let high = 2 * others;

@@ -34,7 +34,7 @@ export function copiedByJoin(nodes: number, replicas: number): number {
 export function shareQuantile(nodes: number, tokens: number, probability: number): number {
   // Bisection would approach 1 without reaching it.
   if (nodes === 1) return 1;
-  return solve((share) => shareBelow(nodes, tokens, share) - probability);
+  return findRoot((share) => shareCdf(nodes, tokens, share) - probability);
 }
 
 /**
@@ -44,18 +44,18 @@ export function shareQuantile(nodes: number, tokens: number, probability: number
  * rarely exceed it together.
  */
 export function peakBand(nodes: number, tokens: number): readonly [low: number, high: number] {
-  const low = solve((share) => power(shareBelow(nodes, tokens, share), nodes) - 0.05);
-  const high = solve((share) => 0.05 - nodes * (1 - shareBelow(nodes, tokens, share)));
+  const low = findRoot((share) => power(shareCdf(nodes, tokens, share), nodes) - 0.05);
+  const high = findRoot((share) => 0.05 - nodes * (1 - shareCdf(nodes, tokens, share)));
   return [Math.max(1, nodes * low), nodes * high];
 }
 
 /** Finds the root of an increasing function on [0, 1] by bisection. */
-function solve(rising: (share: number) => number): number {
+function findRoot(increasing: (share: number) => number): number {
   let low = 0;
   let high = 1;
   for (let halving = 0; halving < 50; halving++) {
     const middle = (low + high) / 2;
-    if (rising(middle) < 0) low = middle;
+    if (increasing(middle) < 0) low = middle;
     else high = middle;
   }
   return (low + high) / 2;
@@ -66,7 +66,7 @@ function solve(rising: (share: number) => number): number {
  * fall below `share`. Sums binomial terms outward from the mode using their ratios, which avoids
  * computing powers.
  */
-function shareBelow(nodes: number, tokens: number, share: number): number {
+function shareCdf(nodes: number, tokens: number, share: number): number {
   if (nodes === 1 || share <= 0 || share >= 1) return share >= 1 ? 1 : 0;
   const count = nodes * tokens - 1;
   const odds = share / (1 - share);

@@ -4,7 +4,7 @@
  */
 
 import { ln } from '../../node/membership/fan-out';
-import { firstPing, firstPingBy } from './probing';
+import { meanTimeToFirstPing, firstPingQuantile } from './probing';
 
 /** The inputs to the suspicion timeout. */
 export interface SuspicionSettings {
@@ -27,7 +27,7 @@ const ROUNDING = 1e-9;
  * The minimum timeout: mult * max(1, log10 N) * interval, with the logarithm truncated to
  * thousandths.
  */
-export function minimumSuspicion({ members, probeInterval, mult }: SuspicionSettings): number {
+export function minSuspicionTimeout({ members, probeInterval, mult }: SuspicionSettings): number {
   const scale = Math.max(1, ln(members) / ln(10));
   return (mult * Math.floor(1000 * scale + ROUNDING) * probeInterval) / 1000;
 }
@@ -37,9 +37,9 @@ export function minimumSuspicion({ members, probeInterval, mult }: SuspicionSett
  * 1) / ln(k + 1)). The expected number of confirmations, k, is mult - 2, or 0 if fewer than k nodes
  * exist besides the suspect and its accuser. Lifeguard, section 3.
  */
-export function suspicionAfter(confirmations: number, settings: SuspicionSettings): number {
+export function suspicionTimeout(confirmations: number, settings: SuspicionSettings): number {
   const { members, mult, maxMult } = settings;
-  const min = minimumSuspicion(settings);
+  const min = minSuspicionTimeout(settings);
   const wanted = members - 2 < mult - 2 ? 0 : mult - 2;
   if (wanted < 1) return min;
   const max = maxMult * min;
@@ -51,16 +51,18 @@ export function suspicionAfter(confirmations: number, settings: SuspicionSetting
  * of the wait for the first ping, one probe interval, and the minimum timeout, since other nodes
  * confirm the suspicion in the meantime.
  */
-export function firstDead(settings: SuspicionSettings): number {
+export function meanTimeToFirstDead(settings: SuspicionSettings): number {
   const { members, probeInterval } = settings;
-  return (firstPing(members) + 1) * probeInterval + minimumSuspicion(settings);
+  return (meanTimeToFirstPing(members) + 1) * probeInterval + minSuspicionTimeout(settings);
 }
 
 /**
  * The time by which a crashed node is declared dead with the given probability (0.5 for the
  * median).
  */
-export function firstDeadBy(probability: number, settings: SuspicionSettings): number {
+export function firstDeadQuantile(probability: number, settings: SuspicionSettings): number {
   const { members, probeInterval } = settings;
-  return (firstPingBy(probability, members) + 1) * probeInterval + minimumSuspicion(settings);
+  return (
+    (firstPingQuantile(probability, members) + 1) * probeInterval + minSuspicionTimeout(settings)
+  );
 }

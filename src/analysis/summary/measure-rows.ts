@@ -1,10 +1,10 @@
 /** Formats a run's measurements as summary rows. */
 
-import { FIGURES, type FigureName } from '../measures/figures';
+import { RUN_METRICS, type RunMetricName } from '../measures/figures';
 import type { Measures } from '../measures/measures';
 import type { Scenario } from '../../scenario/scenario';
 import { storeRows } from './store-rows';
-import { ticksInWords } from '../../scenario/time-words';
+import { formatDuration } from '../../scenario/time-words';
 
 type Row = [name: string, value: string];
 
@@ -15,9 +15,9 @@ type Row = [name: string, value: string];
 export function measureRows(measures: Measures, { tickMicros }: Scenario): Row[] {
   return [
     ...crashRows(measures, tickMicros),
-    ...mistakeRows(measures),
+    ...falseAlarmRows(measures),
     ...(measures.store === undefined ? [] : storeRows(measures.store, tickMicros)),
-    ...comparingRows(measures),
+    ...antiEntropyRows(measures),
     ...loadRows(measures, tickMicros),
   ];
 }
@@ -26,16 +26,16 @@ export function measureRows(measures: Measures, { tickMicros }: Scenario): Row[]
 function crashRows(measures: Measures, tickMicros: number | undefined): Row[] {
   const { length } = measures.failures;
   if (length === 0) return [];
-  const span = (what: string, firstName: FigureName, lastName: FigureName): string => {
-    const first = figure(firstName, measures);
-    const last = figure(lastName, measures);
+  const span = (what: string, firstName: RunMetricName, lastName: RunMetricName): string => {
+    const first = metric(firstName, measures);
+    const last = metric(lastName, measures);
     if (first === undefined) return `restarted before being ${what}`;
     if (first === Infinity) return `not ${what}`;
-    const after = `${what} after ${ticksInWords(first, tickMicros)}`;
+    const after = `${what} after ${formatDuration(first, tickMicros)}`;
     if (last === undefined || last === Infinity) return `${after}, but not by all nodes`;
     return last === first
       ? after
-      : `${after}, by all nodes after ${ticksInWords(last, tickMicros)}`;
+      : `${after}, by all nodes after ${formatDuration(last, tickMicros)}`;
   };
   const suspected = span('suspected', 'first suspicion', 'all suspect');
   const dead = span('declared dead', 'first removal', 'all removed');
@@ -43,11 +43,11 @@ function crashRows(measures: Measures, tickMicros: number | undefined): Row[] {
   return [['crashes', `${length}: ${suspected}; ${dead}${medians}`]];
 }
 
-function figure(name: FigureName, measures: Measures): number | undefined {
-  return FIGURES.find((each) => each.name === name)!.of(measures);
+function metric(name: RunMetricName, measures: Measures): number | undefined {
+  return RUN_METRICS.find((each) => each.name === name)!.of(measures);
 }
 
-function mistakeRows({ falseSuspicions, falseRemovals }: Measures): Row[] {
+function falseAlarmRows({ falseSuspicions, falseRemovals }: Measures): Row[] {
   if (falseSuspicions + falseRemovals === 0) return [];
   return [
     ['false alarms', `${falseSuspicions} suspicions, ${falseRemovals} removals of live nodes`],
@@ -55,10 +55,10 @@ function mistakeRows({ falseSuspicions, falseRemovals }: Measures): Row[] {
 }
 
 /** The message kinds that compare replicas. Messages that transfer the differences are excluded. */
-const COMPARING = ['syncDigests', 'syncKeys'];
+const ANTI_ENTROPY_KINDS = ['syncDigests', 'syncKeys'];
 
-function comparingRows({ load }: Measures): Row[] {
-  const kinds = load.kinds.filter(({ kind }) => COMPARING.includes(kind));
+function antiEntropyRows({ load }: Measures): Row[] {
+  const kinds = load.kinds.filter(({ kind }) => ANTI_ENTROPY_KINDS.includes(kind));
   if (kinds.length === 0) return [];
   const all = (of: 'sent' | 'bytes') => kinds.reduce((sum, each) => sum + each[of], 0);
   return [['anti-entropy', `${all('sent')} messages, ${all('bytes')} bytes to compare replicas`]];

@@ -1,6 +1,6 @@
 /** Reports which nodes of a ring store the given keys. */
 
-import { idAndPort } from '../../node/address';
+import { formatIdAndPort } from '../../node/address';
 import type { TokenRing } from '../../node/ring/token-ring';
 
 /**
@@ -24,7 +24,7 @@ export function placements(
   return keys.map((key) => {
     const [primary = null, secondary = null, tertiary = null] = ring
       .preferenceList(key, replicas)
-      .map(({ address }) => idAndPort(address));
+      .map(({ address }) => formatIdAndPort(address));
     return { key, position: ring.positionOf(key), primary, secondary, tertiary };
   });
 }

@@ -4,8 +4,8 @@
  */
 
 import { type Address, nodeName } from '../../node/address';
-import { type Arc, positionsIn } from '../../node/ring/arcs';
-import { changedArcs, cutArcs, type TokenRing } from '../../node/ring/token-ring';
+import { type TokenRange, countPositions } from '../../node/ring/arcs';
+import { changedRanges, splitRanges, type TokenRing } from '../../node/ring/token-ring';
 import {
   copiedByJoin,
   meanPeakOfOneToken,
@@ -25,7 +25,7 @@ export interface NodeLoad {
 }
 
 /** A token range whose positions all have the same replicas. */
-export interface ArcShare extends Arc {
+export interface TokenRangeShare extends TokenRange {
   readonly share: number;
 }
 
@@ -73,8 +73,8 @@ export interface RingMove {
 export function ringLoad(ring: TokenRing, tokens: number, replicas: number): RingLoad {
   const loads = ring.owners.map(({ address }) => ({
     node: nodeName(address),
-    primary: shareOf(ring, ring.arcsOf(address, 1)),
-    copies: shareOf(ring, ring.arcsOf(address, replicas)),
+    primary: shareOf(ring, ring.rangesOf(address, 1)),
+    copies: shareOf(ring, ring.rangesOf(address, replicas)),
   }));
   const nodes = loads.length;
   const offs = loads.map(({ primary }) => nodes * primary - 1);
@@ -98,22 +98,22 @@ export function ringLoad(ring: TokenRing, tokens: number, replicas: number): Rin
 }
 
 /** The ring's token ranges, starting at position 0. */
-export function ringArcs(ring: TokenRing): ArcShare[] {
+export function tokenRangeShares(ring: TokenRing): TokenRangeShare[] {
   const { size } = ring.space;
-  return cutArcs([{ first: 0, last: size - 1 }], [ring]).map(({ first, last }) => {
+  return splitRanges([{ first: 0, last: size - 1 }], [ring]).map(({ first, last }) => {
     return { first, last, share: (last - first + 1) / size };
   });
 }
 
 /** The replicas of a token range, primary first. */
-export function ownersOf(ring: TokenRing, { last }: ArcShare, replicas: number): string[] {
-  return ring.listAt(last, replicas).map(({ address }) => nodeName(address));
+export function ownersOf(ring: TokenRing, { last }: TokenRangeShare, replicas: number): string[] {
+  return ring.preferenceListAt(last, replicas).map(({ address }) => nodeName(address));
 }
 
 export type RingChange = { readonly joins: Address } | { readonly leaves: Address };
 
 export function ringAfter(before: TokenRing, change: RingChange): TokenRing {
-  return before.changed(
+  return before.withChanges(
     'joins' in change
       ? { joined: [{ address: change.joins, incarnation: 0 }] }
       : { left: [change.leaves] },
@@ -133,15 +133,15 @@ export function ringMove(
   // A leaving node moves the same ranges that it would move by joining.
   const others = Math.min(before.owners.length, after.owners.length);
   // If every remaining node already has a copy of everything, a departure copies nothing.
-  const areMade = joins || others >= replicas;
+  const needsCopies = joins || others >= replicas;
   return {
     node: nodeName(address),
     change: joins ? 'joins' : 'leaves',
-    moved: shareOf(before, changedArcs(before, after, 1)),
-    copied: areMade ? shareOf(before, changedArcs(before, after, replicas)) : 0,
+    moved: shareOf(before, changedRanges(before, after, 1)),
+    copied: needsCopies ? shareOf(before, changedRanges(before, after, replicas)) : 0,
     expected: {
       moved: movedByJoin(others),
-      copied: areMade ? copiedByJoin(others, replicas) : 0,
+      copied: needsCopies ? copiedByJoin(others, replicas) : 0,
     },
     ...movedKeys(before, after, { address, replicas, keys }),
     copies: Math.min(replicas, after.owners.length),
@@ -172,6 +172,6 @@ function movedKeys(
   return { keys: { all: keys, moved, copied }, movedElsewhere };
 }
 
-function shareOf({ space }: TokenRing, arcs: readonly Arc[]): number {
-  return positionsIn(arcs) / space.size;
+function shareOf({ space }: TokenRing, arcs: readonly TokenRange[]): number {
+  return countPositions(arcs) / space.size;
 }

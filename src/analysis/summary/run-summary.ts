@@ -1,15 +1,15 @@
 /** Formats the summary that is printed after a run. */
 
 import type { RunRecord } from '../../history/run';
-import type { Latency, OutcomesOfOperations } from '../checks/operations';
+import type { Latency, OperationCounts } from '../checks/operations';
 import type { Measures } from '../measures/measures';
 import { DROP_REASONS, type DropReason } from '../../node/events';
 import type { Scenario } from '../../scenario/scenario';
 import { measureRows } from './measure-rows';
-import { ticksInWords } from '../../scenario/time-words';
+import { formatDuration } from '../../scenario/time-words';
 
 /** Returns a title such as `read: 10 nodes, membership and store`. */
-export function titleOf({ name, cluster }: Scenario): string {
+export function formatTitle({ name, cluster }: Scenario): string {
   const parts = cluster.store === undefined ? 'membership' : 'membership and store';
   return `${name}: ${cluster.nodes} node${cluster.nodes === 1 ? '' : 's'}, ${parts}`;
 }
@@ -17,16 +17,16 @@ export function titleOf({ name, cluster }: Scenario): string {
 /** Returns one aligned `name value` line per statistic. */
 export function summaryLines(
   run: RunRecord,
-  operations: OutcomesOfOperations,
+  operations: OperationCounts,
   wallSeconds: number,
   measures?: Measures,
 ): string[] {
   const { scenario, seed, counts, fingerprint } = run;
   const { cluster, durationTicks } = scenario;
   const rows: [string, string][] = [
-    ['nodes', `${cluster.nodes}${startsInWords(scenario)}`],
-    ['virtual time', ticksInWords(durationTicks, scenario.tickMicros)],
-    ['messages', messagesInWords(run)],
+    ['nodes', `${cluster.nodes}${describeStarts(scenario)}`],
+    ['virtual time', formatDuration(durationTicks, scenario.tickMicros)],
+    ['messages', describeMessages(run)],
     ...commandRows(run),
     ...operationRows(operations, scenario),
     ...(measures === undefined ? [] : measureRows(measures, scenario)),
@@ -39,10 +39,10 @@ export function summaryLines(
 }
 
 /** Describes the start schedule, unless all nodes start in the first tick. */
-function startsInWords({ cluster, tickMicros }: Scenario): string {
+function describeStarts({ cluster, tickMicros }: Scenario): string {
   const { nodes, ticks } = cluster.starts;
   if (ticks === 1) return '';
-  if (tickMicros !== undefined) return `, all started within ${ticksInWords(ticks, tickMicros)}`;
+  if (tickMicros !== undefined) return `, all started within ${formatDuration(ticks, tickMicros)}`;
   const rate = nodes / ticks;
   return `, started ${rate} per tick instead of 4, so that all are up by tick ${ticks}`;
 }
@@ -57,7 +57,7 @@ const DROP_LABELS: Readonly<Record<DropReason, string>> = {
   'mailbox full': 'mailbox full',
 };
 
-function messagesInWords({ counts }: RunRecord): string {
+function describeMessages({ counts }: RunRecord): string {
   const { sent, duplicated, lost, dropped } = counts.network;
   const all = Object.values(dropped).reduce((sum, count) => sum + count, 0);
   const reasons = DROP_REASONS.filter((reason) => dropped[reason] > 0);
@@ -73,7 +73,7 @@ function commandRows({ counts }: RunRecord): [string, string][] {
 }
 
 function operationRows(
-  { ok, fail, unknown }: OutcomesOfOperations,
+  { ok, fail, unknown }: OperationCounts,
   { tickMicros }: Scenario,
 ): [string, string][] {
   const groups = {
@@ -87,35 +87,37 @@ function operationRows(
     .filter(([, { count }]) => count > 0)
     .map(([name, { count, latencyTicks }]) => {
       const latency =
-        latencyTicks === undefined ? 'never completed' : latencyInWords(latencyTicks, tickMicros);
+        latencyTicks === undefined ? 'never completed' : formatLatency(latencyTicks, tickMicros);
       return [name, `${count}, ${latency}`];
     });
 }
 
 /** Returns `p50 2, p95 2, p99 3 ticks`, or gives each percentile a unit if ticks have a length. */
-function latencyInWords({ p50, p95, p99 }: Latency, tickMicros: number | undefined): string {
+function formatLatency({ p50, p95, p99 }: Latency, tickMicros: number | undefined): string {
   if (tickMicros === undefined) return `p50 ${p50}, p95 ${p95}, p99 ${p99} ticks`;
-  const [half, most, nearlyAll] = [p50, p95, p99].map((ticks) => ticksInWords(ticks, tickMicros));
+  const [half, most, nearlyAll] = [p50, p95, p99].map((ticks) => formatDuration(ticks, tickMicros));
   return `p50 ${half}, p95 ${most}, p99 ${nearlyAll}`;
 }
 
 /** Maximum number of random values or ineffective steps listed. The rest are only counted. */
-const NAMED_MAX = 10;
+const LISTED_MAX = 10;
 
 /** Returns one line with the values that the seed picked from the scenario's ranges, if any. */
-export function drawnLines(drawn: Readonly<Record<string, string>>): string[] {
+export function randomValueLines(drawn: Readonly<Record<string, string>>): string[] {
   const draws = Object.entries(drawn).map(([path, value]) => `${path} ${value}`);
   if (draws.length === 0) return [];
-  const more = draws.length - NAMED_MAX;
+  const more = draws.length - LISTED_MAX;
   const rest = more > 0 ? `, and ${more} more` : '';
-  return [`${'random values'.padEnd(13)} ${draws.slice(0, NAMED_MAX).join(', ')}${rest}`];
+  return [`${'random values'.padEnd(13)} ${draws.slice(0, LISTED_MAX).join(', ')}${rest}`];
 }
 
 /** Returns one line that lists the fault steps that had no effect, if any. */
-export function idleLines(steps: readonly Readonly<Record<'id' | 'why', string>>[]): string[] {
+export function ineffectiveStepLines(
+  steps: readonly Readonly<Record<'id' | 'why', string>>[],
+): string[] {
   if (steps.length === 0) return [];
   const named = steps
-    .slice(0, NAMED_MAX)
+    .slice(0, LISTED_MAX)
     .map(({ id, why }) => `${id} (${describeIdleReason(why)})`);
   const more = steps.length - named.length;
   const rest = more > 0 ? `; and ${more} more` : '';

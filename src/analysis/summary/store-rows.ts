@@ -6,8 +6,8 @@ import type { RefusedMove } from '../measures/refused-moves';
 import type { StoreMeasures } from '../measures/store-measures';
 import { type Address, nodeName } from '../../node/address';
 import { FILES } from '../../node/storage/log-files';
-import { momentInWords } from '../../scenario/time-words';
-import type { Refusal } from '../../node/ring/ring-events';
+import { formatTime } from '../../scenario/time-words';
+import type { RingRejectionReason } from '../../node/ring/ring-events';
 
 type Row = [name: string, value: string];
 
@@ -21,7 +21,7 @@ export function storeRows(
 ): Row[] {
   return [
     ...damageRows(damage),
-    ...refusalRows(refusedMoves, tickMicros),
+    ...rejectionRows(refusedMoves, tickMicros),
     ...pendingRows(pendingMoves),
     ...hintRows(hints),
   ];
@@ -31,40 +31,42 @@ function damageRows({ failedDisks, damagedFiles, tornTails, rebuilt }: Damage): 
   const often = rebuilt.length === 1 ? 'once' : `${rebuilt.length} times`;
   return [
     ...rowOf('disk errors', `${failedDisks.length} fatal`, failedDisks),
-    ...rowOf('corruption', `${filesInWords(damagedFiles)} quarantined`, damagedFiles),
+    ...rowOf('corruption', `${formatFileCounts(damagedFiles)} quarantined`, damagedFiles),
     ...rowOf('torn tails', `${tornTails.length} truncated`, tornTails),
     ...rowOf('rebuilt', `${often} from other replicas`, rebuilt),
   ];
 }
 
 /** Returns text such as `2 logs and 1 snapshot`. */
-function filesInWords(damaged: readonly DamagedFile[]): string {
+function formatFileCounts(damaged: readonly DamagedFile[]): string {
   const counts = FILES.map((name) => [name, damaged.filter(({ file }) => file === name).length]);
-  const told = counts.filter(([, count]) => count !== 0);
-  return told.map(([name, count]) => `${count} ${name}${count === 1 ? '' : 's'}`).join(' and ');
+  const listed = counts.filter(([, count]) => count !== 0);
+  return listed.map(([name, count]) => `${count} ${name}${count === 1 ? '' : 's'}`).join(' and ');
 }
 
 /** Returns one row with the affected nodes appended to `value`, or no row if there are none. */
 function rowOf(name: string, value: string, where: readonly { readonly node: Address }[]): Row[] {
   if (where.length === 0) return [];
-  return [[name, `${value}: ${nodesInWords(where.map(({ node }) => node))}`]];
+  return [[name, `${value}: ${formatNodes(where.map(({ node }) => node))}`]];
 }
 
 /** Maximum number of nodes listed by name. The rest are only counted. */
-const NAMED_MAX = 3;
+const LISTED_MAX = 3;
 
-function nodesInWords(nodes: readonly Address[]): string {
+function formatNodes(nodes: readonly Address[]): string {
   const names = [...new Set(nodes)].map(nodeName);
-  const more = names.length - NAMED_MAX;
-  const told = more > 0 ? [...names.slice(0, NAMED_MAX), `${more} more`] : names;
-  return told.length === 1 ? told[0]! : `${told.slice(0, -1).join(', ')} and ${told.at(-1)!}`;
+  const more = names.length - LISTED_MAX;
+  const listed = more > 0 ? [...names.slice(0, LISTED_MAX), `${more} more`] : names;
+  return listed.length === 1
+    ? listed[0]!
+    : `${listed.slice(0, -1).join(', ')} and ${listed.at(-1)!}`;
 }
 
 /**
  * Display text for rejection reasons. The reasons themselves are recorded in events and cannot
  * change.
  */
-const REJECTION_LABELS: Partial<Record<Refusal, string>> = {
+const REJECTION_LABELS: Partial<Record<RingRejectionReason, string>> = {
   'a movement is under way': 'another ring change is in progress',
   'it is on the ring': 'the node is already on the ring',
   'it is not on the ring': 'the node is not on the ring',
@@ -76,17 +78,17 @@ const REJECTION_LABELS: Partial<Record<Refusal, string>> = {
   'it did not agree in time': 'the node did not agree before the timeout',
 };
 
-function refusalRows(refused: readonly RefusedMove[], tickMicros: number | undefined): Row[] {
+function rejectionRows(refused: readonly RefusedMove[], tickMicros: number | undefined): Row[] {
   const [first] = refused;
   if (first === undefined) return [];
   const count = `${refused.length} rejected${refused.length === 1 ? '' : ', the first'}`;
-  const which = `for ${nodeName(first.member)} at ${momentInWords(first.at, tickMicros)}`;
+  const which = `for ${nodeName(first.member)} at ${formatTime(first.at, tickMicros)}`;
   return [['ring changes', `${count} ${which}: ${REJECTION_LABELS[first.reason] ?? first.reason}`]];
 }
 
 function pendingRows(moving: readonly Address[]): Row[] {
   if (moving.length === 0) return [];
-  return [['unfinished', `ring changes at the end of the run: ${nodesInWords(moving)}`]];
+  return [['unfinished', `ring changes at the end of the run: ${formatNodes(moving)}`]];
 }
 
 function hintRows({ stored, ...fates }: HintCounts): Row[] {

@@ -1,8 +1,8 @@
 /** A table with a chart in each row. On narrow screens, the chart moves to its own line. */
 
-import { onOneLine } from '../../scenario/input-error';
+import { escapeControlCharacters } from '../../scenario/input-error';
 import { type Content, element, type Markup } from './markup';
-import type { Scale } from './scale';
+import type { ChartScale } from './scale';
 import { axis, STRIP_STYLE } from './strip';
 
 export const TABLE_STYLE = `
@@ -53,7 +53,7 @@ export interface ChartRow {
 export interface ChartGroup {
   readonly title?: string;
   readonly rows: readonly ChartRow[];
-  readonly scale: Scale;
+  readonly scale: ChartScale;
 }
 
 /** The first argument holds the headings of the columns before and after the chart. */
@@ -77,7 +77,7 @@ function bodyOf({ title, rows, scale }: ChartGroup, names: number, columns: numb
   const before = Array.from({ length: names }, () => element('td', {}));
   return part(
     'tbody',
-    title === undefined ? [] : part('tr', element('th', whole, onOneLine(title))),
+    title === undefined ? [] : part('tr', element('th', whole, escapeControlCharacters(title))),
     rows.map(rowOf),
     element(
       'tr',

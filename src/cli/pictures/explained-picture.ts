@@ -4,11 +4,11 @@
  */
 
 import type { Picture } from '../../analysis/explain/explained';
-import { onOneLine } from '../../scenario/input-error';
+import { escapeControlCharacters } from '../../scenario/input-error';
 import { element, type Markup } from './markup';
 import { ARROW_ENDS } from './message-arrows';
 import { DIAGRAM_STYLE, messageDiagram } from './message-diagram';
-import { textLines } from './text-lines';
+import { wrapText } from './text-lines';
 
 const WIDTH = 800;
 const MARGIN = 24;
@@ -16,10 +16,10 @@ const MARGIN = 24;
 /** Vertical space between sections, in pixels. */
 const GAP = 14;
 /** Indent of an event's description, which leaves room for its time and id. */
-const TOLD = 196;
+const DESCRIPTION_INDENT = 196;
 
 /** Maximum character width and line height of each text style, in pixels. */
-const LOOKS = {
+const TEXT_STYLES = {
   title: { character: 9.8, line: 22 },
   muted: { character: 7.8, line: 20 },
   plain: { character: 7.8, line: 20 },
@@ -36,18 +36,18 @@ text { fill: var(--ink); font: 13px system-ui, sans-serif; }
  * @param about a one-line description of the run
  * @param colors the CSS that defines the theme's color variables
  */
-export function explainedPicture(picture: Picture, about: string, colours: string): string {
+export function renderExplanationSvg(picture: Picture, about: string, colors: string): string {
   const { title, parts } = picture;
-  const text = new TextBelow(MARGIN);
+  const text = new TextFlow(MARGIN);
   const head = [text.add(about, 'muted'), text.add(title, 'title')];
   const corner = { left: MARGIN, top: text.bottom + 40, right: WIDTH - MARGIN };
   const diagram = messageDiagram(picture, corner);
   text.bottom = diagram.bottom;
-  const told = parts
+  const body = parts
     .filter(({ lines }) => lines.length > 0)
     .map(({ title: name, lines }) => {
       text.bottom += GAP;
-      return [text.add(name, 'muted'), lines.map((line) => text.addTold(line))];
+      return [text.add(name, 'muted'), lines.map((line) => text.addEventLine(line))];
     });
   const height = text.bottom + MARGIN;
   const size = { width: WIDTH, height, viewBox: `0 0 ${WIDTH} ${height}` };
@@ -55,37 +55,37 @@ export function explainedPicture(picture: Picture, about: string, colours: strin
   const svg = element(
     'svg',
     { xmlns: 'http://www.w3.org/2000/svg', ...size, role: 'img' },
-    element('title', {}, onOneLine(title)),
-    element('style', {}, colours + STYLE + DIAGRAM_STYLE),
+    element('title', {}, escapeControlCharacters(title)),
+    element('style', {}, colors + STYLE + DIAGRAM_STYLE),
     ARROW_ENDS,
     element('rect', { ...box, class: 'paper' }),
     head,
     diagram.markup,
-    told,
+    body,
   );
   return `${svg.source}\n`;
 }
 
 /** Lays out wrapped paragraphs from top to bottom. */
-class TextBelow {
+class TextFlow {
   constructor(public bottom: number) {}
 
-  add(text: string, look: keyof typeof LOOKS, x = MARGIN): Markup[] {
-    const { character, line } = LOOKS[look];
+  add(text: string, look: keyof typeof TEXT_STYLES, x = MARGIN): Markup[] {
+    const { character, line } = TEXT_STYLES[look];
     const columns = Math.floor((WIDTH - MARGIN - x) / character);
-    return textLines(onOneLine(text), columns).map((part) => {
+    return wrapText(escapeControlCharacters(text), columns).map((part) => {
       this.bottom += line;
       return element('text', { x, y: this.bottom - 6, class: look }, part);
     });
   }
 
   /** Adds a line. If it starts with a time and an event id, these go in a separate column. */
-  addTold(line: string): Markup[] {
-    const [, tick, event, told] = /^(tick \d+|[\d.]+ [mu]?s) +(event \d+) +(.*)$/.exec(line) ?? [];
-    if (told === undefined) return this.add(line, 'plain');
+  addEventLine(line: string): Markup[] {
+    const [, tick, event, body] = /^(tick \d+|[\d.]+ [mu]?s) +(event \d+) +(.*)$/.exec(line) ?? [];
+    if (body === undefined) return this.add(line, 'plain');
     const { bottom } = this;
     const when = this.add(`${tick!}, ${event!}`, 'muted');
     this.bottom = bottom;
-    return [...when, ...this.add(told, 'plain', MARGIN + TOLD)];
+    return [...when, ...this.add(body, 'plain', MARGIN + DESCRIPTION_INDENT)];
   }
 }

@@ -1,9 +1,9 @@
 /** Expands the short marks of the text diagram, such as `-3`, into labels for the SVG diagram. */
 
-import type { Mark } from '../../analysis/explain/explained';
+import type { DiagramMark } from '../../analysis/explain/explained';
 
 /** Labels for the signs that are followed by a node number. */
-const OF_NODES: Readonly<Record<string, string>> = {
+const NODE_SIGN_LABELS: Readonly<Record<string, string>> = {
   '<': 'from',
   '>': 'to',
   x: 'lost message to',
@@ -27,7 +27,7 @@ const OTHERS: Readonly<Record<string, string>> = {
 };
 const TIMER = '*';
 
-export interface MarkWords {
+export interface MarkLabel {
   readonly text: string;
   readonly look: 'fault' | 'told' | 'plain';
 }
@@ -35,23 +35,24 @@ export interface MarkWords {
 /**
  * Combines a host's marks at one tick into a label, most important first. The text may be empty.
  */
-export function markWords(marks: readonly Mark[]): MarkWords {
+export function labelMarks(marks: readonly DiagramMark[]): MarkLabel {
   const texts = [...marks].sort((a, b) => b.weight - a.weight).map(({ text }) => text);
   // Drop redundant marks: the timer, and an outcome that also appears as the client's result.
-  const telling = texts.filter((text) => text !== TIMER && !texts.includes(`=${text}`));
-  const shown = telling.length === 0 && texts.includes(TIMER) ? ['timer'] : telling.map(inWords);
-  const isTold = telling.some((text) => text.startsWith('='));
+  const significant = texts.filter((text) => text !== TIMER && !texts.includes(`=${text}`));
+  const shown =
+    significant.length === 0 && texts.includes(TIMER) ? ['timer'] : significant.map(expandMark);
+  const isClientResult = significant.some((text) => text.startsWith('='));
   return {
     text: [...new Set(shown)].join(', '),
-    look: telling.some((text) => text in FAULTS) ? 'fault' : isTold ? 'told' : 'plain',
+    look: significant.some((text) => text in FAULTS) ? 'fault' : isClientResult ? 'told' : 'plain',
   };
 }
 
 /** Expands one mark: `-3` becomes `removed n3`. */
-function inWords(text: string): string {
+function expandMark(text: string): string {
   if (text.startsWith('=')) return `client received ${text.slice(1)}`;
   const [, sign = '', node = '', rest = ''] = /^(\D)(c?\d+)(.*)$/.exec(text) ?? [];
-  const words = OF_NODES[sign];
+  const words = NODE_SIGN_LABELS[sign];
   if (words === undefined) return FAULTS[text] ?? OTHERS[text] ?? text;
   return `${words} ${node.startsWith('c') ? '' : 'n'}${node}${rest}`;
 }

@@ -12,18 +12,18 @@ type Attributes = Readonly<Record<string, string | number>>;
 export function element(name: string, attributes: Attributes, ...content: Content[]): Markup {
   const given = Object.entries(attributes).map(([key, value]) => {
     const shown = typeof value === 'number' ? String(Math.round(value * 10) / 10) : value;
-    return ` ${key}="${escaped(shown)}"`;
+    return ` ${key}="${escapeXml(shown)}"`;
   });
   return new Markup(`<${name}${given.join('')}>${sourceOf(content)}</${name}>`);
 }
 
 function sourceOf(content: Content): string {
-  if (typeof content === 'string') return escaped(content);
+  if (typeof content === 'string') return escapeXml(content);
   return content instanceof Markup ? content.source : content.map(sourceOf).join('');
 }
 
 /** Characters that XML forbids even when escaped. */
-const NO_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
+const INVALID_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '&': '&amp;',
@@ -32,6 +32,6 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '"': '&quot;',
 };
 
-function escaped(text: string): string {
-  return text.replace(NO_XML, '\ufffd').replace(/[&<>"]/g, (character) => ESCAPES[character]!);
+function escapeXml(text: string): string {
+  return text.replace(INVALID_XML, '\ufffd').replace(/[&<>"]/g, (character) => ESCAPES[character]!);
 }

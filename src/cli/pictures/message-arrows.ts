@@ -1,12 +1,12 @@
 /** Draws the messages of a space-time diagram as SVG arrows between host lines. */
 
-import type { Mark } from '../../analysis/explain/explained';
+import type { DiagramMark } from '../../analysis/explain/explained';
 import { element, type Markup } from './markup';
 
-export type Message = NonNullable<Mark['message']>;
+export type DiagramMessage = NonNullable<DiagramMark['message']>;
 
 /** Maps hosts to x coordinates and ticks to y coordinates. */
-export interface Places {
+export interface DiagramLayout {
   readonly bottom: number;
   readonly x: (node: string) => number;
   readonly y: (tick: number) => number;
@@ -47,17 +47,20 @@ function endOf(id: string, d: string, refX: number): Markup {
 }
 
 /** Draws a message. A lost or dropped one is labeled with its destination and the reason. */
-export function arrowOf({ from, to, fate, sentAt, fateAt }: Message, places: Places): Markup[] {
-  const start = { x1: places.x(from), y1: places.y(sentAt) };
-  const way = places.x(to) - start.x1;
+export function drawArrow(
+  { from, to, fate, sentAt, fateAt }: DiagramMessage,
+  layout: DiagramLayout,
+): Markup[] {
+  const start = { x1: layout.x(from), y1: layout.y(sentAt) };
+  const way = layout.x(to) - start.x1;
   const side = Math.sign(way);
   if (fate === 'arrived') {
-    const end = { x2: places.x(to) - side * 4, y2: places.y(fateAt) };
+    const end = { x2: layout.x(to) - side * 4, y2: layout.y(fateAt) };
     return [lineOf('arrived', { ...start, ...end })];
   }
   if (fate === 'under way') {
-    const down = places.bottom - start.y1;
-    const end = { x2: start.x1 + (way * down) / (down + HALF_WAY), y2: places.bottom };
+    const down = layout.bottom - start.y1;
+    const end = { x2: start.x1 + (way * down) / (down + HALF_WAY), y2: layout.bottom };
     return [lineOf('late', { ...start, ...end })];
   }
   const end = { x2: start.x1 + side * LOST.across, y2: start.y1 + LOST.down };

@@ -4,23 +4,23 @@
  */
 
 import { scaleBand, scaleLinear } from 'd3-scale';
-import { cropped } from '../../analysis/explain/cropped';
-import type { Drawing, Mark } from '../../analysis/explain/explained';
-import { onOneLine } from '../../scenario/input-error';
-import { momentInWords } from '../../scenario/time-words';
-import { markWords } from './mark-words';
+import { cropDiagram } from '../../analysis/explain/cropped';
+import type { Drawing, DiagramMark } from '../../analysis/explain/explained';
+import { escapeControlCharacters } from '../../scenario/input-error';
+import { formatTime } from '../../scenario/time-words';
+import { labelMarks } from './mark-words';
 import { element, type Markup } from './markup';
-import { ARROW_STYLE, arrowOf, type Message, type Places } from './message-arrows';
-import { clippedText } from './text-lines';
+import { ARROW_STYLE, drawArrow, type DiagramMessage, type DiagramLayout } from './message-arrows';
+import { truncateText } from './text-lines';
 
 /** The x coordinate of the first host's line. The time labels are to its left. */
 const FIRST_HOST = 104;
 const ROW = 32;
 const ROWS_MAX = 25;
 /** Upper bound on the width of a label character, in pixels. */
-const CHARACTER = 7.8;
+const CHAR_WIDTH = 7.8;
 /** Distance from a host's line to its label, which leaves room for an arrowhead. */
-const BESIDE = 15;
+const LABEL_OFFSET = 15;
 
 export const DIAGRAM_STYLE = `
 .tick { fill: var(--muted); font-variant-numeric: tabular-nums; }
@@ -44,41 +44,41 @@ export function messageDiagram(
   drawing: Drawing,
   frame: Frame,
 ): { readonly markup: readonly Markup[]; readonly bottom: number } {
-  const { nodes, ticks, marks } = cropped(drawing, () => ROWS_MAX);
+  const { nodes, ticks, marks } = cropDiagram(drawing, () => ROWS_MAX);
   const { tickMicros } = drawing;
   const timeOf = (tick: number) =>
-    tickMicros === undefined ? String(tick) : momentInWords(tick, tickMicros);
-  const places = new Grid(nodes, ticks, frame);
+    tickMicros === undefined ? String(tick) : formatTime(tick, tickMicros);
+  const layout = new Grid(nodes, ticks, frame);
   const shown = marks.filter(({ time }) => ticks.includes(time));
   const ids = new Set(shown.map(({ message }) => message?.id));
   // Search all marks, because a visible message may end in a row that is omitted.
   const messages = messagesIn(marks, nodes).filter(({ id }) => ids.has(id));
-  const leftOut = new Set(marks.map(({ time }) => time)).size - ticks.length;
+  const omitted = new Set(marks.map(({ time }) => time)).size - ticks.length;
   const notes = [
     ...(messages.some(({ fate }) => fate === 'under way')
       ? ['Dashed messages are still in flight.']
       : []),
-    ...(leftOut > 0 ? [`${leftOut} ${leftOut === 1 ? 'row' : 'rows'} omitted.`] : []),
+    ...(omitted > 0 ? [`${omitted} ${omitted === 1 ? 'row' : 'rows'} omitted.`] : []),
   ];
   const tickAt = (y: number, text: string) => {
     return element('text', { x: frame.left, y, class: 'tick' }, text);
   };
   return {
     markup: [
-      ...nodes.flatMap((node) => lifeOf(node, ticks, drawing, places)),
-      ...messages.flatMap((message) => arrowOf(message, places)),
+      ...nodes.flatMap((node) => drawLifeline(node, ticks, drawing, layout)),
+      ...messages.flatMap((message) => drawArrow(message, layout)),
       tickAt(frame.top - 8, tickMicros === undefined ? 'tick' : 'time'),
       ...ticks.flatMap((tick) => [
-        tickAt(places.y(tick) + 4, timeOf(tick)),
-        ...labelsOf(tick, shown, places),
+        tickAt(layout.y(tick) + 4, timeOf(tick)),
+        ...drawLabels(tick, shown, layout),
       ]),
-      ...(notes.length > 0 ? [tickAt(places.bottom + 22, notes.join(' '))] : []),
+      ...(notes.length > 0 ? [tickAt(layout.bottom + 22, notes.join(' '))] : []),
     ],
-    bottom: places.bottom + (notes.length > 0 ? 26 : 0),
+    bottom: layout.bottom + (notes.length > 0 ? 26 : 0),
   };
 }
 
-class Grid implements Places {
+class Grid implements DiagramLayout {
   readonly bottom: number;
   readonly x: (node: string) => number;
   /** A tick without a row of its own is interpolated between the adjacent rows. */
@@ -102,15 +102,15 @@ class Grid implements Places {
 }
 
 /** Draws a host's line: solid while it is up, dotted while paused and absent while down. */
-function lifeOf(
+function drawLifeline(
   node: string,
   ticks: readonly number[],
   { stateAt }: Drawing,
-  places: Grid,
+  layout: Grid,
 ): Markup[] {
-  const x = places.x(node);
-  const { top } = places.frame;
-  const ends = [top, ...ticks.map((tick) => places.y(tick)), places.bottom];
+  const x = layout.x(node);
+  const { top } = layout.frame;
+  const ends = [top, ...ticks.map((tick) => layout.y(tick)), layout.bottom];
   const states = [ticks[0]! - 1, ...ticks].map((tick) => stateAt(node, tick));
   const lines = states.flatMap((state, i) => {
     if (state === '') return [];
@@ -124,8 +124,8 @@ function lifeOf(
  * Returns each message between two visible hosts once, preferring the mark that has its final
  * status.
  */
-function messagesIn(marks: readonly Mark[], nodes: readonly string[]): Message[] {
-  const messages = new Map<number, Message>();
+function messagesIn(marks: readonly DiagramMark[], nodes: readonly string[]): DiagramMessage[] {
+  const messages = new Map<number, DiagramMessage>();
   for (const { message } of marks) {
     if (message === undefined || !isArrow(message, nodes)) continue;
     const known = messages.get(message.id);
@@ -134,30 +134,33 @@ function messagesIn(marks: readonly Mark[], nodes: readonly string[]): Message[]
   return [...messages.values()];
 }
 
-function isArrow({ from, to }: Message, nodes: readonly string[]): boolean {
+function isArrow({ from, to }: DiagramMessage, nodes: readonly string[]): boolean {
   return from !== to && nodes.includes(from) && nodes.includes(to);
 }
 
 /** Draws the labels of one row. Each label is truncated before the next labeled host. */
-function labelsOf(tick: number, marks: readonly Mark[], places: Grid): Markup[] {
-  const { nodes, frame } = places;
-  const y = places.y(tick);
+function drawLabels(tick: number, marks: readonly DiagramMark[], layout: Grid): Markup[] {
+  const { nodes, frame } = layout;
+  const y = layout.y(tick);
   const labels: Markup[] = [];
   let end = frame.right;
   for (const node of [...nodes].reverse()) {
     const here = marks.filter((mark) => mark.time === tick && mark.node === node);
     if (here.length === 0) continue;
-    const x = places.x(node);
+    const x = layout.x(node);
     labels.push(element('circle', { cx: x, cy: y, r: 3.5, class: 'event' }));
     // Omit labels for messages that are drawn as arrows or that a host sent to itself.
-    const said = here.filter(({ message }) => {
+    const labeled = here.filter(({ message }) => {
       return message === undefined || (message.from !== message.to && !isArrow(message, nodes));
     });
-    const { text, look } = markWords(said);
+    const { text, look } = labelMarks(labeled);
     if (text === '') continue;
-    const words = clippedText(onOneLine(text), Math.floor((end - x - BESIDE) / CHARACTER));
-    labels.push(element('text', { x: x + BESIDE, y: y - 7, class: `label ${look}` }, words));
-    end = x - BESIDE;
+    const words = truncateText(
+      escapeControlCharacters(text),
+      Math.floor((end - x - LABEL_OFFSET) / CHAR_WIDTH),
+    );
+    labels.push(element('text', { x: x + LABEL_OFFSET, y: y - 7, class: `label ${look}` }, words));
+    end = x - LABEL_OFFSET;
   }
   return labels;
 }

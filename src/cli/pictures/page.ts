@@ -1,6 +1,6 @@
 /** Renders a report as one self-contained HTML file, with no scripts or network requests. */
 
-import { onOneLine } from '../../scenario/input-error';
+import { escapeControlCharacters } from '../../scenario/input-error';
 import { type Content, element, Markup } from './markup';
 
 export interface PageContent {
@@ -17,8 +17,8 @@ const HEAD = new Markup(`<meta charset="utf-8" />
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'" />
 `);
 
-export function pageOf({ title, facts, body, style }: PageContent): string {
-  const name = onOneLine(title);
+export function renderHtmlPage({ title, facts, body, style }: PageContent): string {
+  const name = escapeControlCharacters(title);
   const head = element(
     'head',
     {},
@@ -30,7 +30,7 @@ export function pageOf({ title, facts, body, style }: PageContent): string {
     'header',
     {},
     element('h1', {}, name),
-    element('p', { class: 'facts' }, onOneLine(facts)),
+    element('p', { class: 'facts' }, escapeControlCharacters(facts)),
   );
   const page = element('html', { lang: 'en' }, head, element('body', {}, header, body));
   return `<!doctype html>\n${page.source}\n`;

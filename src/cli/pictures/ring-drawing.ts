@@ -2,7 +2,7 @@
 
 import { arc, line, pointRadial } from 'd3-shape';
 import { type Address, nodeName } from '../../node/address';
-import type { Arc } from '../../node/ring/arcs';
+import type { TokenRange } from '../../node/ring/arcs';
 import type { TokenRing } from '../../node/ring/token-ring';
 import { element, type Markup } from './markup';
 
@@ -10,13 +10,13 @@ const SIZE = 320;
 /** Inner and outer radii of the bands for moved ranges, primary ranges and tokens. */
 const CHANGED = [87, 90] as const;
 const PRIMARIES = [94, 118] as const;
-const PLACES = [122, 129] as const;
-const NAMES = 143;
+const TOKENS = [122, 129] as const;
+const LABEL_RADIUS = 143;
 /** A node is labeled only if its longest range covers at least this fraction of the ring. */
 const NAMED_SHARE = 0.02;
 
-const part = arc();
-const placeLine = line();
+const arcPath = arc();
+const tokenLine = line();
 
 export const RING_STYLE = `
 .whole-ring { display: block; width: 100%; max-width: ${SIZE}px; }
@@ -29,7 +29,7 @@ export const RING_STYLE = `
 /**
  * Returns a CSS declaration of the node's color. Golden-angle hues keep consecutive nodes distinct.
  */
-export function colourOf(node: Address): string {
+export function nodeColorStyle(node: Address): string {
   return `--node: hsl(${Math.round(node * 137.5) % 360} 55% 55%)`;
 }
 
@@ -37,20 +37,24 @@ export function colourOf(node: Address): string {
  * @param changed the token ranges whose primary has changed
  * @param label the text for screen readers
  */
-export function ringDrawing(ring: TokenRing, changed: readonly Arc[], label: string): Markup {
+export function drawRingSvg(
+  ring: TokenRing,
+  changed: readonly TokenRange[],
+  label: string,
+): Markup {
   const nodes = ring.owners.map(({ address, place = address }) => {
-    const arcs = ring.arcsOf(address, 1);
+    const arcs = ring.rangesOf(address, 1);
     const ticks = Array.from(ring.space.tokensOf(place), (token) => {
-      const [from, to] = PLACES.map((radius) => pointRadial(angleOf(ring, token), radius));
-      return placeLine([from!, to!]);
+      const [from, to] = TOKENS.map((radius) => pointRadial(angleOf(ring, token), radius));
+      return tokenLine([from!, to!]);
     });
     return element(
       'g',
-      { style: colourOf(address) },
+      { style: nodeColorStyle(address) },
       element('title', {}, nodeName(address)),
       element('path', { d: pathOf(ring, arcs, PRIMARIES) }),
       element('path', { d: ticks.join(''), class: 'places' }),
-      nameIn(ring, arcs, nodeName(address)),
+      drawLabel(ring, arcs, nodeName(address)),
     );
   });
   return element(
@@ -73,22 +77,22 @@ function angleOf({ space }: TokenRing, position: number): number {
 
 function pathOf(
   ring: TokenRing,
-  arcs: readonly Arc[],
+  arcs: readonly TokenRange[],
   [innerRadius, outerRadius]: readonly [number, number],
 ): string {
   return arcs
     .map(({ first, last }) => {
       const [startAngle, endAngle] = [angleOf(ring, first), angleOf(ring, last + 1)];
-      return part({ innerRadius, outerRadius, startAngle, endAngle })!;
+      return arcPath({ innerRadius, outerRadius, startAngle, endAngle })!;
     })
     .join('');
 }
 
 /** Places a node's label next to its longest range. */
-function nameIn(ring: TokenRing, arcs: readonly Arc[], name: string): Markup[] {
-  const lengthOf = ({ first, last }: Arc) => last + 1 - first;
+function drawLabel(ring: TokenRing, arcs: readonly TokenRange[], name: string): Markup[] {
+  const lengthOf = ({ first, last }: TokenRange) => last + 1 - first;
   const [longest] = [...arcs].sort((a, b) => lengthOf(b) - lengthOf(a));
   if (longest === undefined || lengthOf(longest) < NAMED_SHARE * ring.space.size) return [];
-  const [x, y] = pointRadial(angleOf(ring, (longest.first + longest.last + 1) / 2), NAMES);
+  const [x, y] = pointRadial(angleOf(ring, (longest.first + longest.last + 1) / 2), LABEL_RADIUS);
   return [element('text', { x, y }, name)];
 }

@@ -9,22 +9,22 @@ import {
   ringLoad,
   type RingMove,
 } from '../../analysis/summary/ring-load';
-import type { Arc } from '../../node/ring/arcs';
-import { changedArcs, type TokenRing } from '../../node/ring/token-ring';
+import type { TokenRange } from '../../node/ring/arcs';
+import { changedRanges, type TokenRing } from '../../node/ring/token-ring';
 import {
-  changeOf,
-  type FoundRing,
+  describeChange,
+  type ScenarioRing,
   LOAD_HEADS,
   loadCells,
   moveLines,
-  ringFacts,
+  describeRing,
   theoryLines,
 } from '../ring-output';
 import { type ChartRow, chartTable, legend, TABLE_STYLE } from './chart-table';
 import { element, type Markup } from './markup';
-import { pageOf } from './page';
-import { colourOf, RING_STYLE, ringDrawing } from './ring-drawing';
-import { type Scale, scaleOf } from './scale';
+import { renderHtmlPage } from './page';
+import { nodeColorStyle, RING_STYLE, drawRingSvg } from './ring-drawing';
+import { type ChartScale, scaleOf } from './scale';
 import { strip } from './strip';
 
 const STYLE = `
@@ -42,7 +42,7 @@ ${RING_STYLE}
 `;
 
 /** A ring change and the data movement that it causes. */
-export interface ToldChange {
+export interface RingChangeReport {
   readonly change: RingChange;
   readonly move: RingMove;
 }
@@ -54,14 +54,14 @@ interface State {
   readonly ring: TokenRing;
   readonly load: RingLoad;
   /** Token ranges whose primary differs from that in the current ring. */
-  readonly changed: readonly Arc[];
+  readonly changed: readonly TokenRange[];
 }
 
 /** @param style the base CSS shared by all pages */
-export function ringPage(
-  found: FoundRing,
+export function renderRingReport(
+  found: ScenarioRing,
   load: RingLoad,
-  changes: readonly ToldChange[],
+  changes: readonly RingChangeReport[],
   style: string,
 ): string {
   const { name, ring, tokens, replicas } = found;
@@ -69,11 +69,11 @@ export function ringPage(
   const later = changes.map(({ change, move }): State => {
     const after = ringAfter(ring, change);
     return {
-      title: changeOf(move),
+      title: describeChange(move),
       lines: [...moveLines(move), 'The inner line marks the token ranges that get a new primary.'],
       ring: after,
       load: ringLoad(after, tokens, replicas),
-      changed: changedArcs(ring, after, 1),
+      changed: changedRanges(ring, after, 1),
     };
   });
   const states = [now, ...later];
@@ -92,7 +92,7 @@ export function ringPage(
     }),
     states.map((state) => sectionOf(state, replicas, scale, state === now ? [] : load.loads)),
   ];
-  return pageOf({ title: name, facts: ringFacts(found), body, style: style + STYLE });
+  return renderHtmlPage({ title: name, facts: describeRing(found), body, style: style + STYLE });
 }
 
 /** Returns the range, in percent of the ring, that contains a node's share with 90% probability. */
@@ -103,7 +103,7 @@ function expectedOf({ ofNode: [low, high] }: LoadTheory, nodes: number): [number
 function sectionOf(
   { title, lines, ring, load, changed }: State,
   replicas: number,
-  scale: Scale,
+  scale: ChartScale,
   before: readonly NodeLoad[],
 ): Markup {
   const { loads, theory } = load;
@@ -114,9 +114,9 @@ function sectionOf(
     const mark = 100 * one.primary;
     const drawn = { bars: [], mark, span: [0, mark], band, before: earlier.get(one.node) } as const;
     const figures = loadCells(one, loads.length, replicas);
-    const colour = element('i', { class: 'node', style: colourOf(address) });
+    const swatch = element('i', { class: 'node', style: nodeColorStyle(address) });
     return {
-      names: [[colour, one.node], String(ring.space.tokensOf(place).length)],
+      names: [[swatch, one.node], String(ring.space.tokensOf(place).length)],
       chart: strip(drawn, scale, `primary share ${figures[0]!}`),
       figures,
     };
@@ -130,7 +130,7 @@ function sectionOf(
       {},
       lines.filter((line) => line !== '').map((line) => element('li', {}, line)),
     ),
-    ringDrawing(ring, changed, `${title}: token ranges colored by primary`),
+    drawRingSvg(ring, changed, `${title}: token ranges colored by primary`),
     chartTable([['node', 'tokens'], LOAD_HEADS], [{ rows, scale }]),
   );
 }

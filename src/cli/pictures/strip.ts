@@ -2,15 +2,15 @@
 
 import { groups, max, mean } from 'd3-array';
 import { element, type Markup } from './markup';
-import type { Scale } from './scale';
+import type { ChartScale } from './scale';
 
 /** Height of the view box. Its width is 100, stretched to fit the cell. */
 const HEIGHT = 40;
 /** Width of a histogram bin. `BAR_WIDTH` is the width of the bar drawn for it. */
-const STEP = 1.25;
-const BAR = 1;
+const BIN_WIDTH = 1.25;
+const BAR_WIDTH = 1;
 /** The y coordinate of the bars' baseline. */
-const LOW = 34;
+const BASELINE = 34;
 const BARS_HEIGHT = 26;
 
 export const STRIP_STYLE = `
@@ -43,12 +43,12 @@ export interface Strip {
 /** @param label the text for screen readers */
 export function strip(
   { bars, mark, span, band, before }: Strip,
-  scale: Scale,
+  scale: ChartScale,
   label: string,
 ): Markup {
   const { at, ticks } = scale;
   const path = (name: string, d: string) => element('path', { class: name, d });
-  const upright = (x: number) => `M${rounded(x)} 0V${HEIGHT}`;
+  const verticalLine = (x: number) => `M${rounded(x)} 0V${HEIGHT}`;
   return element(
     'svg',
     {
@@ -58,22 +58,22 @@ export function strip(
       role: 'img',
       'aria-label': label,
     },
-    path('grid', ticks.map((tick) => upright(tick.at)).join('')),
+    path('grid', ticks.map((tick) => verticalLine(tick.at)).join('')),
     // Widen the band slightly, so that it is visible even if it is a single value.
     band === undefined ? [] : path('band', box(at(band[0]) - 0.2, at(band[1]) + 0.2)),
     path('bars', barsOf(bars, scale)),
     before === undefined ? [] : path('bars', barAt(at(before), BARS_HEIGHT)),
     span === undefined
       ? []
-      : path('span', `M${rounded(at(span[0]))} ${LOW}H${rounded(at(span[1]))}`),
-    mark === Infinity ? [] : path('mark', upright(at(mark))),
+      : path('span', `M${rounded(at(span[0]))} ${BASELINE}H${rounded(at(span[1]))}`),
+    mark === Infinity ? [] : path('mark', verticalLine(at(mark))),
   );
 }
 
 /** Draws one bar per bin at the mean of its values, with heights relative to the fullest bin. */
-function barsOf(values: readonly number[], { at }: Scale): string {
+function barsOf(values: readonly number[], { at }: ChartScale): string {
   const places = values.filter((value) => value !== Infinity).map(at);
-  const near = groups(places, (place) => Math.round(place / STEP));
+  const near = groups(places, (place) => Math.round(place / BIN_WIDTH));
   const most = max(near, ([, group]) => group.length)!;
   return near
     .map(([, group]) => {
@@ -83,7 +83,7 @@ function barsOf(values: readonly number[], { at }: Scale): string {
 }
 
 function barAt(middle: number, height: number): string {
-  return box(middle - BAR / 2, middle + BAR / 2, LOW - height, LOW);
+  return box(middle - BAR_WIDTH / 2, middle + BAR_WIDTH / 2, BASELINE - height, BASELINE);
 }
 
 function box(left: number, right: number, top = 0, bottom = HEIGHT): string {
@@ -94,7 +94,7 @@ function rounded(place: number): number {
   return Math.round(place * 10) / 10;
 }
 
-export function axis({ ticks }: Scale): Markup {
+export function axis({ ticks }: ChartScale): Markup {
   const texts = ticks.map(({ at, text }) => {
     return element('text', { x: `${rounded(at)}%`, y: 13 }, text);
   });

@@ -3,7 +3,7 @@
 import columnsOf from 'string-width';
 
 /** Wraps at spaces, and inside any word that is longer than a line. */
-export function textLines(text: string, columns: number): string[] {
+export function wrapText(text: string, columns: number): string[] {
   const lines: string[] = [];
   let last = '';
   for (const part of text.split(/(?<= )/)) {
@@ -25,7 +25,7 @@ export function textLines(text: string, columns: number): string[] {
 }
 
 /** Truncates `text` with an ellipsis if it is wider than `columns`. */
-export function clippedText(text: string, columns: number): string {
-  const [first = '', ...more] = textLines(text, columns);
-  return more.length === 0 ? first : `${textLines(text, columns - 1)[0]!}…`;
+export function truncateText(text: string, columns: number): string {
+  const [first = '', ...more] = wrapText(text, columns);
+  return more.length === 0 ? first : `${wrapText(text, columns - 1)[0]!}…`;
 }

@@ -9,19 +9,19 @@ const BYTES_MAX = 1 << 26;
 /** Maximum number of distinct node names or join texts tracked. A run has at most 1,000 nodes. */
 export const NAMES_MAX = 4096;
 
-export class Budget {
+export class GradingBudget {
   /** Number of lines discarded because the budget was exhausted. */
-  beyond = 0;
+  discarded = 0;
   private left = BYTES_MAX;
 
   /** @param overhead bytes that a stored line uses in addition to its text */
   constructor(private readonly overhead: number) {}
 
   /** Reserves memory for a line. If it does not fit, counts it as discarded and returns false. */
-  takes({ text }: LogEntry): boolean {
+  tryReserve({ text }: LogEntry): boolean {
     const size = 4 * text.length + this.overhead;
     if (size > this.left) {
-      this.beyond++;
+      this.discarded++;
       return false;
     }
     this.left -= size;
@@ -30,6 +30,6 @@ export class Budget {
 }
 
 /** Returns a suffix for a rubric row that reports discarded lines, or an empty string. */
-export function inWords(beyond: number): string {
-  return beyond === 0 ? '' : `, and ${beyond} more lines over the grader's limit`;
+export function describeDiscarded(discarded: number): string {
+  return discarded === 0 ? '' : `, and ${discarded} more lines over the grader's limit`;
 }

@@ -5,16 +5,16 @@
  */
 
 import { COURSE_TIMES } from '../timeline';
-import { inWords } from './budget';
-import { type Explanation, row, type RubricRow } from './rubric-row';
+import { describeDiscarded } from './budget';
+import { type RowExplanation, createRow, type RubricRow } from './rubric-row';
 import {
   addEntries,
-  naming,
+  linesContaining,
   type OperationLine,
   type OutcomeLine,
   type StoreLines,
 } from './store-lines';
-import { missingOutcomes, operationPattern, type Pattern } from './store-patterns';
+import { missingOutcomes, operationPattern, type LinePattern } from './store-patterns';
 
 const INVALID_KEY = 'invalidKey';
 
@@ -62,11 +62,11 @@ const [T4, T5] = [4, 5];
 
 /** The operation and log lines that a test examines. */
 interface Subject {
-  readonly asked: Pattern;
+  readonly template: LinePattern;
   /** The lines that count toward the test, before filtering by time window. */
   readonly counted: readonly OutcomeLine[];
   /** Other lines that are allowed in the window. */
-  readonly beside: readonly OutcomeLine[];
+  readonly tolerated: readonly OutcomeLine[];
   /** If set, the reason why no line can count. */
   readonly problem?: string | undefined;
 }
@@ -88,44 +88,44 @@ function subjectsOf(
   const [first, ...more] = ofT1;
   const { key, value } = first ?? {};
   const all = lines.successes.concat(lines.fails);
-  const passing = naming(value, naming(key, lines.successes));
+  const passing = linesContaining(value, linesContaining(key, lines.successes));
   const isFound = more.length === 0;
   const passes = {
-    asked: { operation, key, value },
+    template: { operation, key, value },
     counted: isFound ? passing : [],
-    beside: naming(INVALID_KEY, all),
+    tolerated: linesContaining(INVALID_KEY, all),
     problem: isFound
       ? undefined
       : `no unique key, because ${ofT1.length} operation lines contain ${times[0]}`,
   };
   const timeOut = {
     // A failed read logs no value.
-    asked: { operation, key, value: operation === 'read' ? '' : value },
-    counted: naming(lines.operationsWith(times[2])[0]?.key, lines.fails),
+    template: { operation, key, value: operation === 'read' ? '' : value },
+    counted: linesContaining(lines.operationsWith(times[2])[0]?.key, lines.fails),
     // The one surviving replica may still log a success.
-    beside: passing.filter(({ folded }) => folded.includes('server')),
+    tolerated: passing.filter(({ lowercase }) => lowercase.includes('server')),
   };
   const invalid = {
-    asked: invalidAsked(operation),
-    counted: naming(INVALID_KEY, lines.fails),
-    beside: naming(key, all),
+    template: invalidKeyPattern(operation),
+    counted: linesContaining(INVALID_KEY, lines.fails),
+    tolerated: linesContaining(key, all),
   };
   return [passes, passes, timeOut, passes, passes, invalid];
 }
 
-function invalidAsked(operation: string): Pattern {
+function invalidKeyPattern(operation: string): LinePattern {
   return { operation, key: INVALID_KEY, value: operation === 'read' ? '' : 'invalidValue' };
 }
 
 function failureRow(
   { test, of, time, allowed, servers, result, what }: FailureTest,
-  place: number,
+  index: number,
   times: readonly number[],
-  { asked, counted, beside, problem }: Subject,
+  { template, counted, tolerated, problem }: Subject,
   lines: StoreLines,
 ): RubricRow {
-  const from = times[place];
-  const to = place >= T4 ? Infinity : times[place + 1];
+  const from = times[index];
+  const to = index >= T4 ? Infinity : times[index + 1];
   const found = within(from, to, counted);
   const inLog = () => {
     if (from === undefined) return 'no operation';
@@ -136,20 +136,20 @@ function failureRow(
     test,
     of,
     expected: `${allowed.join(' or ')} ${what} from time ${from ?? time}`,
-    found: inLog() + inWords(lines.beyond),
+    found: inLog() + describeDiscarded(lines.discarded),
   };
-  const isEarned = allowed.includes(found.length) && lines.beyond === 0;
-  return row(words, isEarned ? of : 0, (explanation) => {
+  const isEarned = allowed.includes(found.length) && lines.discarded === 0;
+  return createRow(words, isEarned ? of : 0, (explanation) => {
     const [least = 0] = allowed;
     const most = allowed.at(-1) ?? 0;
-    explainOperations(asked.operation, place, lines.operations, explanation);
+    explainOperations(template.operation, index, lines.operations, explanation);
     // A timeout can be logged at any tick.
-    const pattern = { ...asked, time: servers === 0 ? undefined : (from ?? time) };
+    const pattern = { ...template, time: servers === 0 ? undefined : (from ?? time) };
     const lacking = missingOutcomes(pattern, result, servers, found);
     for (const line of lacking.slice(0, Math.max(0, least - found.length))) {
       explanation.missing.add(line);
     }
-    const usual = new Set([...beside, ...(found.length > most ? [] : found)]);
+    const usual = new Set([...tolerated, ...(found.length > most ? [] : found)]);
     const all = within(from, to, lines.successes.concat(lines.fails));
     addEntries(
       explanation.instead,
@@ -161,9 +161,9 @@ function failureRow(
 /** Reports missing and extra operations, which shift the time windows of all later tests. */
 function explainOperations(
   operation: string,
-  place: number,
+  index: number,
   operations: readonly OperationLine[],
-  { missing, instead }: Explanation,
+  { missing, instead }: RowExplanation,
 ): void {
   if (operations.length === TESTS.length) return;
   const rest = [...operations];
@@ -173,9 +173,9 @@ function explainOperations(
       ({ entry, key }) => entry.time === time && (key === INVALID_KEY) === isInvalid,
     );
     if (found >= 0) rest.splice(found, 1);
-    else if (i <= place + (place >= T4 ? 0 : 1)) {
-      const asked = isInvalid ? invalidAsked(operation) : { operation };
-      missing.add(operationPattern({ ...asked, time }));
+    else if (i <= index + (index >= T4 ? 0 : 1)) {
+      const template = isInvalid ? invalidKeyPattern(operation) : { operation };
+      missing.add(operationPattern({ ...template, time }));
     }
   }
   for (const { entry } of rest) instead.addEntry(entry);

@@ -14,7 +14,7 @@ export interface Grade {
 }
 
 /** The parts of a course scenario that grading depends on. */
-export interface Graded {
+export interface GradedScenario {
   readonly rubric: Rubric;
   readonly cluster: { readonly nodes: number };
 }
@@ -23,7 +23,7 @@ export interface Graded {
 export class Grader {
   private readonly grader: MembershipGrader | StoreGrader;
 
-  constructor({ rubric, cluster }: Graded) {
+  constructor({ rubric, cluster }: GradedScenario) {
     this.grader =
       rubric.part === 'membership'
         ? new MembershipGrader(rubric, cluster.nodes)

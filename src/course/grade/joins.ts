@@ -38,9 +38,9 @@ interface Observer {
 
 export class Joins {
   /** Number of lines discarded because the log has too many distinct names. */
-  beyond = 0;
+  discarded = 0;
   /** Lines that are malformed or refer to a node that does not exist. */
-  readonly strange = new LineSample();
+  readonly unexpected = new LineSample();
   /**
    * Assigns a number to each distinct text in fields 4 to 7, which the course's grader compares.
    */
@@ -58,12 +58,12 @@ export class Joins {
     const number = this.numberOf(fields.join(' '));
     const observer = this.observerAt(address);
     if (number === undefined || observer === undefined) {
-      this.beyond++;
+      this.discarded++;
       return;
     }
     const isNew = observer.texts.add(number);
     if (!fields.includes(address)) observer.others.add(number);
-    if (isNew && !this.isRight(address, fields)) this.strange.addEntry(entry);
+    if (isNew && !this.isValidJoin(address, fields)) this.unexpected.addEntry(entry);
   }
 
   /** Counts the distinct (observer, joined node) pairs and the distinct observers. */
@@ -76,7 +76,7 @@ export class Joins {
   /** True if every node logged every node, either including or excluding itself. */
   areComplete(): boolean {
     const { nodes } = this;
-    if (this.beyond > 0) return false;
+    if (this.discarded > 0) return false;
     if (this.counts().pairs === nodes * nodes) return true;
     const all = [...this.observers.values()];
     return all.filter(({ others }) => others.size === nodes - 1).length === nodes;
@@ -101,7 +101,7 @@ export class Joins {
   }
 
   /** True if the line is well formed and both its author and its subject are cluster nodes. */
-  private isRight(address: string, fields: readonly string[]): boolean {
+  private isValidJoin(address: string, fields: readonly string[]): boolean {
     const [, member = ''] = fields;
     const isAboutNode = this.names.has(member) && fields.join(' ') === textOf(member);
     return isAboutNode && this.names.has(address);

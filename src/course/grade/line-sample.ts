@@ -1,7 +1,7 @@
 /** Samples log lines for display: keeps the first few and counts the rest. */
 
 import { dbgLogLine, type LogEntry } from '../dbg-log';
-import { onOneLine } from '../../scenario/input-error';
+import { escapeControlCharacters } from '../../scenario/input-error';
 
 const SHOWN_MAX = 3;
 const LENGTH_MAX = 200;
@@ -14,38 +14,40 @@ export interface ShownLine {
 }
 
 /** A set of log lines, given as a count and the first three lines. */
-export interface Lines {
+export interface LogLines {
   readonly count: number;
   readonly first: readonly ShownLine[];
 }
 
-export class LineSample implements Lines {
+export class LineSample implements LogLines {
   count = 0;
   readonly first: ShownLine[] = [];
 
   add(text: string, line?: number): void {
     this.count++;
     if (this.first.length >= SHOWN_MAX) return;
-    this.first.push({ text: shown(text), ...(line === undefined ? {} : { line }) });
+    this.first.push({ text: sanitizeLine(text), ...(line === undefined ? {} : { line }) });
   }
 
   addEntry(entry: LogEntry): void {
-    this.add(lineOf(entry), entry.line);
+    this.add(formatLogLine(entry), entry.line);
   }
 
   /** Merges another sample into this one. */
-  addAll({ count, first }: Lines): void {
+  addAll({ count, first }: LogLines): void {
     for (const { text, line } of first) this.add(text, line);
     this.count += count - first.length;
   }
 }
 
 /** Formats an entry as a log line, without the leading line break. */
-export function lineOf(entry: LogEntry): string {
+export function formatLogLine(entry: LogEntry): string {
   return dbgLogLine(entry).slice(1);
 }
 
 /** Truncates text from a log and escapes control characters, so that it is safe to print. */
-export function shown(text: string): string {
-  return onOneLine(text.length > LENGTH_MAX ? `${text.slice(0, LENGTH_MAX)}...` : text);
+export function sanitizeLine(text: string): string {
+  return escapeControlCharacters(
+    text.length > LENGTH_MAX ? `${text.slice(0, LENGTH_MAX)}...` : text,
+  );
 }

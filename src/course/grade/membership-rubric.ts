@@ -4,12 +4,12 @@
  */
 
 import type { LogEntry } from '../dbg-log';
-import { inWords, NAMES_MAX } from './budget';
+import { describeDiscarded, NAMES_MAX } from './budget';
 import { Joins } from './joins';
 import type { LineSample } from './line-sample';
 import { NodeNames } from './node-names';
-import { type Removal, Removals } from './removals';
-import { type Explanation, row, type RubricRow } from './rubric-row';
+import { type RemovalLine, Removals } from './removals';
+import { type RowExplanation, createRow, type RubricRow } from './rubric-row';
 
 export interface MembershipRubric {
   readonly failures: 'single' | 'multi';
@@ -36,7 +36,7 @@ export class MembershipGrader {
 
   add(entry: LogEntry): void {
     const { address, text } = entry;
-    this.names.see(address);
+    this.names.record(address);
     if (text.includes('joined')) this.joins.add(entry);
     if (text.includes('removed')) this.removals.add(entry);
     const isFailure = text.includes('Node failed at time') && this.failed.size < NAMES_MAX;
@@ -45,10 +45,11 @@ export class MembershipGrader {
 
   rows(): RubricRow[] {
     const { failures, drops } = this.rubric;
-    const completeness = failures === 'single' ? this.completeness() : this.completenessOfMany();
+    const completeness =
+      failures === 'single' ? this.completeness() : this.multiFailureCompleteness();
     // With message loss, accuracy is not graded and the other two tests are worth 15 points each.
     if (drops) return [scaled(this.join(), 15), scaled(completeness, 15)];
-    const accuracy = failures === 'single' ? this.accuracy() : this.accuracyOfMany();
+    const accuracy = failures === 'single' ? this.accuracy() : this.multiFailureAccuracy();
     return [this.join(), completeness, accuracy];
   }
 
@@ -56,11 +57,11 @@ export class MembershipGrader {
     const { nodes, joins } = this;
     const { pairs, observers } = joins.counts();
     const expected = `all ${nodes} nodes log all ${nodes} as joined: ${nodes * nodes} pairs`;
-    const found = `${pairs} pairs on ${observers} nodes${inWords(joins.beyond)}`;
+    const found = `${pairs} pairs on ${observers} nodes${describeDiscarded(joins.discarded)}`;
     const points = joins.areComplete() ? 10 : 0;
-    return row({ test: 'join', of: 10, expected, found }, points, ({ missing, instead }) => {
+    return createRow({ test: 'join', of: 10, expected, found }, points, ({ missing, instead }) => {
       joins.addMissing(missing);
-      instead.addAll(joins.strange);
+      instead.addAll(joins.unexpected);
     });
   }
 
@@ -69,12 +70,12 @@ export class MembershipGrader {
     const needed = this.nodes - 1;
     const lines = failed === undefined ? 0 : this.removals.countNaming(failed);
     const expected = `${needed} nodes log ${failed ?? 'the failed node'} as removed`;
-    const found = failed === undefined ? this.failuresInWords() : `${lines} such lines`;
+    const found = failed === undefined ? this.describeFailures() : `${lines} such lines`;
     const points = failed !== undefined && lines >= needed ? 10 : 0;
-    return row({ test: 'completeness', of: 10, expected, found }, points, (lines) => {
+    return createRow({ test: 'completeness', of: 10, expected, found }, points, (lines) => {
       this.explainFailures(lines, 1);
       if (failed !== undefined) this.addMissingRemovals(lines.missing, [failed]);
-      this.addFalse(lines.instead);
+      this.addFalseRemovals(lines.instead);
     });
   }
 
@@ -85,18 +86,18 @@ export class MembershipGrader {
     const isRemoved =
       failed !== undefined && (removals.countNaming(failed) > 0 || this.nodes === 1);
     const wrong = failed === undefined ? 0 : removals.count - removals.countNaming(failed);
-    const points = isRemoved && wrong === 0 && removals.beyond === 0 ? 10 : 0;
+    const points = isRemoved && wrong === 0 && removals.discarded === 0 ? 10 : 0;
     const found = () => {
-      if (failed === undefined) return this.failuresInWords();
+      if (failed === undefined) return this.describeFailures();
       const names = new Set(
         this.removalsWithout(failed).map(({ name }) => name || 'an unnamed node'),
       );
       const others = [...names].slice(0, 3).join(', ');
       const removed = isRemoved ? 'no other node removed' : `no removal of ${failed}`;
-      return (wrong === 0 ? removed : `${others} removed`) + inWords(removals.beyond);
+      return (wrong === 0 ? removed : `${others} removed`) + describeDiscarded(removals.discarded);
     };
     const expected = 'only the failed node is removed';
-    return row({ test: 'accuracy', of: 10, expected, found: found() }, points, (lines) => {
+    return createRow({ test: 'accuracy', of: 10, expected, found: found() }, points, (lines) => {
       this.explainFailures(lines, 1);
       if (failed !== undefined && !isRemoved) this.addMissingRemovals(lines.missing, [failed]);
       for (const { text, line } of this.removalsWithout(failed)) lines.instead.add(text, line);
@@ -109,31 +110,31 @@ export class MembershipGrader {
     return this.failed.size === 1 ? first : undefined;
   }
 
-  private failuresInWords(): string {
+  private describeFailures(): string {
     return this.failed.size === 0 ? 'no failed node' : `${this.failed.size} failed nodes`;
   }
 
   /** Removal lines that neither come from `node` nor name it. */
-  private removalsWithout(node: string | undefined): Removal[] {
+  private removalsWithout(node: string | undefined): RemovalLine[] {
     const all = [...this.removals.all()];
     return all.filter(({ observer, name }) => observer !== node && name !== node);
   }
 
   /** The number of nodes expected to fail: half of the cluster. */
-  private get toFail(): number {
+  private get expectedFailures(): number {
     return Math.floor(this.nodes / 2);
   }
 
-  private completenessOfMany(): RubricRow {
-    const survivors = this.nodes - this.toFail;
+  private multiFailureCompleteness(): RubricRow {
+    const survivors = this.nodes - this.expectedFailures;
     const isRemoved = (node: string) => this.removals.countNaming(node) >= survivors;
-    const expected = `${survivors} survivors log each of ${this.toFail} failed nodes as removed`;
-    return this.share('completeness', expected, isRemoved, ({ missing, instead }) => {
+    const expected = `${survivors} survivors log each of ${this.expectedFailures} failed nodes as removed`;
+    return this.gradePerFailedNode('completeness', expected, isRemoved, ({ missing, instead }) => {
       this.addMissingRemovals(
         missing,
         [...this.failed.keys()].filter((node) => !isRemoved(node)),
       );
-      this.addFalse(instead);
+      this.addFalseRemovals(instead);
     });
   }
 
@@ -141,13 +142,13 @@ export class MembershipGrader {
    * For each failed node, the lines that do not name it must number one per survivor and other
    * failed node.
    */
-  private accuracyOfMany(): RubricRow {
+  private multiFailureAccuracy(): RubricRow {
     const { removals } = this;
-    const needed = (this.nodes - this.toFail) * Math.max(0, this.toFail - 1);
+    const needed = (this.nodes - this.expectedFailures) * Math.max(0, this.expectedFailures - 1);
     const isExact = (node: string) =>
-      removals.beyond === 0 && removals.count - removals.countNaming(node) === needed;
-    const expected = `for each of ${this.toFail} failed nodes, ${needed} removals of other nodes`;
-    return this.share('accuracy', expected, isExact, ({ missing, instead }) => {
+      removals.discarded === 0 && removals.count - removals.countNaming(node) === needed;
+    const expected = `for each of ${this.expectedFailures} failed nodes, ${needed} removals of other nodes`;
+    return this.gradePerFailedNode('accuracy', expected, isExact, ({ missing, instead }) => {
       this.addMissingRemovals(missing, [...this.failed.keys()]);
       const seen = new Set<string>();
       for (const { observer, name, text, line } of removals.all()) {
@@ -160,18 +161,18 @@ export class MembershipGrader {
   }
 
   /** Splits ten points equally among the nodes that are expected to fail. */
-  private share(
+  private gradePerFailedNode(
     test: string,
     expected: string,
     isGood: (node: string) => boolean,
-    explain: (lines: Explanation) => void,
+    explain: (lines: RowExplanation) => void,
   ): RubricRow {
-    const { toFail } = this;
-    const count = Math.min([...this.failed.keys()].filter(isGood).length, toFail);
-    const points = toFail === 0 ? 10 : Math.floor((10 * count) / toFail);
-    const found = `this for ${count} of them${inWords(this.removals.beyond)}`;
-    return row({ test, of: 10, expected, found }, points, (lines) => {
-      this.explainFailures(lines, toFail);
+    const { expectedFailures } = this;
+    const count = Math.min([...this.failed.keys()].filter(isGood).length, expectedFailures);
+    const points = expectedFailures === 0 ? 10 : Math.floor((10 * count) / expectedFailures);
+    const found = `this for ${count} of them${describeDiscarded(this.removals.discarded)}`;
+    return createRow({ test, of: 10, expected, found }, points, (lines) => {
+      this.explainFailures(lines, expectedFailures);
       explain(lines);
     });
   }
@@ -181,7 +182,7 @@ export class MembershipGrader {
   }
 
   /** @param count the number of nodes expected to fail */
-  private explainFailures({ missing, instead }: Explanation, count: number): void {
+  private explainFailures({ missing, instead }: RowExplanation, count: number): void {
     const sign = this.rubric.failures === 'multi' ? ' = ' : '=';
     const text = ` A [${FAILURE_TICK}] Node failed at time${sign}${FAILURE_TICK}`;
     for (let logged = this.failed.size; logged < count; logged++) missing.add(text);
@@ -201,7 +202,7 @@ export class MembershipGrader {
   }
 
   /** Adds the removals of nodes that did not fail. */
-  private addFalse(instead: LineSample): void {
+  private addFalseRemovals(instead: LineSample): void {
     for (const { name, text, line } of this.removals.all()) {
       if (!this.failed.has(name)) instead.add(text, line);
     }

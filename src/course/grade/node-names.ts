@@ -3,7 +3,7 @@
  * and the graders match the address literally.
  */
 
-import { dottedBytes } from '../../node/address';
+import { formatDottedAddress } from '../../node/address';
 
 export class NodeNames {
   /** Maps a host to its logged address, or to undefined if the node has not logged anything yet. */
@@ -12,12 +12,12 @@ export class NodeNames {
   private port = ':0';
 
   constructor(nodes: number) {
-    const hosts = Array.from({ length: nodes }, (_, i) => hostOf(dottedBytes(i + 1)));
+    const hosts = Array.from({ length: nodes }, (_, i) => hostOf(formatDottedAddress(i + 1)));
     this.written = new Map(hosts.map((host) => [host, undefined]));
   }
 
   /** Records the address of a log line. */
-  see(address: string): void {
+  record(address: string): void {
     const host = hostOf(address);
     if (!this.written.has(host) || this.written.get(host) !== undefined) return;
     this.written.set(host, address);

@@ -28,7 +28,7 @@ export const ASSIGNMENTS = {
 export type Assignment = keyof typeof ASSIGNMENTS;
 export const ASSIGNMENT_POINTS = 90;
 
-export interface Recognised {
+export interface DetectedScenario {
   readonly name: CourseName;
   /** A description of the evidence for this choice. */
   readonly why: string;
@@ -44,20 +44,20 @@ const OPERATION = new RegExp(`(${COURSE_TESTS.join('|')}) OPERATION`, 'i');
 const DROPS = 'if messages were dropped, say so in the file name or with --scenario';
 
 /** Returns the scenario named in a file name such as `dbg.read.log`, if it names exactly one. */
-export function namedIn(name: string): CourseName | undefined {
+export function scenarioInFileName(name: string): CourseName | undefined {
   const words = name.toLowerCase().split(/[^a-z]+/);
   const named = NAMES.filter((scenario) => words.includes(scenario));
   return named.length === 1 ? named[0] : undefined;
 }
 
 /** Returns the index in a submission log name such as `dbg.2.log`. */
-export function numberIn(name: string): number | undefined {
+export function submissionIndex(name: string): number | undefined {
   const [, digit] = /^dbg\.([0-9])\.log$/i.exec(name) ?? [];
   return digit === undefined ? undefined : Number(digit);
 }
 
 /** Call `add` with each log entry, then call `scenario`. */
-export class Recogniser {
+export class ScenarioDetector {
   private readonly operations = new Set<CourseTest>();
   private failed: string | undefined;
   private isSingle = true;
@@ -80,7 +80,7 @@ export class Recogniser {
    * @param named the scenario in the log's file name, if any
    * @param number the index in the log's file name, if any
    */
-  scenario(named: CourseName | undefined, number?: number): Recognised | undefined {
+  scenario(named: CourseName | undefined, number?: number): DetectedScenario | undefined {
     const [test, ...more] = [...this.operations].filter((operation) => operation !== 'CREATE');
     if (test !== undefined && more.length === 0) {
       return { name: test.toLowerCase() as CourseName, why: `it has ${test} operations` };

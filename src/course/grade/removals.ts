@@ -1,13 +1,13 @@
 /** Collects the distinct `removed` lines of a log and the nodes that they name. */
 
 import type { LogEntry } from '../dbg-log';
-import { Budget } from './budget';
-import { lineOf } from './line-sample';
+import { GradingBudget } from './budget';
+import { formatLogLine } from './line-sample';
 
 const ADDRESS = /-?[0-9]{1,3}(?:\.-?[0-9]{1,3}){3}:-?[0-9]+/g;
 
 /** A parsed removal line. */
-export interface Removal {
+export interface RemovalLine {
   readonly observer: string;
   /** The address of the removed node; empty if the line names none. */
   readonly name: string;
@@ -16,14 +16,14 @@ export interface Removal {
 }
 
 export class Removals {
-  private readonly budget = new Budget(64);
+  private readonly budget = new GradingBudget(64);
   /** Maps each distinct line to its line number. */
   private readonly lines = new Map<string, number | undefined>();
   private readonly naming = new Map<string, number>();
 
   add(entry: LogEntry): void {
-    const line = lineOf(entry);
-    if (this.lines.has(line) || !this.budget.takes(entry)) return;
+    const line = formatLogLine(entry);
+    if (this.lines.has(line) || !this.budget.tryReserve(entry)) return;
     this.lines.set(line, entry.line);
     for (const name of new Set([entry.address, ...(entry.text.match(ADDRESS) ?? [])])) {
       this.naming.set(name, this.countNaming(name) + 1);
@@ -31,8 +31,8 @@ export class Removals {
   }
 
   /** Number of lines discarded because the memory budget was exhausted. */
-  get beyond(): number {
-    return this.budget.beyond;
+  get discarded(): number {
+    return this.budget.discarded;
   }
 
   get count(): number {
@@ -44,7 +44,7 @@ export class Removals {
     return this.naming.get(name) ?? 0;
   }
 
-  *all(): Generator<Removal> {
+  *all(): Generator<RemovalLine> {
     for (const [text, line] of this.lines) {
       const end = text.indexOf(' ', 1);
       const [name = ''] = text.slice(end).match(ADDRESS) ?? [];

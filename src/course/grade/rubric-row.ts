@@ -1,4 +1,4 @@
-import { type Lines, LineSample, shown } from './line-sample';
+import { type LogLines, LineSample, sanitizeLine } from './line-sample';
 
 /** The result of one test in a rubric. */
 export interface RubricRow {
@@ -10,26 +10,33 @@ export interface RubricRow {
   /** A description of what the log contains. */
   readonly found: string;
   /** Required lines that the log lacks. Empty if the test earned full points. */
-  readonly missing: Lines;
+  readonly missing: LogLines;
   /** Wrong or extra lines that the log contains instead. */
-  readonly instead: Lines;
+  readonly instead: LogLines;
 }
 
 /** The lines that explain lost points. Collected only if points were lost. */
-export interface Explanation {
+export interface RowExplanation {
   readonly missing: LineSample;
   readonly instead: LineSample;
 }
 
-type Words = Pick<RubricRow, 'test' | 'of' | 'expected' | 'found'>;
+type RowText = Pick<RubricRow, 'test' | 'of' | 'expected' | 'found'>;
 
 /** @param explain adds the missing and unexpected lines; called only if points were lost */
-export function row(
-  { test, of, expected, found }: Words,
+export function createRow(
+  { test, of, expected, found }: RowText,
   points: number,
-  explain: (lines: Explanation) => void,
+  explain: (lines: RowExplanation) => void,
 ): RubricRow {
   const lines = { missing: new LineSample(), instead: new LineSample() };
   if (points < of) explain(lines);
-  return { test, points, of, expected: shown(expected), found: shown(found), ...lines };
+  return {
+    test,
+    points,
+    of,
+    expected: sanitizeLine(expected),
+    found: sanitizeLine(found),
+    ...lines,
+  };
 }

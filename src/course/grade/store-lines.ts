@@ -2,14 +2,14 @@
 
 import type { LogEntry } from '../dbg-log';
 import type { CourseTest } from '../../scenario/script';
-import { Budget } from './budget';
-import { lineOf, type LineSample } from './line-sample';
+import { GradingBudget } from './budget';
+import { formatLogLine, type LineSample } from './line-sample';
 
 /** A success or failure line. */
 export interface OutcomeLine {
   readonly entry: LogEntry;
   /** The text in lowercase. The course's graders ignore case except in keys and values. */
-  readonly folded: string;
+  readonly lowercase: string;
 }
 
 /** A line that logs the start of an operation. */
@@ -24,7 +24,7 @@ export class StoreLines {
   readonly successes: OutcomeLine[] = [];
   readonly fails: OutcomeLine[] = [];
   private readonly operation: string;
-  private readonly budget = new Budget(512);
+  private readonly budget = new GradingBudget(512);
 
   constructor(test: CourseTest) {
     this.operation = test.toLowerCase();
@@ -32,32 +32,35 @@ export class StoreLines {
 
   add(entry: LogEntry): void {
     const { operation } = this;
-    const folded = entry.text.toLowerCase();
-    if (folded.includes(`${operation} operation`)) {
+    const lowercase = entry.text.toLowerCase();
+    if (lowercase.includes(`${operation} operation`)) {
       // In `OP OPERATION KEY: k VALUE: v`, the key and value are fields 7 and 9 of the full line.
       const [, , , key = '', , value = ''] = entry.text.split(' ', 6);
-      if (this.budget.takes(entry)) this.operations.push({ entry, key, value });
-    } else if (folded.includes(`${operation} success`)) {
-      if (this.budget.takes(entry)) this.successes.push({ entry, folded });
-    } else if (folded.includes(`${operation} fail`)) {
-      if (this.budget.takes(entry)) this.fails.push({ entry, folded });
+      if (this.budget.tryReserve(entry)) this.operations.push({ entry, key, value });
+    } else if (lowercase.includes(`${operation} success`)) {
+      if (this.budget.tryReserve(entry)) this.successes.push({ entry, lowercase });
+    } else if (lowercase.includes(`${operation} fail`)) {
+      if (this.budget.tryReserve(entry)) this.fails.push({ entry, lowercase });
     }
   }
 
   /** Number of lines discarded because the memory budget was exhausted. */
-  get beyond(): number {
-    return this.budget.beyond;
+  get discarded(): number {
+    return this.budget.discarded;
   }
 
   /** The operations whose line contains `time` anywhere, as the course's graders match it. */
   operationsWith(time: number | undefined): OperationLine[] {
     if (time === undefined) return [];
-    return this.operations.filter(({ entry }) => lineOf(entry).includes(String(time)));
+    return this.operations.filter(({ entry }) => formatLogLine(entry).includes(String(time)));
   }
 }
 
 /** The lines that contain `word`. An undefined or empty word matches nothing. */
-export function naming(word: string | undefined, lines: readonly OutcomeLine[]): OutcomeLine[] {
+export function linesContaining(
+  word: string | undefined,
+  lines: readonly OutcomeLine[],
+): OutcomeLine[] {
   if (word === undefined || word === '') return [];
   return lines.filter(({ entry }) => entry.text.includes(word));
 }

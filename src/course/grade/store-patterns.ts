@@ -3,7 +3,7 @@
 import type { OutcomeLine } from './store-lines';
 
 /** Unknown parts are printed with the course's placeholders: A, t, n, k and v. */
-export interface Pattern {
+export interface LinePattern {
   readonly operation: string;
   /** The operation's tick; undefined if the outcome may be logged at any tick. */
   readonly time?: number | undefined;
@@ -17,7 +17,7 @@ export function operationPattern({
   time = NaN,
   key = 'k',
   value = 'v',
-}: Pattern): string {
+}: LinePattern): string {
   const at = tick(time);
   const part = value === '' ? '' : ` VALUE: ${value}`;
   return ` A [${at}] ${operation.toUpperCase()} OPERATION KEY: ${key}${part} at time: ${at}`;
@@ -25,12 +25,12 @@ export function operationPattern({
 
 /** Returns patterns for the coordinator and server lines that `found` lacks. */
 export function missingOutcomes(
-  pattern: Pattern,
+  pattern: LinePattern,
   result: 'success' | 'fail',
   servers: number,
   found: readonly OutcomeLine[],
 ): string[] {
-  const coordinators = found.filter(({ folded }) => folded.includes('coordinator')).length;
+  const coordinators = found.filter(({ lowercase }) => lowercase.includes('coordinator')).length;
   const others = found.length - coordinators;
   const rest = Math.max(0, servers - others);
   return [
@@ -42,7 +42,7 @@ export function missingOutcomes(
 /** Each hop takes one tick, so servers log one tick after the operation and the coordinator two. */
 function outcomePattern(
   role: 'server' | 'coordinator',
-  { operation, time = NaN, key = 'k', value = 'v' }: Pattern,
+  { operation, time = NaN, key = 'k', value = 'v' }: LinePattern,
   result: 'success' | 'fail',
 ): string {
   const at = tick(time + (role === 'server' ? 1 : 2));

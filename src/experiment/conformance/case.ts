@@ -5,7 +5,7 @@ import type { StepWords } from '../../scenario/timed-words';
 import type { NetworkWords } from '../../scenario/words';
 
 /** Durations in milliseconds, derived from the protocol's declared guarantees. */
-export interface Pace {
+export interface ProtocolTiming {
   /** Time within which every member detects a failure. */
   readonly notice: number;
   /** Time within which views converge after any fault. */
@@ -14,7 +14,7 @@ export interface Pace {
   readonly blink: number;
 }
 
-export interface Case {
+export interface ConformanceCase {
   readonly name: string;
   /** The behavior under test, shown to the user. */
   readonly what: string;
@@ -23,13 +23,13 @@ export interface Case {
   readonly introducers?: readonly NodeWord[];
   readonly later?: readonly NodeWord[];
   readonly network?: NetworkWords;
-  readonly faults: (pace: Pace) => readonly StepWords[];
+  readonly faults: (pace: ProtocolTiming) => readonly StepWords[];
   /** Time of the last fault or recovery, in milliseconds. */
-  readonly last: (pace: Pace) => number;
+  readonly last: (pace: ProtocolTiming) => number;
   /** Whether removals of live nodes are forbidden, required or allowed. */
   readonly removals: 'none' | 'some' | 'any';
   /** `removals: 'none'` applies only to protocols that declare this optional guarantee. */
-  readonly promise?: 'patience' | 'loss';
+  readonly requires?: 'patience' | 'loss';
   /** A node that must never be suspected. */
   readonly unsuspected?: number;
 }

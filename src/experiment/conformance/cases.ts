@@ -1,12 +1,12 @@
 /** The conformance cases that every membership protocol must pass. */
 
-import { type Case, ms } from './case';
+import { type ConformanceCase, ms } from './case';
 
 const OTHERS = ['n1', 'n2', 'n4', 'n5'] as const;
 const NEWCOMERS = ['n4', 'n5', 'n6', 'n7', 'n8'] as const;
 
 /** The cluster has formed after `notice`, so most cases start their faults then. */
-export const CASES: readonly Case[] = [
+export const CASES: readonly ConformanceCase[] = [
   {
     name: 'join',
     what: 'late nodes join',
@@ -150,7 +150,7 @@ export const CASES: readonly Case[] = [
     name: 'pause-short',
     what: 'a short pause causes no removal',
     removals: 'none',
-    promise: 'patience',
+    requires: 'patience',
     faults: ({ notice, blink }) => [{ at: ms(notice), pause: { nodes: 'n3', for: ms(blink) } }],
     last: ({ notice, blink }) => notice + blink,
   },
@@ -165,7 +165,7 @@ export const CASES: readonly Case[] = [
     name: 'partition-short',
     what: 'a short partition causes no removal',
     removals: 'none',
-    promise: 'patience',
+    requires: 'patience',
     faults: ({ notice, blink }) => [
       {
         at: ms(notice),
@@ -226,7 +226,7 @@ export const CASES: readonly Case[] = [
     name: 'loss',
     what: '10% of messages are lost',
     removals: 'none',
-    promise: 'loss',
+    requires: 'loss',
     network: { loss: '10%' },
     faults: ({ notice }) => [
       { at: ms(notice), crash: 'n5' },

@@ -4,14 +4,14 @@ import type { RunRecord } from '../../history/run';
 import { Expectations } from '../../analysis/checks/expectations';
 import { mergeTicksOf, settleTicksOf } from '../../analysis/checks/settle';
 import type { Verdict } from '../../history/verdict';
-import { Views } from '../../analysis/checks/views';
+import { ViewTracker } from '../../analysis/checks/views';
 import { protocolOf, type Protocols } from '../../node/membership/protocols';
 import type { Expectation } from '../../scenario/expectation';
 import type { Scenario } from '../../scenario/scenario';
 import { timedScenario } from '../../scenario/yaml/timed-scenario';
 import type { EventSink } from '../../node/events';
-import { type Case, ms, type Pace } from './case';
-import { NewerIncarnations, presentLives, Unsuspected } from './life-checks';
+import { type ConformanceCase, ms, type ProtocolTiming } from './case';
+import { NewerIncarnations, checkRestartsKnown, Unsuspected } from './life-checks';
 
 const NODES = 5;
 /** The message loss rate of the `loss` case. */
@@ -29,7 +29,7 @@ export interface CaseResult {
 
 /** @param protocol the name of a protocol in `protocols` */
 export function scenarioOfCase(
-  conformanceCase: Case,
+  conformanceCase: ConformanceCase,
   protocol: string,
   protocols: Protocols,
   seed: string,
@@ -39,7 +39,7 @@ export function scenarioOfCase(
   const membership = { protocol, ...(introducers === undefined ? {} : { introducers }) };
   const common = { ...cluster, membership, name: `${name} of ${protocol}` };
   const shortest = timedScenario({ duration: '1s', ...common }, seed, protocols);
-  const { promised, pace } = paceOf(shortest);
+  const { promised, pace } = timingOf(shortest);
   const { last, faults } = conformanceCase;
   const words = {
     ...common,
@@ -52,9 +52,12 @@ export function scenarioOfCase(
 }
 
 /** The optional guarantees that a protocol declares. */
-type Promised = Readonly<Record<NonNullable<Case['promise']>, boolean>>;
+type OptionalGuarantees = Readonly<Record<NonNullable<ConformanceCase['requires']>, boolean>>;
 
-function paceOf(scenario: Scenario): { readonly promised: Promised; readonly pace: Pace } {
+function timingOf(scenario: Scenario): {
+  readonly promised: OptionalGuarantees;
+  readonly pace: ProtocolTiming;
+} {
   const { membership, nodes } = scenario.cluster;
   const protocol = protocolOf(membership);
   const notice = protocol.noticeTicks(membership, nodes);
@@ -70,8 +73,8 @@ function paceOf(scenario: Scenario): { readonly promised: Promised; readonly pac
 }
 
 function expected(
-  { removals, promise }: Case,
-  promised: Promised,
+  { removals, requires }: ConformanceCase,
+  promised: OptionalGuarantees,
   { faults }: Scenario,
 ): Pick<Scenario, 'expect' | 'expectFailure'> {
   // `failedRemoved` would be undecided if no node crashed or left.
@@ -79,7 +82,7 @@ function expected(
   const removed: readonly Expectation[] = isLeft ? [{ check: 'failedRemoved' }] : [];
   const always: readonly Expectation[] = [{ check: 'viewsAgree' }, ...removed];
   const noRemovals: Expectation = { check: 'noFalseRemovals' };
-  const isNone = removals === 'none' && (promise === undefined || promised[promise]);
+  const isNone = removals === 'none' && (requires === undefined || promised[requires]);
   return {
     expect: isNone ? [...always, noRemovals] : always,
     expectFailure: removals === 'some' ? [noRemovals] : [],
@@ -87,14 +90,14 @@ function expected(
 }
 
 /** Observes the run of a case and evaluates its checks. */
-export class CaseJudge {
+export class CaseChecker {
   readonly sinks: readonly EventSink[];
   private readonly expectations: Expectations;
-  private readonly views = new Views();
+  private readonly views = new ViewTracker();
   private readonly incarnations = new NewerIncarnations();
   private readonly unsuspected: readonly Unsuspected[];
 
-  constructor({ unsuspected }: Case, scenario: Scenario) {
+  constructor({ unsuspected }: ConformanceCase, scenario: Scenario) {
     this.expectations = new Expectations(scenario);
     this.unsuspected = unsuspected === undefined ? [] : [new Unsuspected(unsuspected)];
     this.sinks = [...this.expectations.sinks, this.views, this.incarnations, ...this.unsuspected];
@@ -103,7 +106,7 @@ export class CaseJudge {
   /** @param run the finished run */
   finish(run: RunRecord): CaseResult {
     const expected = this.expectations.finish(run);
-    const own = [this.incarnations.verdict(), presentLives(this.views)];
+    const own = [this.incarnations.verdict(), checkRestartsKnown(this.views)];
     const more = [...own, ...this.unsuspected.map((fold) => fold.verdict())];
     const failing = more.filter(({ verdict }) => verdict !== 'pass');
     const results = [...expected.map(({ result }) => result), ...failing.map((v) => v.verdict)];

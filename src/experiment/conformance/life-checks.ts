@@ -1,7 +1,7 @@
 /** Membership checks that only the conformance suite uses. */
 
-import { against, pass, type Verdict } from '../../history/verdict';
-import type { Views } from '../../analysis/checks/views';
+import { reportProblems, pass, type Verdict } from '../../history/verdict';
+import type { ViewTracker } from '../../analysis/checks/views';
 import { nodeName } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
 
@@ -35,7 +35,7 @@ export class NewerIncarnations implements EventSink {
 
   verdict(): Verdict {
     if (this.problems.length > 0) {
-      return against('newerIncarnations', 'fail', this.problems, this.evidence);
+      return reportProblems('newerIncarnations', 'fail', this.problems, this.evidence);
     }
     return pass('newerIncarnations', 'every node that returned had a newer incarnation');
   }
@@ -57,24 +57,24 @@ export class Unsuspected implements EventSink {
     const count = this.evidence.length;
     if (count === 0) return pass('unsuspected', `no node suspected ${who}`);
     const often = count === 1 ? 'once' : `${count} times`;
-    return against('unsuspected', 'fail', [`${who} was suspected ${often}`], this.evidence);
+    return reportProblems('unsuspected', 'fail', [`${who} was suspected ${often}`], this.evidence);
   }
 }
 
 /** Checks that every live node ends up knowing the current boot of each restarted member. */
-export function presentLives(views: Views): Verdict {
+export function checkRestartsKnown(views: ViewTracker): Verdict {
   const problems: string[] = [];
   const evidence: number[] = [];
   for (const observer of views.up()) {
-    const { view, startedAt } = views.lives.get(observer)!;
+    const { view, startedAt } = views.boots.get(observer)!;
     for (const [member, since] of view) {
-      const life = views.lives.get(member);
+      const life = views.boots.get(member);
       if (life === undefined || life.failedAt !== undefined) continue;
       if (since >= life.startedAt || startedAt >= life.startedAt) continue;
       problems.push(`${nodeName(observer)} never learned that ${nodeName(member)} restarted`);
       evidence.push(life.changedBy);
     }
   }
-  if (problems.length > 0) return against('presentLives', 'fail', problems, evidence);
+  if (problems.length > 0) return reportProblems('presentLives', 'fail', problems, evidence);
   return pass('presentLives', 'every node learned of every restart');
 }

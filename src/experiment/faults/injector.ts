@@ -1,10 +1,10 @@
 /** Applies a fault plan to a simulation, and records how each step was resolved. */
 
 import { type Address, nodeName } from '../../node/address';
-import { NewestRing, type RingPlan } from '../../node/ring/newest-ring';
+import { ObservedRing, type RingPlan } from '../../node/ring/newest-ring';
 import type { RingChangedEvent } from '../../node/ring/ring-events';
 import type { ForceCommand, RingCommand } from '../../node/ring/ring-messages';
-import type { InvokedEvent } from '../../node/store/store-events';
+import type { StoreInvokedEvent } from '../../node/store/store-events';
 import type { TokenRing } from '../../node/ring/token-ring';
 import type { EventSink, EventView } from '../../node/events';
 import { cutBetween, type LinkRule } from '../../simulation/links';
@@ -12,7 +12,7 @@ import { filterOf } from '../../simulation/message-filter';
 import type { Stream } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
 import { type FieldRange, isFraction, withNumbers } from '../../scenario/field-ranges';
-import { type IdleReason, type IdleStep, whyIdle, whyUnmet } from './idle';
+import { type IdleReason, type IdleStep, idleReasonOf, unencounteredReasonOf } from './idle';
 import type { Deployment } from '../production/deployment';
 import { applyIncident } from './incidents';
 import { LinkChanges } from './link-changes';
@@ -20,7 +20,7 @@ import { endOf, Pauses } from './pauses';
 import {
   type Action,
   actionOf,
-  fits,
+  matchesPattern,
   isIncident,
   type Incident,
   type FaultStep,
@@ -29,7 +29,7 @@ import {
 } from '../../scenario/fault-plan';
 import { nodesOf } from './targets';
 
-export interface Cluster {
+export interface InjectorContext {
   readonly nodes: number;
   readonly introducers: readonly Address[];
   readonly ring: RingPlan;
@@ -40,7 +40,7 @@ export interface Cluster {
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
 
 /** The action type with a given key, such as `ActionOf<'crash'>`. */
-type Of<K extends string> = Extract<Action, Readonly<Record<K, unknown>>>;
+type ActionOf<K extends string> = Extract<Action, Readonly<Record<K, unknown>>>;
 
 /** One execution of a step. */
 interface Occurrence {
@@ -56,7 +56,7 @@ interface Occurrence {
 /** A temporary change, and whether any message, timer or disk operation has encountered it. */
 interface Change {
   readonly step: FaultStep;
-  readonly hasMet: () => boolean;
+  readonly wasEncountered: () => boolean;
 }
 
 /** How a node restarts after a disk failure stops it. */
@@ -74,23 +74,23 @@ export class FaultInjector {
   private readonly changes = new LinkChanges();
   private readonly pauses = new Pauses();
   private readonly restarts = new Map<Address, Restarts>();
-  private readonly ring: NewestRing;
+  private readonly ring: ObservedRing;
   /** Plan steps that have had no effect so far. */
   private readonly idle = new Map<FaultStep, IdleReason>();
   /** Changes that nothing had encountered at the last poll, by pause, link rule or disk. */
-  private readonly unmet = new Map<string, Change>();
+  private readonly unencountered = new Map<string, Change>();
 
   /** Schedules the plan. Each step has its own random stream, so steps do not affect each other. */
   constructor(
     private readonly simulation: Kernel,
-    private readonly cluster: Cluster,
+    private readonly cluster: InjectorContext,
     plan: readonly FaultStep[],
   ) {
     simulation.subscribe({
       kinds: ['invoked'],
-      on: ({ node, data }) => this.coordinators.set((data as InvokedEvent).key, node),
+      on: ({ node, data }) => this.coordinators.set((data as StoreInvokedEvent).key, node),
     });
-    this.ring = new NewestRing(cluster.ring);
+    this.ring = new ObservedRing(cluster.ring);
     simulation.subscribe({
       kinds: ['ringChanged'],
       on: ({ data }) => this.ring.onRingChanged(data as RingChangedEvent),
@@ -112,7 +112,7 @@ export class FaultInjector {
 
   /** Plan steps that have had no effect so far. Derived steps, such as heals, are not reported. */
   idleSteps(): IdleStep[] {
-    for (const id of [...this.unmet.keys()]) this.lookAt(id);
+    for (const id of [...this.unencountered.keys()]) this.pollChange(id);
     const steps = [...this.idle].filter(([step]) => !this.isMessageLost(step));
     return steps.map(([{ id }, why]) => ({ id, why }));
   }
@@ -140,7 +140,7 @@ export class FaultInjector {
     const { id, when, times } = step;
     let seen = 0;
     const on = (event: EventView) => {
-      if (seen === times || !fits(event, when)) return;
+      if (seen === times || !matchesPattern(event, when)) return;
       seen++;
       const drawn = this.drawn(step);
       this.schedule({ id: `${id} #${seen}`, at: event.time + drawn.after, step, drawn });
@@ -157,7 +157,7 @@ export class FaultInjector {
   private draw(id: string, range: FieldRange): number {
     const { field, low, high } = range;
     const stream = this.streamOf(`range ${field.join('.')} ${id}`);
-    return isFraction(range) ? stream.between(low, high) : stream.whole(low, high);
+    return isFraction(range) ? stream.between(low, high) : stream.integer(low, high);
   }
 
   private schedule(occurrence: Occurrence): void {
@@ -171,36 +171,37 @@ export class FaultInjector {
 
   private apply(occurrence: Occurrence): void {
     const { id, at, step, drawn } = occurrence;
-    const action = this.carryOut(drawn, occurrence);
-    this.account(step, action);
+    const action = this.execute(drawn, occurrence);
+    this.updateIdleSteps(step, action);
     // There was nothing to heal.
     if (action === undefined) return;
     const { announce } = step;
-    const told = announce === undefined ? {} : { announce };
-    this.resolved.push({ id, at, ...action, ...told, rule: actionOf(drawn) });
+    const details = announce === undefined ? {} : { announce };
+    this.resolved.push({ id, at, ...action, ...details, rule: actionOf(drawn) });
   }
 
   /** A step is no longer idle once any occurrence has had an effect. */
-  private account(step: FaultStep, action: Action | undefined): void {
-    const why = 'lose' in step ? 'no such message' : (whyIdle(action) ?? whyUnmet(action!));
+  private updateIdleSteps(step: FaultStep, action: Action | undefined): void {
+    const why =
+      'lose' in step ? 'no such message' : (idleReasonOf(action) ?? unencounteredReasonOf(action!));
     if (why === undefined) this.idle.delete(step);
     else if (this.idle.has(step)) this.idle.set(step, why);
   }
 
   /** Watches a change that has an effect only if something encounters it. */
-  private noteChange(id: string, { step }: Occurrence, hasMet: () => boolean): void {
-    if (this.idle.has(step)) this.unmet.set(id, { step, hasMet });
+  private watchChange(id: string, { step }: Occurrence, wasEncountered: () => boolean): void {
+    if (this.idle.has(step)) this.unencountered.set(id, { step, wasEncountered });
   }
 
-  private lookAt(id: string): void {
-    const change = this.unmet.get(id);
-    if (change?.hasMet() !== true) return;
+  private pollChange(id: string): void {
+    const change = this.unencountered.get(id);
+    if (change?.wasEncountered() !== true) return;
     this.idle.delete(change.step);
-    this.unmet.delete(id);
+    this.unencountered.delete(id);
   }
 
   /** Executes a step, and returns its action with the targets resolved. */
-  private carryOut(step: FaultStep, occurrence: Occurrence): Action | undefined {
+  private execute(step: FaultStep, occurrence: Occurrence): Action | undefined {
     if (isIncident(step)) return this.incident(step, occurrence);
     if ('crash' in step) return this.crash(step, occurrence);
     if ('start' in step) return this.start(step);
@@ -217,22 +218,23 @@ export class FaultInjector {
       return {
         addOwner,
         ...(replaces === undefined ? {} : { replaces }),
-        ...this.move(step, commandOf(step, addOwner)),
+        ...this.sendRingCommand(step, commandOf(step, addOwner)),
       };
     }
     if ('removeOwner' in step) {
       return {
         removeOwner: step.removeOwner,
-        ...this.move(step, commandOf(step, step.removeOwner)),
+        ...this.sendRingCommand(step, commandOf(step, step.removeOwner)),
       };
     }
     if ('forceRemove' in step) return this.forceRemove(step);
     return { lose: step.lose };
   }
 
-  private forceRemove(step: Of<'forceRemove'> & FaultStep): Action {
+  private forceRemove(step: ActionOf<'forceRemove'> & FaultStep): Action {
     const members = this.nodesOf(step.forceRemove, step.id);
-    const sent = members.length === 0 ? {} : this.move(step, { kind: 'forceRemove', members });
+    const sent =
+      members.length === 0 ? {} : this.sendRingCommand(step, { kind: 'forceRemove', members });
     return { forceRemove: { nodes: members }, ...sent };
   }
 
@@ -245,13 +247,13 @@ export class FaultInjector {
     });
   }
 
-  private crashNode(node: Address, unsynced?: Of<'crash'>['unsynced']): void {
-    for (const pause of this.pauses.of(node)) this.lookAt(pause);
+  private crashNode(node: Address, unsynced?: ActionOf<'crash'>['unsynced']): void {
+    for (const pause of this.pauses.of(node)) this.pollChange(pause);
     this.simulation.crash(node, unsynced);
     this.pauses.forget(node);
   }
 
-  private crash(step: Of<'crash'> & FaultStep, { id, at }: Occurrence): Action {
+  private crash(step: ActionOf<'crash'> & FaultStep, { id, at }: Occurrence): Action {
     const { restartAfter, wipe, unsynced } = step;
     const nodes = this.nodesOf(step.crash, step.id).filter((node) => this.simulation.isUp(node));
     for (const node of nodes) {
@@ -269,7 +271,7 @@ export class FaultInjector {
     return { crash: { nodes }, ...wiped, ...lost };
   }
 
-  private start({ start, wipe, id }: Of<'start'> & FaultStep): Action {
+  private start({ start, wipe, id }: ActionOf<'start'> & FaultStep): Action {
     const nodes = this.nodesOf(start, id).filter((node) => !this.simulation.isUp(node));
     for (const node of nodes) {
       if (wipe === true) this.simulation.wipe(node);
@@ -278,7 +280,7 @@ export class FaultInjector {
     return { start: { nodes }, ...(wipe === undefined ? {} : { wipe }) };
   }
 
-  private leave(step: Of<'leave'> & FaultStep): Action {
+  private leave(step: ActionOf<'leave'> & FaultStep): Action {
     const { simulation } = this;
     const all = this.nodesOf(step.leave, step.id);
     const nodes = all.filter((node) => simulation.isUp(node) && !simulation.isPaused(node));
@@ -289,27 +291,29 @@ export class FaultInjector {
     return { leave: { nodes } };
   }
 
-  private pause(step: Of<'pause'> & FaultStep, occurrence: Occurrence): Action {
+  private pause(step: ActionOf<'pause'> & FaultStep, occurrence: Occurrence): Action {
     const { id, at } = occurrence;
     const { simulation } = this;
     const nodes = this.nodesOf(step.pause, step.id).filter((node) => simulation.isUp(node));
     for (const node of this.pauses.begin(id, nodes)) simulation.pause(node);
-    this.noteChange(id, occurrence, () => nodes.some((node) => simulation.hasWaiting(node)));
+    this.watchChange(id, occurrence, () =>
+      nodes.some((node) => simulation.hasDeferredEvents(node)),
+    );
     if (step.for !== undefined) {
       this.queue({ id: endOf(id), at: at + step.for, resume: { nodes } });
     }
     return { pause: { nodes } };
   }
 
-  private resume({ resume, id }: Of<'resume'> & FaultStep, occurrence: Occurrence): Action {
+  private resume({ resume, id }: ActionOf<'resume'> & FaultStep, occurrence: Occurrence): Action {
     const pause = this.pauses.endedBy(occurrence.id);
     const nodes = this.nodesOf(resume, id).filter((node) => this.pauses.holds(node, pause));
-    for (const node of nodes) for (const held of this.pauses.of(node)) this.lookAt(held);
+    for (const node of nodes) for (const held of this.pauses.of(node)) this.pollChange(held);
     for (const node of this.pauses.end(nodes, pause)) this.simulation.resume(node);
     return { resume: { nodes } };
   }
 
-  private partition(step: Of<'partition'> & FaultStep, occurrence: Occurrence): Action {
+  private partition(step: ActionOf<'partition'> & FaultStep, occurrence: Occurrence): Action {
     const { oneWay = false } = step;
     const taken = new Set<Address>();
     // A node that matches two groups belongs to the first.
@@ -329,7 +333,7 @@ export class FaultInjector {
     return { partition, ...(step.oneWay === undefined ? {} : { oneWay }) };
   }
 
-  private link(step: Of<'link'> & FaultStep, occurrence: Occurrence): Action {
+  private link(step: ActionOf<'link'> & FaultStep, occurrence: Occurrence): Action {
     const { link, from, to, id } = step;
     const senders = from === undefined ? undefined : this.nodesOf(from, id);
     const receivers = to === undefined ? undefined : this.nodesOf(to, id);
@@ -356,26 +360,26 @@ export class FaultInjector {
     for (const [i, rule] of rules.entries()) {
       const name = names[i]!;
       net.addRule(name, rule);
-      this.noteChange(name, occurrence, () => net.hasMet(name));
+      this.watchChange(name, occurrence, () => net.hasMatched(name));
     }
     this.changes.add(id, names);
     this.simulation.changed(0, id, text);
     if (step.for !== undefined) this.queue({ id: `${id} heal`, at: at + step.for, heal: id });
   }
 
-  private heal({ heal }: Of<'heal'> & FaultStep, { id }: Occurrence): Action | undefined {
+  private heal({ heal }: ActionOf<'heal'> & FaultStep, { id }: Occurrence): Action | undefined {
     const rules = this.changes.end(heal);
     if (rules.length === 0) return undefined;
     for (const rule of rules) {
-      this.lookAt(rule);
-      this.unmet.delete(rule);
+      this.pollChange(rule);
+      this.unencountered.delete(rule);
       this.simulation.net.removeRule(rule);
     }
     this.simulation.changed(0, id, `heal ${heal}`);
     return { heal };
   }
 
-  private clock(step: Of<'clock'> & FaultStep, { id }: Occurrence): Action {
+  private clock(step: ActionOf<'clock'> & FaultStep, { id }: Occurrence): Action {
     const { driftPpm, stepTicks } = step;
     const nodes = this.nodesOf(step.clock, step.id);
     const change = {
@@ -391,7 +395,7 @@ export class FaultInjector {
     return { clock: { nodes }, ...change };
   }
 
-  private disk(step: Of<'disk'> & FaultStep, occurrence: Occurrence): Action {
+  private disk(step: ActionOf<'disk'> & FaultStep, occurrence: Occurrence): Action {
     const { id } = occurrence;
     const { slowTicks, slowSyncTicks, fails, full, rot, bytes, restartAfter } = step;
     const named = this.nodesOf(step.disk, step.id);
@@ -404,8 +408,8 @@ export class FaultInjector {
       ...(bytes === undefined ? {} : { bytes }),
     };
     // No bit is flipped if the file does not contain the byte range.
-    const turned = (node: Address) => this.simulation.rot(node, rot!, bytes ?? ALL_BYTES);
-    const offsets = new Map(rot === undefined ? [] : named.map((node) => [node, turned(node)]));
+    const flipBit = (node: Address) => this.simulation.rot(node, rot!, bytes ?? ALL_BYTES);
+    const offsets = new Map(rot === undefined ? [] : named.map((node) => [node, flipBit(node)]));
     const others = [slowTicks, slowSyncTicks, fails, full];
     const isChanged = rot === undefined || others.some((each) => each !== undefined);
     const nodes = named.filter((node) => isChanged || offsets.get(node) !== undefined);
@@ -416,10 +420,10 @@ export class FaultInjector {
       disk.errors = fails ?? disk.errors;
       disk.isFull = full ?? disk.isFull;
       if (fails !== undefined) this.restarts.set(node, { id, restartAfter, count: 0 });
-      const told = { ...change, offset: offsets.get(node) };
-      this.simulation.changed(node, id, `disk ${JSON.stringify(told)}`);
+      const details = { ...change, offset: offsets.get(node) };
+      this.simulation.changed(node, id, `disk ${JSON.stringify(details)}`);
       const { performed } = disk;
-      this.noteChange(`${id} of ${nodeName(node)}`, occurrence, () => disk.performed > performed);
+      this.watchChange(`${id} of ${nodeName(node)}`, occurrence, () => disk.performed > performed);
     }
     return { disk: { nodes }, ...change };
   }
@@ -433,8 +437,8 @@ export class FaultInjector {
   }
 
   /** Sends a ring command to a live owner, and returns that owner if there is one. */
-  private move(
-    step: Of<'addOwner'> | Of<'removeOwner'> | Of<'forceRemove'>,
+  private sendRingCommand(
+    step: ActionOf<'addOwner'> | ActionOf<'removeOwner'> | ActionOf<'forceRemove'>,
     command: RingCommand | ForceCommand,
   ): { readonly by?: Address } {
     const { simulation, ring } = this;
@@ -477,7 +481,10 @@ export class FaultInjector {
   }
 }
 
-function commandOf(step: Of<'addOwner'> | Of<'removeOwner'>, member: Address): RingCommand {
+function commandOf(
+  step: ActionOf<'addOwner'> | ActionOf<'removeOwner'>,
+  member: Address,
+): RingCommand {
   if ('removeOwner' in step) return { kind: 'removeOwner', member };
   const { replaces: replaced } = step;
   return replaced === undefined

@@ -1,6 +1,6 @@
 /** Active link rules, indexed by the names that a heal step can use. */
 
-import { healingNames } from '../../scenario/step-names';
+import { healableIds } from '../../scenario/step-names';
 
 export class LinkChanges {
   /** Heal name to occurrence id to link rules. */
@@ -8,7 +8,7 @@ export class LinkChanges {
 
   /** @param id the occurrence id, such as `cut #2`, which the name `cut` also heals */
   add(id: string, rules: readonly string[]): void {
-    for (const name of healingNames(id)) {
+    for (const name of healableIds(id)) {
       const changes = this.healedBy.get(name) ?? new Map<string, readonly string[]>();
       this.healedBy.set(name, changes.set(id, rules));
     }
@@ -18,7 +18,7 @@ export class LinkChanges {
   end(name: string): string[] {
     const ended = [...(this.healedBy.get(name) ?? [])];
     for (const [id] of ended) {
-      for (const other of healingNames(id)) {
+      for (const other of healableIds(id)) {
         const changes = this.healedBy.get(other)!;
         changes.delete(id);
         if (changes.size === 0) this.healedBy.delete(other);

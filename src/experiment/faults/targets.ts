@@ -6,7 +6,7 @@ import type { TokenRing } from '../../node/ring/token-ring';
 import type { Stream } from '../../simulation/random';
 import { REPLICA_RANKS, type Target } from '../../scenario/fault-plan';
 
-export interface Circumstances {
+export interface TargetContext {
   /** Cluster size. */
   readonly nodes: number;
   /** Live nodes, in ascending order. */
@@ -20,30 +20,30 @@ export interface Circumstances {
 }
 
 /** Returns distinct nodes, which may be down, and may be fewer than the target requests. */
-export function nodesOf(target: Target, given: Circumstances): Address[] {
-  const { up } = given;
+export function nodesOf(target: Target, context: TargetContext): Address[] {
+  const { up } = context;
   const replicasOf = (key: string) => {
-    return given
+    return context
       .ring()
       .preferenceList(key, REPLICA_RANKS.length)
       .map(({ address }) => address);
   };
   if ('nodes' in target) return [...new Set(target.nodes)];
-  if ('draw' in target) return target.draw === 'one' ? drawn(up, 1, given) : half(given);
-  if ('random' in target) return drawn(up, target.random, given);
+  if ('draw' in target) return target.draw === 'one' ? sample(up, 1, context) : half(context);
+  if ('random' in target) return sample(up, target.random, context);
   if ('replica' in target) {
     return replicasOf(target.of).slice(...only(REPLICA_RANKS.indexOf(target.replica)));
   }
-  if ('replicas' in target) return drawn(replicasOf(target.of), target.replicas, given);
+  if ('replicas' in target) return sample(replicasOf(target.of), target.replicas, context);
   if ('noReplicaOf' in target) {
     const replicas = replicasOf(target.noReplicaOf);
     return up.filter((node) => !replicas.includes(node)).slice(...only(0));
   }
   if ('coordinatorOf' in target) {
-    const coordinator = given.coordinators.get(target.coordinatorOf);
+    const coordinator = context.coordinators.get(target.coordinatorOf);
     return up.filter((node) => node === coordinator);
   }
-  if ('introducers' in target) return up.filter((node) => given.introducers.includes(node));
+  if ('introducers' in target) return up.filter((node) => context.introducers.includes(node));
   const [from, to] = target.slots;
   return up.filter((node) => clockwise(from, positionOfNode(node)) <= clockwise(from, to));
 }
@@ -56,14 +56,14 @@ function clockwise(from: number, to: number): number {
   return (to - from + RING_SIZE) % RING_SIZE;
 }
 
-function drawn(nodes: readonly Address[], count: number, { stream }: Circumstances): Address[] {
+function sample(nodes: readonly Address[], count: number, { stream }: TargetContext): Address[] {
   const left = [...nodes];
   const draws = stream();
   const length = Math.min(count, left.length);
   return Array.from({ length }, () => left.splice(draws.below(left.length), 1)[0]!);
 }
 
-function half({ nodes, stream }: Circumstances): Address[] {
+function half({ nodes, stream }: TargetContext): Address[] {
   const first = 1 + Math.floor(stream().below(nodes) / 2);
   return Array.from({ length: Math.floor(nodes / 2) }, (_, i) => first + i);
 }

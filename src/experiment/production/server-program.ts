@@ -5,19 +5,19 @@ import type { ActiveNode } from '../../node/cluster/active-node';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node/host';
 import type { Message } from '../../node/message';
 import { compareVersions, NO_VERSION } from '../../node/store/record';
-import { RememberedReplies } from '../../node/store/remembered-replies';
-import type { Answer, Operation, RequestId } from '../../node/store/store-messages';
+import { ReplyCache } from '../../node/store/remembered-replies';
+import type { OperationResponse, Operation, RequestId } from '../../node/store/store-messages';
 import type { Clone, CloneTimer } from './clone';
 import type { Packet, SimulatedProcess } from './simulated-process';
 
 interface Submitted extends RequestId {
-  answer?: Answer;
+  answer?: OperationResponse;
 }
 
 export class ServerProgram implements Program {
   clone: Clone | undefined;
   /** Real clients use TCP, so a request that EmulNet duplicates must reach the router only once. */
-  private readonly submitted = new RememberedReplies<Submitted>(() => 0);
+  private readonly submitted = new ReplyCache<Submitted>(() => 0);
 
   constructor(
     readonly host: Host,

@@ -1,14 +1,17 @@
 /** Creates the program of a client host, according to the scenario's coordinator role. */
 
 import { type Address, clientNumber } from '../../node/address';
-import { LoneCoordinator, type LoneCoordinatorOptions } from '../../node/client/lone-coordinator';
+import {
+  StandaloneCoordinator,
+  type StandaloneCoordinatorOptions,
+} from '../../node/client/lone-coordinator';
 import { StoreClient } from '../../node/client/store-client';
 import type { Host, Program } from '../../node/host';
 import { type ClientsOptions, COORDINATOR, type CoordinatorRole } from '../../scenario/clients';
 
 export interface ClientSetting {
   readonly coordinator: CoordinatorRole;
-  readonly lone: LoneCoordinatorOptions;
+  readonly lone: StandaloneCoordinatorOptions;
   /** The nodes that clients may contact. */
   readonly nodes: readonly Address[];
   /** Undefined if all operations are scripted. */
@@ -17,7 +20,8 @@ export interface ClientSetting {
 
 export function clientProgram(host: Host, setting: ClientSetting): Program {
   const { coordinator, lone, clients } = setting;
-  if (clients === undefined || host.self === COORDINATOR) return new LoneCoordinator(host, lone);
+  if (clients === undefined || host.self === COORDINATOR)
+    return new StandaloneCoordinator(host, lone);
   const contacts = {
     node: setting.nodes,
     client: [host.self],

@@ -7,14 +7,14 @@
 import { type Address, clientAddress, clientNumber } from '../../node/address';
 import { firstRequestOf } from '../../node/client/request-numbers';
 import { operationOptions } from '../../node/store/operation-options';
-import type { AnsweredEvent } from '../../node/store/store-events';
+import type { StoreAnsweredEvent } from '../../node/store/store-events';
 import type { Operation, OperationName } from '../../node/store/store-messages';
 import { delayOf } from '../../simulation/delay';
-import type { KeyedDraw } from '../../simulation/random';
+import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
 import type { ClientsOptions } from '../../scenario/clients';
 
-const DRAWS = 0x1_0000_0000;
+const RANDOM_RANGE = 0x1_0000_0000;
 
 class Client {
   /** Keys to recreate before any other operation. */
@@ -22,7 +22,7 @@ class Client {
   /** The next request number. */
   request = 1;
   /** Incremented at each start, which cancels requests scheduled by earlier boots. */
-  life = 0;
+  boot = 0;
 
   constructor(readonly number: number) {}
 
@@ -33,7 +33,7 @@ class Client {
 
 export class ClientRunner {
   private readonly clients: Client[] = [];
-  private readonly draws: Readonly<Record<'operation' | 'key' | 'gap', KeyedDraw>>;
+  private readonly draws: Readonly<Record<'operation' | 'key' | 'gap', KeyedRandom>>;
   private readonly keyShares: Float64Array;
   /** Key names by index; undefined until a client first picks the key. */
   private readonly keyNames: (string | undefined)[];
@@ -54,7 +54,7 @@ export class ClientRunner {
     simulation.subscribe({
       kinds: ['answered'],
       on: ({ data }) => {
-        this.onAnswered(data as AnsweredEvent);
+        this.onAnswered(data as StoreAnsweredEvent);
       },
     });
     simulation.subscribe({
@@ -62,8 +62,8 @@ export class ClientRunner {
       on: ({ node }) => {
         const client = this.clients[clientNumber(node) - 1];
         if (client === undefined) return;
-        client.life++;
-        client.request = firstRequestOf(client.life);
+        client.boot++;
+        client.request = firstRequestOf(client.boot);
         this.beginAt(client, Math.max(simulation.now, options.firstTick));
       },
     });
@@ -71,10 +71,10 @@ export class ClientRunner {
 
   private beginAt(client: Client, tick: number): void {
     if (tick > this.options.lastTick) return;
-    const { life } = client;
+    const { boot } = client;
     this.simulation.at(tick, 'application', () => {
       // The workload stops when its client crashes.
-      if (client.life === life && this.simulation.isUp(client.address)) this.begin(client);
+      if (client.boot === boot && this.simulation.isUp(client.address)) this.begin(client);
     });
   }
 
@@ -122,7 +122,7 @@ export class ClientRunner {
 
   private drawOperation(client: Client, request: number): OperationName {
     const { read, update, put = 0 } = this.options.mix;
-    const share = drawOf(this.draws.operation, client, request) / DRAWS;
+    const share = drawOf(this.draws.operation, client, request) / RANDOM_RANGE;
     if (share < read) return 'read';
     if (share < read + update) return 'update';
     return share < read + update + put ? 'put' : 'delete';
@@ -130,11 +130,17 @@ export class ClientRunner {
 
   /** Returns a zero-based key index. */
   private drawKey(client: Client, request: number): number {
-    const share = drawOf(this.draws.key, client, request) / DRAWS;
+    const share = drawOf(this.draws.key, client, request) / RANDOM_RANGE;
     return firstAbove(this.keyShares, share);
   }
 
-  private onAnswered({ client: number, request, operation, key, outcome }: AnsweredEvent): void {
+  private onAnswered({
+    client: number,
+    request,
+    operation,
+    key,
+    outcome,
+  }: StoreAnsweredEvent): void {
     const client = this.clients[number - 1]!;
     if (operation === 'update' && outcome === 'fail') client.toCreate.push(key);
     if (this.options.loop === 'closed') this.next(client, request);
@@ -142,8 +148,8 @@ export class ClientRunner {
 }
 
 /** The random number for a request, independent of all other requests. */
-function drawOf(draw: KeyedDraw, { number, life }: Client, request: number): number {
-  return draw.of(number, request - firstRequestOf(life) + 1, life - 1, 0);
+function drawOf(draw: KeyedRandom, { number, boot }: Client, request: number): number {
+  return draw.of(number, request - firstRequestOf(boot) + 1, boot - 1, 0);
 }
 
 /** The cumulative distribution over keys. */

@@ -2,8 +2,8 @@
 
 import type { Address } from '../../node/address';
 import { operationOptions } from '../../node/store/operation-options';
-import { compareTimes, NO_VERSION, type StampTime } from '../../node/store/record';
-import type { CompletedEvent } from '../../node/store/store-events';
+import { compareTimes, NO_VERSION, type HybridTime } from '../../node/store/record';
+import type { StoreCompletedEvent } from '../../node/store/store-events';
 import type { Operation } from '../../node/store/store-messages';
 import type { Kernel } from '../../simulation/kernel';
 import type { OperationStep, ResolvedOperation, Script } from '../../scenario/script';
@@ -18,29 +18,29 @@ export interface ScriptOptions {
   /** Coordinator for operations that name none. By default, each picks a random live node. */
   readonly coordinator?: Address | undefined;
   /** Whether requests carry the latest timestamp seen, so that a hybrid clock stamps above it. */
-  readonly tellsSeen: boolean;
+  readonly sendsSeenTime: boolean;
 }
 
 export class ScriptRunner {
   readonly resolved: ResolvedOperation[] = [];
   /** The newest timestamp in any completed operation. */
-  private seen: StampTime = NO_VERSION;
+  private seen: HybridTime = NO_VERSION;
 
   constructor(
     private readonly simulation: Kernel,
     { announcements, operations }: Script,
-    private readonly options: ScriptOptions = { tellsSeen: false },
+    private readonly options: ScriptOptions = { sendsSeenTime: false },
   ) {
     for (const { at, lines } of announcements) {
       simulation.at(at, 'application', () => {
         for (const line of lines) simulation.note(0, line);
       });
     }
-    if (options.tellsSeen) {
+    if (options.sendsSeenTime) {
       simulation.subscribe({
         kinds: ['completed'],
         on: ({ data }) => {
-          this.see(data as CompletedEvent);
+          this.see(data as StoreCompletedEvent);
         },
       });
     }
@@ -76,7 +76,7 @@ export class ScriptRunner {
     simulation.command(coordinator, command);
   }
 
-  private see({ client, version }: CompletedEvent): void {
+  private see({ client, version }: StoreCompletedEvent): void {
     if (client === CLIENT && compareTimes(version, this.seen) > 0) this.seen = version;
   }
 

@@ -12,15 +12,15 @@ import { type OperatorOptions, OperatorRing } from '../ring/operator-ring';
 import { RING_CHANGE, type RingOptions } from '../ring/ring-policy';
 import { Coordinator } from '../store/coordinator';
 import type { StoreOptions } from '../store/store';
-import type { Answer, Operation, StoreMessage } from '../store/store-messages';
+import type { OperationResponse, Operation, StoreMessage } from '../store/store-messages';
 import { VersionClock } from '../store/version-clock';
 
-export interface LoneCoordinatorOptions {
+export interface StandaloneCoordinatorOptions {
   readonly store: StoreOptions;
   readonly ring: RingOptions;
 }
 
-export class LoneCoordinator implements Program {
+export class StandaloneCoordinator implements Program {
   private readonly ring: OperatorRing;
   private readonly coordinator: Coordinator;
 
@@ -29,19 +29,19 @@ export class LoneCoordinator implements Program {
    */
   constructor(
     host: Host,
-    { store, ring: { settings, initial } }: LoneCoordinatorOptions,
-    ownAnswer?: (answer: Answer) => void,
+    { store, ring: { settings, initial } }: StandaloneCoordinatorOptions,
+    onLocalResponse?: (answer: OperationResponse) => void,
   ) {
     const { pending, epochCheck } = settings;
     const { replicas, offerRetryTicks: retryTicks } = store;
     const members = () => this.ring.current.owners.map(({ address }) => address);
     // This coordinator has no disk and never restarts, so ring state need not be persisted.
-    const keep: OperatorOptions['keep'] = (_, then) => {
+    const persist: OperatorOptions['persist'] = (_, then) => {
       then(true);
     };
     // It has no failure detector, so it assumes that all nodes are up.
     const isUp = () => true;
-    const options = { initial, pending, replicas, retryTicks, members, isUp, keep };
+    const options = { initial, pending, replicas, retryTicks, members, isUp, persist };
     this.ring = new OperatorRing(host, options, () => undefined);
     this.ring.recovered(undefined, false);
     const clock = new VersionClock(host, store);
@@ -51,11 +51,11 @@ export class LoneCoordinator implements Program {
       isUp,
       // Hints are disabled because there is no disk to store them on.
       hint: undefined,
-      refusedBy: (node) => {
-        this.ring.compareWith(node);
+      onRingMismatch: (node) => {
+        this.ring.syncWith(node);
       },
-      answer: (to, answer) => {
-        if (to === host.self) ownAnswer?.(answer);
+      respond: (to, answer) => {
+        if (to === host.self) onLocalResponse?.(answer);
         else host.send(to, answer);
       },
     });
@@ -79,8 +79,8 @@ export class LoneCoordinator implements Program {
   }
 
   /** @param requester the recipient of the response */
-  onOperation(operation: Operation, asker: Address): void {
-    this.coordinator.onOperation(operation, asker);
+  onOperation(operation: Operation, requester: Address): void {
+    this.coordinator.onOperation(operation, requester);
   }
 
   onTimer(kind: TimerKind, data: number): void {

@@ -8,11 +8,17 @@ import type { Address } from '../address';
 import type { Host, Program, TimerId, TimerKind } from '../host';
 import type { Message } from '../message';
 import { operationOptions } from '../store/operation-options';
-import { compareTimes, NO_VERSION, type StampTime, type Version, versionAt } from '../store/record';
-import type { AnsweredEvent, AskedEvent } from '../store/store-events';
-import { type Answer, isFinal, type Operation } from '../store/store-messages';
+import {
+  compareTimes,
+  NO_VERSION,
+  type HybridTime,
+  type Version,
+  versionAt,
+} from '../store/record';
+import type { StoreAnsweredEvent, StoreAskedEvent } from '../store/store-events';
+import { type OperationResponse, isFinal, type Operation } from '../store/store-messages';
 import { timeAfter } from '../store/version-clock';
-import { LoneCoordinator, type LoneCoordinatorOptions } from './lone-coordinator';
+import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './lone-coordinator';
 
 export interface ClientOptions {
   /** The nodes to send requests to; at least one. A smart client lists only itself. */
@@ -33,15 +39,15 @@ export interface ClientOptions {
   /** Whether requests carry the newest timestamp seen, so that hybrid clocks assign a later one. */
   readonly tellsSeen: boolean;
   /** Set for a smart client, which coordinates its own operations. */
-  readonly coordinator?: LoneCoordinatorOptions | undefined;
+  readonly coordinator?: StandaloneCoordinatorOptions | undefined;
 }
 
-const SILENCE: TimerKind = { name: 'silence', layer: 'store' };
-export const ASK_AGAIN: TimerKind = { name: 'askAgain', layer: 'store' };
+const TIMEOUT: TimerKind = { name: 'silence', layer: 'store' };
+export const CLIENT_RETRY: TimerKind = { name: 'askAgain', layer: 'store' };
 /** A node that failed a request is skipped for this many timeouts. */
-const LEFT_OUT_FOR = 10;
+const SKIP_FOR_TIMEOUTS = 10;
 /** Added to a client's id in its versions, so that it cannot collide with a node's storage id. */
-const CLIENT_ACTORS = 0x100_0000_0000;
+const CLIENT_ACTOR_OFFSET = 0x100_0000_0000;
 
 /** An operation in progress, across all of its attempts. */
 interface Pending {
@@ -55,21 +61,21 @@ interface Pending {
 }
 
 export class StoreClient implements Program {
-  private readonly coordinator: LoneCoordinator | undefined;
+  private readonly coordinator: StandaloneCoordinator | undefined;
   /** Keyed by request number. */
   private readonly pending = new Map<number, Pending>();
   /** The monotonic time until which each failed node is skipped. */
-  private readonly leftOut = new Map<Address, number>();
+  private readonly skippedUntil = new Map<Address, number>();
   /** The newest timestamp in any response. */
-  private seen: StampTime = NO_VERSION;
+  private seen: HybridTime = NO_VERSION;
 
   constructor(
     private readonly host: Host,
     private readonly options: ClientOptions,
   ) {
     if (options.coordinator === undefined) return;
-    this.coordinator = new LoneCoordinator(host, options.coordinator, (answer) => {
-      this.onAnswer(host.self, answer);
+    this.coordinator = new StandaloneCoordinator(host, options.coordinator, (answer) => {
+      this.onResponse(host.self, answer);
     });
   }
 
@@ -84,7 +90,7 @@ export class StoreClient implements Program {
   /** Starts an operation for the application. */
   onCommand(command: Message): void {
     if (command.kind !== 'operation') return;
-    const operation = this.asTold(command as Operation);
+    const operation = this.withClientOptions(command as Operation);
     const pending: Pending = {
       operation,
       attempts: 0,
@@ -95,7 +101,7 @@ export class StoreClient implements Program {
     };
     this.pending.set(operation.request, pending);
     const { client, request, operation: name, key, value, options } = operation;
-    const asked: AskedEvent = {
+    const asked: StoreAskedEvent = {
       kind: 'asked',
       client,
       request,
@@ -105,23 +111,23 @@ export class StoreClient implements Program {
       options,
     };
     this.host.record(asked);
-    this.ask(pending);
+    this.sendAttempt(pending);
   }
 
   onMessage(from: Address, message: Message): boolean {
     if (message.kind !== 'answer') return this.coordinator?.onMessage(from, message) ?? false;
-    this.onAnswer(from, message as Answer);
+    this.onResponse(from, message as OperationResponse);
     return true;
   }
 
   onTimer(kind: TimerKind, data: number): void {
-    if (kind !== SILENCE && kind !== ASK_AGAIN) {
+    if (kind !== TIMEOUT && kind !== CLIENT_RETRY) {
       this.coordinator?.onTimer(kind, data);
       return;
     }
     const pending = this.pending.get(data)!;
-    if (kind === ASK_AGAIN) this.ask(pending);
-    else this.tryAgain(pending);
+    if (kind === CLIENT_RETRY) this.sendAttempt(pending);
+    else this.retryOrGiveUp(pending);
   }
 
   onDisk(): void {
@@ -135,39 +141,39 @@ export class StoreClient implements Program {
     };
   }
 
-  private ask(pending: Pending): void {
+  private sendAttempt(pending: Pending): void {
     const { host, options } = this;
     const { operation } = pending;
-    const node = this.choose(pending.asked);
+    const node = this.chooseContact(pending.asked);
     pending.attempts++;
     pending.asked = node;
     pending.isWaiting = true;
-    pending.timer = host.setTimer(options.timeoutTicks, SILENCE, operation.request);
+    pending.timer = host.setTimer(options.timeoutTicks, TIMEOUT, operation.request);
     if (node === host.self) this.coordinator?.onOperation(operation, node);
     else host.send(node, operation);
   }
 
   /** @param last the node of the previous attempt, which is avoided if possible */
-  private choose(last: Address | undefined): Address {
+  private chooseContact(last: Address | undefined): Address {
     const { contacts, first } = this.options;
     const now = this.host.monotonicNow();
     for (let i = 0; i < contacts.length; i++) {
       const node = contacts[(first + i) % contacts.length]!;
-      if (node !== last && (this.leftOut.get(node) ?? 0) <= now) return node;
+      if (node !== last && (this.skippedUntil.get(node) ?? 0) <= now) return node;
     }
     // All other contacts have failed recently, so fall back to round-robin.
     const next = last === undefined ? first : contacts.indexOf(last) + 1;
     return contacts[next % contacts.length]!;
   }
 
-  private onAnswer(from: Address, answer: Answer): void {
+  private onResponse(from: Address, answer: OperationResponse): void {
     const { version, outcome, value, reason } = answer;
     if (compareTimes(version, this.seen) > 0) this.seen = version;
     const pending = this.pending.get(answer.request);
     if (pending === undefined) return;
     const { operation, attempts } = pending;
     if (!isFinal(answer)) {
-      if (pending.isWaiting && pending.asked === from) this.tryAgain(pending, reason);
+      if (pending.isWaiting && pending.asked === from) this.retryOrGiveUp(pending, reason);
       return;
     }
     // A rejection is inconclusive after a retry, because an earlier attempt may have been applied.
@@ -176,11 +182,11 @@ export class StoreClient implements Program {
   }
 
   /** Marks the last node as failed, then schedules a retry or ends with the outcome `unknown`. */
-  private tryAgain(pending: Pending, reason: Answer['reason'] = ''): void {
+  private retryOrGiveUp(pending: Pending, reason: OperationResponse['reason'] = ''): void {
     const { host, options } = this;
     const { operation, attempts, asked, backoffTicks, timer } = pending;
     const { retries, timeoutTicks } = options;
-    this.leftOut.set(asked!, host.monotonicNow() + LEFT_OUT_FOR * timeoutTicks);
+    this.skippedUntil.set(asked!, host.monotonicNow() + SKIP_FOR_TIMEOUTS * timeoutTicks);
     host.cancel(timer);
     if (attempts > retries) {
       this.end(pending, { outcome: 'unknown', value: operation.value, reason });
@@ -188,17 +194,17 @@ export class StoreClient implements Program {
     }
     pending.isWaiting = false;
     pending.backoffTicks = 2 * backoffTicks;
-    pending.timer = host.setTimer(backoffTicks, ASK_AGAIN, operation.request);
+    pending.timer = host.setTimer(backoffTicks, CLIENT_RETRY, operation.request);
   }
 
   private end(
     { operation: asked, timer }: Pending,
-    { outcome, value, reason }: Pick<AnsweredEvent, 'outcome' | 'value' | 'reason'>,
+    { outcome, value, reason }: Pick<StoreAnsweredEvent, 'outcome' | 'value' | 'reason'>,
   ): void {
     const { client, request, operation, key, options } = asked;
     this.host.cancel(timer);
     this.pending.delete(request);
-    const event: AnsweredEvent = {
+    const event: StoreAnsweredEvent = {
       kind: 'answered',
       client,
       request,
@@ -213,18 +219,18 @@ export class StoreClient implements Program {
   }
 
   /** Adds the client's version and newest seen timestamp, which stay the same in all attempts. */
-  private asTold(of: Operation): Operation {
+  private withClientOptions(of: Operation): Operation {
     const { kind, client, request, operation, key, value, options } = of;
     const { stamps, tellsSeen } = this.options;
     const version = stamps && operation !== 'read' ? this.stamp(of) : NO_VERSION;
     const seen = tellsSeen ? this.seen : NO_VERSION;
     const { quorum, ttlTicks } = options ?? {};
-    const told = operationOptions({ quorum, ttlTicks, seen, version });
-    return { kind, client, request, operation, key, value, options: told };
+    const clientOptions = operationOptions({ quorum, ttlTicks, seen, version });
+    return { kind, client, request, operation, key, value, options: clientOptions };
   }
 
   private stamp({ client, request }: Operation): Version {
     const time = timeAfter(this.seen, this.host.wallNow());
-    return versionAt(time, CLIENT_ACTORS + client, request);
+    return versionAt(time, CLIENT_ACTOR_OFFSET + client, request);
   }
 }

@@ -2,21 +2,21 @@
 
 import { type Address, nodeName, parseAddress } from '../address';
 import type { Host, TimerKind } from '../host';
-import { Catalogue, type Message } from '../message';
+import { Catalog, type Message } from '../message';
 import { Node, nodeMessages, type NodeStatus } from '../node';
 import { ringOf } from '../ring/ring-of';
-import { ringSpace } from '../ring/ring-space';
+import { createTokenSpace } from '../ring/ring-space';
 import { ClusterScan, type ScanMessage, scanMessages } from '../router/cluster-scan';
 import { RequestRouter } from '../router/request-router';
-import type { Answer } from '../store/store-messages';
+import type { OperationResponse } from '../store/store-messages';
 import { Departures, ownersOf } from './departures';
-import type { IdentityKeeper } from './identity-keeper';
+import type { IdentityStore } from './identity-keeper';
 import { Ownership } from './ownership';
 import { type ProgressMessage, progressMessages, progressOf, withProgress } from './ring-progress';
-import type { Session } from './session';
+import type { NodeSession } from './session';
 
 /** All messages between active nodes. */
-export const peerMessages = Catalogue.union(nodeMessages, scanMessages, progressMessages);
+export const peerMessages = Catalog.union(nodeMessages, scanMessages, progressMessages);
 
 /** Runs after the handler that changed the members or owners has finished. */
 const MEMBERS_CHANGED: TimerKind = { name: 'membersChanged', layer: 'store' };
@@ -36,8 +36,8 @@ export class ActiveNode {
   private hasSettled = false;
 
   constructor(
-    session: Session,
-    readonly keeper: IdentityKeeper,
+    session: NodeSession,
+    readonly keeper: IdentityStore,
   ) {
     const { settings, isSpare } = session.options;
     const { identity, peers } = keeper;
@@ -53,7 +53,7 @@ export class ActiveNode {
       },
       ring: {
         settings: settings.ring,
-        initial: ringOf(ringSpace(settings.ring), identity.founders),
+        initial: ringOf(createTokenSpace(settings.ring), identity.founders),
         reportsHealth: true,
       },
     });
@@ -90,7 +90,7 @@ export class ActiveNode {
   onMessage(from: Address, message: Message): void {
     switch (message.kind) {
       case 'answer':
-        this.router.onAnswer(from, message as Answer);
+        this.router.onAnswer(from, message as OperationResponse);
         return;
       case 'scanRequest':
       case 'scanResponse':
@@ -139,7 +139,8 @@ export class ActiveNode {
   }
 
   private markDepartures(): void {
-    for (const peer of this.departures.since(this.status())) this.keeper.peers.markLeft(peer);
+    for (const peer of this.departures.collectDeparted(this.status()))
+      this.keeper.peers.markLeft(peer);
   }
 
   onDisconnected(peer: Address): void {
@@ -153,7 +154,7 @@ export class ActiveNode {
     for (const { number } of this.keeper.peers.present) this.host.send(number, progress);
   }
 
-  private hostFor({ host }: Session): Host {
+  private hostFor({ host }: NodeSession): Host {
     const { identity, peers } = this.keeper;
     const { number: self, boot, storageId } = identity;
     return {
@@ -175,7 +176,7 @@ export class ActiveNode {
       },
       record: (event) => {
         host.record(event);
-        if (this.departures.canFollow(event)) host.setTimer(0, MEMBERS_CHANGED);
+        if (this.departures.mayCauseDeparture(event)) host.setTimer(0, MEMBERS_CHANGED);
       },
     };
   }

@@ -25,10 +25,10 @@ import {
   isSameAddress,
   type Peer,
 } from './identity';
-import type { IdentityKeeper } from './identity-keeper';
+import type { IdentityStore } from './identity-keeper';
 import type { PeerTable } from './peer-table';
-import { type Condition, isRolledBack, recoveryFor } from './rollback';
-import type { Session } from './session';
+import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';
+import type { NodeSession } from './session';
 
 /** Connected peers are greeted once in this many rounds. */
 const KEEP_ALIVE_ROUNDS = 4;
@@ -62,8 +62,8 @@ export class Admission {
   private duplicateAt = -Infinity;
 
   constructor(
-    private readonly session: Session,
-    private readonly keeper: IdentityKeeper,
+    private readonly session: NodeSession,
+    private readonly keeper: IdentityStore,
     private readonly listener: AdmissionListener,
   ) {
     const { boot, claimedBy } = keeper.identity;
@@ -97,7 +97,7 @@ export class Admission {
     const rejection = this.rejectionOf(sender);
     if (rejection === undefined) {
       const before = this.heard.get(sender.id)?.profile;
-      this.hear(sender);
+      this.observeProfile(sender);
       const isNews =
         before?.session !== sender.session || before.member?.state !== sender.member?.state;
       // Messages to the sender need a connection in the other direction.
@@ -130,7 +130,7 @@ export class Admission {
       return;
     }
     if (sender.id === this.identity.id) this.onOwnId(sender);
-    else if (this.hear(sender) && sender.member !== undefined) this.onMemberReply(reply);
+    else if (this.observeProfile(sender) && sender.member !== undefined) this.onMemberReply(reply);
     this.settle(contact, sender.session);
   }
 
@@ -194,7 +194,7 @@ export class Admission {
   }
 
   /** Admits the sender if it is active and current. Returns false for a duplicate, whose information is ignored. */
-  private hear(sender: Profile): boolean {
+  private observeProfile(sender: Profile): boolean {
     const { id, member } = sender;
     if (id === this.identity.id || this.duplicateOf(sender) !== undefined) return false;
     if (member !== undefined) {
@@ -304,7 +304,7 @@ export class Admission {
     return this.peers.all.filter(({ number }) => owners.has(number));
   }
 
-  private conditionOf({ id }: Peer): Condition {
+  private conditionOf({ id }: Peer): PeerCondition {
     const heard = this.heard.get(id);
     if (heard === undefined || this.session.now - heard.at >= SILENCE_TICKS) return 'unknown';
     const { member } = heard.profile;

@@ -15,7 +15,7 @@ import {
 } from './greeting';
 import { addressOf, type Candidate, type Contact, type Identity, type Peer } from './identity';
 import { numberFor } from './node-numbers';
-import { randomId, type Session } from './session';
+import { randomId, type NodeSession } from './session';
 
 /** A wiped node skips this many boot numbers, because the reachable peers may have missed its last boots. */
 const BOOTS_SKIPPED = 16;
@@ -37,7 +37,7 @@ export class Bootstrap {
   private isListed = false;
 
   constructor(
-    private readonly session: Session,
+    private readonly session: NodeSession,
     private readonly candidate: Candidate,
     private readonly done: (identity: Identity) => void,
   ) {

@@ -2,7 +2,7 @@
 
 import type { Field } from '../fields';
 import { text } from '../fields';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 import { nodeEvents } from '../node';
 import { peerMessages } from './active-node';
 import { clusterEvents } from './cluster-events';
@@ -28,12 +28,12 @@ function json<T>(): Field<T> {
   };
 }
 
-export const clusterNodeMessages = Catalogue.union(
+export const clusterNodeMessages = Catalog.union(
   peerMessages,
-  Catalogue.of<GreetingMessage>({
+  Catalog.of<GreetingMessage>({
     greeting: { number: 244, fields: { body: json() }, isDivisible: true },
     greetingReply: { number: 245, fields: { body: json() }, isDivisible: true },
   }),
 );
 
-export const clusterNodeEvents = Catalogue.union(nodeEvents, clusterEvents);
+export const clusterNodeEvents = Catalog.union(nodeEvents, clusterEvents);

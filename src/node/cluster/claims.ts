@@ -5,7 +5,7 @@
 
 import type { GreetingReply } from './greeting';
 import { addressOf, type Contact } from './identity';
-import type { Session } from './session';
+import type { NodeSession } from './session';
 
 /** After this long, or after a restart, a single node counts as an established cluster. */
 const NEW_TICKS = 600_000;
@@ -16,7 +16,7 @@ export class Claims {
   private readonly establishedAt: number;
 
   constructor(
-    private readonly session: Session,
+    private readonly session: NodeSession,
     isNew: boolean,
   ) {
     this.establishedAt = isNew ? session.now + NEW_TICKS : -Infinity;

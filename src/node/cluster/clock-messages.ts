@@ -1,7 +1,7 @@
 /** Messages and events of the clock guard. */
 
 import { counter, oneOf } from '../fields';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 
 /** `unchecked`: too few peers have replied since boot. `skewed`: off by more than `maxClockOffset`. */
 export type ClockState = 'unchecked' | 'ok' | 'skewed';
@@ -32,7 +32,7 @@ export type ClockEvent =
 
 const probe = { sentAt: counter, boot: counter };
 
-export const clockMessages = Catalogue.of<ClockMessage>({
+export const clockMessages = Catalog.of<ClockMessage>({
   clockProbe: { number: 200, fields: probe },
   clockReply: {
     number: 201,
@@ -40,7 +40,7 @@ export const clockMessages = Catalogue.of<ClockMessage>({
   },
 });
 
-export const clockEvents = Catalogue.of<ClockEvent>({
+export const clockEvents = Catalog.of<ClockEvent>({
   clockSkewed: { number: 200, fields: { direction: oneOf('ahead', 'behind'), ticks: counter } },
   clockRecovered: { number: 201, fields: {} },
 });

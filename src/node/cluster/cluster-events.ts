@@ -1,7 +1,7 @@
 /** Events of bootstrap and peer admission. */
 
 import { oneOf, text } from '../fields';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 
 const STEPS = [
   'waiting',
@@ -28,7 +28,7 @@ export interface PeerFailedEvent {
 
 const sentence = text(0xffff);
 
-export const clusterEvents = Catalogue.of<StartupEvent | PeerFailedEvent>({
+export const clusterEvents = Catalog.of<StartupEvent | PeerFailedEvent>({
   startup: { number: 140, fields: { step: oneOf(...STEPS), text: sentence } },
   peerFailed: { number: 141, fields: { address: sentence, rejection: sentence } },
 });

@@ -9,13 +9,13 @@ import { Bootstrap } from './bootstrap';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import { type Greeting, type GreetingReply, ROUND_TICKS } from './greeting';
 import type { Candidate, Contact, Identity, StoredIdentity } from './identity';
-import { IdentityKeeper } from './identity-keeper';
-import { randomId, Session } from './session';
+import { IdentityStore } from './identity-keeper';
+import { randomId, NodeSession } from './session';
 
 const ROUND: TimerKind = { name: 'greetingRound', layer: 'membership' };
 
 export class ClusterNode {
-  readonly session: Session;
+  readonly session: NodeSession;
   /** Undefined until the node has been admitted. */
   active: ActiveNode | undefined;
   /** Undefined until a new directory's identity is durable. */
@@ -25,7 +25,7 @@ export class ClusterNode {
     private readonly host: ClusterHost,
     options: ClusterNodeOptions,
   ) {
-    this.session = new Session(host, options);
+    this.session = new NodeSession(host, options);
   }
 
   /** @param stored undefined for an empty data directory */
@@ -90,7 +90,7 @@ export class ClusterNode {
   }
 
   private beginAdmission(identity: Identity): void {
-    const keeper = new IdentityKeeper(this.session, identity);
+    const keeper = new IdentityStore(this.session, identity);
     this.phase = new Admission(this.session, keeper, {
       activated: () => {
         this.active = new ActiveNode(this.session, keeper);

@@ -15,7 +15,7 @@ export class Departures {
   private involved: ReadonlySet<NodeName> = new Set();
 
   /** Whether an event may have caused a departure. */
-  canFollow(event: RecordedEvent): boolean {
+  mayCauseDeparture(event: RecordedEvent): boolean {
     return KINDS.includes(event.kind);
   }
 
@@ -25,7 +25,7 @@ export class Departures {
   }
 
   /** Returns the nodes that have left since the previous call. */
-  since({ members, ring }: NodeStatus): Address[] {
+  collectDeparted({ members, ring }: NodeStatus): Address[] {
     const involved = new Set([...members, ...ownersOf(ring!)]);
     const gone = [...this.involved].filter((name) => !involved.has(name));
     this.involved = involved;

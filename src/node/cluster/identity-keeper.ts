@@ -3,13 +3,13 @@
 import { invariant } from '../invariant';
 import type { Identity } from './identity';
 import { PeerTable } from './peer-table';
-import type { Session } from './session';
+import type { NodeSession } from './session';
 import { permanentSettings } from './shared-settings';
 
 /** Boots kept in the history. A peer's record of an older boot is accepted without comparison. */
 const HISTORY_MAX = 32;
 
-export class IdentityKeeper {
+export class IdentityStore {
   readonly peers: PeerTable;
   /**
    * The boots that may be announced to peers because they are on disk. Never ahead of `identity`.
@@ -20,7 +20,7 @@ export class IdentityKeeper {
   private isCheckpointing = false;
 
   constructor(
-    private readonly session: Session,
+    private readonly session: NodeSession,
     public identity: Identity,
   ) {
     this.durable = { boot: identity.boot, history: identity.history };

@@ -2,7 +2,7 @@
 
 import type { Host } from '../host';
 import type { RingCommand } from '../ring/ring-messages';
-import type { IdentityKeeper } from './identity-keeper';
+import type { IdentityStore } from './identity-keeper';
 
 /** Rounds between two requests. */
 const REQUEST_ROUNDS = 4;
@@ -13,7 +13,7 @@ export class Ownership {
   /** @param isSettled whether the node is an owner or a spare */
   constructor(
     private readonly host: Host,
-    private readonly keeper: IdentityKeeper,
+    private readonly keeper: IdentityStore,
     private readonly isSettled: () => boolean,
   ) {}
 

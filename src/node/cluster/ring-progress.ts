@@ -4,7 +4,7 @@
 
 import { type Address, nodeName, parseAddress } from '../address';
 import { address, counter, listOf } from '../fields';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 import type { RingStatus } from '../ring/ring-status';
 
 /** Lists the nodes that have finished streaming for the movement that is active in `epoch`. */
@@ -14,7 +14,7 @@ export interface ProgressMessage {
   readonly ready: readonly Address[];
 }
 
-export const progressMessages = Catalogue.of<ProgressMessage>({
+export const progressMessages = Catalog.of<ProgressMessage>({
   ringProgress: { number: 242, fields: { epoch: counter, ready: listOf(address, 0xffff) } },
 });
 
@@ -25,10 +25,10 @@ export function progressOf({ epoch, movement }: RingStatus): ProgressMessage | u
 }
 
 /** Merges the most recently received progress message into the local ring status. */
-export function withProgress(ring: RingStatus, told: ProgressMessage | undefined): RingStatus {
+export function withProgress(ring: RingStatus, received: ProgressMessage | undefined): RingStatus {
   const { epoch, movement } = ring;
-  if (movement === undefined || told?.epoch !== epoch) return ring;
-  const ready = [...new Set([...movement.ready, ...told.ready.map(nodeName)])];
+  if (movement === undefined || received?.epoch !== epoch) return ring;
+  const ready = [...new Set([...movement.ready, ...received.ready.map(nodeName)])];
   const awaited = movement.awaited.filter((name) => !ready.includes(name));
   return { ...ring, movement: { ...movement, ready, awaited } };
 }

@@ -20,7 +20,7 @@ export function isRolledBack(
 }
 
 /** `damaged` means rolled back, empty or rebuilding. */
-export type Condition = 'intact' | 'damaged' | 'unknown';
+export type PeerCondition = 'intact' | 'damaged' | 'unknown';
 
 /**
  * How a rolled-back node recovers. It normally discards its data, which may contain keys whose tombstones were purged.
@@ -28,10 +28,10 @@ export type Condition = 'intact' | 'damaged' | 'unknown';
  * was copied last. If too many nodes are damaged for a rebuild to be complete, they keep their data.
  */
 export function recoveryFor(
-  peers: readonly Condition[],
+  peers: readonly PeerCondition[],
   { replicas, writeQuorum }: { readonly replicas: number; readonly writeQuorum: number },
 ): 'rebuild' | 'restore' | 'wait' {
-  const count = (condition: Condition) => peers.filter((each) => each === condition).length;
+  const count = (condition: PeerCondition) => peers.filter((each) => each === condition).length;
   const nodes = peers.length + 1;
   const tolerated = Math.max(1, Math.min(writeQuorum, Math.ceil(nodes / 2)) - 1);
   if (replicas === 1 || count('damaged') + 1 > tolerated) return 'restore';

@@ -5,14 +5,14 @@ import type { PeerFailedEvent, StartupEvent } from './cluster-events';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import type { Profile } from './greeting';
 import { addressOf, type Contact, contactOf, isSameAddress } from './identity';
-import { differenceOf, type SharedSettings, sharedSettings } from './shared-settings';
+import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
 
 /** 40 random bits. Storage ids must stay below the actor ids of simulated clients. */
 export function randomId(random: Random): number {
   return random.below(0x100) * 0x1_0000_0000 + random.below(0x1_0000_0000);
 }
 
-export class Session {
+export class NodeSession {
   readonly id: number;
   readonly settings: SharedSettings;
   /** The last failure reported for each address, so that retries do not repeat it. */
@@ -50,7 +50,7 @@ export class Session {
   }
 
   settingsMismatch({ settings, id }: Profile): string | undefined {
-    return differenceOf(this.settings, settings, id, this.options.id);
+    return describeMismatch(this.settings, settings, id, this.options.id);
   }
 
   report(step: StartupEvent['step'], text: string): void {

@@ -47,7 +47,7 @@ export function sharedSettings({ membership, store, ring }: NodeSettings): Share
 }
 
 /** Describes the first setting that differs. A setting that only one version knows is not a difference. */
-export function differenceOf(
+export function describeMismatch(
   own: SharedSettings,
   other: SharedSettings,
   id: string,

@@ -10,7 +10,7 @@ import type { MembershipEvent } from './membership-events';
 
 export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
 
-export interface ContactOptions {
+export interface IntroducerOptions {
   readonly introducers: readonly Address[];
   /**
    * Ticks between join requests until the node is in a group. After that, `removeTicks` applies.
@@ -19,19 +19,19 @@ export interface ContactOptions {
   readonly removeTicks: number;
 }
 
-export class Contact {
+export class Introducers {
   /** True once this node has started a group or received a join reply. */
   inGroup: boolean;
 
   constructor(
     private readonly host: Host,
-    private readonly options: ContactOptions,
+    private readonly options: IntroducerOptions,
   ) {
     this.inGroup = options.introducers.includes(host.self);
   }
 
   /** Records whether this node starts a group or tries to join one. */
-  begin(): void {
+  recordStart(): void {
     const { host, options } = this;
     const first = options.introducers.find((introducer) => introducer !== host.self);
     if (this.inGroup) this.record({ kind: 'groupStarted' });
@@ -46,7 +46,7 @@ export class Contact {
     });
   }
 
-  awaitNext(): void {
+  scheduleRetry(): void {
     const { joinRetryTicks, removeTicks } = this.options;
     this.host.setTimer(this.inGroup ? removeTicks : joinRetryTicks, CONTACT);
   }

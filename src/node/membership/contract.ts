@@ -16,7 +16,7 @@ interface Handlers {
   onTimer(kind: TimerKind, data: number): unknown;
 }
 
-export class HeldToContract implements Membership {
+export class CheckedMembership implements Membership {
   private readonly handlers: Handlers;
 
   constructor(private readonly membership: Membership) {
@@ -28,22 +28,22 @@ export class HeldToContract implements Membership {
   }
 
   start(): void {
-    requireOver('start', this.handlers.start());
+    requireSynchronous('start', this.handlers.start());
   }
 
   leave(): void {
-    requireOver('leave', this.handlers.leave());
+    requireSynchronous('leave', this.handlers.leave());
   }
 
   onMessage(from: Address, message: Message): boolean {
     const known = this.handlers.onMessage(from, message);
-    requireOver('onMessage', known);
+    requireSynchronous('onMessage', known);
     if (typeof known === 'boolean') return known;
     throw new TypeError(`onMessage returned ${String(known)}, but must return true or false`);
   }
 
   onTimer(kind: TimerKind, data: number): void {
-    requireOver('onTimer', this.handlers.onTimer(kind, data));
+    requireSynchronous('onTimer', this.handlers.onTimer(kind, data));
   }
 
   inspect(): unknown {
@@ -51,7 +51,7 @@ export class HeldToContract implements Membership {
   }
 }
 
-function requireOver(handler: string, returned: unknown): void {
+function requireSynchronous(handler: string, returned: unknown): void {
   const isPromise = typeof (returned as { readonly then?: unknown } | null)?.then === 'function';
   if (isPromise)
     throw new TypeError(`${handler} returned a promise, but handlers must be synchronous`);

@@ -39,12 +39,12 @@ export function ln(x: number): number {
 }
 
 /** Periods that an update needs to reach the last nodes: s in the formula above. */
-export function offset(members: number, fanOut: number): number {
+export function spreadPeriods(members: number, fanOut: number): number {
   return 1 + ln(members) / fanOut;
 }
 
 /** Returns -ln(q), where q is the probability that no gossip reaches an observer in one period. */
-export function reach(members: number, fanOut: number): number {
+export function reachExponent(members: number, fanOut: number): number {
   const others = members - 1;
   return -others * ln(1 - (fanOut * (1 - DESIGN_LOSS)) / others);
 }
@@ -56,8 +56,8 @@ export function reach(members: number, fanOut: number): number {
 export function fanOutFor(members: number, failPeriods: number, removePeriods: number): number {
   const risk = ln(RUNS * RUN_PERIODS) + 2 * ln(members);
   for (let k = 1; k < members - 1; k++) {
-    const periods = removePeriods - failPeriods / 2 - offset(members, k);
-    if (reach(members, k) * periods >= risk) return k;
+    const periods = removePeriods - failPeriods / 2 - spreadPeriods(members, k);
+    if (reachExponent(members, k) * periods >= risk) return k;
   }
   return Math.max(0, members - 1);
 }

@@ -3,7 +3,7 @@
 import type { Address } from '../address';
 import type { Host, TimerKind } from '../host';
 import type { Message } from '../message';
-import { Contact, type ContactOptions } from './contact';
+import { Introducers, type IntroducerOptions } from './contact';
 import type { HeartbeatMessage } from './heartbeat-messages';
 import { INCARNATION_MAX } from './incarnations';
 import type { Membership, MembershipListener, MemberState, View } from './membership';
@@ -13,11 +13,11 @@ import type { MembershipEvent } from './membership-events';
 export const PERIOD: TimerKind = { name: 'period', layer: 'membership' };
 
 export abstract class HeartbeatBase<
-  Options extends ContactOptions & { readonly periodTicks: number },
+  Options extends IntroducerOptions & { readonly periodTicks: number },
 >
   implements Membership, View
 {
-  protected readonly contact: Contact;
+  protected readonly introducers: Introducers;
   /** Number of alive or suspected members. Always at least 1, because it includes this node. */
   protected viewSize = 1;
   /** This node's incarnation. It never decreases within a boot. */
@@ -30,7 +30,7 @@ export abstract class HeartbeatBase<
     protected readonly options: Options,
     protected readonly listener: MembershipListener,
   ) {
-    this.contact = new Contact(host, options);
+    this.introducers = new Introducers(host, options);
   }
 
   abstract stateOf(member: Address): MemberState | undefined;
@@ -48,7 +48,7 @@ export abstract class HeartbeatBase<
 
   start(): void {
     const { host, incarnation } = this;
-    this.contact.begin();
+    this.introducers.recordStart();
     this.record({ kind: 'joined', member: host.self, incarnation });
     this.listener.joined(host.self, incarnation);
     this.contactIntroducers();
@@ -86,11 +86,11 @@ export abstract class HeartbeatBase<
   /** Sends join requests to `joinTargets`, and schedules the next round of requests. */
   protected contactIntroducers(): void {
     for (const target of this.joinTargets()) this.requestJoin(target);
-    this.contact.awaitNext();
+    this.introducers.scheduleRetry();
   }
 
   protected joinTargets(): Address[] {
-    return this.contact.missingFrom(this);
+    return this.introducers.missingFrom(this);
   }
 
   /**

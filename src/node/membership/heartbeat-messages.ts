@@ -2,7 +2,7 @@
 
 import { ADDRESS_MAX, nodeName } from '../address';
 import { type Field, unsigned } from '../fields';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 
 /**
  * Consecutive [address, incarnation, heartbeat] rows, stored in `words` from `start` to `end`.
@@ -116,7 +116,7 @@ const rowsField: Field<Rows> = {
     }),
 };
 
-export const heartbeatMessages = Catalogue.of<HeartbeatMessage>({
+export const heartbeatMessages = Catalog.of<HeartbeatMessage>({
   joinRequest: {
     number: 1,
     fields: { incarnation: unsigned(INT31_MAX), heartbeat: unsigned(INT31_MAX) },

@@ -1,7 +1,7 @@
 /** Declares the `heartbeat` protocol and its scenario parameters. */
 
 import type { MembershipProtocol } from './membership-protocol';
-import { Heartbeat, type HeartbeatOptions, LEAST_MESSAGE_BYTES } from './heartbeat';
+import { Heartbeat, type HeartbeatOptions, MIN_MESSAGE_BYTES } from './heartbeat';
 import { heartbeatMessages } from './heartbeat-messages';
 
 /** Estimated memory per member in a node's table. */
@@ -9,7 +9,7 @@ const ROW_BYTES = 45;
 
 export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
   messages: heartbeatMessages,
-  leastMessageBytes: LEAST_MESSAGE_BYTES,
+  leastMessageBytes: MIN_MESSAGE_BYTES,
   parameters: {
     periodTicks: {
       what: 'Interval between gossip rounds.',

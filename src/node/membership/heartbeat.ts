@@ -24,7 +24,7 @@ import {
   rowsThatFit,
   RowWriter,
 } from './heartbeat-messages';
-import { firstOfBoot } from './incarnations';
+import { firstIncarnationOfBoot } from './incarnations';
 import { ALIVE, MemberTable, OWN_ROW, REMOVED, SUSPECTED } from './member-table';
 import type { MembershipListener, MemberState } from './membership';
 
@@ -54,7 +54,7 @@ export interface HeartbeatOptions {
 }
 
 /** A message must fit the sender's own row plus one other. */
-export const LEAST_MESSAGE_BYTES = bytesForRows(2);
+export const MIN_MESSAGE_BYTES = bytesForRows(2);
 
 export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   private readonly table = new MemberTable();
@@ -67,21 +67,21 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   private suspects: number[] = [];
   private readonly writer = new RowWriter();
   /** Cached fan-out, valid while the view size equals `cachedViewSize`. */
-  private fanOutNow = 0;
-  private fanOutOfSize = 0;
+  private cachedFanOut = 0;
+  private cachedViewSize = 0;
   /** `failTicks` and `removeTicks`, converted to periods. */
   private readonly failPeriods: number;
   private readonly removePeriods: number;
 
   constructor(host: Host, options: HeartbeatOptions, listener: MembershipListener) {
     super(host, options, listener);
-    if (host.maxMessageBytes < LEAST_MESSAGE_BYTES) {
+    if (host.maxMessageBytes < MIN_MESSAGE_BYTES) {
       throw new RangeError(
-        `the message size limit of ${host.maxMessageBytes} bytes is too small: the heartbeat protocol needs at least ${LEAST_MESSAGE_BYTES}`,
+        `the message size limit of ${host.maxMessageBytes} bytes is too small: the heartbeat protocol needs at least ${MIN_MESSAGE_BYTES}`,
       );
     }
     const row = this.table.add(host.self);
-    this.table.incarnation[row] = this.firstIncarnation(firstOfBoot(host.boot));
+    this.table.incarnation[row] = this.firstIncarnation(firstIncarnationOfBoot(host.boot));
     this.table.setState(row, ALIVE);
     this.failPeriods = options.failTicks / options.periodTicks;
     this.removePeriods = options.removeTicks / options.periodTicks;
@@ -119,7 +119,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
         this.merge(message.rows);
         return true;
       case 'joinReply':
-        this.contact.inGroup = true;
+        this.introducers.inGroup = true;
         this.merge(message.rows);
         return true;
       default:
@@ -129,7 +129,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
 
   onTimer(kind: TimerKind): void {
     if (kind === CONTACT) this.contactIntroducers();
-    else this.period();
+    else this.onPeriod();
   }
 
   inspect(): unknown {
@@ -143,16 +143,16 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     }));
   }
 
-  private period(): void {
+  private onPeriod(): void {
     this.host.setTimer(this.options.periodTicks, PERIOD);
-    this.lookAtMembers();
+    this.checkTimeouts();
     this.table.heartbeat[OWN_ROW]!++;
     if (this.peerCount > 0) this.gossip();
-    if (this.suspects.length > 0) this.tellASuspect();
+    if (this.suspects.length > 0) this.gossipToSuspect();
   }
 
   /** Suspects or removes members that have timed out, and rebuilds `peers` and `suspects`. */
-  private lookAtMembers(): void {
+  private checkTimeouts(): void {
     const { table, failPeriods, removePeriods } = this;
     const { heartbeat, heardAt, size } = table;
     const now = heartbeat[OWN_ROW]!;
@@ -165,11 +165,11 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     for (let row = 1; row < size; row++) {
       if (table.stateOf(row) === REMOVED) continue;
       const silence = now - heardAt[row]!;
-      if (silence >= removePeriods) this.remove(row);
+      if (silence >= removePeriods) this.removeNode(row);
       else if (silence < failPeriods) this.peers[this.peerCount++] = row;
       else {
         this.suspects.push(row);
-        if (table.stateOf(row) === ALIVE) this.suspect(row);
+        if (table.stateOf(row) === ALIVE) this.suspectNode(row);
       }
     }
   }
@@ -179,7 +179,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     const fanOut = this.fanOut();
     const { targets, peerCount } = this;
     targets.set(this.peers);
-    this.forEachPart((rows) => {
+    this.forEachChunk((rows) => {
       const message: HeartbeatMessage = { kind: 'gossip', rows };
       for (let sent = 0; sent < fanOut && sent < peerCount; sent++) {
         const pick = sent + this.host.random.below(peerCount - sent);
@@ -195,31 +195,31 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
    * Sends this node's own row to one suspect. Without this, two nodes that suspect each other after
    * a partition would exchange no messages until each had removed the other.
    */
-  private tellASuspect(): void {
+  private gossipToSuspect(): void {
     const row = this.suspects[this.host.random.below(this.suspects.length)]!;
-    this.sendTo(this.table.address[row]!, { kind: 'gossip', rows: this.rowsOf(0, 0) });
+    this.sendTo(this.table.address[row]!, { kind: 'gossip', rows: this.encodeRows(0, 0) });
   }
 
   private fanOut(): number {
     if (this.options.fanOut === 'all') return this.viewSize;
-    if (this.fanOutOfSize !== this.viewSize) {
-      this.fanOutOfSize = this.viewSize;
-      this.fanOutNow = fanOutFor(this.viewSize, this.failPeriods, this.removePeriods);
+    if (this.cachedViewSize !== this.viewSize) {
+      this.cachedViewSize = this.viewSize;
+      this.cachedFanOut = fanOutFor(this.viewSize, this.failPeriods, this.removePeriods);
     }
-    return this.fanOutNow;
+    return this.cachedFanOut;
   }
 
   /**
    * Splits the table evenly over as few messages as possible. Each includes this node's own row.
    */
-  private forEachPart(use: (rows: Rows) => void): void {
+  private forEachChunk(use: (rows: Rows) => void): void {
     const capacity = rowsThatFit(this.host.maxMessageBytes) - 1;
     const count = Math.max(1, Math.ceil(this.peerCount / capacity));
     const length = Math.ceil(this.peerCount / count);
-    for (let part = 0; part < count; part++) use(this.rowsOf(part * length, length));
+    for (let part = 0; part < count; part++) use(this.encodeRows(part * length, length));
   }
 
-  private rowsOf(first: number, length: number): Rows {
+  private encodeRows(first: number, length: number): Rows {
     const { writer } = this;
     const { address, incarnation, heartbeat } = this.table;
     const end = Math.min(first + length, this.peerCount);
@@ -246,20 +246,20 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
    */
   private mergeHeartbeats(words: Int32Array, start: number, end: number): number {
     const { table } = this;
-    const { address, aliveAs, heartbeat, heardAt } = table;
+    const { address, liveIncarnation, heartbeat, heardAt } = table;
     const now = heartbeat[OWN_ROW]!;
     let row = OWN_ROW;
     for (let i = start; i < end; i += ROW_WORDS) {
       row++; // Senders list their members in much the same order.
       if (address[row] !== words[i]) row = table.find(words[i]!);
-      if (row < 0 || aliveAs[row] !== words[i + 1]) return i;
+      if (row < 0 || liveIncarnation[row] !== words[i + 1]) return i;
       const known = heartbeat[row]!;
-      const told = words[i + 2]!;
+      const reported = words[i + 2]!;
       // The mask is all ones if the received heartbeat is newer, and 0 otherwise. This is the
       // hottest loop in a large cluster, and a branch here would be mispredicted half the time.
-      const news = (known - told) >> 31;
-      heartbeat[row] = known ^ ((known ^ told) & news);
-      heardAt[row]! ^= (heardAt[row]! ^ now) & news;
+      const newerMask = (known - reported) >> 31;
+      heartbeat[row] = known ^ ((known ^ reported) & newerMask);
+      heardAt[row]! ^= (heardAt[row]! ^ now) & newerMask;
     }
     return end;
   }
@@ -272,41 +272,41 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     const { table } = this;
     const row = table.find(member);
     if (row < 0) {
-      this.admit(table.add(member), incarnation, heartbeat);
+      this.addNode(table.add(member), incarnation, heartbeat);
       return;
     }
     const known = table.incarnation[row]!;
-    const isNews = incarnation === known && heartbeat > table.heartbeat[row]!;
+    const isNewer = incarnation === known && heartbeat > table.heartbeat[row]!;
     if (row === OWN_ROW) {
       if (incarnation > known) this.refute(incarnation);
-    } else if (isNews) this.hearAgain(row, heartbeat);
+    } else if (isNewer) this.onNewerHeartbeat(row, heartbeat);
     else if (incarnation > known) {
-      if (table.stateOf(row) === REMOVED) this.admit(row, incarnation, heartbeat);
-      else this.acceptReturn(row, incarnation, heartbeat);
+      if (table.stateOf(row) === REMOVED) this.addNode(row, incarnation, heartbeat);
+      else this.restartNode(row, incarnation, heartbeat);
     }
   }
 
-  private admit(row: number, incarnation: number, heartbeat: number): void {
+  private addNode(row: number, incarnation: number, heartbeat: number): void {
     const { table } = this;
     const member = table.address[row]!;
-    this.setHeard(row, incarnation, heartbeat);
+    this.markAlive(row, incarnation, heartbeat);
     this.viewSize++;
     this.record({ kind: 'joined', member, incarnation });
     this.listener.joined(member, incarnation);
   }
 
-  private acceptReturn(row: number, incarnation: number, heartbeat: number): void {
+  private restartNode(row: number, incarnation: number, heartbeat: number): void {
     const { table } = this;
     const member = table.address[row]!;
     invariant(incarnation > table.incarnation[row]!, 'a member returns with a higher incarnation');
     const wasSuspected = table.stateOf(row) === SUSPECTED;
-    this.setHeard(row, incarnation, heartbeat);
-    if (wasSuspected) this.tellAliveAgain(member);
+    this.markAlive(row, incarnation, heartbeat);
+    if (wasSuspected) this.notifyAliveAgain(member);
     this.record({ kind: 'returned', member, incarnation });
     this.listener.returned(member, incarnation);
   }
 
-  private setHeard(row: number, incarnation: number, heartbeat: number): void {
+  private markAlive(row: number, incarnation: number, heartbeat: number): void {
     const { table } = this;
     table.incarnation[row] = incarnation;
     table.heartbeat[row] = heartbeat;
@@ -317,7 +317,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   /**
    * A newer heartbeat clears a suspicion. A removed member gets a removal notice and must rejoin.
    */
-  private hearAgain(row: number, heartbeat: number): void {
+  private onNewerHeartbeat(row: number, heartbeat: number): void {
     const { table } = this;
     const member = table.address[row]!;
     const incarnation = table.incarnation[row]!;
@@ -326,23 +326,23 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
       this.notifyOfRemoval(member, incarnation);
       return;
     }
-    this.setHeard(row, incarnation, heartbeat);
-    this.tellAliveAgain(member);
+    this.markAlive(row, incarnation, heartbeat);
+    this.notifyAliveAgain(member);
   }
 
-  private tellAliveAgain(member: Address): void {
+  private notifyAliveAgain(member: Address): void {
     this.record({ kind: 'aliveAgain', member });
     this.listener.aliveAgain(member);
   }
 
-  private suspect(row: number): void {
+  private suspectNode(row: number): void {
     const member = this.table.address[row]!;
     this.table.setState(row, SUSPECTED);
     this.record({ kind: 'suspected', member });
     this.listener.suspected(member);
   }
 
-  private remove(row: number): void {
+  private removeNode(row: number): void {
     const member = this.table.address[row]!;
     invariant(this.viewSize > 1, 'the view always contains this node');
     this.table.setState(row, REMOVED);
@@ -365,11 +365,11 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   /** @param fromBootCount the incarnation derived from the persisted boot count */
-  private firstIncarnation(kept: number): number {
+  private firstIncarnation(fromBootCount: number): number {
     const { host, options } = this;
     switch (options.incarnations) {
       case 'kept':
-        return kept;
+        return fromBootCount;
       case 'clock':
         return Math.max(0, host.wallNow());
       default:
@@ -383,18 +383,18 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
 
   protected handleJoin(from: Address, incarnation: number, heartbeat: number): void {
     const row = this.table.find(from);
-    if (row > OWN_ROW) this.tellOfRemoval(from, row, incarnation);
+    if (row > OWN_ROW) this.notifyIfRemoved(from, row, incarnation);
     this.mergeChange(from, incarnation, heartbeat);
-    this.lookAtMembers();
-    this.forEachPart((rows) => {
+    this.checkTimeouts();
+    this.forEachChunk((rows) => {
       this.sendTo(from, { kind: 'joinReply', rows });
     });
   }
 
   /** Sends a removal notice if a removed member tries to join without a higher incarnation. */
-  private tellOfRemoval(member: Address, row: number, incarnation: number): void {
+  private notifyIfRemoved(member: Address, row: number, incarnation: number): void {
     const known = this.table.incarnation[row]!;
-    const isOver = this.table.stateOf(row) === REMOVED && incarnation <= known;
-    if (isOver) this.notifyOfRemoval(member, known);
+    const isRemoved = this.table.stateOf(row) === REMOVED && incarnation <= known;
+    if (isRemoved) this.notifyOfRemoval(member, known);
   }
 }

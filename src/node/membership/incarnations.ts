@@ -5,24 +5,24 @@
 
 export const INCARNATION_MAX = 0x7fffffff;
 /** The first 16,384 boots get large blocks, which leaves room for many refutations in each boot. */
-const LONG_LIVES = 0x4000;
-const PER_LONG_LIFE = 0x1_0000;
+const LARGE_BLOCKS = 0x4000;
+const LARGE_BLOCK_SIZE = 0x1_0000;
 /** Later boots get small blocks, so that a node in a restart loop does not soon run out. */
-const PER_SHORT_LIFE = 0x200;
-const FIRST_SHORT = LONG_LIVES * PER_LONG_LIFE;
+const SMALL_BLOCK_SIZE = 0x200;
+const FIRST_SMALL_BLOCK = LARGE_BLOCKS * LARGE_BLOCK_SIZE;
 
 /**
  * Returns the first incarnation of a boot.
  * @param boot the boot number, starting at 1
  * @throws RangeError if the incarnations are exhausted, after about two million boots
  */
-export function firstOfBoot(boot: number): number {
+export function firstIncarnationOfBoot(boot: number): number {
   const earlier = boot - 1;
   const first =
-    earlier < LONG_LIVES
-      ? earlier * PER_LONG_LIFE
-      : FIRST_SHORT + (earlier - LONG_LIVES) * PER_SHORT_LIFE;
-  if (first + PER_SHORT_LIFE - 1 <= INCARNATION_MAX) return first;
+    earlier < LARGE_BLOCKS
+      ? earlier * LARGE_BLOCK_SIZE
+      : FIRST_SMALL_BLOCK + (earlier - LARGE_BLOCKS) * SMALL_BLOCK_SIZE;
+  if (first + SMALL_BLOCK_SIZE - 1 <= INCARNATION_MAX) return first;
   throw new RangeError(
     `boot ${boot}: this node has used up its incarnation numbers; replace it with a new node`,
   );
@@ -32,6 +32,9 @@ export function firstOfBoot(boot: number): number {
  * Returns the first incarnation of the boot that `incarnation` belongs to. Listeners receive this
  * value, so that they do not mistake a refutation for a restart.
  */
-export function lifeOf(incarnation: number): number {
-  return incarnation - (incarnation % (incarnation < FIRST_SHORT ? PER_LONG_LIFE : PER_SHORT_LIFE));
+export function baseIncarnation(incarnation: number): number {
+  return (
+    incarnation -
+    (incarnation % (incarnation < FIRST_SMALL_BLOCK ? LARGE_BLOCK_SIZE : SMALL_BLOCK_SIZE))
+  );
 }

@@ -24,7 +24,7 @@ export class MemberTable {
   /** The local node's heartbeat at the time this member's heartbeat last advanced. */
   heardAt = new Int32Array(FIRST_CAPACITY);
   /** Equals `incarnation` for live peers, and NOT_ALIVE for all other rows including OWN_ROW. */
-  aliveAs = new Int32Array(FIRST_CAPACITY).fill(NOT_ALIVE);
+  liveIncarnation = new Int32Array(FIRST_CAPACITY).fill(NOT_ALIVE);
   private state = new Uint8Array(FIRST_CAPACITY);
   /**
    * Open-addressing index from address to row. Addresses are dense, so they serve as their own
@@ -50,7 +50,7 @@ export class MemberTable {
     if (this.size + 1 === this.address.length) this.grow();
     const row = this.size++;
     this.address[row] = address;
-    this.enter(row);
+    this.addToIndex(row);
     return row;
   }
 
@@ -61,10 +61,10 @@ export class MemberTable {
   setState(row: number, state: number): void {
     this.state[row] = state;
     const isAlive = state === ALIVE && row !== OWN_ROW;
-    this.aliveAs[row] = isAlive ? this.incarnation[row]! : NOT_ALIVE;
+    this.liveIncarnation[row] = isAlive ? this.incarnation[row]! : NOT_ALIVE;
   }
 
-  private enter(row: number): void {
+  private addToIndex(row: number): void {
     const mask = this.index.length - 1;
     let slot = this.address[row]! & mask;
     while (this.index[slot]! >= 0) slot = (slot + 1) & mask;
@@ -73,20 +73,20 @@ export class MemberTable {
 
   private grow(): void {
     const capacity = 2 * this.address.length;
-    const { address, incarnation, heartbeat, heardAt, aliveAs, state } = this;
+    const { address, incarnation, heartbeat, heardAt, liveIncarnation, state } = this;
     this.address = new Int32Array(capacity);
     this.incarnation = new Int32Array(capacity);
     this.heartbeat = new Int32Array(capacity);
     this.heardAt = new Int32Array(capacity);
-    this.aliveAs = new Int32Array(capacity).fill(NOT_ALIVE);
+    this.liveIncarnation = new Int32Array(capacity).fill(NOT_ALIVE);
     this.state = new Uint8Array(capacity);
     this.address.set(address);
     this.incarnation.set(incarnation);
     this.heartbeat.set(heartbeat);
     this.heardAt.set(heardAt);
-    this.aliveAs.set(aliveAs);
+    this.liveIncarnation.set(liveIncarnation);
     this.state.set(state);
     this.index = new Int32Array(2 * capacity).fill(NO_ROW);
-    for (let row = 0; row < this.size; row++) this.enter(row);
+    for (let row = 0; row < this.size; row++) this.addToIndex(row);
   }
 }

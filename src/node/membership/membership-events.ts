@@ -1,7 +1,7 @@
 /** Events that membership protocols record in the history of a run. */
 
 import { address, counter } from '../fields';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 
 export type MembershipEvent =
   | { readonly kind: 'groupStarted' }
@@ -14,7 +14,7 @@ export type MembershipEvent =
   | { readonly kind: 'removed'; readonly member: number; readonly incarnation: number }
   | { readonly kind: 'left'; readonly member: number; readonly incarnation: number };
 
-export const membershipEvents = Catalogue.of<MembershipEvent>({
+export const membershipEvents = Catalog.of<MembershipEvent>({
   /** An introducer started and formed a new group. */
   groupStarted: { number: 32, fields: {} },
   /** A node started and sent its first join request. */

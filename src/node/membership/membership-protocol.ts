@@ -2,11 +2,11 @@
 
 import type { Address } from '../address';
 import type { Host } from '../host';
-import type { Catalogue, Message } from '../message';
+import type { Catalog, Message } from '../message';
 import type { Membership, MembershipListener } from './membership';
 import type { Parameters } from './parameters';
 
-interface Introduced {
+interface HasIntroducers {
   readonly introducers: readonly Address[];
 }
 
@@ -37,15 +37,15 @@ export type Promises<Options> = Guarantees<Options>;
 /** Storage for the views of all nodes in one cluster. Each node can read only its own view. */
 export interface ViewStore {
   /** Discards the view of a node that went down. */
-  forget(node: Address): void;
+  discardView(node: Address): void;
 }
 
 export interface MembershipProtocol<
-  Options extends Introduced,
+  Options extends HasIntroducers,
   Views extends ViewStore = ViewStore,
 > extends Guarantees<Options> {
   /** The messages that the protocol sends. */
-  readonly messages: Catalogue;
+  readonly messages: Catalog;
   readonly parameters: Parameters<Omit<Options, 'introducers'>>;
   /** Named sets of parameter values from well-known systems. Explicit parameters override them. */
   readonly presets?: Readonly<Record<string, Partial<Options>>>;

@@ -15,30 +15,30 @@ export type AnyProtocol = MembershipProtocol<MembershipOptions>;
 export type Protocols = ReadonlyMap<string, AnyProtocol>;
 
 /** Complete options of a built-in protocol. */
-export type KnownMembership =
+export type BuiltInMembershipOptions =
   | ({ readonly protocol: 'heartbeat' } & HeartbeatOptions)
   | ({ readonly protocol: 'swim' | 'lifeguard' } & SwimOptions)
   | ({ readonly protocol: 'phi' } & PhiOptions);
 
 /** The name of a user-defined protocol, as returned by `membershipProtocol`. */
-export type UsersName = string & { readonly ofProtocol: 'user' };
+export type CustomProtocolName = string & { readonly ofProtocol: 'user' };
 
 /**
  * Selects a user-defined protocol and overrides some of its parameters. Durations are in whole
  * ticks.
  */
-export interface UsersMembership {
-  readonly protocol: UsersName;
+export interface CustomMembershipOptions {
+  readonly protocol: CustomProtocolName;
   readonly introducers?: readonly Address[];
   readonly [parameter: string]: unknown;
 }
 
 /** Selects a protocol (`heartbeat` by default) and overrides some of its parameters. */
-export type GivenOptions =
+export type MembershipInput =
   | ({ readonly protocol?: 'heartbeat' } & Partial<HeartbeatOptions>)
   | ({ readonly protocol: 'swim' | 'lifeguard' } & Partial<SwimOptions>)
   | ({ readonly protocol: 'phi' } & Partial<PhiOptions>)
-  | UsersMembership;
+  | CustomMembershipOptions;
 
 /** The built-in protocols. */
 export const PROTOCOLS: Protocols = new Map(
@@ -49,11 +49,11 @@ export const PROTOCOLS: Protocols = new Map(
  * Key under which options carry a user-defined protocol. A symbol keeps the protocol's code out of
  * JSON and parameter listings, but still survives object spread.
  */
-const USERS = Symbol('user-defined protocol');
+const CUSTOM_PROTOCOL = Symbol('user-defined protocol');
 
 /** Returns the user-defined protocol attached to the options, or undefined for a built-in one. */
-export function usersProtocolOf(options: object): AnyProtocol | undefined {
-  return (options as { readonly [USERS]?: AnyProtocol })[USERS];
+export function customProtocolOf(options: object): AnyProtocol | undefined {
+  return (options as { readonly [CUSTOM_PROTOCOL]?: AnyProtocol })[CUSTOM_PROTOCOL];
 }
 
 /** Attaches the selected protocol to the options if it is user-defined. */
@@ -63,11 +63,11 @@ export function withProtocol<T extends { readonly protocol: string }>(
 ): T {
   const protocol = protocols.get(options.protocol);
   if (protocol === undefined || PROTOCOLS.get(options.protocol) === protocol) return options;
-  return { ...options, [USERS]: protocol };
+  return { ...options, [CUSTOM_PROTOCOL]: protocol };
 }
 
 export function protocolOf(options: MembershipOptions): AnyProtocol {
-  const protocol = usersProtocolOf(options) ?? PROTOCOLS.get(options.protocol);
+  const protocol = customProtocolOf(options) ?? PROTOCOLS.get(options.protocol);
   if (protocol === undefined)
     throw new RangeError(`unknown membership protocol ${options.protocol}`);
   return protocol;
@@ -76,6 +76,6 @@ export function protocolOf(options: MembershipOptions): AnyProtocol {
 /** Returns the options if they select the heartbeat protocol, and undefined otherwise. */
 export function asHeartbeat(options: MembershipOptions): HeartbeatOptions | undefined {
   return options.protocol === 'heartbeat'
-    ? (options as KnownMembership & HeartbeatOptions)
+    ? (options as BuiltInMembershipOptions & HeartbeatOptions)
     : undefined;
 }

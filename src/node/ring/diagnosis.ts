@@ -4,19 +4,19 @@
  */
 
 import type { Address } from '../address';
-import { positionsIn } from './arcs';
-import type { Condition } from './ring-messages';
+import { countPositions } from './arcs';
+import type { RingCondition } from './ring-messages';
 import {
   isForceRemoved,
   isMoving,
   isOwner,
-  ownersIn,
+  countOwners,
   participantsOf,
   type RingState,
-  stateAfter,
+  stateAfterMovement,
   votersOf,
 } from './ring-state';
-import { cutArcs, type TokenRing } from './token-ring';
+import { splitRanges, type TokenRing } from './token-ring';
 
 /** One node's knowledge of the ring and its owners. */
 export interface RingFacts {
@@ -29,7 +29,7 @@ export interface RingFacts {
   /** Nodes that the active movement still streams to. */
   readonly awaited: readonly Address[];
   readonly isUp: (node: Address) => boolean;
-  readonly conditionsOf: (node: Address) => readonly Condition[];
+  readonly conditionsOf: (node: Address) => readonly RingCondition[];
 }
 
 /** Causes that stop ring changes until a node returns or an operator acts. */
@@ -44,7 +44,7 @@ const BLOCKING = [
   'memoryFull',
 ] as const;
 
-export type Cause =
+export type RingProblemCause =
   | (typeof BLOCKING)[number]
   | 'ownerDown'
   | 'leaverDown'
@@ -53,23 +53,23 @@ export type Cause =
   | 'tooFewOwners'
   | 'removedNodeUp';
 
-export interface Problem {
-  readonly cause: Cause;
+export interface DiagnosedProblem {
+  readonly cause: RingProblemCause;
   /** Never empty. */
   readonly nodes: readonly Address[];
 }
 
-export function isBlocking({ cause }: Problem): boolean {
-  return (BLOCKING as readonly Cause[]).includes(cause);
+export function isBlocking({ cause }: DiagnosedProblem): boolean {
+  return (BLOCKING as readonly RingProblemCause[]).includes(cause);
 }
 
 /** All problems, in the order in which to fix them. */
-export function diagnose(facts: RingFacts): Problem[] {
+export function diagnose(facts: RingFacts): DiagnosedProblem[] {
   const { state, isUp, replicas } = facts;
   const down = participantsOf(state).filter((node) => !isUp(node));
   const areVotesLost = down.length === 0 && !canDecide(facts);
-  const hasShrunk = state.forced !== undefined && !isMoving(state) && ownersIn(state) < replicas;
-  const problems: Problem[] = [
+  const hasShrunk = state.forced !== undefined && !isMoving(state) && countOwners(state) < replicas;
+  const problems: DiagnosedProblem[] = [
     ...(down.length === 0 ? [] : [{ cause: effectOfOutage(facts, down), nodes: down }]),
     { cause: 'diskFull', nodes: nodesWith(facts, 'diskFull') },
     { cause: 'memoryFull', nodes: nodesWith(facts, 'memoryFull') },
@@ -93,26 +93,26 @@ export interface Exposure {
 export function exposureOf(facts: RingFacts): Exposure {
   const isIntact = (node: Address) =>
     isServing(facts, node) && !facts.conditionsOf(node).includes('rebuilding');
-  const copies = Math.min(facts.replicas, ownersIn(facts.state));
+  const copies = Math.min(facts.replicas, countOwners(facts.state));
   return {
-    atRisk: shareBelow(facts, Math.max(1, copies - facts.writeQuorum + 1), isIntact),
-    lost: shareBelow(facts, 1, isIntact),
+    atRisk: fractionBelow(facts, Math.max(1, copies - facts.writeQuorum + 1), isIntact),
+    lost: fractionBelow(facts, 1, isIntact),
   };
 }
 
 /** The fraction of the key space with too few live replicas for reads or writes. */
-export function unavailableShare(facts: RingFacts): number {
-  const quorum = Math.min(Math.max(facts.readQuorum, facts.writeQuorum), ownersIn(facts.state));
-  return shareBelow(facts, quorum, (node) => isServing(facts, node));
+export function unavailableFraction(facts: RingFacts): number {
+  const quorum = Math.min(Math.max(facts.readQuorum, facts.writeQuorum), countOwners(facts.state));
+  return fractionBelow(facts, quorum, (node) => isServing(facts, node));
 }
 
-function effectOfOutage(facts: RingFacts, down: readonly Address[]): Cause {
+function effectOfOutage(facts: RingFacts, down: readonly Address[]): RingProblemCause {
   if (!canDecide(facts)) return 'noMajority';
   if (down.every((node) => !isOwner(facts.state, node))) return 'joinerDown';
-  if (unavailableShare(facts) > 0) return 'noQuorum';
+  if (unavailableFraction(facts) > 0) return 'noQuorum';
   if (facts.awaited.some((node) => down.includes(node))) return 'movementStuck';
   if (isRebuildStuck(facts)) return 'rebuildStuck';
-  const next = stateAfter(facts.state);
+  const next = stateAfterMovement(facts.state);
   return down.some((node) => isOwner(next, node)) ? 'ownerDown' : 'leaverDown';
 }
 
@@ -136,10 +136,10 @@ function isRebuildStuck(facts: RingFacts): boolean {
     const isRebuilt = nodes.some((node) => rebuilding.includes(node));
     return isRebuilt && !nodes.every(isUp) && intact.length <= replicas - writeQuorum;
   };
-  return shareOf(facts, isStuck) > 0;
+  return fractionWhere(facts, isStuck) > 0;
 }
 
-function nodesWith({ state, isUp, conditionsOf }: RingFacts, condition: Condition): Address[] {
+function nodesWith({ state, isUp, conditionsOf }: RingFacts, condition: RingCondition): Address[] {
   return participantsOf(state).filter(
     (node) => isUp(node) && conditionsOf(node).includes(condition),
   );
@@ -150,17 +150,17 @@ function isServing({ state, isUp }: RingFacts, node: Address): boolean {
 }
 
 /** The fraction of the key space in which fewer than `count` replicas pass a test. */
-function shareBelow(facts: RingFacts, count: number, test: (node: Address) => boolean): number {
-  return shareOf(facts, (nodes) => nodes.filter(test).length < count);
+function fractionBelow(facts: RingFacts, count: number, test: (node: Address) => boolean): number {
+  return fractionWhere(facts, (nodes) => nodes.filter(test).length < count);
 }
 
-function shareOf(
+function fractionWhere(
   { ring, replicas }: RingFacts,
   test: (replicas: readonly Address[]) => boolean,
 ): number {
   const { size } = ring.space;
-  const ranges = cutArcs([{ first: 0, last: size - 1 }], [ring]).filter(({ last }) =>
-    test(ring.listAt(last, replicas).map(({ address }) => address)),
+  const ranges = splitRanges([{ first: 0, last: size - 1 }], [ring]).filter(({ last }) =>
+    test(ring.preferenceListAt(last, replicas).map(({ address }) => address)),
   );
-  return positionsIn(ranges) / size;
+  return countPositions(ranges) / size;
 }

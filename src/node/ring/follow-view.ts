@@ -10,7 +10,7 @@ import type { RingStatus } from './ring-status';
 import { RingVersion } from './ring-version';
 import type { Owner, TokenRing } from './token-ring';
 
-export class FollowView implements RingPolicy {
+export class AutoRing implements RingPolicy {
   /** Always true, because this policy does not use consensus. */
   readonly hasVotes = true;
   private version: RingVersion;
@@ -46,7 +46,7 @@ export class FollowView implements RingPolicy {
   }
 
   /** Versions from earlier boots cannot be reconstructed under this policy. */
-  named(): undefined {
+  versionNamed(): undefined {
     return undefined;
   }
 
@@ -64,16 +64,16 @@ export class FollowView implements RingPolicy {
     }
     this.changes.clear();
     const { epoch, current } = this.version;
-    this.version = new RingVersion(epoch + 1, current.changed({ joined, left }));
+    this.version = new RingVersion(epoch + 1, current.withChanges({ joined, left }));
     this.onVersion(this.version);
   }
 
   /** This policy has no movements that wait for streaming. */
-  streamed(): void {
+  onStreamingDone(): void {
     return;
   }
 
-  compareWith(): void {
+  syncWith(): void {
     return;
   }
 

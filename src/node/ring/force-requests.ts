@@ -4,8 +4,8 @@
 
 import type { Address } from '../address';
 import type { Host } from '../host';
-import { forcedState, forceRefusal, isForcedSince } from './forced-change';
-import type { Refused } from './moves';
+import { forcedState, validateForcedChange, isForcedSince } from './forced-change';
+import type { RejectedChange } from './moves';
 import type { RingConsensus } from './ring-consensus';
 import type { RingEvent } from './ring-events';
 import type { ForcePrepare, RingMessage } from './ring-messages';
@@ -24,7 +24,7 @@ interface ForceOptions {
   readonly isUp: (node: Address) => boolean;
 }
 
-interface Request {
+interface ForceRequest {
   readonly members: readonly Address[];
   /** The newest epoch when the request was made. */
   readonly epoch: number;
@@ -33,7 +33,7 @@ interface Request {
 }
 
 export class ForceRequests {
-  private request: Request | undefined;
+  private request: ForceRequest | undefined;
 
   constructor(
     private readonly host: Host,
@@ -60,7 +60,7 @@ export class ForceRequests {
     }
     // A state decided since the request may have removed a named node already.
     const remaining = participantsOf(newest).filter((node) => members.includes(node));
-    const refused = forceRefusal(
+    const refused = validateForcedChange(
       newest,
       newest.epoch === epoch ? members : remaining,
       this.options.isUp,
@@ -101,7 +101,7 @@ export class ForceRequests {
     for (const member of this.request!.members) this.consensus.probe(member);
   }
 
-  private abandon(refused: Refused): void {
+  private abandon(refused: RejectedChange): void {
     // A survivor may have accepted the state, so reporting a rejection could be false.
     if (this.consensus.isForcing && this.consensus.hasSentAccept) return;
     this.end();

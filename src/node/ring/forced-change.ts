@@ -9,15 +9,15 @@
  */
 
 import type { Address } from '../address';
-import type { Refused } from './moves';
+import type { RejectedChange } from './moves';
 import {
   forcedLeavers,
   isForceRemoved,
   joiningNode,
-  ownersIn,
+  countOwners,
   participantsOf,
   type RingState,
-  stateAfter,
+  stateAfterMovement,
   votersOf,
 } from './ring-state';
 
@@ -49,7 +49,8 @@ export function forcedState(
   const moving = state.moving.slice(0, 1).filter((node) => !members.includes(node));
   const replacing = state.replacing.filter(({ node }) => moving.includes(node));
   const next = { ...reset, since: epoch, moving, replacing };
-  const canContinue = joiningNode(next) !== undefined || ownersIn(stateAfter(next)) >= replicas;
+  const canContinue =
+    joiningNode(next) !== undefined || countOwners(stateAfterMovement(next)) >= replicas;
   return canContinue ? next : { ...next, moving: [] };
 }
 
@@ -63,11 +64,11 @@ export function isForcedSince(
 }
 
 /** Why `members` cannot be force-removed now; undefined if they can. */
-export function forceRefusal(
+export function validateForcedChange(
   state: RingState,
   members: readonly Address[],
   isUp: (node: Address) => boolean,
-): Refused | undefined {
+): RejectedChange | undefined {
   const participants = participantsOf(state);
   for (const member of members) {
     if (isUp(member)) return { member, reason: 'it is up' };

@@ -5,13 +5,13 @@
 
 import type { Address } from '../address';
 import type { Host } from '../host';
-import type { Condition, RingHealth } from './ring-messages';
+import type { RingCondition, RingHealth } from './ring-messages';
 
 /** Retry periods until a report expires, in case the report that clears it is lost. */
 const LIFETIME_PERIODS = 3;
 
 interface Report {
-  readonly conditions: readonly Condition[];
+  readonly conditions: readonly RingCondition[];
   periodsLeft: number;
 }
 
@@ -22,10 +22,10 @@ export class HealthReports {
   constructor(
     private readonly host: Host,
     private readonly members: () => Iterable<Address>,
-    private readonly ownConditions: () => readonly Condition[],
+    private readonly ownConditions: () => readonly RingCondition[],
   ) {}
 
-  conditionsOf(node: Address): readonly Condition[] {
+  conditionsOf(node: Address): readonly RingCondition[] {
     if (node === this.host.self) return this.ownConditions();
     return this.received.get(node)?.conditions ?? [];
   }

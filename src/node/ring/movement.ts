@@ -4,7 +4,13 @@
  */
 
 import type { Address } from '../address';
-import { forcedLeavers, ringOfOwners, type RingState, stateAfter, votersOf } from './ring-state';
+import {
+  forcedLeavers,
+  ringOfOwners,
+  type RingState,
+  stateAfterMovement,
+  votersOf,
+} from './ring-state';
 import { gainersOf, type TokenRing } from './token-ring';
 
 export class Movement {
@@ -38,10 +44,11 @@ export class Movement {
   get awaited(): readonly Address[] {
     const { state, initial, replicas } = this;
     // After a forced removal, replicas that gain no range still merge their copies.
-    if (forcedLeavers(state).length > 0) this.gainers ??= new Set(votersOf(stateAfter(state)));
+    if (forcedLeavers(state).length > 0)
+      this.gainers ??= new Set(votersOf(stateAfterMovement(state)));
     this.gainers ??= gainersOf(
       ringOfOwners(initial, state),
-      ringOfOwners(initial, stateAfter(state)),
+      ringOfOwners(initial, stateAfterMovement(state)),
       replicas,
     );
     return [...this.gainers].filter((gainer) => !this.streamed.has(gainer));

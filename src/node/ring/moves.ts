@@ -4,23 +4,29 @@
  */
 
 import type { Address } from '../address';
-import type { Refusal } from './ring-events';
+import type { RingRejectionReason } from './ring-events';
 import type { RingCommand } from './ring-messages';
-import { forcedLeavers, isOwner, ownersIn, type RingState, stateAfter } from './ring-state';
+import {
+  forcedLeavers,
+  isOwner,
+  countOwners,
+  type RingState,
+  stateAfterMovement,
+} from './ring-state';
 
 /** A node that cannot be added or removed, and the reason. */
-export interface Refused {
+export interface RejectedChange {
   readonly member: Address;
-  readonly reason: Refusal;
+  readonly reason: RingRejectionReason;
 }
 
-export interface Outcome {
+export interface ChangeQueueResult {
   /** Identical to the input state if nothing changed. */
   readonly state: RingState;
-  readonly refused: readonly Refused[];
+  readonly refused: readonly RejectedChange[];
 }
 
-export class Moves {
+export class ChangeQueue {
   /**
    * @param replicas the replication factor, which is also the minimum number of owners
    * @param fits whether a state is small enough to send and persist
@@ -30,56 +36,56 @@ export class Moves {
     private readonly fits: (state: RingState) => boolean,
   ) {}
 
-  afterCommand(state: RingState, command: RingCommand): Outcome {
+  applyCommand(state: RingState, command: RingCommand): ChangeQueueResult {
     const { kind, member } = command;
     if (state.moving.includes(member)) {
       const isOpposite = isOwner(state, member) !== (kind === 'removeOwner');
-      return isOpposite ? this.without(state, member) : { state, refused: [] };
+      return isOpposite ? this.cancelChange(state, member) : { state, refused: [] };
     }
-    const refused = this.refusalOf(state, command);
+    const refused = this.validateCommand(state, command);
     if (refused !== undefined) return { state, refused: [refused] };
-    const next = withCommand(readmitted(state, member), command);
+    const next = enqueueCommand(readmitNode(state, member), command);
     if (this.fits(next)) return { state: next, refused: [] };
     return { state, refused: [{ member, reason: 'the ring would not fit a message' }] };
   }
 
   /** Cancels a member's queued change, and rejects any other queued changes that depended on it. */
-  without(state: RingState, member: Address): Outcome {
+  cancelChange(state: RingState, member: Address): ChangeQueueResult {
     const others = state.moving.filter((each) => each !== member);
-    const none: Outcome = { state: { ...state, moving: [], replacing: [] }, refused: [] };
+    const none: ChangeQueueResult = { state: { ...state, moving: [], replacing: [] }, refused: [] };
     return others.reduce((before, each) => {
-      const { state: next, refused } = this.afterCommand(before.state, commandFor(state, each));
+      const { state: next, refused } = this.applyCommand(before.state, commandFor(state, each));
       return { state: next, refused: [...before.refused, ...refused] };
     }, none);
   }
 
   /** Validates a command against the ring that results once all queued changes have completed. */
-  private refusalOf(state: RingState, command: RingCommand): Refused | undefined {
+  private validateCommand(state: RingState, command: RingCommand): RejectedChange | undefined {
     const { kind, member } = command;
-    const last = lastOf(state);
+    const last = finalState(state);
     if (forcedLeavers(state).length > 0 || state.replacing.some(({ of }) => of === member)) {
       return { member, reason: 'a movement is under way' };
     }
     if (kind !== 'removeOwner' && isOwner(last, member)) {
       return { member, reason: 'it is on the ring' };
     }
-    const goes = kind === 'replaceOwner' ? command.replaced : member;
-    if (kind !== 'addOwner' && !isOwner(last, goes)) {
-      return { member: goes, reason: 'it is not on the ring' };
+    const leaving = kind === 'replaceOwner' ? command.replaced : member;
+    if (kind !== 'addOwner' && !isOwner(last, leaving)) {
+      return { member: leaving, reason: 'it is not on the ring' };
     }
-    const isTooFew = kind === 'removeOwner' && ownersIn(last) <= this.replicas;
+    const isTooFew = kind === 'removeOwner' && countOwners(last) <= this.replicas;
     return isTooFew ? { member, reason: 'too few owners would be left' } : undefined;
   }
 }
 
 /** A force-removed node that is added again becomes an ordinary joining node. */
-function readmitted(state: RingState, member: Address): RingState {
+function readmitNode(state: RingState, member: Address): RingState {
   if (state.forced === undefined) return state;
   const removed = state.forced.removed.filter((node) => node !== member);
   return { ...state, forced: { ...state.forced, removed } };
 }
 
-function withCommand(state: RingState, command: RingCommand): RingState {
+function enqueueCommand(state: RingState, command: RingCommand): RingState {
   const { member } = command;
   const moving = [...state.moving, member];
   if (command.kind !== 'replaceOwner') return { ...state, moving };
@@ -96,6 +102,6 @@ function commandFor(state: RingState, member: Address): RingCommand {
 }
 
 /** The state after all queued movements have completed. */
-function lastOf(state: RingState): RingState {
-  return state.moving.length === 0 ? state : lastOf(stateAfter(state));
+function finalState(state: RingState): RingState {
+  return state.moving.length === 0 ? state : finalState(stateAfterMovement(state));
 }

@@ -27,7 +27,7 @@ export function murmur3(text: string, seed = 0): number {
   }
   // The loop above avoids an allocation but is valid only for ASCII, which covers most keys.
   if (units > 0x7f) return murmur3OfBytes(utf8Bytes(text), seed);
-  return finish(hash ^ scramble(rest) ^ length);
+  return fmix32(hash ^ scramble(rest) ^ length);
 }
 
 /** Hashes bytes to an unsigned 32-bit integer. */
@@ -37,7 +37,7 @@ export function murmur3OfBytes(bytes: ArrayLike<number>, seed = 0): number {
   let hash = seed | 0;
   for (let i = 0; i < whole; i += 4) hash = mix(hash, load(bytes, i, 4));
   hash ^= scramble(load(bytes, whole, length - whole));
-  return finish(hash ^ length);
+  return fmix32(hash ^ length);
 }
 
 /** Mixes one 4-byte block into the hash. */
@@ -59,7 +59,7 @@ function scramble(word: number): number {
 }
 
 /** The finalizer (fmix32), which makes every output bit depend on every input bit. */
-export function finish(hash: number): number {
+export function fmix32(hash: number): number {
   let word = hash;
   word = Math.imul(word ^ (word >>> 16), 0x85ebca6b);
   word = Math.imul(word ^ (word >>> 13), 0xc2b2ae35);

@@ -6,18 +6,18 @@
 import type { Address } from '../address';
 import type { RingChangedEvent } from './ring-events';
 import { ringOf } from './ring-of';
-import type { RingSpace } from './ring-space';
+import type { TokenSpace } from './ring-space';
 import { ownersOf, ringOfOwners } from './ring-state';
 import type { TokenRing } from './token-ring';
 
 /** A cluster's token space and initial owners. */
 export interface RingPlan {
-  readonly space: RingSpace;
+  readonly space: TokenSpace;
   /** Undefined under the `auto` policy, where every running node is an owner. */
   readonly owners: readonly Address[] | undefined;
 }
 
-export class NewestRing {
+export class ObservedRing {
   private ring: TokenRing;
   private readonly initial: TokenRing;
   private epoch = 1;
@@ -30,7 +30,7 @@ export class NewestRing {
   }
 
   get current(): TokenRing {
-    this.bringUp();
+    this.applyRunningNodes();
     return this.ring;
   }
 
@@ -49,7 +49,7 @@ export class NewestRing {
     return true;
   }
 
-  private bringUp(): void {
+  private applyRunningNodes(): void {
     if (this.up === undefined) return;
     const up = new Set(this.up);
     this.up = undefined;
@@ -57,6 +57,6 @@ export class NewestRing {
     const left = ring.owners.map(({ address }) => address).filter((address) => !up.has(address));
     for (const { address } of ring.owners) up.delete(address);
     const joined = Array.from(up, (address) => ({ address, incarnation: 0 }));
-    this.ring = ring.changed({ joined, left });
+    this.ring = ring.withChanges({ joined, left });
   }
 }

@@ -30,11 +30,11 @@ import type { RingFacts } from './diagnosis';
 import { HealthReports } from './health-reports';
 import { ForceRequests } from './force-requests';
 import { Movement } from './movement';
-import { Moves, type Outcome, type Refused } from './moves';
+import { ChangeQueue, type ChangeQueueResult, type RejectedChange } from './moves';
 import { RingConsensus } from './ring-consensus';
 import type { RingEvent } from './ring-events';
 import {
-  type Condition,
+  type RingCondition,
   type ForceCommand,
   type RingCommand,
   type RingMessage,
@@ -53,11 +53,11 @@ import {
   joiningNode,
   ringOfOwners,
   type RingState,
-  stateAfter,
+  stateAfterMovement,
   votersOf,
 } from './ring-state';
 import { changesIn, type RingStatus } from './ring-status';
-import { type KeptRing, nameOf, namedState } from './ring-text';
+import { type PersistedRing, encodeVersionName, decodeVersionName } from './ring-text';
 import { RingVersion } from './ring-version';
 import type { Owner, TokenRing } from './token-ring';
 
@@ -76,7 +76,7 @@ export interface OperatorOptions {
   /** Enables health reports and `facts`. */
   readonly store?: DiagnosedStore | undefined;
   /** Writes the ring state to disk and reports success to `then`. Writes must complete in order. */
-  keep(ring: KeptRing, then: (isKept: boolean) => void): void;
+  persist(ring: PersistedRing, then: (isDurable: boolean) => void): void;
 }
 
 /** What diagnosis needs to know about this node's store. */
@@ -93,14 +93,14 @@ const RING_RETRY: TimerKind = { name: 'ringRetry', layer: 'store' };
  * Retry periods that a joining node may be down before its join is canceled. At 200 ms per period
  * this is 30 s, as in Cassandra.
  */
-const LOOKS_MAX = 150;
+const JOINER_DOWN_PERIODS_MAX = 150;
 /** Upper bound on the bytes that a Paxos message adds to the state it carries. */
 const HEADER_BYTES = 100;
 /** A WAL record must fit two states (decided and accepted), at up to two bytes per encoded byte. */
 const STATE_BYTES_MAX = 15_000;
 
 /** A state that this node proposes for the next epoch. */
-interface Wanted extends Outcome {
+interface PlannedState extends ChangeQueueResult {
   /** Whether the state implements the first queued command. */
   readonly isCommand: boolean;
 }
@@ -113,9 +113,9 @@ export class OperatorRing implements RingPolicy {
    */
   private state: RingState;
   /** The state that `version` was built from. Never newer than `state`. */
-  private shown: RingState;
+  private published: RingState;
   private readonly consensus: RingConsensus;
-  private readonly moves: Moves;
+  private readonly changeQueue: ChangeQueue;
   private readonly force: ForceRequests;
   private readonly health: HealthReports | undefined;
   /** The newest known incarnation of each member that has restarted. */
@@ -126,15 +126,15 @@ export class OperatorRing implements RingPolicy {
   /**
    * This node's proposal for epoch `consensus.newest.epoch + 1`. Cleared when any state is decided.
    */
-  private proposed: Wanted | undefined;
+  private proposed: PlannedState | undefined;
   private movement: Movement | undefined;
   /** Start epoch of the latest movement for which this node has finished streaming. */
   private streamedSince = 0;
   /** A restarted member that receives the next gossip message. */
-  private returned: Address | undefined;
-  private isAwake = false;
+  private restarted: Address | undefined;
+  private isRetryTimerSet = false;
   /** Consecutive retry periods in which the joining node was down. */
-  private looksWithout = 0;
+  private joinerDownPeriods = 0;
   private isRecovered = false;
 
   constructor(
@@ -144,19 +144,19 @@ export class OperatorRing implements RingPolicy {
   ) {
     const first = firstState(options.initial);
     this.state = first;
-    this.shown = first;
+    this.published = first;
     this.version = this.versionOf(first);
-    this.moves = new Moves(options.replicas, (state) => this.fits(state));
+    this.changeQueue = new ChangeQueue(options.replicas, (state) => this.fits(state));
     this.consensus = new RingConsensus(host, first, {
-      keep: (ring, then) => {
-        options.keep(ring, then);
+      persist: (ring, then) => {
+        options.persist(ring, then);
       },
       decided: (state) => {
         this.onDecided(state);
       },
       stored: (state) => {
         this.state = state;
-        this.change();
+        this.schedulePublish();
       },
     });
     this.force = new ForceRequests(host, this.consensus, options);
@@ -170,13 +170,13 @@ export class OperatorRing implements RingPolicy {
 
   status(): RingStatus {
     const { newest } = this.consensus;
-    const [change, ...next] = changesIn(newest);
+    const [schedulePublish, ...next] = changesIn(newest);
     const { movement } = this;
     return {
       epoch: newest.epoch,
       owners: [...addressesIn(newest.owners)].map(nodeName),
-      movement: change && {
-        ...change,
+      movement: schedulePublish && {
+        ...schedulePublish,
         ready: (movement?.ready ?? []).map(nodeName),
         awaited: (movement?.awaited ?? []).map(nodeName),
       },
@@ -190,7 +190,7 @@ export class OperatorRing implements RingPolicy {
     return (
       store && {
         state,
-        ring: state === this.shown ? this.version.current : ringOfOwners(initial, state),
+        ring: state === this.published ? this.version.current : ringOfOwners(initial, state),
         replicas,
         readQuorum: store.readQuorum,
         writeQuorum: store.writeQuorum,
@@ -205,23 +205,24 @@ export class OperatorRing implements RingPolicy {
     return this.consensus.hasVote;
   }
 
-  named(name: string): RingVersion | undefined {
-    const state = namedState(name);
+  versionNamed(name: string): RingVersion | undefined {
+    const state = decodeVersionName(name);
     return state && this.versionOf(state);
   }
 
   joined(member: Address, incarnation: number): void {
     const known = this.incarnations.get(member) ?? 0;
-    const isNews = incarnation > known;
-    if (isNews) this.incarnations.set(member, incarnation);
-    if (member !== this.host.self && isNews) {
+    const isNewer = incarnation > known;
+    if (isNewer) this.incarnations.set(member, incarnation);
+    if (member !== this.host.self && isNewer) {
       this.movement?.onReturn(member);
-      this.returned = member;
+      this.restarted = member;
     }
     // Force-removed nodes that return together can form a quorum of the old ring until they learn the new one.
-    if (isForceRemoved(this.consensus.newest, member)) this.consensus.tell(member);
+    if (isForceRemoved(this.consensus.newest, member)) this.consensus.sendState(member);
     this.health?.broadcast();
-    if (member === this.host.self || (isNews && this.version.hasOwner(member))) this.change();
+    if (member === this.host.self || (isNewer && this.version.hasOwner(member)))
+      this.schedulePublish();
   }
 
   /** Failures never change ownership. */
@@ -229,31 +230,32 @@ export class OperatorRing implements RingPolicy {
     return;
   }
 
-  recovered(kept: KeptRing | undefined, hasForgotten: boolean): void {
+  recovered(persisted: PersistedRing | undefined, hasLostState: boolean): void {
     this.isRecovered = true;
-    this.consensus.recover(kept, hasForgotten);
-    if (kept !== undefined) {
-      this.state = kept.state;
-      this.follow(kept.state);
-      this.show();
+    this.consensus.recover(persisted, hasLostState);
+    if (persisted !== undefined) {
+      this.state = persisted.state;
+      this.trackMovement(persisted.state);
+      this.publishVersion();
     }
-    if (kept !== undefined || hasForgotten || this.health !== undefined) this.wake();
+    if (persisted !== undefined || hasLostState || this.health !== undefined)
+      this.startRetryTimer();
     this.proposeNext();
   }
 
   onRingChange(): void {
     this.hasChanged = false;
-    this.show();
+    this.publishVersion();
   }
 
-  streamed(name: string): void {
+  onStreamingDone(name: string): void {
     if (name !== this.version.name || this.version.next === undefined) return;
-    this.streamedSince = this.shown.since;
+    this.streamedSince = this.published.since;
     this.reportStreamed();
   }
 
-  compareWith(node: Address): void {
-    this.consensus.tell(node);
+  syncWith(node: Address): void {
+    this.consensus.sendState(node);
   }
 
   onMessage(from: Address, received: Message): boolean {
@@ -295,9 +297,9 @@ export class OperatorRing implements RingPolicy {
     this.health?.onRetry();
     this.consensus.onRetry();
     this.reportStreamed();
-    this.lookForNewcomer();
+    this.checkJoiningNode();
     this.proposeNext();
-    this.tellOneMore();
+    this.gossipState();
     return true;
   }
 
@@ -306,14 +308,14 @@ export class OperatorRing implements RingPolicy {
     switch (command.kind) {
       case 'forceRemove':
         this.force.begin(command.members);
-        this.wake();
+        this.startRetryTimer();
         this.proposeNext();
         return true;
       case 'addOwner':
       case 'removeOwner':
       case 'replaceOwner':
         this.commands.push(command);
-        this.wake();
+        this.startRetryTimer();
         this.proposeNext();
         return true;
       default:
@@ -322,29 +324,29 @@ export class OperatorRing implements RingPolicy {
   }
 
   /** Builds a ring version from the newest durable state and publishes it. */
-  private show(): void {
-    const { shown, state } = this;
-    this.version = shown === state ? this.renewed() : this.versionOf(state);
-    this.shown = state;
-    if (!isSameRing(shown, state)) this.recordState();
+  private publishVersion(): void {
+    const { published, state } = this;
+    this.version = published === state ? this.refreshIncarnations() : this.versionOf(state);
+    this.published = state;
+    if (!isSameRing(published, state)) this.recordState();
     this.onVersion(this.version);
     this.health?.broadcast();
   }
 
-  private conditions(): Condition[] {
+  private conditions(): RingCondition[] {
     const { isRebuilding, memory } = this.options.store!.status();
-    const conditions: Condition[] = [];
-    if (this.consensus.isForgetful) conditions.push('noVote');
+    const conditions: RingCondition[] = [];
+    if (this.consensus.hasLostVotes) conditions.push('noVote');
     if (isRebuilding) conditions.push('rebuilding');
-    if (this.consensus.isRefused) conditions.push('diskFull');
+    if (this.consensus.hasWriteFailed) conditions.push('diskFull');
     if (memory.usedBytes >= (memory.maxBytes ?? Infinity)) conditions.push('memoryFull');
     return conditions;
   }
 
   /** Starts tracking the state's movement, unless it is already being tracked. */
-  private follow(state: RingState): void {
+  private trackMovement(state: RingState): void {
     if (this.movement?.since === state.since) return;
-    this.looksWithout = 0;
+    this.joinerDownPeriods = 0;
     const { initial, replicas } = this.options;
     this.movement = isMoving(state) ? new Movement(state, initial, replicas) : undefined;
   }
@@ -352,11 +354,11 @@ export class OperatorRing implements RingPolicy {
   private onDecided(state: RingState): void {
     const { proposed } = this;
     this.proposed = undefined;
-    this.follow(state);
-    this.wake();
+    this.trackMovement(state);
+    this.startRetryTimer();
     const { epoch, coordinator, boot } = proposed?.state ?? {};
     if (epoch === state.epoch && coordinator === state.coordinator && boot === state.boot) {
-      this.refuse(proposed!.refused);
+      this.recordRejections(proposed!.refused);
       if (proposed!.isCommand) {
         invariant(this.commands.length > 0, 'a command stays queued until it is decided');
         this.commands.shift();
@@ -374,39 +376,42 @@ export class OperatorRing implements RingPolicy {
       this.consensus.propose(this.proposed.state);
       return;
     }
-    const wanted = this.wanted();
-    if (wanted === undefined) return;
-    const state = this.successor(wanted.state);
-    this.proposed = { ...wanted, state };
+    const planned = this.planNextState();
+    if (planned === undefined) return;
+    const state = this.successor(planned.state);
+    this.proposed = { ...planned, state };
     this.consensus.propose(state);
   }
 
   /** Returns the state that this node should propose next, if any. */
-  private wanted(): Wanted | undefined {
-    const { newest, isForgetful } = this.consensus;
+  private planNextState(): PlannedState | undefined {
+    const { newest, hasLostVotes } = this.consensus;
     const unchanged = { state: newest, refused: [], isCommand: false };
-    if (isForgetful) return unchanged;
-    const commanded = this.commanded();
-    if (commanded !== undefined) return { ...commanded, isCommand: true };
+    if (hasLostVotes) return unchanged;
+    const applied = this.applyNextCommand();
+    if (applied !== undefined) return { ...applied, isCommand: true };
     const { movement } = this;
     if (movement === undefined) return undefined;
-    if (movement.isDone) return { ...unchanged, state: stateAfter(newest) };
-    if (this.looksWithout < LOOKS_MAX) return undefined;
+    if (movement.isDone) return { ...unchanged, state: stateAfterMovement(newest) };
+    if (this.joinerDownPeriods < JOINER_DOWN_PERIODS_MAX) return undefined;
     const member = newest.moving[0]!;
-    const { state, refused } = this.moves.without(newest, member);
+    const { state, refused } = this.changeQueue.cancelChange(newest, member);
     const reason = 'it was down for too long';
     return { state, refused: [{ member, reason }, ...refused], isCommand: false };
   }
 
   /** Returns the result of the first command that changes the state, discarding those before it. */
-  private commanded(): Outcome | undefined {
+  private applyNextCommand(): ChangeQueueResult | undefined {
     const { newest } = this.consensus;
     for (let [command] = this.commands; command !== undefined; [command] = this.commands) {
-      const { state, refused } = this.moves.afterCommand(newest, command);
+      const { state, refused } = this.changeQueue.applyCommand(newest, command);
       if (state !== newest) {
-        return { state: this.options.pending === 'none' ? stateAfter(state) : state, refused };
+        return {
+          state: this.options.pending === 'none' ? stateAfterMovement(state) : state,
+          refused,
+        };
       }
-      this.refuse(refused);
+      this.recordRejections(refused);
       this.commands.shift();
     }
     return undefined;
@@ -425,7 +430,7 @@ export class OperatorRing implements RingPolicy {
     return bytes <= Math.min(this.host.maxMessageBytes, STATE_BYTES_MAX);
   }
 
-  private refuse(refused: readonly Refused[]): void {
+  private recordRejections(refused: readonly RejectedChange[]): void {
     for (const { member, reason } of refused) this.record({ kind: 'moveRefused', member, reason });
   }
 
@@ -435,14 +440,14 @@ export class OperatorRing implements RingPolicy {
       this.proposeNext();
     } else {
       // The two nodes disagree about the movement. Exchanging states updates whichever is behind.
-      this.consensus.tell(from);
+      this.consensus.sendState(from);
     }
   }
 
   /** Notifies the leader if this node has finished streaming for the active movement. */
   private reportStreamed(): void {
-    const { since } = this.shown;
-    if (!isMoving(this.shown) || this.streamedSince !== since) return;
+    const { since } = this.published;
+    if (!isMoving(this.published) || this.streamedSince !== since) return;
     const leader = this.leader();
     if (leader === this.host.self) this.onStreamed(leader, since);
     else if (leader !== undefined) {
@@ -464,34 +469,35 @@ export class OperatorRing implements RingPolicy {
    * Counts how long the joining node has been down. Only a leader that sees a majority of the
    * owners counts.
    */
-  private lookForNewcomer(): void {
+  private checkJoiningNode(): void {
     const { newest } = this.consensus;
     const { isUp } = this.options;
     const member = joiningNode(newest);
     const isMissing = member !== undefined && !isUp(member);
     const isLeader = isMissing && this.leader() === this.host.self;
     const voters = isLeader ? votersOf(newest) : [];
-    this.looksWithout = 2 * voters.filter(isUp).length > voters.length ? this.looksWithout + 1 : 0;
+    this.joinerDownPeriods =
+      2 * voters.filter(isUp).length > voters.length ? this.joinerDownPeriods + 1 : 0;
   }
 
   /** Sends the newest state to a recently restarted member, or else to a random one. */
-  private tellOneMore(): void {
+  private gossipState(): void {
     if (this.consensus.newest.epoch === 1) return;
     const { self } = this.host;
     const others = Array.from(this.options.members()).filter((member) => member !== self);
     if (others.length === 0) return;
-    this.consensus.tell(this.returned ?? others[this.host.random.below(others.length)]!);
-    this.returned = undefined;
+    this.consensus.sendState(this.restarted ?? others[this.host.random.below(others.length)]!);
+    this.restarted = undefined;
   }
 
-  private wake(): void {
-    if (!this.isAwake) this.host.setTimer(this.options.retryTicks, RING_RETRY);
-    this.isAwake = true;
+  private startRetryTimer(): void {
+    if (!this.isRetryTimerSet) this.host.setTimer(this.options.retryTicks, RING_RETRY);
+    this.isRetryTimerSet = true;
   }
 
   private recordState(): void {
-    const { epoch, coordinator, boot, moving, replacing } = this.shown;
-    const { added, taken, places } = differenceFrom(this.options.initial, this.shown);
+    const { epoch, coordinator, boot, moving, replacing } = this.published;
+    const { added, taken, places } = differenceFrom(this.options.initial, this.published);
     this.record({
       kind: 'ringChanged',
       epoch,
@@ -501,7 +507,7 @@ export class OperatorRing implements RingPolicy {
       added,
       taken,
       places,
-      moving: [...forcedLeavers(this.shown), ...moving],
+      moving: [...forcedLeavers(this.published), ...moving],
       replacing,
     });
   }
@@ -510,18 +516,18 @@ export class OperatorRing implements RingPolicy {
     this.host.record(event);
   }
 
-  private change(): void {
+  private schedulePublish(): void {
     if (!this.hasChanged) this.host.setTimer(0, RING_CHANGE);
     this.hasChanged = true;
   }
 
   private versionOf(state: RingState): RingVersion {
-    const next = isMoving(state) ? this.ringOf(stateAfter(state)) : undefined;
+    const next = isMoving(state) ? this.ringOf(stateAfterMovement(state)) : undefined;
     return new RingVersion(
       state.epoch,
       this.ringOf(state),
       next,
-      nameOf(state),
+      encodeVersionName(state),
       state.forced?.removed,
     );
   }
@@ -531,10 +537,16 @@ export class OperatorRing implements RingPolicy {
   }
 
   /** Returns the current version, updated with the latest known incarnations. */
-  private renewed(): RingVersion {
+  private refreshIncarnations(): RingVersion {
     const { epoch, current, next, name, forceRemoved } = this.version;
-    const renewed = this.withIncarnations(current);
-    return new RingVersion(epoch, renewed, next && this.withIncarnations(next), name, forceRemoved);
+    const refreshed = this.withIncarnations(current);
+    return new RingVersion(
+      epoch,
+      refreshed,
+      next && this.withIncarnations(next),
+      name,
+      forceRemoved,
+    );
   }
 
   private withIncarnations(ring: TokenRing): TokenRing {
@@ -543,6 +555,6 @@ export class OperatorRing implements RingPolicy {
       const owner = ring.ownerOf(address);
       if (owner !== undefined) joined.push({ ...owner, incarnation });
     }
-    return ring.changed({ joined });
+    return ring.withChanges({ joined });
   }
 }

@@ -14,7 +14,7 @@
 import type { Address } from '../address';
 import type { Host } from '../host';
 import { invariant } from '../invariant';
-import { type Arc, mergeArcs } from './arcs';
+import { type TokenRange, mergeRanges } from './arcs';
 import { instanceOf } from './forced-change';
 import {
   afterAccept,
@@ -35,11 +35,11 @@ import {
   type RingState,
   votersOf,
 } from './ring-state';
-import type { KeptRing } from './ring-text';
+import type { PersistedRing } from './ring-text';
 
 export interface ConsensusOptions {
   /** Writes the ring state to disk and reports success to `then`. Writes must complete in order. */
-  keep(ring: KeptRing, then: (isKept: boolean) => void): void;
+  persist(ring: PersistedRing, then: (isDurable: boolean) => void): void;
   /** Called as soon as a newer state is known to be decided. */
   decided(state: RingState): void;
   /** Called when a decided state has become durable. */
@@ -55,7 +55,7 @@ export class RingConsensus {
   /** False while this node may have lost earlier votes. */
   private isVoter = true;
   /** Owners that have reported losing their votes. */
-  private readonly forgetful = new Set<Address>();
+  private readonly votelessOwners = new Set<Address>();
   private proposer: Proposer<RingState> | undefined;
   /** The nodes that `proposer` removes by force. Defined only while `proposer` is a forced one. */
   private forcing: readonly Address[] | undefined;
@@ -67,12 +67,12 @@ export class RingConsensus {
    * Consecutive preemptions, which set the backoff exponent, and the retry periods left to back
    * off.
    */
-  private overtaken = 0;
-  private pause = 0;
+  private preemptions = 0;
+  private backoffPeriods = 0;
   /** The latest state known to be durable. Its epoch never exceeds `newest.epoch`. */
-  private kept: KeptRing;
+  private persisted: PersistedRing;
   /** Whether the latest disk write failed and must be retried. */
-  isRefused = false;
+  hasWriteFailed = false;
 
   /** @param newest the newest state known to be decided; its epoch never decreases */
   constructor(
@@ -80,17 +80,17 @@ export class RingConsensus {
     public newest: RingState,
     private readonly options: ConsensusOptions,
   ) {
-    this.kept = { state: newest, vote: NO_VOTE, isVoter: true };
+    this.persisted = { state: newest, vote: NO_VOTE, isVoter: true };
   }
 
   /** Whether this node is an owner that may have lost its votes. */
-  get isForgetful(): boolean {
+  get hasLostVotes(): boolean {
     return !this.isVoter && this.isAcceptor;
   }
 
   /** False for an owner whose right to vote is not durable yet. */
   get hasVote(): boolean {
-    return this.kept.isVoter || !this.isAcceptor;
+    return this.persisted.isVoter || !this.isAcceptor;
   }
 
   private get isAcceptor(): boolean {
@@ -98,22 +98,22 @@ export class RingConsensus {
   }
 
   /** Whether this node must not vote. */
-  private get isSilent(): boolean {
-    const { host, newest, forgetful } = this;
-    if (!this.isForgetful) return false;
+  private get mustAbstain(): boolean {
+    const { host, newest, votelessOwners } = this;
+    if (!this.hasLostVotes) return false;
     const others = votersOf(newest).filter((owner) => owner !== host.self);
-    return others.some((owner) => !forgetful.has(owner));
+    return others.some((owner) => !votelessOwners.has(owner));
   }
 
   /**
    * Restores the state persisted by an earlier boot.
    * @param hasLostState whether the storage may have lost data
    */
-  recover(kept: KeptRing | undefined, hasForgotten: boolean): void {
-    this.kept = kept ?? { state: this.newest, vote: NO_VOTE, isVoter: !hasForgotten };
-    this.newest = this.kept.state;
-    this.vote = this.kept.vote;
-    this.isVoter = this.kept.isVoter;
+  recover(persisted: PersistedRing | undefined, hasLostState: boolean): void {
+    this.persisted = persisted ?? { state: this.newest, vote: NO_VOTE, isVoter: !hasLostState };
+    this.newest = this.persisted.state;
+    this.vote = this.persisted.vote;
+    this.isVoter = this.persisted.isVoter;
   }
 
   /**
@@ -123,7 +123,7 @@ export class RingConsensus {
    */
   propose(value: RingState): void {
     invariant(value.epoch === this.newest.epoch + 1, 'a proposal is for the next ring epoch');
-    if (this.proposer === undefined) this.begin(value);
+    if (this.proposer === undefined) this.startBallot(value);
   }
 
   get isProposing(): boolean {
@@ -139,7 +139,7 @@ export class RingConsensus {
     this.withdraw();
     this.forcing = members;
     this.round = Math.max(this.round, this.vote.promised.round);
-    this.begin(value);
+    this.startBallot(value);
   }
 
   get isForcing(): boolean {
@@ -155,8 +155,8 @@ export class RingConsensus {
     this.proposer = undefined;
     this.forcing = undefined;
     this.hasSentAccept = false;
-    this.overtaken = 0;
-    this.pause = 0;
+    this.preemptions = 0;
+    this.backoffPeriods = 0;
   }
 
   /**
@@ -168,7 +168,7 @@ export class RingConsensus {
   }
 
   /** Sends the newest state to a node, which responds with its own if that is newer. */
-  tell(node: Address): void {
+  sendState(node: Address): void {
     this.send(node, { kind: 'ringState', ...this.newest });
   }
 
@@ -177,7 +177,7 @@ export class RingConsensus {
       case 'ringState': {
         const { kind: _, ...state } = message;
         if (state.epoch > this.newest.epoch) this.learn(state);
-        else if (state.epoch < this.newest.epoch) this.tell(from);
+        else if (state.epoch < this.newest.epoch) this.sendState(from);
         break;
       }
       case 'ringPrepare':
@@ -192,13 +192,13 @@ export class RingConsensus {
         this.onAccept(from, message.ballot, message.value);
         break;
       case 'ringPromise':
-        if (this.isOwn(message)) this.onPromise(from, message.accepted);
+        if (this.isCurrentBallot(message)) this.onPromise(from, message.accepted);
         break;
       case 'ringAccepted':
-        if (this.isOwn(message)) this.onAccepted(from);
+        if (this.isCurrentBallot(message)) this.onAccepted(from);
         break;
       case 'ringRejected':
-        if (this.isOwn(message)) this.onRejected(message.promised);
+        if (this.isCurrentBallot(message)) this.onRejected(message.promised);
         break;
       case 'ringForgotten':
         this.onForgotten(from);
@@ -207,28 +207,28 @@ export class RingConsensus {
 
   /** Retries a failed disk write and resends unanswered requests. */
   onRetry(): void {
-    if (this.isRefused) this.store(() => undefined);
+    if (this.hasWriteFailed) this.persistState(() => undefined);
     if (this.proposer === undefined) return;
-    if (this.pause === 0) this.ask();
-    else if (--this.pause === 0) this.begin(this.proposer.value);
+    if (this.backoffPeriods === 0) this.sendRequests();
+    else if (--this.backoffPeriods === 0) this.startBallot(this.proposer.value);
   }
 
-  private begin(value: RingState): void {
+  private startBallot(value: RingState): void {
     const { self, boot } = this.host;
-    const { newest, forcing, isSilent } = this;
+    const { newest, forcing, mustAbstain } = this;
     const ballot = { round: ++this.round, proposer: self, boot };
     if (forcing === undefined) {
-      const voters = votersOf(newest).filter((owner) => owner !== self || !isSilent);
+      const voters = votersOf(newest).filter((owner) => owner !== self || !mustAbstain);
       this.proposer = new Proposer(ballot, value, voters);
     } else {
       const survivors = participantsOf(newest).filter((node) => !forcing.includes(node));
       this.proposer = new Proposer(ballot, value, survivors, survivors.length);
     }
-    this.ask();
+    this.sendRequests();
   }
 
   /** Sends the current phase's request to every acceptor that has not responded. */
-  private ask(): void {
+  private sendRequests(): void {
     const { ballot, proposal, awaited } = this.proposer!;
     const epoch = this.newest.epoch + 1;
     const prepare: PaxosMessage =
@@ -241,12 +241,12 @@ export class RingConsensus {
   }
 
   private onPrepare(from: Address, epoch: number, ballot: Ballot): void {
-    if (!this.isToVote(from, epoch)) return;
+    if (!this.checkCanVote(from, epoch)) return;
     const vote = afterPrepare(this.vote, ballot);
     if (vote === undefined) this.reject(from, epoch, ballot);
     else {
       const { accepted } = vote;
-      this.cast(vote, () => {
+      this.castVote(vote, () => {
         this.send(from, { kind: 'ringPromise', epoch, ballot, accepted });
       });
     }
@@ -254,37 +254,37 @@ export class RingConsensus {
 
   private onAccept(from: Address, ballot: Ballot, value: RingState): void {
     const epoch = instanceOf(value);
-    if (!this.isToVote(from, epoch)) return;
+    if (!this.checkCanVote(from, epoch)) return;
     const vote = afterAccept(this.vote, { ballot, value });
     if (vote === undefined) this.reject(from, epoch, ballot);
     else {
-      this.cast(vote, () => {
+      this.castVote(vote, () => {
         this.send(from, { kind: 'ringAccepted', epoch, ballot });
       });
     }
   }
 
   /** Whether this node may vote on an epoch. If not, notifies the proposer of the reason. */
-  private isToVote(from: Address, epoch: number): boolean {
+  private checkCanVote(from: Address, epoch: number): boolean {
     if (epoch !== this.newest.epoch + 1) {
       // One of the two nodes has missed a decision.
-      this.tell(from);
+      this.sendState(from);
       return false;
     }
     if (!this.isVoter) this.send(from, { kind: 'ringForgotten' });
-    return !this.isSilent;
+    return !this.mustAbstain;
   }
 
   /** @param then sends the response; called only once the vote is durable */
-  private cast(vote: Vote<RingState>, then: () => void): void {
+  private castVote(vote: Vote<RingState>, then: () => void): void {
     invariant(
       compareBallots(vote.promised, this.vote.promised) >= 0,
       'the promised ballot never decreases',
     );
     if (!isSameVote(vote, this.vote)) {
       this.vote = vote;
-      this.store(then);
-    } else if (this.kept.vote === this.vote) then();
+      this.persistState(then);
+    } else if (this.persisted.vote === this.vote) then();
   }
 
   private reject(from: Address, epoch: number, ballot: Ballot): void {
@@ -292,7 +292,13 @@ export class RingConsensus {
   }
 
   /** Whether a response belongs to this node's current ballot. */
-  private isOwn({ epoch, ballot }: { readonly epoch: number; readonly ballot: Ballot }): boolean {
+  private isCurrentBallot({
+    epoch,
+    ballot,
+  }: {
+    readonly epoch: number;
+    readonly ballot: Ballot;
+  }): boolean {
     const own = this.proposer?.ballot;
     const isBallot = own?.round === ballot.round && own.boot === ballot.boot;
     return isBallot && epoch === this.newest.epoch + 1;
@@ -301,59 +307,60 @@ export class RingConsensus {
   private onPromise(from: Address, accepted: Vote<RingState>['accepted']): void {
     if (!this.proposer!.onPromise(from, accepted)) return;
     this.hasSentAccept = true;
-    this.ask();
+    this.sendRequests();
   }
 
   private onAccepted(from: Address): void {
     const { proposer, newest } = this;
     if (!proposer!.onAccepted(from)) return;
     const { value } = proposer!.proposal!;
-    const coming = value.moving.slice(0, 1).map((node) => ({ first: node, last: node }));
-    this.learn(value, mergeArcs([...newest.owners, ...value.owners, ...coming]));
+    const joining = value.moving.slice(0, 1).map((node) => ({ first: node, last: node }));
+    this.learn(value, mergeRanges([...newest.owners, ...value.owners, ...joining]));
   }
 
   private onForgotten(from: Address): void {
-    const wasSilent = this.isSilent;
-    this.forgetful.add(from);
-    const mayVote = !this.isSilent;
-    if (this.proposer !== undefined && wasSilent && mayVote) this.begin(this.proposer.value);
+    const wasAbstaining = this.mustAbstain;
+    this.votelessOwners.add(from);
+    const mayVote = !this.mustAbstain;
+    if (this.proposer !== undefined && wasAbstaining && mayVote)
+      this.startBallot(this.proposer.value);
   }
 
   /** Backs off exponentially, with jitter, so that dueling proposers do not livelock. */
   private onRejected({ round }: Ballot): void {
     this.round = Math.max(this.round, round);
-    if (this.pause > 0) return;
-    this.overtaken = Math.min(this.overtaken + 1, 8);
-    this.pause = 1 + this.host.random.below(1 << this.overtaken);
+    if (this.backoffPeriods > 0) return;
+    this.preemptions = Math.min(this.preemptions + 1, 8);
+    this.backoffPeriods = 1 + this.host.random.below(1 << this.preemptions);
   }
 
   /**
    * Adopts a newly decided state and starts the next Paxos instance.
    * @param recipients the nodes to notify of the decision
    */
-  private learn(state: RingState, concerned: readonly Arc[] = []): void {
+  private learn(state: RingState, recipients: readonly TokenRange[] = []): void {
     const { self, boot } = this.host;
     this.newest = state;
     this.vote = NO_VOTE;
     this.round = 0;
     this.withdraw();
     if (state.coordinator === self && state.boot === boot) this.isVoter = true;
-    for (const node of addressesIn(concerned)) if (node !== self) this.tell(node);
-    this.store(() => undefined);
+    for (const node of addressesIn(recipients)) if (node !== self) this.sendState(node);
+    this.persistState(() => undefined);
     this.options.decided(state);
   }
 
-  private store(then: () => void): void {
+  private persistState(then: () => void): void {
     const { newest: state, vote, isVoter } = this;
     const ring = { state, vote, isVoter };
-    this.isRefused = false;
-    this.options.keep(ring, (isKept) => {
-      if (!isKept) {
-        this.isRefused = true;
+    this.hasWriteFailed = false;
+    this.options.persist(ring, (isDurable) => {
+      if (!isDurable) {
+        this.hasWriteFailed = true;
         return;
       }
-      const isNewer = state.epoch > this.kept.state.epoch;
-      this.kept = ring;
+      const isNewer = state.epoch > this.persisted.state.epoch;
+      this.persisted = ring;
       if (isNewer) this.options.stored(state);
       then();
     });

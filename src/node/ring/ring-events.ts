@@ -2,12 +2,12 @@
 
 import { address, counter, listOf, oneOf, unsigned } from '../fields';
 import type { Address } from '../address';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 import { COUNT_MAX, places } from './ring-messages';
-import type { Difference, Place } from './ring-state';
+import type { RingDifference, TokenAssignment } from './ring-state';
 
 /** A node switched to a new ring state. Owners are given as a difference from the initial ring. */
-export interface RingChangedEvent extends Difference {
+export interface RingChangedEvent extends RingDifference {
   readonly kind: 'ringChanged';
   readonly epoch: number;
   /** `RingVersion.checksum`. */
@@ -20,11 +20,11 @@ export interface RingChangedEvent extends Difference {
    */
   readonly moving: readonly Address[];
   /** For each joining node that is a replacement, the owner that it replaces. */
-  readonly replacing: readonly Place[];
+  readonly replacing: readonly TokenAssignment[];
 }
 
 /** The reason why a ring change was rejected or canceled. */
-export type Refusal =
+export type RingRejectionReason =
   | 'a movement is under way'
   | 'it is on the ring'
   | 'it is not on the ring'
@@ -43,10 +43,14 @@ export type Refusal =
 export type RingEvent =
   | RingChangedEvent
   /** An operator's command was rejected, or the change that it started was canceled. */
-  | { readonly kind: 'moveRefused'; readonly member: Address; readonly reason: Refusal };
+  | {
+      readonly kind: 'moveRefused';
+      readonly member: Address;
+      readonly reason: RingRejectionReason;
+    };
 
 const addresses = listOf(address, COUNT_MAX);
-const refusals = oneOf<Refusal>(
+const refusals = oneOf<RingRejectionReason>(
   'a movement is under way',
   'it is on the ring',
   'it is not on the ring',
@@ -58,7 +62,7 @@ const refusals = oneOf<Refusal>(
   'it did not agree in time',
 );
 
-export const ringEvents = Catalogue.of<RingEvent>({
+export const ringEvents = Catalog.of<RingEvent>({
   ringChanged: {
     number: 112,
     fields: {

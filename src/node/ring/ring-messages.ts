@@ -2,10 +2,10 @@
 
 import type { Address } from '../address';
 import { address, counter, type Field, listOf, oneOf, optional, struct } from '../fields';
-import { Catalogue } from '../message';
-import { type Arc, positionsIn } from './arcs';
+import { Catalog } from '../message';
+import { type TokenRange, countPositions } from './arcs';
 import type { Ballot, Proposal } from './paxos';
-import type { Forced, Place, RingState } from './ring-state';
+import type { ForcedChange, TokenAssignment, RingState } from './ring-state';
 import { OWNERS_MAX } from './token-ring';
 
 /** An operator's command to add, remove or replace a ring owner. */
@@ -21,12 +21,12 @@ export interface ForceCommand {
 }
 
 const CONDITIONS = ['noVote', 'rebuilding', 'diskFull', 'memoryFull'] as const;
-export type Condition = (typeof CONDITIONS)[number];
+export type RingCondition = (typeof CONDITIONS)[number];
 
 /** The sender's current problems; empty once it has recovered. */
 export interface RingHealth {
   readonly kind: 'ringHealth';
-  readonly conditions: readonly Condition[];
+  readonly conditions: readonly RingCondition[];
 }
 
 /** Phase 1a of a forced change. */
@@ -86,30 +86,30 @@ export type RingMessage =
 /** Maximum list length. In practice the message size limit is reached first. */
 export const COUNT_MAX = 0xffff;
 
-export const places: Field<readonly Place[]> = listOf(
-  struct<Place>({ node: address, of: address }),
+export const places: Field<readonly TokenAssignment[]> = listOf(
+  struct<TokenAssignment>({ node: address, of: address }),
   COUNT_MAX,
 );
 
-const ranges = listOf(struct<Arc>({ first: address, last: address }), COUNT_MAX);
+const ranges = listOf(struct<TokenRange>({ first: address, last: address }), COUNT_MAX);
 /**
  * Address ranges. Receivers expand them into lists, so decoding rejects malformed or oversized
  * ranges.
  */
-const owners: Field<readonly Arc[]> = {
+const owners: Field<readonly TokenRange[]> = {
   ...ranges,
   read: (reader) => {
     const read = ranges.read(reader);
-    const areApart = read.every(({ first }, i) => i === 0 || first > read[i - 1]!.last + 1);
+    const areDisjoint = read.every(({ first }, i) => i === 0 || first > read[i - 1]!.last + 1);
     const areRanges = read.every(({ first, last }) => first <= last);
-    if (!areApart || !areRanges || positionsIn(read) >= OWNERS_MAX) reader.refuse();
+    if (!areDisjoint || !areRanges || countPositions(read) >= OWNERS_MAX) reader.refuse();
     return read;
   },
 };
 
 const members = listOf(address, COUNT_MAX);
 
-export const forced = struct<Forced>({ epoch: counter, removed: members });
+export const forced = struct<ForcedChange>({ epoch: counter, removed: members });
 export const unforcedStateFields = {
   epoch: counter,
   coordinator: address,
@@ -129,7 +129,7 @@ export const proposal = struct<Proposal<RingState>>({
 });
 const ofBallot = { epoch: counter, ballot };
 
-export const ringMessages = Catalogue.of<RingMessage>({
+export const ringMessages = Catalog.of<RingMessage>({
   ringState: { number: 48, fields: stateFields },
   ringStreamed: { number: 50, fields: { epoch: counter } },
   addOwner: { number: 51, fields: { member: address } },

@@ -10,7 +10,7 @@ import type { Message } from '../message';
 import type { RingFacts } from './diagnosis';
 import type { RingSettings } from './ring-settings';
 import type { RingStatus } from './ring-status';
-import type { KeptRing } from './ring-text';
+import type { PersistedRing } from './ring-text';
 import type { RingVersion } from './ring-version';
 import type { TokenRing } from './token-ring';
 
@@ -38,7 +38,7 @@ export interface RingPolicy {
    * Rebuilds a version from a name stored by an earlier boot. Returns undefined for an invalid
    * name.
    */
-  named(name: string): RingVersion | undefined;
+  versionNamed(name: string): RingVersion | undefined;
   /** Called when a member enters the view or restarts with a new incarnation. */
   joined(member: Address, incarnation: number): void;
   /** Called when a member is removed from the view or leaves. */
@@ -48,16 +48,16 @@ export interface RingPolicy {
    * requests.
    * @param hasLostState whether the storage may have lost data
    */
-  recovered(kept: KeptRing | undefined, hasForgotten: boolean): void;
+  recovered(persisted: PersistedRing | undefined, hasLostState: boolean): void;
   /** Handles the `RING_CHANGE` timer. */
   onRingChange(): void;
   /**
    * Called when this node has stored all ranges that it gains in the named version's movement, or
    * immediately if it gains none. Called once per movement and boot. Outdated names are ignored.
    */
-  streamed(name: string): void;
+  onStreamingDone(name: string): void;
   /** Exchanges ring states with another node, so that the one that is behind catches up. */
-  compareWith(node: Address): void;
+  syncWith(node: Address): void;
   /** Returns false if the message does not belong to this policy. */
   onMessage(from: Address, message: Message): boolean;
   /** Returns false if the timer does not belong to this policy. */

@@ -35,7 +35,7 @@ export interface RingSettings {
 
 export const TOKENS_MAX = 1024;
 /** Default number of tokens per node with `murmur3`. */
-export const TOKENS = 150;
+export const DEFAULT_TOKENS = 150;
 
 /** The ring that the course's programs use. */
 export const COURSE_RING: RingSettings = {

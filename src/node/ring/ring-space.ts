@@ -5,9 +5,9 @@ import { positionOfKey, positionOfNode, RING_SIZE } from './course-hash';
 import { murmur3 } from './murmur3';
 import type { RingSettings, RingTies } from './ring-settings';
 
-const REMEMBERED_MAX = 4096;
+const CACHE_MAX = 4096;
 
-export interface RingSpace {
+export interface TokenSpace {
   /** Positions are 0 .. size - 1. */
   readonly size: number;
   /** How to order owners that share a token. */
@@ -22,14 +22,14 @@ export interface RingSpace {
  * n3 is the MurmurHash3_x86_32 (seed 0) of the string `n3#i`, counting i from 0, and a key's
  * position is the hash of the key.
  */
-export function ringSpace({
+export function createTokenSpace({
   hash,
   tokens,
   ties,
-}: Pick<RingSettings, 'hash' | 'tokens' | 'ties'>): RingSpace {
+}: Pick<RingSettings, 'hash' | 'tokens' | 'ties'>): TokenSpace {
   if (hash === 'course') {
     const tokensOf = (address: Address) => Uint32Array.of(positionOfNode(address));
-    return { size: RING_SIZE, ties, positionOf: remembered(positionOfKey), tokensOf };
+    return { size: RING_SIZE, ties, positionOf: cachePositions(positionOfKey), tokensOf };
   }
   return {
     size: 0x1_0000_0000,
@@ -40,20 +40,20 @@ export function ringSpace({
 }
 
 /** Caches the positions of recent keys, because the 64-bit course hash is slow in JavaScript. */
-function remembered(positionOf: RingSpace['positionOf']): RingSpace['positionOf'] {
+function cachePositions(positionOf: TokenSpace['positionOf']): TokenSpace['positionOf'] {
   const known = new Map<string, number>();
   return (key) => {
     const found = known.get(key);
     if (found !== undefined) return found;
     const position = positionOf(key);
-    if (known.size === REMEMBERED_MAX) known.clear();
+    if (known.size === CACHE_MAX) known.clear();
     known.set(key, position);
     return position;
   };
 }
 
 /** Returns a function that computes each node's tokens once and caches them. */
-function hashedTokens(count: number): RingSpace['tokensOf'] {
+function hashedTokens(count: number): TokenSpace['tokensOf'] {
   const known = new Map<Address, Uint32Array>();
   return (address) => {
     const found = known.get(address);

@@ -4,11 +4,11 @@
  */
 
 import type { Address } from '../address';
-import { type Arc, arcsHold, arcsWithout, mergeArcs, positionsIn } from './arcs';
+import { type TokenRange, rangesContain, subtractRange, mergeRanges, countPositions } from './arcs';
 import type { Owner, TokenRing } from './token-ring';
 
 /** Identifies a state, because a node proposes at most one state per epoch and boot. */
-export interface RingName {
+export interface RingStateId {
   readonly epoch: number;
   /** The node that proposed the state. */
   readonly coordinator: Address;
@@ -17,19 +17,19 @@ export interface RingName {
 }
 
 /** Gives `node` the tokens of node `of` instead of its own, as happens in a replacement. */
-export interface Place {
+export interface TokenAssignment {
   readonly node: Address;
   readonly of: Address;
 }
 
 export interface Owners {
   /** The owners' addresses, as sorted, disjoint ranges. */
-  readonly owners: readonly Arc[];
+  readonly owners: readonly TokenRange[];
   /** One entry for each owner that uses another node's tokens. */
-  readonly places: readonly Place[];
+  readonly places: readonly TokenAssignment[];
 }
 
-export interface RingState extends RingName, Owners {
+export interface RingState extends RingStateId, Owners {
   /**
    * The epoch in which the current and next rings last changed; never greater than `epoch`. Queuing
    * a change behind the active movement advances `epoch` but not `since`.
@@ -41,12 +41,12 @@ export interface RingState extends RingName, Owners {
    */
   readonly moving: readonly Address[];
   /** For each joining node in `moving` that is a replacement, the owner that it replaces. */
-  readonly replacing: readonly Place[];
+  readonly replacing: readonly TokenAssignment[];
   /** Undefined until an operator first forces a change. */
-  readonly forced?: Forced | undefined;
+  readonly forced?: ForcedChange | undefined;
 }
 
-export interface Forced {
+export interface ForcedChange {
   /** The epoch of the latest forced state. */
   readonly epoch: number;
   /** Force-removed nodes that were not added again. Those still in `owners` leave when the active movement ends. */
@@ -54,12 +54,12 @@ export interface Forced {
 }
 
 /** The difference between a ring and the initial ring, which every node knows. */
-export interface Difference {
+export interface RingDifference {
   /** Owners that are not in the initial ring, sorted by address. */
   readonly added: readonly Address[];
   /** Initial owners that have since left the ring, sorted by address. */
   readonly taken: readonly Address[];
-  readonly places: readonly Place[];
+  readonly places: readonly TokenAssignment[];
 }
 
 /** The state of epoch 1, which is configured rather than decided. */
@@ -69,11 +69,11 @@ export function firstState(initial: TokenRing): RingState {
 }
 
 export function isOwner({ owners }: Owners, node: Address): boolean {
-  return arcsHold(owners, node);
+  return rangesContain(owners, node);
 }
 
-export function ownersIn({ owners }: Owners): number {
-  return positionsIn(owners);
+export function countOwners({ owners }: Owners): number {
+  return countPositions(owners);
 }
 
 export function isForceRemoved({ forced }: RingState, node: Address): boolean {
@@ -116,16 +116,19 @@ export function isSameRing(a: RingState, b: RingState): boolean {
 }
 
 /** Yields each address in the ranges, in ascending order. */
-export function* addressesIn(ranges: readonly Arc[]): Generator<Address> {
+export function* addressesIn(ranges: readonly TokenRange[]): Generator<Address> {
   for (const { first, last } of ranges) {
     for (let address = first; address <= last; address++) yield address;
   }
 }
 
 /** Returns the state after the active movement completes and the next queued one becomes active. */
-export function stateAfter(state: RingState): RingState {
+export function stateAfterMovement(state: RingState): RingState {
   const moved = afterFirstMove(state);
-  return forcedLeavers(moved).reduce((rest, node) => ({ ...rest, ...without(rest, node) }), moved);
+  return forcedLeavers(moved).reduce(
+    (rest, node) => ({ ...rest, ...withoutOwner(rest, node) }),
+    moved,
+  );
 }
 
 function afterFirstMove(state: RingState): RingState {
@@ -136,23 +139,23 @@ function afterFirstMove(state: RingState): RingState {
 }
 
 function ownersAfter(state: RingState, member: Address): Owners {
-  if (isOwner(state, member)) return without(state, member);
+  if (isOwner(state, member)) return withoutOwner(state, member);
   const replaced = state.replacing.find(({ node }) => node === member)?.of;
-  if (replaced === undefined) return withOwner(state, member, freePlace(state, member));
+  if (replaced === undefined) return withOwner(state, member, findFreeTokens(state, member));
   const place = state.places.find(({ node }) => node === replaced)?.of ?? replaced;
-  return withOwner(without(state, replaced), member, place);
+  return withOwner(withoutOwner(state, replaced), member, place);
 }
 
-function without({ owners, places }: Owners, member: Address): Owners {
+function withoutOwner({ owners, places }: Owners, member: Address): Owners {
   return {
-    owners: arcsWithout(owners, { first: member, last: member }),
+    owners: subtractRange(owners, { first: member, last: member }),
     places: places.filter(({ node }) => node !== member),
   };
 }
 
 function withOwner({ owners, places }: Owners, node: Address, of: Address): Owners {
   return {
-    owners: mergeArcs([...owners, { first: node, last: node }]),
+    owners: mergeRanges([...owners, { first: node, last: node }]),
     places: of === node ? places : [...places, { node, of }],
   };
 }
@@ -160,22 +163,22 @@ function withOwner({ owners, places }: Owners, node: Address, of: Address): Owne
 /**
  * Picks a joining node's tokens: its own or, if a replacement holds those, that node's unused ones.
  */
-function freePlace(state: Owners, of: Address): Address {
+function findFreeTokens(state: Owners, of: Address): Address {
   const holder = state.places.find((place) => place.of === of);
-  return holder === undefined ? of : freePlace(state, holder.node);
+  return holder === undefined ? of : findFreeTokens(state, holder.node);
 }
 
-export function differenceFrom(initial: TokenRing, { owners, places }: Owners): Difference {
-  const added = initial.addresses.reduce<readonly Arc[]>(arcsWithout, owners);
-  const taken = owners.reduce<readonly Arc[]>(arcsWithout, initial.addresses);
+export function differenceFrom(initial: TokenRing, { owners, places }: Owners): RingDifference {
+  const added = initial.addresses.reduce<readonly TokenRange[]>(subtractRange, owners);
+  const taken = owners.reduce<readonly TokenRange[]>(subtractRange, initial.addresses);
   return { added: [...addressesIn(added)], taken: [...addressesIn(taken)], places };
 }
 
 /** Reconstructs the owners from their difference to the initial ring. */
-export function ownersOf(initial: TokenRing, { added, taken, places }: Difference): Owners {
+export function ownersOf(initial: TokenRing, { added, taken, places }: RingDifference): Owners {
   const rangeOf = (address: Address) => ({ first: address, last: address });
-  const left = taken.map(rangeOf).reduce<readonly Arc[]>(arcsWithout, initial.addresses);
-  return { owners: mergeArcs([...left, ...added.map(rangeOf)]), places };
+  const left = taken.map(rangeOf).reduce<readonly TokenRange[]>(subtractRange, initial.addresses);
+  return { owners: mergeRanges([...left, ...added.map(rangeOf)]), places };
 }
 
 /** Builds the ring of these owners, all at incarnation 0. */
@@ -190,5 +193,5 @@ export function ringOfOwners(initial: TokenRing, owners: Owners): TokenRing {
   const own = added.filter((address) => !moved.has(address));
   const joined = [...own.map((address): Owner => ({ address, incarnation: 0 })), ...placed];
   const first = [...moved].filter((address) => initial.ownerOf(address) !== undefined);
-  return initial.changed({ joined, left: [...taken, ...first] });
+  return initial.withChanges({ joined, left: [...taken, ...first] });
 }

@@ -1,7 +1,7 @@
 /** Serializes the ring state for storage, as its wire encoding with one character per byte. */
 
 import { oneOf, optional } from '../fields';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 import type { Vote } from './paxos';
 import {
   ballot,
@@ -11,10 +11,10 @@ import {
   type RingStateMessage,
   unforcedStateFields,
 } from './ring-messages';
-import { type Forced, forcedLeavers, type RingState } from './ring-state';
+import { type ForcedChange, forcedLeavers, type RingState } from './ring-state';
 
 /** The ring state that must survive a restart. */
-export interface KeptRing {
+export interface PersistedRing {
   /** The newest state that this node knows to be decided. */
   readonly state: RingState;
   /** This node's acceptor state for the next epoch. */
@@ -23,37 +23,37 @@ export interface KeptRing {
   readonly isVoter: boolean;
 }
 
-interface KeptFields extends Omit<RingState, 'forced'>, Vote<RingState> {
+interface PersistedFields extends Omit<RingState, 'forced'>, Vote<RingState> {
   readonly voter: 'yes' | 'no';
 }
 
-type KeptMessage = KeptFields &
-  ({ readonly kind: 'kept' } | { readonly kind: 'keptForced'; readonly forced: Forced });
+type PersistedMessage = PersistedFields &
+  ({ readonly kind: 'kept' } | { readonly kind: 'keptForced'; readonly forced: ForcedChange });
 
-const keptFields = {
+const persistedFields = {
   ...unforcedStateFields,
   voter: oneOf('yes', 'no'),
   promised: ballot,
   accepted: optional(proposal),
 };
 
-const kept = Catalogue.of<KeptMessage>({
-  kept: { number: 1, fields: keptFields },
-  keptForced: { number: 2, fields: { forced, ...keptFields } },
+const persistedCatalog = Catalog.of<PersistedMessage>({
+  kept: { number: 1, fields: persistedFields },
+  keptForced: { number: 2, fields: { forced, ...persistedFields } },
 });
 
-export function keptText({ state, vote, isVoter }: KeptRing): string {
+export function encodePersistedRing({ state, vote, isVoter }: PersistedRing): string {
   const voter = isVoter ? 'yes' : 'no';
   const kind = state.forced === undefined ? 'kept' : 'keptForced';
-  return textOf(kept.encode({ kind, ...state, ...vote, voter } as KeptMessage));
+  return textOf(persistedCatalog.encode({ kind, ...state, ...vote, voter } as PersistedMessage));
 }
 
 /**
  * The inverse of `encodePersistedRing`. Returns undefined for invalid input, such as a corrupt
  * record.
  */
-export function keptOf(text: string): KeptRing | undefined {
-  const read = kept.decode(bytesOf(text)) as KeptMessage | undefined;
+export function decodePersistedRing(text: string): PersistedRing | undefined {
+  const read = persistedCatalog.decode(bytesOf(text)) as PersistedMessage | undefined;
   if (read === undefined) return undefined;
   const { kind: _, voter, promised, accepted, ...state } = read;
   return { state, vote: { promised, accepted }, isVoter: voter === 'yes' };
@@ -63,7 +63,7 @@ export function keptOf(text: string): KeptRing | undefined {
  * Encodes the name of a state's ring version. States that differ only in queued changes or votes
  * get the same name. `decodeVersionName` is the inverse.
  */
-export function nameOf(state: RingState): string {
+export function encodeVersionName(state: RingState): string {
   const { since, moving, replacing } = state;
   const [member] = moving;
   const removed = forcedLeavers(state);
@@ -80,7 +80,7 @@ export function nameOf(state: RingState): string {
   return textOf(ringMessages.encode(now));
 }
 
-export function namedState(name: string): RingState | undefined {
+export function decodeVersionName(name: string): RingState | undefined {
   const read = ringMessages.decode(bytesOf(name)) as RingStateMessage | undefined;
   if (read?.kind !== 'ringState') return undefined;
   const { kind: _, ...state } = read;

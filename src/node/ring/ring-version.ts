@@ -4,11 +4,11 @@
  */
 
 import type { Address } from '../address';
-import { type Arc, mergeArcs } from './arcs';
+import { type TokenRange, mergeRanges } from './arcs';
 import { murmur3 } from './murmur3';
-import { ringSpace } from './ring-space';
+import { createTokenSpace } from './ring-space';
 import { COURSE_RING } from './ring-settings';
-import { changedArcs as changedArcsOf, type Owner, TokenRing } from './token-ring';
+import { changedRanges as changedArcsOf, type Owner, TokenRing } from './token-ring';
 
 export type { Owner } from './token-ring';
 
@@ -20,7 +20,7 @@ export interface Replacement {
 }
 
 /** A version as plain data. */
-export interface RingInspected {
+export interface RingSnapshot {
   readonly epoch: number;
   readonly checksum: number;
   readonly owners: readonly Owner[];
@@ -30,7 +30,7 @@ export interface RingInspected {
 
 export class RingVersion {
   /** Cached value of `requestTag` during a movement. */
-  private named: number | undefined;
+  private cachedRequestTag: number | undefined;
 
   /**
    * @param epoch under the `auto` policy, a local count of ring changes. Under `operator` it is
@@ -44,7 +44,7 @@ export class RingVersion {
     readonly epoch: number,
     readonly current: TokenRing,
     readonly next?: TokenRing,
-    private readonly given?: string,
+    private readonly explicitName?: string,
     readonly forceRemoved?: readonly Address[],
   ) {}
 
@@ -84,15 +84,15 @@ export class RingVersion {
    * Two movements between the same rings get different values, because data that a pending replica
    * received during a canceled movement must not count toward a later one.
    */
-  get agreed(): number {
+  get requestTag(): number {
     if (this.next === undefined) return this.checksum;
-    this.named ??= murmur3(this.name, this.checksum) || 1;
-    return this.named;
+    this.cachedRequestTag ??= murmur3(this.name, this.checksum) || 1;
+    return this.cachedRequestTag;
   }
 
   /** Uniquely identifies the current and next rings. Queuing further changes does not affect it. */
   get name(): string {
-    return this.given ?? `${this.epoch} ${this.checksum}`;
+    return this.explicitName ?? `${this.epoch} ${this.checksum}`;
   }
 
   /** Whether a node is an owner in the current or the next ring. */
@@ -127,34 +127,34 @@ export class RingVersion {
   replacedAt(position: number, count: number): readonly Replacement[] {
     const { current, next } = this;
     if (next === undefined) return [];
-    const now = current.listAt(position, count);
-    const then = next.listAt(position, count);
+    const now = current.preferenceListAt(position, count);
+    const then = next.preferenceListAt(position, count);
     const leaving = now.filter(({ address }) => !has(then, address));
-    const coming = then.filter(({ address }) => !has(now, address));
-    return coming.map((pending, i) => ({ pending, replaced: leaving[i] }));
+    const joining = then.filter(({ address }) => !has(now, address));
+    return joining.map((pending, i) => ({ pending, replaced: leaving[i] }));
   }
 
   /**
    * Returns the sorted, disjoint token ranges whose current or pending replicas differ from those
    * in `before`. The store must re-examine its keys in these ranges.
    */
-  changedArcs(before: RingVersion, count: number): Arc[] {
+  changedRanges(before: RingVersion, count: number): TokenRange[] {
     const { current, next } = this;
     const ofCurrent = changedArcsOf(before.current, current, count);
     if (before.next === undefined && next === undefined) return ofCurrent;
     const ofNext = changedArcsOf(before.next ?? before.current, next ?? current, count);
-    return mergeArcs([...ofCurrent, ...ofNext]);
+    return mergeRanges([...ofCurrent, ...ofNext]);
   }
 
   /** Returns the version as plain data, for debugging and tests. */
-  inspect(): RingInspected {
+  inspect(): RingSnapshot {
     const { epoch, checksum, owners, next } = this;
     return { epoch, checksum, owners, ...(next === undefined ? {} : { next: next.owners }) };
   }
 }
 
 /** Placeholder until a node has its first ring version. */
-export const NO_RING = new RingVersion(0, TokenRing.empty(ringSpace(COURSE_RING)));
+export const NO_RING = new RingVersion(0, TokenRing.empty(createTokenSpace(COURSE_RING)));
 
 function has(owners: readonly Owner[], address: number): boolean {
   return owners.some((owner) => owner.address === address);

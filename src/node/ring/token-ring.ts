@@ -5,8 +5,8 @@
  */
 
 import type { Address } from '../address';
-import { type Arc, arcsBetween, mergeArcs } from './arcs';
-import type { RingSpace } from './ring-space';
+import { type TokenRange, rangesBetween, mergeRanges } from './arcs';
+import type { TokenSpace } from './ring-space';
 
 /**
  * A node on the ring. A restarted node counts as a new owner, because it may have lost its data.
@@ -46,13 +46,13 @@ export class TokenRing {
   /** Cached value of `checksum`. */
   private sum: number | undefined;
   /** Cached value of `addresses`. */
-  private ranges: readonly Arc[] | undefined;
+  private ranges: readonly TokenRange[] | undefined;
   /** Each lookup bucket covers 2^bucketBits positions. */
-  private readonly stretchBits: number;
+  private readonly bucketBits: number;
   /** For each bucket, the index of the first token in or after it. Built lazily. */
-  private stretches: Uint32Array | undefined;
+  private buckets: Uint32Array | undefined;
   /** Cached preference lists of the most recently requested length, keyed by first token index. */
-  private listed = { count: 0, lists: new Map<number, readonly Owner[]>() };
+  private listCache = { count: 0, lists: new Map<number, readonly Owner[]>() };
 
   /**
    * @param owners sorted by address, or in arrival order if ties are broken by arrival
@@ -64,7 +64,7 @@ export class TokenRing {
    * behavior.
    */
   private constructor(
-    readonly space: RingSpace,
+    readonly space: TokenSpace,
     readonly owners: readonly Owner[],
     private readonly tokens: Uint32Array,
     private readonly holders: Uint32Array,
@@ -73,16 +73,16 @@ export class TokenRing {
     // Use about as many buckets as there are tokens.
     const sizeBits = 32 - Math.clz32(space.size - 1);
     const tokenBits = 32 - Math.clz32(tokens.length);
-    this.stretchBits = Math.min(31, Math.max(0, sizeBits - tokenBits));
+    this.bucketBits = Math.min(31, Math.max(0, sizeBits - tokenBits));
   }
 
-  static empty(space: RingSpace): TokenRing {
+  static empty(space: TokenSpace): TokenRing {
     return new TokenRing(space, [], new Uint32Array(0), new Uint32Array(0), []);
   }
 
   /** @param owners distinct nodes, in arrival order if ties are broken by arrival */
-  static of(space: RingSpace, owners: readonly Owner[]): TokenRing {
-    return TokenRing.empty(space).changed({ joined: owners });
+  static of(space: TokenSpace, owners: readonly Owner[]): TokenRing {
+    return TokenRing.empty(space).withChanges({ joined: owners });
   }
 
   get tokenCount(): number {
@@ -93,13 +93,13 @@ export class TokenRing {
    * A 32-bit checksum of the tokens and their owners in ring order. It is 0 only for an empty ring.
    */
   get checksum(): number {
-    this.sum ??= this.tokens.length === 0 ? 0 : this.countSum();
+    this.sum ??= this.tokens.length === 0 ? 0 : this.computeChecksum();
     return this.sum;
   }
 
   /** The owners' addresses, as sorted, disjoint ranges. */
-  get addresses(): readonly Arc[] {
-    this.ranges ??= mergeArcs(
+  get addresses(): readonly TokenRange[] {
+    this.ranges ??= mergeRanges(
       this.owners.map(({ address }) => ({ first: address, last: address })),
     );
     return this.ranges;
@@ -119,14 +119,14 @@ export class TokenRing {
    * in that order if there are fewer.
    */
   preferenceList(key: string, count: number): readonly Owner[] {
-    return this.listAt(this.space.positionOf(key), count);
+    return this.preferenceListAt(this.space.positionOf(key), count);
   }
 
   /** Like `preferenceList`, for a ring position. */
-  listAt(position: number, count: number): readonly Owner[] {
+  preferenceListAt(position: number, count: number): readonly Owner[] {
     const first = this.firstAtOrAfter(position);
-    if (count !== this.listed.count) this.listed = { count, lists: new Map() };
-    const { lists } = this.listed;
+    if (count !== this.listCache.count) this.listCache = { count, lists: new Map() };
+    const { lists } = this.listCache;
     const known = lists.get(first);
     if (known !== undefined) return known;
     const list = this.listFrom(first, count);
@@ -152,26 +152,26 @@ export class TokenRing {
    * Returns the sorted, disjoint token ranges that a node replicates with replication factor
    * `count`. The result is empty if the node is not on the ring.
    */
-  arcsOf(address: Address, count: number): Arc[] {
+  rangesOf(address: Address, count: number): TokenRange[] {
     const index = this.indexOf(address);
     if (index < 0) return [];
     if (count >= this.owners.length) return [{ first: 0, last: this.space.size - 1 }];
-    const arcs: Arc[] = [];
+    const arcs: TokenRange[] = [];
     for (const token of new Set(this.tokensOf(this.owners[index]!))) {
-      arcs.push(...this.arcsUpTo(token, index, count));
+      arcs.push(...this.rangesEndingAt(token, index, count));
     }
-    return mergeArcs(arcs);
+    return mergeRanges(arcs);
   }
 
   /** Returns the other owners that share a token range with this node, sorted by address. */
   partnersOf(address: Address, count: number): Owner[] {
     const { tokens } = this;
     const found = new Set<Owner>();
-    for (const { first, last } of this.arcsOf(address, count)) {
+    for (const { first, last } of this.rangesOf(address, count)) {
       // The preference list is constant between two adjacent tokens.
       let position = first;
       for (let i = this.firstAtOrAfter(first); position <= last; i++) {
-        for (const owner of this.listAt(position, count)) found.add(owner);
+        for (const owner of this.preferenceListAt(position, count)) found.add(owner);
         position = i < tokens.length ? tokens[i]! + 1 : last + 1;
       }
     }
@@ -180,34 +180,34 @@ export class TokenRing {
   }
 
   /** Returns a ring with the changes applied. An owner with a new incarnation keeps its tokens. */
-  changed({ joined = [], left = [] }: OwnerChanges): TokenRing {
+  withChanges({ joined = [], left = [] }: OwnerChanges): TokenRing {
     if (joined.length + left.length === 0) return this;
     const { recent } = this;
     const known = recent.find((one) => one.before === this && isSame(one, joined, left));
     if (known !== undefined) return known.after;
-    const after = this.after(joined, left);
-    recent.push({ before: this, joined: [...joined], left: [...left], after });
+    const changed = this.applyChanges(joined, left);
+    recent.push({ before: this, joined: [...joined], left: [...left], after: changed });
     if (recent.length > RECENT_MAX) recent.shift();
-    return after;
+    return changed;
   }
 
-  private after(joined: readonly Owner[], left: readonly Address[]): TokenRing {
+  private applyChanges(joined: readonly Owner[], left: readonly Address[]): TokenRing {
     const { owners, added, moved } = this.ownersAfter(joined, left);
     // Only incarnations changed, so the token arrays can be shared.
     if (added.size === 0 && owners.length === this.owners.length) {
       const renewed = new TokenRing(this.space, owners, this.tokens, this.holders, this.recent);
       renewed.sum = this.sum;
-      renewed.stretches = this.stretches;
+      renewed.buckets = this.buckets;
       return renewed;
     }
-    return this.merged(owners, moved, this.sortedTokens(owners, added));
+    return this.mergeTokens(owners, moved, this.sortedTokens(owners, added));
   }
 
   /**
    * Yields the distinct tokens in a range in ascending order, followed by the range's last
    * position.
    */
-  *tokensIn({ first, last }: Arc): Generator<number> {
+  *tokensIn({ first, last }: TokenRange): Generator<number> {
     let latest = -1;
     for (let i = this.firstAtOrAfter(first); i < this.tokens.length; i++) {
       const token = this.tokens[i]!;
@@ -238,11 +238,11 @@ export class TokenRing {
 
   /** Binary search within the position's bucket, which typically holds one or two tokens. */
   private firstAtOrAfter(position: number): number {
-    const { tokens, stretchBits } = this;
-    this.stretches ??= this.makeStretches();
-    const stretch = position >>> stretchBits;
-    let low = this.stretches[stretch]!;
-    let high = this.stretches[stretch + 1]!;
+    const { tokens, bucketBits } = this;
+    this.buckets ??= this.buildBuckets();
+    const bucket = position >>> bucketBits;
+    let low = this.buckets[bucket]!;
+    let high = this.buckets[bucket + 1]!;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (tokens[middle]! < position) low = middle + 1;
@@ -251,25 +251,25 @@ export class TokenRing {
     return low;
   }
 
-  private makeStretches(): Uint32Array {
-    const { tokens, stretchBits } = this;
-    const stretchSize = (1 << stretchBits) >>> 0;
-    const count = Math.ceil(this.space.size / stretchSize);
-    const stretches = new Uint32Array(count + 1);
+  private buildBuckets(): Uint32Array {
+    const { tokens, bucketBits } = this;
+    const bucketSize = (1 << bucketBits) >>> 0;
+    const count = Math.ceil(this.space.size / bucketSize);
+    const buckets = new Uint32Array(count + 1);
     let at = 0;
-    for (let stretch = 0; stretch <= count; stretch++) {
-      const first = stretch * stretchSize;
+    for (let bucket = 0; bucket <= count; bucket++) {
+      const first = bucket * bucketSize;
       while (at < tokens.length && tokens[at]! < first) at++;
-      stretches[stretch] = at;
+      buckets[bucket] = at;
     }
-    return stretches;
+    return buckets;
   }
 
   /**
    * Returns the ranges that an owner replicates because of one token. They extend counterclockwise
    * from the token until `count` other owners, or the owner's previous token, have been passed.
    */
-  private arcsUpTo(token: number, index: number, count: number): Arc[] {
+  private rangesEndingAt(token: number, index: number, count: number): TokenRange[] {
     const { tokens, holders, space } = this;
     let at = this.firstAtOrAfter(token);
     while (holders[at] !== index) at++;
@@ -281,7 +281,7 @@ export class TokenRing {
       if (holder !== index && others.length < count) continue;
       // The walk ended at another token with the same position, so the range is empty.
       const isEmpty = tokens[i] === token && i < at;
-      return isEmpty ? [] : arcsBetween(tokens[i]!, token, space.size);
+      return isEmpty ? [] : rangesBetween(tokens[i]!, token, space.size);
     }
   }
 
@@ -289,15 +289,15 @@ export class TokenRing {
    * Returns the new owner list, the added owners, and the mapping from old to new owner indices.
    */
   private ownersAfter(joined: readonly Owner[], left: readonly Address[]) {
-    const news = new Map(joined.map((owner) => [owner.address, owner]));
+    const joinedByAddress = new Map(joined.map((owner) => [owner.address, owner]));
     const gone = new Set(left);
     const kept: Owner[] = [];
     for (const owner of this.owners) {
       if (gone.has(owner.address)) continue;
-      kept.push(news.get(owner.address) ?? owner);
-      news.delete(owner.address);
+      kept.push(joinedByAddress.get(owner.address) ?? owner);
+      joinedByAddress.delete(owner.address);
     }
-    const added = new Set(news.values());
+    const added = new Set(joinedByAddress.values());
     const owners = [...kept, ...added];
     if (this.space.ties === 'address') owners.sort((a, b) => a.address - b.address);
     if (owners.length >= OWNERS_MAX) throw new RangeError('too many owners');
@@ -329,7 +329,7 @@ export class TokenRing {
   }
 
   /** Builds the new ring by merging in the added tokens and dropping those of removed owners. */
-  private merged(owners: readonly Owner[], moved: Int32Array, added: Float64Array): TokenRing {
+  private mergeTokens(owners: readonly Owner[], moved: Int32Array, added: Float64Array): TokenRing {
     const length = this.tokens.length + added.length;
     const tokens = new Uint32Array(length);
     const holders = new Uint32Array(length);
@@ -359,7 +359,7 @@ export class TokenRing {
     );
   }
 
-  private countSum(): number {
+  private computeChecksum(): number {
     let sum = this.tokens.length;
     for (let i = 0; i < this.tokens.length; i++) {
       sum = Math.imul(sum ^ this.tokens[i]!, 0x2c1b3c6d);
@@ -388,32 +388,35 @@ function isSame(
  * the same token space. The cost depends on the number of owners and of changed tokens, not on the
  * total number of tokens.
  */
-export function changedArcs(before: TokenRing, after: TokenRing, count: number): Arc[] {
+export function changedRanges(before: TokenRing, after: TokenRing, count: number): TokenRange[] {
   if (before === after) return [];
   // If one ring is empty, as at startup, every range has changed.
   if (before.owners.length === 0 || after.owners.length === 0) {
     const isAny = count > 0 && before.owners.length + after.owners.length > 0;
     return isAny ? [{ first: 0, last: after.space.size - 1 }] : [];
   }
-  const olds = new Map(before.owners.map((owner) => [owner.address, owner]));
-  const arcs: Arc[] = [];
+  const previous = new Map(before.owners.map((owner) => [owner.address, owner]));
+  const arcs: TokenRange[] = [];
   for (const { address, incarnation, place } of after.owners) {
-    const old = olds.get(address);
-    olds.delete(address);
+    const old = previous.get(address);
+    previous.delete(address);
     if (old?.incarnation === incarnation && old.place === place) continue;
-    arcs.push(...after.arcsOf(address, count));
-    if (old !== undefined) arcs.push(...before.arcsOf(address, count));
+    arcs.push(...after.rangesOf(address, count));
+    if (old !== undefined) arcs.push(...before.rangesOf(address, count));
   }
-  for (const address of olds.keys()) arcs.push(...before.arcsOf(address, count));
-  return mergeArcs(arcs);
+  for (const address of previous.keys()) arcs.push(...before.rangesOf(address, count));
+  return mergeRanges(arcs);
 }
 
 /**
  * Splits sorted, disjoint ranges at the tokens of all given rings, so that each ring has a single
  * preference list within each piece.
  */
-export function cutArcs(arcs: readonly Arc[], rings: readonly TokenRing[]): Arc[] {
-  const pieces: Arc[] = [];
+export function splitRanges(
+  arcs: readonly TokenRange[],
+  rings: readonly TokenRing[],
+): TokenRange[] {
+  const pieces: TokenRange[] = [];
   for (const arc of arcs) {
     let { first } = arc;
     const ends = rings.flatMap((ring) => [...ring.tokensIn(arc)]);
@@ -429,9 +432,9 @@ export function cutArcs(arcs: readonly Arc[], rings: readonly TokenRing[]): Arc[
 /** Returns the nodes that replicate some position in `after` but not in `before`. */
 export function gainersOf(before: TokenRing, after: TokenRing, count: number): Set<Address> {
   const gainers = new Set<Address>();
-  for (const { last } of cutArcs(changedArcs(before, after, count), [before, after])) {
-    const had = before.listAt(last, count).map(({ address }) => address);
-    for (const { address } of after.listAt(last, count)) {
+  for (const { last } of splitRanges(changedRanges(before, after, count), [before, after])) {
+    const had = before.preferenceListAt(last, count).map(({ address }) => address);
+    for (const { address } of after.preferenceListAt(last, count)) {
       if (!had.includes(address)) gainers.add(address);
     }
   }

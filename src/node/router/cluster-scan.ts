@@ -7,9 +7,9 @@ import type { Address } from '../address';
 import { firstRequestOf } from '../client/request-numbers';
 import { counter, listOf, oneOf, struct, text, unsigned } from '../fields';
 import type { Host, TimerId, TimerKind } from '../host';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 import { compareVersions, KEY_BYTES_MAX, versionField } from '../store/record';
-import type { KeyHere, KeysFrom, StoreStatus } from '../store/store';
+import type { ScannedKey, LocalKeyPage, StoreStatus } from '../store/store';
 
 interface ScanRequest {
   readonly kind: 'scanRequest';
@@ -18,7 +18,7 @@ interface ScanRequest {
   readonly count: number;
 }
 
-interface ScanResponse extends KeysFrom {
+interface ScanResponse extends LocalKeyPage {
   readonly kind: 'scanResponse';
   readonly request: number;
   /** Number of live keys on the node. */
@@ -45,14 +45,14 @@ const TIMEOUT_TICKS = 1_000;
 const TIMEOUT: TimerKind = { name: 'scanTimeout', layer: 'store' };
 
 const token = unsigned(0xffff_ffff);
-const storedKey = struct<KeyHere>({
+const storedKey = struct<ScannedKey>({
   key: text(KEY_BYTES_MAX),
   point: token,
   version: versionField,
   holds: oneOf('value', 'nothing'),
 });
 
-export const scanMessages = Catalogue.of<ScanMessage>({
+export const scanMessages = Catalog.of<ScanMessage>({
   scanRequest: {
     number: 240,
     fields: { request: counter, from: token, count: unsigned(KEYS_MAX) },
@@ -68,7 +68,7 @@ export const scanMessages = Catalogue.of<ScanMessage>({
 export interface ScanSource {
   owners(): readonly Address[];
   isConnected(peer: Address): boolean;
-  keysFrom(token: number, count: number): KeysFrom;
+  keysFrom(token: number, count: number): LocalKeyPage;
   status(): Pick<StoreStatus, 'keys' | 'isRecovered' | 'isRebuilding'>;
 }
 
@@ -172,7 +172,7 @@ export class ClusterScan {
 
 function pageOf(responses: readonly ScanResponse[]): KeyPage {
   const end = Math.min(...responses.map(({ next }) => next).filter((next) => next > 0));
-  const newest = new Map<string, KeyHere>();
+  const newest = new Map<string, ScannedKey>();
   for (const stored of responses.flatMap(({ keys }) => keys)) {
     if (stored.point >= end) continue;
     const known = newest.get(stored.key);

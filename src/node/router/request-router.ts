@@ -4,10 +4,10 @@ import type { Address } from '../address';
 import { firstRequestOf } from '../client/request-numbers';
 import type { Host, TimerKind } from '../host';
 import type { Node } from '../node';
-import { ByRequest } from '../store/by-request';
+import { RequestMap } from '../store/by-request';
 import { NO_VERSION, type Version } from '../store/record';
 import type {
-  Answer,
+  OperationResponse,
   Operation,
   OperationName,
   OperationOptions,
@@ -27,11 +27,14 @@ export interface ClientRequest {
   readonly stamped?: OperationOptions | undefined;
 }
 
-export interface Result extends Pick<Answer, 'outcome' | 'value' | 'version' | 'expiresAt'> {
+export interface RoutedResult extends Pick<
+  OperationResponse,
+  'outcome' | 'value' | 'version' | 'expiresAt'
+> {
   readonly reason: Reason | 'clock skew';
 }
 
-type Done = (result: Result) => void;
+type Done = (result: RoutedResult) => void;
 
 interface Pending {
   readonly request: ClientRequest;
@@ -55,7 +58,7 @@ const FIRST_ROUTER_ID = 0x100_0000;
 const BACKOFF: TimerKind = { name: 'routerBackoff', layer: 'store' };
 
 export class RequestRouter {
-  private readonly inFlight = new ByRequest<Pending>();
+  private readonly inFlight = new RequestMap<Pending>();
   private readonly delayed = new Map<number, () => void>();
   private delays = 0;
   private nextRequest: number;
@@ -77,7 +80,7 @@ export class RequestRouter {
     this.submitWhenReady(request, done, this.options.operationTimeoutTicks);
   }
 
-  onAnswer(from: Address, answer: Answer): void {
+  onAnswer(from: Address, answer: OperationResponse): void {
     const pending = this.inFlight.get(answer);
     if (pending?.coordinator !== from) return;
     this.inFlight.delete(answer);
@@ -129,7 +132,7 @@ export class RequestRouter {
       return;
     }
     // Replicas reject the delete of a missing key, which is inconclusive while one is down. A read is conclusive.
-    const onRead = (found: Result) => {
+    const onRead = (found: RoutedResult) => {
       if (found.outcome === 'ok') this.begin(request, done, 0);
       else done({ ...found, outcome: 'fail' });
     };
@@ -205,7 +208,10 @@ function isWrite({ operation }: ClientRequest): boolean {
  * After `wrong epoch` the same request is sent again; replicas apply it at most once. After `stale` the write had no
  * effect, so it starts again with a new id and a newer version.
  */
-function isRetryable({ request, mayBeApplied }: Pending, { outcome, reason }: Answer): boolean {
+function isRetryable(
+  { request, mayBeApplied }: Pending,
+  { outcome, reason }: OperationResponse,
+): boolean {
   if (outcome === 'unknown') return reason === 'wrong epoch';
   return reason === 'stale' && isWrite(request) && !mayBeApplied && request.stamped === undefined;
 }

@@ -5,9 +5,9 @@ const POLYNOMIAL = 0xedb88320;
 const SLICES = 4;
 
 /** Entry `256 * s + b` is the CRC of byte `b` followed by `s` zero bytes. */
-const TABLE = tableOf();
+const TABLE = buildTable();
 
-function tableOf(): Int32Array {
+function buildTable(): Int32Array {
   const table = new Int32Array(256 * SLICES);
   for (let byte = 0; byte < 256; byte++) {
     let word = byte;

@@ -15,7 +15,7 @@ interface InFlight {
 
 const PAUSE: TimerKind = { name: 'readOn', layer: 'store' };
 
-export class DiskSteps {
+export class DiskTaskRunner {
   private readonly inFlight = new Map<DiskToken, InFlight>();
   private readonly paused: InFlight['resume'][] = [];
 
@@ -57,7 +57,7 @@ export class DiskSteps {
     const operation = failed.kind;
     const file = 'file' in failed ? failed.file : '';
     if (reason === 'failed' || operation === 'readFile') {
-      endAfterFailure(this.host, operation, file, code);
+      abortOnDiskError(this.host, operation, file, code);
     }
     if (code === undefined) return;
     const event: StorageEvent = { kind: 'diskFull', operation, file, code };
@@ -66,7 +66,7 @@ export class DiskSteps {
 }
 
 /** Records a disk error and stops the node. */
-export function endAfterFailure(
+export function abortOnDiskError(
   host: Host,
   operation: DiskOperation['kind'],
   file = '',

@@ -11,7 +11,7 @@ export type DiskTask<T> = Generator<FileOperation | 'pause', T, DiskResult>;
 /** The result passed to a task when it starts, and after a pause. */
 export const RESUME: DiskResult = { ok: true, entries: [] };
 
-export const SYNC_NAMES: FileOperation = { kind: 'fsyncNames' };
+export const SYNC_DIRECTORY: FileOperation = { kind: 'fsyncNames' };
 
 /** Performs operations in order. Stops and returns false if the disk is full. */
 export function* inOrder(operations: readonly FileOperation[]): DiskTask<boolean> {

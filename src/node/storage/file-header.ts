@@ -13,7 +13,7 @@ export const HEADER_BYTES = 12;
 /** The ASCII bytes "ring", read as a little-endian integer. */
 const MAGIC = 0x676e_6972;
 
-export function headerBytes(version = FORMAT_VERSION): Uint8Array {
+export function encodeHeader(version = FORMAT_VERSION): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES);
   const view = new DataView(bytes.buffer);
   view.setUint32(0, MAGIC, true);

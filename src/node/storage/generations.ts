@@ -6,7 +6,7 @@
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { DAMAGED, RECORD_FILES } from './log-files';
-import { LogReader } from './log-reader';
+import { WalReader } from './log-reader';
 
 /**
  * Matches the suffix of damaged files. Recovery appends its boot number; salvage adds a sequence
@@ -21,7 +21,7 @@ export function* generationsOf(names: readonly string[]): DiskTask<string[][]> {
     const files = RECORD_FILES.map((file) => file + suffix).filter((name) => names.includes(name));
     if (files.length === 0) continue;
     const newer = generations.at(-1);
-    if (newer !== undefined && (yield* continues(newer[0]!, files.at(-1)!)))
+    if (newer !== undefined && (yield* continuesGeneration(newer[0]!, files.at(-1)!)))
       newer.unshift(...files);
     else generations.push(files);
   }
@@ -55,9 +55,9 @@ function incidentsOf(
  * Whether a WAL belongs to the same generation as an earlier file. A crash while files are set
  * aside can give them different suffixes. A WAL that starts at entry 1 needs no earlier file.
  */
-function* continues(log: string, earlier: string): DiskTask<boolean> {
+function* continuesGeneration(log: string, earlier: string): DiskTask<boolean> {
   if (positionOf(log) <= positionOf(earlier)) return false;
-  const first = yield* new LogReader(yield* ChunkedFile.open(log), true).read();
+  const first = yield* new WalReader(yield* ChunkedFile.open(log), true).read();
   return first?.number !== 1;
 }
 

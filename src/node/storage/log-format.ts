@@ -6,8 +6,8 @@
 import { ByteReader, ByteWriter, counter, oneOf, unsigned } from '../fields';
 import {
   KEY_BYTES_MAX,
-  NAME_BYTES_MORE,
-  nameField,
+  SYSTEM_KEY_EXTRA_BYTES,
+  storageKeyField,
   recordField,
   type StoredRecord,
   VALUE_BYTES_MAX,
@@ -15,7 +15,7 @@ import {
 import { crc32 } from './crc32';
 
 /** A put or a removal of one key. */
-export interface LogEntry {
+export interface WalEntry {
   /** The sequence number. Starts at 1 and increases by 1 with each entry. */
   readonly number: number;
   readonly key: string;
@@ -31,10 +31,10 @@ const FRAME_BYTES = 8;
 /** The smallest payload: a sequence number, a change type and an empty key. */
 const CONTENT_BYTES_MIN = 11;
 /** An upper bound: the frame, number, version, expiry and lengths take less than 128 bytes. */
-export const ENTRY_BYTES_MAX = KEY_BYTES_MAX + NAME_BYTES_MORE + VALUE_BYTES_MAX + 128;
+export const ENTRY_BYTES_MAX = KEY_BYTES_MAX + SYSTEM_KEY_EXTRA_BYTES + VALUE_BYTES_MAX + 128;
 
 /** @param isChecked whether to compute checksums; if false, they are written as zeros */
-export function entriesBytes(entries: readonly LogEntry[], isChecked: boolean): Uint8Array {
+export function encodeEntries(entries: readonly WalEntry[], isChecked: boolean): Uint8Array {
   const sizes = entries.map(contentSize);
   const writer = new ByteWriter(sizes.reduce((sum, size) => sum + FRAME_BYTES + size, 0));
   for (const [i, entry] of entries.entries()) {
@@ -48,11 +48,11 @@ export function entriesBytes(entries: readonly LogEntry[], isChecked: boolean): 
 }
 
 /** The encoded size of an entry in bytes, including its frame. */
-export function entrySize(entry: Omit<LogEntry, 'number'>): number {
+export function entrySize(entry: Omit<WalEntry, 'number'>): number {
   return FRAME_BYTES + contentSize(entry);
 }
 
-export function joined(parts: readonly Uint8Array[]): Uint8Array {
+export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   const all = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let offset = 0;
   for (const part of parts) {
@@ -62,14 +62,14 @@ export function joined(parts: readonly Uint8Array[]): Uint8Array {
   return all;
 }
 
-function contentSize({ key, record }: Omit<LogEntry, 'number'>): number {
-  return counter.size(0) + 1 + nameField.size(key) + (record ? recordField.size(record) : 0);
+function contentSize({ key, record }: Omit<WalEntry, 'number'>): number {
+  return counter.size(0) + 1 + storageKeyField.size(key) + (record ? recordField.size(record) : 0);
 }
 
-function writeContent({ number, key, record }: LogEntry, writer: ByteWriter): void {
+function writeContent({ number, key, record }: WalEntry, writer: ByteWriter): void {
   counter.write(number, writer);
   change.write(record ? 'put' : 'remove', writer);
-  nameField.write(key, writer);
+  storageKeyField.write(key, writer);
   if (record) recordField.write(record, writer);
 }
 
@@ -98,28 +98,28 @@ export class EntryDecoder {
 
   /** The size that an entry declares, including its frame; undefined if no entry can have that size. */
   sizeAt(offset: number): number | undefined {
-    this.reader.goTo(offset, this.bytes.length);
+    this.reader.seek(offset, this.bytes.length);
     const size = FRAME_BYTES + length.read(this.reader);
     return size >= FRAME_BYTES + CONTENT_BYTES_MIN && size <= ENTRY_BYTES_MAX ? size : undefined;
   }
 
   /** The number that an entry declares, unverified. */
   numberAt(offset: number): number {
-    this.reader.goTo(offset + FRAME_BYTES, this.bytes.length);
+    this.reader.seek(offset + FRAME_BYTES, this.bytes.length);
     return counter.read(this.reader);
   }
 
   /** Undefined for an invalid entry. All `size` bytes must be in the buffer. */
-  entryAt(offset: number, size: number): LogEntry | undefined {
+  entryAt(offset: number, size: number): WalEntry | undefined {
     const { bytes, reader } = this;
-    reader.goTo(offset + 4, offset + size);
+    reader.seek(offset + 4, offset + size);
     const sum = checksum.read(reader);
     if (this.isChecked && sum !== crc32(bytes, offset + FRAME_BYTES, offset + size))
       return undefined;
     const number = counter.read(reader);
     const kind = change.read(reader);
-    const key = nameField.read(reader);
+    const key = storageKeyField.read(reader);
     const record = kind === 'put' ? recordField.read(reader) : undefined;
-    return reader.intact() ? { number, key, record } : undefined;
+    return reader.isFullyRead() ? { number, key, record } : undefined;
   }
 }

@@ -3,16 +3,16 @@
 import type { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { HEADER_BYTES } from './file-header';
-import { ENTRY_BYTES_MAX, EntryDecoder, type LogEntry } from './log-format';
+import { ENTRY_BYTES_MAX, EntryDecoder, type WalEntry } from './log-format';
 
 /**
  * What follows the readable entries: `nothing`, a `torn` write that a crash interrupted, or a
  * `damaged` range, which has a valid entry after it.
  */
-export type Rest = 'nothing' | 'torn' | 'damaged';
+export type WalTail = 'nothing' | 'torn' | 'damaged';
 
 /** Without checksums, damage is accepted as content if it decodes, and as a torn write otherwise. */
-export class LogReader {
+export class WalReader {
   /** The offset after the last entry read; 0 if the header is invalid. */
   end: number;
   /** The number of the last entry read. */
@@ -40,7 +40,7 @@ export class LogReader {
   }
 
   /** The next entry; undefined at the end, or at the first invalid one. */
-  *read(): DiskTask<LogEntry | undefined> {
+  *read(): DiskTask<WalEntry | undefined> {
     const { file, end } = this;
     if (end === 0) return undefined;
     if (!file.holds(end, ENTRY_BYTES_MAX)) yield* file.read(end, ENTRY_BYTES_MAX);
@@ -59,7 +59,7 @@ export class LogReader {
    * Classifies the remainder, once `read` has returned undefined.
    * @param highest the highest entry number known so far, from any file
    */
-  *rest(highest: number): DiskTask<Rest> {
+  *classifyTail(highest: number): DiskTask<WalTail> {
     if (this.end === this.limit) return 'nothing';
     if (!this.isChecked) return 'torn';
     // Every missing entry would have taken at least a byte. With no number known, the snapshot may be missing too.

@@ -5,20 +5,21 @@
 
 import type { FileOperation } from '../host';
 import { CHUNK_BYTES, type ChunkedFile } from './chunked-file';
-import { type DiskTask, inOrder, SYNC_NAMES } from './disk-task';
-import { NEW_LOG } from './log-files';
+import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
+import { NEW_WAL } from './log-files';
 
 /** Rewrites the first `size` bytes and drops the rest: through a copy or, on a full disk, in place. */
-export function* rewriteLog(log: ChunkedFile, size: number): DiskTask<void> {
+export function* rewriteWal(log: ChunkedFile, size: number): DiskTask<void> {
   const isCopied = yield* writeChunks(log, size, (bytes, offset) => {
-    return { kind: offset === 0 ? 'writeFile' : 'append', file: NEW_LOG, bytes };
+    return { kind: offset === 0 ? 'writeFile' : 'append', file: NEW_WAL, bytes };
   });
   const file = log.name;
-  const rename: FileOperation = { kind: 'rename', file: NEW_LOG, to: file };
-  if (isCopied && (yield* inOrder([{ kind: 'fsync', file: NEW_LOG }, rename, SYNC_NAMES]))) return;
-  yield { kind: 'unlink', file: NEW_LOG };
+  const rename: FileOperation = { kind: 'rename', file: NEW_WAL, to: file };
+  if (isCopied && (yield* inOrder([{ kind: 'fsync', file: NEW_WAL }, rename, SYNC_DIRECTORY])))
+    return;
+  yield { kind: 'unlink', file: NEW_WAL };
   yield* writeChunks(log, size, (bytes, offset) => ({ kind: 'writeAgain', file, bytes, offset }));
-  yield* inOrder([{ kind: 'truncate', file, size }, { kind: 'fsync', file }, SYNC_NAMES]);
+  yield* inOrder([{ kind: 'truncate', file, size }, { kind: 'fsync', file }, SYNC_DIRECTORY]);
 }
 
 function* writeChunks(

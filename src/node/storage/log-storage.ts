@@ -10,18 +10,18 @@ import { HashTrie } from '../hash-trie';
 import { invariant } from '../invariant';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
 import { COMMIT_BYTES, DiskBudget } from './disk-budget';
-import { DiskSteps } from './disk-steps';
-import { SYNC_NAMES } from './disk-task';
-import { headerBytes } from './file-header';
-import { DAMAGED, OLD_LOG, RECORD_FILES } from './log-files';
-import { entriesBytes, entrySize, joined, type LogEntry } from './log-format';
-import { rewriteLog } from './log-rewrite';
+import { DiskTaskRunner } from './disk-steps';
+import { SYNC_DIRECTORY } from './disk-task';
+import { encodeHeader } from './file-header';
+import { DAMAGED, OLD_WAL, RECORD_FILES } from './log-files';
+import { encodeEntries, entrySize, concatBytes, type WalEntry } from './log-format';
+import { rewriteWal } from './log-rewrite';
 import {
   apply,
-  type Damage,
-  ENTRIES_AT_A_TIME,
-  type Found,
-  newerOf,
+  type FileDamage,
+  ENTRIES_PER_BATCH,
+  type RecoveredState,
+  findNewerFormat,
   openFiles,
   Recovery,
   type StoredFiles,
@@ -42,24 +42,24 @@ interface Change {
 
 const BATCH: TimerKind = { name: 'batch', layer: 'store' };
 /** Retries removals that failed because the disk was full. */
-const FREED: TimerKind = { name: 'freed', layer: 'store' };
+const RETRY_REMOVALS: TimerKind = { name: 'freed', layer: 'store' };
 /** Continues passing recovered records to the listener. */
-const RECALL: TimerKind = { name: 'recall', layer: 'store' };
-const WAIT_MAX_TICKS = 0x4000_0000;
+const LOAD_NEXT_BATCH: TimerKind = { name: 'recall', layer: 'store' };
+const BACKOFF_MAX_TICKS = 0x4000_0000;
 /** Limits a group commit, because all of its acknowledgments are processed in one event. */
-const CHANGES_AT_A_TIME = 250;
+const CHANGES_PER_COMMIT = 250;
 
-const SYNC_LOG: FileOperation = { kind: 'fsync', file: 'log' };
+const SYNC_WAL: FileOperation = { kind: 'fsync', file: 'log' };
 
-export class LogStorage implements Storage {
-  private readonly disk: DiskSteps;
+export class WalStorage implements Storage {
+  private readonly disk: DiskTaskRunner;
   private readonly budget = new DiskBudget();
   /** The result of replaying the snapshot and the WAL. Excludes uncommitted changes. */
   private records = new HashTrie<StoredRecord>();
   /**
    * The sequence number of the last committed change. The next WAL entry has this number plus 1.
    */
-  private number = 0;
+  private lastSequenceNumber = 0;
   /** The number of changes committed since the last compaction started. */
   private changes = 0;
   /**
@@ -70,7 +70,7 @@ export class LogStorage implements Storage {
   /**
    * Whether the current WAL's directory entry exists. If not, the next commit syncs the directory.
    */
-  private isNamed = false;
+  private hasDirectoryEntry = false;
   /**
    * Whether `log.old` exists. There is at most one old WAL: the current one is not rotated again
    * until a snapshot has replaced it.
@@ -81,10 +81,10 @@ export class LogStorage implements Storage {
   /**
    * Removals that failed on a full disk. They are retried with the next commit, or after a backoff.
    */
-  private stuck: readonly Change[] = [];
+  private failedRemovals: readonly Change[] = [];
   /** The backoff for failed removals; doubles after each failure. */
-  private waitTicks = 1;
-  private freed: TimerId | undefined;
+  private backoffTicks = 1;
+  private removalRetry: TimerId | undefined;
   /**
    * True during recovery, a commit or a WAL rotation. Nothing else may write to the WAL meanwhile.
    */
@@ -92,14 +92,14 @@ export class LogStorage implements Storage {
   private batch: TimerId | undefined;
   private tokens = 0;
   /** Recovered records that have not been passed to the listener yet. */
-  private recalling: Iterator<readonly [string, StoredRecord], void> | undefined;
+  private unloaded: Iterator<readonly [string, StoredRecord], void> | undefined;
 
   constructor(
     private readonly host: Host,
     private readonly options: LogOptions,
     private readonly listener: StorageListener,
   ) {
-    this.disk = new DiskSteps(host);
+    this.disk = new DiskTaskRunner(host);
   }
 
   recover(): void {
@@ -127,12 +127,12 @@ export class LogStorage implements Storage {
         this.batch = undefined;
         this.flush();
         return true;
-      case FREED:
-        this.freed = undefined;
+      case RETRY_REMOVALS:
+        this.removalRetry = undefined;
         this.flush();
         return true;
-      case RECALL:
-        this.recall();
+      case LOAD_NEXT_BATCH:
+        this.loadNextBatch();
         return true;
       default:
         return this.disk.onTimer(kind);
@@ -140,25 +140,25 @@ export class LogStorage implements Storage {
   }
 
   private onOpened(files: StoredFiles): void {
-    const newer = newerOf(files);
+    const newer = findNewerFormat(files);
     if (newer !== undefined) {
       this.record({ kind: 'storageNewer', ...newer });
       this.host.abort();
     }
     this.disk.start(new Recovery(files, this.options.checksum).run(), (found) => {
       if ('file' in found) this.setAside(found);
-      else this.onFound(found, files);
+      else this.onReplayed(found, files);
     });
   }
 
   /** Renames damaged files and starts empty. The files are kept so that they can be salvaged. */
-  private setAside(damage: Damage): void {
+  private setAside(damage: FileDamage): void {
     this.record({ kind: 'storageDamaged', ...damage });
     const { boot } = this.host;
     const renames = RECORD_FILES.map((file): FileOperation => {
       return { kind: 'rename', file, to: `${file}${DAMAGED}${boot}` };
     });
-    this.disk.run([...renames, SYNC_NAMES], (ok) => {
+    this.disk.run([...renames, SYNC_DIRECTORY], (ok) => {
       // The damaged WAL may still be in place, and must not be appended to.
       if (!ok) this.host.abort();
       this.begin({ records: new HashTrie(), keys: 0, number: 0, changes: 0, logBytes: 0 });
@@ -166,38 +166,39 @@ export class LogStorage implements Storage {
   }
 
   /** Writes that a crashed process left unsynced must be durable before they are served. */
-  private onFound(found: Found, { snapshot, oldLog, log }: StoredFiles): void {
+  private onReplayed(found: RecoveredState, { snapshot, oldLog, log }: StoredFiles): void {
     const { end, tornBytes, logBytes } = found;
     if (tornBytes > 0) this.record({ kind: 'tornTail', offset: end, bytes: tornBytes });
-    this.isNamed = log.exists;
+    this.hasDirectoryEntry = log.exists;
     this.hasOldLog = oldLog.exists;
     this.budget.sealedBytes = snapshot.size + oldLog.size;
     const begin = () => {
       this.begin(found);
     };
-    if (!this.isNamed) this.run(this.hasOldLog || found.number > 0 ? [SYNC_NAMES] : [], begin);
-    else if (this.options.fsync === 'never') this.run([this.cutTo(logBytes)], begin);
-    else this.disk.start(rewriteLog(log, logBytes), begin);
+    if (!this.hasDirectoryEntry)
+      this.run(this.hasOldLog || found.number > 0 ? [SYNC_DIRECTORY] : [], begin);
+    else if (this.options.fsync === 'never') this.run([this.truncateTo(logBytes)], begin);
+    else this.disk.start(rewriteWal(log, logBytes), begin);
   }
 
-  private begin(found: Omit<Found, 'end' | 'tornBytes'>): void {
+  private begin(found: Omit<RecoveredState, 'end' | 'tornBytes'>): void {
     const { records, keys, number, changes, logBytes } = found;
     this.records = records;
-    this.number = number;
+    this.lastSequenceNumber = number;
     this.changes = changes;
     this.logBytes = logBytes;
     this.record({ kind: 'recovered', records: keys });
-    this.recalling = records[Symbol.iterator]();
-    this.recall();
+    this.unloaded = records[Symbol.iterator]();
+    this.loadNextBatch();
   }
 
   /**
    * Passes recovered records to the listener in batches. Changes are queued until the last batch.
    */
-  private recall(): void {
+  private loadNextBatch(): void {
     const part: (readonly [string, StoredRecord])[] = [];
-    while (part.length < ENTRIES_AT_A_TIME) {
-      const next = this.recalling!.next();
+    while (part.length < ENTRIES_PER_BATCH) {
+      const next = this.unloaded!.next();
       if (next.done === true) break;
       const [key, record] = next.value;
       const { version } = record;
@@ -205,12 +206,12 @@ export class LogStorage implements Storage {
       if (!key.startsWith(INTERNAL_KEY_PREFIX)) this.record({ kind: 'recalled', key, version });
       part.push(next.value);
     }
-    this.listener.recalled(part);
-    if (part.length === ENTRIES_AT_A_TIME) {
-      this.host.setTimer(0, RECALL);
+    this.listener.loaded(part);
+    if (part.length === ENTRIES_PER_BATCH) {
+      this.host.setTimer(0, LOAD_NEXT_BATCH);
       return;
     }
-    this.recalling = undefined;
+    this.unloaded = undefined;
     this.isBusy = false;
     this.listener.recovered();
     this.flush();
@@ -230,33 +231,33 @@ export class LogStorage implements Storage {
   private flush(): void {
     if (this.isBusy || this.budget.isThrottled(this.logBytes)) return;
     if (this.budget.isCompactionDue(this.logBytes, this.hasOldLog)) {
-      this.takeSnapshot();
+      this.startCompaction();
       return;
     }
     const isGathering = this.batch !== undefined && this.waiting.length < this.options.batchRecords;
-    const isRetry = this.stuck.length > 0 && this.freed === undefined;
+    const isRetry = this.failedRemovals.length > 0 && this.removalRetry === undefined;
     if (isGathering || (this.waiting.length === 0 && !isRetry)) return;
     if (this.batch !== undefined) this.host.cancel(this.batch);
     this.batch = undefined;
-    const changes = [...this.stuck, ...this.takeGroup()];
+    const changes = [...this.failedRemovals, ...this.takeGroup()];
     this.isBusy = true;
     const entries = changes.map(({ key, record }, i) => ({
-      number: this.number + i + 1,
+      number: this.lastSequenceNumber + i + 1,
       key,
       record,
     }));
-    const added = entriesBytes(entries, this.options.checksum);
-    const bytes = this.logBytes === 0 ? joined([headerBytes(), added]) : added;
-    const names = this.isNamed ? [] : [SYNC_NAMES];
-    this.run([{ kind: 'append', file: 'log', bytes }, SYNC_LOG, ...names], (ok) => {
-      if (ok) this.onWritten(changes, entries, bytes.length);
-      else this.onRefused(changes);
+    const added = encodeEntries(entries, this.options.checksum);
+    const bytes = this.logBytes === 0 ? concatBytes([encodeHeader(), added]) : added;
+    const names = this.hasDirectoryEntry ? [] : [SYNC_DIRECTORY];
+    this.run([{ kind: 'append', file: 'log', bytes }, SYNC_WAL, ...names], (ok) => {
+      if (ok) this.onCommitted(changes, entries, bytes.length);
+      else this.onDiskFull(changes);
     });
   }
 
   /** Removes the changes of the next group commit from the queue. */
   private takeGroup(): Change[] {
-    const countMax = Math.min(this.waiting.length, CHANGES_AT_A_TIME);
+    const countMax = Math.min(this.waiting.length, CHANGES_PER_COMMIT);
     let count = 0;
     let bytes = 0;
     while (count < countMax && bytes < COMMIT_BYTES) bytes += this.waiting[count++]!.bytes;
@@ -271,21 +272,28 @@ export class LogStorage implements Storage {
     apply(this.records, change);
   }
 
-  private onWritten(changes: readonly Change[], entries: readonly LogEntry[], bytes: number): void {
-    invariant(entries[0]?.number === this.number + 1, 'WAL sequence numbers have no gaps');
+  private onCommitted(
+    changes: readonly Change[],
+    entries: readonly WalEntry[],
+    bytes: number,
+  ): void {
+    invariant(
+      entries[0]?.number === this.lastSequenceNumber + 1,
+      'WAL sequence numbers have no gaps',
+    );
     for (const change of changes) this.apply(change);
     invariant(this.budget.liveBytes >= 0, 'the size of the live records is not negative');
-    this.number += entries.length;
+    this.lastSequenceNumber += entries.length;
     this.changes += entries.length;
     this.logBytes += bytes;
-    this.isNamed = true;
-    this.stuck = [];
-    if (this.freed !== undefined) this.host.cancel(this.freed);
-    this.freed = undefined;
-    this.waitTicks = 1;
+    this.hasDirectoryEntry = true;
+    this.failedRemovals = [];
+    if (this.removalRetry !== undefined) this.host.cancel(this.removalRetry);
+    this.removalRetry = undefined;
+    this.backoffTicks = 1;
     for (const { token } of changes) this.listener.done(token, true);
-    if (this.isSnapshotDue && !this.budget.isCompacting) this.takeSnapshot();
-    else this.goOn();
+    if (this.isSnapshotDue && !this.budget.isCompacting) this.startCompaction();
+    else this.resumeCommits();
   }
 
   /**
@@ -296,46 +304,46 @@ export class LogStorage implements Storage {
   }
 
   /** Handles a full disk: truncates the partial append, fails the puts and retries the removals. */
-  private onRefused(changes: readonly Change[]): void {
-    this.run([this.cutTo(this.logBytes), SYNC_LOG], () => {
-      this.stuck = changes.filter(({ record }) => record === undefined);
-      if (this.stuck.length > 0 && this.freed === undefined) {
-        this.freed = this.host.setTimer(this.waitTicks, FREED);
-        this.waitTicks = Math.min(2 * this.waitTicks, WAIT_MAX_TICKS);
+  private onDiskFull(changes: readonly Change[]): void {
+    this.run([this.truncateTo(this.logBytes), SYNC_WAL], () => {
+      this.failedRemovals = changes.filter(({ record }) => record === undefined);
+      if (this.failedRemovals.length > 0 && this.removalRetry === undefined) {
+        this.removalRetry = this.host.setTimer(this.backoffTicks, RETRY_REMOVALS);
+        this.backoffTicks = Math.min(2 * this.backoffTicks, BACKOFF_MAX_TICKS);
       }
       for (const { token, record } of changes) {
         if (record !== undefined) this.listener.done(token, false);
       }
-      this.goOn();
+      this.resumeCommits();
     });
   }
 
   /** Rotates the WAL, then writes a snapshot to replace the old WAL. */
-  private takeSnapshot(): void {
+  private startCompaction(): void {
     invariant(!this.budget.isCompacting, 'only one compaction runs at a time');
     this.record({ kind: 'snapshotBegun', records: this.records.size });
     this.isBusy = true;
     this.budget.snapshotProgress = 0;
     this.changes = 0;
     // If the previous compaction did not finish, its old WAL still exists, so skip the rotation.
-    const rename: FileOperation = { kind: 'rename', file: 'log', to: OLD_LOG };
+    const rename: FileOperation = { kind: 'rename', file: 'log', to: OLD_WAL };
     // Sync even with `fsync: 'never'`, because the new WAL is unusable without all earlier entries.
-    this.disk.run(this.hasOldLog ? [SYNC_LOG] : [SYNC_LOG, rename], (ok) => {
+    this.disk.run(this.hasOldLog ? [SYNC_WAL] : [SYNC_WAL, rename], (ok) => {
       if (ok) this.onLogSealed();
       else this.budget.onCompactionEnded(false, this.logBytes);
-      this.goOn();
+      this.resumeCommits();
     });
   }
 
   private onLogSealed(): void {
-    const { records, number, budget } = this;
+    const { records, lastSequenceNumber, budget } = this;
     if (!this.hasOldLog) {
       budget.sealedBytes += this.logBytes;
       this.logBytes = 0;
-      this.isNamed = false;
+      this.hasDirectoryEntry = false;
       this.hasOldLog = true;
     }
-    const compaction = compact({ records, number }, this.options, (bytes) => {
+    const compaction = compact({ records, number: lastSequenceNumber }, this.options, (bytes) => {
       budget.snapshotProgress = bytes;
       this.flush();
     });
@@ -349,12 +357,12 @@ export class LogStorage implements Storage {
     });
   }
 
-  private goOn(): void {
+  private resumeCommits(): void {
     this.isBusy = false;
     this.flush();
   }
 
-  private cutTo(size: number): FileOperation {
+  private truncateTo(size: number): FileOperation {
     return { kind: 'truncate', file: 'log', size };
   }
 

@@ -1,7 +1,7 @@
 /** Creates the storage engine that the options select. */
 
 import type { Host } from '../host';
-import { LogStorage } from './log-storage';
+import { WalStorage } from './log-storage';
 import { MemoryStorage } from './memory-storage';
 import type { Storage, StorageListener } from './storage';
 import type { StorageOptions } from './storage-options';
@@ -12,5 +12,5 @@ export function makeStorage(
   listener: StorageListener,
 ): Storage {
   if (options.kind === 'memory') return new MemoryStorage(host, listener);
-  return new LogStorage(host, options, listener);
+  return new WalStorage(host, options, listener);
 }

@@ -5,7 +5,7 @@
 
 import type { DiskResult, DiskToken, Host } from '../host';
 import type { StoredRecord } from '../store/record';
-import { endAfterFailure } from './disk-steps';
+import { abortOnDiskError } from './disk-steps';
 import type { Storage, StorageListener, StorageToken } from './storage';
 
 export class MemoryStorage implements Storage {
@@ -30,14 +30,14 @@ export class MemoryStorage implements Storage {
 
   onDisk(token: DiskToken, result: DiskResult): void {
     if (!result.ok && result.reason === 'failed') {
-      endAfterFailure(this.host, token === this.recovery ? 'scan' : 'write');
+      abortOnDiskError(this.host, token === this.recovery ? 'scan' : 'write');
     }
     if (token !== this.recovery) {
       this.listener.done(token, result.ok);
       return;
     }
     this.recovery = undefined;
-    if (result.ok) this.listener.recalled(result.entries);
+    if (result.ok) this.listener.loaded(result.entries);
     this.listener.recovered();
   }
 

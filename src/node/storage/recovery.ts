@@ -5,13 +5,13 @@ import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { FORMAT_VERSION } from './file-header';
-import { type LogFile, OLD_LOG } from './log-files';
-import type { LogEntry } from './log-format';
-import { LogReader } from './log-reader';
+import { type LogFile, OLD_WAL } from './log-files';
+import type { WalEntry } from './log-format';
+import { WalReader } from './log-reader';
 import { openSnapshot } from './snapshot-format';
 
 /** Entries handled between pauses: a few milliseconds of work. */
-export const ENTRIES_AT_A_TIME = 1_000;
+export const ENTRIES_PER_BATCH = 1_000;
 
 export interface StoredFiles {
   readonly snapshot: ChunkedFile;
@@ -21,7 +21,7 @@ export interface StoredFiles {
 }
 
 /** The content of undamaged files. */
-export interface Found {
+export interface RecoveredState {
   readonly records: HashTrie<StoredRecord>;
   /** The number of records, not counting internal ones. */
   readonly keys: number;
@@ -37,13 +37,13 @@ export interface Found {
 }
 
 /** The first damaged offset of a file. */
-export interface Damage {
+export interface FileDamage {
   readonly file: LogFile;
   readonly offset: number;
 }
 
 /** A file in a format that a newer program wrote. */
-export interface Newer {
+export interface NewerFormat {
   readonly file: LogFile;
   readonly version: number;
 }
@@ -51,13 +51,13 @@ export interface Newer {
 export function* openFiles(): DiskTask<StoredFiles> {
   return {
     snapshot: yield* ChunkedFile.open('snapshot'),
-    oldLog: yield* ChunkedFile.open(OLD_LOG),
+    oldLog: yield* ChunkedFile.open(OLD_WAL),
     log: yield* ChunkedFile.open('log'),
   };
 }
 
 /** The first file whose format version is too new for this program, if any. */
-export function newerOf({ snapshot, oldLog, log }: StoredFiles): Newer | undefined {
+export function findNewerFormat({ snapshot, oldLog, log }: StoredFiles): NewerFormat | undefined {
   for (const [file, { version }] of [
     ['snapshot', snapshot],
     ['log', oldLog],
@@ -83,13 +83,13 @@ export class Recovery {
     private readonly isChecked: boolean,
   ) {}
 
-  *run(): DiskTask<Found | Damage> {
+  *run(): DiskTask<RecoveredState | FileDamage> {
     const { oldLog, log } = this.files;
-    const reader = new LogReader(log, this.isChecked);
+    const reader = new WalReader(log, this.isChecked);
     const damage =
       (yield* this.readSnapshot()) ??
       // The old WAL was synced before the current one began, so it cannot be torn.
-      (yield* this.replay(new LogReader(oldLog, this.isChecked), false)) ??
+      (yield* this.replay(new WalReader(oldLog, this.isChecked), false)) ??
       (yield* this.replay(reader, true));
     if (damage !== undefined) return damage;
     const { records, keys, last: number, changes } = this;
@@ -99,7 +99,7 @@ export class Recovery {
     return { records, keys, number, end, tornBytes: log.size - end, logBytes, changes };
   }
 
-  private *readSnapshot(): DiskTask<Damage | undefined> {
+  private *readSnapshot(): DiskTask<FileDamage | undefined> {
     const { snapshot } = this.files;
     if (!snapshot.exists) return undefined;
     const { reader, trailer } = yield* openSnapshot(snapshot, this.isChecked);
@@ -116,7 +116,7 @@ export class Recovery {
     return isComplete ? undefined : { file: 'snapshot', offset: reader.end };
   }
 
-  private *replay(reader: LogReader, mayBeTorn: boolean): DiskTask<Damage | undefined> {
+  private *replay(reader: WalReader, mayBeTorn: boolean): DiskTask<FileDamage | undefined> {
     for (;;) {
       if (this.countRead()) yield 'pause';
       const entry = yield* reader.read();
@@ -128,7 +128,7 @@ export class Recovery {
       this.apply(entry);
       this.changes++;
     }
-    const rest = yield* reader.rest(this.last);
+    const rest = yield* reader.classifyTail(this.last);
     const isDamaged = rest === 'damaged' || (rest === 'torn' && !mayBeTorn);
     return isDamaged ? { file: 'log', offset: reader.end } : undefined;
   }
@@ -136,10 +136,10 @@ export class Recovery {
   /** Returns true if a pause is due before this read. */
   private countRead(): boolean {
     const before = this.reads++;
-    return before > 0 && before % ENTRIES_AT_A_TIME === 0;
+    return before > 0 && before % ENTRIES_PER_BATCH === 0;
   }
 
-  private apply(entry: LogEntry): void {
+  private apply(entry: WalEntry): void {
     const { records } = this;
     const before = records.size;
     apply(records, entry);
@@ -149,7 +149,7 @@ export class Recovery {
 
 export function apply(
   records: HashTrie<StoredRecord>,
-  { key, record }: Omit<LogEntry, 'number'>,
+  { key, record }: Omit<WalEntry, 'number'>,
 ): void {
   if (record === undefined) records.delete(key);
   else records.set(key, record);

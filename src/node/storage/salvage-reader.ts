@@ -5,8 +5,8 @@ import type { StoredRecord } from '../store/record';
 import type { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { isSnapshot } from './generations';
-import type { LogEntry } from './log-format';
-import { LogReader } from './log-reader';
+import type { WalEntry } from './log-format';
+import { WalReader } from './log-reader';
 import { apply } from './recovery';
 import { openSnapshot } from './snapshot-format';
 
@@ -45,7 +45,7 @@ export class SalvageReader {
   }
 
   private *readLog(file: ChunkedFile): DiskTask<FileReport> {
-    const reader = new LogReader(file, true);
+    const reader = new WalReader(file, true);
     let lost = 0;
     const counts = yield* scan(reader, (entry) => {
       const { last = entry.number } = this;
@@ -58,8 +58,8 @@ export class SalvageReader {
 }
 
 function* scan(
-  reader: LogReader,
-  onEntry: (entry: LogEntry) => void,
+  reader: WalReader,
+  onEntry: (entry: WalEntry) => void,
 ): DiskTask<Pick<FileReport, 'readable' | 'unreadableBytes'>> {
   const counts = { readable: 0, unreadableBytes: 0 };
   for (;;) {

@@ -2,14 +2,14 @@
 
 import { HashTrie } from '../hash-trie';
 import type { FileOperation } from '../host';
-import { IDENTITY, LACKING, WHOLE } from '../store/identity-record';
+import { IDENTITY_KEY, MARKER_DATA_MISSING, MARKER_INTACT } from '../store/identity-record';
 import { INTERNAL_KEY_PREFIX, newest, NO_VERSION, type StoredRecord } from '../store/record';
 import { ChunkedFile } from './chunked-file';
-import { type DiskTask, inOrder, SYNC_NAMES } from './disk-task';
+import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { FORMAT_VERSION } from './file-header';
 import { generationsOf, nextSuffix } from './generations';
 import { RECORD_FILES } from './log-files';
-import { newerOf, openFiles, Recovery } from './recovery';
+import { findNewerFormat, openFiles, Recovery } from './recovery';
 import { type FileReport, SalvageReader } from './salvage-reader';
 import { DISCARD_SNAPSHOT, INSTALL_SNAPSHOT, writeSnapshot } from './snapshot-writer';
 
@@ -25,14 +25,14 @@ export interface SalvagePlan {
   readonly suffix: string;
 }
 
-export type Diagnosis =
+export type SalvageDiagnosis =
   SalvagePlan | { readonly kind: 'intact' } | { readonly kind: 'newer'; readonly file: string };
 
 /**
  * Finds out what can be salvaged. Changes nothing.
  * @param names all files in the data directory
  */
-export function* diagnose(names: readonly string[]): DiskTask<Diagnosis> {
+export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> {
   if (yield* isIntact()) return { kind: 'intact' };
   const records: Records = new HashTrie();
   const reports: FileReport[] = [];
@@ -48,9 +48,9 @@ export function* diagnose(names: readonly string[]): DiskTask<Diagnosis> {
     if (!isComplete(reader.records) && countKeys(reader.records) === 0) continue;
     for (const [key, record] of reader.records) records.set(key, newest(records.get(key), record)!);
     // Older generations are from incidents that were resolved, and would bring deleted keys back.
-    if (reader.records.get(IDENTITY)?.value !== LACKING) break;
+    if (reader.records.get(IDENTITY_KEY)?.value !== MARKER_DATA_MISSING) break;
   }
-  records.set(IDENTITY, { version: NO_VERSION, deleted: false, value: WHOLE });
+  records.set(IDENTITY_KEY, { version: NO_VERSION, deleted: false, value: MARKER_INTACT });
   return { kind: 'damaged', reports, records, keys: countKeys(records), suffix: nextSuffix(names) };
 }
 
@@ -61,7 +61,7 @@ export function* diagnose(names: readonly string[]): DiskTask<Diagnosis> {
 export function* applySalvage({ records, suffix }: SalvagePlan): DiskTask<boolean> {
   const setAside = RECORD_FILES.flatMap((file): FileOperation[] => [
     { kind: 'rename', file, to: file + suffix },
-    SYNC_NAMES,
+    SYNC_DIRECTORY,
   ]);
   // The number must not be 0, or recovery would accept the following WAL without this snapshot.
   const isWritten = yield* writeSnapshot({ records, number: 1 }, true);
@@ -73,13 +73,13 @@ export function* applySalvage({ records, suffix }: SalvagePlan): DiskTask<boolea
 /** Whether the node would serve its current files. */
 function* isIntact(): DiskTask<boolean> {
   const files = yield* openFiles();
-  if (newerOf(files) !== undefined) return false;
+  if (findNewerFormat(files) !== undefined) return false;
   const found = yield* new Recovery(files, true).run();
   return 'records' in found && isComplete(found.records);
 }
 
 function isComplete(records: Records): boolean {
-  return (records.get(IDENTITY)?.value ?? LACKING) !== LACKING;
+  return (records.get(IDENTITY_KEY)?.value ?? MARKER_DATA_MISSING) !== MARKER_DATA_MISSING;
 }
 
 function countKeys(records: Records): number {

@@ -8,9 +8,9 @@ import { ByteReader, ByteWriter, counter, unsigned } from '../fields';
 import type { ChunkedFile } from './chunked-file';
 import { crc32 } from './crc32';
 import type { DiskTask } from './disk-task';
-import { LogReader } from './log-reader';
+import { WalReader } from './log-reader';
 
-export interface SnapshotEnd {
+export interface SnapshotTrailer {
   /** The snapshot includes every change up to this sequence number, and possibly later ones. */
   readonly number: number;
   /** The number of records in the snapshot. */
@@ -19,18 +19,18 @@ export interface SnapshotEnd {
 
 const checksum = unsigned(0xffff_ffff);
 /** The sequence number, the count, and a checksum of both. */
-const END_BYTES = 20;
-const COUNTED_BYTES = 16;
+const TRAILER_BYTES = 20;
+const CHECKSUMMED_BYTES = 16;
 
 /** @param isChecked whether to compute the checksum; if false, it is written as zeros */
-export function endBytes({ number, count }: SnapshotEnd, isChecked: boolean): Uint8Array {
-  const counts = new ByteWriter(COUNTED_BYTES);
+export function encodeTrailer({ number, count }: SnapshotTrailer, isChecked: boolean): Uint8Array {
+  const counts = new ByteWriter(CHECKSUMMED_BYTES);
   counter.write(number, counts);
   counter.write(count, counts);
-  const bytes = new Uint8Array(END_BYTES);
+  const bytes = new Uint8Array(TRAILER_BYTES);
   bytes.set(counts.bytes());
-  const sum = isChecked ? crc32(bytes, 0, COUNTED_BYTES) : 0;
-  new DataView(bytes.buffer).setUint32(COUNTED_BYTES, sum, true);
+  const sum = isChecked ? crc32(bytes, 0, CHECKSUMMED_BYTES) : 0;
+  new DataView(bytes.buffer).setUint32(CHECKSUMMED_BYTES, sum, true);
   return bytes;
 }
 
@@ -38,18 +38,19 @@ export function endBytes({ number, count }: SnapshotEnd, isChecked: boolean): Ui
 export function* openSnapshot(
   file: ChunkedFile,
   isChecked: boolean,
-): DiskTask<{ reader: LogReader; trailer: SnapshotEnd | undefined }> {
-  const start = Math.max(0, file.size - END_BYTES);
-  const trailer = endOf(yield* file.read(start, END_BYTES), isChecked);
+): DiskTask<{ reader: WalReader; trailer: SnapshotTrailer | undefined }> {
+  const start = Math.max(0, file.size - TRAILER_BYTES);
+  const trailer = decodeTrailer(yield* file.read(start, TRAILER_BYTES), isChecked);
   // Without a trailer the file may be truncated, so records may extend to its end.
-  return { reader: new LogReader(file, isChecked, 1, trailer ? start : file.size), trailer };
+  return { reader: new WalReader(file, isChecked, 1, trailer ? start : file.size), trailer };
 }
 
-function endOf(bytes: Uint8Array, isChecked: boolean): SnapshotEnd | undefined {
+function decodeTrailer(bytes: Uint8Array, isChecked: boolean): SnapshotTrailer | undefined {
   const reader = new ByteReader(bytes);
   const number = counter.read(reader);
   const count = counter.read(reader);
   const sum = checksum.read(reader);
-  if (!reader.intact() || (isChecked && sum !== crc32(bytes, 0, COUNTED_BYTES))) return undefined;
+  if (!reader.isFullyRead() || (isChecked && sum !== crc32(bytes, 0, CHECKSUMMED_BYTES)))
+    return undefined;
   return { number, count };
 }

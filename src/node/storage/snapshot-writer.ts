@@ -7,23 +7,23 @@
 import type { FileOperation } from '../host';
 import type { HashTrie } from '../hash-trie';
 import type { StoredRecord } from '../store/record';
-import { type DiskTask, inOrder, SYNC_NAMES } from './disk-task';
-import { headerBytes } from './file-header';
-import { NEW_SNAPSHOT, OLD_LOG } from './log-files';
-import { entriesBytes, entrySize, joined, type LogEntry } from './log-format';
-import { endBytes } from './snapshot-format';
+import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
+import { encodeHeader } from './file-header';
+import { NEW_SNAPSHOT, OLD_WAL } from './log-files';
+import { encodeEntries, entrySize, concatBytes, type WalEntry } from './log-format';
+import { encodeTrailer } from './snapshot-format';
 import type { LogOptions } from './storage-options';
 
 /** Small enough that encoding a chunk blocks the node for only a few milliseconds. */
-const PART_BYTES = 65_536;
+const SNAPSHOT_CHUNK_BYTES = 65_536;
 /** The disk performs one operation at a time, so a single large fsync would stall WAL writes. */
 const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
-const REMOVE_OLD_LOG: FileOperation = { kind: 'unlink', file: OLD_LOG };
+const REMOVE_OLD_WAL: FileOperation = { kind: 'unlink', file: OLD_WAL };
 const SYNC: FileOperation = { kind: 'fsync', file: NEW_SNAPSHOT };
 
 export const INSTALL_SNAPSHOT: readonly FileOperation[] = [
   { kind: 'rename', file: NEW_SNAPSHOT, to: 'snapshot' },
-  SYNC_NAMES,
+  SYNC_DIRECTORY,
 ];
 export const DISCARD_SNAPSHOT: FileOperation = { kind: 'unlink', file: NEW_SNAPSHOT };
 
@@ -39,8 +39,8 @@ export function* compact(
   { checksum, renameBeforeTruncate }: LogOptions,
   onProgress: (bytes: number) => void,
 ): DiskTask<boolean> {
-  if (!renameBeforeTruncate) yield REMOVE_OLD_LOG;
-  const install = renameBeforeTruncate ? [...INSTALL_SNAPSHOT, REMOVE_OLD_LOG] : INSTALL_SNAPSHOT;
+  if (!renameBeforeTruncate) yield REMOVE_OLD_WAL;
+  const install = renameBeforeTruncate ? [...INSTALL_SNAPSHOT, REMOVE_OLD_WAL] : INSTALL_SNAPSHOT;
   const ok = (yield* writeSnapshot(content, checksum, onProgress)) && (yield* inOrder(install));
   if (!ok) yield DISCARD_SNAPSHOT;
   return ok;
@@ -57,7 +57,7 @@ export function* writeSnapshot(
 ): DiskTask<boolean> {
   let written = 0;
   let synced = 0;
-  for (const bytes of partsOf(records, number, isChecked)) {
+  for (const bytes of encodeChunks(records, number, isChecked)) {
     const kind = written === 0 ? 'writeFile' : 'append';
     if (!(yield { kind, file: NEW_SNAPSHOT, bytes }).ok) return false;
     written += bytes.length;
@@ -70,25 +70,25 @@ export function* writeSnapshot(
 }
 
 /** Encodes a snapshot lazily, one chunk at a time. */
-function* partsOf(
+function* encodeChunks(
   records: HashTrie<StoredRecord>,
   number: number,
   isChecked: boolean,
 ): Generator<Uint8Array, void> {
   let count = 0;
   let bytes = 0;
-  let entries: LogEntry[] = [];
-  let header: Uint8Array[] = [headerBytes()];
+  let entries: WalEntry[] = [];
+  let header: Uint8Array[] = [encodeHeader()];
   for (const [key, record] of records) {
     const entry = { number: ++count, key, record };
     entries.push(entry);
     bytes += entrySize(entry);
-    if (bytes < PART_BYTES) continue;
-    yield joined([...header, entriesBytes(entries, isChecked)]);
+    if (bytes < SNAPSHOT_CHUNK_BYTES) continue;
+    yield concatBytes([...header, encodeEntries(entries, isChecked)]);
     header = [];
     entries = [];
     bytes = 0;
   }
-  const end = endBytes({ number, count }, isChecked);
-  yield joined([...header, entriesBytes(entries, isChecked), end]);
+  const end = encodeTrailer({ number, count }, isChecked);
+  yield concatBytes([...header, encodeEntries(entries, isChecked), end]);
 }

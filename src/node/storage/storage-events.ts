@@ -2,7 +2,7 @@
 
 import { counter, oneOf, optional, text } from '../fields';
 import type { DiskOperation } from '../host';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 import { keyField, type Version, versionField } from '../store/record';
 import { FILES, type LogFile } from './log-files';
 
@@ -62,7 +62,7 @@ const OPERATIONS: readonly DiskOperation['kind'][] = [
 
 const failedOperation = { operation: oneOf(...OPERATIONS), file: text(100) };
 
-export const storageEvents = Catalogue.of<StorageEvent>({
+export const storageEvents = Catalog.of<StorageEvent>({
   recovered: { number: 96, fields: { records: counter } },
   recalled: { number: 97, fields: { key: keyField, version: versionField } },
   tornTail: { number: 98, fields: { offset: counter, bytes: counter } },

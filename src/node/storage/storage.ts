@@ -9,7 +9,7 @@ export type StorageToken = number;
 /** Receives the results of storage operations, never from within the call that submitted them. */
 export interface StorageListener {
   /** Receives a batch of records during recovery. May be called several times. */
-  recalled(records: readonly (readonly [string, StoredRecord])[]): void;
+  loaded(records: readonly (readonly [string, StoredRecord])[]): void;
   /** Called after the last batch of recovered records. */
   recovered(): void;
   /**

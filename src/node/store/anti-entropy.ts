@@ -12,9 +12,9 @@
 
 import type { Address } from '../address';
 import type { Host, TimerKind } from '../host';
-import { type Arc, commonArcs } from '../ring/arcs';
+import { type TokenRange, intersectRanges } from '../ring/arcs';
 import type { Owner, RingVersion } from '../ring/ring-version';
-import { bytesOfEntries, entriesIn, listedArcs, type ListedState } from './key-lists';
+import { bytesOfEntries, entriesIn, listRange, type KeyListDependencies } from './key-lists';
 import type { RangeDigest, RangeDigests } from './range-digests';
 import { compareVersions } from './record';
 import type { StoreEvent } from './store-events';
@@ -25,8 +25,8 @@ import {
   type KeyList,
   type KeyVersion,
   LIST_HEADER_BYTES,
-  PARTS_MAX,
-  type RangeParts,
+  SUBRANGES_MAX,
+  type SubrangeDigests,
 } from './store-messages';
 
 /** Settings for the periodic comparison of replicas. */
@@ -40,7 +40,7 @@ export interface AntiEntropyOptions {
   readonly everyTicks: number;
 }
 
-export interface ComparedState extends ListedState {
+export interface AntiEntropyDependencies extends KeyListDependencies {
   /** Defined only for `merkle`. */
   readonly digests: RangeDigests | undefined;
   readonly ring: () => RingVersion;
@@ -59,18 +59,18 @@ export interface ComparisonOptions extends AntiEntropyOptions {
 
 const SYNC: TimerKind = { name: 'antiEntropy', layer: 'store' };
 /** A differing range with at most this many local keys is listed instead of subdivided. */
-const FEW_KEYS = 16;
+const LIST_THRESHOLD_KEYS = 16;
 /** A range in which the peer has more keys is subdivided, or the peer would offer all at once. */
 const OFFERED_MAX = 1_000;
 /** Limits the digests per message, because each may make the peer list a range. */
-const DIGESTS_AT_A_TIME = 64;
+const DIGESTS_PER_MESSAGE = 64;
 
 export class AntiEntropy {
   private partners: readonly Owner[] = [];
   /** The ring version for which `partners` and `shared` were computed. */
-  private partnersIn: RingVersion | undefined;
+  private partnersRing: RingVersion | undefined;
   /** Caches the token ranges shared with each partner. */
-  private readonly shared = new Map<Address, readonly Arc[]>();
+  private readonly shared = new Map<Address, readonly TokenRange[]>();
   private turn = 0;
   /** When the last message was sent to each partner, on the monotonic clock. */
   private readonly sentAt = new Map<Address, number>();
@@ -78,7 +78,7 @@ export class AntiEntropy {
   constructor(
     private readonly host: Host,
     private readonly options: ComparisonOptions,
-    private readonly state: ComparedState,
+    private readonly state: AntiEntropyDependencies,
   ) {}
 
   /**
@@ -94,9 +94,9 @@ export class AntiEntropy {
   onTimer(kind: TimerKind): boolean {
     if (kind !== SYNC) return false;
     this.host.setTimer(this.options.everyTicks, SYNC);
-    this.state.exchange.forgetOverdue();
+    this.state.exchange.pruneTimedOut();
     const partner = this.nextPartner();
-    if (partner !== undefined) this.beginWith(partner.address);
+    if (partner !== undefined) this.syncIfIdle(partner.address);
     return true;
   }
 
@@ -104,7 +104,7 @@ export class AntiEntropy {
    * Syncs with all partners after recovery, to fetch the writes missed while this node was down.
    */
   onRecovered(): void {
-    for (const { address } of this.currentPartners()) this.beginWith(address);
+    for (const { address } of this.currentPartners()) this.syncIfIdle(address);
   }
 
   /**
@@ -112,23 +112,23 @@ export class AntiEntropy {
    */
   onUp(node: Address): void {
     const isPartner = this.currentPartners().some(({ address }) => address === node);
-    if (isPartner && this.host.self > node) this.beginWith(node);
+    if (isPartner && this.host.self > node) this.syncIfIdle(node);
   }
 
   /**
    * Compares a partner's digests with local ones, and subdivides or lists the ranges that differ.
    */
-  onDigests(from: Address, ranges: readonly RangeParts[]): void {
+  onDigests(from: Address, ranges: readonly SubrangeDigests[]): void {
     const { digests, isWhole } = this.state;
     if (digests === undefined || !isWhole()) return;
-    const large: Arc[] = [];
-    const small: Arc[] = [];
+    const large: TokenRange[] = [];
+    const small: TokenRange[] = [];
     for (const range of ranges) {
-      for (const [i, part] of partsOf(range, range.parts.length).entries()) {
+      for (const [i, part] of splitRange(range, range.parts.length).entries()) {
         const here = digests.of(part);
         const there = range.parts[i]!;
         if (isSame(here, there)) continue;
-        const isFew = here.count <= FEW_KEYS && there.count <= OFFERED_MAX;
+        const isFew = here.count <= LIST_THRESHOLD_KEYS && there.count <= OFFERED_MAX;
         const isSmall = isFew || part.first === part.last;
         (isSmall ? small : large).push(part);
       }
@@ -150,7 +150,7 @@ export class AntiEntropy {
         if (order < 0 && this.isOwnedHere(key)) wanted.push(key);
         else if (order > 0) offered.push({ key, version: stored!.version });
       }
-      for (const entry of this.entriesBeyond(list)) offered.push(entry);
+      for (const entry of this.unlistedEntries(list)) offered.push(entry);
     }
     exchange.sendWant(from, wanted);
     exchange.sendOffer(from, offered);
@@ -168,8 +168,8 @@ export class AntiEntropy {
     const { ring, isWhole } = this.state;
     if (!isWhole()) return [];
     const now = ring();
-    if (now !== this.partnersIn) {
-      this.partnersIn = now;
+    if (now !== this.partnersRing) {
+      this.partnersRing = now;
       this.partners = now.current.partnersOf(this.host.self, this.options.replicas);
       this.sentAt.clear();
       this.shared.clear();
@@ -178,7 +178,7 @@ export class AntiEntropy {
   }
 
   /** Starts an exchange, unless the partner is down or an exchange with it is in progress. */
-  private beginWith(partner: Address): void {
+  private syncIfIdle(partner: Address): void {
     if (this.state.isUp(partner) && !this.isBusy(partner)) this.begin(partner);
   }
 
@@ -195,38 +195,41 @@ export class AntiEntropy {
     else this.sendDigests(partner, arcs, 1);
   }
 
-  private sharedWith(partner: Address): readonly Arc[] {
+  private sharedWith(partner: Address): readonly TokenRange[] {
     const { index, ring } = this.state;
     const { current } = ring();
     const { replicas } = this.options;
-    const mine = current.arcsOf(this.host.self, replicas);
-    const shared = commonArcs(mine, current.arcsOf(partner, replicas));
-    return shared.map((arc) => index.pointsOf(arc));
+    const mine = current.rangesOf(this.host.self, replicas);
+    const shared = intersectRanges(mine, current.rangesOf(partner, replicas));
+    return shared.map((arc) => index.toTokenRange(arc));
   }
 
   /** Splits each range into `parts` subranges and sends their digests. */
-  private sendDigests(to: Address, arcs: readonly Arc[], parts: number): void {
+  private sendDigests(to: Address, arcs: readonly TokenRange[], parts: number): void {
     const { digests, exchange } = this.state;
     const ranges = arcs.map((arc) => {
       return {
         first: arc.first,
         last: arc.last,
-        parts: partsOf(arc, parts).map((part) => digests!.of(part)),
+        parts: splitRange(arc, parts).map((part) => digests!.of(part)),
       };
     });
     const bytes = ARC_HEADER_BYTES + parts * DIGEST_BYTES;
-    const atATime = Math.ceil(DIGESTS_AT_A_TIME / parts);
-    for (let i = 0; i < ranges.length; i += atATime) {
-      for (const some of exchange.parts(ranges.slice(i, i + atATime), () => bytes)) {
+    const rangesPerMessage = Math.ceil(DIGESTS_PER_MESSAGE / parts);
+    for (let i = 0; i < ranges.length; i += rangesPerMessage) {
+      for (const some of exchange.splitIntoMessages(
+        ranges.slice(i, i + rangesPerMessage),
+        () => bytes,
+      )) {
         this.send(to, { kind: 'syncDigests', ranges: some });
       }
     }
   }
 
-  private sendKeys(to: Address, arcs: readonly Arc[]): void {
+  private sendKeys(to: Address, arcs: readonly TokenRange[]): void {
     const lists = arcs.flatMap((arc) => this.listsOf(arc));
     const bytesOf = ({ entries }: KeyList) => ARC_HEADER_BYTES + bytesOfEntries(entries);
-    for (const some of this.state.exchange.parts(lists, bytesOf)) {
+    for (const some of this.state.exchange.splitIntoMessages(lists, bytesOf)) {
       this.send(to, { kind: 'syncKeys', lists: some });
     }
   }
@@ -236,15 +239,15 @@ export class AntiEntropy {
    * several lists, each list is incomplete. The peer then offers keys that this node already has,
    * which is harmless.
    */
-  private listsOf(arc: Arc): KeyList[] {
-    const listed = listedArcs(this.state, arc, LIST_HEADER_BYTES + ARC_HEADER_BYTES);
+  private listsOf(arc: TokenRange): KeyList[] {
+    const listed = listRange(this.state, arc, LIST_HEADER_BYTES + ARC_HEADER_BYTES);
     return listed.flatMap(({ first, last, lists }) => {
       return lists.map((entries) => ({ first, last, entries }));
     });
   }
 
   /** The local keys in the list's range that the list does not contain. */
-  private entriesBeyond({ first, last, entries }: KeyList): KeyVersion[] {
+  private unlistedEntries({ first, last, entries }: KeyList): KeyVersion[] {
     const listed = new Set(entries.map(({ key }) => key));
     const here = entriesIn(this.state, { first, last }).map(({ entry }) => entry);
     return here.filter(({ key }) => !listed.has(key));
@@ -253,7 +256,7 @@ export class AntiEntropy {
   /** The number of subranges per range: as many as fit in a message, from 2 to `SUBRANGES_MAX`. */
   private get fanOut(): number {
     const room = this.host.maxMessageBytes - LIST_HEADER_BYTES - ARC_HEADER_BYTES;
-    return Math.min(PARTS_MAX, Math.max(2, Math.floor(room / DIGEST_BYTES)));
+    return Math.min(SUBRANGES_MAX, Math.max(2, Math.floor(room / DIGEST_BYTES)));
   }
 
   private isOwnedHere(key: string): boolean {
@@ -272,9 +275,9 @@ export class AntiEntropy {
 }
 
 /** Splits a range into at most `count` subranges. All but the last have the same width. */
-function partsOf({ first, last }: Arc, count: number): Arc[] {
+function splitRange({ first, last }: TokenRange, count: number): TokenRange[] {
   const width = Math.ceil((last - first + 1) / count);
-  const parts: Arc[] = [];
+  const parts: TokenRange[] = [];
   for (let start = first; start <= last; start += width) {
     parts.push({ first: start, last: Math.min(last, start + width - 1) });
   }

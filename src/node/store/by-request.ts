@@ -5,7 +5,7 @@
 
 import type { RequestId } from './store-messages';
 
-interface OfClient<T> {
+interface ClientRequests<T> {
   /**
    * At least every key in `byNumber`. Request numbers increase, so most misses need no map lookup.
    */
@@ -13,9 +13,9 @@ interface OfClient<T> {
   readonly byNumber: Map<number, T>;
 }
 
-export class ByRequest<T> {
+export class RequestMap<T> {
   /** Entries are never removed, so the size is bounded by the number of clients. */
-  private readonly clients = new Map<number, OfClient<T>>();
+  private readonly clients = new Map<number, ClientRequests<T>>();
 
   has(request: RequestId): boolean {
     return this.get(request) !== undefined;

@@ -9,27 +9,27 @@ import type { Address } from '../address';
 import type { Host, TimerId, TimerKind } from '../host';
 import { invariant } from '../invariant';
 import type { RingVersion } from '../ring/ring-version';
-import { ByRequest } from './by-request';
+import { RequestMap } from './by-request';
 import { FullReplicas } from './full-replicas';
-import { allowance, type MemoryOptions, recordBytes } from './memory-budget';
+import { allowance, type MemoryLimitOptions, recordBytes } from './memory-budget';
 import {
   isReplica,
   type Quorum,
   quorumOf,
   type QuorumOptions,
   type QuorumRules,
-  type Target,
+  type QuorumTarget,
   targetsOf,
 } from './quorum';
-import { type Answered, newestFound, staleAmong } from './read-repair';
+import { type ReceivedReply, newestFound, findStaleNodes } from './read-repair';
 import { compareVersions, isAlive, newest, NO_VERSION } from './record';
 import type { StoredRecord, Version } from './record';
 import { recordOf } from './replica';
 import type { Outcome, StoreEvent } from './store-events';
-import { RememberedReplies } from './remembered-replies';
-import { isFinal, isPassing, seenTime } from './store-messages';
+import { ReplyCache } from './remembered-replies';
+import { isFinal, isTransient, seenTime } from './store-messages';
 import type {
-  Answer,
+  OperationResponse,
   KeyVersion,
   Operation,
   Reason,
@@ -39,7 +39,7 @@ import type {
 } from './store-messages';
 import type { ClockOptions, VersionClock } from './version-clock';
 
-export interface CoordinatorOptions extends QuorumOptions, ClockOptions, MemoryOptions {
+export interface CoordinatorOptions extends QuorumOptions, ClockOptions, MemoryLimitOptions {
   /**
    * How a read repairs replicas that returned stale data. `none` (the default) does not repair
    * them. `async` sends them the newest record after the read completes. `blocking` sends it first,
@@ -64,9 +64,9 @@ export interface CoordinatorView {
   /** Stores a hint for a replica that missed a write; undefined if hints are disabled. */
   readonly hint: ((home: Address, key: string, record: StoredRecord) => void) | undefined;
   /** Called when a replica rejects a request because it uses a different ring version. */
-  refusedBy(node: Address): void;
+  onRingMismatch(node: Address): void;
   /** Sends the result of an operation to its client. */
-  answer(to: Address, answer: Answer): void;
+  respond(to: Address, response: OperationResponse): void;
 }
 
 export interface CoordinatorRules extends QuorumRules {
@@ -76,30 +76,30 @@ export interface CoordinatorRules extends QuorumRules {
 
 const DEADLINE: TimerKind = { name: 'deadline', layer: 'store' };
 /** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
-const ASK_OTHERS: TimerKind = { name: 'askOthers', layer: 'store' };
-const ASK_OTHERS_TICKS = 20;
+const SPECULATIVE_RETRY: TimerKind = { name: 'askOthers', layer: 'store' };
+const SPECULATIVE_RETRY_TICKS = 20;
 /** The request, its quorum, its replies and its timer. */
 const OPERATION_OVERHEAD_BYTES = 1_500;
 
 interface OperationInProgress {
   readonly operation: Operation;
   /** The recipient of the response; undefined if the operation was submitted on this node. */
-  readonly asker: Address | undefined;
+  readonly requester: Address | undefined;
   readonly request: ReplicaRequest;
   readonly quorum: Quorum;
   /** The targets that have been sent the request: a subset of `quorum.targets`. */
-  asked: readonly Target[];
+  contacted: readonly QuorumTarget[];
   /** Undefined for writes, and for reads that were sent to all targets at once. */
-  readonly askingOthers: TimerId | undefined;
+  readonly speculativeRetry: TimerId | undefined;
   /**
    * The first reply from each target, so at most one per target. An array is fastest for so few.
    */
-  readonly answers: Answered[];
+  readonly replies: ReceivedReply[];
   /**
    * The targets that acknowledged the write or served the read. Each has an entry in `replies`, and
    * there are at least `quorum.required` if the outcome is `ok`.
    */
-  readonly done: Address[];
+  readonly acknowledged: Address[];
   /** Blocking read repair: the newest record, and the replicas that have not acknowledged it. */
   repair: { readonly record: StoredRecord; readonly lacking: Set<Address> } | undefined;
   /**
@@ -116,7 +116,7 @@ interface OperationInProgress {
   bytes: number;
 }
 
-interface End {
+interface Completion {
   readonly value: string;
   readonly outcome: Outcome;
   readonly reason: Reason;
@@ -128,13 +128,13 @@ interface End {
 }
 
 export class Coordinator {
-  private readonly inProgress = new ByRequest<OperationInProgress>();
+  private readonly inProgress = new RequestMap<OperationInProgress>();
   /** Exactly the operations in `inProgress`, by number and in start order. */
   private readonly byNumber = new Map<number, OperationInProgress>();
   /** Reads that have started a blocking read repair: a subset of `inProgress`. */
   private readonly repairs = new Set<OperationInProgress>();
   /** Final responses, cached to answer duplicate requests. */
-  private readonly answers: RememberedReplies<Answer>;
+  private readonly responses: ReplyCache<OperationResponse>;
   private readonly fullReplicas: FullReplicas;
   /** The sum of `bytes` over the operations in progress, so 0 when there are none. */
   private bytes = 0;
@@ -150,10 +150,7 @@ export class Coordinator {
   ) {
     // A fallback node holds the writes that its home replica missed, so it always counts for reads.
     this.readRules = { ...rules, countHints: true };
-    this.answers = new RememberedReplies(
-      ({ value }) => value.length,
-      allowance(options, 'replyCache'),
-    );
+    this.responses = new ReplyCache(({ value }) => value.length, allowance(options, 'replyCache'));
     this.fullReplicas = new FullReplicas(host, options.operationTimeoutTicks);
   }
 
@@ -162,46 +159,46 @@ export class Coordinator {
    * with a final response gets the cached response.
    * @param requester the recipient of the response; undefined if submitted on this node
    */
-  onOperation(operation: Operation, asker?: Address): void {
+  onOperation(operation: Operation, requester?: Address): void {
     if (this.inProgress.has(operation)) return;
-    const known = this.answers.get(operation);
-    if (asker !== undefined && known !== undefined) {
-      this.view.answer(asker, known);
+    const known = this.responses.get(operation);
+    if (requester !== undefined && known !== undefined) {
+      this.view.respond(requester, known);
       return;
     }
     const { client, request, key, value, options } = operation;
     const name = operation.operation;
     this.record({ kind: 'invoked', client, request, operation: name, key, value, options });
     if (!isRead(operation) && !isStamped(operation) && !this.clock.wall.isTrusted()) {
-      const end: End = { value, outcome: 'fail', reason: 'clock skew', version: NO_VERSION };
-      this.complete(operation, asker, end);
+      const end: Completion = { value, outcome: 'fail', reason: 'clock skew', version: NO_VERSION };
+      this.complete(operation, requester, end);
       return;
     }
     const quorum = this.quorumFor(operation);
     if (quorum.targets.length < quorum.required) {
       // A write certainly had no effect, but a read cannot tell whether the key exists.
       const outcome = isRead(operation) ? 'unknown' : 'fail';
-      const end: End = { value, outcome, reason: 'no quorum', version: NO_VERSION };
-      this.complete(operation, asker, end);
+      const end: Completion = { value, outcome, reason: 'no quorum', version: NO_VERSION };
+      this.complete(operation, requester, end);
       return;
     }
     const number = ++this.started;
     const { operationTimeoutTicks } = this.options;
     const deadline = this.host.setTimer(operationTimeoutTicks, DEADLINE, number);
-    const first = this.firstAsked(operation, quorum);
-    const askingOthers =
+    const first = this.initialTargets(operation, quorum);
+    const speculativeRetry =
       first === quorum.targets || !isRead(operation)
         ? undefined
-        : this.host.setTimer(ASK_OTHERS_TICKS, ASK_OTHERS, number);
+        : this.host.setTimer(SPECULATIVE_RETRY_TICKS, SPECULATIVE_RETRY, number);
     const progress: OperationInProgress = {
       operation,
-      asker,
+      requester,
       request: this.requestFor(operation, quorum.targets),
       quorum,
-      asked: first,
-      askingOthers,
-      answers: [],
-      done: [],
+      contacted: first,
+      speculativeRetry,
+      replies: [],
+      acknowledged: [],
       repair: undefined,
       outcome: undefined,
       bytes: 0,
@@ -212,30 +209,30 @@ export class Coordinator {
     this.inProgress.set(operation, progress);
     this.byNumber.set(number, progress);
     this.retain(progress, OPERATION_OVERHEAD_BYTES + recordBytes(key, operation));
-    this.ask(progress, first);
+    this.sendRequest(progress, first);
   }
 
   onReply(from: Address, reply: ReplicaReply): void {
     const progress = this.inProgress.get(reply);
-    if (progress === undefined || progress.answers.some((known) => known.from === from)) return;
-    const { operation, quorum, done } = progress;
+    if (progress === undefined || progress.replies.some((known) => known.from === from)) return;
+    const { operation, quorum, acknowledged } = progress;
     if (!quorum.targets.some(({ address }) => address === from)) return;
     // After a process pause, replies can be delivered before the deadline timer. Ignore them,
     // because the sender may have lost its disk in the meantime.
     if (this.host.monotonicNow() > progress.endsAt) return;
-    progress.answers.push({ from, reply });
-    invariant(progress.answers.length <= quorum.targets.length, 'each target counts at most once');
+    progress.replies.push({ from, reply });
+    invariant(progress.replies.length <= quorum.targets.length, 'each target counts at most once');
     this.retain(progress, reply.found[0]?.value.length ?? 0);
     for (const { version } of reply.found) this.clock.observe(version);
     const counts = isRead(operation) ? reply.reason !== 'wrong epoch' : reply.ok;
-    if (counts) done.push(from);
-    if (reply.reason === 'wrong epoch') this.view.refusedBy(from);
+    if (counts) acknowledged.push(from);
+    if (reply.reason === 'wrong epoch') this.view.onRingMismatch(from);
     if (reply.reason === 'out of memory') this.fullReplicas.add(from);
-    else if (!isRead(operation)) this.askOthers(progress);
+    else if (!isRead(operation)) this.sendToRemaining(progress);
     const { outcome, repair } = progress;
     if (outcome === undefined && repair === undefined) this.decide(progress);
-    else if (outcome === undefined) this.endIfHeld(progress);
-    if (progress.outcome !== undefined && isAllIn(progress)) this.settle(progress);
+    else if (outcome === undefined) this.endIfRepaired(progress);
+    if (progress.outcome !== undefined && haveAllReplied(progress)) this.release(progress);
   }
 
   /**
@@ -247,35 +244,35 @@ export class Coordinator {
       const held = entries.find(({ key }) => key === progress.operation.key);
       if (held === undefined || compareVersions(held.version, record.version) < 0) continue;
       if (!lacking.delete(from)) continue;
-      noteHeld(progress, from, record);
-      this.endIfHeld(progress);
+      markRepaired(progress, from, record);
+      this.endIfRepaired(progress);
     }
   }
 
   /** Returns false for another component's timer. */
   onTimer(kind: TimerKind, number: number): boolean {
-    if (kind !== DEADLINE && kind !== ASK_OTHERS) return false;
+    if (kind !== DEADLINE && kind !== SPECULATIVE_RETRY) return false;
     const progress = this.byNumber.get(number);
     if (progress === undefined) return true;
-    if (kind === ASK_OTHERS) {
-      if (progress.outcome === undefined) this.askOthers(progress);
+    if (kind === SPECULATIVE_RETRY) {
+      if (progress.outcome === undefined) this.sendToRemaining(progress);
       return true;
     }
     // A write that timed out may still take effect, and a read that timed out has no result.
     if (progress.outcome === undefined) this.end(progress, 'unknown');
-    this.settle(progress);
+    this.release(progress);
     return true;
   }
 
   /** The number of operations in progress. */
-  get underWay(): number {
+  get inFlightCount(): number {
     return this.byNumber.size;
   }
 
   inspect(): unknown {
-    return [...this.byNumber.values()].map(({ operation, answers }) => ({
+    return [...this.byNumber.values()].map(({ operation, replies }) => ({
       operation,
-      answers: Object.fromEntries(answers.map(({ from, reply }) => [from, reply.ok])),
+      answers: Object.fromEntries(replies.map(({ from, reply }) => [from, reply.ok])),
     }));
   }
 
@@ -283,15 +280,15 @@ export class Coordinator {
    * The targets to contact first. With `readFrom: 'quorum'`, a read prefers this node, then
    * replicas that are up.
    */
-  private firstAsked(operation: Operation, quorum: Quorum): readonly Target[] {
-    if (storesValue(operation)) return this.fullReplicas.firstAsked(quorum);
+  private initialTargets(operation: Operation, quorum: Quorum): readonly QuorumTarget[] {
+    if (storesValue(operation)) return this.fullReplicas.initialTargets(quorum);
     const { targets, required } = quorum;
     const { readFrom = 'all' } = this.options;
     // During a range movement, an arbitrary set of R targets may not be a joint quorum.
     const isMoving = this.view.ring().next !== undefined;
     if (!isRead(operation) || readFrom === 'all' || isMoving) return targets;
     if (targets.length <= required) return targets;
-    const rank = ({ address }: Target) =>
+    const rank = ({ address }: QuorumTarget) =>
       address === this.host.self ? 0 : this.view.isUp(address) ? 1 : 2;
     return [...targets].sort((a, b) => rank(a) - rank(b)).slice(0, required);
   }
@@ -301,31 +298,32 @@ export class Coordinator {
     this.bytes += bytes;
   }
 
-  private ask({ request }: OperationInProgress, targets: readonly Target[]): void {
+  private sendRequest({ request }: OperationInProgress, targets: readonly QuorumTarget[]): void {
     for (const target of targets) this.host.send(target.address, requestTo(target, request));
   }
 
   /** Sends the request to the targets not yet contacted. Returns false if there are none. */
-  private askOthers(progress: OperationInProgress): boolean {
-    const { asked, quorum } = progress;
-    if (asked.length === quorum.targets.length) return false;
-    progress.asked = quorum.targets;
-    this.ask(
+  private sendToRemaining(progress: OperationInProgress): boolean {
+    const { contacted, quorum } = progress;
+    if (contacted.length === quorum.targets.length) return false;
+    progress.contacted = quorum.targets;
+    this.sendRequest(
       progress,
-      quorum.targets.filter((target) => !asked.includes(target)),
+      quorum.targets.filter((target) => !contacted.includes(target)),
     );
     return true;
   }
 
   /** Completes the operation if the replies so far determine its outcome. */
   private decide(progress: OperationInProgress): void {
-    const { operation, quorum, answers, done } = progress;
-    if (!quorum.isMetBy(done)) {
-      if (!isAllIn(progress) || (isRead(operation) && this.askOthers(progress))) return;
-      this.end(progress, isRead(operation) || mayBeDone(progress) ? 'unknown' : 'fail');
+    const { operation, quorum, replies, acknowledged } = progress;
+    if (!quorum.isMetBy(acknowledged)) {
+      if (!haveAllReplied(progress) || (isRead(operation) && this.sendToRemaining(progress)))
+        return;
+      this.end(progress, isRead(operation) || mayBeApplied(progress) ? 'unknown' : 'fail');
     } else if (!isRead(operation)) this.end(progress, 'ok');
-    else if (this.options.readRepair === 'blocking') this.repairFirst(progress);
-    else this.endRead(progress, newestFound(answers));
+    else if (this.options.readRepair === 'blocking') this.startBlockingRepair(progress);
+    else this.endRead(progress, newestFound(replies));
   }
 
   private endRead(progress: OperationInProgress, found: StoredRecord | undefined): void {
@@ -340,19 +338,20 @@ export class Coordinator {
    * return older data. It does not wait for the other replicas, which may be unable to store the
    * record (for example, if their disks are full).
    */
-  private endIfHeld(progress: OperationInProgress): void {
-    const { answers, done, quorum, repair } = progress;
+  private endIfRepaired(progress: OperationInProgress): void {
+    const { replies, acknowledged, quorum, repair } = progress;
     const { record, lacking } = repair!;
-    const stale = staleAmong(answers, record);
-    if (lacking.size > 0 && !quorum.isMetBy(done.filter((node) => !stale.includes(node)))) return;
-    for (const node of lacking) noteHeld(progress, node, record);
+    const stale = findStaleNodes(replies, record);
+    if (lacking.size > 0 && !quorum.isMetBy(acknowledged.filter((node) => !stale.includes(node))))
+      return;
+    for (const node of lacking) markRepaired(progress, node, record);
     lacking.clear();
     this.endRead(progress, record);
   }
 
   /** Sends the newest record to stale replicas, or completes the read if there are none. */
-  private repairFirst(progress: OperationInProgress): void {
-    const record = newestFound(progress.answers);
+  private startBlockingRepair(progress: OperationInProgress): void {
+    const record = newestFound(progress.replies);
     const stale = this.staleReplicas(progress, record);
     if (record === undefined || stale.length === 0) {
       this.endRead(progress, record);
@@ -373,12 +372,12 @@ export class Coordinator {
 
   /** The replicas that returned data older than `record`, excluding fallback nodes. */
   private staleReplicas(
-    { answers, quorum }: OperationInProgress,
+    { replies, quorum }: OperationInProgress,
     record: StoredRecord | undefined,
   ): Address[] {
     if (record === undefined) return [];
     const replicas = quorum.targets.filter(isReplica);
-    const stale = staleAmong(answers, record);
+    const stale = findStaleNodes(replies, record);
     return stale.filter((node) => replicas.some(({ address }) => address === node));
   }
 
@@ -388,53 +387,54 @@ export class Coordinator {
     outcome: Outcome,
     reason = reasonOf(progress, outcome),
   ): void {
-    const { operation, asker, answers, repair } = progress;
+    const { operation, requester, replies, repair } = progress;
     invariant(progress.outcome === undefined, 'an operation completes only once');
     invariant(
-      outcome !== 'ok' || progress.done.length >= progress.quorum.required,
+      outcome !== 'ok' || progress.acknowledged.length >= progress.quorum.required,
       'a successful operation has a quorum',
     );
     progress.outcome = outcome;
     const found = isRead(operation)
-      ? (repair?.record ?? newestFound(answers))
-      : oldestWritten(answers);
+      ? (repair?.record ?? newestFound(replies))
+      : oldestWritten(replies);
     const isPut = outcome === 'ok' && operation.operation === 'put';
     // An expired value may still be stored, but must not be returned.
     const read = outcome === 'fail' ? '' : (found?.value ?? '');
     const hasConflict = reason === 'stale' && this.options.clockGuard === true;
-    this.complete(operation, asker, {
+    this.complete(operation, requester, {
       value: isRead(operation) ? read : operation.value,
       outcome,
       reason,
       version: found?.version ?? NO_VERSION,
       replaced: isPut ? replacedBy(progress) : undefined,
       expiresAt: isRead(operation) && outcome === 'ok' ? found?.expiresAt : undefined,
-      conflict: hasConflict ? newestFound(answers)?.version : undefined,
+      conflict: hasConflict ? newestFound(replies)?.version : undefined,
     });
     // Waiting for a dead replica retains every value until its deadline.
     const isOverBudget = this.bytes > allowance(this.options, 'operations');
-    if (isAllIn(progress) || !this.isMended(progress) || isOverBudget) this.settle(progress);
+    if (haveAllReplied(progress) || !this.isRepairEnabled(progress) || isOverBudget)
+      this.release(progress);
   }
 
   /** Whether read repair (for a read) or hinted handoff (for a write) is enabled. */
-  private isMended({ operation }: OperationInProgress): boolean {
+  private isRepairEnabled({ operation }: OperationInProgress): boolean {
     const { readRepair = 'none' } = this.options;
     return isRead(operation) ? readRepair !== 'none' : this.view.hint !== undefined;
   }
 
   /** Releases the operation's state, then stores hints or sends read repairs. */
-  private settle(progress: OperationInProgress): void {
-    const { operation, number, deadline, askingOthers, answers } = progress;
+  private release(progress: OperationInProgress): void {
+    const { operation, number, deadline, speculativeRetry, replies } = progress;
     if (!this.inProgress.delete(operation)) return;
     this.host.cancel(deadline);
-    if (askingOthers !== undefined) this.host.cancel(askingOthers);
+    if (speculativeRetry !== undefined) this.host.cancel(speculativeRetry);
     this.byNumber.delete(number);
     this.bytes -= progress.bytes;
     invariant(this.byNumber.size > 0 || this.bytes === 0, 'an idle coordinator retains no bytes');
     if (progress.repair !== undefined) this.repairs.delete(progress);
-    if (!this.isMended(progress)) return;
-    const record = newestFound(answers);
-    if (!isRead(operation)) this.hintOthers(progress);
+    if (!this.isRepairEnabled(progress)) return;
+    const record = newestFound(replies);
+    if (!isRead(operation)) this.storeHints(progress);
     else if (record !== undefined) {
       this.sendNewest(operation.key, record, this.staleReplicas(progress, record));
     }
@@ -445,20 +445,27 @@ export class Coordinator {
    * stored if no replica applied the write. A replica that rejected the write gets a hint only if
    * the write reached its quorum and the replica is not out of memory.
    */
-  private hintOthers({ request, quorum, answers, done, outcome }: OperationInProgress): void {
-    if (done.length === 0) return;
+  private storeHints({
+    request,
+    quorum,
+    replies,
+    acknowledged,
+    outcome,
+  }: OperationInProgress): void {
+    if (acknowledged.length === 0) return;
     const record = recordOf(request);
     for (const target of quorum.targets) {
       const { address } = target.home ?? target;
-      const reply = answers.find(({ from }) => from === target.address)?.reply;
+      const reply = replies.find(({ from }) => from === target.address)?.reply;
       const isRefused =
         reply !== undefined && (outcome !== 'ok' || reply.reason === 'out of memory');
-      if (done.includes(target.address) || isRefused || address === this.host.self) continue;
+      if (acknowledged.includes(target.address) || isRefused || address === this.host.self)
+        continue;
       this.view.hint?.(address, request.key, record);
     }
   }
 
-  private complete(of: Operation, asker: Address | undefined, end: End): void {
+  private complete(of: Operation, requester: Address | undefined, end: Completion): void {
     const { client, request, operation, key } = of;
     const { value, outcome, reason, version, replaced, expiresAt } = end;
     this.record({
@@ -473,8 +480,8 @@ export class Coordinator {
       version,
       replaced,
     });
-    if (asker === undefined) return;
-    const answer: Answer = {
+    if (requester === undefined) return;
+    const answer: OperationResponse = {
       kind: 'answer',
       client,
       request,
@@ -484,8 +491,8 @@ export class Coordinator {
       version: end.conflict ?? version,
       expiresAt,
     };
-    if (isFinal(answer)) this.answers.add(answer);
-    this.view.answer(asker, answer);
+    if (isFinal(answer)) this.responses.add(answer);
+    this.view.respond(requester, answer);
   }
 
   private quorumFor(operation: Operation): Quorum {
@@ -501,7 +508,7 @@ export class Coordinator {
     return quorumOf(ring, key, replicas, targets, required, rules);
   }
 
-  private requestFor(of: Operation, targets: readonly Target[]): ReplicaRequest {
+  private requestFor(of: Operation, targets: readonly QuorumTarget[]): ReplicaRequest {
     const { client, request, operation, key, value, options } = of;
     const stores = storesValue(of);
     const carried = stores ? value : '';
@@ -511,7 +518,7 @@ export class Coordinator {
       : targets.map((target) => target.home ?? target);
     const ttlTicks = stores ? (options?.ttlTicks ?? 0) : 0;
     const expiresAt = ttlTicks === 0 ? 0 : (options?.expiresAt ?? version.timestamp + ttlTicks);
-    const ring = this.rules.epochCheck ? this.view.ring().agreed : 0;
+    const ring = this.rules.epochCheck ? this.view.ring().requestTag : 0;
     const isPlain = expiresAt === 0 && ring === 0;
     return {
       kind: 'replicaRequest',
@@ -539,7 +546,7 @@ export class Coordinator {
 }
 
 /** Adds the home replica's address to a request for a fallback node. */
-function requestTo({ home }: Target, request: ReplicaRequest): ReplicaRequest {
+function requestTo({ home }: QuorumTarget, request: ReplicaRequest): ReplicaRequest {
   if (home === undefined) return request;
   const { expiresAt, ring } = request.options ?? { expiresAt: 0, ring: 0 };
   return { ...request, options: { expiresAt, ring, home: home.address } };
@@ -549,7 +556,7 @@ function requestTo({ home }: Target, request: ReplicaRequest): ReplicaRequest {
  * Retries of a write can create different versions on different replicas. Returns the oldest,
  * because every replica that acknowledged has at least that version.
  */
-function oldestWritten(answers: readonly Answered[]): StoredRecord | undefined {
+function oldestWritten(answers: readonly ReceivedReply[]): StoredRecord | undefined {
   let oldest: StoredRecord | undefined;
   for (const { reply } of answers) {
     const made = reply.ok ? reply.found[0] : undefined;
@@ -564,18 +571,18 @@ function oldestWritten(answers: readonly Answered[]): StoredRecord | undefined {
  * quorum can report it: the others already had a newer record, or had an earlier attempt of this
  * put (from a repair or from before a restart).
  */
-function replacedBy({ quorum, answers }: OperationInProgress): string[] | undefined {
-  const made = oldestWritten(answers)?.version ?? NO_VERSION;
-  const telling: Address[] = [];
+function replacedBy({ quorum, replies }: OperationInProgress): string[] | undefined {
+  const made = oldestWritten(replies)?.version ?? NO_VERSION;
+  const reporting: Address[] = [];
   let before: StoredRecord | undefined;
-  for (const { from, reply } of answers) {
+  for (const { from, reply } of replies) {
     const { replaced } = reply;
     if (replaced?.every(({ version }) => compareVersions(version, made) < 0) !== true) continue;
-    telling.push(from);
+    reporting.push(from);
     // If one replica reports a tombstone and another an older value, the tombstone wins.
     before = newest(before, replaced[0]);
   }
-  if (!quorum.isMetBy(telling)) return undefined;
+  if (!quorum.isMetBy(reporting)) return undefined;
   // Evaluate expiry at the write's timestamp, so that all retries get the same result.
   return isAlive(before, made.timestamp) ? [before.value] : [];
 }
@@ -584,43 +591,44 @@ function replacedBy({ quorum, answers }: OperationInProgress): string[] | undefi
  * The reason for an unsuccessful outcome. For a failed write, it is based on the majority of
  * replies.
  */
-function reasonOf({ operation, quorum, answers }: OperationInProgress, outcome: Outcome): Reason {
+function reasonOf({ operation, quorum, replies }: OperationInProgress, outcome: Outcome): Reason {
   if (outcome === 'ok') return '';
-  const replies = answers.map(({ reply }) => reply);
+  const replyMessages = replies.map(({ reply }) => reply);
   // Report transient reasons first, because a retry may succeed.
-  const passing = replies.find(({ reason }) => isPassing(reason));
-  if (passing !== undefined) return passing.reason;
-  if (replies.some(({ reason }) => reason === 'out of memory')) return 'out of memory';
+  const transient = replyMessages.find(({ reason }) => isTransient(reason));
+  if (transient !== undefined) return transient.reason;
+  if (replyMessages.some(({ reason }) => reason === 'out of memory')) return 'out of memory';
   if (outcome === 'unknown') {
     // A duplicate create may have reached a replica that missed the first one, and then wins with
     // its newer version.
-    const refusals = replies.filter(({ reason }) => reason === 'exists');
+    const refusals = replyMessages.filter(({ reason }) => reason === 'exists');
     return 2 * refusals.length > quorum.targets.length ? 'exists' : 'no quorum';
   }
   // Any value that a replica returned has expired or is superseded by a tombstone.
   if (isRead(operation)) return 'no such key';
-  const full = replies.filter(({ reason }) => reason === 'full');
-  const byState = replies.find(({ reason }) => reason !== 'full');
-  return byState === undefined || 2 * full.length >= replies.length ? 'full' : byState.reason;
+  const full = replyMessages.filter(({ reason }) => reason === 'full');
+  const byState = replyMessages.find(({ reason }) => reason !== 'full');
+  return byState === undefined || 2 * full.length >= replyMessages.length ? 'full' : byState.reason;
 }
 
 /**
  * Whether a write was applied on some replica or may still be. A request rejected for its ring
  * version or timestamp can be delivered again after the replica's ring or clock has caught up.
  */
-function mayBeDone({ done, answers }: OperationInProgress): boolean {
-  const mayComeAgain = (reason: Reason) => reason === 'wrong epoch' || reason === 'clock ahead';
-  return done.length > 0 || answers.some(({ reply }) => mayComeAgain(reply.reason));
+function mayBeApplied({ acknowledged, replies }: OperationInProgress): boolean {
+  const mayBeAcceptedLater = (reason: Reason) =>
+    reason === 'wrong epoch' || reason === 'clock ahead';
+  return acknowledged.length > 0 || replies.some(({ reply }) => mayBeAcceptedLater(reply.reason));
 }
 
-function isAllIn({ answers, asked }: OperationInProgress): boolean {
-  return answers.length === asked.length;
+function haveAllReplied({ replies, contacted }: OperationInProgress): boolean {
+  return replies.length === contacted.length;
 }
 
 /** Updates a replica's reply to the record it was sent, so that it is not repaired twice. */
-function noteHeld({ answers }: OperationInProgress, node: Address, record: StoredRecord): void {
-  const index = answers.findIndex(({ from }) => from === node);
-  answers[index] = { from: node, reply: { ...answers[index]!.reply, found: [record] } };
+function markRepaired({ replies }: OperationInProgress, node: Address, record: StoredRecord): void {
+  const index = replies.findIndex(({ from }) => from === node);
+  replies[index] = { from: node, reply: { ...replies[index]!.reply, found: [record] } };
 }
 
 function storesValue({ operation }: Operation): boolean {

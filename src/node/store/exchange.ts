@@ -23,12 +23,12 @@ export interface ExchangeOptions {
 /** Limits the values that one event sends to a peer, since all of them are buffered at once. */
 export const BURST_BYTES = 48 * 1024 * 1024;
 
-export class Exchange {
+export class RecordExchange {
   /**
    * When each key was requested, on the monotonic clock. It is not requested again until the
    * timeout.
    */
-  private readonly askedAt = new Map<string, number>();
+  private readonly requestedAt = new Map<string, number>();
 
   constructor(
     private readonly host: Host,
@@ -37,13 +37,13 @@ export class Exchange {
   ) {}
 
   sendOffer(to: Address, entries: readonly KeyVersion[]): void {
-    for (const part of this.parts(entries, bytesOfEntry)) {
+    for (const part of this.splitIntoMessages(entries, bytesOfEntry)) {
       this.send(to, { kind: 'offer', entries: part });
     }
   }
 
   sendHeld(to: Address, entries: readonly KeyVersion[]): void {
-    for (const part of this.parts(entries, bytesOfEntry)) {
+    for (const part of this.splitIntoMessages(entries, bytesOfEntry)) {
       this.send(to, { kind: 'held', entries: part });
     }
   }
@@ -53,8 +53,9 @@ export class Exchange {
     // A newer version of a stored key may be a delete, so a full replica still requests those.
     const { isExhausted } = this.replica.memory;
     const mayFit = (key: string) => !isExhausted || this.replica.get(key) !== undefined;
-    const wanted = keys.filter((key) => mayFit(key) && this.askFor(key));
-    for (const part of this.parts(wanted, bytesOfKey)) this.send(to, { kind: 'want', keys: part });
+    const wanted = keys.filter((key) => mayFit(key) && this.markRequested(key));
+    for (const part of this.splitIntoMessages(wanted, bytesOfKey))
+      this.send(to, { kind: 'want', keys: part });
   }
 
   /** Sends up to `BURST_BYTES`; the peer requests the remaining keys again. */
@@ -70,13 +71,13 @@ export class Exchange {
   }
 
   onCopy(key: string): void {
-    this.askedAt.delete(key);
+    this.requestedAt.delete(key);
   }
 
   /** Removes timed-out requests, so that copies that never arrive do not leak memory. */
-  forgetOverdue(): void {
-    for (const [key, asked] of this.askedAt) {
-      if (this.isOverdue(asked)) this.askedAt.delete(key);
+  pruneTimedOut(): void {
+    for (const [key, asked] of this.requestedAt) {
+      if (this.hasTimedOut(asked)) this.requestedAt.delete(key);
     }
   }
 
@@ -84,7 +85,7 @@ export class Exchange {
    * Splits a list into consecutive batches that each fit in a message.
    * @param headerBytes the size of a message before its first item
    */
-  parts<T>(
+  splitIntoMessages<T>(
     items: readonly T[],
     bytesOf: (item: T) => number,
     headerBytes = LIST_HEADER_BYTES,
@@ -104,14 +105,14 @@ export class Exchange {
   }
 
   /** Marks the key as requested. Returns false if a request for it is already in flight. */
-  private askFor(key: string): boolean {
-    const asked = this.askedAt.get(key);
-    if (asked !== undefined && !this.isOverdue(asked)) return false;
-    this.askedAt.set(key, this.host.monotonicNow());
+  private markRequested(key: string): boolean {
+    const asked = this.requestedAt.get(key);
+    if (asked !== undefined && !this.hasTimedOut(asked)) return false;
+    this.requestedAt.set(key, this.host.monotonicNow());
     return true;
   }
 
-  private isOverdue(asked: number): boolean {
+  private hasTimedOut(asked: number): boolean {
     return this.host.monotonicNow() - asked >= this.options.offerRetryTicks;
   }
 

@@ -6,10 +6,10 @@
 
 import type { Address } from '../address';
 import type { Host } from '../host';
-import type { Quorum, Target } from './quorum';
+import type { Quorum, QuorumTarget } from './quorum';
 
 /** A replica counts as full for this many operation timeouts. A stale entry costs one round trip. */
-const TIMEOUTS = 60;
+const FULL_FOR_TIMEOUTS = 60;
 
 export class FullReplicas {
   /** On the monotonic clock. */
@@ -21,10 +21,10 @@ export class FullReplicas {
   ) {}
 
   add(replica: Address): void {
-    this.fullUntil.set(replica, this.host.monotonicNow() + TIMEOUTS * this.timeoutTicks);
+    this.fullUntil.set(replica, this.host.monotonicNow() + FULL_FOR_TIMEOUTS * this.timeoutTicks);
   }
 
-  firstAsked(quorum: Quorum): readonly Target[] {
+  initialTargets(quorum: Quorum): readonly QuorumTarget[] {
     const { targets } = quorum;
     if (this.fullUntil.size === 0) return targets;
     const now = this.host.monotonicNow();

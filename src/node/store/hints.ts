@@ -14,8 +14,8 @@ import { HashTrie } from '../hash-trie';
 import type { Host, TimerId, TimerKind } from '../host';
 import { invariant } from '../invariant';
 import { BURST_BYTES } from './exchange';
-import { isPastGrace, type LifetimeOptions } from './lifetimes';
-import { allowance, type MemoryOptions, recordBytes } from './memory-budget';
+import { isPastGrace, type TombstoneGraceOptions } from './lifetimes';
+import { allowance, type MemoryLimitOptions, recordBytes } from './memory-budget';
 import {
   compareRecords,
   compareVersions,
@@ -24,7 +24,7 @@ import {
   type StoredRecord,
 } from './record';
 import { recordOf } from './replica';
-import type { SideRecords, Then } from './side-records';
+import type { SystemRecords, StoredCallback } from './side-records';
 import { type StoreClock, unguardedClock } from './store-clock';
 import type { StoreEvent } from './store-events';
 import type {
@@ -58,49 +58,49 @@ export interface HintsView {
 /** Resends unacknowledged hints. */
 const HAND_OFF: TimerKind = { name: 'handOff', layer: 'store' };
 /** Starts a scan for expired hints. */
-const GIVE_UP: TimerKind = { name: 'giveUp', layer: 'store' };
+const EXPIRE: TimerKind = { name: 'giveUp', layer: 'store' };
 /** Continues the scan with the next batch. */
-const GIVE_UP_ON: TimerKind = { name: 'giveUpOn', layer: 'store' };
+const EXPIRE_NEXT_BATCH: TimerKind = { name: 'giveUpOn', layer: 'store' };
 /**
  * Hints are delivered and scanned in batches, because there may be millions. The next batch is
  * delivered when the previous one is acknowledged or the retry timer fires.
  */
-const HINTS_AT_A_TIME = 1_000;
+const HINTS_PER_BATCH = 1_000;
 /** The prefix of the storage keys of hints. */
 const PREFIX = `${INTERNAL_KEY_PREFIX}hint `;
 
 /** The hints for one replica: only the newest record of each key. */
-class KeptHints {
+class ReplicaHints {
   readonly records = new HashTrie<StoredRecord>();
   /** The hints not yet sent in the current delivery pass; undefined between passes. */
-  left: Iterator<readonly [string, StoredRecord], void> | undefined;
+  unsent: Iterator<readonly [string, StoredRecord], void> | undefined;
   /**
    * The batch size minus the acknowledgments since. Late ones from earlier batches can make it
    * negative.
    */
-  underWay = 0;
+  inFlight = 0;
 }
 
-export class Hints {
+export class HintedHandoff {
   /** The number of hints that were not stored for lack of memory. */
   dropped = 0;
-  private readonly hints = new Map<Address, KeptHints>();
+  private readonly hints = new Map<Address, ReplicaHints>();
   /** The position of the expiry scan; undefined if no scan is running. */
-  private looking: Iterator<readonly [Address, string, StoredRecord], void> | undefined;
+  private expiryScan: Iterator<readonly [Address, string, StoredRecord], void> | undefined;
   /** When each node was marked down, on this node's monotonic clock. */
   private readonly downSince = new Map<Address, number>();
   private readonly startedAt: number;
   /** Estimated memory use: the sum of `recordBytes` over all hints, so 0 when there are none. */
   private bytes = 0;
   private handOffTimer: TimerId | undefined;
-  private giveUpTimer: TimerId | undefined;
+  private expiryTimer: TimerId | undefined;
 
   /** @param retryTicks the interval between delivery attempts to replicas that are up */
   constructor(
     private readonly host: Host,
-    private readonly options: HintOptions & LifetimeOptions & MemoryOptions,
+    private readonly options: HintOptions & TombstoneGraceOptions & MemoryLimitOptions,
     private readonly retryTicks: number,
-    private readonly side: SideRecords,
+    private readonly systemRecords: SystemRecords,
     private readonly view: HintsView,
     private readonly clock: StoreClock = unguardedClock(host),
   ) {
@@ -122,15 +122,15 @@ export class Hints {
       this.reply(from, request, 'out of memory');
       return;
     }
-    this.keep(home, key, record, (ok) => {
+    this.storeHint(home, key, record, (ok) => {
       this.reply(from, request, ok ? '' : 'full', { ...record, value: '' });
     });
   }
 
   /** Called when a replica has missed a write that this node coordinates. */
   onMissed(home: Address, key: string, record: StoredRecord): void {
-    if (this.isAwayForLong(home) || !this.view.isOwner(home)) return;
-    if (this.hasRoomFor(home, key, record)) this.keep(home, key, record, () => undefined);
+    if (this.isPastHintWindow(home) || !this.view.isOwner(home)) return;
+    if (this.hasRoomFor(home, key, record)) this.storeHint(home, key, record, () => undefined);
     else this.dropped++;
   }
 
@@ -144,43 +144,44 @@ export class Hints {
   }
 
   /** Stores a hint, unless there is already a newer one for the same replica and key. */
-  private keep(home: Address, key: string, record: StoredRecord, then: Then): void {
-    const { records } = this.keptFor(home);
+  private storeHint(home: Address, key: string, record: StoredRecord, then: StoredCallback): void {
+    const { records } = this.hintsFor(home);
     const kept = records.get(key);
     const hint = kept === undefined || compareRecords(record, kept) > 0 ? record : kept;
     this.set(home, key, hint);
-    this.side.put(nameOf(home, key), hint, (ok) => {
-      if (!ok) this.takeBack(home, key, hint, kept);
+    this.systemRecords.put(hintKey(home, key), hint, (ok) => {
+      if (!ok) this.rollBack(home, key, hint, kept);
       // It may have been delivered before it was stored.
       else if (this.hints.get(home)?.records.has(key) === true) {
         this.record({ kind: 'hinted', key, home, version: hint.version });
       }
       then(ok);
     });
-    this.wait();
+    this.scheduleTimers();
   }
 
   /** Deletes the hints that a replica has acknowledged. */
   onHeld(home: Address, entries: readonly KeyVersion[]): void {
-    const ofHome = this.hints.get(home);
-    if (ofHome === undefined) return;
+    const replicaHints = this.hints.get(home);
+    if (replicaHints === undefined) return;
     for (const { key, version } of entries) {
-      const hint = ofHome.records.get(key);
+      const hint = replicaHints.records.get(key);
       if (hint === undefined || compareVersions(version, hint.version) < 0) continue;
-      this.forget(home, key);
+      this.deleteHint(home, key);
       this.record({ kind: 'hintDelivered', key, home });
-      ofHome.underWay--;
+      replicaHints.inFlight--;
     }
-    if (ofHome.left !== undefined && ofHome.underWay <= 0) this.handOff(home, ofHome);
+    if (replicaHints.unsent !== undefined && replicaHints.inFlight <= 0)
+      this.handOff(home, replicaHints);
   }
 
   onUp(home: Address): void {
     this.downSince.delete(home);
-    const ofHome = this.hints.get(home);
-    if (ofHome === undefined) return;
-    ofHome.left = undefined;
-    this.handOff(home, ofHome);
-    this.wait();
+    const replicaHints = this.hints.get(home);
+    if (replicaHints === undefined) return;
+    replicaHints.unsent = undefined;
+    this.handOff(home, replicaHints);
+    this.scheduleTimers();
   }
 
   onDown(home: Address): void {
@@ -190,7 +191,7 @@ export class Hints {
 
   /** Drops the hints for nodes that have left the ring. */
   onRing(): void {
-    if ([...this.hints.keys()].some((home) => !this.view.isOwner(home))) this.giveUp();
+    if ([...this.hints.keys()].some((home) => !this.view.isOwner(home))) this.startExpiryScan();
   }
 
   /** Returns false if the record is not a hint. */
@@ -198,26 +199,26 @@ export class Hints {
     if (!name.startsWith(PREFIX)) return false;
     const [home] = name.slice(PREFIX.length).split(' ', 1);
     const key = name.slice(PREFIX.length + home!.length + 1);
-    const { records } = this.keptFor(Number(home));
+    const { records } = this.hintsFor(Number(home));
     const kept = records.get(key);
     if (kept === undefined || compareRecords(record, kept) > 0) this.set(Number(home), key, record);
-    this.wait();
+    this.scheduleTimers();
     return true;
   }
 
   /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
-    if (kind === GIVE_UP) {
-      this.giveUpTimer = undefined;
-      this.giveUp();
-    } else if (kind === GIVE_UP_ON) this.giveUpOn();
+    if (kind === EXPIRE) {
+      this.expiryTimer = undefined;
+      this.startExpiryScan();
+    } else if (kind === EXPIRE_NEXT_BATCH) this.expireNextBatch();
     else if (kind === HAND_OFF) {
       this.handOffTimer = undefined;
-      for (const [home, ofHome] of this.hints) {
-        if (this.view.isUp(home)) this.handOff(home, ofHome);
+      for (const [home, replicaHints] of this.hints) {
+        if (this.view.isUp(home)) this.handOff(home, replicaHints);
       }
     } else return false;
-    this.wait();
+    this.scheduleTimers();
     return true;
   }
 
@@ -225,54 +226,54 @@ export class Hints {
     return [...this.hints].map(([home, { records }]) => ({ home, keys: [...records.keys()] }));
   }
 
-  private keptFor(home: Address): KeptHints {
-    const kept = this.hints.get(home) ?? new KeptHints();
+  private hintsFor(home: Address): ReplicaHints {
+    const kept = this.hints.get(home) ?? new ReplicaHints();
     this.hints.set(home, kept);
     return kept;
   }
 
   /** Sends a replica its next batch of hints, starting a new pass if the last one is complete. */
-  private handOff(home: Address, ofHome: KeptHints): void {
+  private handOff(home: Address, replicaHints: ReplicaHints): void {
     // A hint of unknown age could resurrect a key whose tombstone has been purged.
     if (!this.clock.isKnown()) return;
-    ofHome.left ??= ofHome.records[Symbol.iterator]();
-    ofHome.underWay = 0;
+    replicaHints.unsent ??= replicaHints.records[Symbol.iterator]();
+    replicaHints.inFlight = 0;
     let bytes = 0;
-    for (let looks = 0; looks < HINTS_AT_A_TIME && bytes < BURST_BYTES; looks++) {
-      const next = ofHome.left.next();
+    for (let count = 0; count < HINTS_PER_BATCH && bytes < BURST_BYTES; count++) {
+      const next = replicaHints.unsent.next();
       if (next.done === true) {
-        ofHome.left = undefined;
+        replicaHints.unsent = undefined;
         return;
       }
       const [key, record] = next.value;
       if (this.isTooOld(record)) continue;
       const copy: StabilizationMessage = { kind: 'copy', key, record };
       this.host.send(home, copy);
-      ofHome.underWay++;
+      replicaHints.inFlight++;
       bytes += record.value.length;
     }
   }
 
   /** Starts a scan that deletes expired hints, and hints for nodes that have left the ring. */
-  private giveUp(): void {
-    const isLooking = this.looking !== undefined;
-    this.looking = this.all();
-    if (!isLooking) this.giveUpOn();
+  private startExpiryScan(): void {
+    const isScanning = this.expiryScan !== undefined;
+    this.expiryScan = this.all();
+    if (!isScanning) this.expireNextBatch();
   }
 
-  private giveUpOn(): void {
-    for (let looks = 0; looks < HINTS_AT_A_TIME; looks++) {
-      const next = this.looking!.next();
+  private expireNextBatch(): void {
+    for (let count = 0; count < HINTS_PER_BATCH; count++) {
+      const next = this.expiryScan!.next();
       if (next.done === true) {
-        this.looking = undefined;
+        this.expiryScan = undefined;
         return;
       }
       const [home, key, record] = next.value;
       if (this.view.isOwner(home) && !this.isTooOld(record)) continue;
-      this.forget(home, key);
+      this.deleteHint(home, key);
       this.record({ kind: 'hintExpired', key, home });
     }
-    this.host.setTimer(0, GIVE_UP_ON);
+    this.host.setTimer(0, EXPIRE_NEXT_BATCH);
   }
 
   private *all(): Generator<readonly [Address, string, StoredRecord], void> {
@@ -290,14 +291,14 @@ export class Hints {
    * Whether a node has been down longer than the hint window. If it was never seen up, the window
    * starts at this node's boot.
    */
-  private isAwayForLong(node: Address): boolean {
+  private isPastHintWindow(node: Address): boolean {
     if (this.view.isUp(node)) return false;
     const since = this.downSince.get(node) ?? this.startedAt;
     return this.host.monotonicNow() - since > this.options.windowTicks;
   }
 
   /** Restores the previous hint in memory after a failed write to storage. */
-  private takeBack(
+  private rollBack(
     home: Address,
     key: string,
     hint: StoredRecord,
@@ -309,14 +310,14 @@ export class Hints {
     else this.drop(home, key);
   }
 
-  private forget(home: Address, key: string): void {
+  private deleteHint(home: Address, key: string): void {
     this.drop(home, key);
-    this.side.remove(nameOf(home, key));
+    this.systemRecords.remove(hintKey(home, key));
   }
 
   private set(home: Address, key: string, record: StoredRecord): void {
     this.bytes += this.growth(home, key, record);
-    this.keptFor(home).records.set(key, record);
+    this.hintsFor(home).records.set(key, record);
   }
 
   private drop(home: Address, key: string): void {
@@ -327,7 +328,7 @@ export class Hints {
     invariant(this.hints.size > 0 || this.bytes === 0, 'an empty hint store uses no bytes');
   }
 
-  private wait(): void {
+  private scheduleTimers(): void {
     const { host, hints, options, retryTicks, view } = this;
     if (hints.size === 0) return;
     // Replicas that are down need no retry timer, because `onUp` resumes delivery.
@@ -335,7 +336,7 @@ export class Hints {
       this.handOffTimer ??= host.setTimer(retryTicks, HAND_OFF);
     }
     const { graceTicks } = options;
-    if (graceTicks !== undefined) this.giveUpTimer ??= host.setTimer(graceTicks, GIVE_UP);
+    if (graceTicks !== undefined) this.expiryTimer ??= host.setTimer(graceTicks, EXPIRE);
   }
 
   private reply(to: Address, request: ReplicaRequest, reason: Reason, record?: StoredRecord): void {
@@ -358,6 +359,6 @@ export class Hints {
   }
 }
 
-function nameOf(home: Address, key: string): string {
+function hintKey(home: Address, key: string): string {
   return `${PREFIX}${home} ${key}`;
 }

@@ -11,17 +11,17 @@
 
 import type { Host, TimerKind } from '../host';
 import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
-import type { SideRecords } from './side-records';
+import type { SystemRecords } from './side-records';
 
-export const IDENTITY = `${INTERNAL_KEY_PREFIX}identity`;
+export const IDENTITY_KEY = `${INTERNAL_KEY_PREFIX}identity`;
 /**
  * Marker values for "never lost data" and "data is missing". Any other value names a ring version.
  */
-export const WHOLE = 'whole';
-export const LACKING = 'lacking';
+export const MARKER_INTACT = 'whole';
+export const MARKER_DATA_MISSING = 'lacking';
 
 /** Retries a marker write that failed because the disk was full. */
-const IDENTIFY: TimerKind = { name: 'identify', layer: 'store' };
+const RETRY_WRITE: TimerKind = { name: 'identify', layer: 'store' };
 
 export class IdentityRecord {
   /** The latest marker value. It is durable only if `isStored` is true. */
@@ -30,13 +30,13 @@ export class IdentityRecord {
   /** The latest marker write, while it is in flight. */
   private storing: StoredRecord | undefined;
   /** Called once the first boot's marker is stored. */
-  private onBegun: (() => void) | undefined;
+  private onInitialized: (() => void) | undefined;
 
   /** @param retryTicks the delay before a failed write is retried */
   constructor(
     private readonly host: Host,
     private readonly retryTicks: number,
-    private readonly side: SideRecords,
+    private readonly systemRecords: SystemRecords,
   ) {}
 
   /** Whether there is a marker. Right after recovery, false means a first boot or lost storage. */
@@ -45,38 +45,38 @@ export class IdentityRecord {
   }
 
   /** Whether this node has never lost its storage. */
-  get isUnbroken(): boolean {
-    return this.state === WHOLE;
+  get isIntact(): boolean {
+    return this.state === MARKER_INTACT;
   }
 
   /** Whether the marker durably records that data is missing. */
-  get isLacking(): boolean {
-    return this.isStored && this.state === LACKING;
+  get isLossRecorded(): boolean {
+    return this.isStored && this.state === MARKER_DATA_MISSING;
   }
 
   /** The name of the ring version for which a rebuild finished, once that is durable. */
-  get wholeBy(): string | undefined {
-    const isName = this.state !== WHOLE && this.state !== LACKING;
+  get rebuiltVersion(): string | undefined {
+    const isName = this.state !== MARKER_INTACT && this.state !== MARKER_DATA_MISSING;
     return this.isStored && isName ? this.state : undefined;
   }
 
   /** Writes the marker on the first boot, and calls `then` once it is stored. */
-  begin(then: () => void): void {
-    this.onBegun = then;
-    this.keep(WHOLE);
+  initialize(then: () => void): void {
+    this.onInitialized = then;
+    this.setState(MARKER_INTACT);
   }
 
-  lack(): void {
-    this.keep(LACKING);
+  markDataMissing(): void {
+    this.setState(MARKER_DATA_MISSING);
   }
 
-  done(version: string): void {
-    this.keep(version);
+  markRebuilt(version: string): void {
+    this.setState(version);
   }
 
   /** Returns false if the record is not the marker. */
   onRecovered(name: string, { value }: StoredRecord): boolean {
-    if (name !== IDENTITY) return false;
+    if (name !== IDENTITY_KEY) return false;
     this.state = value;
     this.isStored = true;
     return true;
@@ -84,34 +84,34 @@ export class IdentityRecord {
 
   /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
-    if (kind !== IDENTIFY) return false;
+    if (kind !== RETRY_WRITE) return false;
     if (!this.isStored && this.storing === undefined) this.store();
     return true;
   }
 
-  private keep(state: string): void {
+  private setState(state: string): void {
     if (state === this.state) return;
     this.state = state;
     this.isStored = false;
     this.store();
   }
 
-  private begun(): void {
-    const { onBegun } = this;
-    this.onBegun = undefined;
-    onBegun?.();
+  private notifyInitialized(): void {
+    const { onInitialized } = this;
+    this.onInitialized = undefined;
+    onInitialized?.();
   }
 
   private store(): void {
     const record = { version: NO_VERSION, deleted: false, value: this.state! };
     this.storing = record;
-    this.side.put(IDENTITY, record, (ok) => {
+    this.systemRecords.put(IDENTITY_KEY, record, (ok) => {
       // Ignore the result if a later write has superseded this one.
       if (this.storing !== record) return;
       this.storing = undefined;
       this.isStored = ok;
-      if (ok) this.begun();
-      else this.host.setTimer(this.retryTicks, IDENTIFY);
+      if (ok) this.notifyInitialized();
+      else this.host.setTimer(this.retryTicks, RETRY_WRITE);
     });
   }
 }

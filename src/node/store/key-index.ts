@@ -7,11 +7,11 @@
 
 import { Digest } from '../fields';
 import { HashTrie } from '../hash-trie';
-import type { Arc } from '../ring/arcs';
-import type { RingSpace } from '../ring/ring-space';
-import { type Placed, POINTS, PointTree, type Sums } from './point-tree';
+import type { TokenRange } from '../ring/arcs';
+import type { TokenSpace } from '../ring/ring-space';
+import { type MerkleItem, TOKEN_COUNT, MerkleTree, type HashSums } from './point-tree';
 
-interface Entry extends Placed {
+interface Entry extends MerkleItem {
   readonly key: string;
   /** Increases with each key added. */
   readonly order: number;
@@ -19,13 +19,13 @@ interface Entry extends Placed {
 
 export class KeyIndex {
   private readonly entries = new HashTrie<Entry>();
-  private readonly tree = new PointTree<Entry>();
-  private readonly pointsPerPosition: number;
+  private readonly tree = new MerkleTree<Entry>();
+  private readonly tokensPerPosition: number;
   private readonly digest = new Digest();
   private added = 0;
 
-  constructor(private readonly space: Pick<RingSpace, 'size' | 'positionOf'>) {
-    this.pointsPerPosition = POINTS / space.size;
+  constructor(private readonly space: Pick<TokenSpace, 'size' | 'positionOf'>) {
+    this.tokensPerPosition = TOKEN_COUNT / space.size;
   }
 
   get size(): number {
@@ -35,7 +35,7 @@ export class KeyIndex {
   /** Does nothing if the key is already indexed. */
   add(key: string): void {
     if (this.entries.has(key)) return;
-    const entry = { key, point: this.place(key), order: ++this.added, low: 0, high: 0 };
+    const entry = { key, point: this.computeToken(key), order: ++this.added, low: 0, high: 0 };
     this.entries.set(key, entry);
     this.tree.add(entry);
   }
@@ -49,20 +49,20 @@ export class KeyIndex {
   }
 
   /** Sets the 64-bit hash of an indexed key, which is initially 0. */
-  mark(key: string, low: number, high: number): void {
-    this.tree.mark(this.entries.get(key)!, low, high);
+  setHash(key: string, low: number, high: number): void {
+    this.tree.setHash(this.entries.get(key)!, low, high);
   }
 
   /** The number of keys in a token range, and the sums of their hashes. */
-  sumsOf(points: Arc): Sums {
-    return this.tree.sumsOf(points);
+  sumsOf(range: TokenRange): HashSums {
+    return this.tree.sumsOf(range);
   }
 
   /** The keys in disjoint token ranges, in insertion order. */
-  keysIn(arcs: readonly Arc[]): string[] {
+  keysIn(arcs: readonly TokenRange[]): string[] {
     const found: Entry[] = [];
-    for (const points of arcs) {
-      this.tree.visit(points, (entries) => {
+    for (const range of arcs) {
+      this.tree.visit(range, (entries) => {
         for (const entry of entries) found.push(entry);
         return true;
       });
@@ -75,9 +75,12 @@ export class KeyIndex {
    * or all keys if there are fewer.
    * @param keys at least 1
    */
-  cut(arcs: readonly Arc[], keys: number): { first: Arc[]; rest: Arc[] } {
-    const first: Arc[] = [];
-    const rest: Arc[] = [];
+  splitRanges(
+    arcs: readonly TokenRange[],
+    keys: number,
+  ): { first: TokenRange[]; rest: TokenRange[] } {
+    const first: TokenRange[] = [];
+    const rest: TokenRange[] = [];
     let left = keys;
     for (const arc of arcs) {
       let end = arc.first - 1;
@@ -95,32 +98,32 @@ export class KeyIndex {
   }
 
   /** Calls the visitor with each key in a token range and its token, in no particular order. */
-  visit(points: Arc, visitor: (key: string, point: number) => void): void {
-    this.tree.visit(points, (entries) => {
+  visit(range: TokenRange, visitor: (key: string, point: number) => void): void {
+    this.tree.visit(range, (entries) => {
       for (const { key, point } of entries) visitor(key, point);
       return true;
     });
   }
 
   /** Converts a range of ring positions to a token range. */
-  pointsOf({ first, last }: Arc): Arc {
-    const { pointsPerPosition } = this;
-    return { first: first * pointsPerPosition, last: (last + 1) * pointsPerPosition - 1 };
+  toTokenRange({ first, last }: TokenRange): TokenRange {
+    const { tokensPerPosition } = this;
+    return { first: first * tokensPerPosition, last: (last + 1) * tokensPerPosition - 1 };
   }
 
   /** The token of any key. Tokens of indexed keys are cached. */
-  pointOf(key: string): number {
-    return this.entries.get(key)?.point ?? this.place(key);
+  tokenOf(key: string): number {
+    return this.entries.get(key)?.point ?? this.computeToken(key);
   }
 
-  private place(key: string): number {
-    const { space, pointsPerPosition, digest } = this;
+  private computeToken(key: string): number {
+    const { space, tokensPerPosition, digest } = this;
     const position = space.positionOf(key);
-    if (pointsPerPosition === 1) return position;
+    if (tokensPerPosition === 1) return position;
     digest.reset();
     digest.addText(key);
     // Use the high bits, because they depend on every character of the key.
     const rest = Math.floor((digest.low >>> 0) / space.size);
-    return position * pointsPerPosition + rest;
+    return position * tokensPerPosition + rest;
   }
 }

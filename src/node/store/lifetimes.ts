@@ -10,7 +10,7 @@ import type { Host, TimerId, TimerKind } from '../host';
 import { isExpired, type StoredRecord, type Version } from './record';
 import type { StoreClock } from './store-clock';
 
-export interface LifetimeOptions {
+export interface TombstoneGraceOptions {
   /**
    * The minimum number of ticks for which tombstones are kept; at least 1. By default they are
    * never purged.
@@ -19,17 +19,17 @@ export interface LifetimeOptions {
 }
 
 /** The scheduler's interface to the replica. */
-export interface LifetimeListener {
+export interface ExpiryListener {
   get(key: string): StoredRecord | undefined;
   /** The number of expiries that storage has not acknowledged yet. */
   backlog(): number;
   /** Called when a value's TTL has elapsed. */
   expire(key: string, record: StoredRecord): void;
   /** Called when the grace period of a tombstone or expired value has ended. */
-  over(key: string): void;
+  graceEnded(key: string): void;
 }
 
-const LIFETIME: TimerKind = { name: 'lifetime', layer: 'store' };
+const SLOT_DUE: TimerKind = { name: 'lifetime', layer: 'store' };
 /** Continues with the keys that are due. */
 const SWEEP: TimerKind = { name: 'sweep', layer: 'store' };
 
@@ -53,7 +53,7 @@ interface Slot {
   timer: TimerId | undefined;
 }
 
-export class Lifetimes {
+export class ExpiryScheduler {
   private readonly slotOfKey = new HashTrie<Slot>();
   /** By the number that the timer carries. */
   private readonly pending = new Map<number, Slot>();
@@ -65,15 +65,15 @@ export class Lifetimes {
 
   constructor(
     private readonly host: Host,
-    private readonly options: LifetimeOptions,
+    private readonly options: TombstoneGraceOptions,
     private readonly clock: StoreClock,
-    private readonly listener: LifetimeListener,
+    private readonly listener: ExpiryListener,
   ) {}
 
   /** Schedules a newly stored record, replacing the key's previous schedule. */
   onStored(key: string, record: StoredRecord): void {
     this.onRemoved(key);
-    const end = this.endOf(record);
+    const end = this.deadlineOf(record);
     if (end === undefined) return;
     const slot = this.slotOfKey.size < EXACT_KEYS_MAX ? this.openSlot(end) : this.sharedSlot(end);
     slot.keys.add(key);
@@ -101,20 +101,20 @@ export class Lifetimes {
   }
 
   /** Whether a record is a tombstone or an expired value whose grace period has ended. */
-  isOver(record: StoredRecord): boolean {
+  isPurgeable(record: StoredRecord): boolean {
     const isGone = record.deleted || isExpired(record, this.clock.now());
-    return isGone && this.isLate(record.version);
+    return isGone && this.isOlderThanGrace(record.version);
   }
 
   /** Whether a version is so old that a tombstone superseding it may already have been purged. */
-  isLate(version: Version): boolean {
+  isOlderThanGrace(version: Version): boolean {
     return isPastGrace(version, this.options, this.clock.now());
   }
 
   /** Returns false for another component's timer. */
   onTimer(kind: TimerKind, number: number): boolean {
     if (kind === SWEEP) this.sweepTimer = undefined;
-    else if (kind === LIFETIME) {
+    else if (kind === SLOT_DUE) {
       const slot = this.pending.get(number);
       if (slot === undefined) return true;
       this.closeSlot(slot);
@@ -145,7 +145,7 @@ export class Lifetimes {
     this.onRemoved(key);
     const record = this.listener.get(key);
     if (record === undefined) return;
-    if (this.isOver(record)) this.listener.over(key);
+    if (this.isPurgeable(record)) this.listener.graceEnded(key);
     else if (!record.deleted && isExpired(record, this.clock.now())) {
       this.listener.expire(key, record);
     } else this.onStored(key, record);
@@ -178,14 +178,14 @@ export class Lifetimes {
   }
 
   private setTimer(end: number, number: number): TimerId {
-    return this.host.setTimer(Math.max(0, end - this.clock.now()), LIFETIME, number);
+    return this.host.setTimer(Math.max(0, end - this.clock.now()), SLOT_DUE, number);
   }
 
   /**
    * The wall-clock time at which a value expires or a tombstone's grace period ends; undefined if
    * never.
    */
-  private endOf(record: StoredRecord): number | undefined {
+  private deadlineOf(record: StoredRecord): number | undefined {
     const { graceTicks } = this.options;
     if (!record.deleted) return record.expiresAt;
     return graceTicks === undefined ? undefined : record.version.timestamp + graceTicks;
@@ -195,7 +195,7 @@ export class Lifetimes {
 /** Whether a version is older than the tombstone grace period. */
 export function isPastGrace(
   { timestamp }: Version,
-  { graceTicks = Infinity }: LifetimeOptions,
+  { graceTicks = Infinity }: TombstoneGraceOptions,
   now: number,
 ): boolean {
   return timestamp + graceTicks <= now;

@@ -7,7 +7,7 @@ import type { Host } from '../host';
 import { invariant } from '../invariant';
 import type { StoredRecord } from './record';
 
-export interface MemoryOptions {
+export interface MemoryLimitOptions {
   /** Estimated bytes of records above which client writes are rejected; unlimited by default. */
   readonly maxMemoryBytes?: number;
 }
@@ -31,7 +31,7 @@ const BYTES_PER_KEY_CHARACTER = 3;
 /** Allowances on top of the limit, as fractions of it. */
 const SHARES = { repair: 0.1, hints: 0.1, replyCache: 0.05, operations: 0.1 };
 /** `memoryFull` is recorded again only after usage has fallen below this fraction of the limit. */
-const RELIEVED = 0.9;
+const LOW_WATERMARK = 0.9;
 
 export function recordBytes(key: string, record: Pick<StoredRecord, 'value'> | undefined): number {
   if (record === undefined) return 0;
@@ -39,7 +39,7 @@ export function recordBytes(key: string, record: Pick<StoredRecord, 'value'> | u
 }
 
 /** In bytes; Infinity without a limit. */
-export function allowance(options: MemoryOptions, use: keyof typeof SHARES): number {
+export function allowance(options: MemoryLimitOptions, use: keyof typeof SHARES): number {
   return (options.maxMemoryBytes ?? Infinity) * SHARES[use];
 }
 
@@ -55,7 +55,7 @@ export class MemoryBudget {
 
   constructor(
     private readonly host: Host,
-    private readonly options: MemoryOptions,
+    private readonly options: MemoryLimitOptions,
   ) {
     this.writeLimit = options.maxMemoryBytes ?? Infinity;
     this.repairLimit = this.writeLimit + allowance(options, 'repair');
@@ -64,7 +64,7 @@ export class MemoryBudget {
   /** Whether a copy of a new key would probably be rejected. */
   get isExhausted(): boolean {
     return (
-      this.usedBytes >= this.writeLimit * RELIEVED &&
+      this.usedBytes >= this.writeLimit * LOW_WATERMARK &&
       this.usedBytes + this.lastRejectedCopyBytes > this.repairLimit
     );
   }
@@ -91,7 +91,7 @@ export class MemoryBudget {
 
   private admits(growth: number, limit: number): boolean {
     const needed = this.usedBytes + growth;
-    if (needed < this.writeLimit * RELIEVED) this.isReported = false;
+    if (needed < this.writeLimit * LOW_WATERMARK) this.isReported = false;
     if (needed <= limit) return true;
     if (!this.isReported) this.host.record({ kind: 'memoryFull' });
     this.isReported = true;

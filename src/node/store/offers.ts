@@ -7,21 +7,21 @@
 import type { Address } from '../address';
 import { HashTrie } from '../hash-trie';
 import type { Host, TimerId, TimerKind } from '../host';
-import type { Exchange } from './exchange';
+import type { RecordExchange } from './exchange';
 import type { Replica } from './replica';
 import type { KeyVersion } from './store-messages';
 
 const OFFER: TimerKind = { name: 'offer', layer: 'store' };
 /** Continues with the next batch of keys. */
-const OFFER_ON: TimerKind = { name: 'offerOn', layer: 'store' };
+const OFFER_NEXT_BATCH: TimerKind = { name: 'offerOn', layer: 'store' };
 /** Keys offered per batch: a few milliseconds of work. */
-const KEYS_AT_A_TIME = 1_000;
+const KEYS_PER_BATCH = 1_000;
 /** With more offers outstanding, the next batch waits for acknowledgments or the retry timer. */
 const UNANSWERED_MAX = 4_000;
 
 export class Offers {
   /** For each key, the owners that have not acknowledged the local version. */
-  private readonly lacking = new HashTrie<readonly Address[]>();
+  private readonly unacknowledged = new HashTrie<readonly Address[]>();
   /** The keys not yet offered in the current pass; undefined between passes. */
   private offering: Iterator<string, void> | undefined;
   private unanswered = 0;
@@ -36,28 +36,28 @@ export class Offers {
     private readonly host: Host,
     private readonly retryTicks: number,
     private readonly replica: Replica,
-    private readonly exchange: Exchange,
+    private readonly exchange: RecordExchange,
     private readonly isUp: (node: Address) => boolean,
   ) {}
 
   /** The owners that have not acknowledged a key; undefined if the key is not tracked. */
-  to(key: string): readonly Address[] | undefined {
-    return this.lacking.get(key);
+  awaitedOwners(key: string): readonly Address[] | undefined {
+    return this.unacknowledged.get(key);
   }
 
   /** Replaces the list of owners that may lack a key. */
   set(key: string, owners: readonly Address[]): void {
-    this.lacking.set(key, owners);
+    this.unacknowledged.set(key, owners);
   }
 
-  forget(key: string): void {
-    this.lacking.delete(key);
+  untrack(key: string): void {
+    this.unacknowledged.delete(key);
   }
 
   /** Starts a new pass over all tracked keys. */
   offerAll(): void {
-    this.offering = this.lacking.keys();
-    this.offerOn();
+    this.offering = this.unacknowledged.keys();
+    this.offerNextBatch();
   }
 
   /** Offers keys to the owners that may lack them, and schedules a retry. */
@@ -66,7 +66,7 @@ export class Offers {
     for (const key of keys) {
       const stored = this.replica.get(key);
       if (stored === undefined) continue;
-      for (const owner of this.lacking.get(key) ?? []) {
+      for (const owner of this.unacknowledged.get(key) ?? []) {
         if (!this.isUp(owner)) continue;
         const entries = offers.get(owner) ?? [];
         entries.push({ key, version: stored.version });
@@ -83,46 +83,46 @@ export class Offers {
   /** @param count the number of keys that a peer acknowledged */
   onAnswered(count: number): void {
     this.unanswered = Math.max(0, this.unanswered - count);
-    this.goOnSoon();
+    this.scheduleNextBatch();
   }
 
   /** Schedules the offers that were withheld while a node was down. */
   onUp(): void {
-    if (this.lacking.size > 0) this.retryLater();
+    if (this.unacknowledged.size > 0) this.retryLater();
   }
 
   /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
-    if (kind === OFFER_ON) {
+    if (kind === OFFER_NEXT_BATCH) {
       this.next = undefined;
-      this.offerOn();
+      this.offerNextBatch();
     } else if (kind === OFFER) {
       this.retry = undefined;
       this.unanswered = 0;
-      this.offering ??= this.lacking.keys();
-      this.offerOn();
+      this.offering ??= this.unacknowledged.keys();
+      this.offerNextBatch();
     } else return false;
     return true;
   }
 
   inspect(): unknown {
-    return Array.from(this.lacking, ([key, owners]) => ({ key, owners }));
+    return Array.from(this.unacknowledged, ([key, owners]) => ({ key, owners }));
   }
 
-  private offerOn(): void {
+  private offerNextBatch(): void {
     const keys: string[] = [];
-    while (this.offering !== undefined && keys.length < KEYS_AT_A_TIME) {
+    while (this.offering !== undefined && keys.length < KEYS_PER_BATCH) {
       const next = this.offering.next();
       if (next.done === true) this.offering = undefined;
       else keys.push(next.value);
     }
     this.offer(keys);
-    this.goOnSoon();
+    this.scheduleNextBatch();
   }
 
-  private goOnSoon(): void {
+  private scheduleNextBatch(): void {
     if (this.offering === undefined || this.unanswered > UNANSWERED_MAX) return;
-    this.next ??= this.host.setTimer(0, OFFER_ON);
+    this.next ??= this.host.setTimer(0, OFFER_NEXT_BATCH);
   }
 
   private retryLater(): void {

@@ -1,19 +1,19 @@
 /** Builds the per-operation options that a client sends to its coordinator. */
 
-import { NO_VERSION, type StampTime, type Version } from './record';
+import { NO_VERSION, type HybridTime, type Version } from './record';
 import type { OperationOptions } from './store-messages';
 
-interface Told {
+interface OptionsInput {
   readonly quorum?: number | undefined;
   readonly ttlTicks?: number | undefined;
-  readonly seen?: StampTime | undefined;
+  readonly seen?: HybridTime | undefined;
   readonly version?: Version | undefined;
 }
 
 /** Returns undefined if all options have their default values. */
-export function operationOptions(told: Told): OperationOptions | undefined {
-  const { quorum = 0, ttlTicks = 0, seen: { timestamp: seen, logical } = NO_VERSION } = told;
-  const { version = NO_VERSION } = told;
+export function operationOptions(input: OptionsInput): OperationOptions | undefined {
+  const { quorum = 0, ttlTicks = 0, seen: { timestamp: seen, logical } = NO_VERSION } = input;
+  const { version = NO_VERSION } = input;
   if (quorum === 0 && ttlTicks === 0 && seen === 0 && version === NO_VERSION) return undefined;
   return { quorum, ttlTicks, seen, seenLogical: logical, version };
 }

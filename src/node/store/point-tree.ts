@@ -5,20 +5,20 @@
  * digest can be computed for any range, not only for whole subtrees.
  */
 
-import type { Arc } from '../ring/arcs';
+import type { TokenRange } from '../ring/arcs';
 
 /** Tokens range from 0 to `TOKEN_COUNT - 1`. */
-export const POINTS = 0x1_0000_0000;
+export const TOKEN_COUNT = 0x1_0000_0000;
 
 /** An item's token, and its hash as two 32-bit words. */
-export interface Placed {
+export interface MerkleItem {
   readonly point: number;
   low: number;
   high: number;
 }
 
 /** The number of items, and the sums of their hash words modulo 2^32. */
-export interface Sums {
+export interface HashSums {
   count: number;
   low: number;
   high: number;
@@ -27,61 +27,61 @@ export interface Sums {
 /** A leaf with more items is split, unless it covers a single token. */
 const ITEMS_MAX = 64;
 /** A subtree this small collapses into a leaf. The gap to `ITEMS_MAX` prevents thrashing. */
-const ITEMS_FEW = ITEMS_MAX / 4;
+const COLLAPSE_THRESHOLD = ITEMS_MAX / 4;
 /** The token bits consumed at each level of the tree. */
 const BITS = 4;
-const PARTS = 1 << BITS;
+const FAN_OUT = 1 << BITS;
 
-class Part<T extends Placed> implements Sums {
+class TreeNode<T extends MerkleItem> implements HashSums {
   count = 0;
   low = 0;
   high = 0;
   /** Unordered; empty for an inner node. */
   items: T[] = [];
-  parts: readonly Part<T>[] | undefined;
+  children: readonly TreeNode<T>[] | undefined;
 }
 
-export class PointTree<T extends Placed> {
-  private readonly whole = new Part<T>();
+export class MerkleTree<T extends MerkleItem> {
+  private readonly root = new TreeNode<T>();
 
   add(item: T): void {
-    let part = this.whole;
+    let node = this.root;
     let shift = 32 - BITS;
-    change(part, 1, item);
-    for (; part.parts !== undefined; shift -= BITS) {
-      part = partAt(part.parts, item.point, shift);
-      change(part, 1, item);
+    addItem(node, 1, item);
+    for (; node.children !== undefined; shift -= BITS) {
+      node = childAt(node.children, item.point, shift);
+      addItem(node, 1, item);
     }
-    part.items.push(item);
-    if (part.items.length > ITEMS_MAX && shift >= 0) cut(part, shift);
+    node.items.push(item);
+    if (node.items.length > ITEMS_MAX && shift >= 0) splitLeaf(node, shift);
   }
 
   /** The item must be in the tree. */
   remove(item: T): void {
-    let part = this.whole;
-    change(part, -1, item);
-    for (let shift = 32 - BITS; part.parts !== undefined; shift -= BITS) {
-      if (part.count <= ITEMS_FEW) {
-        part.items = itemsOf(part);
-        part.parts = undefined;
+    let node = this.root;
+    addItem(node, -1, item);
+    for (let shift = 32 - BITS; node.children !== undefined; shift -= BITS) {
+      if (node.count <= COLLAPSE_THRESHOLD) {
+        node.items = itemsOf(node);
+        node.children = undefined;
       } else {
-        part = partAt(part.parts, item.point, shift);
-        change(part, -1, item);
+        node = childAt(node.children, item.point, shift);
+        addItem(node, -1, item);
       }
     }
-    const { items } = part;
+    const { items } = node;
     items[items.indexOf(item)] = items.at(-1)!;
     items.pop();
   }
 
   /** Updates the hash of an item, which must be in the tree. */
-  mark(item: T, low: number, high: number): void {
-    let part = this.whole;
+  setHash(item: T, low: number, high: number): void {
+    let node = this.root;
     const more = { low: low - item.low, high: high - item.high };
-    addTo(part, 1, 0, more);
-    for (let shift = 32 - BITS; part.parts !== undefined; shift -= BITS) {
-      part = partAt(part.parts, item.point, shift);
-      addTo(part, 1, 0, more);
+    addTo(node, 1, 0, more);
+    for (let shift = 32 - BITS; node.children !== undefined; shift -= BITS) {
+      node = childAt(node.children, item.point, shift);
+      addTo(node, 1, 0, more);
     }
     item.low = low | 0;
     item.high = high | 0;
@@ -91,81 +91,81 @@ export class PointTree<T extends Placed> {
    * Visits the items in a range one leaf at a time, in token order, until the visitor returns
    * false.
    */
-  visit({ first, last }: Arc, visitor: (items: readonly T[], end: number) => boolean): void {
+  visit({ first, last }: TokenRange, visitor: (items: readonly T[], end: number) => boolean): void {
     let at = first;
     while (at <= last) {
-      let part = this.whole;
-      let width = POINTS;
-      for (let shift = 32 - BITS; part.parts !== undefined; shift -= BITS) {
-        part = partAt(part.parts, at, shift);
-        width /= PARTS;
+      let node = this.root;
+      let width = TOKEN_COUNT;
+      for (let shift = 32 - BITS; node.children !== undefined; shift -= BITS) {
+        node = childAt(node.children, at, shift);
+        width /= FAN_OUT;
       }
       const end = at - (at % width) + width - 1;
       const isInside = ({ point }: T) => point >= first && point <= last;
-      if (!visitor(part.items.filter(isInside), Math.min(end, last))) return;
+      if (!visitor(node.items.filter(isInside), Math.min(end, last))) return;
       at = end + 1;
     }
   }
 
   /** The count and hash sums of the items in a range, in O(log n) time. */
-  sumsOf({ first, last }: Arc): Sums {
+  sumsOf({ first, last }: TokenRange): HashSums {
     const sums = { count: 0, low: 0, high: 0 };
     this.addBefore(last + 1, 1, sums);
     this.addBefore(first, -1, sums);
     return sums;
   }
 
-  private addBefore(end: number, sign: 1 | -1, sums: Sums): void {
-    let part = this.whole;
-    if (end === POINTS) {
-      addTo(sums, sign, part.count, part);
+  private addBefore(end: number, sign: 1 | -1, sums: HashSums): void {
+    let node = this.root;
+    if (end === TOKEN_COUNT) {
+      addTo(sums, sign, node.count, node);
       return;
     }
-    for (let shift = 32 - BITS; part.parts !== undefined; shift -= BITS) {
-      const next = partAt(part.parts, end, shift);
-      for (const before of part.parts) {
+    for (let shift = 32 - BITS; node.children !== undefined; shift -= BITS) {
+      const next = childAt(node.children, end, shift);
+      for (const before of node.children) {
         if (before === next) break;
         addTo(sums, sign, before.count, before);
       }
-      part = next;
+      node = next;
     }
-    for (const item of part.items) if (item.point < end) addTo(sums, sign, 1, item);
+    for (const item of node.items) if (item.point < end) addTo(sums, sign, 1, item);
   }
 }
 
-function partAt<T extends Placed>(
-  parts: readonly Part<T>[],
+function childAt<T extends MerkleItem>(
+  children: readonly TreeNode<T>[],
   point: number,
   shift: number,
-): Part<T> {
-  return parts[(point >>> shift) & (PARTS - 1)]!;
+): TreeNode<T> {
+  return children[(point >>> shift) & (FAN_OUT - 1)]!;
 }
 
-function cut<T extends Placed>(part: Part<T>, shift: number): void {
-  const parts = Array.from({ length: PARTS }, () => new Part<T>());
-  for (const item of part.items) {
-    const into = partAt(parts, item.point, shift);
-    change(into, 1, item);
+function splitLeaf<T extends MerkleItem>(node: TreeNode<T>, shift: number): void {
+  const children = Array.from({ length: FAN_OUT }, () => new TreeNode<T>());
+  for (const item of node.items) {
+    const into = childAt(children, item.point, shift);
+    addItem(into, 1, item);
     into.items.push(item);
   }
-  part.items = [];
-  part.parts = parts;
+  node.items = [];
+  node.children = children;
 }
 
-function itemsOf<T extends Placed>({ parts, items }: Part<T>): T[] {
-  return parts === undefined ? items : parts.flatMap((part) => itemsOf(part));
+function itemsOf<T extends MerkleItem>({ children, items }: TreeNode<T>): T[] {
+  return children === undefined ? items : children.flatMap((node) => itemsOf(node));
 }
 
 /** Adds an item to the sums, or subtracts it. */
-function change(sums: Sums, sign: 1 | -1, item: Placed): void {
+function addItem(sums: HashSums, sign: 1 | -1, item: MerkleItem): void {
   addTo(sums, sign, 1, item);
 }
 
 function addTo(
-  sums: Sums,
+  sums: HashSums,
   sign: 1 | -1,
   count: number,
-  { low, high }: Pick<Sums, 'low' | 'high'>,
+  { low, high }: Pick<HashSums, 'low' | 'high'>,
 ): void {
   sums.count += sign * count;
   sums.low = (sums.low + sign * low) | 0;

@@ -8,7 +8,7 @@
 import { compareVersions, type Version } from './record';
 
 /** The size of a generation. Two are kept, so at least this many recent keys are remembered. */
-const KEYS_MIN = 16_384;
+const KEYS_PER_GENERATION = 16_384;
 
 export class PurgedVersions {
   private latest = new Map<string, Version>();
@@ -16,21 +16,21 @@ export class PurgedVersions {
 
   add(key: string, version: Version): void {
     // An older tombstone can arrive and be purged after a newer one.
-    if (this.outdate(key, version)) return;
+    if (this.supersedes(key, version)) return;
     this.latest.set(key, version);
-    if (this.latest.size < KEYS_MIN) return;
+    if (this.latest.size < KEYS_PER_GENERATION) return;
     this.earlier = this.latest;
     this.latest = new Map();
   }
 
   /** The version of the key's newest purged tombstone. */
-  of(key: string): Version | undefined {
+  get(key: string): Version | undefined {
     return this.latest.get(key) ?? this.earlier.get(key);
   }
 
   /** Whether a purged tombstone of the key is at least as new as `version`. */
-  outdate(key: string, version: Version): boolean {
-    const purged = this.of(key);
+  supersedes(key: string, version: Version): boolean {
+    const purged = this.get(key);
     return purged !== undefined && compareVersions(version, purged) <= 0;
   }
 }

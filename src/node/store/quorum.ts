@@ -36,12 +36,12 @@ export interface QuorumOptions {
 }
 
 /** A recipient of a request: a replica or, if `home` is set, a fallback node for that replica. */
-export interface Target extends Owner {
+export interface QuorumTarget extends Owner {
   readonly home?: Owner;
 }
 
 export interface Quorum {
-  readonly targets: readonly Target[];
+  readonly targets: readonly QuorumTarget[];
   /** The nodes that may be sent the request. No address appears twice. */
   /** The minimum number of responses: `isMetBy` is false for any fewer. */
   readonly required: number;
@@ -64,23 +64,23 @@ export function quorumOf(
   ring: RingVersion,
   key: string,
   replicas: number,
-  asked: readonly Target[],
+  asked: readonly QuorumTarget[],
   required: number,
   rules: QuorumRules,
 ): Quorum {
   const replacements = ring.replacedBy(key, replicas);
-  if (replacements.length > 0) return quorumOfBoth(replacements, asked, required, rules);
-  return new AnyOf(asked, countedOf(asked, rules), required);
+  if (replacements.length > 0) return jointQuorum(replacements, asked, required, rules);
+  return new ThresholdQuorum(asked, countedOf(asked, rules), required);
 }
 
 /** A quorum of both the current and the next ring. */
-function quorumOfBoth(
+function jointQuorum(
   replacements: readonly Replacement[],
-  asked: readonly Target[],
+  asked: readonly QuorumTarget[],
   required: number,
   rules: QuorumRules,
 ): Quorum {
-  const pending: Target[] = replacements.map((each) => each.pending);
+  const pending: QuorumTarget[] = replacements.map((each) => each.pending);
   // A pending replica receives the write anyway, so it cannot also be a fallback node.
   const present = asked.filter(({ address, home }) => {
     return home === undefined || !pending.some((each) => each.address === address);
@@ -88,7 +88,7 @@ function quorumOfBoth(
   const targets = [...present, ...pending];
   const counted = countedOf(present, rules);
   if (rules.pending === 'inflate') {
-    return new AnyOf(targets, [...counted, ...pending], required + pending.length);
+    return new ThresholdQuorum(targets, [...counted, ...pending], required + pending.length);
   }
   const partner = new Map(replacements.map((each) => [each.replaced?.address, each.pending]));
   const isMetBy = (acked: readonly Address[]) => {
@@ -101,20 +101,23 @@ function quorumOfBoth(
   return { targets, required, isMetBy };
 }
 
-function countedOf(targets: readonly Target[], { countHints }: QuorumRules): readonly Target[] {
+function countedOf(
+  targets: readonly QuorumTarget[],
+  { countHints }: QuorumRules,
+): readonly QuorumTarget[] {
   return countHints || targets.every(isReplica) ? targets : targets.filter(isReplica);
 }
 
 /** False for a fallback node. */
-export function isReplica({ home }: Target): boolean {
+export function isReplica({ home }: QuorumTarget): boolean {
   return home === undefined;
 }
 
 /** A quorum that any `required` of the counted targets satisfy. */
-class AnyOf implements Quorum {
+class ThresholdQuorum implements Quorum {
   constructor(
-    readonly targets: readonly Target[],
-    private readonly counted: readonly Target[],
+    readonly targets: readonly QuorumTarget[],
+    private readonly counted: readonly QuorumTarget[],
     readonly required: number,
   ) {}
 
@@ -129,7 +132,7 @@ export function targetsOf(
   key: string,
   { replicas, quorum }: QuorumOptions,
   isUp: (node: Address) => boolean,
-): readonly Target[] {
+): readonly QuorumTarget[] {
   const homes = ring.preferenceList(key, replicas);
   if (quorum !== 'sloppy') return homes;
   const down = homes.filter(({ address }) => !isUp(address));
@@ -142,7 +145,7 @@ export function targetsOf(
   });
 }
 
-function countOf(targets: readonly Target[], answered: readonly Address[]): number {
+function countOf(targets: readonly QuorumTarget[], answered: readonly Address[]): number {
   let count = 0;
   for (const { address } of targets) if (answered.includes(address)) count++;
   return count;

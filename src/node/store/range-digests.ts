@@ -12,14 +12,14 @@
  */
 
 import { Digest } from '../fields';
-import type { Arc } from '../ring/arcs';
-import { finish } from '../ring/murmur3';
+import type { TokenRange } from '../ring/arcs';
+import { fmix32 } from '../ring/murmur3';
 import type { KeyIndex } from './key-index';
-import type { Sums } from './point-tree';
+import type { HashSums } from './point-tree';
 import { type Version, versionField } from './record';
 
 /** The number of records in a range, and two sums of their hashes modulo 2^32. */
-export type RangeDigest = Readonly<Sums>;
+export type RangeDigest = Readonly<HashSums>;
 
 export class RangeDigests {
   private readonly digest = new Digest();
@@ -34,11 +34,11 @@ export class RangeDigests {
     digest.addText(key);
     versionField.digest(version, digest);
     // Apply the finalizer, because poorly mixed hashes could cancel out in a sum.
-    this.index.mark(key, finish(digest.low), finish(digest.high));
+    this.index.setHash(key, fmix32(digest.low), fmix32(digest.high));
   }
 
   /** The digest of a token range, in O(log n) time. */
-  of(points: Arc): RangeDigest {
+  of(points: TokenRange): RangeDigest {
     const { count, low, high } = this.index.sumsOf(points);
     return { count, low: low >>> 0, high: high >>> 0 };
   }

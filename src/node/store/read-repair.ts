@@ -5,14 +5,14 @@ import { compareRecords, compareVersions, newest, type StoredRecord } from './re
 import type { ReplicaReply } from './store-messages';
 
 /** A target's first reply to a request. */
-export interface Answered {
+export interface ReceivedReply {
   readonly from: Address;
   readonly reply: ReplicaReply;
 }
 
-export function newestFound(answers: readonly Answered[]): StoredRecord | undefined {
+export function newestFound(replies: readonly ReceivedReply[]): StoredRecord | undefined {
   let found: StoredRecord | undefined;
-  for (const { reply } of answers) found = newest(found, reply.found[0]);
+  for (const { reply } of replies) found = newest(found, reply.found[0]);
   return found;
 }
 
@@ -20,8 +20,8 @@ export function newestFound(answers: readonly Answered[]): StoredRecord | undefi
  * The nodes that returned an older record, or none. A node that has purged a tombstone at least as
  * new as `record` is not stale.
  */
-export function staleAmong(answers: readonly Answered[], record: StoredRecord): Address[] {
-  const stale = answers.filter(({ reply: { reason, found, replaced } }) => {
+export function findStaleNodes(replies: readonly ReceivedReply[], record: StoredRecord): Address[] {
+  const stale = replies.filter(({ reply: { reason, found, replaced } }) => {
     if (reason === 'wrong epoch') return false;
     if (found[0] !== undefined) return compareRecords(found[0], record) < 0;
     const forgotten = replaced?.[0];

@@ -12,11 +12,11 @@
  */
 
 import type { Address } from '../address';
-import { type Arc, arcsWithout, commonArcs, mergeArcs } from '../ring/arcs';
+import { type TokenRange, subtractRange, intersectRanges, mergeRanges } from '../ring/arcs';
 import type { RingVersion } from '../ring/ring-version';
-import { cutArcs, type TokenRing } from '../ring/token-ring';
-import { groupedBySource, type StreamGroup, streamGroup } from './stream-group';
-import type { Stream, Streams } from './streams';
+import { splitRanges, type TokenRing } from '../ring/token-ring';
+import { groupBySource, type StreamGroup, startStreamGroup } from './stream-group';
+import type { StreamSession, StreamSessions } from './streams';
 
 export interface RebuildOptions {
   /** The replication factor, N. */
@@ -29,28 +29,28 @@ export interface RebuildOptions {
 
 export interface RebuildListener {
   /** Data in these ranges of ring positions is missing, so requests for them must be ignored. */
-  lacking(arcs: readonly Arc[]): void;
+  onRangesMissing(arcs: readonly TokenRange[]): void;
   /** The node now has all ranges that it owns in the named ring version. */
-  whole(version: string): void;
+  onRebuilt(version: string): void;
 }
 
 export class Rebuild {
   /** The name of the last ring version processed. */
   private version: string | undefined;
-  private begun: Stream[] = [];
+  private sessions: StreamSession[] = [];
   /** The owned ranges that are fully rebuilt; undefined if this node has never lost its storage. */
-  private has: readonly Arc[] | undefined;
+  private rebuiltRanges: readonly TokenRange[] | undefined;
 
   constructor(
     private readonly self: Address,
     private readonly options: RebuildOptions,
-    private readonly streams: Streams,
+    private readonly streams: StreamSessions,
     private readonly listener: RebuildListener,
   ) {}
 
   /** Starts rebuilding with no data. */
   begin(version: RingVersion): void {
-    this.has = [];
+    this.rebuiltRanges = [];
     this.onRing(version);
   }
 
@@ -58,43 +58,50 @@ export class Rebuild {
    * Continues from a rebuild that finished in an earlier boot.
    * @param rebuiltFor the ring version for which that rebuild finished
    */
-  resume(whole: RingVersion, version: RingVersion): void {
-    this.version = whole.name;
-    this.has = this.owned(whole);
+  resume(rebuiltFor: RingVersion, version: RingVersion): void {
+    this.version = rebuiltFor.name;
+    this.rebuiltRanges = this.owned(rebuiltFor);
     this.onRing(version);
   }
 
   onRing(version: RingVersion): void {
     const { name } = version;
-    if (this.has === undefined || name === this.version) return;
+    if (this.rebuiltRanges === undefined || name === this.version) return;
     this.version = name;
-    this.streams.end(this.begun);
-    this.begun = [];
-    if (this.has.length === 0 && ringsOf(version).every((ring) => !this.isKnown(version, ring))) {
+    this.streams.cancel(this.sessions);
+    this.sessions = [];
+    if (
+      this.rebuiltRanges.length === 0 &&
+      ringsOf(version).every((ring) => !this.isOwnershipKnown(version, ring))
+    ) {
       // The node owns nothing, or does not yet know what it owns.
-      this.listener.lacking([{ first: 0, last: version.current.space.size - 1 }]);
+      this.listener.onRangesMissing([{ first: 0, last: version.current.space.size - 1 }]);
       return;
     }
     const owned = this.owned(version);
-    const lacking = this.has.reduce<readonly Arc[]>(arcsWithout, owned);
-    this.has = lacking.reduce<readonly Arc[]>(arcsWithout, owned);
-    if (lacking.length === 0) this.listener.whole(name);
+    const lacking = this.rebuiltRanges.reduce<readonly TokenRange[]>(subtractRange, owned);
+    this.rebuiltRanges = lacking.reduce<readonly TokenRange[]>(subtractRange, owned);
+    if (lacking.length === 0) this.listener.onRebuilt(name);
     else this.rebuild(version, owned, lacking);
   }
 
-  private rebuild(version: RingVersion, owned: readonly Arc[], lacking: readonly Arc[]): void {
-    this.listener.lacking(lacking);
+  private rebuild(
+    version: RingVersion,
+    owned: readonly TokenRange[],
+    lacking: readonly TokenRange[],
+  ): void {
+    this.listener.onRangesMissing(lacking);
     const groups = ringsOf(version).flatMap((ring) => this.groups(version, ring, lacking));
     let left = groups.length + 1;
     const onDone = () => {
       if (--left > 0) return;
-      this.streams.end(this.begun);
-      this.begun = [];
-      this.has = owned;
-      this.listener.whole(version.name);
+      this.streams.cancel(this.sessions);
+      this.sessions = [];
+      this.rebuiltRanges = owned;
+      this.listener.onRebuilt(version.name);
     };
     for (const group of groups) {
-      this.begun.push(...streamGroup(this.streams, group, version.epoch, onDone));
+      this.sessions.push(...startStreamGroup(this.streams, group, version.epoch, onDone));
     }
     // The count starts one too high, so the rebuild completes immediately if there are no sources.
     onDone();
@@ -103,11 +110,15 @@ export class Rebuild {
   /**
    * Groups the missing ranges by their other replicas. All are asked, and N - W + 1 must finish.
    */
-  private groups(version: RingVersion, ring: TokenRing, lacking: readonly Arc[]): StreamGroup[] {
+  private groups(
+    version: RingVersion,
+    ring: TokenRing,
+    lacking: readonly TokenRange[],
+  ): StreamGroup[] {
     const { replicas, writeQuorum } = this.options;
-    const arcs = commonArcs(ring.arcsOf(this.self, replicas), lacking);
-    const groups = groupedBySource(cutArcs(arcs, [ring]), (position) => {
-      const list = ring.listAt(position, replicas).map(({ address }) => address);
+    const arcs = intersectRanges(ring.rangesOf(this.self, replicas), lacking);
+    const groups = groupBySource(splitRanges(arcs, [ring]), (position) => {
+      const list = ring.preferenceListAt(position, replicas).map(({ address }) => address);
       const sources = list
         .filter((node) => node !== this.self && !version.isForceRemoved(node))
         .sort((a, b) => a - b);
@@ -118,9 +129,9 @@ export class Rebuild {
   }
 
   /** The ranges for which this node is a current or pending replica. */
-  private owned(version: RingVersion): Arc[] {
+  private owned(version: RingVersion): TokenRange[] {
     const { replicas } = this.options;
-    return mergeArcs(ringsOf(version).flatMap((ring) => ring.arcsOf(this.self, replicas)));
+    return mergeRanges(ringsOf(version).flatMap((ring) => ring.rangesOf(this.self, replicas)));
   }
 
   /**
@@ -128,7 +139,7 @@ export class Rebuild {
    * that node knows only the initial single-owner ring after losing its storage, although other
    * nodes may now own most ranges.
    */
-  private isKnown(version: RingVersion, ring: TokenRing): boolean {
+  private isOwnershipKnown(version: RingVersion, ring: TokenRing): boolean {
     // A forced removal can leave a single owner too.
     const mayBeInitial = this.options.startsSmall === true && version.forceRemoved === undefined;
     if (mayBeInitial && ring.owners.length === 1) return false;

@@ -1,13 +1,13 @@
 /** Stored records and their versions: ordering and encoding. */
 
 import { byteText } from '../byte-text';
-import { counter, type Field, oneOf, requireWhole, text, unsigned } from '../fields';
+import { counter, type Field, oneOf, requireUnsigned, text, unsigned } from '../fields';
 
 export const KEY_BYTES_MAX = 1024;
 export const VALUE_BYTES_MAX = 1024 * 1024;
 
 /** A reading of a wall clock or a hybrid logical clock. */
-export interface StampTime {
+export interface HybridTime {
   /** Wall-clock time in ticks. For a hybrid clock, the newest wall-clock time that it has seen. */
   readonly timestamp: number;
   /**
@@ -21,7 +21,7 @@ export interface StampTime {
  * Totally orders the writes to a key: by timestamp, then by actor. The actor is the writer's
  * storage id and a counter that the writer never reuses, so two writes never tie.
  */
-export interface Version extends StampTime {
+export interface Version extends HybridTime {
   readonly storageId: number;
   readonly counter: number;
 }
@@ -30,7 +30,7 @@ export interface Version extends StampTime {
 export const NO_VERSION: Version = { timestamp: 0, logical: undefined, storageId: 0, counter: 0 };
 
 export function versionAt(
-  { timestamp, logical }: StampTime,
+  { timestamp, logical }: HybridTime,
   storageId: number,
   counter: number,
 ): Version {
@@ -57,7 +57,7 @@ export function tombstone(version: Version): StoredRecord {
 }
 
 /** Negative if `a` is earlier than `b`, positive if it is later, and 0 if they are equal. */
-export function compareTimes(a: StampTime, b: StampTime): number {
+export function compareTimes(a: HybridTime, b: HybridTime): number {
   return a.timestamp - b.timestamp || (a.logical ?? 0) - (b.logical ?? 0);
 }
 
@@ -113,7 +113,7 @@ export const versionField: Field<Version> = {
     if (logical !== undefined) digest.add(logical);
   },
   write: ({ timestamp, logical, storageId, counter: count }, writer) => {
-    requireWhole(timestamp, Number.MAX_SAFE_INTEGER);
+    requireUnsigned(timestamp, Number.MAX_SAFE_INTEGER);
     writer.u32(timestamp % WORD);
     writer.u32(Math.floor(timestamp / WORD) + (logical === undefined ? 0 : LOGICAL_FOLLOWS));
     if (logical !== undefined) logicalField.write(logical, writer);
@@ -166,9 +166,9 @@ export const recordField: Field<StoredRecord> = {
 /** The prefix of the keys of system records, such as hints. No client key starts with it. */
 export const INTERNAL_KEY_PREFIX = '\u0000';
 /** The most bytes by which a system record's key can exceed the client key that it contains. */
-export const NAME_BYTES_MORE = 32;
+export const SYSTEM_KEY_EXTRA_BYTES = 32;
 
 export const keyField: Field<string> = text(KEY_BYTES_MAX);
 /** A storage key: either a client key or the key of a system record. */
-export const nameField: Field<string> = text(KEY_BYTES_MAX + NAME_BYTES_MORE);
+export const storageKeyField: Field<string> = text(KEY_BYTES_MAX + SYSTEM_KEY_EXTRA_BYTES);
 export const valueField: Field<string> = byteText(VALUE_BYTES_MAX);

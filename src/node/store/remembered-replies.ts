@@ -4,20 +4,20 @@
  * at a time, which is cheaper than tracking the oldest.
  */
 
-import { ByRequest } from './by-request';
+import { RequestMap } from './by-request';
 import type { RequestId } from './store-messages';
 
 /** The number of replies per generation. Two generations are kept. */
-const REPLIES_MIN = 16_384;
+const REPLIES_PER_GENERATION = 16_384;
 /** A generation ends early once its values total this many characters. */
 const CHARACTERS_MAX = 32 * 1024 * 1024;
 const REPLY_OVERHEAD_BYTES = 400;
 /** Even a tiny memory limit leaves room to recognize recent duplicates. */
 const BYTES_MIN = 512 * 1024;
 
-export class RememberedReplies<Reply extends RequestId> {
-  private latest = new ByRequest<Reply>();
-  private earlier: ByRequest<Reply> | undefined;
+export class ReplyCache<Reply extends RequestId> {
+  private latest = new RequestMap<Reply>();
+  private earlier: RequestMap<Reply> | undefined;
   private count = 0;
   private characters = 0;
 
@@ -40,12 +40,13 @@ export class RememberedReplies<Reply extends RequestId> {
     this.characters += this.charactersOf(reply);
     const bytes = this.characters + ++this.count * REPLY_OVERHEAD_BYTES;
     const hasRoom = bytes < Math.max(BYTES_MIN, this.maxBytes / 2);
-    if (hasRoom && this.count < REPLIES_MIN && this.characters < CHARACTERS_MAX) return undefined;
-    const forgotten = this.earlier;
+    if (hasRoom && this.count < REPLIES_PER_GENERATION && this.characters < CHARACTERS_MAX)
+      return undefined;
+    const evicted = this.earlier;
     this.earlier = this.latest;
-    this.latest = new ByRequest();
+    this.latest = new RequestMap();
     this.count = 0;
     this.characters = 0;
-    return forgotten?.values();
+    return evicted?.values();
   }
 }

@@ -12,19 +12,19 @@ import type { Host, TimerKind } from '../host';
 import { HashTrie } from '../hash-trie';
 import { invariant } from '../invariant';
 import type { Storage, StorageToken } from '../storage/storage';
-import { ByRequest } from './by-request';
-import { type LifetimeOptions, Lifetimes } from './lifetimes';
-import { allowance, MemoryBudget, type MemoryOptions, recordBytes } from './memory-budget';
+import { RequestMap } from './by-request';
+import { type TombstoneGraceOptions, ExpiryScheduler } from './lifetimes';
+import { allowance, MemoryBudget, type MemoryLimitOptions, recordBytes } from './memory-budget';
 import { compareRecords, compareVersions, isAlive, NO_VERSION, tombstone } from './record';
 import type { StoredRecord, Version } from './record';
 import { type ClockOptions, isTooFarAhead } from './version-clock';
 import { PurgedVersions } from './purged-versions';
-import { RememberedReplies } from './remembered-replies';
+import { ReplyCache } from './remembered-replies';
 import { type StoreClock, unguardedClock } from './store-clock';
 import type { StoreEvent } from './store-events';
-import { isPassing } from './store-messages';
+import { isTransient } from './store-messages';
 import type {
-  Asked,
+  ReplicaIdentity,
   OperationName,
   Reason,
   ReplicaReply,
@@ -33,7 +33,7 @@ import type {
 } from './store-messages';
 
 /** Settings for a replica's conflict resolution, deduplication and tombstone purging. */
-export interface ReplicaOptions extends LifetimeOptions, ClockOptions, MemoryOptions {
+export interface ReplicaOptions extends TombstoneGraceOptions, ClockOptions, MemoryLimitOptions {
   /**
    * How to break a tie between writes with the same timestamp. `actor` (the default) compares their
    * writers, so all replicas agree. `arrival` keeps the write that arrives last, which is unsafe
@@ -53,13 +53,13 @@ export interface ReplicaOptions extends LifetimeOptions, ClockOptions, MemoryOpt
 }
 
 /** Options set by the runtime (simulator or server), not by a scenario. */
-export interface WorldOptions {
+export interface ReplicaRuntimeOptions {
   /** Whether replies to puts include the replaced value; true by default. Only checks need it. */
   readonly tellsReplaced?: boolean;
 }
 
 /** The origin of a write in progress. */
-type Purpose =
+type WriteOrigin =
   | {
       readonly kind: 'request';
       readonly request: ReplicaRequest;
@@ -71,7 +71,7 @@ type Purpose =
   | { readonly kind: 'expiry' };
 
 /** The minimal data needed to send a reply again. */
-interface Carried extends RequestId {
+interface CachedReply extends RequestId {
   readonly operation: OperationName;
   readonly reason: Reason;
   /** The record that was read or written. */
@@ -83,7 +83,7 @@ interface Carried extends RequestId {
 interface WriteInProgress {
   readonly key: string;
   readonly record: StoredRecord;
-  readonly purpose: Purpose;
+  readonly purpose: WriteOrigin;
   /** Continuations that depend on this write's result, in arrival order. */
   readonly then: ((stored: boolean) => void)[];
 }
@@ -97,7 +97,7 @@ interface Removal {
 /** Receives notifications of changes to a replica's records. */
 export interface ReplicaListener {
   /** A client write was stored. `replicas` are the nodes that the coordinator sent it to. */
-  written(key: string, replicas: readonly Asked[]): void;
+  written(key: string, replicas: readonly ReplicaIdentity[]): void;
   /** A copy from another replica was stored, or the local record was already at least as new. */
   copyStored(key: string, from: Address): void;
   /** A write succeeded or failed. Its key can now be dropped, unless another write is in flight. */
@@ -105,7 +105,7 @@ export interface ReplicaListener {
   /** Recovery from storage has finished. */
   recovered(): void;
   /** The grace period of the key's tombstone or expired value has ended. */
-  over(key: string): void;
+  graceEnded(key: string): void;
   /** The record that `get` returns for the key has changed; undefined if the key was removed. */
   changed(key: string, record: StoredRecord | undefined): void;
 }
@@ -120,13 +120,13 @@ export class Replica {
   /**
    * Keys whose removal is in flight. They are still in `records`, but `get` and `keys` hide them.
    */
-  private readonly leaving = new Map<string, Removal>();
+  private readonly removing = new Map<string, Removal>();
   private readonly removals = new Map<StorageToken, Removal>();
   /** The coordinators awaiting the reply to each request in flight. No list is empty. */
-  private readonly waiting = new ByRequest<Address[]>();
-  private readonly replies: RememberedReplies<Carried>;
+  private readonly waiting = new RequestMap<Address[]>();
+  private readonly replies: ReplyCache<CachedReply>;
   private readonly purged = new PurgedVersions();
-  private readonly lifetimes: Lifetimes;
+  private readonly expiryScheduler: ExpiryScheduler;
   private isRecovering = true;
   /** The number of entries in `records` that have a TTL; never negative. */
   private expiringKeys = 0;
@@ -135,26 +135,26 @@ export class Replica {
   /** @param storage shared with other components, so `onDone` may receive their tokens */
   constructor(
     private readonly host: Host,
-    private readonly options: ReplicaOptions & WorldOptions,
+    private readonly options: ReplicaOptions & ReplicaRuntimeOptions,
     private readonly storage: Storage,
     private readonly listener: ReplicaListener,
     private readonly clock: StoreClock = unguardedClock(host),
   ) {
     this.memory = new MemoryBudget(host, options);
-    this.replies = new RememberedReplies(
+    this.replies = new ReplyCache(
       ({ record, replaced }) => (record?.value.length ?? 0) + (replaced?.[0]?.value.length ?? 0),
       allowance(options, 'replyCache'),
     );
-    this.lifetimes = new Lifetimes(host, options, clock, {
+    this.expiryScheduler = new ExpiryScheduler(host, options, clock, {
       get: (key) => this.get(key),
       backlog: () => this.expiriesInFlight,
       expire: (key, { version }) => {
         this.expiriesInFlight++;
         this.write(key, tombstone(version), { kind: 'expiry' });
       },
-      over: (key) => {
+      graceEnded: (key) => {
         if (options.forgetUnheard === true) this.remove({ key, purged: this.get(key)!.version });
-        else this.listener.over(key);
+        else this.listener.graceEnded(key);
       },
     });
   }
@@ -170,34 +170,34 @@ export class Replica {
   }
 
   onClockTrusted(): void {
-    this.lifetimes.onClockTrusted();
+    this.expiryScheduler.onClockTrusted();
   }
 
   /** The stored keys, except those being removed. */
   *keys(): Generator<string> {
-    for (const key of this.records.keys()) if (!this.leaving.has(key)) yield key;
+    for (const key of this.records.keys()) if (!this.removing.has(key)) yield key;
   }
 
   /**
    * The key's stored record, which may be a tombstone; undefined while the key is being removed.
    */
   get(key: string): StoredRecord | undefined {
-    return this.leaving.has(key) ? undefined : this.records.get(key);
+    return this.removing.has(key) ? undefined : this.records.get(key);
   }
 
   onRequest(from: Address, request: ReplicaRequest): void {
     if (this.isRecovering) return;
     if (request.operation === 'read') {
-      this.carryOut([from], request);
+      this.execute([from], request);
       return;
     }
     const reply = this.replies.get(request);
     const waiting = this.waiting.get(request);
     if (waiting !== undefined) addOnce(waiting, from);
-    else if (reply !== undefined && this.isStillSo(reply, request)) {
+    else if (reply !== undefined && this.isReplyStillValid(reply, request)) {
       this.host.send(from, replyOf(reply));
     } else if (reply !== undefined) this.storeAgain(from, request, reply);
-    else this.carryOut([from], request);
+    else this.execute([from], request);
   }
 
   /** Merges a copy from another replica. */
@@ -208,13 +208,13 @@ export class Replica {
     const isGuarded = this.options.clockGuard === true;
     if (!isGuarded && isTooFarAhead(record.version, this.options, this.clock.now())) return;
     const stored = this.get(key);
-    const isOutdated = stored === undefined && this.purged.outdate(key, record.version);
+    const isSuperseded = stored === undefined && this.purged.supersedes(key, record.version);
     // Accept a purged tombstone again, because its sender waits for an acknowledgment.
-    if (isOutdated && !record.deleted) return;
+    if (isSuperseded && !record.deleted) return;
     if (stored === undefined || this.wins(record, stored)) {
       if (!this.hasRoomForCopy(key, record)) return;
       // Store it with the purged version: an older tombstone would admit writes between the two.
-      const taken = isOutdated ? tombstone(this.purged.of(key)!) : record;
+      const taken = isSuperseded ? tombstone(this.purged.get(key)!) : record;
       this.write(key, taken, { kind: 'copy', from });
     } else this.listener.copyStored(key, from);
   }
@@ -249,9 +249,9 @@ export class Replica {
   }
 
   /** Loads a record that recovery read from storage. */
-  onRecalled(key: string, record: StoredRecord): void {
+  loadRecord(key: string, record: StoredRecord): void {
     this.setRecord(key, record);
-    this.lifetimes.onStored(key, record);
+    this.expiryScheduler.onStored(key, record);
     this.listener.changed(key, record);
   }
 
@@ -276,7 +276,7 @@ export class Replica {
 
   /** Returns false for another component's timer. */
   onTimer(kind: TimerKind, data: number): boolean {
-    return this.lifetimes.onTimer(kind, data);
+    return this.expiryScheduler.onTimer(kind, data);
   }
 
   inspect(): unknown {
@@ -284,15 +284,15 @@ export class Replica {
   }
 
   /** @param coordinators the nodes to reply to */
-  private carryOut(askers: Address[], request: ReplicaRequest): void {
+  private execute(coordinators: Address[], request: ReplicaRequest): void {
     const { operation, key, version } = request;
     const now = this.clock.now();
     if (operation === 'read') {
-      const isPurged = this.leaving.get(key)?.purged !== undefined;
+      const isPurged = this.removing.get(key)?.purged !== undefined;
       const stored = isPurged ? this.records.get(key) : this.get(key);
-      const forgotten = stored === undefined ? this.purged.of(key) : undefined;
+      const purgedVersion = stored === undefined ? this.purged.get(key) : undefined;
       const reason = isAlive(stored, now) ? '' : 'no such key';
-      this.reply(askers, request, reason, stored, forgotten && tombstone(forgotten));
+      this.reply(coordinators, request, reason, stored, purgedVersion && tombstone(purgedVersion));
       return;
     }
     const latest = this.latest(key);
@@ -301,19 +301,19 @@ export class Replica {
     // This write is already stored (by repair or before a restart) and must not conflict with
     // itself.
     const isDone = order === 0;
-    const isLate = latest === undefined && this.lifetimes.isLate(version);
+    const isLate = latest === undefined && this.expiryScheduler.isOlderThanGrace(version);
     // A key that already has a future version can only be overwritten with another one.
     const floor = this.options.clockGuard === true ? (latest?.version.timestamp ?? now) : now;
     if (isTooFarAhead(version, this.options, Math.max(now, floor)))
-      this.reply(askers, request, 'clock ahead');
+      this.reply(coordinators, request, 'clock ahead');
     else if (!isDone && operation !== 'put' && exists === (operation === 'create')) {
-      this.refuse(askers, request, exists ? 'exists' : 'no such key');
+      this.rejectPrecondition(coordinators, request, exists ? 'exists' : 'no such key');
     } else if (this.options.clock === 'hybrid' && (order < 0 || isLate)) {
-      this.reply(askers, request, 'stale', latest);
+      this.reply(coordinators, request, 'stale', latest);
     } else if (!isDone && !this.hasRoomFor(request)) {
-      this.reply(askers, request, 'out of memory');
+      this.reply(coordinators, request, 'out of memory');
     } else {
-      this.waiting.set(request, askers);
+      this.waiting.set(request, coordinators);
       const made = recordOf(request);
       this.write(key, made, { kind: 'request', request, made, before: latest });
     }
@@ -326,7 +326,7 @@ export class Replica {
 
   private hasRoomForCopy(key: string, record: StoredRecord): boolean {
     // No replica can purge a tombstone, and so free its memory, until all have stored it.
-    const isBeingPurged = record.deleted && this.lifetimes.isOver(record);
+    const isBeingPurged = record.deleted && this.expiryScheduler.isPurgeable(record);
     return isBeingPurged || this.memory.admitsCopy(this.growth(key, record));
   }
 
@@ -338,17 +338,21 @@ export class Replica {
    * Whether a cached reply can be sent again. Since acknowledging the write, this replica may have
    * left the ring, dropped the key, and rejoined while no other node had the write.
    */
-  private isStillSo({ reason, record }: Carried, { key }: ReplicaRequest): boolean {
+  private isReplyStillValid({ reason, record }: CachedReply, { key }: ReplicaRequest): boolean {
     if (reason !== '') return true;
     const { version } = record!;
     const here = this.get(key);
     const isHere = here !== undefined && compareVersions(here.version, version) >= 0;
-    return isHere || this.purged.outdate(key, version);
+    return isHere || this.purged.supersedes(key, version);
   }
 
-  private storeAgain(from: Address, request: ReplicaRequest, { record, replaced }: Carried): void {
+  private storeAgain(
+    from: Address,
+    request: ReplicaRequest,
+    { record, replaced }: CachedReply,
+  ): void {
     // Other replicas may have deleted the key and purged the tombstone, so this could resurrect it.
-    if (this.lifetimes.isLate(record!.version)) return;
+    if (this.expiryScheduler.isOlderThanGrace(record!.version)) return;
     this.waiting.set(request, [from]);
     const purpose = { kind: 'request', request, made: record!, before: replaced?.[0] } as const;
     this.write(request.key, record!, purpose);
@@ -358,14 +362,18 @@ export class Replica {
    * Rejects a request because the key exists or is missing. If a write to the key is in flight,
    * waits for it first: it is not yet readable, and may fail on a full disk.
    */
-  private refuse(askers: Address[], request: ReplicaRequest, reason: Reason): void {
+  private rejectPrecondition(
+    coordinators: Address[],
+    request: ReplicaRequest,
+    reason: Reason,
+  ): void {
     const coming = this.accepted.get(request.key);
-    if (coming === undefined) this.reply(askers, request, reason);
+    if (coming === undefined) this.reply(coordinators, request, reason);
     else {
-      this.waiting.set(request, askers);
+      this.waiting.set(request, coordinators);
       coming.then.push((stored) => {
-        if (stored) this.reply(this.endWaiting(request), request, reason);
-        else this.carryOut(this.endWaiting(request), request);
+        if (stored) this.reply(this.takeWaiting(request), request, reason);
+        else this.execute(this.takeWaiting(request), request);
       });
     }
   }
@@ -374,13 +382,13 @@ export class Replica {
    * Submits the newer of the stored record and `record`. If a newer write is in flight, waits for
    * its result instead. Resubmitting that write could store it after its failure has been reported.
    */
-  private write(key: string, record: StoredRecord, purpose: Purpose): void {
+  private write(key: string, record: StoredRecord, purpose: WriteOrigin): void {
     const coming = this.accepted.get(key);
     if (coming !== undefined && !this.wins(record, coming.record)) {
       coming.then.push((stored) => {
         if (stored) this.endWrite(key, purpose, true);
         else if (purpose.kind !== 'request') this.write(key, record, purpose);
-        else this.carryOut(this.endWaiting(purpose.request), purpose.request);
+        else this.execute(this.takeWaiting(purpose.request), purpose.request);
       });
       return;
     }
@@ -401,11 +409,11 @@ export class Replica {
   }
 
   /** Removes and returns the coordinators that are waiting for a request. */
-  private endWaiting(request: ReplicaRequest): Address[] {
-    const askers = this.waiting.get(request);
-    invariant(askers !== undefined, 'a write in flight has a waiting coordinator');
+  private takeWaiting(request: ReplicaRequest): Address[] {
+    const coordinators = this.waiting.get(request);
+    invariant(coordinators !== undefined, 'a write in flight has a waiting coordinator');
     this.waiting.delete(request);
-    return askers;
+    return coordinators;
   }
 
   /** The key's record in flight, or else its stored record. */
@@ -429,14 +437,14 @@ export class Replica {
     if (this.accepted.get(key) === write) this.accepted.delete(key);
     if (stored) this.store(key, this.winner(this.records.get(key), record));
     this.endWrite(key, purpose, stored);
-    for (const goOn of then) goOn(stored);
+    for (const continuation of then) continuation(stored);
     this.listener.writeEnded();
   }
 
-  private endWrite(key: string, purpose: Purpose, stored: boolean): void {
+  private endWrite(key: string, purpose: WriteOrigin, stored: boolean): void {
     if (purpose.kind === 'request') {
       const { request, made, before } = purpose;
-      const waiting = this.endWaiting(request);
+      const waiting = this.takeWaiting(request);
       if (stored) this.reply(waiting, request, '', made, before);
       else this.reply(waiting, request, 'full');
       if (stored) this.listener.written(key, request.replicas);
@@ -450,8 +458,8 @@ export class Replica {
 
   private store(key: string, record: StoredRecord): void {
     this.setRecord(key, record);
-    if (this.leaving.has(key)) return;
-    this.lifetimes.onStored(key, record);
+    if (this.removing.has(key)) return;
+    this.expiryScheduler.onStored(key, record);
     this.listener.changed(key, record);
   }
 
@@ -469,15 +477,15 @@ export class Replica {
   private remove(removal: Removal): boolean {
     const { key } = removal;
     if (this.accepted.has(key)) return false;
-    this.leaving.set(key, removal);
+    this.removing.set(key, removal);
     this.removals.set(this.storage.remove(key), removal);
-    this.lifetimes.onRemoved(key);
+    this.expiryScheduler.onRemoved(key);
     this.listener.changed(key, undefined);
     return true;
   }
 
   private finishRemoval({ key, purged }: Removal): void {
-    this.leaving.delete(key);
+    this.removing.delete(key);
     this.setRecord(key, undefined);
     if (purged === undefined) this.record({ kind: 'handedOff', key });
     else this.record({ kind: 'purged', key, version: purged });
@@ -504,22 +512,22 @@ export class Replica {
       reason,
       version: this.get(key)?.version ?? NO_VERSION,
     });
-    const tells =
+    const reportsReplaced =
       operation === 'read'
         ? before !== undefined
         : ok && operation === 'put' && this.options.tellsReplaced !== false;
-    const replaced = !tells ? undefined : before === undefined ? [] : [before];
+    const replaced = !reportsReplaced ? undefined : before === undefined ? [] : [before];
     const carried = { client, request: number, operation, reason, record, replaced };
     // Reads are not cached: a retry may belong to another ring version's quorum and needs current
     // data.
-    if (operation !== 'read') this.remember(carried);
+    if (operation !== 'read') this.cacheReply(carried);
     const reply = replyOf(carried);
     for (const coordinator of waiting) this.host.send(coordinator, reply);
   }
 
-  private remember(reply: Carried): void {
+  private cacheReply(reply: CachedReply): void {
     // Transient rejections are not cached, because the write may be retried with a new version.
-    if (this.options.dedupe === false || isPassing(reply.reason)) return;
+    if (this.options.dedupe === false || isTransient(reply.reason)) return;
     for (const { client, request } of this.replies.add(reply) ?? []) {
       this.record({ kind: 'replyForgotten', client, request });
     }
@@ -530,16 +538,23 @@ export class Replica {
   }
 }
 
-function replyOf({ client, request, operation, reason, record, replaced }: Carried): ReplicaReply {
+function replyOf({
+  client,
+  request,
+  operation,
+  reason,
+  record,
+  replaced,
+}: CachedReply): ReplicaReply {
   const ok = reason === '';
-  const told = operation === 'read' ? record : record && withoutValue(record);
+  const reported = operation === 'read' ? record : record && withoutValue(record);
   return {
     kind: 'replicaReply',
     client,
     request,
     ok,
     reason,
-    found: told === undefined ? [] : [told],
+    found: reported === undefined ? [] : [reported],
     replaced,
   };
 }

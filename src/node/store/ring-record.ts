@@ -3,27 +3,31 @@
  * version and honors its earlier votes.
  */
 
-import { type KeptRing, keptOf, keptText } from '../ring/ring-text';
+import { type PersistedRing, decodePersistedRing, encodePersistedRing } from '../ring/ring-text';
 import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
-import type { SideRecords, Then } from './side-records';
+import type { SystemRecords, StoredCallback } from './side-records';
 
 const RING = `${INTERNAL_KEY_PREFIX}ring`;
 
 export class RingRecord {
   /** The ring state found during recovery, if any. */
-  recovered: KeptRing | undefined;
+  recovered: PersistedRing | undefined;
 
-  constructor(private readonly side: SideRecords) {}
+  constructor(private readonly systemRecords: SystemRecords) {}
 
   /** @param then receives whether the state was stored */
-  keep(ring: KeptRing, then: Then): void {
-    this.side.put(RING, { version: NO_VERSION, deleted: false, value: keptText(ring) }, then);
+  persist(ring: PersistedRing, then: StoredCallback): void {
+    this.systemRecords.put(
+      RING,
+      { version: NO_VERSION, deleted: false, value: encodePersistedRing(ring) },
+      then,
+    );
   }
 
   /** Returns false if the record is not the ring record. */
   onRecovered(name: string, { value }: StoredRecord): boolean {
     if (name !== RING) return false;
-    this.recovered = keptOf(value);
+    this.recovered = decodePersistedRing(value);
     return true;
   }
 }

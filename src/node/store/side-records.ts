@@ -4,15 +4,15 @@ import type { Storage, StorageToken } from '../storage/storage';
 import type { StoredRecord } from './record';
 
 /** Receives true if the record was stored, and false if the disk was full. */
-export type Then = (ok: boolean) => void;
+export type StoredCallback = (ok: boolean) => void;
 
-export class SideRecords {
-  private readonly storing = new Map<StorageToken, Then>();
+export class SystemRecords {
+  private readonly storing = new Map<StorageToken, StoredCallback>();
 
   constructor(private readonly storage: Storage) {}
 
   /** @param name must start with `INTERNAL_KEY_PREFIX` */
-  put(name: string, record: StoredRecord, then: Then): void {
+  put(name: string, record: StoredRecord, then: StoredCallback): void {
     this.storing.set(this.storage.put(name, record), then);
   }
 

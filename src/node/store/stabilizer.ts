@@ -7,13 +7,13 @@
 
 import type { Address } from '../address';
 import type { Host, TimerId, TimerKind } from '../host';
-import { type Arc, arcsWithout, mergeArcs } from '../ring/arcs';
+import { type TokenRange, subtractRange, mergeRanges } from '../ring/arcs';
 import { NO_RING, type Owner, type RingVersion } from '../ring/ring-version';
 import type { ExchangeOptions } from './exchange';
-import type { ListedState } from './key-lists';
+import type { KeyListDependencies } from './key-lists';
 import type { Offers } from './offers';
 import { compareVersions } from './record';
-import type { Asked, KeyVersion } from './store-messages';
+import type { ReplicaIdentity, KeyVersion } from './store-messages';
 
 /** Settings for re-replicating keys after a ring change. */
 export interface StabilizerOptions extends ExchangeOptions {
@@ -30,7 +30,7 @@ export interface StabilizerOptions extends ExchangeOptions {
   readonly rebalance?: boolean;
 }
 
-export interface StabilizedState extends ListedState {
+export interface StabilizerDependencies extends KeyListDependencies {
   readonly offers: Offers;
 }
 
@@ -40,7 +40,7 @@ export interface StabilizerRules {
    * Whether a restarted owner keeps its data and catches up through anti-entropy, so that it need
    * not be offered all its keys.
    */
-  readonly comparesReturned: boolean;
+  readonly syncsOnReturn: boolean;
   /**
    * Whether a replica gives up a range only after the new replicas have streamed all of its data.
    */
@@ -50,12 +50,12 @@ export interface StabilizerRules {
 /** Continues the review with the next batch of keys. */
 const REVIEW: TimerKind = { name: 'review', layer: 'store' };
 /** Keys reviewed per batch: a few milliseconds of work. */
-const KEYS_AT_A_TIME = 1_000;
+const KEYS_PER_BATCH = 1_000;
 
 export class Stabilizer {
   private ring = NO_RING;
   /** Token ranges whose owners changed and whose keys are not yet reviewed; sorted and disjoint. */
-  private changed: readonly Arc[] = [];
+  private changed: readonly TokenRange[] = [];
   /**
    * The ring versions replaced since `changed` was last empty. Each may have had different owners.
    */
@@ -67,7 +67,7 @@ export class Stabilizer {
   constructor(
     private readonly host: Host,
     private readonly options: StabilizerOptions,
-    private readonly state: StabilizedState,
+    private readonly state: StabilizerDependencies,
     private readonly rules: StabilizerRules,
   ) {}
 
@@ -75,7 +75,7 @@ export class Stabilizer {
   onRing(ring: RingVersion): void {
     const before = this.ring;
     this.ring = ring;
-    this.state.exchange.forgetOverdue();
+    this.state.exchange.pruneTimedOut();
     // During recovery, the review is left to `onRecovered`.
     if (this.options.rebalance === false || this.state.replica.recovering) return;
     if (this.rules.isStreamed && before !== NO_RING && before.name !== ring.name) {
@@ -94,7 +94,7 @@ export class Stabilizer {
    * Forwards a written key. If this node does not own the key, offers it to all owners. Otherwise
    * offers it to the owners that the coordinator omitted, as its ring may be out of date.
    */
-  onWritten(key: string, asked: readonly Asked[]): void {
+  onWritten(key: string, asked: readonly ReplicaIdentity[]): void {
     const owners = this.owners(key);
     const isOwned = this.isOwnedHere(key, owners);
     // Fast path: nodes that use the same ring object share its preference lists.
@@ -157,8 +157,8 @@ export class Stabilizer {
   }
 
   /** Stops tracking a key that is fully replicated or no longer stored here. */
-  forget(key: string): void {
-    this.state.offers.forget(key);
+  untrack(key: string): void {
+    this.state.offers.untrack(key);
     this.acknowledged.delete(key);
   }
 
@@ -166,7 +166,7 @@ export class Stabilizer {
   onTimer(kind: TimerKind): boolean {
     if (kind !== REVIEW) return false;
     this.next = undefined;
-    this.reviewOn();
+    this.reviewNextBatch();
     return true;
   }
 
@@ -180,9 +180,11 @@ export class Stabilizer {
     if (isForcedMovement) return false;
     const { self } = this.host;
     const { replicas } = this.options;
-    const gained = current.arcsOf(self, replicas).reduce(arcsWithout, next.arcsOf(self, replicas));
+    const gained = current
+      .rangesOf(self, replicas)
+      .reduce(subtractRange, next.rangesOf(self, replicas));
     const { index, replica } = this.state;
-    const points = gained.map((arc) => index.pointsOf(arc));
+    const points = gained.map((arc) => index.toTokenRange(arc));
     const keys = index.keysIn(points);
     for (const key of keys) replica.drop(key);
     return keys.length > 0;
@@ -190,33 +192,33 @@ export class Stabilizer {
 
   /** Queues the keys whose owners differ from `before`, then resends outstanding offers. */
   private review(before: RingVersion): void {
-    const points = this.changedArcs(before).map((arc) => this.state.index.pointsOf(arc));
+    const points = this.changedArcs(before).map((arc) => this.state.index.toTokenRange(arc));
     this.before = this.changed.length === 0 ? [before] : [...this.before, before];
-    this.changed = mergeArcs([...this.changed, ...points]);
-    this.reviewOn();
+    this.changed = mergeRanges([...this.changed, ...points]);
+    this.reviewNextBatch();
   }
 
   /** The ranges of ring positions whose keys may need to be offered. */
-  private changedArcs(before: RingVersion): readonly Arc[] {
+  private changedArcs(before: RingVersion): readonly TokenRange[] {
     const { ring, options } = this;
     // Ownership is unchanged, so an owner has only restarted, and anti-entropy will repair it.
-    if (this.rules.comparesReturned && ring.checksum === before.checksum) return [];
-    const arcs = ring.changedArcs(before, options.replicas);
-    if (!this.rules.comparesReturned) return arcs;
+    if (this.rules.syncsOnReturn && ring.checksum === before.checksum) return [];
+    const arcs = ring.changedRanges(before, options.replicas);
+    if (!this.rules.syncsOnReturn) return arcs;
     // After this node restarts, anti-entropy covers the ranges that it owns.
-    return before === NO_RING ? this.ownedArcs().reduce(arcsWithout, arcs) : arcs;
+    return before === NO_RING ? this.ownedArcs().reduce(subtractRange, arcs) : arcs;
   }
 
   /** The ranges of ring positions for which this node is a current or pending replica. */
-  private ownedArcs(): Arc[] {
+  private ownedArcs(): TokenRange[] {
     const { current, next = current } = this.ring;
     const { self } = this.host;
-    return [current, next].flatMap((ring) => ring.arcsOf(self, this.options.replicas));
+    return [current, next].flatMap((ring) => ring.rangesOf(self, this.options.replicas));
   }
 
-  private reviewOn(): void {
+  private reviewNextBatch(): void {
     const { index, offers } = this.state;
-    const { first, rest } = index.cut(this.changed, KEYS_AT_A_TIME);
+    const { first, rest } = index.splitRanges(this.changed, KEYS_PER_BATCH);
     this.changed = rest;
     for (const key of index.keysIn(first)) this.reviewKey(key, this.ownersBefore(key));
     this.dropAcknowledged();
@@ -228,25 +230,25 @@ export class Stabilizer {
   private ownersBefore(key: string): readonly Owner[] {
     const lists = this.before.map((ring) => ring.preferenceList(key, this.options.replicas));
     return lists.reduce((owners, list) => {
-      return owners.filter((owner) => list.some((other) => this.isKnown(other, owner)));
+      return owners.filter((owner) => list.some((other) => this.hasKeptData(other, owner)));
     });
   }
 
   /** Records which owners may lack the key: new ones, and those that have not acknowledged it. */
-  private reviewKey(key: string, before: readonly Asked[]): void {
+  private reviewKey(key: string, before: readonly ReplicaIdentity[]): void {
     const { offers } = this.state;
     const owners = this.owners(key);
     const owned = this.isOwnedHere(key, owners);
-    const waiting = offers.to(key);
+    const waiting = offers.awaitedOwners(key);
     const lacking = owners.filter((owner) => {
       // If this node no longer owns the key, the new owners have already streamed it.
       if (owner.address === this.host.self || (this.rules.isStreamed && !owned)) return false;
-      const known = owned && before.some((old) => this.isKnown(old, owner));
+      const known = owned && before.some((old) => this.hasKeptData(old, owner));
       return !known || waiting?.includes(owner.address) === true;
     });
     this.acknowledged.delete(key);
     if (lacking.length === 0 && owned) {
-      offers.forget(key);
+      offers.untrack(key);
       return;
     }
     offers.set(
@@ -258,7 +260,7 @@ export class Stabilizer {
 
   private onAcknowledged(key: string, owner: Address): void {
     const { offers } = this.state;
-    const lacking = offers.to(key);
+    const lacking = offers.awaitedOwners(key);
     if (lacking?.includes(owner) !== true) return;
     const others = lacking.filter((other) => other !== owner);
     offers.set(key, others);
@@ -270,15 +272,13 @@ export class Stabilizer {
     if (this.acknowledged.size === 0) return;
     if (this.ring.mayHoldLastCopies(this.host.self)) return;
     for (const key of this.acknowledged) {
-      if (this.isOwnedHere(key) || this.state.replica.drop(key)) this.forget(key);
+      if (this.isOwnedHere(key) || this.state.replica.drop(key)) this.untrack(key);
     }
   }
 
   /** Whether `owner` is the same node as `before` and can be assumed to have kept its data. */
-  private isKnown(before: Asked, owner: Owner): boolean {
-    return this.rules.comparesReturned
-      ? before.address === owner.address
-      : sameOwner(before, owner);
+  private hasKeptData(before: ReplicaIdentity, owner: Owner): boolean {
+    return this.rules.syncsOnReturn ? before.address === owner.address : sameOwner(before, owner);
   }
 
   /** Whether this node is a current or pending replica of the key. */
@@ -293,6 +293,6 @@ export class Stabilizer {
   }
 }
 
-function sameOwner(a: Asked, b: Asked): boolean {
+function sameOwner(a: ReplicaIdentity, b: ReplicaIdentity): boolean {
   return a.address === b.address && a.incarnation === b.incarnation;
 }

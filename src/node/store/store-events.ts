@@ -1,12 +1,12 @@
 /** Events that the store records in a run's history. */
 
 import { address, counter, listOf, optional, unsigned } from '../fields';
-import { Catalogue } from '../message';
+import { Catalog } from '../message';
 import { keyField, valueField, type Version, versionField } from './record';
 import {
   clientField,
   operationField,
-  operationOptions,
+  operationOptionsField,
   type Outcome,
   outcomeField,
   type OperationName,
@@ -18,20 +18,20 @@ import {
 
 export type { Outcome };
 
-interface OfOperation extends RequestId {
+interface OperationFields extends RequestId {
   readonly operation: OperationName;
   readonly key: string;
   readonly value: string;
 }
 
 /** A client began an operation. */
-export interface AskedEvent extends OfOperation {
+export interface StoreAskedEvent extends OperationFields {
   readonly kind: 'asked';
   readonly options?: OperationOptions | undefined;
 }
 
 /** An operation ended at the client. `value` is the value written or read. */
-export interface AnsweredEvent extends OfOperation {
+export interface StoreAnsweredEvent extends OperationFields {
   readonly kind: 'answered';
   readonly options?: OperationOptions | undefined;
   readonly outcome: Outcome;
@@ -40,13 +40,13 @@ export interface AnsweredEvent extends OfOperation {
 }
 
 /** A coordinator accepted an operation. */
-export interface InvokedEvent extends OfOperation {
+export interface StoreInvokedEvent extends OperationFields {
   readonly kind: 'invoked';
   readonly options?: OperationOptions | undefined;
 }
 
 /** A replica executed or rejected a request. Not recorded for replies from the reply cache. */
-export interface ServedEvent extends OfOperation {
+export interface StoreServedEvent extends OperationFields {
   readonly kind: 'served';
   readonly outcome: Outcome;
   readonly reason: Reason;
@@ -55,7 +55,7 @@ export interface ServedEvent extends OfOperation {
 }
 
 /** A coordinator completed an operation. `value` is the value written or read. */
-export interface CompletedEvent extends OfOperation {
+export interface StoreCompletedEvent extends OperationFields {
   readonly kind: 'completed';
   readonly outcome: Outcome;
   readonly reason: Reason;
@@ -71,18 +71,18 @@ export interface CompletedEvent extends OfOperation {
   readonly replaced?: readonly string[] | undefined;
 }
 
-interface OfHint {
+interface HintFields {
   readonly key: string;
   /** The replica that the hint is for. */
   readonly home: number;
 }
 
 export type StoreEvent =
-  | AskedEvent
-  | AnsweredEvent
-  | InvokedEvent
-  | ServedEvent
-  | CompletedEvent
+  | StoreAskedEvent
+  | StoreAnsweredEvent
+  | StoreInvokedEvent
+  | StoreServedEvent
+  | StoreCompletedEvent
   /** The replica stored a copy of a record from another node. */
   | {
       readonly kind: 'copied';
@@ -95,13 +95,13 @@ export type StoreEvent =
   /** A reply was evicted from the reply cache, so a duplicate request would be executed again. */
   | ({ readonly kind: 'replyForgotten' } & RequestId)
   /** The node stored a hint for a replica that missed a write. */
-  | (OfHint & { readonly kind: 'hinted'; readonly version: Version })
+  | (HintFields & { readonly kind: 'hinted'; readonly version: Version })
   /** The replica acknowledged the hinted version or a newer one. */
-  | (OfHint & { readonly kind: 'hintDelivered' })
+  | (HintFields & { readonly kind: 'hintDelivered' })
   /**
    * A hint was dropped because it outlived the tombstone grace period or its replica left the ring.
    */
-  | (OfHint & { readonly kind: 'hintExpired' })
+  | (HintFields & { readonly kind: 'hintExpired' })
   /** Read repair: a coordinator sent the newest record to a stale replica. */
   | {
       readonly kind: 'repairing';
@@ -118,43 +118,43 @@ export type StoreEvent =
   /** Anti-entropy compared key lists with another replica and found `differing` mismatched keys. */
   | { readonly kind: 'synced'; readonly with: number; readonly differing: number };
 
-const ofOperation = {
+const operationFields = {
   client: clientField,
   request: counter,
   operation: operationField,
   key: keyField,
   value: valueField,
 };
-const ofHint = { key: keyField, home: address };
-const end = {
+const hintFields = { key: keyField, home: address };
+const outcomeFields = {
   outcome: outcomeField,
   reason: reasonField,
   version: versionField,
 };
 
-export const storeEvents = Catalogue.of<StoreEvent>({
-  asked: { number: 80, fields: { ...ofOperation, options: operationOptions } },
+export const storeEvents = Catalog.of<StoreEvent>({
+  asked: { number: 80, fields: { ...operationFields, options: operationOptionsField } },
   answered: {
     number: 81,
     fields: {
-      ...ofOperation,
-      options: operationOptions,
+      ...operationFields,
+      options: operationOptionsField,
       outcome: outcomeField,
       reason: reasonField,
     },
   },
-  invoked: { number: 64, fields: { ...ofOperation, options: operationOptions } },
-  served: { number: 65, fields: { ...ofOperation, ...end } },
+  invoked: { number: 64, fields: { ...operationFields, options: operationOptionsField } },
+  served: { number: 65, fields: { ...operationFields, ...outcomeFields } },
   completed: {
     number: 66,
-    fields: { ...ofOperation, ...end, replaced: optional(listOf(valueField, 1)) },
+    fields: { ...operationFields, ...outcomeFields, replaced: optional(listOf(valueField, 1)) },
   },
   copied: { number: 67, fields: { key: keyField, from: address, version: versionField } },
   handedOff: { number: 68, fields: { key: keyField } },
   replyForgotten: { number: 69, fields: { client: clientField, request: counter } },
-  hinted: { number: 70, fields: { ...ofHint, version: versionField } },
-  hintDelivered: { number: 71, fields: ofHint },
-  hintExpired: { number: 72, fields: ofHint },
+  hinted: { number: 70, fields: { ...hintFields, version: versionField } },
+  hintDelivered: { number: 71, fields: hintFields },
+  hintExpired: { number: 72, fields: hintFields },
   repairing: { number: 73, fields: { key: keyField, to: address, version: versionField } },
   rebuilt: { number: 75, fields: {} },
   memoryFull: { number: 202, fields: {} },

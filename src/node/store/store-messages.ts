@@ -3,13 +3,13 @@
 import type { Address } from '../address';
 import { address, counter, listOf, oneOf, optional, struct, unsigned } from '../fields';
 import type { Field } from '../fields';
-import { Catalogue } from '../message';
-import type { Arc } from '../ring/arcs';
+import { Catalog } from '../message';
+import type { TokenRange } from '../ring/arcs';
 import type { RangeDigest } from './range-digests';
 import {
   keyField,
   recordField,
-  type StampTime,
+  type HybridTime,
   type StoredRecord,
   valueField,
   type Version,
@@ -63,12 +63,12 @@ export interface OperationOptions {
 }
 
 /** The newest timestamp that the client has seen. */
-export function seenTime({ seen, seenLogical }: OperationOptions): StampTime {
+export function seenTime({ seen, seenLogical }: OperationOptions): HybridTime {
   return { timestamp: seen, logical: seenLogical };
 }
 
 /** A replica's address and incarnation, as known to the coordinator. */
-export interface Asked {
+export interface ReplicaIdentity {
   readonly address: Address;
   readonly incarnation: number;
 }
@@ -83,7 +83,7 @@ export interface ReplicaRequest extends RequestId {
   /** The version assigned to a write. */
   readonly version: Version;
   /** All replicas that the coordinator selected for this operation. */
-  readonly replicas: readonly Asked[];
+  readonly replicas: readonly ReplicaIdentity[];
   readonly options?: RequestOptions | undefined;
 }
 
@@ -122,7 +122,7 @@ export type Reason =
   | 'out of memory';
 
 /** Whether a retry of the same request may succeed. */
-export function isPassing(reason: Reason): boolean {
+export function isTransient(reason: Reason): boolean {
   return reason === 'wrong epoch' || reason === 'stale' || reason === 'clock ahead';
 }
 
@@ -133,7 +133,7 @@ export function isPassing(reason: Reason): boolean {
 export type Outcome = 'ok' | 'fail' | 'unknown';
 
 /** A coordinator's response to a client. */
-export interface Answer extends RequestId {
+export interface OperationResponse extends RequestId {
   readonly kind: 'answer';
   readonly outcome: Outcome;
   readonly reason: Reason;
@@ -146,7 +146,10 @@ export interface Answer extends RequestId {
 }
 
 /** Whether a response is final. Clients retry otherwise. */
-export function isFinal({ outcome, reason }: Pick<Answer, 'outcome' | 'reason'>): boolean {
+export function isFinal({
+  outcome,
+  reason,
+}: Pick<OperationResponse, 'outcome' | 'reason'>): boolean {
   return outcome !== 'unknown' && reason !== 'wrong epoch';
 }
 
@@ -194,17 +197,17 @@ export type TombstoneMessage =
 /** Messages with which two replicas compare the token ranges that they share. */
 export type AntiEntropyMessage =
   /** The sender's digests of subranges. The recipient descends into those that differ. */
-  | { readonly kind: 'syncDigests'; readonly ranges: readonly RangeParts[] }
+  | { readonly kind: 'syncDigests'; readonly ranges: readonly SubrangeDigests[] }
   /** All of the sender's keys and versions in some ranges, for a key-by-key comparison. */
   | { readonly kind: 'syncKeys'; readonly lists: readonly KeyList[] };
 
 /** The digests of a token range's subranges, in order. All but the last have the same width. */
-export interface RangeParts extends Arc {
+export interface SubrangeDigests extends TokenRange {
   readonly parts: readonly RangeDigest[];
 }
 
 /** The keys and versions in a token range. */
-export interface KeyList extends Arc {
+export interface KeyList extends TokenRange {
   readonly entries: readonly KeyVersion[];
 }
 
@@ -217,7 +220,7 @@ export interface StreamRequest {
   readonly stream: number;
   /** Whether the requester accepts data from a source that is itself rebuilding. */
   readonly partial: boolean;
-  readonly arcs: readonly Arc[];
+  readonly arcs: readonly TokenRange[];
 }
 
 /** A source's key lists for some of the requested ranges. */
@@ -239,7 +242,7 @@ export interface StreamList extends KeyList {
 
 export type StoreMessage =
   | Operation
-  | Answer
+  | OperationResponse
   | ReplicaRequest
   | ReplicaReply
   | StabilizationMessage
@@ -249,7 +252,7 @@ export type StoreMessage =
   | StreamKeys;
 
 /** The maximum number of subranges per range in `syncDigests`. */
-export const PARTS_MAX = 16;
+export const SUBRANGES_MAX = 16;
 /** The maximum number of entries in a list. `maxMessageBytes` may allow fewer. */
 export const LIST_MAX = 4096;
 
@@ -284,7 +287,7 @@ export const reasonField = oneOf<Reason>(
 export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');
 export const clientField = unsigned(0xffff_ffff);
 
-export const operationOptions = optional(
+export const operationOptionsField = optional(
   struct<OperationOptions>({
     quorum: unsigned(0xffff),
     ttlTicks: counter,
@@ -294,7 +297,7 @@ export const operationOptions = optional(
     expiresAt: optional(counter),
   }),
 );
-const requestOptions = optional(
+const requestOptionsField = optional(
   struct<RequestOptions>({ expiresAt: counter, home: address, ring: unsigned(0xffff_ffff) }),
 );
 
@@ -312,10 +315,10 @@ export const ARC_HEADER_BYTES = 10;
 export const DIGEST_BYTES = 12;
 
 const word = unsigned(0xffff_ffff);
-const rangeParts = struct<RangeParts>({
+const rangeParts = struct<SubrangeDigests>({
   first: word,
   last: word,
-  parts: listOf(struct<RangeDigest>({ count: word, low: word, high: word }), PARTS_MAX),
+  parts: listOf(struct<RangeDigest>({ count: word, low: word, high: word }), SUBRANGES_MAX),
 });
 const keyList = struct<KeyList>({ first: word, last: word, entries: keyVersions });
 const streamList = struct<StreamList>({
@@ -325,7 +328,7 @@ const streamList = struct<StreamList>({
   entries: keyVersions,
 });
 
-export const storeMessages = Catalogue.of<StoreMessage>({
+export const storeMessages = Catalog.of<StoreMessage>({
   operation: {
     number: 16,
     isDivisible: true,
@@ -334,7 +337,7 @@ export const storeMessages = Catalogue.of<StoreMessage>({
       operation: operationField,
       key: keyField,
       value: valueField,
-      options: operationOptions,
+      options: operationOptionsField,
     },
   },
   answer: {
@@ -358,8 +361,8 @@ export const storeMessages = Catalogue.of<StoreMessage>({
       key: keyField,
       value: valueField,
       version: versionField,
-      replicas: listOf(struct<Asked>({ address, incarnation: counter }), 255),
-      options: requestOptions,
+      replicas: listOf(struct<ReplicaIdentity>({ address, incarnation: counter }), 255),
+      options: requestOptionsField,
     },
   },
   replicaReply: {
@@ -388,7 +391,7 @@ export const storeMessages = Catalogue.of<StoreMessage>({
       epoch: counter,
       stream: word,
       partial: boolean,
-      arcs: listOf(struct<Arc>({ first: word, last: word }), LIST_MAX),
+      arcs: listOf(struct<TokenRange>({ first: word, last: word }), LIST_MAX),
     },
   },
   streamKeys: {

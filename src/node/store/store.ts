@@ -7,20 +7,20 @@
 import type { Address } from '../address';
 import type { DiskResult, DiskToken, Host, TimerKind } from '../host';
 import type { Message } from '../message';
-import { type Arc, arcsHold, commonArcs, mergeArcs } from '../ring/arcs';
+import { type TokenRange, rangesContain, intersectRanges, mergeRanges } from '../ring/arcs';
 import type { RingSettings } from '../ring/ring-settings';
 import type { RingState } from '../ring/ring-state';
-import { type KeptRing, nameOf } from '../ring/ring-text';
+import { type PersistedRing, encodeVersionName } from '../ring/ring-text';
 import type { RingVersion } from '../ring/ring-version';
 import { makeStorage } from '../storage/make-storage';
 import type { Storage } from '../storage/storage';
 import { MEMORY, type StorageOptions } from '../storage/storage-options';
 import { AntiEntropy, type AntiEntropyOptions } from './anti-entropy';
 import { Coordinator, type CoordinatorOptions } from './coordinator';
-import { Exchange } from './exchange';
-import { type HintOptions, Hints } from './hints';
+import { RecordExchange } from './exchange';
+import { type HintOptions, HintedHandoff } from './hints';
 import { IdentityRecord } from './identity-record';
-import { POINTS } from './point-tree';
+import { TOKEN_COUNT } from './point-tree';
 import { KeyIndex } from './key-index';
 import type { MemoryStatus } from './memory-budget';
 import { Offers } from './offers';
@@ -28,9 +28,14 @@ import { operationOptions } from './operation-options';
 import { RangeDigests } from './range-digests';
 import { compareVersions, isAlive, NO_VERSION, type StoredRecord, type Version } from './record';
 import { Rebuild } from './rebuild';
-import { Replica, type ReplicaListener, type ReplicaOptions, type WorldOptions } from './replica';
+import {
+  Replica,
+  type ReplicaListener,
+  type ReplicaOptions,
+  type ReplicaRuntimeOptions,
+} from './replica';
 import { RingRecord } from './ring-record';
-import { SideRecords } from './side-records';
+import { SystemRecords } from './side-records';
 import { Stabilizer, type StabilizerOptions } from './stabilizer';
 import type { StoreClock } from './store-clock';
 import type {
@@ -42,9 +47,9 @@ import type {
   ReplicaRequest,
   StoreMessage,
 } from './store-messages';
-import { Streaming } from './streaming';
-import { Streams } from './streams';
-import { Tombstones } from './tombstones';
+import { RangeStreamer } from './streaming';
+import { StreamSessions } from './streams';
+import { TombstoneGc } from './tombstones';
 import { isTooFarAhead, VersionClock } from './version-clock';
 
 /** Settings of the replicated key-value store. */
@@ -79,7 +84,7 @@ export interface StoreStatus {
 }
 
 /** A locally stored key, as listed by a scan. */
-export interface KeyHere {
+export interface ScannedKey {
   readonly key: string;
   /** The key's token, from 0 to 2^32 - 1. */
   readonly point: number;
@@ -88,8 +93,8 @@ export interface KeyHere {
   readonly holds: 'value' | 'nothing';
 }
 
-export interface KeysFrom {
-  readonly keys: readonly KeyHere[];
+export interface LocalKeyPage {
+  readonly keys: readonly ScannedKey[];
   /** The token at which the next page starts; 0 after the last page. */
   readonly next: number;
 }
@@ -98,7 +103,7 @@ export interface KeysFrom {
  * The store's dependencies. The defaults match the course: in-memory storage, all nodes up, and no
  * epoch checks.
  */
-export interface StoreGround {
+export interface StoreDependencies {
   /** The ring version that this node currently uses. */
   ring(): RingVersion;
   /** Reconstructs a past or upcoming ring version from its name, if possible. */
@@ -112,12 +117,12 @@ export interface StoreGround {
   /**
    * Called when a peer may use a different ring version, so that the two nodes compare versions.
    */
-  refusedBy?(node: Address): void;
+  onRingMismatch?(node: Address): void;
   /**
    * Called with the persisted ring state, if any, before the store serves requests.
    * @param hasForgotten whether some ring state may have been lost with the node's storage
    */
-  recovered?(ring: KeptRing | undefined, hasForgotten: boolean): void;
+  recovered?(ring: PersistedRing | undefined, hasForgotten: boolean): void;
   /** Called once recovery has finished. */
   serving?(): void;
   /**
@@ -131,7 +136,7 @@ export interface StoreGround {
 
 export class Store {
   private readonly storage: Storage;
-  private readonly side: SideRecords;
+  private readonly systemRecords: SystemRecords;
   private readonly ringRecord: RingRecord;
   private readonly identity: IdentityRecord;
   private readonly clock: VersionClock;
@@ -142,24 +147,24 @@ export class Store {
   private readonly digests: RangeDigests | undefined;
   private readonly offers: Offers;
   private readonly stabilizer: Stabilizer;
-  private readonly tombstones: Tombstones;
+  private readonly tombstones: TombstoneGc;
   private readonly antiEntropy: AntiEntropy | undefined;
   /**
    * Whether a returning node catches up through anti-entropy instead of being offered all its keys.
    * On an operator-managed ring it lacks only the writes it missed, because it rebuilds lost data
    * itself.
    */
-  private readonly comparesReturned: boolean;
-  private readonly streams: Streams;
-  private readonly streaming: Streaming;
+  private readonly syncsOnReturn: boolean;
+  private readonly streams: StreamSessions;
+  private readonly streaming: RangeStreamer;
   private readonly rebuild: Rebuild;
-  private readonly hints: Hints | undefined;
+  private readonly hints: HintedHandoff | undefined;
   /** Token ranges that are being rebuilt, sorted and disjoint. Requests for them are ignored. */
-  private lacking: readonly Arc[] = [];
+  private missingRanges: readonly TokenRange[] = [];
   /** True from a boot with lost storage until the `rebuilt` event is recorded. */
   private isLost = false;
   /** Whether the rebuild has finished streaming data. */
-  private isWhole = false;
+  private isRebuilt = false;
   /**
    * Requests are rejected while the ring's epoch is below this, because data that older epochs
    * assign to this node has been dropped.
@@ -168,28 +173,28 @@ export class Store {
 
   constructor(
     private readonly host: Host,
-    private readonly options: StoreOptions & WorldOptions,
-    private readonly ground: StoreGround,
+    private readonly options: StoreOptions & ReplicaRuntimeOptions,
+    private readonly dependencies: StoreDependencies,
   ) {
-    const isUp = (node: Address) => ground.isUp?.(node) ?? true;
-    this.clock = new VersionClock(host, options, ground.clock);
-    this.storage = this.makeStorage(ground.storage ?? MEMORY);
-    this.side = new SideRecords(this.storage);
-    this.ringRecord = new RingRecord(this.side);
-    this.identity = new IdentityRecord(host, options.offerRetryTicks, this.side);
+    const isUp = (node: Address) => dependencies.isUp?.(node) ?? true;
+    this.clock = new VersionClock(host, options, dependencies.clock);
+    this.storage = this.makeStorage(dependencies.storage ?? MEMORY);
+    this.systemRecords = new SystemRecords(this.storage);
+    this.ringRecord = new RingRecord(this.systemRecords);
+    this.identity = new IdentityRecord(host, options.offerRetryTicks, this.systemRecords);
     this.replica = this.makeReplica(options);
-    this.index = new KeyIndex(ground.ring().current.space);
-    const exchange = new Exchange(host, options, this.replica);
+    this.index = new KeyIndex(dependencies.ring().current.space);
+    const exchange = new RecordExchange(host, options, this.replica);
     const listed = { replica: this.replica, index: this.index, exchange };
     this.offers = new Offers(host, options.offerRetryTicks, this.replica, exchange, isUp);
     const stabilized = { ...listed, offers: this.offers };
     const isMerkle = options.antiEntropy?.kind === 'merkle';
-    this.comparesReturned = isMerkle && ground.rules?.policy === 'operator';
+    this.syncsOnReturn = isMerkle && dependencies.rules?.policy === 'operator';
     this.stabilizer = new Stabilizer(host, options, stabilized, {
-      comparesReturned: this.comparesReturned,
+      syncsOnReturn: this.syncsOnReturn,
       isStreamed: this.isStreamed,
     });
-    this.tombstones = new Tombstones(host, options.offerRetryTicks, this.replica, exchange, {
+    this.tombstones = new TombstoneGc(host, options.offerRetryTicks, this.replica, exchange, {
       replicasOf: (key) => this.replicasOf(key, options.replicas),
       isUp,
     });
@@ -197,33 +202,33 @@ export class Store {
     this.antiEntropy = this.makeAntiEntropy(options, exchange, isUp);
     this.hints =
       options.hints === undefined ? undefined : this.makeHints(options, options.hints, isUp);
-    const { pending = 'none', epochCheck = false, streamFrom = 'any' } = ground.rules ?? {};
-    this.streams = new Streams(host, options.offerRetryTicks, listed, {
-      epoch: () => ground.ring().epoch,
-      compareWith: (node) => ground.refusedBy?.(node),
-      isWhole: (arcs) => commonArcs(mergeArcs(arcs), this.lacking).length === 0,
+    const { pending = 'none', epochCheck = false, streamFrom = 'any' } = dependencies.rules ?? {};
+    this.streams = new StreamSessions(host, options.offerRetryTicks, listed, {
+      epoch: () => dependencies.ring().epoch,
+      compareWith: (node) => dependencies.onRingMismatch?.(node),
+      isIntact: (arcs) => intersectRanges(mergeRanges(arcs), this.missingRanges).length === 0,
     });
-    this.streaming = new Streaming({ ...options, streamFrom }, this.streams, {
+    this.streaming = new RangeStreamer({ ...options, streamFrom }, this.streams, {
       self: host.self,
       isUp,
-      streamed: (version) => ground.streamed?.(version),
+      streamed: (version) => dependencies.streamed?.(version),
     });
     this.rebuild = new Rebuild(host.self, options, this.streams, {
-      lacking: (arcs) => {
-        this.onLacking(arcs);
+      onRangesMissing: (arcs) => {
+        this.onRangesMissing(arcs);
       },
-      whole: (version) => {
-        this.onWhole(version);
+      onRebuilt: (version) => {
+        this.onRebuilt(version);
       },
     });
     const rules = { pending, epochCheck, countHints: options.hints?.countTowardW ?? false };
     const hint = this.hints?.onMissed.bind(this.hints);
     this.coordinator = new Coordinator(host, options, rules, this.clock, {
-      ring: () => ground.ring(),
+      ring: () => dependencies.ring(),
       isUp,
       hint,
-      refusedBy: (node) => ground.refusedBy?.(node),
-      answer: (to, answer) => {
+      onRingMismatch: (node) => dependencies.onRingMismatch?.(node),
+      respond: (to, answer) => {
         host.send(to, answer);
       },
     });
@@ -241,19 +246,19 @@ export class Store {
     this.streams.onRing();
     this.tombstones.onRing();
     this.hints?.onRing();
-    this.endLoss();
+    this.recordRebuiltIfDone();
   }
 
   /** Persists the ring state, and passes whether that succeeded to `then`. */
-  keepRing(ring: KeptRing, then: (isKept: boolean) => void): void {
+  persistRing(ring: PersistedRing, then: (isKept: boolean) => void): void {
     this.dropLeftoversFor(ring.state);
-    this.ringRecord.keep(ring, then);
+    this.ringRecord.persist(ring, then);
   }
 
   /** Called when the failure detector marks a node up. */
   onUp(node: Address): void {
     this.offers.onUp();
-    if (this.comparesReturned) this.antiEntropy?.onUp(node);
+    if (this.syncsOnReturn) this.antiEntropy?.onUp(node);
     this.hints?.onUp(node);
   }
 
@@ -285,7 +290,7 @@ export class Store {
         this.coordinator.onReply(from, message);
         return true;
       case 'offer':
-        this.stabilizer.onOffer(from, this.newsIn(message.entries, from));
+        this.stabilizer.onOffer(from, this.filterOwnedBy(message.entries, from));
         return true;
       case 'want':
         this.stabilizer.onWant(from, message.keys);
@@ -300,16 +305,16 @@ export class Store {
         this.tombstones.onHeld(from, message.entries);
         return true;
       case 'tombstones':
-        if (this.takesCopies) this.tombstones.onTombstones(from, message.entries);
+        if (this.acceptsCopies) this.tombstones.onTombstones(from, message.entries);
         return true;
       case 'forget':
-        if (this.takesCopies) this.tombstones.onForget(from, message.entries);
+        if (this.acceptsCopies) this.tombstones.onForget(from, message.entries);
         return true;
       case 'forgotten':
         this.tombstones.onForgotten(from, message.entries);
         return true;
       case 'syncDigests':
-        if (this.hears(from)) this.antiEntropy?.onDigests(from, message.ranges);
+        if (this.acceptsSyncFrom(from)) this.antiEntropy?.onDigests(from, message.ranges);
         return true;
       case 'streamRequest':
         this.streams.onRequest(from, message);
@@ -318,7 +323,8 @@ export class Store {
         this.streams.onKeys(from, message);
         return true;
       case 'syncKeys':
-        if (this.hears(from)) this.antiEntropy?.onKeys(from, this.newsInLists(message.lists, from));
+        if (this.acceptsSyncFrom(from))
+          this.antiEntropy?.onKeys(from, this.filterListsOwnedBy(message.lists, from));
         return true;
       default:
         return false;
@@ -327,7 +333,7 @@ export class Store {
 
   onTimer(kind: TimerKind, data: number): void {
     if (kind === REBUILD) {
-      this.rebuild.begin(this.ground.ring());
+      this.rebuild.begin(this.dependencies.ring());
       return;
     }
     const isTaken =
@@ -348,27 +354,30 @@ export class Store {
   }
 
   status(): StoreStatus {
-    const { index, coordinator, lacking, replica } = this;
+    const { index, coordinator, missingRanges, replica } = this;
     return {
       isRecovered: !replica.recovering,
       keys: index.size - this.tombstones.count,
       expiring: replica.expiring,
       memory: replica.memory.status(),
       droppedHints: this.hints?.dropped ?? 0,
-      operations: coordinator.underWay,
-      isRebuilding: lacking.length > 0,
+      operations: coordinator.inFlightCount,
+      isRebuilding: missingRanges.length > 0,
     };
   }
 
   /** Lists local keys from a token onward. A page may contain somewhat more than `count` keys. */
-  keysFrom(point: number, count: number): KeysFrom {
-    const { first, rest } = this.index.cut([{ first: point, last: POINTS - 1 }], count);
+  keysFrom(point: number, count: number): LocalKeyPage {
+    const { first, rest } = this.index.splitRanges(
+      [{ first: point, last: TOKEN_COUNT - 1 }],
+      count,
+    );
     const now = this.clock.wall.now();
     const keys = this.index.keysIn(first).map((key) => {
       const record = this.replica.get(key);
       const version = record?.version ?? NO_VERSION;
-      const holds: KeyHere['holds'] = isAlive(record, now) ? 'value' : 'nothing';
-      return { key, point: this.index.pointOf(key), version, holds };
+      const holds: ScannedKey['holds'] = isAlive(record, now) ? 'value' : 'nothing';
+      return { key, point: this.index.tokenOf(key), version, holds };
     });
     return { keys, next: rest[0]?.first ?? 0 };
   }
@@ -380,8 +389,8 @@ export class Store {
    */
   writerOf(key: string): Address {
     const { self } = this.host;
-    const replicas = this.ground.ring().preferenceList(key, this.options.replicas);
-    const isUp = (node: Address) => node === self || this.ground.isUp?.(node) !== false;
+    const replicas = this.dependencies.ring().preferenceList(key, this.options.replicas);
+    const isUp = (node: Address) => node === self || this.dependencies.isUp?.(node) !== false;
     return replicas.find(({ address }) => isUp(address))?.address ?? self;
   }
 
@@ -414,11 +423,11 @@ export class Store {
   private onRequest(from: Address, request: ReplicaRequest): void {
     this.clock.observe(request.version);
     const { home = 0, ring = 0 } = request.options ?? {};
-    const own = this.ground.ring();
-    const isOtherRing = ring !== 0 && (ring !== own.agreed || own.epoch < this.oldestEpoch);
-    if (isOtherRing || own.isForceRemoved(this.host.self)) this.refuseEpoch(from, request);
+    const own = this.dependencies.ring();
+    const isOtherRing = ring !== 0 && (ring !== own.requestTag || own.epoch < this.oldestEpoch);
+    if (isOtherRing || own.isForceRemoved(this.host.self)) this.rejectWrongEpoch(from, request);
     else if (home === 0) {
-      if (!this.lacks(request.key)) this.replica.onRequest(from, request);
+      if (!this.isRebuildingKey(request.key)) this.replica.onRequest(from, request);
     } else if (!this.replica.recovering) this.hints?.onRequest(from, request);
   }
 
@@ -427,9 +436,9 @@ export class Store {
    * distinguish them from keys streamed for that movement.
    */
   private dropLeftoversFor(state: RingState): void {
-    const isNewMovement = state.moving.length > 0 && state.since > this.ground.ring().epoch;
+    const isNewMovement = state.moving.length > 0 && state.since > this.dependencies.ring().epoch;
     if (!isNewMovement || !this.isStreamed || this.options.rebalance === false) return;
-    const coming = this.ground.ringNamed?.(nameOf(state));
+    const coming = this.dependencies.ringNamed?.(encodeVersionName(state));
     if (coming !== undefined && this.stabilizer.dropLeftovers(coming))
       this.oldestEpoch = state.since;
   }
@@ -438,7 +447,7 @@ export class Store {
    * Whether a replica gives up a range only after the new replicas have streamed all of its data.
    */
   private get isStreamed(): boolean {
-    const { policy, pending = 'none', epochCheck = false } = this.ground.rules ?? {};
+    const { policy, pending = 'none', epochCheck = false } = this.dependencies.rules ?? {};
     return policy === 'operator' && pending !== 'none' && epochCheck;
   }
 
@@ -446,9 +455,10 @@ export class Store {
    * Whether to accept anti-entropy messages from a node. A node that has been removed from the
    * ring, but does not know it yet, has stale data.
    */
-  private hears(from: Address): boolean {
-    if (!this.isStreamed || this.ground.ring().current.ownerOf(from) !== undefined) return true;
-    this.ground.refusedBy?.(from);
+  private acceptsSyncFrom(from: Address): boolean {
+    if (!this.isStreamed || this.dependencies.ring().current.ownerOf(from) !== undefined)
+      return true;
+    this.dependencies.onRingMismatch?.(from);
     return false;
   }
 
@@ -456,37 +466,39 @@ export class Store {
    * Filters out keys of which the sender is not a replica. Such a sender has not received or cannot
    * persist the current ring, and its copies could resurrect keys whose tombstones were purged.
    */
-  private newsIn(entries: readonly KeyVersion[], from: Address): readonly KeyVersion[] {
+  private filterOwnedBy(entries: readonly KeyVersion[], from: Address): readonly KeyVersion[] {
     if (!this.isStreamed) return entries;
-    const ring = this.ground.ring();
+    const ring = this.dependencies.ring();
     const { replicas } = this.options;
     const isReplicaOf = (key: string) =>
       ring.preferenceList(key, replicas).some(({ address }) => address === from);
-    const news = entries.filter(({ key }) => isReplicaOf(key));
-    if (news.length < entries.length) this.ground.refusedBy?.(from);
-    return news;
+    const owned = entries.filter(({ key }) => isReplicaOf(key));
+    if (owned.length < entries.length) this.dependencies.onRingMismatch?.(from);
+    return owned;
   }
 
-  private newsInLists(lists: readonly KeyList[], from: Address): readonly KeyList[] {
-    return lists.map((list) => ({ ...list, entries: this.newsIn(list.entries, from) }));
+  private filterListsOwnedBy(lists: readonly KeyList[], from: Address): readonly KeyList[] {
+    return lists.map((list) => ({ ...list, entries: this.filterOwnedBy(list.entries, from) }));
   }
 
   private onCopy(from: Address, key: string, record: StoredRecord): void {
     this.clock.observe(record.version);
-    if (this.takesCopies) this.replica.onCopy(from, key, record);
+    if (this.acceptsCopies) this.replica.onCopy(from, key, record);
   }
 
   /**
    * False during recovery, and during a rebuild until the data loss marker is persisted. Dropped
    * copies are sent again later.
    */
-  private get takesCopies(): boolean {
-    return !this.replica.recovering && (this.lacking.length === 0 || this.identity.isLacking);
+  private get acceptsCopies(): boolean {
+    return (
+      !this.replica.recovering && (this.missingRanges.length === 0 || this.identity.isLossRecorded)
+    );
   }
 
   /** The current and pending replicas of a key. */
   private replicasOf(key: string, count: number): Address[] {
-    const ring = this.ground.ring();
+    const ring = this.dependencies.ring();
     const owners = [...ring.preferenceList(key, count), ...ring.pendingList(key, count)];
     return owners.map(({ address }) => address);
   }
@@ -494,7 +506,7 @@ export class Store {
   /**
    * Rejects a request whose ring version differs from this node's, since ownership may differ too.
    */
-  private refuseEpoch(to: Address, { client, request }: ReplicaRequest): void {
+  private rejectWrongEpoch(to: Address, { client, request }: ReplicaRequest): void {
     const reply: ReplicaReply = {
       kind: 'replicaReply',
       client,
@@ -508,48 +520,49 @@ export class Store {
 
   private makeStorage(options: StorageOptions): Storage {
     return makeStorage(this.host, options, {
-      recalled: (records) => {
-        this.onRecalled(records);
+      loaded: (records) => {
+        this.loadRecords(records);
       },
       recovered: () => {
         this.onRecovered();
       },
       done: (token, ok) => {
-        if (!this.replica.onDone(token, ok)) this.side.onDone(token, ok);
+        if (!this.replica.onDone(token, ok)) this.systemRecords.onDone(token, ok);
       },
     });
   }
 
-  private onRecalled(records: readonly (readonly [string, StoredRecord])[]): void {
+  private loadRecords(records: readonly (readonly [string, StoredRecord])[]): void {
     for (const [name, record] of records) {
       this.clock.observe(record.version);
       if (this.identity.onRecovered(name, record)) continue;
       if (this.ringRecord.onRecovered(name, record)) continue;
-      if (this.hints?.onRecovered(name, record) !== true) this.replica.onRecalled(name, record);
+      if (this.hints?.onRecovered(name, record) !== true) this.replica.loadRecord(name, record);
     }
   }
 
   private onRecovered(): void {
     const isFirst = !this.identity.isFound && this.host.boot === 1;
-    this.ground.recovered?.(this.ringRecord.recovered, !isFirst && !this.identity.isUnbroken);
+    this.dependencies.recovered?.(this.ringRecord.recovered, !isFirst && !this.identity.isIntact);
     const serve = () => {
       this.replica.onRecovered();
-      this.ground.serving?.();
+      this.dependencies.serving?.();
     };
     // A ring that follows membership needs no rebuild: stabilization refills a returning node.
-    if (this.ground.rules?.policy !== 'operator') serve();
-    else if (isFirst) this.identity.begin(serve);
+    if (this.dependencies.rules?.policy !== 'operator') serve();
+    else if (isFirst) this.identity.initialize(serve);
     else {
       serve();
-      this.rebuildWhatIsLost();
+      this.resumeRebuild();
     }
   }
 
-  private rebuildWhatIsLost(): void {
-    const { isFound, isLacking, wholeBy } = this.identity;
-    const whole = wholeBy === undefined ? undefined : this.ground.ringNamed?.(wholeBy);
-    if (!isFound || isLacking) this.beginRebuild();
-    else if (whole !== undefined) this.rebuild.resume(whole, this.ground.ring());
+  private resumeRebuild(): void {
+    const { isFound, isLossRecorded, rebuiltVersion } = this.identity;
+    const whole =
+      rebuiltVersion === undefined ? undefined : this.dependencies.ringNamed?.(rebuiltVersion);
+    if (!isFound || isLossRecorded) this.beginRebuild();
+    else if (whole !== undefined) this.rebuild.resume(whole, this.dependencies.ring());
   }
 
   /**
@@ -558,42 +571,44 @@ export class Store {
    * delay is doubled to allow for clock drift.
    */
   private beginRebuild(): void {
-    const version = this.ground.ring();
+    const version = this.dependencies.ring();
     this.isLost = true;
-    this.onLacking([{ first: 0, last: version.current.space.size - 1 }]);
+    this.onRangesMissing([{ first: 0, last: version.current.space.size - 1 }]);
     this.host.setTimer(2 * this.options.operationTimeoutTicks, REBUILD);
     // This node may know only the initial ring, so ask the other owners for a newer version.
     for (const { address } of version.owners) {
-      if (address !== this.host.self) this.ground.refusedBy?.(address);
+      if (address !== this.host.self) this.dependencies.onRingMismatch?.(address);
     }
   }
 
-  private onLacking(arcs: readonly Arc[]): void {
-    this.identity.lack();
-    this.lacking = arcs.map((arc) => this.index.pointsOf(arc));
+  private onRangesMissing(arcs: readonly TokenRange[]): void {
+    this.identity.markDataMissing();
+    this.missingRanges = arcs.map((arc) => this.index.toTokenRange(arc));
   }
 
-  private onWhole(version: string): void {
-    this.identity.done(version);
-    this.lacking = [];
-    this.isWhole = true;
-    this.endLoss();
+  private onRebuilt(version: string): void {
+    this.identity.markRebuilt(version);
+    this.missingRanges = [];
+    this.isRebuilt = true;
+    this.recordRebuiltIfDone();
   }
 
   /**
    * Records `rebuilt` once both the data and the ring votes are restored. The cluster can then
    * tolerate the loss of another replica.
    */
-  private endLoss(): void {
+  private recordRebuiltIfDone(): void {
     // Ranges gained in later movements were never lost, so the event is recorded only once.
-    if (!this.isLost || !this.isWhole || this.ground.hasVotes?.() === false) return;
+    if (!this.isLost || !this.isRebuilt || this.dependencies.hasVotes?.() === false) return;
     this.host.record({ kind: 'rebuilt' });
     this.isLost = false;
   }
 
   /** Whether acknowledged writes to the key may be missing because its range is being rebuilt. */
-  private lacks(key: string): boolean {
-    return this.lacking.length > 0 && arcsHold(this.lacking, this.index.pointOf(key));
+  private isRebuildingKey(key: string): boolean {
+    return (
+      this.missingRanges.length > 0 && rangesContain(this.missingRanges, this.index.tokenOf(key))
+    );
   }
 
   private makeReplica(options: ReplicaOptions): Replica {
@@ -610,10 +625,10 @@ export class Store {
       },
       recovered: () => {
         this.stabilizer.onRecovered();
-        if (this.comparesReturned) this.antiEntropy?.onRecovered();
+        if (this.syncsOnReturn) this.antiEntropy?.onRecovered();
       },
-      over: (key) => {
-        this.tombstones.onOver(key);
+      graceEnded: (key) => {
+        this.tombstones.onGraceEnded(key);
       },
       changed: (key, record) => {
         this.onChanged(key, record);
@@ -629,7 +644,7 @@ export class Store {
       this.digests?.set(key, record.version);
     } else {
       this.index.remove(key);
-      this.stabilizer.forget(key);
+      this.stabilizer.untrack(key);
     }
   }
 
@@ -637,16 +652,16 @@ export class Store {
     store: StoreOptions,
     options: HintOptions,
     isUp: (node: Address) => boolean,
-  ): Hints {
-    const { host, ground, side } = this;
+  ): HintedHandoff {
+    const { host, dependencies, systemRecords } = this;
     // If the ring follows membership, a removed node may return at any time, so its hints are kept.
-    const isOperators = ground.rules?.policy === 'operator';
-    const isOwner = (node: Address) => !isOperators || ground.ring().hasOwner(node);
-    return new Hints(
+    const isOperatorManaged = dependencies.rules?.policy === 'operator';
+    const isOwner = (node: Address) => !isOperatorManaged || dependencies.ring().hasOwner(node);
+    return new HintedHandoff(
       host,
       { ...store, ...options },
       store.offerRetryTicks,
-      side,
+      systemRecords,
       { isUp, isOwner },
       this.clock.wall,
     );
@@ -654,20 +669,20 @@ export class Store {
 
   private makeAntiEntropy(
     options: StoreOptions,
-    exchange: Exchange,
+    exchange: RecordExchange,
     isUp: (node: Address) => boolean,
   ): AntiEntropy | undefined {
     const { antiEntropy, replicas, offerRetryTicks } = options;
     if (antiEntropy === undefined) return undefined;
-    const { replica, index, digests, ground } = this;
+    const { replica, index, digests, dependencies } = this;
     const state = {
       replica,
       index,
       digests,
       exchange,
-      ring: () => ground.ring(),
+      ring: () => dependencies.ring(),
       isUp,
-      isWhole: () => !replica.recovering && this.lacking.length === 0,
+      isWhole: () => !replica.recovering && this.missingRanges.length === 0,
     };
     return new AntiEntropy(this.host, { ...antiEntropy, replicas, offerRetryTicks }, state);
   }

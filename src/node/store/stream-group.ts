@@ -5,11 +5,11 @@
 
 import type { Address } from '../address';
 import { invariant } from '../invariant';
-import { type Arc, mergeArcs } from '../ring/arcs';
-import type { Stream, Streams } from './streams';
+import { type TokenRange, mergeRanges } from '../ring/arcs';
+import type { StreamSession, StreamSessions } from './streams';
 
 export interface StreamGroup {
-  readonly arcs: readonly Arc[];
+  readonly arcs: readonly TokenRange[];
   readonly sources: readonly Address[];
   /** The number of sources with intact data that must finish. */
   readonly needed: number;
@@ -20,37 +20,37 @@ export interface StreamGroup {
 }
 
 /** The nodes to stream from, and how many of them must finish. */
-export type From = Pick<StreamGroup, 'sources' | 'needed'>;
+export type SourceSelection = Pick<StreamGroup, 'sources' | 'needed'>;
 
 /**
  * Groups ranges that have the same sources.
  * @param sourcesAt must return the same result for all positions within one piece
  */
-export function groupedBySource(
-  pieces: readonly Arc[],
-  fromAt: (position: number) => From,
-): (From & Pick<StreamGroup, 'arcs'>)[] {
-  const groups = new Map<string, { from: From; arcs: Arc[] }>();
+export function groupBySource(
+  pieces: readonly TokenRange[],
+  sourcesAt: (position: number) => SourceSelection,
+): (SourceSelection & Pick<StreamGroup, 'arcs'>)[] {
+  const groups = new Map<string, { from: SourceSelection; arcs: TokenRange[] }>();
   for (const piece of pieces) {
-    const from = fromAt(piece.last);
+    const from = sourcesAt(piece.last);
     const name = from.sources.join();
     const group = groups.get(name) ?? { from, arcs: [] };
     groups.set(name, group);
     group.arcs.push(piece);
   }
-  return [...groups.values()].map(({ from, arcs }) => ({ ...from, arcs: mergeArcs(arcs) }));
+  return [...groups.values()].map(({ from, arcs }) => ({ ...from, arcs: mergeRanges(arcs) }));
 }
 
 /**
  * Starts one session per source.
  * @param onDone called once, when enough sources have finished
  */
-export function streamGroup(
-  streams: Streams,
+export function startStreamGroup(
+  streams: StreamSessions,
   { arcs, sources, needed, partial }: StreamGroup,
   epoch: number,
   onDone: () => void,
-): Stream[] {
+): StreamSession[] {
   let isDone = false;
   let answered = 0;
   let whole = 0;

@@ -12,12 +12,17 @@
  */
 
 import type { Address } from '../address';
-import { arcsHold } from '../ring/arcs';
+import { rangesContain } from '../ring/arcs';
 import type { StreamSource } from '../ring/ring-settings';
 import type { RingVersion } from '../ring/ring-version';
-import { cutArcs } from '../ring/token-ring';
-import { type From, groupedBySource, type StreamGroup, streamGroup } from './stream-group';
-import type { Stream, Streams } from './streams';
+import { splitRanges } from '../ring/token-ring';
+import {
+  type SourceSelection,
+  groupBySource,
+  type StreamGroup,
+  startStreamGroup,
+} from './stream-group';
+import type { StreamSession, StreamSessions } from './streams';
 
 export interface StreamingOptions {
   /** The replication factor, N. */
@@ -37,13 +42,13 @@ export interface StreamingView {
   streamed(version: string): void;
 }
 
-export class Streaming {
+export class RangeStreamer {
   private version: RingVersion | undefined;
-  private begun: Stream[] = [];
+  private sessions: StreamSession[] = [];
 
   constructor(
     private readonly options: StreamingOptions,
-    private readonly streams: Streams,
+    private readonly streams: StreamSessions,
     private readonly view: StreamingView,
   ) {}
 
@@ -54,13 +59,13 @@ export class Streaming {
 
   /** If the node is a source, restarts streaming with newly selected sources. */
   onDown(node: Address): void {
-    const isSource = this.begun.some(({ source }) => source === node);
+    const isSource = this.sessions.some(({ source }) => source === node);
     if (isSource && this.version !== undefined) this.restart(this.version);
   }
 
   private restart(version: RingVersion): void {
-    this.streams.end(this.begun);
-    this.begun = [];
+    this.streams.cancel(this.sessions);
+    this.sessions = [];
     if (version.next !== undefined) this.begin(version);
   }
 
@@ -75,7 +80,7 @@ export class Streaming {
       if (--left === 0) this.view.streamed(name);
     };
     for (const group of groups) {
-      this.begun.push(...streamGroup(this.streams, group, epoch, onDone));
+      this.sessions.push(...startStreamGroup(this.streams, group, epoch, onDone));
     }
     // The count starts one too high, so a node that gains no ranges reports completion immediately.
     onDone();
@@ -85,10 +90,10 @@ export class Streaming {
   private groupsGained(version: RingVersion): StreamGroup[] {
     const { current, next } = version;
     const { replicas } = this.options;
-    const had = current.arcsOf(this.view.self, replicas);
-    const pieces = cutArcs(next!.arcsOf(this.view.self, replicas), [current, next!]);
-    const gained = pieces.filter(({ last }) => !arcsHold(had, last));
-    const groups = groupedBySource(gained, (position) => this.sourcesOf(version, position));
+    const had = current.rangesOf(this.view.self, replicas);
+    const pieces = splitRanges(next!.rangesOf(this.view.self, replicas), [current, next!]);
+    const gained = pieces.filter(({ last }) => !rangesContain(had, last));
+    const groups = groupBySource(gained, (position) => this.sourcesOf(version, position));
     const asked = groups.filter(({ sources }) => sources.length > 0);
     return asked.map((group) => ({ ...group, partial: false }));
   }
@@ -101,9 +106,9 @@ export class Streaming {
     const { self } = this.view;
     const { replicas } = this.options;
     const rings = [version.current, version.next!];
-    const pieces = cutArcs(version.next!.arcsOf(self, replicas), rings);
-    const groups = groupedBySource(pieces, (position) => {
-      const lists = rings.map((ring) => ring.listAt(position, replicas));
+    const pieces = splitRanges(version.next!.rangesOf(self, replicas), rings);
+    const groups = groupBySource(pieces, (position) => {
+      const lists = rings.map((ring) => ring.preferenceListAt(position, replicas));
       const holders = new Set(lists.flat().map(({ address }) => address));
       if (lists.every(({ length }) => length === holders.size)) return { sources: [], needed: 0 };
       const sources = [...holders].filter((node) => node !== self && !version.isForceRemoved(node));
@@ -114,9 +119,9 @@ export class Streaming {
   }
 
   /** Selects the nodes from which to stream the keys at a ring position. */
-  private sourcesOf(version: RingVersion, position: number): From {
+  private sourcesOf(version: RingVersion, position: number): SourceSelection {
     const { replicas, writeQuorum, streamFrom } = this.options;
-    const list = version.current.listAt(position, replicas).map(({ address }) => address);
+    const list = version.current.preferenceListAt(position, replicas).map(({ address }) => address);
     const present = list.filter((node) => node !== this.view.self);
     const up = present.filter((node) => this.view.isUp(node));
     const own = version.replacedAt(position, replicas).find(({ pending }) => {
@@ -131,7 +136,7 @@ export class Streaming {
       return { sources: (up.length > 0 ? up : present).slice(0, 1), needed: 1 };
     }
     const others = present.filter((node) => node !== replaced);
-    const needed = this.othersNeeded();
+    const needed = this.fallbackSourceCount();
     const isNeeded = needed > others.length;
     if (this.view.isUp(replaced) || isNeeded) return { sources: [replaced], needed: 1 };
     return { sources: others, needed };
@@ -148,7 +153,7 @@ export class Streaming {
    *
    * If R + W <= N there is no consistency guarantee, so one source is enough.
    */
-  private othersNeeded(): number {
+  private fallbackSourceCount(): number {
     const { replicas, readQuorum, writeQuorum } = this.options;
     if (readQuorum + writeQuorum <= replicas) return 1;
     return Math.max(replicas - Math.min(readQuorum, writeQuorum) + 1, writeQuorum);

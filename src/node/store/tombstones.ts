@@ -8,12 +8,12 @@
 
 import type { Address } from '../address';
 import type { Host, TimerId, TimerKind } from '../host';
-import { bytesOfEntry, type Exchange } from './exchange';
+import { bytesOfEntry, type RecordExchange } from './exchange';
 import { compareRecords, compareVersions, type StoredRecord, tombstone } from './record';
 import type { Replica } from './replica';
 import type { KeyVersion, TombstoneMessage } from './store-messages';
 
-export interface TombstonesView {
+export interface TombstoneGcView {
   /** The key's current and pending replicas, with the primary first. */
   replicasOf(key: string): readonly Address[];
   /** Whether the failure detector considers the node up. */
@@ -21,36 +21,36 @@ export interface TombstonesView {
 }
 
 /** A tombstone's current GC phase, and the replicas that have not acknowledged it. */
-interface Step {
+interface GcPhase {
   readonly kind: 'tombstones' | 'forget';
   readonly left: Set<Address>;
 }
 
 /** The maximum number of keys sent to a replica in one batch. */
-const KEYS_AT_ONCE = 1000;
+const KEYS_PER_BATCH = 1000;
 /** The pause between full batches, which paces a large purge. */
 const BATCH_TICKS = 100;
 
-const FORGET: TimerKind = { name: 'forget', layer: 'store' };
+const NEXT_BATCH: TimerKind = { name: 'forget', layer: 'store' };
 /** Sends the tombstones whose grace period ended in this tick. */
-const TELL: TimerKind = { name: 'tellOfTombstones', layer: 'store' };
+const SEND_ELIGIBLE: TimerKind = { name: 'tellOfTombstones', layer: 'store' };
 
-export class Tombstones {
+export class TombstoneGc {
   /** The keys of all local tombstones. */
   private readonly all = new Set<string>();
   /** The keys whose grace period has ended. */
-  private readonly over = new Set<string>();
+  private readonly eligible = new Set<string>();
   /** Keys that became eligible in this tick and will be sent in one batch. */
-  private readonly untold = new Set<string>();
+  private readonly unsent = new Set<string>();
   /** The phases in progress, for eligible keys of which this node is the primary. */
-  private readonly steps = new Map<string, Step>();
+  private readonly steps = new Map<string, GcPhase>();
   /**
    * For keys between the two phases, when the first one finished, on the monotonic clock. Oldest
    * first; disjoint from `steps`.
    */
-  private readonly toldAt = new Map<string, number>();
+  private readonly replicatedAt = new Map<string, number>();
   /** For each replica, the keys that await its acknowledgment. Each key has an entry in `steps`. */
-  private readonly asked = new Map<Address, Set<string>>();
+  private readonly outstanding = new Map<Address, Set<string>>();
   private timer: TimerId | undefined;
   /** Acknowledgments received and purges started since the timer was last set. */
   private progress = 0;
@@ -60,16 +60,16 @@ export class Tombstones {
     private readonly host: Host,
     private readonly retryTicks: number,
     private readonly replica: Replica,
-    private readonly exchange: Exchange,
-    private readonly view: TombstonesView,
+    private readonly exchange: RecordExchange,
+    private readonly view: TombstoneGcView,
   ) {}
 
   /** Starts GC for a tombstone whose grace period has ended. */
-  onOver(key: string): void {
-    this.over.add(key);
-    this.begin(key, 'tombstones');
-    if (this.untold.size === 0) this.host.setTimer(0, TELL);
-    this.untold.add(key);
+  onGraceEnded(key: string): void {
+    this.eligible.add(key);
+    this.startPhase(key, 'tombstones');
+    if (this.unsent.size === 0) this.host.setTimer(0, SEND_ELIGIBLE);
+    this.unsent.add(key);
   }
 
   /** The number of local tombstones. */
@@ -81,17 +81,17 @@ export class Tombstones {
   onChanged(key: string, record: StoredRecord | undefined): void {
     if (record?.deleted === true) this.all.add(key);
     else this.all.delete(key);
-    if (this.over.delete(key)) this.end(key);
+    if (this.eligible.delete(key)) this.cancelPhase(key);
   }
 
   /** Restarts GC for all eligible keys, because their replicas may have changed. */
   onRing(): void {
-    if (this.over.size === 0) return;
-    for (const key of this.over) {
-      this.end(key);
-      this.begin(key, 'tombstones');
+    if (this.eligible.size === 0) return;
+    for (const key of this.eligible) {
+      this.cancelPhase(key);
+      this.startPhase(key, 'tombstones');
     }
-    this.ask();
+    this.sendBatches();
   }
 
   /** Phase 1: stores and acknowledges the tombstones that a primary has sent. */
@@ -112,8 +112,9 @@ export class Tombstones {
   onForget(from: Address, entries: readonly KeyVersion[]): void {
     for (const { key, version } of entries) {
       const stored = this.replica.get(key);
-      const isIt = stored?.deleted === true && compareVersions(stored.version, version) === 0;
-      if (isIt) this.replica.purge(key);
+      const isSameTombstone =
+        stored?.deleted === true && compareVersions(stored.version, version) === 0;
+      if (isSameTombstone) this.replica.purge(key);
     }
     this.send(from, 'forgotten', entries);
   }
@@ -122,88 +123,89 @@ export class Tombstones {
   onHeld(from: Address, entries: readonly KeyVersion[]): void {
     for (const { key, version } of entries) {
       if (!this.steps.has(key)) continue;
-      const { version: told } = this.replica.get(key)!;
-      if (compareVersions(version, told) >= 0) this.onDone(from, key, 'tombstones');
+      const { version: localVersion } = this.replica.get(key)!;
+      if (compareVersions(version, localVersion) >= 0) this.onAcknowledged(from, key, 'tombstones');
     }
   }
 
   onForgotten(from: Address, entries: readonly KeyVersion[]): void {
-    for (const { key } of entries) this.onDone(from, key, 'forget');
+    for (const { key } of entries) this.onAcknowledged(from, key, 'forget');
   }
 
   /** Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
-    if (kind === TELL) {
-      this.ask((keys) => [...this.untold].filter((key) => keys.has(key)));
-      this.untold.clear();
+    if (kind === SEND_ELIGIBLE) {
+      this.sendBatches((keys) => [...this.unsent].filter((key) => keys.has(key)));
+      this.unsent.clear();
       return true;
     }
-    if (kind !== FORGET) return false;
+    if (kind !== NEXT_BATCH) return false;
     this.timer = undefined;
     const due = this.host.monotonicNow() - this.retryTicks;
-    let left = KEYS_AT_ONCE;
-    for (const [key, at] of this.toldAt) {
+    let left = KEYS_PER_BATCH;
+    for (const [key, at] of this.replicatedAt) {
       if (at > due || left-- === 0) break;
       this.progress++;
-      this.toldAt.delete(key);
-      this.begin(key, 'forget');
+      this.replicatedAt.delete(key);
+      this.startPhase(key, 'forget');
     }
-    this.ask();
+    this.sendBatches();
     return true;
   }
 
   /** Starts a phase if this node is the key's primary replica. */
-  private begin(key: string, kind: Step['kind']): void {
+  private startPhase(key: string, kind: GcPhase['kind']): void {
     const [first, ...others] = this.view.replicasOf(key);
     if (first !== this.host.self) return;
     this.steps.set(key, { kind, left: new Set(others) });
-    for (const node of others) this.asked.set(node, this.keysOf(node).add(key));
-    if (others.length === 0) this.onAllDone(key, kind);
+    for (const node of others) this.outstanding.set(node, this.keysOf(node).add(key));
+    if (others.length === 0) this.finishPhase(key, kind);
   }
 
-  private end(key: string): void {
+  private cancelPhase(key: string): void {
     for (const node of this.steps.get(key)?.left ?? []) this.keysOf(node).delete(key);
     this.steps.delete(key);
-    this.toldAt.delete(key);
+    this.replicatedAt.delete(key);
   }
 
-  private onDone(node: Address, key: string, kind: Step['kind']): void {
+  private onAcknowledged(node: Address, key: string, kind: GcPhase['kind']): void {
     const step = this.steps.get(key);
     if (step?.kind !== kind || !step.left.delete(node)) return;
     this.progress++;
     this.keysOf(node).delete(key);
-    if (step.left.size === 0) this.onAllDone(key, kind);
+    if (step.left.size === 0) this.finishPhase(key, kind);
   }
 
-  private onAllDone(key: string, kind: Step['kind']): void {
+  private finishPhase(key: string, kind: GcPhase['kind']): void {
     this.steps.delete(key);
     // If a write in flight blocks the purge, phase 2 is repeated later.
     if (kind === 'forget' && this.replica.purge(key)) return;
-    this.toldAt.set(key, this.host.monotonicNow());
+    this.replicatedAt.set(key, this.host.monotonicNow());
   }
 
   private keysOf(node: Address): Set<string> {
-    return this.asked.get(node) ?? new Set();
+    return this.outstanding.get(node) ?? new Set();
   }
 
   /**
    * Sends a batch to each replica that is up, and schedules a retry.
    * @param chosen selects which of a replica's outstanding keys to send; all by default
    */
-  private ask(chosen = (keys: ReadonlySet<string>): Iterable<string> => keys): void {
-    for (const [node, keys] of this.asked) {
-      if (keys.size === 0) this.asked.delete(node);
-      else if (this.view.isUp(node)) this.askOne(node, chosen(keys));
+  private sendBatches(chosen = (keys: ReadonlySet<string>): Iterable<string> => keys): void {
+    for (const [node, keys] of this.outstanding) {
+      if (keys.size === 0) this.outstanding.delete(node);
+      else if (this.view.isUp(node)) this.sendBatch(node, chosen(keys));
     }
-    if (this.timer !== undefined || (this.asked.size === 0 && this.toldAt.size === 0)) return;
-    const pause = this.progress >= KEYS_AT_ONCE ? BATCH_TICKS : Infinity;
-    this.timer = this.host.setTimer(Math.min(pause, this.retryTicks), FORGET);
+    if (this.timer !== undefined || (this.outstanding.size === 0 && this.replicatedAt.size === 0))
+      return;
+    const pause = this.progress >= KEYS_PER_BATCH ? BATCH_TICKS : Infinity;
+    this.timer = this.host.setTimer(Math.min(pause, this.retryTicks), NEXT_BATCH);
     this.progress = 0;
   }
 
-  private askOne(node: Address, keys: Iterable<string>): void {
-    const entries: Record<Step['kind'], KeyVersion[]> = { tombstones: [], forget: [] };
-    let left = KEYS_AT_ONCE;
+  private sendBatch(node: Address, keys: Iterable<string>): void {
+    const entries: Record<GcPhase['kind'], KeyVersion[]> = { tombstones: [], forget: [] };
+    let left = KEYS_PER_BATCH;
     for (const key of keys) {
       if (left-- === 0) break;
       entries[this.steps.get(key)!.kind].push({ key, version: this.replica.get(key)!.version });
@@ -213,7 +215,7 @@ export class Tombstones {
   }
 
   private send(to: Address, kind: TombstoneMessage['kind'], entries: readonly KeyVersion[]): void {
-    for (const part of this.exchange.parts(entries, bytesOfEntry)) {
+    for (const part of this.exchange.splitIntoMessages(entries, bytesOfEntry)) {
       const message: TombstoneMessage = { kind, entries: part };
       this.host.send(to, message);
     }

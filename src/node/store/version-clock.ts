@@ -8,7 +8,7 @@
  */
 
 import type { Host } from '../host';
-import { compareTimes, NO_VERSION, type StampTime, type Version, versionAt } from './record';
+import { compareTimes, NO_VERSION, type HybridTime, type Version, versionAt } from './record';
 import { type StoreClock, unguardedClock } from './store-clock';
 
 export interface ClockOptions {
@@ -27,7 +27,7 @@ const COUNTERS_PER_BOOT = 0x1_0000_0000;
 const LOGICAL_MAX = 0xffff_ffff;
 
 export class VersionClock {
-  private latest: StampTime = wallTime(0);
+  private latest: HybridTime = wallTime(0);
   private counter: number;
 
   constructor(
@@ -39,7 +39,7 @@ export class VersionClock {
   }
 
   /** Advances the clock to a timestamp from a peer, client or disk, unless it is too far ahead. */
-  observe(time: StampTime): void {
+  observe(time: HybridTime): void {
     if (compareTimes(time, this.latest) <= 0) return;
     if (!isTooFarAhead(time, this.options, this.wall.now())) this.latest = time;
   }
@@ -49,7 +49,7 @@ export class VersionClock {
    * @param above a version of the same key to supersede. It does not advance this clock, so a
    * timestamp from the future stays confined to its key.
    */
-  stamp(above: StampTime = NO_VERSION): Version {
+  stamp(above: HybridTime = NO_VERSION): Version {
     // A wall clock that was set back can be negative.
     const wall = Math.max(0, this.wall.now());
     // The local wall clock was too far ahead and has been corrected, so discard its old timestamps.
@@ -67,19 +67,19 @@ export class VersionClock {
  * clocks is wrong.
  */
 export function isTooFarAhead(
-  { timestamp }: StampTime,
+  { timestamp }: HybridTime,
   { maxClockOffsetTicks = Infinity }: ClockOptions,
   now: number,
 ): boolean {
   return timestamp - now > maxClockOffsetTicks;
 }
 
-function wallTime(timestamp: number): StampTime {
+function wallTime(timestamp: number): HybridTime {
   return { timestamp, logical: undefined };
 }
 
 /** The next reading of a hybrid logical clock whose newest observed time is `seen`. */
-export function timeAfter(seen: StampTime, wall: number): StampTime {
+export function timeAfter(seen: HybridTime, wall: number): HybridTime {
   if (wall > seen.timestamp) return wallTime(wall);
   if (seen.logical === LOGICAL_MAX) return wallTime(seen.timestamp + 1);
   return { timestamp: seen.timestamp, logical: (seen.logical ?? 0) + 1 };

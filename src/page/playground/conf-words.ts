@@ -12,7 +12,7 @@ const KEYS: Readonly<Record<ConfKey, string>> = {
   CRUD_TEST: 'Key-value store operation to test.',
 };
 
-export const confWords = completeFromList([
+export const confCompletions = completeFromList([
   ...Object.entries(KEYS).map(([key, info]): Completion => {
     return { label: key, apply: `${key}: `, info };
   }),

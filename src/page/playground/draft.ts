@@ -9,14 +9,14 @@ export interface Draft {
 }
 
 /** An error or a warning in the text. Lines and columns start at 1. */
-export interface Remark {
+export interface EditorDiagnostic {
   readonly line: number;
   readonly column: number;
   readonly text: string;
-  readonly isProblem: boolean;
+  readonly isError: boolean;
 }
 
 /** Whether the file uses the course's `.conf` format instead of YAML. */
-export function isCourse(file: string): boolean {
+export function isConfFile(file: string): boolean {
   return file.endsWith('.conf');
 }

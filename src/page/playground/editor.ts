@@ -23,16 +23,16 @@ import {
 import { tags } from '@lezer/highlight';
 import { element } from '../elements';
 import type { Suggestion } from '../../scenario/yaml/completion';
-import { askReader } from './ask-reader';
-import { confWords } from './conf-words';
-import type { Remark } from './draft';
-import { faultBoxes } from './fault-boxes';
-import { remarks, remarksFound } from './remarks';
+import { callParser } from './ask-reader';
+import { confCompletions } from './conf-words';
+import type { EditorDiagnostic } from './draft';
+import { faultCheckboxes } from './fault-boxes';
+import { diagnosticsField, setDiagnostics } from './remarks';
 
 /** The page's Content Security Policy allows styles that carry this nonce. */
 const STYLES = EditorView.cspNonce.of('editor');
 
-const colours = HighlightStyle.define([
+const highlightStyle = HighlightStyle.define([
   { tag: [tags.propertyName, tags.definition(tags.propertyName)], color: 'var(--accent)' },
   { tag: tags.string, color: 'var(--good)' },
   { tag: tags.comment, color: 'var(--muted)' },
@@ -42,10 +42,10 @@ export class Editor {
   private readonly view: EditorView;
 
   constructor(
-    place: HTMLElement,
+    container: HTMLElement,
     private readonly onEdit: () => void,
   ) {
-    this.view = new EditorView({ parent: place, extensions: STYLES });
+    this.view = new EditorView({ parent: container, extensions: STYLES });
   }
 
   get text(): string {
@@ -57,8 +57,8 @@ export class Editor {
     this.view.setState(EditorState.create({ doc: text, extensions: this.extensions(isYaml) }));
   }
 
-  show(found: readonly Remark[]): void {
-    this.view.dispatch({ effects: remarksFound.of(found) });
+  show(found: readonly EditorDiagnostic[]): void {
+    this.view.dispatch({ effects: setDiagnostics.of(found) });
   }
 
   private extensions(isYaml: boolean) {
@@ -72,10 +72,10 @@ export class Editor {
       indentOnInput(),
       closeBrackets(),
       yaml(),
-      syntaxHighlighting(colours),
-      remarks,
-      autocompletion({ override: [isYaml ? completions : confWords] }),
-      isYaml ? [faultBoxes, hoverTooltip(meaning)] : [],
+      syntaxHighlighting(highlightStyle),
+      diagnosticsField,
+      autocompletion({ override: [isYaml ? completions : confCompletions] }),
+      isYaml ? [faultCheckboxes, hoverTooltip(hoverDocs)] : [],
       keymap.of([...closeBracketsKeymap, ...completionKeymap, ...defaultKeymap, ...historyKeymap]),
       EditorView.updateListener.of(({ docChanged }) => {
         if (docChanged) this.onEdit();
@@ -88,7 +88,7 @@ async function completions(context: CompletionContext): Promise<CompletionResult
   // Complete automatically only inside a word, so that Enter after `5s` still starts a new line.
   if (!context.explicit && context.matchBefore(/(?<!\w)[a-z]\w*/i) === null) return null;
   const { state, pos } = context;
-  const { from, suggestions } = await askReader('completionAt', state.doc.toString(), pos);
+  const { from, suggestions } = await callParser('completionAt', state.doc.toString(), pos);
   const isBeforeColon = /^\w*:/.test(state.sliceDoc(pos, state.doc.lineAt(pos).to));
   const options = suggestions.map(({ word, isKey, meaning: info }: Suggestion) => ({
     label: word,
@@ -98,8 +98,8 @@ async function completions(context: CompletionContext): Promise<CompletionResult
   return { from, options, validFor: /^\w*$/ };
 }
 
-async function meaning(view: EditorView, at: number): Promise<Tooltip | null> {
-  const text = await askReader('meaningAt', view.state.doc.toString(), at);
+async function hoverDocs(view: EditorView, at: number): Promise<Tooltip | null> {
+  const text = await callParser('meaningAt', view.state.doc.toString(), at);
   if (text === undefined) return null;
   return { pos: at, create: () => ({ dom: element('div', 'meaning', text) }) };
 }

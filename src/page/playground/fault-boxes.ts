@@ -3,28 +3,28 @@
 import { type EditorState, StateField } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';
 import { element } from '../elements';
-import { type FaultLines, faultsIn, toggled } from './fault-lines';
+import { type FaultLines, findFaultLines, toggleEdits } from './fault-lines';
 
-export const faultBoxes = StateField.define<DecorationSet>({
+export const faultCheckboxes = StateField.define<DecorationSet>({
   create: boxesOf,
   update: (boxes, { docChanged, state }) => (docChanged ? boxesOf(state) : boxes),
   provide: (field) => EditorView.decorations.from(field),
 });
 
 function boxesOf(state: EditorState): DecorationSet {
-  const boxes = stepsOf(state).map(({ first, isTakenOut }) => {
+  const boxes = stepsOf(state).map(({ first, isDisabled }) => {
     const { from, text } = state.doc.line(first + 1);
-    const widget = new Box(text.replace(/^[ #-]*(faults: )?/, ''), isTakenOut);
+    const widget = new FaultCheckbox(text.replace(/^[ #-]*(faults: )?/, ''), isDisabled);
     return Decoration.widget({ widget, side: -1 }).range(from);
   });
   return Decoration.set(boxes);
 }
 
 function stepsOf(state: EditorState): readonly FaultLines[] {
-  return faultsIn(state.doc.toString().split('\n'));
+  return findFaultLines(state.doc.toString().split('\n'));
 }
 
-class Box extends WidgetType {
+class FaultCheckbox extends WidgetType {
   constructor(
     private readonly step: string,
     private readonly isTakenOut: boolean,
@@ -32,7 +32,7 @@ class Box extends WidgetType {
     super();
   }
 
-  override eq({ step, isTakenOut }: Box): boolean {
+  override eq({ step, isTakenOut }: FaultCheckbox): boolean {
     return step === this.step && isTakenOut === this.isTakenOut;
   }
 
@@ -58,7 +58,7 @@ class Box extends WidgetType {
 function toggleStep(view: EditorView, at: number): void {
   const { doc } = view.state;
   const step = stepsOf(view.state).find(({ first }) => doc.line(first + 1).from === at)!;
-  const changes = toggled(step).map(({ line, from, to, insert }) => {
+  const changes = toggleEdits(step).map(({ line, from, to, insert }) => {
     const start = doc.line(line + 1).from;
     return { from: start + from, to: start + to, insert };
   });

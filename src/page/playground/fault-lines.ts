@@ -6,18 +6,18 @@ export interface FaultLines {
   readonly last: number;
   /** Column of the step's dash, or of the `#` if the step is commented out. */
   readonly column: number;
-  readonly isTakenOut: boolean;
+  readonly isDisabled: boolean;
 }
 
-const SIGN = '# ';
+const COMMENT_PREFIX = '# ';
 
 /**
  * Returns the steps of the `faults` list. A flow-style list on one line counts as a single step.
  */
-export function faultsIn(lines: readonly string[]): readonly FaultLines[] {
+export function findFaultLines(lines: readonly string[]): readonly FaultLines[] {
   const faults: FaultLines[] = [];
   const top = lines.findIndex((line) => /^faults: *(#.*)?$/.test(line));
-  if (top === -1) return listsInALine(lines);
+  if (top === -1) return findInlineLists(lines);
   for (let i = top + 1; i < lines.length; i++) {
     const line = lines[i]!;
     // Stop at the next top-level key.
@@ -25,8 +25,8 @@ export function faultsIn(lines: readonly string[]): readonly FaultLines[] {
     const [start, indent, sign] = /^( *)(# )?- /.exec(line) ?? [];
     const latest = faults.at(-1);
     if (start !== undefined && (latest === undefined || indent!.length === latest.column)) {
-      const isTakenOut = sign !== undefined;
-      faults.push({ first: i, last: i, column: indent!.length, isTakenOut });
+      const isDisabled = sign !== undefined;
+      faults.push({ first: i, last: i, column: indent!.length, isDisabled });
     } else if (latest !== undefined && isInside(line, latest) && latest.last === i - 1) {
       faults[faults.length - 1] = { ...latest, last: i };
     }
@@ -34,18 +34,18 @@ export function faultsIn(lines: readonly string[]): readonly FaultLines[] {
   return faults;
 }
 
-function listsInALine(lines: readonly string[]): readonly FaultLines[] {
+function findInlineLists(lines: readonly string[]): readonly FaultLines[] {
   return lines.flatMap((line, i) => {
     const [list, sign] = /^(# )?faults: *\[.*\] *(#.*)?$/.exec(line) ?? [];
     return list === undefined
       ? []
-      : { first: i, last: i, column: 0, isTakenOut: sign !== undefined };
+      : { first: i, last: i, column: 0, isDisabled: sign !== undefined };
   });
 }
 
 /** Whether `line` is a continuation line of the given step. */
-function isInside(line: string, { column, isTakenOut }: FaultLines): boolean {
-  return line.startsWith(`${' '.repeat(column)}${isTakenOut ? SIGN : ''}  `);
+function isInside(line: string, { column, isDisabled: isDisabled }: FaultLines): boolean {
+  return line.startsWith(`${' '.repeat(column)}${isDisabled ? COMMENT_PREFIX : ''}  `);
 }
 
 /** Replaces columns `from` to `to` of a line with `insert`. */
@@ -57,11 +57,16 @@ export interface LineChange {
 }
 
 /** Returns the edits that comment a step out, or uncomment it. */
-export function toggled({ first, last, column, isTakenOut }: FaultLines): readonly LineChange[] {
+export function toggleEdits({
+  first,
+  last,
+  column,
+  isDisabled: isDisabled,
+}: FaultLines): readonly LineChange[] {
   return Array.from({ length: last - first + 1 }, (_, i) => ({
     line: first + i,
     from: column,
-    to: isTakenOut ? column + SIGN.length : column,
-    insert: isTakenOut ? '' : SIGN,
+    to: isDisabled ? column + COMMENT_PREFIX.length : column,
+    insert: isDisabled ? '' : COMMENT_PREFIX,
   }));
 }

@@ -3,9 +3,9 @@
  * finishes.
  */
 
-import { element, part } from '../elements';
+import { element, findPart } from '../elements';
 import { mountRun } from '../mount-run';
-import type { ShownRun } from '../shown-run';
+import type { ViewerRun } from '../shown-run';
 
 interface Mounted {
   readonly box: HTMLElement;
@@ -18,19 +18,19 @@ export class LatestRun {
   private shown: Mounted | undefined;
   private next: Mounted | undefined;
 
-  constructor(private readonly place: HTMLElement) {}
+  constructor(private readonly container: HTMLElement) {}
 
-  show(run: ShownRun): void {
+  show(run: ViewerRun): void {
     const key = JSON.stringify(run);
     // The edit did not change the scenario, for example because it only touched a comment.
     if (key === this.key) return;
     this.key = key;
-    takeAway(this.next);
+    unmount(this.next);
     const box = element('div', this.shown === undefined ? '' : 'next');
-    this.place.prepend(box);
+    this.container.prepend(box);
     const end = mountRun(box, { ...run, ...this.momentFor(run) }, () => {
       if (this.next?.box !== box) return;
-      takeAway(this.shown);
+      unmount(this.shown);
       box.className = '';
       this.shown = this.next;
       this.next = undefined;
@@ -39,15 +39,15 @@ export class LatestRun {
   }
 
   /** Keeps the current time across edits of one scenario, so that the user can see their effect. */
-  private momentFor({ scenario }: ShownRun): Pick<ShownRun, 'moment'> {
-    const isAnother = scenario.name !== this.name;
+  private momentFor({ scenario }: ViewerRun): Pick<ViewerRun, 'moment'> {
+    const isDifferentScenario = scenario.name !== this.name;
     this.name = scenario.name;
-    if (isAnother || this.shown === undefined) return {};
-    return { moment: (part(this.shown.box, 'slider') as HTMLInputElement).valueAsNumber };
+    if (isDifferentScenario || this.shown === undefined) return {};
+    return { moment: (findPart(this.shown.box, 'slider') as HTMLInputElement).valueAsNumber };
   }
 }
 
-function takeAway(mounted: Mounted | undefined): void {
+function unmount(mounted: Mounted | undefined): void {
   mounted?.end();
   mounted?.box.remove();
 }

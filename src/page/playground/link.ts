@@ -1,7 +1,7 @@
 /** Encodes a scenario and a seed in the URL fragment, which browsers do not send to servers. */
 
 import type { Draft } from './draft';
-import type { Shipped } from './shipped';
+import type { ExampleMenu } from './shipped';
 
 /** Maximum link length. Mail and chat programs truncate longer URLs. */
 const LINK_MAX = 30_000;
@@ -13,12 +13,12 @@ const SEED_MAX = 200;
  * @param examples an unmodified example is encoded by its file name alone
  * @returns the fragment without `#`, or undefined if the text is too long for a link
  */
-export async function linkOf(
+export async function encodeLink(
   { file, seed, text }: Draft,
-  shipped: Shipped,
+  examples: ExampleMenu,
 ): Promise<string | undefined> {
   const parts = new URLSearchParams({ file, seed });
-  if (text !== shipped.textOf(file)) parts.set('text', await packed(text));
+  if (text !== examples.textOf(file)) parts.set('text', await compress(text));
   const link = String(parts);
   return link.length > LINK_MAX ? undefined : link;
 }
@@ -27,26 +27,26 @@ export async function linkOf(
  * @param link the URL fragment without `#`
  * @throws Error with a user-facing reason if the link is invalid
  */
-export async function draftOf(link: string, shipped: Shipped): Promise<Draft> {
-  if (link === '') return shipped.first;
+export async function decodeLink(link: string, examples: ExampleMenu): Promise<Draft> {
+  if (link === '') return examples.first;
   const parts = new URLSearchParams(link);
   const file = parts.get('file') ?? '';
   const seed = (parts.get('seed') ?? '1').slice(0, SEED_MAX);
   const text = parts.get('text');
-  if (text !== null) return { file, seed, text: await unpacked(text) };
-  const known = shipped.textOf(file);
+  if (text !== null) return { file, seed, text: await decompress(text) };
+  const known = examples.textOf(file);
   if (known === undefined) throw new Error('it refers to an unknown example scenario');
   return { file, seed, text: known };
 }
 
-async function packed(text: string): Promise<string> {
+async function compress(text: string): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream('deflate-raw'));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
   const letters = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
   return btoa(letters).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
 }
 
-async function unpacked(link: string): Promise<string> {
+async function decompress(link: string): Promise<string> {
   try {
     const letters = atob(link.replaceAll('-', '+').replaceAll('_', '/'));
     const bytes = Uint8Array.from(letters, (letter) => letter.charCodeAt(0));

@@ -1,19 +1,19 @@
 /** Entry point of the playground: a scenario editor next to a viewer that reruns on every edit. */
 
 import { byId } from '../elements';
-import { askReader } from './ask-reader';
+import { callParser } from './ask-reader';
 import { Editor } from './editor';
 import { LatestRun } from './latest-run';
-import { draftOf, linkOf } from './link';
-import { type Draft, isCourse } from './draft';
-import { Shipped } from './shipped';
+import { decodeLink, encodeLink } from './link';
+import { type Draft, isConfFile } from './draft';
+import { ExampleMenu } from './shipped';
 
 /** Debounce delay between the last edit and parsing. */
-const PAUSE_MS = 300;
+const DEBOUNCE_MS = 300;
 const HINT = 'Edit the scenario to rerun it.';
 
 const seed = byId('seed') as HTMLInputElement;
-const shipped = new Shipped(byId('shipped') as HTMLSelectElement, (file) => {
+const examples = new ExampleMenu(byId('shipped') as HTMLSelectElement, (file) => {
   // Navigate by URL, so that the browser's Back button restores the previous text.
   const link = `#${String(new URLSearchParams({ file, seed: draft().seed }))}`;
   // Setting an identical hash fires no event. The hash can be stale if the text is too long for a
@@ -30,57 +30,57 @@ function draft(): Draft {
   return { file, text: editor.text, seed: seed.value === '' ? '1' : seed.value };
 }
 
-function tell(line: string, isProblem = false): void {
+function showStatus(line: string, isProblem = false): void {
   byId('state').textContent = line;
   byId('state').classList.toggle('short', isProblem);
 }
 
 function open(opened: Draft): void {
-  tell(HINT);
+  showStatus(HINT);
   file = opened.file;
   seed.value = opened.seed;
-  editor.open(opened.text, !isCourse(file));
+  editor.open(opened.text, !isConfFile(file));
   readNow();
 }
 
 async function openLink(): Promise<void> {
   const { hash } = location;
   try {
-    const opened = await draftOf(hash.slice(1), shipped);
+    const opened = await decodeLink(hash.slice(1), examples);
     // Ignore the result if the user has navigated to another link in the meantime.
     if (location.hash === hash) open(opened);
   } catch (error) {
-    if (file === '') open(shipped.first);
-    tell(`Cannot open this link: ${(error as Error).message}.`, true);
+    if (file === '') open(examples.first);
+    showStatus(`Cannot open this link: ${(error as Error).message}.`, true);
   }
 }
 
 function readSoon(): void {
   clearTimeout(pause);
   pause = setTimeout(() => {
-    tell(HINT);
+    showStatus(HINT);
     readNow();
-  }, PAUSE_MS);
+  }, DEBOUNCE_MS);
 }
 
 function readNow(): void {
   read().catch((error: unknown) => {
-    tell(`Internal error: ${(error as Error).message}`, true);
+    showStatus(`Internal error: ${(error as Error).message}`, true);
   });
 }
 
 async function read(): Promise<void> {
   const written = draft();
   const isLatest = () => JSON.stringify(written) === JSON.stringify(draft());
-  shipped.choose(written);
-  const { scenario, remarks } = await askReader('readDraft', written);
-  const link = await linkOf(written, shipped);
+  examples.choose(written);
+  const { scenario, remarks } = await callParser('readDraft', written);
+  const link = await encodeLink(written, examples);
   // Discard the result if the user has edited the text in the meantime.
   if (!isLatest()) return;
   editor.show(remarks);
   if (link !== undefined) history.replaceState(undefined, '', `#${link}`);
   if (scenario === undefined) {
-    tell(`Fix the error on line ${remarks[0]!.line} to run the scenario.`, true);
+    showStatus(`Fix the error on line ${remarks[0]!.line} to run the scenario.`, true);
     return;
   }
   document.title = `${scenario.name}, seed ${written.seed}`;
@@ -88,18 +88,18 @@ async function read(): Promise<void> {
 }
 
 async function copyLink(): Promise<void> {
-  const link = await linkOf(draft(), shipped);
+  const link = await encodeLink(draft(), examples);
   if (link === undefined) {
-    tell('The scenario is too long for a link. Share it as a file instead.');
+    showStatus('The scenario is too long for a link. Share it as a file instead.');
     return;
   }
   history.replaceState(undefined, '', `#${link}`);
   try {
     await navigator.clipboard.writeText(location.href);
-    tell('Link copied.');
+    showStatus('Link copied.');
   } catch {
     // Clipboard access requires a secure origin and the user's permission.
-    tell('Cannot access the clipboard. Copy the link from the address bar.');
+    showStatus('Cannot access the clipboard. Copy the link from the address bar.');
   }
 }
 

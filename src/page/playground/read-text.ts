@@ -4,24 +4,24 @@ import { readConf } from '../../scenario/conf';
 import { InputError } from '../../scenario/input-error';
 import type { Scenario } from '../../scenario/scenario';
 import { readYaml } from '../../scenario/yaml/read';
-import { whyNotShown } from '../why-not-shown';
-import { type Draft, isCourse, type Remark } from './draft';
+import { findViewerLimit } from '../why-not-shown';
+import { type Draft, isConfFile, type EditorDiagnostic } from './draft';
 
-export interface ReadDraft {
+export interface ParsedDraft {
   /** Undefined if the text has errors. */
   readonly scenario?: Scenario;
-  readonly remarks: readonly Remark[];
+  readonly remarks: readonly EditorDiagnostic[];
 }
 
-export function readDraft({ file, text, seed }: Draft): ReadDraft {
-  const remark = (line: string, isProblem: boolean): Remark => {
-    const [, at, column, told] = /^:(\d+):(\d+): (.*)$/.exec(line.slice(file.length)) ?? [];
-    return { line: Number(at ?? 1), column: Number(column ?? 1), text: told ?? line, isProblem };
+export function readDraft({ file, text, seed }: Draft): ParsedDraft {
+  const remark = (line: string, isError: boolean): EditorDiagnostic => {
+    const [, at, column, detail] = /^:(\d+):(\d+): (.*)$/.exec(line.slice(file.length)) ?? [];
+    return { line: Number(at ?? 1), column: Number(column ?? 1), text: detail ?? line, isError };
   };
   const bytes = new TextEncoder().encode(text);
   try {
     const { scenario, warnings } = readFile(file, bytes, seed);
-    const why = whyNotShown(scenario);
+    const why = findViewerLimit(scenario);
     if (why !== undefined) throw new InputError(`${file}:1:1`, why);
     return { scenario, remarks: warnings.map((line) => remark(line, false)) };
   } catch (error) {
@@ -31,7 +31,7 @@ export function readDraft({ file, text, seed }: Draft): ReadDraft {
 }
 
 function readFile(file: string, bytes: Uint8Array, seed: string) {
-  if (isCourse(file)) return readConf(file, bytes);
+  if (isConfFile(file)) return readConf(file, bytes);
   const { scenarioFor, warnings } = readYaml(file, bytes);
   return { scenario: scenarioFor(seed), warnings };
 }

@@ -1,32 +1,32 @@
 /** The web worker that parses scenarios, so that a large text does not block typing. */
 
-import { completionAt, meaningAt } from '../../scenario/yaml/completion';
+import { completionAt, descriptionAt } from '../../scenario/yaml/completion';
 import { readDraft } from './read-text';
 
-const answers = { readDraft, completionAt, meaningAt };
+const handlers = { readDraft, completionAt, meaningAt: descriptionAt };
 
-export type Answers = typeof answers;
+export type ParserApi = typeof handlers;
 
 /** A call to the function `name` with the given arguments. */
-export interface Question<Name extends keyof Answers = keyof Answers> {
+export interface ParserRequest<Name extends keyof ParserApi = keyof ParserApi> {
   readonly id: number;
   readonly name: Name;
-  readonly given: Parameters<Answers[Name]>;
+  readonly args: Parameters<ParserApi[Name]>;
 }
 
-export type Answer = { readonly id: number } & (
+export type ParserResponse = { readonly id: number } & (
   { readonly answer: unknown } | { readonly problem: string }
 );
 
 const page = globalThis as unknown as {
-  onmessage: (event: { readonly data: Question }) => void;
-  postMessage: (answer: Answer) => void;
+  onmessage: (event: { readonly data: ParserRequest }) => void;
+  postMessage: (answer: ParserResponse) => void;
 };
 
-page.onmessage = ({ data: { id, name, given } }) => {
+page.onmessage = ({ data: { id, name, args } }) => {
   try {
-    const answerTo = answers[name] as (...given: readonly unknown[]) => unknown;
-    page.postMessage({ id, answer: answerTo(...given) });
+    const handler = handlers[name] as (...args: readonly unknown[]) => unknown;
+    page.postMessage({ id, answer: handler(...args) });
   } catch (error) {
     page.postMessage({ id, problem: error instanceof Error ? error.message : String(error) });
   }

@@ -3,23 +3,25 @@
 import { StateEffect, StateField, type Text } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';
 import { element } from '../elements';
-import type { Remark } from './draft';
+import type { EditorDiagnostic } from './draft';
 
-export const remarksFound = StateEffect.define<readonly Remark[]>();
+export const setDiagnostics = StateEffect.define<readonly EditorDiagnostic[]>();
 
-export const remarks = StateField.define<DecorationSet>({
+export const diagnosticsField = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(shown, { changes, effects, newDoc }) {
-    const found = effects.find((effect) => effect.is(remarksFound));
+    const found = effects.find((effect) => effect.is(setDiagnostics));
     return found === undefined ? shown.map(changes) : decorationsOf(found.value, newDoc);
   },
   provide: (field) => EditorView.decorations.from(field),
 });
 
-function decorationsOf(found: readonly Remark[], text: Text): DecorationSet {
+function decorationsOf(found: readonly EditorDiagnostic[], text: Text): DecorationSet {
   const decorations = found.flatMap((remark) => {
     const line = text.line(Math.min(remark.line, text.lines));
-    const below = Decoration.widget({ widget: new Words(remark), side: 1 }).range(line.to);
+    const below = Decoration.widget({ widget: new DiagnosticWidget(remark), side: 1 }).range(
+      line.to,
+    );
     const [word] = /^[\w.-]*/.exec(line.text.slice(remark.column - 1))!;
     if (word === '') return [below];
     const from = line.from + remark.column - 1;
@@ -28,17 +30,17 @@ function decorationsOf(found: readonly Remark[], text: Text): DecorationSet {
   return Decoration.set(decorations, true);
 }
 
-class Words extends WidgetType {
-  constructor(private readonly remark: Remark) {
+class DiagnosticWidget extends WidgetType {
+  constructor(private readonly remark: EditorDiagnostic) {
     super();
   }
 
-  override eq({ remark }: Words): boolean {
-    return remark.text === this.remark.text && remark.isProblem === this.remark.isProblem;
+  override eq({ remark }: DiagnosticWidget): boolean {
+    return remark.text === this.remark.text && remark.isError === this.remark.isError;
   }
 
   toDOM(): HTMLElement {
-    const { text, isProblem } = this.remark;
-    return element('span', isProblem ? 'remark short' : 'remark unknown', text);
+    const { text, isError } = this.remark;
+    return element('span', isError ? 'remark short' : 'remark unknown', text);
   }
 }

@@ -14,10 +14,10 @@ const GROUPS: Readonly<Record<string, string>> = {
 const FIRST = 'anomalies/S01-stale-read.fault.yaml';
 
 /** Scenario texts by path relative to `testcases`. */
-export type ShippedTexts = Readonly<Record<string, string>>;
+export type ExampleTexts = Readonly<Record<string, string>>;
 
-export class Shipped {
-  private readonly texts = JSON.parse(byId('scenarios').textContent) as ShippedTexts;
+export class ExampleMenu {
+  private readonly texts = JSON.parse(byId('scenarios').textContent) as ExampleTexts;
   /** The menu entry that is selected when the text matches no example. */
   private readonly changed = element('option', '');
 

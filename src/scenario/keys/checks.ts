@@ -1,38 +1,38 @@
 /** The checks available under `expect` and `expectFailure`, with their parameters. */
 
-import { shown } from '../input-error';
+import { quoteInput } from '../input-error';
 import { EVENT_KINDS } from '../require-faults';
 import { REPLICAS_MAX } from '../require-store';
 import { count, duration, moment, node, nodeCount, rate, share, text, word } from './kinds';
-import type { Kind } from './kind';
-import { type Keys, list, map } from './map';
+import type { ValueKind } from './kind';
+import { type KeyKinds, list, map } from './map';
 
 /**
  * The data a check needs: every node's membership view, store contents, or only aggregate counts.
  */
 type Subject = 'views' | 'store' | 'sums';
 
-interface Check extends Kind<object, object> {
+interface CheckKind extends ValueKind<object, object> {
   readonly looksAt: Subject;
   /** Parameters that must all be given. */
   readonly required: readonly string[];
   /** Parameters of which at least one must be given. */
-  readonly needsSome: readonly string[];
+  readonly requiresOneOf: readonly string[];
 }
 
 function check(
   looksAt: Subject,
-  is: string,
-  required: Keys = {},
-  optional: Keys = {},
-  needsSome: readonly string[] = [],
-): Check {
-  const parameters = map(is, required, optional);
-  return { ...parameters, looksAt, required: Object.keys(required), needsSome };
+  description: string,
+  required: KeyKinds = {},
+  optional: KeyKinds = {},
+  requiresOneOf: readonly string[] = [],
+): CheckKind {
+  const parameters = map(description, required, optional);
+  return { ...parameters, looksAt, required: Object.keys(required), requiresOneOf };
 }
 
 /** Extends a check that has a time window to reject `from` after `to`. */
-function inTime(whole: Check): Check {
+function withTimeWindow(whole: CheckKind): CheckKind {
   return {
     ...whole,
     build: (found, setting, path) => {
@@ -48,33 +48,33 @@ function inTime(whole: Check): Check {
   };
 }
 
-const settled = {
+const deadlineKeys = {
   within: duration('Deadline for the condition, counted from the last fault.', {
     min: 0,
-    becomes: 'withinTicks',
+    field: 'withinTicks',
   }),
   after: word('Starting point of `within`.', ['lastFault'], {
-    without: 'lastFault',
-    becomes: false,
+    implicitDefault: 'lastFault',
+    field: false,
   }),
 };
 
-const operation: Kind<string, string> = {
+const operation: ValueKind<string, string> = {
   ...text('Id of the operation.'),
   build: (id, { values, operations }, path) => {
     if (operations?.has(id) === false) {
-      const problem = `no operation has the id ${shown(id)}${values.hintOf(id, [...operations])}`;
+      const problem = `no operation has the id ${quoteInput(id)}${values.hintOf(id, [...operations])}`;
       values.report(path, problem, ['workload', 'operations']);
     }
     return id;
   },
 };
 
-const event: Kind<string, string> = {
-  ...text('Event kind, such as `removed` or `crashed`.', { becomes: 'kind' }),
+const event: ValueKind<string, string> = {
+  ...text('Event kind, such as `removed` or `crashed`.', { field: 'kind' }),
   build: (kind, { values }, path) => {
     if (!EVENT_KINDS.includes(kind)) {
-      values.report(path, `unknown event ${shown(kind)}${values.hintOf(kind, EVENT_KINDS)}`);
+      values.report(path, `unknown event ${quoteInput(kind)}${values.hintOf(kind, EVENT_KINDS)}`);
     }
     return kind;
   },
@@ -85,16 +85,16 @@ export const CHECKS = {
     'views',
     "At the end, every live node's view contains exactly the live nodes.",
     {},
-    settled,
+    deadlineKeys,
   ),
-  failedRemoved: check('views', 'Failed nodes are removed from every view.', {}, settled),
+  failedRemoved: check('views', 'Failed nodes are removed from every view.', {}, deadlineKeys),
   noFalseRemovals: check(
     'views',
     'No live node is removed.',
     {},
     {
       except: list('Nodes that may be removed.', node('A node that may be removed.')),
-      atMost: count('Number of false removals to tolerate.', { without: 0 }),
+      atMost: count('Number of false removals to tolerate.', { implicitDefault: 0 }),
     },
   ),
   replicated: check(
@@ -105,9 +105,9 @@ export const CHECKS = {
       copies: nodeCount('Required copies of each key.', {
         min: 1,
         max: REPLICAS_MAX,
-        without: '`replication.n`',
+        implicitDefault: '`replication.n`',
       }),
-      ...settled,
+      ...deadlineKeys,
     },
   ),
   acknowledgedWritesSurvive: check(
@@ -127,7 +127,7 @@ export const CHECKS = {
     'store',
     'At the end, all replicas of a key hold the same version, and no other node holds the key.',
     {},
-    settled,
+    deadlineKeys,
   ),
   readsAreMonotone: check(
     'store',
@@ -147,19 +147,19 @@ export const CHECKS = {
     'store',
     'A restarted node recovers every write that its WAL acknowledged.',
   ),
-  availability: inTime(
+  availability: withTimeWindow(
     check(
       'store',
       'Enough completed operations succeed. "Not found" and "already exists" count as successes; a full disk, a missed quorum or a timeout does not.',
       { atLeast: share('Minimum success rate.') },
       {
         from: moment('Ignore operations that start before this time.', {
-          without: 'the start',
-          becomes: 'firstTick',
+          implicitDefault: 'the start',
+          field: 'firstTick',
         }),
         to: moment('Ignore operations that start after this time.', {
-          without: 'the end',
-          becomes: 'lastTick',
+          implicitDefault: 'the end',
+          field: 'lastTick',
         }),
       },
     ),
@@ -174,13 +174,15 @@ export const CHECKS = {
     {
       first: duration('Maximum time until the first node detects it.', {
         min: 0,
-        becomes: 'firstTicks',
+        field: 'firstTicks',
       }),
       all: duration('Maximum time until every node that stayed up detects it.', {
         min: 0,
-        becomes: 'allTicks',
+        field: 'allTicks',
       }),
-      of: word('Event that counts as detection.', ['removal', 'suspicion'], { without: 'removal' }),
+      of: word('Event that counts as detection.', ['removal', 'suspicion'], {
+        implicitDefault: 'removal',
+      }),
     },
     ['first', 'all'],
   ),
@@ -188,7 +190,7 @@ export const CHECKS = {
     'sums',
     'Limits the time from the first to the last removal of a failed node.',
     {
-      atMost: duration('Maximum time.', { min: 0, becomes: 'atMostTicks' }),
+      atMost: duration('Maximum time.', { min: 0, field: 'atMostTicks' }),
     },
   ),
   falseSuspicions: check('sums', 'Limits how often live nodes are suspected.', {

@@ -12,12 +12,12 @@ export const disk = map(
     latency: duration('Duration of a disk operation.', {
       min: 0,
       default: '0s',
-      becomes: 'latencyTicks',
+      field: 'latencyTicks',
     }),
     fsync: duration('Additional duration of an fsync.', {
       min: 0,
-      without: '0s',
-      becomes: 'fsyncTicks',
+      implicitDefault: '0s',
+      field: 'fsyncTicks',
     }),
     maxRecords: count('Capacity in records; further writes fail.', {
       max: RECORDS_MAX,

@@ -2,7 +2,14 @@
 
 import { FILES } from '../../node/storage/log-files';
 import { DISK_ERRORS } from '../../simulation/disk';
-import { type Fault, onKey, onNodes, onOne, only, settings } from './step-form';
+import {
+  type FaultSyntax,
+  keyedFault,
+  nodeFault,
+  keyedFaultWithShorthand,
+  simpleFault,
+  settingsFault,
+} from './step-form';
 import {
   count,
   duration,
@@ -10,7 +17,7 @@ import {
   host,
   node,
   partsPerMillion,
-  placedText,
+  locatedText,
   share,
   shift,
   text,
@@ -22,16 +29,16 @@ import { groups, nodeTarget, target } from './target';
 
 const DRIFT_PPM_MAX = 900_000;
 
-const undone = duration('Duration of the fault.');
+const faultDuration = duration('Duration of the fault.');
 const wipe = flag('Erase the disk before starting.');
-const moved = node('Node that joins or leaves the ring.');
-const by = node('Node that receives the command.', { without: 'lowest live owner' });
+const changedOwner = node('Node that joins or leaves the ring.');
+const by = node('Node that receives the command.', { implicitDefault: 'lowest live owner' });
 const ifOutdated = flag(
   'Skip a node unless all other nodes have recorded a newer state of it, which guarantees that a stale copy is detected.',
 );
 
 export const FAULTS = {
-  crash: onNodes(target('Crashes nodes.'), {
+  crash: nodeFault(target('Crashes nodes.'), {
     restartAfter: duration('Delay before the nodes restart.'),
     wipe: flag('Erase the disk before restarting.'),
     unsynced: word(
@@ -39,27 +46,27 @@ export const FAULTS = {
       ['lost', 'torn'],
     ),
   }),
-  start: onNodes(target('Starts or restarts nodes.'), {
+  start: nodeFault(target('Starts or restarts nodes.'), {
     wipe,
   }),
-  leave: onNodes(nodeTarget('Stops nodes gracefully, notifying their peers.')),
-  pause: onNodes(
+  leave: nodeFault(nodeTarget('Stops nodes gracefully, notifying their peers.')),
+  pause: nodeFault(
     target('Pauses nodes, delaying their timers and messages until all overlapping pauses end.'),
-    { for: undone },
+    { for: faultDuration },
   ),
-  resume: onNodes(
+  resume: nodeFault(
     target('Ends all pauses of the nodes. A step with the id `p resume` ends only the pause `p`.'),
   ),
-  partition: onKey(
+  partition: keyedFault(
     'Drops all messages between groups of nodes.',
     'groups',
     groups('Groups to separate; unlisted nodes are unaffected.'),
-    { oneWay: flag('Drop only messages from the first group to the others.'), for: undone },
+    { oneWay: flag('Drop only messages from the first group to the others.'), for: faultDuration },
   ),
-  link: settings(
+  link: settingsFault(
     'Changes network links. If changes overlap, the latest wins.',
     {
-      latency: latency('Message delay, in the format of `network.latency`.', { becomes: 'delay' }),
+      latency: latency('Message delay, in the format of `network.latency`.', { field: 'delay' }),
       loss: share('Probability that a message is lost.'),
       duplicate: share('Probability that a message is duplicated.'),
       reorder: share('Probability that a message is delayed twice.'),
@@ -68,16 +75,16 @@ export const FAULTS = {
       hold: flag('Queue messages in order until no step holds the link.'),
     },
     {
-      from: target('Senders to affect.', { without: 'all' }),
-      to: target('Receivers to affect.', { without: 'all' }),
+      from: target('Senders to affect.', { implicitDefault: 'all' }),
+      to: target('Receivers to affect.', { implicitDefault: 'all' }),
       messages: list('Message kinds to affect, such as `[ping, ack]`.', text('A message kind.'), {
-        without: 'all',
+        implicitDefault: 'all',
       }),
-      for: undone,
+      for: faultDuration,
     },
   ),
-  heal: only(placedText('Undoes the `partition` or `link` step with this id.')),
-  lose: only(
+  heal: simpleFault(locatedText('Undoes the `partition` or `link` step with this id.')),
+  lose: simpleFault(
     map(
       'Drops one message.',
       { from: host('Sender.'), to: host('Receiver.') },
@@ -89,40 +96,42 @@ export const FAULTS = {
     ),
     { at: 'the time when the message is sent' },
   ),
-  clock: onNodes(
+  clock: nodeFault(
     target('Skews the clocks of nodes.'),
     {
       drift: partsPerMillion('Clock drift; negative values run slow.', {
         most: DRIFT_PPM_MAX,
-        becomes: 'driftPpm',
+        field: 'driftPpm',
       }),
       step: shift('Jump of the wall clock; timers are unaffected.', {
-        becomes: 'stepTicks',
+        field: 'stepTicks',
       }),
     },
     { changes: ['drift', 'step'] },
   ),
-  addOwner: onOne('Adds an owner to the ring.', 'node', moved, {
+  addOwner: keyedFaultWithShorthand('Adds an owner to the ring.', 'node', changedOwner, {
     replaces: node(
       'Owner (up or down) whose tokens the new node takes over, so that no other node streams in data.',
     ),
     by,
   }),
-  removeOwner: onOne('Removes an owner from the ring.', 'node', moved, { by }),
-  forceRemove: onNodes(
+  removeOwner: keyedFaultWithShorthand('Removes an owner from the ring.', 'node', changedOwner, {
+    by,
+  }),
+  forceRemove: nodeFault(
     nodeTarget('Removes dead owners without a majority. Writes that only they stored are lost.'),
     { by },
   ),
-  disk: onNodes(
+  disk: nodeFault(
     nodeTarget('Injects disk faults.'),
     {
       slow: duration('Extra latency per operation; `0s` clears it.', {
         min: 0,
-        becomes: 'slowTicks',
+        field: 'slowTicks',
       }),
       slowSync: duration('Extra latency per fsync; `0s` clears it.', {
         min: 0,
-        becomes: 'slowSyncTicks',
+        field: 'slowSyncTicks',
       }),
       fails: list(
         'Operations that fail from now on; `[]` clears them. Failed writes are partial. A node exits when its disk fails.',
@@ -139,23 +148,26 @@ export const FAULTS = {
     },
     { changes: ['slow', 'slowSync', 'fails', 'full', 'rot'] },
   ),
-  backup: onNodes(
+  backup: nodeFault(
     nodeTarget(
       'Copies the data directories of nodes, replacing their previous backups. Needs `preset: production`.',
     ),
   ),
-  restore: onNodes(
+  restore: nodeFault(
     nodeTarget(
       'Replaces the data directories of nodes with their backups. Running nodes restart. Skips nodes without an earlier `backup`.',
     ),
     { ifOutdated },
   ),
-  clone: onNodes(nodeTarget('Starts copies of running nodes from their backups, on other ports.'), {
-    ifOutdated,
-  }),
-  changeAddress: onNodes(
+  clone: nodeFault(
+    nodeTarget('Starts copies of running nodes from their backups, on other ports.'),
+    {
+      ifOutdated,
+    },
+  ),
+  changeAddress: nodeFault(
     nodeTarget(
       'Moves nodes to new ports. Running nodes restart with an updated `--join` list. Needs `preset: production`.',
     ),
   ),
-} satisfies Readonly<Record<string, Fault>>;
+} satisfies Readonly<Record<string, FaultSyntax>>;

@@ -1,28 +1,28 @@
 /** The scalar value kinds of scenario files: durations, rates, sizes, nodes and so on. */
 
 import { type Address, nodeName, parseAddress } from '../../node/address';
-import { shortened } from '../input-error';
+import { truncateInput } from '../input-error';
 import { nearestWord } from '../nearest-word';
 import type { Leaf, Path } from '../yaml/tree';
 import {
-  bytesOf,
+  parseSize,
   PATTERNS,
   type Rate,
-  rateOf,
-  shareOf,
-  shareText,
+  parseRate,
+  parsePercentage,
+  formatPercentage,
   type Time,
-  timeOf,
-  timeText,
+  parseTime,
+  formatDurationLiteral,
 } from '../yaml/quantities';
-import type { Setting } from '../yaml/setting';
-import type { Placed, Ranged } from '../yaml/values';
-import type { About, InWords, Kind, SingleForm } from './kind';
-import { single } from './single';
+import type { BuildContext } from '../yaml/setting';
+import type { Located, Ranged } from '../yaml/values';
+import type { KeyOptions, TickFormatter, ValueKind, ScalarForm } from './kind';
+import { scalarKind } from './single';
 
 export const TICKS_MAX = 0x7fff_ffff;
 
-interface Limits extends About {
+interface Limits extends KeyOptions {
   readonly min?: number;
   readonly max?: number;
 }
@@ -33,7 +33,7 @@ interface TimeLimits extends Limits {
 }
 
 /** Parses a leaf as a single value or as a range `low..high`. */
-function ranged<T>(
+function parseRange<T>(
   found: Leaf,
   limits: { readonly min: number; readonly max: number },
   read: (text: string) => T | undefined,
@@ -47,15 +47,15 @@ function ranged<T>(
 }
 
 /** Placeholder for an invalid range. Its ends are NaN, so it violates no limit. */
-function unknownRange<T>(of: T): (path: Path) => Ranged<T> {
+function placeholderRange<T>(of: T): (path: Path) => Ranged<T> {
   return (path) => ({ path, text: '', low: of, high: of, min: 0, max: TICKS_MAX });
 }
 
-const unknownTime = unknownRange<Time>({ ticks: NaN });
-const unknownNumber = unknownRange(NaN);
-const unknownRate = unknownRange<Rate>({ count: NaN, per: { ticks: NaN } });
+const placeholderTime = placeholderRange<Time>({ ticks: NaN });
+const placeholderNumber = placeholderRange(NaN);
+const placeholderRate = placeholderRange<Rate>({ count: NaN, per: { ticks: NaN } });
 
-function unknownNode(path: Path): Placed<Address> {
+function placeholderNode(path: Path): Located<Address> {
   return { path, value: NaN };
 }
 
@@ -74,42 +74,42 @@ function time({ min = 1, max = TICKS_MAX, inCourse, ...about }: TimeLimits) {
     allowed: `a duration such as 15s or 2.5ms, ${RANGE_HINT} 5s..10s`,
     range: min === 0 ? '0 or more' : `at least ${min} tick`,
     json: { type: 'string', pattern: orRange(PATTERNS.time) },
-    read: (found: Leaf) => ranged(found, { min, max }, timeOf),
-    unknown: unknownTime,
+    read: (found: Leaf) => parseRange(found, { min, max }, parseTime),
+    unknown: placeholderTime,
     rule: (text: string) => {
-      if (/^[0-9.]+$/.test(text)) return `add a unit, such as ${shortened(text)}s`;
+      if (/^[0-9.]+$/.test(text)) return `add a unit, such as ${truncateInput(text)}s`;
       // If the text matches this pattern but did not parse, it is negative.
       if (!SIGNED_TIMES.test(text)) return undefined;
       return min === 0 ? 'must not be negative' : 'must be positive';
     },
-    byDefault: ({ values }: Setting, path: Path) => {
+    byDefault: ({ values }: BuildContext, path: Path) => {
       if (about.default === undefined) return undefined;
       if (values.tickMicros === undefined && inCourse !== undefined) return inCourse;
       return values.defaultTicks(path, String(about.default));
     },
     type: 'Duration',
-    write: (ticks: number, inWords: InWords) => inWords(ticks),
+    write: (ticks: number, inWords: TickFormatter) => inWords(ticks),
   };
 }
 
 /** Returns the source text of an integer validator. */
-function wholeShape(min: number, max: number): string {
+function integerValidatorSource(min: number, max: number): string {
   if (max < TICKS_MAX) return `whole(${min}, ${max})`;
   return min === 0 ? 'natural' : `whole(${min})`;
 }
 
 /** A duration that must be a whole number of ticks. */
-export function duration(is: string, about: TimeLimits = {}) {
-  return single<Ranged<Time>, number>(is, about, {
+export function duration(description: string, about: TimeLimits = {}) {
+  return scalarKind<Ranged<Time>, number>(description, about, {
     ...time(about),
     build: (range, { values }) => values.ticks(range),
-    shape: wholeShape(about.min ?? 1, about.max ?? TICKS_MAX),
+    shape: integerValidatorSource(about.min ?? 1, about.max ?? TICKS_MAX),
   });
 }
 
 /** A mean duration, which may be a fractional number of ticks. */
-export function mean(is: string, about: TimeLimits = {}) {
-  return single<Ranged<Time>, number>(is, about, {
+export function mean(description: string, about: TimeLimits = {}) {
+  return scalarKind<Ranged<Time>, number>(description, about, {
     ...time(about),
     build: (range, { values }) => values.mean(range),
     shape: 'number',
@@ -117,8 +117,8 @@ export function mean(is: string, about: TimeLimits = {}) {
 }
 
 /** A point in time, no later than the last tick of the run. */
-export function moment(is: string, about: TimeLimits = {}) {
-  return single<Ranged<Time>, number>(is, about, {
+export function moment(description: string, about: TimeLimits = {}) {
+  return scalarKind<Ranged<Time>, number>(description, about, {
     ...time({ min: 0, ...about }),
     build: (range, { values, durationTicks }) => values.ticks(range, durationTicks - 1),
     shape: 'natural',
@@ -126,44 +126,44 @@ export function moment(is: string, about: TimeLimits = {}) {
 }
 
 /** An end time that defaults to the last tick of the run. */
-export function end(is: string, about: About = {}) {
-  const options: About = { ...about, usually: 'the end' };
+export function end(description: string, about: KeyOptions = {}) {
+  const options: KeyOptions = { ...about, builderDefault: 'the end' };
   return {
-    ...moment(is, options),
-    byDefault: ({ durationTicks }: Setting) => durationTicks - 1,
+    ...moment(description, options),
+    byDefault: ({ durationTicks }: BuildContext) => durationTicks - 1,
   };
 }
 
 /** A duration that may be negative. */
-export function shift(is: string, about: About = {}) {
-  return single<Ranged<Time>, number>(is, about, {
+export function shift(description: string, about: KeyOptions = {}) {
+  return scalarKind<Ranged<Time>, number>(description, about, {
     unit: 'time',
     allowed: 'a duration such as 3s or -3s',
     range: 'may be negative',
     json: { type: 'string', pattern: `^-?${PATTERNS.time}$` },
     read: (found) =>
-      ranged(found, { min: -TICKS_MAX, max: TICKS_MAX }, (text) => {
-        const time = timeOf(text.replace(/^-/, ''));
+      parseRange(found, { min: -TICKS_MAX, max: TICKS_MAX }, (text) => {
+        const time = parseTime(text.replace(/^-/, ''));
         if (time === undefined || !text.startsWith('-')) return time;
         return 'ticks' in time ? { ticks: -time.ticks } : { micros: -time.micros };
       }),
-    unknown: unknownTime,
+    unknown: placeholderTime,
     build: (range, { values }) => values.ticks(range),
     write: (ticks, inWords) => `${ticks < 0 ? '-' : ''}${inWords(Math.abs(ticks))}`,
     type: 'Duration',
-    shape: wholeShape(-TICKS_MAX, TICKS_MAX),
+    shape: integerValidatorSource(-TICKS_MAX, TICKS_MAX),
   });
 }
 
 /** A rate, stored as a count per 1,000 ticks. */
-export function rate(is: string, about: About = {}) {
-  return single<Ranged<Rate>, number>(is, about, {
+export function rate(description: string, about: KeyOptions = {}) {
+  return scalarKind<Ranged<Rate>, number>(description, about, {
     unit: 'rate',
     range: 'positive',
     allowed: `a rate such as 50/s or 1/20ms, ${RANGE_HINT} 10/s..50/s`,
     json: { type: 'string', pattern: orRange(PATTERNS.rate) },
-    read: (found) => ranged(found, { min: 0, max: TICKS_MAX }, rateOf),
-    unknown: unknownRate,
+    read: (found) => parseRange(found, { min: 0, max: TICKS_MAX }, parseRate),
+    unknown: placeholderRate,
     build: (range, { values }) => values.perThousand(range),
     write: (count) => `${count}/1000 ticks`,
     type: 'Rate',
@@ -172,26 +172,29 @@ export function rate(is: string, about: About = {}) {
 }
 
 /** A rate, stored as the number of ticks between occurrences. */
-export function interval(is: string, about: About = {}): Kind<Ranged<Rate>, number> {
+export function interval(
+  description: string,
+  about: KeyOptions = {},
+): ValueKind<Ranged<Rate>, number> {
   return {
-    ...rate(is, about),
+    ...rate(description, about),
     build: (range, { values }) => values.interval(range),
     write: (ticks) => `1/${ticks} ticks`,
   };
 }
 
-export function decimal(is: string, about: Limits = {}) {
+export function decimal(description: string, about: Limits = {}) {
   const { min = 0, max = TICKS_MAX } = about;
   const pattern = '[0-9]{1,15}(?:\\.[0-9]{1,15})?';
   const read = (text: string) => {
     return new RegExp(`^${pattern}$`).test(text) ? within(Number(text), { min, max }) : undefined;
   };
-  return single<Ranged<number>, number>(is, about, {
+  return scalarKind<Ranged<number>, number>(description, about, {
     range: `${min} to ${max}`,
     allowed: `a number from ${min} to ${max}, ${RANGE_HINT} ${min}..${max}`,
     json: { type: ['number', 'string'], minimum: min, maximum: max, pattern: orRange(pattern) },
-    read: (found) => ranged(found, { min, max }, read),
-    unknown: unknownNumber,
+    read: (found) => parseRange(found, { min, max }, read),
+    unknown: placeholderNumber,
     build: (range, { values }) => values.share(range),
     write: (number) => number,
     type: 'Count',
@@ -200,88 +203,96 @@ export function decimal(is: string, about: Limits = {}) {
 }
 
 /** A percentage, stored as a fraction from 0 to 1. */
-export function share(is: string, about: About = {}) {
-  return single<Ranged<number>, number>(is, about, {
+export function share(description: string, about: KeyOptions = {}) {
+  return scalarKind<Ranged<number>, number>(description, about, {
     unit: '%',
     range: '0% to 100%',
     allowed: `a percentage from 0% to 100%, ${RANGE_HINT} 1%..5%`,
     json: { type: 'string', pattern: orRange(PATTERNS.share) },
     read: (found) =>
-      ranged(found, { min: 0, max: 1 }, (text) => within(shareOf(text), { min: 0, max: 1 })),
-    unknown: unknownNumber,
+      parseRange(found, { min: 0, max: 1 }, (text) =>
+        within(parsePercentage(text), { min: 0, max: 1 }),
+      ),
+    unknown: placeholderNumber,
     build: (range, { values }) => values.share(range),
-    write: shareText,
+    write: formatPercentage,
     type: 'Percentage',
     shape: 'between(0, 1)',
   });
 }
 
-export function count(is: string, about: Limits = {}) {
+export function count(description: string, about: Limits = {}) {
   const { min = 0, max = TICKS_MAX } = about;
   const pattern = '-?[0-9]{1,15}';
-  return single<Ranged<number>, number>(is, about, {
+  return scalarKind<Ranged<number>, number>(description, about, {
     range: `${min} to ${max}`,
     allowed: `an integer from ${min} to ${max}, ${RANGE_HINT} ${min}..${max}`,
     json: { type: ['integer', 'string'], minimum: min, maximum: max, pattern: orRange(pattern) },
     read: (found) =>
-      ranged(found, { min, max }, (text) => {
+      parseRange(found, { min, max }, (text) => {
         return /^-?[0-9]{1,15}$/.test(text) ? within(Number(text), { min, max }) : undefined;
       }),
-    unknown: unknownNumber,
+    unknown: placeholderNumber,
     build: (range, { values }) => values.count(range),
     write: (number) => number,
     type: 'Count',
-    shape: wholeShape(min, max),
+    shape: integerValidatorSource(min, max),
   });
 }
 
 /** A count that cannot exceed the number of nodes. */
-export function nodeCount(is: string, about: Limits = {}): Kind<Ranged<number>, number> {
+export function nodeCount(
+  description: string,
+  about: Limits = {},
+): ValueKind<Ranged<number>, number> {
   return {
-    ...count(is, about),
+    ...count(description, about),
     build: (range, { values, nodes }) => values.count(range, nodes),
   };
 }
 
 /** A signed integer with the unit `ppm`. */
-export function partsPerMillion(is: string, about: About & { readonly most: number }) {
+export function partsPerMillion(
+  description: string,
+  about: KeyOptions & { readonly most: number },
+) {
   const limits = { min: -about.most, max: about.most };
-  return single<Ranged<number>, number>(is, about, {
+  return scalarKind<Ranged<number>, number>(description, about, {
     unit: 'ppm',
     range: `${limits.min} to ${limits.max}`,
     allowed: `an integer from ${limits.min}ppm to ${limits.max}ppm, ${RANGE_HINT} ${limits.min}ppm..${limits.max}ppm`,
     json: { type: 'string', pattern: orRange('-?[0-9]{1,15}ppm') },
     read: (found) =>
-      ranged(found, limits, (text) => {
+      parseRange(found, limits, (text) => {
         const [, digits] = /^(-?[0-9]{1,15})ppm$/.exec(text) ?? [];
         return digits === undefined ? undefined : within(Number(digits), limits);
       }),
-    unknown: unknownNumber,
+    unknown: placeholderNumber,
     build: (range, { values }) => values.count(range),
     write: (number) => `${number}ppm`,
     type: '`${number}ppm` | RangeText',
-    shape: wholeShape(limits.min, limits.max),
+    shape: integerValidatorSource(limits.min, limits.max),
   });
 }
 
 /** A size, stored in bytes. */
-export function size(is: string, about: Limits = {}) {
+export function size(description: string, about: Limits = {}) {
   const { min = 1, max = TICKS_MAX } = about;
-  return single<Ranged<number>, number>(is, about, {
+  return scalarKind<Ranged<number>, number>(description, about, {
     unit: 'size',
     range: `${min}B to ${max}B`,
     allowed: `a size such as 1400B or 4KiB, from ${min}B to ${max}B, ${RANGE_HINT} 1kB..4kB`,
     json: { type: 'string', pattern: orRange(PATTERNS.size) },
     read: (found) =>
-      ranged(found, { min, max }, (text) => {
-        const bytes = within(bytesOf(text), { min, max });
+      parseRange(found, { min, max }, (text) => {
+        const bytes = within(parseSize(text), { min, max });
         return Number.isInteger(bytes) ? bytes : undefined;
       }),
-    unknown: unknownNumber,
+    unknown: placeholderNumber,
     build: (range, { values }) => values.count(range),
     write: (bytes) => `${bytes}B`,
     type: 'Size',
-    shape: wholeShape(min, max),
+    shape: integerValidatorSource(min, max),
   });
 }
 
@@ -293,61 +304,65 @@ function within(
 }
 
 /** Verbatim text: `007`, `1e3` and `yes` stay strings. */
-export function text(is: string, about: About = {}) {
-  return single<string, string>(is, about, {
+export function text(description: string, about: KeyOptions = {}) {
+  return scalarKind<string, string>(description, about, {
     allowed: 'a string',
     json: { type: ['string', 'number', 'boolean'] },
     read: (found) => found(),
     unknown: () => '',
-    ...asItIs,
+    ...identityConversions,
     type: 'string',
     shape: 'text',
   });
 }
 
 /** Conversions for values that are the same in a file and in a `Scenario`. */
-const asItIs = { build: <T>(found: T) => found, write: <T>(built: T) => built };
+const identityConversions = { build: <T>(found: T) => found, write: <T>(built: T) => built };
 
-export function word<const W extends string>(is: string, words: readonly W[], about: About = {}) {
+export function word<const W extends string>(
+  description: string,
+  words: readonly W[],
+  about: KeyOptions = {},
+) {
   const quoted = words.map((each) => `'${each}'`);
-  return single<W, W>(is, about, {
+  return scalarKind<W, W>(description, about, {
     json: { enum: words },
     allowed: words.length === 1 ? `the value ${words[0]!}` : `one of ${words.join(', ')}`,
     read: (found) => words.find((known) => known === found()),
     unknown: () => words[0]!,
     hint: (given) => nearestWord(given, words),
-    ...asItIs,
+    ...identityConversions,
     type: quoted.join(' | '),
     shape: `oneOf(${quoted.join(', ')})`,
   });
 }
 
 /** A boolean, documented as `false` by default. */
-export function flag(is: string, about: About = { without: false }) {
+export function flag(description: string, about: KeyOptions = { implicitDefault: false }) {
   const words = new Map([
     ['true', true],
     ['false', false],
   ]);
-  return single<boolean, boolean>(is, about, {
+  return scalarKind<boolean, boolean>(description, about, {
     allowed: 'true or false',
     json: { type: 'boolean' },
     read: (found) => words.get(found()),
     unknown: () => false,
-    ...asItIs,
+    ...identityConversions,
     type: 'boolean',
     shape: 'flag',
   });
 }
 
 /** `on` or `off`. `cluster()` converts it to a boolean. */
-export function onOff(is: string, about: About = {}): Kind<'on' | 'off'> {
-  const { form, ...plain } = word(is, ['on', 'off'], about);
+export function onOff(description: string, about: KeyOptions = {}): ValueKind<'on' | 'off'> {
+  const { form, ...plain } = word(description, ['on', 'off'], about);
   const write = (built: unknown) => (built === true ? 'on' : 'off');
-  return { ...plain, write, form: { ...(form as SingleForm), shape: 'flag' } };
+  return { ...plain, write, form: { ...(form as ScalarForm), shape: 'flag' } };
 }
 
 /** The parts shared by node and client addresses. */
-const named = {
+const addressKind = {
   unit: 'node',
   allowed: 'a node such as n3',
   range: 'n1 to the last node',
@@ -355,42 +370,46 @@ const named = {
     type: 'string',
     pattern: '^([nc][0-9]+|[0-9]+:0|[0-9]+\\.[0-9]+\\.[0-9]+\\.[0-9]+:0)$',
   },
-  read: (found: Leaf): Placed<Address> | undefined => {
+  read: (found: Leaf): Located<Address> | undefined => {
     const value = parseAddress(found());
     return value === undefined ? undefined : { path: found.path, value };
   },
-  unknown: unknownNode,
+  unknown: placeholderNode,
   write: nodeName,
   type: 'NodeWord',
   shape: 'address',
 };
 
 /** A node, written as `n3`, `3:0` or `3.0.0.0:0`. */
-export function node(is: string, about: About = {}) {
-  return single<Placed<Address>, Address>(is, about, {
-    ...named,
+export function node(description: string, about: KeyOptions = {}) {
+  return scalarKind<Located<Address>, Address>(description, about, {
+    ...addressKind,
     build: (found, { values, nodes }) => values.node(found, nodes),
   });
 }
 
 /** A node or a client. */
-export function host(is: string, about: About = {}) {
-  return single<Placed<Address>, Address>(is, about, {
-    ...named,
+export function host(description: string, about: KeyOptions = {}) {
+  return scalarKind<Located<Address>, Address>(description, about, {
+    ...addressKind,
     build: (found, setting) => setting.values.host(found, setting),
   });
 }
 
 /** A node, or a keyword that selects nodes. */
-export function nodeOr<const W extends string>(is: string, words: readonly W[], about: About = {}) {
-  return single<Placed<Address | W>, Address | W>(is, about, {
+export function nodeOr<const W extends string>(
+  description: string,
+  words: readonly W[],
+  about: KeyOptions = {},
+) {
+  return scalarKind<Located<Address | W>, Address | W>(description, about, {
     allowed: `a node such as n3, or ${words.join(' or ')}`,
     json: { type: 'string' },
     read: (found) => {
       const value = words.find((known) => known === found()) ?? parseAddress(found());
       return value === undefined ? undefined : { path: found.path, value };
     },
-    unknown: unknownNode,
+    unknown: placeholderNode,
     hint: (given) => nearestWord(given, words),
     build: ({ value }) => value,
     write: (value) => (typeof value === 'number' ? nodeName(value) : value),
@@ -400,8 +419,8 @@ export function nodeOr<const W extends string>(is: string, words: readonly W[], 
 }
 
 /** Text that refers to something else. It keeps its path, to report a failed lookup. */
-export function placedText(is: string, about: About = {}) {
-  return single<Placed<string>, string>(is, about, {
+export function locatedText(description: string, about: KeyOptions = {}) {
+  return scalarKind<Located<string>, string>(description, about, {
     allowed: 'a string',
     json: { type: ['string', 'number', 'boolean'] },
     read: (found) => ({ path: found.path, value: found() }),
@@ -414,23 +433,27 @@ export function placedText(is: string, about: About = {}) {
 }
 
 /** The tick length in microseconds, or undefined for `course`. */
-export function tickLength(is: string, about: About = {}) {
-  return single<{ readonly micros: number | undefined }, number | undefined>(is, about, {
-    unit: 'time',
-    range: '10us to 1s, or course',
-    allowed: 'a duration from 10us to 1s, or course (ticks without a length)',
-    json: { type: 'string', pattern: `^(?:course|${PATTERNS.time})$` },
-    read: (found) => {
-      if (found() === 'course') return { micros: undefined };
-      const time = timeOf(found());
-      if (time === undefined || 'ticks' in time) return undefined;
-      const micros = within(time.micros, { min: 10, max: 1_000_000 });
-      return Number.isInteger(micros) ? { micros } : undefined;
+export function tickLength(description: string, about: KeyOptions = {}) {
+  return scalarKind<{ readonly micros: number | undefined }, number | undefined>(
+    description,
+    about,
+    {
+      unit: 'time',
+      range: '10us to 1s, or course',
+      allowed: 'a duration from 10us to 1s, or course (ticks without a length)',
+      json: { type: 'string', pattern: `^(?:course|${PATTERNS.time})$` },
+      read: (found) => {
+        if (found() === 'course') return { micros: undefined };
+        const time = parseTime(found());
+        if (time === undefined || 'ticks' in time) return undefined;
+        const micros = within(time.micros, { min: 10, max: 1_000_000 });
+        return Number.isInteger(micros) ? { micros } : undefined;
+      },
+      unknown: () => ({ micros: NaN }),
+      build: ({ micros }) => micros,
+      write: (micros) => (micros === undefined ? 'course' : formatDurationLiteral(1, micros)),
+      type: "Duration | 'course'",
+      shape: 'number',
     },
-    unknown: () => ({ micros: NaN }),
-    build: ({ micros }) => micros,
-    write: (micros) => (micros === undefined ? 'course' : timeText(1, micros)),
-    type: "Duration | 'course'",
-    shape: 'number',
-  });
+  );
 }

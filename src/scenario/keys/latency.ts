@@ -3,11 +3,11 @@
 import * as z from 'zod';
 import type { Delay } from '../../simulation/delay';
 import type { Path } from '../yaml/tree';
-import { described, map } from '../yaml/fields';
-import { given, made } from '../yaml/given';
-import { shareText, type Time } from '../yaml/quantities';
-import type { Ranged, Values } from '../yaml/values';
-import { type About, type InWords, type Kind, unlessGiven } from './kind';
+import { withDescription, map } from '../yaml/fields';
+import { omitUndefined, mapDefined } from '../yaml/given';
+import { formatPercentage, type Time } from '../yaml/quantities';
+import type { Ranged, ValueResolver } from '../yaml/values';
+import { type KeyOptions, type TickFormatter, type ValueKind, documentedDefault } from './kind';
 import { duration, share, word } from './kinds';
 
 /** The parameters of each distribution. */
@@ -39,14 +39,14 @@ export const latencySchema = z.union([
 
 /** `inCourse` is the default under `tick: course`, where ticks have no length. */
 export function latency(
-  is: string,
-  { inCourse, ...about }: About & { readonly inCourse?: number } = {},
-): Kind<z.output<typeof latencySchema>, Delay> {
+  description: string,
+  { inCourse, ...about }: KeyOptions & { readonly inCourse?: number } = {},
+): ValueKind<z.output<typeof latencySchema>, Delay> {
   return {
-    is,
+    description,
     about,
     form: { type: 'LatencyWords', shape: 'delay' },
-    schema: described(latencySchema, is, unlessGiven(about)),
+    schema: withDescription(latencySchema, description, documentedDefault(about)),
     build: (found, { values }, path) => buildLatency(found, values, path),
     byDefault: ({ values }, path) => {
       if (about.default === undefined) return undefined;
@@ -60,7 +60,7 @@ export function latency(
 
 export function buildLatency(
   document: z.output<typeof latencySchema>,
-  values: Values,
+  values: ValueResolver,
   path: Path,
 ): Delay {
   if (!('distribution' in document)) {
@@ -69,7 +69,7 @@ export function buildLatency(
   const { distribution, ...all } = document;
   const { delay, min, max, floor, mean, slowShare, slow } = all;
   const wanted: readonly string[] = DISTRIBUTIONS[distribution];
-  const keys = Object.keys(given(all));
+  const keys = Object.keys(omitUndefined(all));
   for (const key of keys.filter((name) => !wanted.includes(name))) {
     const problem = `does not apply to ${distribution}, whose keys are ${wanted.join(', ')}`;
     values.report([...path, key], problem, [...path, 'distribution']);
@@ -80,7 +80,7 @@ export function buildLatency(
     values.report(path, problem, [...path, 'distribution']);
   }
   const ticks = (range: Ranged<Time> | undefined, least = 1) => {
-    const found = made(range, (each) => values.ticks(each)) ?? least;
+    const found = mapDefined(range, (each) => values.ticks(each)) ?? least;
     if (found < least)
       values.report(range!.path, 'out of order: delays must satisfy min <= max <= slow');
     return found;
@@ -94,21 +94,21 @@ export function buildLatency(
     }
     case 'exponential': {
       const floorTicks = ticks(floor);
-      const meanTicks = made(mean, (found) => values.mean(found)) ?? floorTicks;
+      const meanTicks = mapDefined(mean, (found) => values.mean(found)) ?? floorTicks;
       if (meanTicks < floorTicks) values.report(mean!.path, 'must be at least `floor`');
       return { distribution, floorTicks, meanTicks };
     }
     case 'tail': {
       const minTicks = ticks(min);
       const maxTicks = ticks(max, minTicks);
-      const share = made(slowShare, (found) => values.share(found)) ?? 0;
+      const share = mapDefined(slowShare, (found) => values.share(found)) ?? 0;
       const slowTicks = ticks(slow, maxTicks);
       return { distribution, minTicks, maxTicks, slowShare: share, slowTicks };
     }
   }
 }
 
-export function writeLatency(delay: Delay, ticks: InWords): object | string {
+export function writeLatency(delay: Delay, ticks: TickFormatter): object | string {
   switch (delay.distribution) {
     case 'constant':
       return ticks(delay.ticks);
@@ -123,7 +123,7 @@ export function writeLatency(delay: Delay, ticks: InWords): object | string {
         distribution: 'tail',
         min: ticks(delay.minTicks),
         max: ticks(delay.maxTicks),
-        slowShare: shareText(delay.slowShare),
+        slowShare: formatPercentage(delay.slowShare),
         slow: ticks(delay.slowTicks),
       };
   }

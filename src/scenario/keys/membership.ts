@@ -14,64 +14,67 @@ import {
   type Protocols,
   withProtocol,
 } from '../../node/membership/protocols';
-import { fileWord } from '../membership';
+import { fileKeyOf } from '../membership';
 import type { Path } from '../yaml/tree';
-import { described } from '../yaml/fields';
+import { withDescription } from '../yaml/fields';
 import { membershipSchema } from '../yaml/membership-schema';
 import type { Time } from '../yaml/quantities';
-import type { Placed, Ranged, Values } from '../yaml/values';
-import type { InWords, Kind } from './kind';
+import type { Located, Ranged, ValueResolver } from '../yaml/values';
+import type { TickFormatter, ValueKind } from './kind';
 
 const PATH: Path = ['cluster', 'membership'];
 /** Keys that are not protocol parameters. */
-const OTHERS = ['protocol', 'preset', 'introducers'];
+const NON_PARAMETER_KEYS = ['protocol', 'preset', 'introducers'];
 
 /** Parsed values by file key. */
-type Given = Readonly<Record<string, unknown>>;
+type ParsedKeys = Readonly<Record<string, unknown>>;
 
-type Found = z.output<ReturnType<typeof membershipSchema>>;
+type ParsedMembership = z.output<ReturnType<typeof membershipSchema>>;
 
-export function membership(protocols: Protocols): Kind<Found, MembershipOptions> {
-  const is = 'Membership protocol and its parameters.';
-  const usually = 'heartbeat';
+export function membership(protocols: Protocols): ValueKind<ParsedMembership, MembershipOptions> {
+  const description = 'Membership protocol and its parameters.';
+  const builderDefault = 'heartbeat';
   return {
-    is,
-    about: { usually },
+    description,
+    about: { builderDefault },
     form: { type: 'keyof MembershipWordsOf | MembershipWords', shape: 'object' },
-    schema: described(membershipSchema(protocols), is, usually),
+    schema: withDescription(membershipSchema(protocols), description, builderDefault),
     build: (found, { values, nodes }) => buildMembership(found, values, nodes, protocols),
     byDefault: ({ values, nodes }) => buildMembership(undefined, values, nodes, protocols),
     write: writeMembership,
   };
 }
 
-export function writeMembership(options: MembershipOptions, inWords: InWords): object {
+export function writeMembership(options: MembershipOptions, inWords: TickFormatter): object {
   const { protocol, introducers } = options;
   const { parameters } = protocolOf(options);
   const written = Object.entries<Parameter>(parameters).map(([name, { kind }]) => {
     const value = parameterOf(options, name);
-    return [fileWord(name), kind === 'time' ? inWords(Number(value)) : value] as const;
+    return [fileKeyOf(name), kind === 'time' ? inWords(Number(value)) : value] as const;
   });
   return { protocol, introducers: introducers.map(nodeName), ...Object.fromEntries(written) };
 }
 
 export function buildMembership(
-  document: Found | undefined,
-  values: Values,
+  document: ParsedMembership | undefined,
+  values: ValueResolver,
   nodes: number,
   protocols: Protocols,
 ): MembershipOptions {
-  const given: Given = typeof document === 'object' ? document : {};
+  const given: ParsedKeys = typeof document === 'object' ? document : {};
   const named = typeof document === 'object' ? document.protocol : document;
   const name = named ?? 'heartbeat';
   const protocol = protocols.get(name)!;
-  refuseOthers(given, name, protocol, values);
-  const introducers = given['introducers'] as readonly Placed<Address>[] | undefined;
+  rejectForeignKeys(given, name, protocol, values);
+  const introducers = given['introducers'] as readonly Located<Address>[] | undefined;
   const preset = presetOf(given, protocol);
   const parameters = Object.entries<Parameter>(protocol.parameters).map(([parameter, declared]) => {
-    const word = fileWord(parameter);
+    const word = fileKeyOf(parameter);
     const byDefault = preset[parameter] ?? declared.default;
-    return [parameter, valueOf(given[word], declared, byDefault, [...PATH, word], values)] as const;
+    return [
+      parameter,
+      buildParameter(given[word], declared, byDefault, [...PATH, word], values),
+    ] as const;
   });
   const options = {
     protocol: name,
@@ -80,23 +83,23 @@ export function buildMembership(
   };
   const problem = protocol.problem(options, nodes, 0);
   if (problem !== undefined) {
-    const word = fileWord(problem.parameter);
+    const word = fileKeyOf(problem.parameter);
     if (given[word] === undefined) values.report(PATH, `${word} ${problem.text}`);
     else values.report([...PATH, word], problem.text);
   }
   return withProtocol(options, protocols);
 }
 
-function refuseOthers(
-  given: Given,
+function rejectForeignKeys(
+  given: ParsedKeys,
   name: string,
   { parameters, presets }: AnyProtocol,
-  values: Values,
+  values: ValueResolver,
 ) {
-  const words = Object.keys(parameters).map(fileWord);
+  const words = Object.keys(parameters).map(fileKeyOf);
   for (const word of Object.keys(given)) {
     if (given[word] === undefined) continue;
-    const isKnown = word === 'preset' ? presets !== undefined : OTHERS.includes(word);
+    const isKnown = word === 'preset' ? presets !== undefined : NON_PARAMETER_KEYS.includes(word);
     if (isKnown || words.includes(word)) continue;
     const problem = `does not apply to ${name}, whose keys are ${words.join(', ')}`;
     values.report([...PATH, word], problem, [...PATH, 'protocol']);
@@ -104,17 +107,20 @@ function refuseOthers(
 }
 
 /** Returns the parameter values of the selected preset. Its times are in milliseconds. */
-function presetOf(given: Given, { presets = {} }: AnyProtocol): Readonly<Record<string, unknown>> {
+function presetOf(
+  given: ParsedKeys,
+  { presets = {} }: AnyProtocol,
+): Readonly<Record<string, unknown>> {
   const preset = given['preset'] as string | undefined;
   return preset === undefined ? {} : { ...presets[preset] };
 }
 
-function valueOf(
+function buildParameter(
   found: unknown,
   declared: Parameter,
   byDefault: unknown,
   path: Path,
-  values: Values,
+  values: ValueResolver,
 ): ParameterValue {
   switch (declared.kind) {
     case 'time':
@@ -134,7 +140,7 @@ function defaultTicks(
   { inCourse }: Extract<Parameter, { kind: 'time' }>,
   byDefault: unknown,
   path: Path,
-  values: Values,
+  values: ValueResolver,
 ): number {
   if (values.tickMicros === undefined && inCourse !== undefined) return inCourse;
   const text = typeof byDefault === 'number' ? `${byDefault}ms` : String(byDefault);

@@ -2,7 +2,7 @@
 
 import { count, end, moment, share, size } from './kinds';
 import { latency } from './latency';
-import { inShort, map } from './map';
+import { withShorthand, map } from './map';
 
 const IN_FLIGHT_MAX = 10_000_000;
 
@@ -13,42 +13,42 @@ export const network = map(
     latency: latency('Message delay: a constant or a distribution.', {
       default: '1ms',
       inCourse: 1,
-      becomes: 'delay',
+      field: 'delay',
     }),
-    loss: inShort(
+    loss: withShorthand(
       share('Probability that a message is lost.'),
       'probability',
       map(
         'Message loss, optionally limited to a time window.',
         { probability: share('Probability that a message is lost.') },
         {
-          from: moment('Start of the window.', { default: '0s', becomes: 'firstTick' }),
-          to: end('End of the window, inclusive.', { becomes: 'lastTick' }),
+          from: moment('Start of the window.', { default: '0s', field: 'firstTick' }),
+          to: end('End of the window, inclusive.', { field: 'lastTick' }),
         },
-        { without: '0%' },
+        { implicitDefault: '0%' },
       ),
     ),
-    duplicate: share('Probability that a message is duplicated.', { without: '0%' }),
+    duplicate: share('Probability that a message is duplicated.', { implicitDefault: '0%' }),
     reorder: share('Probability that a message is delayed twice, so that later ones overtake it.', {
-      without: '0%',
+      implicitDefault: '0%',
     }),
     linkCapacity: count('Maximum messages in flight per link; the excess is dropped.', {
       min: 1,
       max: IN_FLIGHT_MAX,
-      without: 'no limit',
+      implicitDefault: 'no limit',
     }),
     maxMessageSize: size(
       'Larger messages are dropped. Those that carry a value are fragmented instead, and are lost if any fragment is.',
       {
         max: 1_000_000,
-        usually: '3983B',
-        becomes: 'maxMessageBytes',
+        builderDefault: '3983B',
+        field: 'maxMessageBytes',
       },
     ),
     maxInFlight: count('Maximum messages in flight in total; the excess is dropped.', {
       min: 1,
       max: IN_FLIGHT_MAX,
-      usually: 30_000,
+      builderDefault: 30_000,
     }),
   },
 );

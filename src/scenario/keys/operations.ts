@@ -2,10 +2,10 @@
 
 import { KEY_BYTES_MAX } from '../../node/store/record';
 import { OPERATIONS } from '../../node/store/store-messages';
-import { shown } from '../input-error';
-import { isWithoutValue, NO_LIFETIME } from '../require-operations';
+import { quoteInput } from '../input-error';
+import { isWithoutValue, TTL_NOT_APPLICABLE } from '../require-operations';
 import { REPLICAS_MAX } from '../require-store';
-import { MadeNames } from '../yaml/made-names';
+import { UniqueIds } from '../yaml/made-names';
 import { count, duration, moment, node, text, word } from './kinds';
 import { list, map } from './map';
 
@@ -26,34 +26,37 @@ export const operation = map(
       'Value to store, at most 1 MB. For `read` and `delete`, the expected value, which is only logged.',
       { default: '' },
     ),
-    coordinator: node('Node that receives the request.', { without: 'a random live node' }),
+    coordinator: node('Node that receives the request.', { implicitDefault: 'a random live node' }),
     quorum: count('Quorum for this operation, at most `n`.', {
       min: 1,
       max: REPLICAS_MAX,
-      without: '`r` or `w`',
+      implicitDefault: '`r` or `w`',
     }),
-    ttl: duration('Time to live of the value.', { without: 'no expiry', becomes: 'ttlTicks' }),
-    id: text('Unique id.', { usually: 'derived from the other keys' }),
+    ttl: duration('Time to live of the value.', {
+      implicitDefault: 'no expiry',
+      field: 'ttlTicks',
+    }),
+    id: text('Unique id.', { builderDefault: 'derived from the other keys' }),
     announce: lines,
   },
 );
 
-const all = list('Scripted operations, in addition to those of `clients`.', operation);
+const operationList = list('Scripted operations, in addition to those of `clients`.', operation);
 
-export const operations: typeof all = {
-  ...all,
+export const operations: typeof operationList = {
+  ...operationList,
   build: (found, setting, path) => {
     const { values } = setting;
-    const ids = new MadeNames();
+    const ids = new UniqueIds();
     return found.map((each, i) => {
       const place = [...path, i];
-      const id = each.id ?? ids.make(`${each.operation} ${each.key} at ${each.at.text}`);
-      if (each.id !== undefined && !ids.take(id)) {
-        values.report([...place, 'id'], `two operations have the id ${shown(id)}`);
+      const id = each.id ?? ids.generate(`${each.operation} ${each.key} at ${each.at.text}`);
+      if (each.id !== undefined && !ids.reserve(id)) {
+        values.report([...place, 'id'], `two operations have the id ${quoteInput(id)}`);
       }
       values.name(place, id);
       if (each.ttl !== undefined && isWithoutValue(each.operation)) {
-        values.report([...place, 'ttl'], NO_LIFETIME, [...place, 'operation']);
+        values.report([...place, 'ttl'], TTL_NOT_APPLICABLE, [...place, 'operation']);
       }
       return operation.build({ ...each, id }, setting, place);
     });
@@ -65,14 +68,14 @@ const announcement = map(
   { at: moment('Time to print the lines.'), lines },
   {},
 );
-const announced = list('Lines to print during the run.', announcement);
+const announcementList = list('Lines to print during the run.', announcement);
 
-export const announcements: typeof announced = {
-  ...announced,
+export const announcements: typeof announcementList = {
+  ...announcementList,
   build: (found, setting, path) => {
     for (const [i, each] of found.entries()) {
       setting.values.name([...path, i], each.lines.join('\n'));
     }
-    return announced.build(found, setting, path);
+    return announcementList.build(found, setting, path);
   },
 };

@@ -2,7 +2,7 @@
 
 import { COURSE_STORE, REPLICAS_MAX } from '../require-store';
 import { defaultReplicas } from '../ring';
-import { made } from '../yaml/given';
+import { mapDefined } from '../yaml/given';
 import { count, duration, flag, size, word } from './kinds';
 import { map } from './map';
 
@@ -17,11 +17,11 @@ const hints = map(
     window: duration(
       'Downtime after which a replica gets no new hints. Hints expire with `tombstoneGrace`.',
       // In course ticks: twice the time that the course allows for stabilization.
-      { default: '10s', inCourse: 100, becomes: 'windowTicks' },
+      { default: '10s', inCourse: 100, field: 'windowTicks' },
     ),
     countTowardW: flag('Count hints toward `w`. Unsafe; see anomaly S11.', { default: false }),
   },
-  { without: 'none' },
+  { implicitDefault: 'none' },
 );
 
 const antiEntropy = map(
@@ -37,101 +37,101 @@ const antiEntropy = map(
       default: '1s',
       // In course ticks: the time to remove a failed node (TREMOVE).
       inCourse: 20,
-      becomes: 'everyTicks',
+      field: 'everyTicks',
     }),
   },
-  { without: 'none' },
+  { implicitDefault: 'none' },
 );
 
 const settings = map(
   'Enables the key-value store. Without it, nodes run only membership.',
   {},
   {
-    n: count('Replicas per key.', { ...REPLICAS, usually: 3, becomes: 'replicas' }),
+    n: count('Replicas per key.', { ...REPLICAS, builderDefault: 3, field: 'replicas' }),
     r: count('Read quorum, at most `n`.', {
       ...REPLICAS,
-      usually: 2,
-      becomes: 'readQuorum',
+      builderDefault: 2,
+      field: 'readQuorum',
     }),
     w: count('Write quorum, at most `n`.', {
       ...REPLICAS,
-      usually: 2,
-      becomes: 'writeQuorum',
+      builderDefault: 2,
+      field: 'writeQuorum',
     }),
     timeout: duration('Coordinator timeout for an operation.', {
       default: '500ms',
       inCourse: COURSE_STORE.operationTimeoutTicks,
-      becomes: 'operationTimeoutTicks',
+      field: 'operationTimeoutTicks',
     }),
     offerRetry: duration('Retry interval for unacknowledged copies and hints.', {
       default: '200ms',
       inCourse: COURSE_STORE.offerRetryTicks,
-      becomes: 'offerRetryTicks',
+      field: 'offerRetryTicks',
     }),
     quorum: word(
       "`strict` counts only a key's replicas and requires `r + w > n`. `sloppy` lets the next node on the ring hold a hint for a replica that is down (needs `hints`).",
       ['strict', 'sloppy'],
-      { without: 'replicas only, any `r` and `w`' },
+      { implicitDefault: 'replicas only, any `r` and `w`' },
     ),
     startsSmall: flag(
       'Cap `r` and `w` at the number of owners, so that a cluster can grow from one node.',
-      { without: false },
+      { implicitDefault: false },
     ),
     readRepair: word(
       'Update stale replicas after a read (`async`) or before it returns (`blocking`).',
       ['none', 'async', 'blocking'],
-      { without: 'none' },
+      { implicitDefault: 'none' },
     ),
     readFrom: word(
       'Replicas that a read contacts first. With `quorum`, the rest are contacted only if needed.',
       ['all', 'quorum'],
-      { without: 'all' },
+      { implicitDefault: 'all' },
     ),
     hints,
     antiEntropy,
     clock: word(
       'Clock for version timestamps. With a hybrid logical clock, a write is newer than any version that its coordinator has seen.',
       ['wall', 'hybrid'],
-      { without: 'wall' },
+      { implicitDefault: 'wall' },
     ),
     maxClockOffset: duration(
       'Replicas reject versions further ahead of their clock than this, which contains the effect of a bad clock.',
-      { without: 'no limit', becomes: 'maxClockOffsetTicks' },
+      { implicitDefault: 'no limit', field: 'maxClockOffsetTicks' },
     ),
     clockGuard: flag(
       'A node stops timestamping writes and expiring keys while its clock differs from most owners by more than `maxClockOffset`.',
-      { without: false },
+      { implicitDefault: false },
     ),
     ties: word(
       'Tie-breaker for equal timestamps. `actor` is the same on all nodes; `arrival` is unsafe (anomaly S05).',
       ['actor', 'arrival'],
-      { without: 'actor' },
+      { implicitDefault: 'actor' },
     ),
     tombstoneGrace: duration(
       'Minimum age, counted from the write, at which tombstones and expired values are purged. Purging also waits until every replica has seen them.',
-      { without: 'never purge', becomes: 'graceTicks' },
+      { implicitDefault: 'never purge', field: 'graceTicks' },
     ),
     maxMemory: {
       ...size(
         "Estimated size of a node's records above which writes fail with `out of memory`. `serve` derives its default from the heap limit.",
-        { max: MEMORY_BYTES_MAX, without: 'no limit', becomes: 'maxMemoryBytes' },
+        { max: MEMORY_BYTES_MAX, implicitDefault: 'no limit', field: 'maxMemoryBytes' },
       ),
       // The default validator stops at 31 bits.
       form: { type: 'Size', shape: `whole(1, ${MEMORY_BYTES_MAX})` },
     },
     forgetUnheard: flag(
       'Purge tombstones without waiting for every replica. Unsafe; see anomaly S08.',
-      { without: false },
+      { implicitDefault: false },
     ),
     dedupe: flag('Apply a retried request only once. `false` is unsafe; see anomaly S15.', {
-      without: true,
+      implicitDefault: true,
     }),
     rebalance: flag(
       'Copy keys to their new replicas when the ring changes. `false` is unsafe; see anomaly S23.',
-      { without: true },
+      { implicitDefault: true },
     ),
   },
-  { becomes: 'store' },
+  { field: 'store' },
 );
 
 export const replication: typeof settings = {
@@ -144,7 +144,7 @@ export const replication: typeof settings = {
       ringPreset === undefined ? ' by default' : ` with ring preset ${ringPreset}`;
     const reason = `because n is ${replicas}${others.n === undefined ? defaultSource : ''}`;
     const quorum = (found: typeof r) =>
-      made(found, (each) => values.count(each, replicas, reason)) ?? Math.min(2, replicas);
+      mapDefined(found, (each) => values.count(each, replicas, reason)) ?? Math.min(2, replicas);
     return { ...built, replicas, readQuorum: quorum(r), writeQuorum: quorum(w) };
   },
 };

@@ -2,13 +2,13 @@
 
 import { TOKENS_MAX } from '../../node/ring/ring-settings';
 import { RING_PRESETS } from '../ring';
-import type { Setting } from '../yaml/setting';
+import type { BuildContext } from '../yaml/setting';
 import { count, onOff, word } from './kinds';
-import { inShort, map } from './map';
+import { withShorthand, map } from './map';
 
 const POLICIES = ['operator', 'auto'] as const;
 
-const settings = inShort(
+const settings = withShorthand(
   word('Ownership policy.', POLICIES),
   'policy',
   map(
@@ -18,43 +18,43 @@ const settings = inShort(
       preset: word(
         'Defaults for the other keys. `dstore` is a naive ring: `murmur3`, one token per node, policy `operator`, and n, r and w of 1.',
         RING_PRESETS,
-        { without: 'course' },
+        { implicitDefault: 'course' },
       ),
       policy: word(
         "`operator`: the initial nodes own the ring, up or down, until `addOwner` or `removeOwner`. `auto`: the members in each node's view own it, so quorums may not intersect.",
         POLICIES,
-        { usually: 'operator (auto with `tick: course`)' },
+        { builderDefault: 'operator (auto with `tick: course`)' },
       ),
       hash: word(
         'Hash for keys and nodes: 512 slots (`course`) or 32-bit MurmurHash3.',
         ['course', 'murmur3'],
-        { usually: 'course' },
+        { builderDefault: 'course' },
       ),
       tokens: count('Tokens per node; must be 1 with the `course` hash.', {
         min: 1,
         max: TOKENS_MAX,
-        usually: '150 with murmur3, 1 with course',
+        builderDefault: '150 with murmur3, 1 with course',
       }),
       ties: word(
         'Order of owners with the same token: lowest address first, or first seen (`arrival`, unsafe).',
         ['address', 'arrival'],
-        { usually: 'address' },
+        { builderDefault: 'address' },
       ),
       pending: word(
         'Handling of pending replicas while ranges move: ignore them (`none`), add them and enlarge the quorum (`inflate`), or count each old and new pair as one replica (`slot`).',
         ['none', 'inflate', 'slot'],
-        { usually: 'none' },
+        { builderDefault: 'none' },
       ),
       streamFrom: word(
         'Source that a new replica streams from: any replica, or the one it replaces.',
         ['any', 'replaced'],
-        { usually: 'any' },
+        { builderDefault: 'any' },
       ),
       epochCheck: onOff('Replicas reject requests made under a different ring version.', {
-        usually: 'off',
+        builderDefault: 'off',
       }),
     },
-    { usually: 'operator (auto with `tick: course`)' },
+    { builderDefault: 'operator (auto with `tick: course`)' },
   ),
 );
 
@@ -63,11 +63,11 @@ export const ring: typeof settings = {
   build: (found, setting, path) => {
     const built = settings.build(found, setting, path);
     // The dstore preset sets its own policy.
-    return setting.ringPreset === 'dstore' ? built : { ...usual(setting), ...built };
+    return setting.ringPreset === 'dstore' ? built : { ...defaultPolicy(setting), ...built };
   },
-  byDefault: usual,
+  byDefault: defaultPolicy,
 };
 
-function usual({ values }: Setting): object {
+function defaultPolicy({ values }: BuildContext): object {
   return { policy: values.tickMicros === undefined ? 'auto' : 'operator' };
 }

@@ -1,18 +1,18 @@
 /** Shared parsing, error messages and JSON Schema annotations for scalar values. */
 
 import * as z from 'zod';
-import { shown } from '../input-error';
+import { quoteInput } from '../input-error';
 import { isLeaf, type Leaf, type Path } from '../yaml/tree';
-import { type About, type Kind, unlessGiven, type Written } from './kind';
+import { type KeyOptions, type ValueKind, documentedDefault, type ScalarValue } from './kind';
 
-export interface Single<Read, Built> extends Pick<Kind<Read, Built>, 'build' | 'write'> {
+export interface ScalarKind<Read, Built> extends Pick<ValueKind<Read, Built>, 'build' | 'write'> {
   readonly type: string;
   readonly shape: string;
   /** Describes the valid values; follows "expected" in error messages. */
   readonly allowed: string;
   readonly unit?: string;
   readonly range?: string;
-  readonly json: Meta;
+  readonly json: JsonSchemaKeywords;
   /** Returns undefined for invalid text. */
   readonly read: (leaf: Leaf) => Read | undefined;
   /** Placeholder for an invalid value, so that validation can continue. Numbers use NaN. */
@@ -21,11 +21,11 @@ export interface Single<Read, Built> extends Pick<Kind<Read, Built>, 'build' | '
   /** Explains why text that is nearly valid was rejected, such as a missing unit. */
   readonly rule?: (text: string) => string | undefined;
   /** Overrides the usual way to get the default, which is to parse the `default` option. */
-  readonly byDefault?: Kind<Read, Built>['byDefault'];
+  readonly byDefault?: ValueKind<Read, Built>['byDefault'];
 }
 
 /** JSON Schema keywords for a scalar. */
-interface Meta {
+interface JsonSchemaKeywords {
   readonly type?: string | string[];
   readonly enum?: readonly (string | boolean)[];
   readonly pattern?: string;
@@ -33,19 +33,19 @@ interface Meta {
   readonly maximum?: number;
 }
 
-export function single<Read, Built>(
-  is: string,
-  about: About,
-  kind: Single<Read, Built>,
-): Kind<Read, Built> {
+export function scalarKind<Read, Built>(
+  description: string,
+  about: KeyOptions,
+  kind: ScalarKind<Read, Built>,
+): ValueKind<Read, Built> {
   const { build, write, type, shape, read } = kind;
   const byDefault: typeof kind.byDefault = (setting, path) => {
     if (about.default === undefined) return undefined;
     return build(read(leafOf(about.default, path))!, setting, path);
   };
-  const schema = schemaOf(is, about, kind);
+  const schema = schemaOf(description, about, kind);
   return {
-    is,
+    description,
     about,
     form: { type, shape },
     schema,
@@ -55,7 +55,11 @@ export function single<Read, Built>(
   };
 }
 
-function schemaOf<Read, Built>(is: string, about: About, kind: Single<Read, Built>) {
+function schemaOf<Read, Built>(
+  description: string,
+  about: KeyOptions,
+  kind: ScalarKind<Read, Built>,
+) {
   const { allowed, read, unknown, hint, rule, unit = '', range, json } = kind;
   const scalar = z.custom<Leaf>(isLeaf, {
     error: ({ input }) => `${input === undefined ? 'is missing: ' : ''}expected ${allowed}`,
@@ -69,12 +73,16 @@ function schemaOf<Read, Built>(is: string, about: About, kind: Single<Read, Buil
       const meant = hint?.(found());
       const better = meant === undefined ? `expected ${allowed}` : `did you mean ${meant}?`;
       const why = broken ?? better;
-      context.addIssue({ code: 'custom', message: `cannot be ${shown(found())}: ${why}` });
+      context.addIssue({ code: 'custom', message: `cannot be ${quoteInput(found())}: ${why}` });
       return z.NEVER;
     })
     .meta({
       ...json,
-      ...description(is, about, `${allowed.charAt(0).toUpperCase()}${allowed.slice(1)}.`),
+      ...keyAnnotations(
+        description,
+        about,
+        `${allowed.charAt(0).toUpperCase()}${allowed.slice(1)}.`,
+      ),
       ...(unit === '' ? {} : { 'x-unit': unit }),
       ...(range === undefined ? {} : { 'x-range': range }),
       ...literalDefault(about, kind),
@@ -82,12 +90,12 @@ function schemaOf<Read, Built>(is: string, about: About, kind: Single<Read, Buil
 }
 
 /** Returns a key's JSON Schema `description`, plus the `x-` keywords for the reference page. */
-export function description(is: string, about: About, allowed?: string): object {
-  const given = unlessGiven(about);
-  const sentences = [is, allowed, given === undefined ? undefined : `Default: ${given}.`];
+export function keyAnnotations(description: string, about: KeyOptions, allowed?: string): object {
+  const given = documentedDefault(about);
+  const sentences = [description, allowed, given === undefined ? undefined : `Default: ${given}.`];
   return {
     description: sentences.filter((each) => each !== undefined).join(' '),
-    'x-is': is,
+    'x-is': description,
     ...(given === undefined ? {} : { 'x-default': String(given) }),
   };
 }
@@ -96,12 +104,15 @@ export function description(is: string, about: About, allowed?: string): object 
 export const LITERAL_DEFAULT = 'x-literal-default';
 
 /** Annotates a default that is a valid literal, not prose, so that editors can insert it. */
-function literalDefault<Read, Built>(about: About, { read, json }: Single<Read, Built>): object {
-  const given = unlessGiven(about);
+function literalDefault<Read, Built>(
+  about: KeyOptions,
+  { read, json }: ScalarKind<Read, Built>,
+): object {
+  const given = documentedDefault(about);
   if (given === undefined || Array.isArray(json.type) !== (typeof given === 'number')) return {};
   return read(leafOf(given, [])) === undefined ? {} : { [LITERAL_DEFAULT]: given };
 }
 
-function leafOf(value: Written, path: Path): Leaf {
+function leafOf(value: ScalarValue, path: Path): Leaf {
   return Object.assign(() => String(value), { path });
 }

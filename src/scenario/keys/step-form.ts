@@ -1,29 +1,29 @@
 /** Helpers that declare the file syntax of a fault action. */
 
 import * as z from 'zod';
-import { described, map as schemaOf } from '../yaml/fields';
-import type { Form, Key, Kind } from './kind';
-import { type Keys, keysOf, map, schemasOf } from './map';
-import { ONE_TARGET, SHORT, TARGETS } from './target';
+import { withDescription, map as schemaOf } from '../yaml/fields';
+import type { ValueForm, MapKey, ValueKind } from './kind';
+import { type KeyKinds, keysOf, map, schemasOf } from './map';
+import { ONE_TARGET, TARGET_SHORTHANDS, TARGET_KEYS } from './target';
 
 /**
  * A fault action. In a `Scenario`, its subject (usually the target nodes) is stored under the
  * action's name, with its options as sibling fields.
  */
-export interface Fault extends Needs {
-  readonly is: string;
-  readonly struck: Kind;
-  readonly more: readonly Key[];
+export interface FaultSyntax extends FaultRequirements {
+  readonly description: string;
+  readonly subject: ValueKind;
+  readonly options: readonly MapKey[];
   /** Structure of the action in a file. */
-  readonly form: Form;
+  readonly form: ValueForm;
   readonly schema: z.ZodType;
   /**
    * The key that holds the subject. Absent if the subject's own keys are mixed with the options.
    */
-  readonly under?: string;
+  readonly subjectKey?: string;
 }
 
-interface Needs {
+interface FaultRequirements {
   /** The action has no effect unless at least one of these keys is given. */
   readonly changes?: readonly string[];
   /** If set, the action needs an `at` trigger, and this text explains what the time means. */
@@ -31,47 +31,72 @@ interface Needs {
 }
 
 /** An action on nodes, written as a target shorthand or as a map of target keys and options. */
-export function onNodes(struck: Kind, more: Keys = {}, needs: Needs = {}): Fault {
-  const { is } = struck;
-  const full = schemaOf({}, { ...TARGETS, ...schemasOf(more) }, [ONE_TARGET]);
-  const keys = keysOf(more, false);
-  const form: Form = { keys, short: 'TargetWords', among: 'TargetMap' };
+export function nodeFault(
+  subject: ValueKind,
+  options: KeyKinds = {},
+  needs: FaultRequirements = {},
+): FaultSyntax {
+  const { description } = subject;
+  const full = schemaOf({}, { ...TARGET_KEYS, ...schemasOf(options) }, [ONE_TARGET]);
+  const keys = keysOf(options, false);
+  const form: ValueForm = { keys, shorthandType: 'TargetWords', baseType: 'TargetMap' };
   return {
-    is,
-    struck,
-    more: keys,
+    description,
+    subject,
+    options: keys,
     form,
-    schema: described(z.union([...SHORT, full]), is),
+    schema: withDescription(z.union([...TARGET_SHORTHANDS, full]), description),
     ...needs,
   };
 }
 
 /** An action whose subject is under a single key of its map. */
-export function onKey(is: string, under: string, struck: Kind, more: Keys): Fault {
-  const { form, schema } = map(is, { [under]: struck }, more);
-  return { is, struck, under, more: keysOf(more, false), form, schema };
+export function keyedFault(
+  description: string,
+  subjectKey: string,
+  subject: ValueKind,
+  options: KeyKinds,
+): FaultSyntax {
+  const { form, schema } = map(description, { [subjectKey]: subject }, options);
+  return { description, subject, subjectKey, options: keysOf(options, false), form, schema };
 }
 
 /** Like `keyedFault`, but the subject alone is also accepted as a shorthand. */
-export function onOne(is: string, under: string, struck: Kind, more: Keys): Fault {
-  const full = onKey(is, under, struck, more);
-  const short = 'type' in struck.form ? struck.form.type : '';
-  const schema = described(z.union([struck.schema, full.schema]), is);
-  return { ...full, form: { ...full.form, short }, schema };
+export function keyedFaultWithShorthand(
+  description: string,
+  subjectKey: string,
+  subject: ValueKind,
+  options: KeyKinds,
+): FaultSyntax {
+  const full = keyedFault(description, subjectKey, subject, options);
+  const shorthandType = 'type' in subject.form ? subject.form.type : '';
+  const schema = withDescription(z.union([subject.schema, full.schema]), description);
+  return { ...full, form: { ...full.form, shorthandType }, schema };
 }
 
 /** An action whose subject is a set of changed settings. */
-export function settings(is: string, changed: Keys, more: Keys): Fault {
-  const { form, schema } = map(is, {}, { ...more, ...changed });
+export function settingsFault(
+  description: string,
+  changed: KeyKinds,
+  options: KeyKinds,
+): FaultSyntax {
+  const { form, schema } = map(description, {}, { ...options, ...changed });
   const changes = Object.keys(changed);
-  return { is, struck: map(is, {}, changed), more: keysOf(more, false), form, schema, changes };
+  return {
+    description,
+    subject: map(description, {}, changed),
+    options: keysOf(options, false),
+    form,
+    schema,
+    changes,
+  };
 }
 
 /** An action without options. */
-export function only<Read>(
-  struck: Kind<Read>,
-  needs: Needs = {},
-): Fault & { readonly schema: z.ZodType<Read> } {
-  const { is, form, schema } = struck;
-  return { is, struck, more: [], form, schema, ...needs };
+export function simpleFault<Read>(
+  subject: ValueKind<Read>,
+  needs: FaultRequirements = {},
+): FaultSyntax & { readonly schema: z.ZodType<Read> } {
+  const { description, form, schema } = subject;
+  return { description, subject, options: [], form, schema, ...needs };
 }

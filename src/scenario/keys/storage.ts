@@ -2,8 +2,8 @@
 
 import { LOG_DEFAULTS } from '../../node/storage/storage-options';
 import type { Path } from '../yaml/tree';
-import { given } from '../yaml/given';
-import { type Setting, STORE_HINT, STORE_PATH } from '../yaml/setting';
+import { omitUndefined } from '../yaml/given';
+import { type BuildContext, STORE_HINT, STORE_PATH } from '../yaml/setting';
 import { count, duration, flag, word } from './kinds';
 import { map } from './map';
 
@@ -22,34 +22,34 @@ const settings = map(
     fsync: word(
       'Sync the WAL before each acknowledgment (`always`) or by group commit (`batch`). With `never`, a power failure loses acknowledged writes.',
       ['always', 'batch', 'never'],
-      { usually: fsync },
+      { builderDefault: fsync },
     ),
     batchTime: duration('With `fsync: batch`: maximum wait before a sync.', {
-      usually: BATCH_TIME,
-      becomes: 'batchTicks',
+      builderDefault: BATCH_TIME,
+      field: 'batchTicks',
     }),
     batchRecords: count('With `fsync: batch`: number of changes that triggers a sync.', {
       min: 1,
       max: 100_000,
-      usually: batchRecords,
+      builderDefault: batchRecords,
     }),
     checksum: flag('Verify checksums during WAL replay.', {
-      usually: checksum,
+      builderDefault: checksum,
     }),
     snapshotEvery: count(
       'Changes between snapshots; raised to half the record count if that is larger.',
       {
         min: 1,
         max: 10_000_000,
-        usually: snapshotEvery,
+        builderDefault: snapshotEvery,
       },
     ),
     renameBeforeTruncate: flag(
       'Install the snapshot before truncating the WAL. With `false`, a crash in between loses data.',
-      { usually: renameBeforeTruncate },
+      { builderDefault: renameBeforeTruncate },
     ),
   },
-  { without: '{ kind: memory }' },
+  { implicitDefault: '{ kind: memory }' },
 );
 
 export const storage: typeof settings = {
@@ -59,29 +59,37 @@ export const storage: typeof settings = {
     if (!hasStore) {
       values.report(path, `needs a store: ${STORE_HINT}`, STORE_PATH);
     }
-    refuseMisplaced(found, setting, path);
+    rejectInapplicableKeys(found, setting, path);
     const built = settings.build(found, setting, path);
     // Under `tick: course`, ticks have no length, so `cluster()` supplies the batch time.
-    const isUsual = found.fsync === 'batch' && found.batchTime === undefined;
-    if (!isUsual || values.tickMicros === undefined) return built;
+    const usesDefaultBatchTime = found.fsync === 'batch' && found.batchTime === undefined;
+    if (!usesDefaultBatchTime || values.tickMicros === undefined) return built;
     return { ...built, batchTicks: values.defaultTicks([...path, 'batchTime'], BATCH_TIME) };
   },
   write: (built, inWords) => {
-    const { batchTime, batchRecords: records, ...others } = settings.write(built, inWords) as Found;
+    const {
+      batchTime,
+      batchRecords: records,
+      ...others
+    } = settings.write(built, inWords) as ParsedStorage;
     return others.fsync === 'batch' ? { ...others, batchTime, batchRecords: records } : others;
   },
 };
 
-type Found = Parameters<typeof settings.build>[0];
+type ParsedStorage = Parameters<typeof settings.build>[0];
 
 /** Rejects WAL keys with `kind: memory`, and batch keys without `fsync: batch`. */
-function refuseMisplaced({ kind, ...others }: Found, { values }: Setting, path: Path): void {
+function rejectInapplicableKeys(
+  { kind, ...others }: ParsedStorage,
+  { values }: BuildContext,
+  path: Path,
+): void {
   const { batchTime, batchRecords: records, fsync: synced } = others;
   const [misplaced, home, basis] =
     kind === 'memory'
       ? [others, 'kind: log', 'kind']
       : [synced === 'batch' ? {} : { batchTime, batchRecords: records }, 'fsync: batch', 'fsync'];
-  for (const name of Object.keys(given(misplaced))) {
+  for (const name of Object.keys(omitUndefined(misplaced))) {
     values.report([...path, name], `applies only with \`${home}\``, [...path, basis]);
   }
 }

@@ -7,19 +7,19 @@ import { NODES_MAX } from '../cluster';
 import { REPLICAS_MAX } from '../require-store';
 import { REPLICA_RANKS, type Target } from '../target';
 import type { Path } from '../yaml/tree';
-import { described, list, map, type OneOf } from '../yaml/fields';
-import { made } from '../yaml/given';
-import { type Setting, STORE_HINT, STORE_PATH } from '../yaml/setting';
-import type { Placed, Values } from '../yaml/values';
-import type { About, Kind } from './kind';
+import { withDescription, list, map, type ExclusiveKeys } from '../yaml/fields';
+import { mapDefined } from '../yaml/given';
+import { type BuildContext, STORE_HINT, STORE_PATH } from '../yaml/setting';
+import type { Located, ValueResolver } from '../yaml/values';
+import type { KeyOptions, ValueKind } from './kind';
 import { count, flag, node, nodeOr, text, word } from './kinds';
 import { list as listOf } from './map';
 
 const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);
 
 /** The mutually exclusive selector keys. */
-const BY = {
-  nodes: described(nodes, 'Specific nodes: `n3` or `[n1, n2]`.'),
+const SELECTORS = {
+  nodes: withDescription(nodes, 'Specific nodes: `n3` or `[n1, n2]`.'),
   random: count('Number of random live nodes.', { min: 1, max: NODES_MAX }).schema,
   replica: word('A live replica of the key `of`, by rank.', REPLICA_RANKS).schema,
   replicas: count('Number of random replicas of the key `of`.', { min: 1, max: REPLICAS_MAX })
@@ -27,7 +27,7 @@ const BY = {
   noReplicaOf: text('The lowest node that is not a replica of this key.').schema,
   coordinatorOf: text('The coordinator of the latest operation on this key.').schema,
   introducers: flag('The introducers.').schema,
-  slots: described(
+  slots: withDescription(
     list(count('A slot of the ring.', { max: RING_SIZE - 1 }).schema).length(2, {
       error: 'needs two slots: [from, to]',
     }),
@@ -39,36 +39,46 @@ const BY = {
   ]).schema,
 };
 
-export const TARGETS = { ...BY, of: text('The key for `replica` or `replicas`.').schema };
+export const TARGET_KEYS = {
+  ...SELECTORS,
+  of: text('The key for `replica` or `replicas`.').schema,
+};
 
-export const ONE_TARGET: OneOf = { what: 'target', keys: Object.keys(BY), atLeast: 1 };
+export const ONE_TARGET: ExclusiveKeys = {
+  what: 'target',
+  keys: Object.keys(SELECTORS),
+  atLeast: 1,
+};
 
 /** Target shorthands: `n3`, `random`, `introducers`, `[n1, n2]`. */
-export const SHORT = [
+export const TARGET_SHORTHANDS = [
   nodeOr('A node, a random node, or the introducers.', ['random', 'introducers']).schema,
   list(node('A node.').schema),
 ] as const;
 
-const schema = z.union([...SHORT, map({}, TARGETS, [ONE_TARGET])]);
+const schema = z.union([...TARGET_SHORTHANDS, map({}, TARGET_KEYS, [ONE_TARGET])]);
 
-type Named = z.output<typeof schema>;
+type ParsedTarget = z.output<typeof schema>;
 
 /** A target that may include clients. */
-export function target(is: string, about: About = {}): Kind<Named, Target> {
+export function target(
+  description: string,
+  about: KeyOptions = {},
+): ValueKind<ParsedTarget, Target> {
   return {
-    is,
+    description,
     about,
     form: { type: 'TargetWords', shape: 'target' },
-    schema: described(schema, is, about.without),
-    build: targetOf,
+    schema: withDescription(schema, description, about.implicitDefault),
+    build: buildTarget,
     byDefault: () => undefined,
     write: (built) => ('nodes' in built ? { nodes: built.nodes.map(nodeName) } : built),
   };
 }
 
 /** A target that excludes clients. */
-export function nodeTarget(is: string): Kind<Named, Target> {
-  const hosts = target(is);
+export function nodeTarget(description: string): ValueKind<ParsedTarget, Target> {
+  const hosts = target(description);
   return {
     ...hosts,
     build: (found, setting, path) => hosts.build(found, { ...setting, clients: [] }, path),
@@ -76,29 +86,32 @@ export function nodeTarget(is: string): Kind<Named, Target> {
 }
 
 /** Two or more disjoint groups of nodes. */
-export function groups(is: string): Kind<readonly Named[], readonly Target[]> {
-  const all = listOf(is, target('Nodes of a group.'));
+export function groups(description: string): ValueKind<readonly ParsedTarget[], readonly Target[]> {
+  const all = listOf(description, target('Nodes of a group.'));
   return {
     ...all,
-    schema: described(list(schema).min(2, { error: 'needs at least two groups' }), is),
+    schema: withDescription(
+      list(schema).min(2, { error: 'needs at least two groups' }),
+      description,
+    ),
     build: (found, setting, path) => {
-      refuseOverlap(found.map(namedIn), setting);
+      rejectOverlap(found.map(listedNodes), setting);
       return all.build(found, setting, path);
     },
   };
 }
 
 /** Returns the nodes that a target lists explicitly. */
-function namedIn(document: Named): readonly Placed<Address>[] {
+function listedNodes(document: ParsedTarget): readonly Located<Address>[] {
   if (Array.isArray(document)) return document;
-  if (!('path' in document)) return made(document.nodes, namedIn) ?? [];
+  if (!('path' in document)) return mapDefined(document.nodes, listedNodes) ?? [];
   const { path, value } = document;
   return typeof value === 'number' ? [{ path, value }] : [];
 }
 
-function targetOf(document: Named, setting: Setting, path: Path): Target {
+function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path): Target {
   const { values, nodes } = setting;
-  const named = namedIn(document).map((each) => values.host(each, setting));
+  const named = listedNodes(document).map((each) => values.host(each, setting));
   if (Array.isArray(document)) return { nodes: named };
   if ('path' in document) {
     if (document.value === 'random') return { random: 1 };
@@ -120,7 +133,12 @@ function targetOf(document: Named, setting: Setting, path: Path): Target {
 }
 
 /** Returns the value of `of`, which must be given exactly when the target selects replicas. */
-function keyOf(of: string | undefined, isNeeded: boolean, values: Values, path: Path): string {
+function keyOf(
+  of: string | undefined,
+  isNeeded: boolean,
+  values: ValueResolver,
+  path: Path,
+): string {
   if (isNeeded && of === undefined)
     values.report(path, 'needs `of`, the key whose replicas to select');
   if (!isNeeded && of !== undefined) {
@@ -130,15 +148,18 @@ function keyOf(of: string | undefined, isNeeded: boolean, values: Values, path: 
 }
 
 /** Selectors that find nodes by a stored key, and so need a store. */
-const BY_KEY = ['replica', 'replicas', 'noReplicaOf', 'coordinatorOf'];
+const KEY_SELECTORS = ['replica', 'replicas', 'noReplicaOf', 'coordinatorOf'];
 
-function requireStore(document: object, { values, hasStore }: Setting, path: Path): void {
-  const name = BY_KEY.find((each) => each in document);
+function requireStore(document: object, { values, hasStore }: BuildContext, path: Path): void {
+  const name = KEY_SELECTORS.find((each) => each in document);
   if (name === undefined || hasStore) return;
   values.report([...path, name], `needs a store: ${STORE_HINT}`, STORE_PATH);
 }
 
-function refuseOverlap(groups: readonly (readonly Placed<Address>[])[], { values }: Setting): void {
+function rejectOverlap(
+  groups: readonly (readonly Located<Address>[])[],
+  { values }: BuildContext,
+): void {
   const taken = new Map<Address, { readonly group: number; readonly path: Path }>();
   for (const [group, named] of groups.entries()) {
     for (const { path, value } of named) {

@@ -1,9 +1,9 @@
 /** Builds a `Scenario` from a file that has passed the schema, sampling its ranges. */
 
-import type { GivenOptions, Protocols } from '../../node/membership/protocols';
+import type { MembershipInput, Protocols } from '../../node/membership/protocols';
 import { clientsOf } from '../clients';
 import { cluster, type ClusterOptions } from '../cluster';
-import { idleMoves } from '../moves';
+import { findRejectedOwnerChanges } from '../moves';
 import { cluster as clusterKeys } from '../keys/cluster';
 import { disk as diskKeys } from '../keys/disk';
 import { buildMembership } from '../keys/membership';
@@ -12,10 +12,10 @@ import { workload as workloadKeys } from '../keys/workload';
 import type { Scenario } from '../scenario';
 import { buildFaults } from './steps';
 import { buildExpectations } from './expectations';
-import { given, made } from './given';
+import { omitUndefined, mapDefined } from './given';
 import type { ScenarioDocument } from './schema';
-import type { Setting } from './setting';
-import type { Values } from './values';
+import type { BuildContext } from './setting';
+import type { ValueResolver } from './values';
 
 /**
  * @param name the scenario's name if the file has none
@@ -25,15 +25,21 @@ import type { Values } from './values';
 export function buildScenario(
   document: ScenarioDocument,
   name: string,
-  values: Values,
+  values: ValueResolver,
   protocols: Protocols,
 ): Scenario | undefined {
-  const { cluster: asked, disk = {}, network = {}, expect = [], expectFailure = [] } = document;
-  const { nodes: howMany, membership, ...others } = asked;
+  const {
+    cluster: clusterSection,
+    disk = {},
+    network = {},
+    expect = [],
+    expectFailure = [],
+  } = document;
+  const { nodes: nodeCount, membership, ...others } = clusterSection;
   const { ring, replication } = others;
   const durationTicks = values.ticks(document.duration);
-  const nodes = values.count(howMany);
-  const nodesOnly: Setting = {
+  const nodes = values.count(nodeCount);
+  const nodesOnly: BuildContext = {
     values,
     nodes,
     clients: [],
@@ -45,32 +51,39 @@ export function buildScenario(
     name: document.name ?? name,
     nodes,
     durationTicks,
-    membership: buildMembership(membership, values, nodes, protocols) as GivenOptions,
+    membership: buildMembership(membership, values, nodes, protocols) as MembershipInput,
     ...clusterKeys.build(others, nodesOnly, ['cluster']),
   };
-  const workload = made(document.workload, (found) => {
+  const workload = mapDefined(document.workload, (found) => {
     return workloadKeys.build(found, nodesOnly, ['workload']);
   });
-  const ofClients = workload === undefined || 'course' in workload ? undefined : workload.clients;
-  const clients = clientsOf(options.coordinator ?? 'node', ofClients);
-  const setting: Setting = { ...nodesOnly, clients, operations: operationsOf(workload) };
+  const clientOptions =
+    workload === undefined || 'course' in workload ? undefined : workload.clients;
+  const clients = clientsOf(options.coordinator ?? 'node', clientOptions);
+  const setting: BuildContext = {
+    ...nodesOnly,
+    clients,
+    operations: scriptedOperationIds(workload),
+  };
   const more: Partial<ClusterOptions> = {
     network: networkKeys.build(network, setting, ['network']),
     disk: diskKeys.build(disk, setting, ['disk']),
     faults: buildFaults(document.faults ?? [], setting),
     ...buildExpectations({ expect, expectFailure }, setting),
-    ...given({ tickMicros: values.tickMicros, workload }),
+    ...omitUndefined({ tickMicros: values.tickMicros, workload }),
   };
   if (values.problems.length > 0) return undefined;
   const scenario = cluster({ ...options, ...more });
-  for (const { index, action, problem } of idleMoves(scenario)) {
-    values.doubt(['faults', index, action], problem);
+  for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
+    values.warn(['faults', index, action], problem);
   }
   return scenario;
 }
 
 /** Returns the ids of the scripted operations, or undefined if they depend on the seed. */
-function operationsOf(workload: ClusterOptions['workload']): ReadonlySet<string> | undefined {
+function scriptedOperationIds(
+  workload: ClusterOptions['workload'],
+): ReadonlySet<string> | undefined {
   if (workload === undefined) return new Set();
   return 'course' in workload ? undefined : new Set(workload.operations.map(({ id }) => id));
 }

@@ -2,21 +2,21 @@
 
 import { Composer, CST, isAlias, isScalar, isSeq, Lexer, LineCounter, Parser } from 'yaml';
 import type { Document, ParsedNode, Scalar, YAMLMap } from 'yaml';
-import { Openings, syntaxProblem } from './syntax';
+import { BracketTracker, syntaxProblem } from './syntax';
 import type { Leaf, Path, Problem, Tree } from './tree';
 
 export { isLeaf, type Path, type Problem, type Tree } from './tree';
 
 /** These limits bound parsing time, since aliases can expand exponentially. */
 const DEPTH_MAX = 64;
-export const WORDS_MAX = 250_000;
+export const TOKENS_MAX = 250_000;
 export const VALUES_MAX = 125_000;
 /** Token types that do not count toward the limit. `scalar` is only a marker before the text. */
-const NO_WORDS: readonly (string | null)[] = ['space', 'newline', 'comment', 'scalar'];
+const UNCOUNTED_TOKENS: readonly (string | null)[] = ['space', 'newline', 'comment', 'scalar'];
 /** Maximum number of path segments shown in an alias error. */
-const DEPTH_TOLD = 8;
+const PATH_SEGMENTS_SHOWN = 8;
 
-interface Place {
+interface Offsets {
   readonly key: number | undefined;
   readonly value: number;
 }
@@ -26,8 +26,8 @@ export class YamlDocument {
   readonly problems: Problem[] = [];
   readonly tree: Tree;
   private readonly lines = new LineCounter();
-  private readonly places = new Map<string, Place>();
-  private readonly openings = new Openings();
+  private readonly offsets = new Map<string, Offsets>();
+  private readonly openings = new BracketTracker();
   private readonly anchors = new Map<string, ParsedNode>();
   private values = 0;
 
@@ -48,7 +48,7 @@ export class YamlDocument {
   }
 
   private offsetOf(path: Path, ofKey: boolean): number {
-    const place = this.places.get(JSON.stringify(path));
+    const place = this.offsets.get(JSON.stringify(path));
     if (place === undefined) return path.length === 0 ? 0 : this.offsetOf(path.slice(0, -1), false);
     return (ofKey ? place.key : undefined) ?? place.value;
   }
@@ -60,7 +60,7 @@ export class YamlDocument {
     // The failsafe schema keeps all scalars as strings. `walkMap` finds duplicate keys faster than
     // the composer.
     const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false });
-    const [document, another] = withoutStacks(() => [
+    const [document, another] = withoutStackTraces(() => [
       ...composer.compose(tokens, true, text.length),
     ]);
     if (document === undefined) return undefined;
@@ -82,15 +82,15 @@ export class YamlDocument {
     const parser = new Parser(this.lines.addNewLine);
     const tokens = [];
     this.lines.addNewLine(0);
-    let words = 0;
+    let tokenCount = 0;
     for (const lexeme of new Lexer().lex(text)) {
       this.openings.add(lexeme, parser.offset);
       tokens.push(...parser.next(lexeme));
-      if (!NO_WORDS.includes(CST.tokenType(lexeme))) words++;
-      const isRich = words > WORDS_MAX;
-      if (!isRich && parser.stack.length <= DEPTH_MAX) continue;
-      const problem = isRich
-        ? `too large: more than ${WORDS_MAX} YAML tokens`
+      if (!UNCOUNTED_TOKENS.includes(CST.tokenType(lexeme))) tokenCount++;
+      const isTooLarge = tokenCount > TOKENS_MAX;
+      if (!isTooLarge && parser.stack.length <= DEPTH_MAX) continue;
+      const problem = isTooLarge
+        ? `too large: more than ${TOKENS_MAX} YAML tokens`
         : 'lists and maps are nested too deeply';
       this.problems.push({ path: [], offset: parser.offset, text: problem });
       return undefined;
@@ -106,26 +106,26 @@ export class YamlDocument {
       if (target !== undefined && path.length <= DEPTH_MAX) return this.walk(target, path);
       const problem =
         target === undefined ? 'no such anchor' : 'alias is circular or nested too deeply';
-      this.refuse(path.slice(0, DEPTH_TOLD), node.range[0], problem);
+      this.report(path.slice(0, PATH_SEGMENTS_SHOWN), node.range[0], problem);
       return undefined;
     }
     if (++this.values > VALUES_MAX) {
       // Report only the first value over the limit.
       const problem = `too large: more than ${VALUES_MAX} values`;
-      if (this.values === VALUES_MAX + 1) this.refuse([], node.range[0], problem);
+      if (this.values === VALUES_MAX + 1) this.report([], node.range[0], problem);
       return undefined;
     }
     const name = JSON.stringify(path);
-    const own = this.places.get(name);
-    this.places.set(name, { key: own?.key, value: node.range[0] });
-    this.remember(node);
+    const own = this.offsets.get(name);
+    this.offsets.set(name, { key: own?.key, value: node.range[0] });
+    this.recordAnchor(node);
     if (isScalar(node)) return leafOf(node, path);
     if (isSeq(node)) return node.items.map((item, i) => this.walk(item, [...path, i]));
     return this.walkMap(node, path);
   }
 
   /** Records an anchor. An alias refers to the last preceding anchor with its name. */
-  private remember(node: ParsedNode): void {
+  private recordAnchor(node: ParsedNode): void {
     const { anchor, range } = node as ParsedNode & { readonly anchor?: string };
     if (anchor === undefined) return;
     const known = this.anchors.get(anchor);
@@ -138,28 +138,28 @@ export class YamlDocument {
     for (const { key, value } of node.items) {
       const offset = key.range[0];
       if (!isScalar(key)) {
-        this.refuse(path, offset, 'a key must be a string');
+        this.report(path, offset, 'a key must be a string');
         continue;
       }
       const name = textOf(key);
       const inside = [...path, name];
       if (name in fields) {
-        this.refuse(inside, offset, 'duplicate key');
+        this.report(inside, offset, 'duplicate key');
         continue;
       }
-      this.places.set(JSON.stringify(inside), { key: offset, value: offset });
+      this.offsets.set(JSON.stringify(inside), { key: offset, value: offset });
       fields[name] = this.walk(value, inside);
     }
     return fields;
   }
 
-  private refuse(path: Path, offset: number, text: string): void {
+  private report(path: Path, offset: number, text: string): void {
     this.problems.push({ path, offset, text });
   }
 }
 
 /** Disables stack traces during a call, because malformed input can create one error per token. */
-function withoutStacks<T>(work: () => T): T {
+function withoutStackTraces<T>(work: () => T): T {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 0;
   try {

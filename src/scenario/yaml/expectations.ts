@@ -3,11 +3,11 @@
 import * as z from 'zod';
 import { type Expectation, needsStore } from '../expectation';
 import { CHECKS } from '../keys/checks';
-import type { InWords } from '../keys/kind';
+import type { TickFormatter } from '../keys/kind';
 import { word } from '../keys/kinds';
 import type { Path } from './tree';
 import { map } from './fields';
-import { type Setting, STORE_HINT, STORE_PATH } from './setting';
+import { type BuildContext, STORE_HINT, STORE_PATH } from './setting';
 
 type CheckName = Expectation['check'];
 /** A map from a check's name to its parameters. */
@@ -25,7 +25,7 @@ export const expectationSchema = z.union([
 
 export type ExpectationDocument = CheckName | Parameters;
 
-interface Placed {
+interface LocatedCheck {
   readonly path: Path;
   readonly check: CheckName;
   readonly parameters: object;
@@ -37,25 +37,28 @@ type Lists<T> = Readonly<Record<ListName, readonly T[]>>;
 /** Builds both lists of checks, rejecting duplicates within and across them. */
 export function buildExpectations(
   documents: Lists<ExpectationDocument>,
-  setting: Setting,
+  setting: BuildContext,
 ): Lists<Expectation> {
-  const expect = placed(documents, 'expect');
-  const expectFailure = placed(documents, 'expectFailure');
-  refuseTwins([...expect, ...expectFailure], setting);
-  const build = (each: Placed) => buildExpectation(each, setting);
+  const expect = locateChecks(documents, 'expect');
+  const expectFailure = locateChecks(documents, 'expectFailure');
+  rejectDuplicates([...expect, ...expectFailure], setting);
+  const build = (each: LocatedCheck) => buildExpectation(each, setting);
   return { expect: expect.map(build), expectFailure: expectFailure.map(build) };
 }
 
 /** Writes a check as its bare name, or as a map if it has parameters. */
-export function writeExpectation({ check, ...built }: Expectation, inWords: InWords): unknown {
+export function writeExpectation(
+  { check, ...built }: Expectation,
+  inWords: TickFormatter,
+): unknown {
   const parameters = CHECKS[check].write(built, inWords) as object;
   return Object.keys(parameters).length === 0 ? check : { [check]: parameters };
 }
 
-function placed(documents: Lists<ExpectationDocument>, name: ListName): Placed[] {
+function locateChecks(documents: Lists<ExpectationDocument>, name: ListName): LocatedCheck[] {
   return documents[name].map((document, i) => {
-    const said: Parameters = typeof document === 'string' ? { [document]: {} } : document;
-    const [check, parameters = {}] = Object.entries(said)[0]!;
+    const content: Parameters = typeof document === 'string' ? { [document]: {} } : document;
+    const [check, parameters = {}] = Object.entries(content)[0]!;
     return { path: [name, i], check: check as CheckName, parameters };
   });
 }
@@ -63,28 +66,31 @@ function placed(documents: Lists<ExpectationDocument>, name: ListName): Placed[]
 /**
  * Fields of parsed values that do not affect a check's meaning, ignored when finding duplicates.
  */
-const NOT_SAID = ['path', 'text', 'min', 'max', 'after'];
+const IGNORED_FIELDS = ['path', 'text', 'min', 'max', 'after'];
 
-function refuseTwins(all: readonly Placed[], { values }: Setting): void {
+function rejectDuplicates(all: readonly LocatedCheck[], { values }: BuildContext): void {
   const seen = new Map<string, Path>();
   for (const { path, check, parameters } of all) {
-    const said = JSON.stringify([check, parameters], (key, value: unknown) =>
-      NOT_SAID.includes(key) ? undefined : value,
+    const content = JSON.stringify([check, parameters], (key, value: unknown) =>
+      IGNORED_FIELDS.includes(key) ? undefined : value,
     );
-    const twin = seen.get(said);
+    const twin = seen.get(content);
     if (twin !== undefined)
       values.report(path, `${check} is listed twice with the same parameters`, twin);
-    seen.set(said, twin ?? path);
+    seen.set(content, twin ?? path);
   }
 }
 
-function buildExpectation({ path, check, parameters }: Placed, setting: Setting): Expectation {
+function buildExpectation(
+  { path, check, parameters }: LocatedCheck,
+  setting: BuildContext,
+): Expectation {
   const { values, hasStore } = setting;
   values.name(path, check);
   if (needsStore(check) && !hasStore) {
     values.report(path, `${check} needs a store: ${STORE_HINT}`, STORE_PATH);
   }
-  const lacking = lackingIn(check, parameters);
+  const lacking = describeMissing(check, parameters);
   if (lacking !== '') values.report(path, `${check} needs ${lacking}`);
   const built = CHECKS[check].build(parameters, setting, [...path, check]);
   return { check, ...built } as Expectation;
@@ -94,11 +100,11 @@ function buildExpectation({ path, check, parameters }: Placed, setting: Setting)
  * Describes a check's missing parameters, or returns ''. The schema cannot catch these when the
  * check is a bare name.
  */
-function lackingIn(check: CheckName, parameters: object): string {
-  const { required, needsSome } = CHECKS[check];
+function describeMissing(check: CheckName, parameters: object): string {
+  const { required, requiresOneOf } = CHECKS[check];
   const isLacking = (key: string) => !(key in parameters);
   if (required.some(isLacking)) return quoted(required).join(' and ');
-  return needsSome.every(isLacking) ? quoted(needsSome).join(' or ') : '';
+  return requiresOneOf.every(isLacking) ? quoted(requiresOneOf).join(' or ') : '';
 }
 
 function quoted(keys: readonly string[]): string[] {

@@ -3,8 +3,8 @@
 import * as z from 'zod';
 // Imported directly: using `z.core` would pull all of zod's locales into the browser bundle.
 import { _check as checkThat } from 'zod/v4/core';
-import { description, LITERAL_DEFAULT } from '../keys/single';
-import { shortened, shown } from '../input-error';
+import { keyAnnotations, LITERAL_DEFAULT } from '../keys/single';
+import { truncateInput, quoteInput } from '../input-error';
 import { nearestWord } from '../nearest-word';
 import { isLeaf, type Tree } from './tree';
 
@@ -13,7 +13,7 @@ export { LITERAL_DEFAULT };
 type Default = string | number | boolean;
 
 /** A group of mutually exclusive keys. */
-export interface OneOf {
+export interface ExclusiveKeys {
   /** The noun that error messages use for these keys, such as `action`. */
   readonly what: string;
   readonly keys: readonly string[];
@@ -27,7 +27,11 @@ type Fields = Readonly<Record<string, z.ZodType>>;
 type Optional<F extends Fields> = { [K in keyof F]: z.ZodOptional<F[K]> };
 
 /** Returns the error message for an unknown key of a map. */
-type Unknown = (key: string, given: Readonly<Record<string, Tree>>, known: string[]) => string;
+type UnknownKeyFormatter = (
+  key: string,
+  given: Readonly<Record<string, Tree>>,
+  known: string[],
+) => string;
 
 /**
  * A strict map with required keys, optional keys and groups of mutually exclusive keys.
@@ -36,8 +40,9 @@ type Unknown = (key: string, given: Readonly<Record<string, Tree>>, known: strin
 export function map<R extends Fields, O extends Fields>(
   required: R,
   optional: O,
-  groups: readonly OneOf[] = [],
-  unknown: Unknown = (key, input, known) => unknownKey(key, known, missing(input, groups)),
+  groups: readonly ExclusiveKeys[] = [],
+  unknown: UnknownKeyFormatter = (key, input, known) =>
+    describeUnknownKey(key, known, findMissingGroup(input, groups)),
 ) {
   const may = Object.entries(optional).map(([key, field]) => [key, field.optional()]);
   const shape = { ...required, ...(Object.fromEntries(may) as Optional<O>) };
@@ -57,7 +62,7 @@ export function map<R extends Fields, O extends Fields>(
   // Runs even if other checks have failed, so that all problems are reported at once.
   const check = checkThat<object | undefined>(
     ({ value, issues }) => {
-      if (value === undefined || issues.some(isNoMap)) return;
+      if (value === undefined || issues.some(isNotMapIssue)) return;
       const hasUnknown = issues.some(
         ({ code, path }) => code === UNKNOWN && (path ?? []).length === 0,
       );
@@ -82,12 +87,15 @@ export function map<R extends Fields, O extends Fields>(
 }
 
 /** True if the issue says that the value is not a map at all. */
-function isNoMap({ code, path = [] }: z.core.$ZodRawIssue): boolean {
+function isNotMapIssue({ code, path = [] }: z.core.$ZodRawIssue): boolean {
   return code === 'invalid_type' && path.length === 0;
 }
 
 /** Returns the last required group that has no key in the map. */
-function missing(input: object, groups: readonly OneOf[]): OneOf | undefined {
+function findMissingGroup(
+  input: object,
+  groups: readonly ExclusiveKeys[],
+): ExclusiveKeys | undefined {
   const given = Object.keys(input);
   return groups.findLast(
     ({ keys, atLeast }) => atLeast === 1 && !keys.some((k) => given.includes(k)),
@@ -95,16 +103,20 @@ function missing(input: object, groups: readonly OneOf[]): OneOf | undefined {
 }
 
 /** @param group the group that the key was probably meant to belong to */
-export function unknownKey(key: string, known: readonly string[], group?: OneOf): string {
+export function describeUnknownKey(
+  key: string,
+  known: readonly string[],
+  group?: ExclusiveKeys,
+): string {
   const { what, keys } = group ?? { what: 'key', keys: known };
   const meant = nearestWord(key, keys) ?? nearestWord(key, known);
   const hint =
     meant === undefined ? `expected one of ${keys.join(', ')}` : `did you mean ${meant}?`;
-  return `unknown ${what} ${shown(key)}, ${hint}`;
+  return `unknown ${what} ${quoteInput(key)}, ${hint}`;
 }
 
 /** Expresses the groups as JSON Schema constraints, for editors. */
-function exclusive(groups: readonly OneOf[]): Record<string, unknown> {
+function exclusive(groups: readonly ExclusiveKeys[]): Record<string, unknown> {
   const rules = groups.map(({ keys, atLeast }) => {
     const each = keys.map((key) => ({ required: [key] }));
     return { oneOf: atLeast === 1 ? each : [...each, { not: { anyOf: each } }] };
@@ -115,14 +127,18 @@ function exclusive(groups: readonly OneOf[]): Record<string, unknown> {
 export function list<S extends z.ZodType>(item: S) {
   return z.array(item, {
     error: ({ input }) =>
-      isLeaf(input) ? `expected a list, such as [${shortened(input())}]` : 'expected a list',
+      isLeaf(input) ? `expected a list, such as [${truncateInput(input())}]` : 'expected a list',
   });
 }
 
 /** Attaches a description and a documented default to a schema. */
-export function described<S extends z.ZodType>(schema: S, is: string, given?: Default): S {
+export function withDescription<S extends z.ZodType>(
+  schema: S,
+  description: string,
+  given?: Default,
+): S {
   return schema.meta({
     ...schema.meta(),
-    ...description(is, given === undefined ? {} : { default: given }),
+    ...keyAnnotations(description, given === undefined ? {} : { default: given }),
   });
 }

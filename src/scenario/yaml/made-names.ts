@@ -1,21 +1,21 @@
 /** Tracks the explicit ids of steps or operations, and generates unique ids for the rest. */
-export class MadeNames {
+export class UniqueIds {
   private readonly taken = new Set<string>();
   /** The next suffix to try for each name, which avoids quadratic time when many share a name. */
   private readonly copies = new Map<string, number>();
 
   /** Reserves a name. Returns false if it was already taken. */
-  take(name: string): boolean {
+  reserve(name: string): boolean {
     const isFree = !this.taken.has(name);
     this.taken.add(name);
     return isFree;
   }
 
   /** Reserves and returns a unique variant of a name: `crash at 5s`, then `crash at 5s (2)`. */
-  make(name: string): string {
+  generate(name: string): string {
     let copy = this.copies.get(name) ?? 1;
     const nth = () => (copy === 1 ? name : `${name} (${copy})`);
-    while (!this.take(nth())) copy++;
+    while (!this.reserve(nth())) copy++;
     const made = nth();
     this.copies.set(name, copy + 1);
     return made;

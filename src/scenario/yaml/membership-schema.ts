@@ -3,17 +3,17 @@
 import * as z from 'zod';
 import type { Parameter } from '../../node/membership/parameters';
 import type { Protocols } from '../../node/membership/protocols';
-import { fileWord } from '../membership';
+import { fileKeyOf } from '../membership';
 import { count, decimal, duration, flag, node, word } from '../keys/kinds';
-import { described, list, map } from './fields';
+import { withDescription, list, map } from './fields';
 
 /** The declarations of one file key, from every protocol that has it. */
-type Uses = readonly { readonly protocol: string; readonly parameter: Parameter }[];
+type ParameterUses = readonly { readonly protocol: string; readonly parameter: Parameter }[];
 
 export function membershipSchema(protocols: Protocols) {
   const names = [...protocols.keys()];
   const presets = [...protocols.values()].flatMap((each) => Object.keys(each.presets ?? {}));
-  const fields = Array.from(usesByWord(protocols), ([name, uses]) => [name, fieldOf(uses)]);
+  const fields = Array.from(usesByKey(protocols), ([name, uses]) => [name, fieldOf(uses)]);
   return z.union([
     word('Protocol name.', names).schema,
     map(
@@ -25,7 +25,7 @@ export function membershipSchema(protocols: Protocols) {
           presets,
           { default: 'serf' },
         ).schema,
-        introducers: described(
+        introducers: withDescription(
           list(node('A seed node.').schema).min(1, {
             error: 'needs at least one node',
           }),
@@ -38,46 +38,46 @@ export function membershipSchema(protocols: Protocols) {
   ]);
 }
 
-function usesByWord(protocols: Protocols): ReadonlyMap<string, Uses> {
+function usesByKey(protocols: Protocols): ReadonlyMap<string, ParameterUses> {
   const found = new Map<string, { protocol: string; parameter: Parameter }[]>();
   for (const [protocol, { parameters }] of protocols) {
     for (const [name, parameter] of Object.entries<Parameter>(parameters)) {
-      const uses = found.get(fileWord(name)) ?? [];
-      found.set(fileWord(name), uses);
+      const uses = found.get(fileKeyOf(name)) ?? [];
+      found.set(fileKeyOf(name), uses);
       uses.push({ protocol, parameter });
     }
   }
   return found;
 }
 
-function fieldOf(uses: Uses): z.ZodType {
+function fieldOf(uses: ParameterUses): z.ZodType {
   const { parameter } = uses[0]!;
-  const is = isWhat(uses);
+  const description = describeParameter(uses);
   const limits = { ...defaultOf(uses), ...limitsOf(uses) };
   switch (parameter.kind) {
     case 'time':
-      return duration(is, limits).schema;
+      return duration(description, limits).schema;
     case 'count':
-      return count(is, limits).schema;
+      return count(description, limits).schema;
     case 'number':
-      return decimal(is, limits).schema;
+      return decimal(description, limits).schema;
     case 'flag':
-      return flag(is, limits).schema;
+      return flag(description, limits).schema;
     case 'word':
-      return word(is, parameter.words, limits).schema;
+      return word(description, parameter.words, limits).schema;
   }
 }
 
 /** Joins the protocols' descriptions of a key, merging identical ones. */
-function isWhat(uses: Uses): string {
-  const sayings = new Set(uses.map(({ parameter }) => parameter.what));
-  return Array.from(sayings, (what) => {
+function describeParameter(uses: ParameterUses): string {
+  const descriptions = new Set(uses.map(({ parameter }) => parameter.what));
+  return Array.from(descriptions, (what) => {
     const who = uses.filter(({ parameter }) => parameter.what === what);
     return `${who.map(({ protocol }) => protocol).join(', ')}: ${what}`;
   }).join(' ');
 }
 
-function defaultOf(uses: Uses) {
+function defaultOf(uses: ParameterUses) {
   const all = new Set(uses.map(({ parameter }) => parameter.default));
   if (all.size === 1) return { default: uses[0]!.parameter.default };
   const each = uses.map(({ protocol, parameter }) => `${String(parameter.default)} (${protocol})`);
@@ -85,7 +85,7 @@ function defaultOf(uses: Uses) {
 }
 
 /** Returns the widest limits among the protocols. Each protocol's own limits are checked later. */
-function limitsOf(uses: Uses): { min?: number; max?: number } {
+function limitsOf(uses: ParameterUses): { min?: number; max?: number } {
   const [first] = uses;
   if (first === undefined || !('min' in first.parameter)) return {};
   const all = uses.map(({ parameter }) => parameter as { min: number; max?: number });

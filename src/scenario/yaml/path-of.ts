@@ -5,7 +5,7 @@ import type { Path } from './tree';
  * Parses a path such as `cluster.membership` or `faults[0].at`.
  * @throws InputError if the text is not a path
  */
-export function pathOf(text: string): Path {
+export function parsePath(text: string): Path {
   if (!/^[a-z]+(?:\.[a-z]+|\[[0-9]{1,6}\])*$/i.test(text)) {
     const example = 'expected a key path such as cluster.membership.fail or faults[0].at';
     throw new InputError('--vary', `cannot be ${JSON.stringify(text)}: ${example}`);

@@ -1,9 +1,9 @@
 import type { InputError } from '../input-error';
-import { fileWord } from '../membership';
+import { fileKeyOf } from '../membership';
 import type { Path, Problem } from './tree';
 
 /** The file path of each top-level field that validation errors can name. */
-const PARTS: Readonly<Record<string, Path>> = {
+const SECTION_PATHS: Readonly<Record<string, Path>> = {
   network: ['network'],
   disk: ['disk'],
   workload: ['workload'],
@@ -14,7 +14,7 @@ const PARTS: Readonly<Record<string, Path>> = {
   store: ['cluster', 'replication'],
   nodeOrder: ['cluster', 'order'],
 };
-const OF_THE_CLUSTER = [
+const CLUSTER_FIELDS = [
   'preset',
   'nodes',
   'start',
@@ -27,7 +27,7 @@ const OF_THE_CLUSTER = [
 ];
 
 /** File keys that differ from their `Scenario` field by more than the `Ticks` suffix. */
-const WORDS: Readonly<Record<string, string>> = {
+const FILE_KEYS: Readonly<Record<string, string>> = {
   replicas: 'n',
   readQuorum: 'r',
   writeQuorum: 'w',
@@ -39,13 +39,15 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** Maps an error about a field of a `Scenario` to the corresponding key of a scenario file. */
-export function problemInFile({ location, problem, message }: InputError): Problem {
+export function toFileProblem({ location, problem, message }: InputError): Problem {
   const [root, ...inner] = location.path;
   const section = String(root);
   const path =
-    PARTS[section] ?? (OF_THE_CLUSTER.includes(section) ? ['cluster', section] : undefined);
+    SECTION_PATHS[section] ?? (CLUSTER_FIELDS.includes(section) ? ['cluster', section] : undefined);
   if (path === undefined) return { path: [], text: message };
-  const keys = inner.map((key) => (typeof key === 'number' ? key : (WORDS[key] ?? fileWord(key))));
+  const keys = inner.map((key) =>
+    typeof key === 'number' ? key : (FILE_KEYS[key] ?? fileKeyOf(key)),
+  );
   const { detail } = location;
   return { path: [...path, ...keys], text: detail === '' ? problem : `${detail}: ${problem}` };
 }

@@ -4,7 +4,7 @@ import type * as z from 'zod';
 import type { Path, Problem } from './tree';
 
 type Issue = z.core.$ZodIssue;
-type MapMend = Pick<Problem, 'lacks' | 'spare'>;
+type RecoveryHint = Pick<Problem, 'lacks' | 'spare'>;
 
 /**
  * For a union, reports only the issues of the alternative whose form (scalar, list or map) matches.
@@ -16,7 +16,8 @@ export function problemsOf(issues: readonly Issue[], base: Path = []): Problem[]
       const texts = issue.message.split('\n');
       return issue.keys.map((key, i) => ({ path: [...path, key], isOfKey: true, text: texts[i]! }));
     }
-    if (issue.code !== 'invalid_union') return [{ path, text: issue.message, ...mendOf(issue) }];
+    if (issue.code !== 'invalid_union')
+      return [{ path, text: issue.message, ...recoveryHintOf(issue) }];
     const form = issue.errors.find((each) => !each.some(isWrongForm));
     if (form !== undefined) return problemsOf(form, path);
     const wanted = issue.errors.flatMap((each) => each.filter(isWrongForm));
@@ -28,8 +29,8 @@ export function problemsOf(issues: readonly Issue[], base: Path = []): Problem[]
 }
 
 /** Returns the key that error recovery should add or remove, if the issue names one. */
-function mendOf(issue: Issue): MapMend {
-  return issue.code === 'custom' ? ((issue.params?.['mend'] ?? {}) as MapMend) : {};
+function recoveryHintOf(issue: Issue): RecoveryHint {
+  return issue.code === 'custom' ? ((issue.params?.['mend'] ?? {}) as RecoveryHint) : {};
 }
 
 /** True if the issue says that the value has the wrong form (scalar, list or map). */

@@ -52,7 +52,7 @@ const SIZE = new RegExp(`^(${NUMBER}) ?(${[...SIZES.keys()].join('|')})$`);
 const SHARE = new RegExp(`^(${NUMBER}) ?%$`);
 
 /** Parses `15s`, `1.5ms` or `7 ticks`. Returns undefined for invalid text. */
-export function timeOf(text: string): Time | undefined {
+export function parseTime(text: string): Time | undefined {
   const [, number, unit] = TIME.exec(text) ?? [];
   return number === undefined ? undefined : inUnit(number, unit!);
 }
@@ -61,7 +61,7 @@ export function timeOf(text: string): Time | undefined {
  * Parses `50/s`, `1/20ms` or `3/1000 ticks`. Returns undefined if invalid or if either part is
  * zero.
  */
-export function rateOf(text: string): Rate | undefined {
+export function parseRate(text: string): Rate | undefined {
   const [, count, number = '1', unit] = RATE.exec(text) ?? [];
   if (count === undefined) return undefined;
   const per = inUnit(number, unit!);
@@ -70,7 +70,7 @@ export function rateOf(text: string): Rate | undefined {
 }
 
 /** Parses a size such as `4KiB` into bytes. Returns undefined for invalid text. */
-export function bytesOf(text: string): number | undefined {
+export function parseSize(text: string): number | undefined {
   const [, number, unit] = SIZE.exec(text) ?? [];
   if (number === undefined) return undefined;
   const { factor, shift } = SIZES.get(unit!)!;
@@ -78,19 +78,19 @@ export function bytesOf(text: string): number | undefined {
 }
 
 /** Parses `1.5%` as 0.015. Returns undefined for invalid text. */
-export function shareOf(text: string): number | undefined {
+export function parsePercentage(text: string): number | undefined {
   const [, number] = SHARE.exec(text) ?? [];
   return number === undefined ? undefined : shifted(number, -2);
 }
 
 /** Formats a fraction as a percentage that parses back to exactly the same number. */
-export function shareText(share: number): string {
+export function formatPercentage(share: number): string {
   const plain = `${shifted(String(share), 2)}%`;
-  return shareOf(plain) === share ? plain : `${shiftedText(String(share), 2)}%`;
+  return parsePercentage(plain) === share ? plain : `${shiftedText(String(share), 2)}%`;
 }
 
 /** Formats ticks in the largest unit that gives an integer. */
-export function timeText(ticks: number, tickMicros: number | undefined): string {
+export function formatDurationLiteral(ticks: number, tickMicros: number | undefined): string {
   const micros = ticks * (tickMicros ?? NaN);
   // Fall back to ticks if they have no length or the product is inexact.
   if (!Number.isSafeInteger(micros)) return `${ticks} tick${ticks === 1 ? '' : 's'}`;

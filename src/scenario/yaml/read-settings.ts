@@ -1,6 +1,6 @@
 /** Reads the `cluster` section of a real node's config file, on top of the production preset. */
 
-import { type GivenOptions, PROTOCOLS } from '../../node/membership/protocols';
+import { type MembershipInput, PROTOCOLS } from '../../node/membership/protocols';
 import type { StoreOptions } from '../../node/store/store';
 import type { ClusterOptions } from '../cluster';
 import { InputError } from '../input-error';
@@ -20,10 +20,10 @@ import { requireStorage, storageOptions } from '../storage';
 import { findRemainingProblems } from './mend';
 import { treeOf } from './plain-tree';
 import { merged } from './preset';
-import { problemInFile } from './problem-in-file';
+import { toFileProblem } from './problem-in-file';
 import { problemsOf } from './problems';
 import type { Problem, Tree } from './tree';
-import { LEAST, Values } from './values';
+import { LEAST, ValueResolver } from './values';
 
 export type ClusterSettings = Pick<
   Scenario['cluster'],
@@ -60,7 +60,7 @@ type ConfigDocument = Parameters<typeof configFile.build>[0];
 /** The result of building a config file, before the remaining defaults are applied. */
 interface BuiltConfig {
   readonly cluster: Pick<ClusterOptions, 'storage' | 'ring'> & {
-    readonly membership: GivenOptions;
+    readonly membership: MembershipInput;
     readonly store: Partial<StoreOptions> &
       Pick<StoreOptions, 'replicas' | 'readQuorum' | 'writeQuorum'>;
   };
@@ -88,12 +88,12 @@ export function readClusterSettings(
     return ranges.length > 0 ? { problems: ranges } : { settings };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    return { problems: [problemInFile(error)] };
+    return { problems: [toFileProblem(error)] };
   }
 }
 
-function buildConfig(document: ConfigDocument): { config: BuiltConfig; values: Values } {
-  const values = new Values(TICK_MICROS, LEAST);
+function buildConfig(document: ConfigDocument): { config: BuiltConfig; values: ValueResolver } {
+  const values = new ValueResolver(TICK_MICROS, LEAST);
   const context = {
     values,
     nodes: NODES_MAX,

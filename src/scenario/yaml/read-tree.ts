@@ -1,9 +1,9 @@
 /** Validates a parsed scenario file and turns it into a function from seed to `Scenario`. */
 
-import { isOfEachTime, rangesBetween, withNumbers } from '../field-ranges';
+import { isPerOccurrence, rangesBetween, withNumbers } from '../field-ranges';
 import type { FaultStep } from '../fault-plan';
 import type { Protocols } from '../../node/membership/protocols';
-import { requireSense } from '../cluster';
+import { validateScenario } from '../cluster';
 import { InputError, InputErrors } from '../input-error';
 import { nearestWord } from '../nearest-word';
 import type { Scenario } from '../scenario';
@@ -11,17 +11,24 @@ import { buildScenario } from './build';
 import type { Problem, Tree } from './tree';
 import { findRemainingProblems } from './mend';
 import { withPreset } from './preset';
-import { problemInFile } from './problem-in-file';
+import { toFileProblem } from './problem-in-file';
 import { problemsOf } from './problems';
 import { type ScenarioDocument, scenarioSchemaWith } from './schema';
-import { type Chooser, type Draw, drawnBy, LEAST, MOST, Values } from './values';
+import {
+  type Sampler,
+  type SampledValue,
+  seededSampler,
+  LEAST,
+  MOST,
+  ValueResolver,
+} from './values';
 
 /** Maximum number of problems to print; the rest are only counted. */
-const TOLD_MAX = 50;
+const PROBLEMS_SHOWN_MAX = 50;
 /** Default tick length. */
 const TICK_MICROS = 1000;
 
-export interface Source {
+export interface TreeSource {
   readonly tree: Tree;
   /** Problems found while producing the tree. */
   readonly problems: readonly Problem[];
@@ -35,90 +42,94 @@ export interface Source {
   readonly linesOf: (problems: readonly Problem[]) => readonly string[];
 }
 
-export interface ReadTree {
+export interface ScenarioTemplate {
   /**
    * Builds the scenario for a seed, which samples the ranges.
    * @throws InputErrors if the sampled values conflict
    */
   readonly scenarioFor: (seed: string) => Scenario;
   /** Returns the values that a seed samples once for the whole run. */
-  readonly drawnFor: (seed: string) => readonly Draw[];
+  readonly drawnFor: (seed: string) => readonly SampledValue[];
   /** Settings that are valid but probably unintended. */
-  readonly doubts: readonly Problem[];
+  readonly warnings: readonly Problem[];
 }
 
 /** @throws InputErrors listing every problem, formatted by the source */
-export function readTree(written: Source): ReadTree {
+export function readTree(written: TreeSource): ScenarioTemplate {
   const source = { ...written, tree: withPreset(written.tree) };
   const schema = scenarioSchemaWith(source.protocols);
   const read = schema.safeParse(source.tree);
   const issues = read.error?.issues ?? [];
-  const problems = withoutConsequences([...source.problems, ...problemsOf(issues)]);
+  const problems = dropExplainedProblems([...source.problems, ...problemsOf(issues)]);
   if (!read.success || problems.length > 0) {
     const remaining = findRemainingProblems(source.tree, problems, schema, (document) =>
       valueProblemsOf(document, source.protocols),
     );
-    throw refusal(source, [...problems, ...remaining]);
+    throw toInputErrors(source, [...problems, ...remaining]);
   }
   const document = read.data;
   // Validate both extremes, since every sampled value lies between them.
-  const least = built(source, document, LEAST);
-  const most = built(source, document, MOST);
+  const least = buildOrThrow(source, document, LEAST);
+  const most = buildOrThrow(source, document, MOST);
   const ends = [least.scenario.faults, most.scenario.faults] as const;
   const withRanges = (scenario: Scenario) => {
-    const faults = scenario.faults.map((step, i) => drawnAnew(step, ends[0][i]!, ends[1][i]!));
+    const faults = scenario.faults.map((step, i) =>
+      withOccurrenceRanges(step, ends[0][i]!, ends[1][i]!),
+    );
     if (faults.every((step, i) => step === scenario.faults[i])) return scenario;
     const ranged = { ...scenario, faults };
-    requireSense(ranged);
+    validateScenario(ranged);
     return ranged;
   };
-  const build = (seed: string) => built(source, document, drawnBy(seed), withRanges);
+  const build = (seed: string) => buildOrThrow(source, document, seededSampler(seed), withRanges);
   const drawnFor = (seed: string) => {
     if (least.drawn.length === 0) return [];
     const { drawn, scenario } = build(seed);
     return drawn.filter(({ path: [list, index, key] }) => {
       const isOfStep = list === 'faults' && scenario.faults[Number(index)]?.ranges !== undefined;
-      return !isOfStep || OF_ALL_TIMES.includes(key);
+      return !isOfStep || ONCE_PER_RUN_KEYS.includes(key);
     });
   };
-  return { scenarioFor: (seed) => build(seed).scenario, drawnFor, doubts: least.doubts };
+  return { scenarioFor: (seed) => build(seed).scenario, drawnFor, warnings: least.warnings };
 }
 
 /** Keys of a repeating step that are sampled once per run rather than per occurrence. */
-const OF_ALL_TIMES: readonly unknown[] = ['from', 'to', 'times'];
+const ONCE_PER_RUN_KEYS: readonly unknown[] = ['from', 'to', 'times'];
 
 /** Attaches ranges to a repeating step, which samples them on each occurrence. */
-function drawnAnew(step: FaultStep, least: FaultStep, most: FaultStep): FaultStep {
+function withOccurrenceRanges(step: FaultStep, least: FaultStep, most: FaultStep): FaultStep {
   if ('at' in step || ('when' in step && step.times === 1)) return step;
-  const ranges = rangesBetween(least, most).filter(isOfEachTime);
+  const ranges = rangesBetween(least, most).filter(isPerOccurrence);
   if (ranges.length === 0) return step;
   return { ...withNumbers(step, ranges, ({ low }) => low), ranges };
 }
 
 /** Drops "is missing" problems that are explained by another problem, such as a misspelled key. */
-function withoutConsequences(problems: readonly Problem[]): readonly Problem[] {
+function dropExplainedProblems(problems: readonly Problem[]): readonly Problem[] {
   const isMissing = ({ text }: Problem) => text.startsWith('is missing');
   const causes = problems.filter((problem) => !isMissing(problem));
   return problems.filter((problem) => {
     const key = String(problem.path.at(-1));
-    const isSaid = ({ path, isOfKey }: Problem) =>
+    const explains = ({ path, isOfKey }: Problem) =>
       path.length === problem.path.length &&
       path.slice(0, -1).every((part, i) => part === problem.path[i]) &&
       (path.at(-1) === key ||
         (isOfKey === true && nearestWord(String(path.at(-1)), [key]) === key));
-    return !isMissing(problem) || !causes.some(isSaid);
+    return !isMissing(problem) || !causes.some(explains);
   });
 }
 
 /** Combines problems into one error, truncating a long list. */
-export function refusal(
-  { place, linesOf }: Pick<Source, 'place' | 'linesOf'>,
+export function toInputErrors(
+  { place, linesOf }: Pick<TreeSource, 'place' | 'linesOf'>,
   problems: readonly Problem[],
 ): InputErrors {
   const lines = linesOf(problems);
-  const more = lines.length - TOLD_MAX;
-  const told = lines.slice(0, TOLD_MAX);
-  return new InputErrors(more > 0 ? [...told, `${place}: ${more} more problems`] : told);
+  const more = lines.length - PROBLEMS_SHOWN_MAX;
+  const shownLines = lines.slice(0, PROBLEMS_SHOWN_MAX);
+  return new InputErrors(
+    more > 0 ? [...shownLines, `${place}: ${more} more problems`] : shownLines,
+  );
 }
 
 /** Builds a document that contains placeholders, and returns the problems in individual values. */
@@ -133,27 +144,27 @@ function valueProblemsOf(document: ScenarioDocument, protocols: Protocols): read
   return values.problems;
 }
 
-function valuesFor({ tick }: ScenarioDocument, chooser: Chooser): Values {
-  return new Values(tick === undefined ? TICK_MICROS : tick.micros, chooser);
+function valuesFor({ tick }: ScenarioDocument, chooser: Sampler): ValueResolver {
+  return new ValueResolver(tick === undefined ? TICK_MICROS : tick.micros, chooser);
 }
 
 /** @param finish a final transformation, whose input errors are also reported against the source */
-function built(
-  source: Source,
+function buildOrThrow(
+  source: TreeSource,
   document: ScenarioDocument,
-  chooser: Chooser,
+  chooser: Sampler,
   finish = (scenario: Scenario) => scenario,
-): { scenario: Scenario; doubts: readonly Problem[]; drawn: readonly Draw[] } {
+): { scenario: Scenario; warnings: readonly Problem[]; drawn: readonly SampledValue[] } {
   const values = valuesFor(document, chooser);
   try {
     const scenario = buildScenario(document, source.name, values, source.protocols);
-    const { doubts, drawn } = values;
-    if (scenario !== undefined) return { scenario: finish(scenario), doubts, drawn };
+    const { warnings, drawn } = values;
+    if (scenario !== undefined) return { scenario: finish(scenario), warnings, drawn };
   } catch (error) {
     // Whole-scenario validation names `Scenario` fields, so map them back to file keys.
     if (!(error instanceof InputError)) throw error;
-    const { path, text } = problemInFile(error);
+    const { path, text } = toFileProblem(error);
     values.report(path, text);
   }
-  throw refusal(source, values.problems);
+  throw toInputErrors(source, values.problems);
 }

@@ -3,16 +3,16 @@
 import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import { InputErrors } from '../input-error';
 import type { Scenario } from '../scenario';
-import { textOf } from '../text-encoding';
+import { decodeText } from '../text-encoding';
 import { YamlDocument } from './document';
-import { readTree, refusal, type Source } from './read-tree';
+import { readTree, toInputErrors, type TreeSource } from './read-tree';
 import type { Problem } from './tree';
-import { pathText } from './values';
-import { type Override, settingAt, withSettings } from './vary';
+import { formatKeyPath } from './values';
+import { type Override, overrideAt, withOverrides } from './vary';
 
 export const YAML_BYTES_MAX = 1_048_576;
 
-export interface ReadYaml {
+export interface ScenarioFile {
   /**
    * Builds the scenario for a seed, which samples the ranges.
    * @throws InputErrors if the sampled values conflict
@@ -36,16 +36,16 @@ export function readYaml(
   bytes: Uint8Array,
   settings: readonly Override[] = [],
   protocols: Protocols = PROTOCOLS,
-): ReadYaml {
+): ScenarioFile {
   if (bytes.length > YAML_BYTES_MAX) {
     throw new InputErrors([
       `${file}:1:1: too large: a scenario file is limited to ${YAML_BYTES_MAX} bytes`,
     ]);
   }
-  const yaml = new YamlDocument(textOf(file, bytes));
+  const yaml = new YamlDocument(decodeText(file, bytes));
   const { problems } = yaml;
-  const tree = yaml.tree === undefined ? undefined : withSettings(yaml.tree, settings);
-  const source: Source = {
+  const tree = yaml.tree === undefined ? undefined : withOverrides(yaml.tree, settings);
+  const source: TreeSource = {
     tree,
     problems,
     place: file,
@@ -59,14 +59,14 @@ export function readYaml(
       offset: 0,
       text: 'empty file: a scenario needs `duration` and `cluster`',
     };
-    throw refusal(source, problems.length > 0 ? problems : [empty]);
+    throw toInputErrors(source, problems.length > 0 ? problems : [empty]);
   }
-  const { scenarioFor, drawnFor, doubts } = readTree(source);
+  const { scenarioFor, drawnFor, warnings } = readTree(source);
   return {
     scenarioFor,
     drawnFor: (seed) =>
-      Object.fromEntries(drawnFor(seed).map(({ path, value }) => [pathText(path), value])),
-    warnings: linesOf(file, yaml, doubts, settings),
+      Object.fromEntries(drawnFor(seed).map(({ path, value }) => [formatKeyPath(path), value])),
+    warnings: linesOf(file, yaml, warnings, settings),
   };
 }
 
@@ -80,12 +80,12 @@ function linesOf(
   const placed = problems.map((problem) => ({ problem, offset: yaml.offsetOfProblem(problem) }));
   placed.sort((a, b) => a.offset - b.offset);
   return placed.map(({ problem, offset }) => {
-    const path = pathText(problem.path);
-    const setting = settingAt(problem.path, settings);
+    const path = formatKeyPath(problem.path);
+    const setting = overrideAt(problem.path, settings);
     const place =
       setting === undefined
         ? `${file}:${yaml.lineAndColumn(offset)}`
-        : `--vary ${pathText(setting.path)}=${setting.text}`;
+        : `--vary ${formatKeyPath(setting.path)}=${setting.text}`;
     return `${place}: ${path === '' ? '' : `${path}: `}${problem.text}`;
   });
 }

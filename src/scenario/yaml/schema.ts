@@ -9,7 +9,7 @@ import { network } from '../keys/network';
 import { workload } from '../keys/workload';
 import { expectationSchema } from './expectations';
 import { stepSchema } from './step-schema';
-import { described, list, LITERAL_DEFAULT, map } from './fields';
+import { withDescription, list, LITERAL_DEFAULT, map } from './fields';
 
 const schemaOf = (protocols: Protocols) =>
   map(
@@ -23,12 +23,12 @@ const schemaOf = (protocols: Protocols) =>
       network: network.schema,
       disk: disk.schema,
       workload: workload.schema,
-      faults: described(
+      faults: withDescription(
         list(stepSchema),
         'Fault steps, in any order. Each has one trigger and one action.',
       ),
-      expect: described(list(expectationSchema), 'Checks that must pass.'),
-      expectFailure: described(
+      expect: withDescription(list(expectationSchema), 'Checks that must pass.'),
+      expectFailure: withDescription(
         list(expectationSchema),
         'Checks that must fail, for scenarios that demonstrate an anomaly.',
       ),

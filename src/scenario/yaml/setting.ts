@@ -1,11 +1,11 @@
 import type { Hosts } from '../require';
 import type { RingPreset } from '../ring';
 import type { Path } from './tree';
-import type { Values } from './values';
+import type { ValueResolver } from './values';
 
 /** The scenario-wide facts that are needed to build and validate an individual key. */
-export interface Setting extends Hosts {
-  readonly values: Values;
+export interface BuildContext extends Hosts {
+  readonly values: ValueResolver;
   readonly durationTicks: number;
   readonly ringPreset: RingPreset | undefined;
   readonly hasStore: boolean;

@@ -4,8 +4,8 @@ import * as z from 'zod';
 import { parseAddress } from '../../node/address';
 import { nearestWord } from '../nearest-word';
 import { isLeaf, type Tree } from './tree';
-import { shown } from '../input-error';
-import { type OneOf, unknownKey } from './fields';
+import { quoteInput } from '../input-error';
+import { type ExclusiveKeys, describeUnknownKey } from './fields';
 
 /** Action names from other tools, mapped to ringsim's. */
 const ALIASES: ReadonlyMap<string, string> = new Map([
@@ -19,32 +19,32 @@ type Actions = Readonly<Record<string, z.ZodType>>;
 type Step = Readonly<Record<string, Tree>>;
 
 /** Returns the error message for an unknown key of a step. */
-export function unknownStepKey(
+export function describeUnknownStepKey(
   key: string,
   step: Step,
   known: readonly string[],
-  trigger: OneOf,
+  trigger: ExclusiveKeys,
   actions: Actions,
 ): string {
-  const action: OneOf = { what: 'action', keys: Object.keys(actions), atLeast: 1 };
-  const lacks = ({ keys }: OneOf) => !keys.some((each) => each in step);
+  const action: ExclusiveKeys = { what: 'action', keys: Object.keys(actions), atLeast: 1 };
+  const lacks = ({ keys }: ExclusiveKeys) => !keys.some((each) => each in step);
   const insideOf = action.keys.filter((name) => keysIn(actions[name]!).includes(key));
   const home = insideOf.find((name) => name in step);
   if (home !== undefined) {
     const example = `${home}: { ${keysIn(actions[home]!)[0]!}: ..., ${key}: ... }`;
-    return `unknown key ${shown(key)}, it belongs inside \`${home}\`: ${example}`;
+    return `unknown key ${quoteInput(key)}, it belongs inside \`${home}\`: ${example}`;
   }
   const alias = ALIASES.get(key);
-  if (alias !== undefined) return `unknown action ${shown(key)}, did you mean ${alias}?`;
+  if (alias !== undefined) return `unknown action ${quoteInput(key)}, did you mean ${alias}?`;
   if (lacks(trigger) && nearestWord(key, trigger.keys) !== undefined) {
-    return unknownKey(key, known, trigger);
+    return describeUnknownKey(key, known, trigger);
   }
   // A value that is a node, a list of nodes or a map suggests an action rather than a trigger.
-  if (isActionLike(step[key])) return unknownKey(key, action.keys, action);
+  if (isActionLike(step[key])) return describeUnknownKey(key, action.keys, action);
   if (insideOf.length > 0) {
-    return `unknown key ${shown(key)}, valid only inside ${insideOf.join(', ')}`;
+    return `unknown key ${quoteInput(key)}, valid only inside ${insideOf.join(', ')}`;
   }
-  return unknownKey(key, known, [trigger, action].find(lacks));
+  return describeUnknownKey(key, known, [trigger, action].find(lacks));
 }
 
 function keysIn(schema: z.ZodType): string[] {

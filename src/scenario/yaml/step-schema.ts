@@ -2,11 +2,11 @@
 
 import * as z from 'zod';
 import { FAULTS } from '../keys/faults';
-import { duration, placedText } from '../keys/kinds';
+import { duration, locatedText } from '../keys/kinds';
 import { schemasOf } from '../keys/map';
-import { event, naming, ofEvery, ofWhen } from '../keys/steps';
-import { described, map, type OneOf } from './fields';
-import { unknownStepKey } from './step-hints';
+import { event, namingKeys, everyKeys, whenKeys } from '../keys/steps';
+import { withDescription, map, type ExclusiveKeys } from './fields';
+import { describeUnknownStepKey } from './step-hints';
 
 const ACTIONS = Object.fromEntries(
   Object.entries(FAULTS).map(([name, { schema }]) => [name, schema]),
@@ -15,26 +15,26 @@ const ACTIONS = Object.fromEntries(
 const TRIGGERS = {
   at: duration('Runs the step once, at this time.', { min: 0 }).schema,
   every: duration('Repeats the step at this interval.').schema,
-  when: described(
-    z.union([placedText('Event kind.').schema, event.schema]),
+  when: withDescription(
+    z.union([locatedText('Event kind.').schema, event.schema]),
     'Runs the step after an event, given by kind or as a pattern.',
   ),
 };
 
-const ONE_TRIGGER: OneOf = { what: 'trigger', keys: Object.keys(TRIGGERS), atLeast: 1 };
+const ONE_TRIGGER: ExclusiveKeys = { what: 'trigger', keys: Object.keys(TRIGGERS), atLeast: 1 };
 
 export const stepSchema = map(
   {},
   {
-    id: naming.id.schema,
+    id: namingKeys.id.schema,
     ...TRIGGERS,
-    ...schemasOf(ofEvery),
-    ...schemasOf(ofWhen),
+    ...schemasOf(everyKeys),
+    ...schemasOf(whenKeys),
     ...ACTIONS,
-    announce: naming.announce.schema,
+    announce: namingKeys.announce.schema,
   },
   [ONE_TRIGGER, { what: 'action', keys: Object.keys(ACTIONS), atLeast: 1 }],
-  (key, step, known) => unknownStepKey(key, step, known, ONE_TRIGGER, ACTIONS),
+  (key, step, known) => describeUnknownStepKey(key, step, known, ONE_TRIGGER, ACTIONS),
 );
 
 export type StepDocument = z.output<typeof stepSchema>;

@@ -1,36 +1,36 @@
 /** Builds the fault plan from the parsed steps of a scenario file. */
 
 import type { EventPattern, FaultStep, Trigger } from '../fault-plan';
-import { healingNames } from '../step-names';
+import { healableIds } from '../step-names';
 import { nearestWord } from '../nearest-word';
 import { EVENT_KINDS } from '../require-faults';
 import { buildAction, FAULT_NAMES } from './actions';
 import type { Path } from './tree';
 import type { StepDocument } from './step-schema';
-import { shown } from '../input-error';
-import { given, made } from './given';
-import { MadeNames } from './made-names';
-import type { Setting } from './setting';
-import type { Values } from './values';
+import { quoteInput } from '../input-error';
+import { omitUndefined, mapDefined } from './given';
+import { UniqueIds } from './made-names';
+import type { BuildContext } from './setting';
+import type { ValueResolver } from './values';
 
 export function buildFaults(
   documents: readonly StepDocument[],
-  setting: Setting,
+  setting: BuildContext,
 ): readonly FaultStep[] {
   const { values } = setting;
-  const ids = new MadeNames();
+  const ids = new UniqueIds();
   const steps = documents.map((document, i): FaultStep => {
     const path = ['faults', i];
-    const id = document.id ?? ids.make(nameOf(document));
-    if (document.id !== undefined && !ids.take(id)) {
-      values.report([...path, 'id'], `two steps have the id ${shown(id)}`);
+    const id = document.id ?? ids.generate(defaultStepId(document));
+    if (document.id !== undefined && !ids.reserve(id)) {
+      values.report([...path, 'id'], `two steps have the id ${quoteInput(id)}`);
     }
     values.name(path, id);
     return {
       id,
-      ...triggerOf(document, path, setting),
+      ...buildTrigger(document, path, setting),
       ...buildAction(document, path, setting),
-      ...given({ announce: document.announce }),
+      ...omitUndefined({ announce: document.announce }),
     };
   });
   requireHealed(documents, steps, values);
@@ -38,12 +38,12 @@ export function buildFaults(
 }
 
 /** Matches generated step ids, which may refer to a step that failed to parse. */
-const MADE = /^(partition|link) (at|every|when) /;
+const GENERATED_ID = /^(partition|link) (at|every|when) /;
 
 function requireHealed(
   documents: readonly StepDocument[],
   steps: readonly FaultStep[],
-  values: Values,
+  values: ValueResolver,
 ): void {
   const ids = steps.filter((step) => 'partition' in step || 'link' in step).map(({ id }) => id);
   // A step whose id failed to parse has the placeholder id ''.
@@ -51,9 +51,13 @@ function requireHealed(
   const known = new Set(ids);
   for (const { heal } of documents) {
     // Each occurrence of a repeating step has its own id, derived from the step's id.
-    if (heal === undefined || healingNames(heal.value).some((name) => known.has(name))) continue;
-    const problem = `no partition or link has the id ${shown(heal.value)}${values.hintOf(heal.value, ids)}`;
-    values.report(heal.path, problem, isUnsure || MADE.test(heal.value) ? ['faults'] : undefined);
+    if (heal === undefined || healableIds(heal.value).some((name) => known.has(name))) continue;
+    const problem = `no partition or link has the id ${quoteInput(heal.value)}${values.hintOf(heal.value, ids)}`;
+    values.report(
+      heal.path,
+      problem,
+      isUnsure || GENERATED_ID.test(heal.value) ? ['faults'] : undefined,
+    );
   }
 }
 
@@ -61,28 +65,28 @@ function requireHealed(
  * Returns a default id such as `crash at 12s`. Ids name random streams, so they must not depend on
  * the step's index.
  */
-function nameOf(document: StepDocument): string {
+function defaultStepId(document: StepDocument): string {
   const action = FAULT_NAMES.find((key) => key in document)!;
-  return `${action} ${triggerInWords(document)}`;
+  return `${action} ${formatTrigger(document)}`;
 }
 
-function triggerInWords({ at, every, when }: StepDocument): string {
+function formatTrigger({ at, every, when }: StepDocument): string {
   if (at !== undefined) return `at ${at.text}`;
   if (every !== undefined) return `every ${every.text}`;
   if (when === undefined) return '';
   return `when ${'event' in when ? when.event.value : when.value}`;
 }
 
-function triggerOf(document: StepDocument, path: Path, setting: Setting): Trigger {
+function buildTrigger(document: StepDocument, path: Path, setting: BuildContext): Trigger {
   const { values, durationTicks } = setting;
   const { at, every, when, after, times } = document;
   const last = durationTicks - 1;
-  refuseBeside(document, path, values);
+  rejectUnusedTriggerOptions(document, path, values);
   if (at !== undefined) return { at: values.ticks(at, last) };
   if (every !== undefined) {
     const ticks = values.ticks(every);
-    const from = made(document.from, (found) => values.ticks(found, last)) ?? ticks;
-    const to = made(document.to, (found) => values.ticks(found, last)) ?? last;
+    const from = mapDefined(document.from, (found) => values.ticks(found, last)) ?? ticks;
+    const to = mapDefined(document.to, (found) => values.ticks(found, last)) ?? last;
     if (from > to)
       values.report(
         (document.from ?? every).path,
@@ -95,14 +99,18 @@ function triggerOf(document: StepDocument, path: Path, setting: Setting): Trigge
     return { at: 0 };
   }
   return {
-    when: patternOf(when, setting),
-    after: made(after, (found) => values.ticks(found)) ?? 1,
-    times: made(times, (found) => values.count(found)) ?? 1,
+    when: buildEventPattern(when, setting),
+    after: mapDefined(after, (found) => values.ticks(found)) ?? 1,
+    times: mapDefined(times, (found) => values.count(found)) ?? 1,
   };
 }
 
 /** Rejects options of a trigger that the step does not use. */
-function refuseBeside(document: StepDocument, path: Path, values: Values): void {
+function rejectUnusedTriggerOptions(
+  document: StepDocument,
+  path: Path,
+  values: ValueResolver,
+): void {
   const keys = { from: 'every', to: 'every', after: 'when', times: 'when' } as const;
   for (const [key, trigger] of Object.entries(keys) as [keyof typeof keys, 'every' | 'when'][]) {
     if (document[key] === undefined || document[trigger] !== undefined) continue;
@@ -111,7 +119,10 @@ function refuseBeside(document: StepDocument, path: Path, values: Values): void 
   }
 }
 
-function patternOf(when: NonNullable<StepDocument['when']>, setting: Setting): EventPattern {
+function buildEventPattern(
+  when: NonNullable<StepDocument['when']>,
+  setting: BuildContext,
+): EventPattern {
   const { values } = setting;
   const { event, node, member, key } =
     'event' in when ? when : { event: when, node: undefined, member: undefined, key: undefined };
@@ -120,13 +131,13 @@ function patternOf(when: NonNullable<StepDocument['when']>, setting: Setting): E
     const meant = nearestWord(kind, EVENT_KINDS);
     const hint =
       meant === undefined ? `expected one of ${EVENT_KINDS.join(', ')}` : `did you mean ${meant}?`;
-    values.report(event.path, `unknown event ${shown(kind)}, ${hint}`);
+    values.report(event.path, `unknown event ${quoteInput(kind)}, ${hint}`);
   }
   return {
     kind,
-    ...given({
-      node: made(node, (found) => values.host(found, setting)),
-      member: made(member, (found) => values.host(found, setting)),
+    ...omitUndefined({
+      node: mapDefined(node, (found) => values.host(found, setting)),
+      member: mapDefined(member, (found) => values.host(found, setting)),
       key,
     }),
   };

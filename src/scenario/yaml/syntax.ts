@@ -6,7 +6,7 @@
 import type { ErrorCode, YAMLError } from 'yaml';
 
 /** Clearer messages for common errors. Other codes use the parser's own message. */
-const WORDS: Partial<Record<ErrorCode, string>> = {
+const MESSAGES: Partial<Record<ErrorCode, string>> = {
   TAB_AS_INDENT: 'indent with spaces, not tabs',
   BAD_INDENT: 'this line is indented differently from its siblings',
   BLOCK_AS_IMPLICIT_KEY:
@@ -17,17 +17,17 @@ const WORDS: Partial<Record<ErrorCode, string>> = {
 };
 const NO_COLON = 'missing ": " after the key';
 /** Errors to prefer when several are reported at the same offset. */
-const CLEAREST: readonly ErrorCode[] = ['TAB_AS_INDENT', 'BAD_SCALAR_START', 'BAD_ALIAS'];
+const PREFERRED_CODES: readonly ErrorCode[] = ['TAB_AS_INDENT', 'BAD_SCALAR_START', 'BAD_ALIAS'];
 
 /**
  * Control tokens that the lexer emits before a plain scalar and at an unterminated flow collection.
  */
 const SCALAR = '\u001f';
-const GIVEN_UP = '\u0018';
+const FLOW_END = '\u0018';
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']' };
 
 /** Tracks brackets and quotes to find one that is never closed. */
-export class Openings {
+export class BracketTracker {
   /** Offset of the first unclosed bracket or quote. */
   unclosed: number | undefined;
   private readonly open: { readonly closing: string; readonly offset: number }[] = [];
@@ -44,7 +44,7 @@ export class Openings {
       const last = this.open.pop();
       if (last !== undefined && last.closing !== lexeme) this.unclosed ??= last.offset;
     }
-    if (lexeme === GIVEN_UP) this.end();
+    if (lexeme === FLOW_END) this.end();
     const isQuote = /^["']/.test(lexeme);
     if (isQuote && (lexeme.length === 1 || !lexeme.endsWith(lexeme[0]!))) this.unclosed ??= offset;
   }
@@ -66,13 +66,13 @@ export function syntaxProblem(
   if (unclosed !== undefined && unclosed <= first) {
     return { offset: unclosed, text: 'invalid YAML: this bracket or quote is never closed' };
   }
-  const error = there.find(({ code }) => CLEAREST.includes(code)) ?? there[0]!;
+  const error = there.find(({ code }) => PREFERRED_CODES.includes(code)) ?? there[0]!;
   // A value that continues onto a line with a key means that the line is indented too far.
   const tooFar = there.find(({ code }) => code === 'MULTILINE_IMPLICIT_KEY');
   if (error.code === 'BLOCK_AS_IMPLICIT_KEY' && tooFar !== undefined) {
-    return { offset: tooFar.pos[1] - 1, text: `invalid YAML: ${WORDS.BAD_INDENT!}` };
+    return { offset: tooFar.pos[1] - 1, text: `invalid YAML: ${MESSAGES.BAD_INDENT!}` };
   }
   // A missing colon has two error codes, one of which is ambiguous, so match on the message.
-  const words = error.message.startsWith('Implicit') ? NO_COLON : WORDS[error.code];
+  const words = error.message.startsWith('Implicit') ? NO_COLON : MESSAGES[error.code];
   return { offset: first, text: `invalid YAML: ${words ?? error.message}` };
 }

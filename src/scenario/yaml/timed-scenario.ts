@@ -6,20 +6,20 @@ import {
   type HealableStep,
   type Steps,
   type Step,
-  withHidden,
+  withHiddenMethods,
 } from '../fluent';
 import type { Scenario } from '../scenario';
 import { CLUSTER_KEYS } from '../keys/cluster';
 import { duration } from '../keys/kinds';
-import { INSTEAD } from '../timed-words';
+import { FILE_SYNTAX_EQUIVALENTS } from '../timed-words';
 import { FAULT_NAMES } from './actions';
 import type { Path, Problem, Tree } from './tree';
-import { unknownKey } from './fields';
+import { describeUnknownKey } from './fields';
 import { treeOf } from './plain-tree';
 import { problemsOf } from './problems';
-import { readTree, refusal } from './read-tree';
+import { readTree, toInputErrors } from './read-tree';
 import { scenarioSchema } from './schema';
-import { drawnBy, pathText, Values } from './values';
+import { seededSampler, formatKeyPath, ValueResolver } from './values';
 
 /** Default run length. Only code has one; files must specify `duration`. */
 const DURATION = '60s';
@@ -28,14 +28,14 @@ const PLACE = 'cluster';
 type Fields = Readonly<Record<string, Tree>>;
 
 /** The options and steps so far, as the tree of the equivalent file, and the seed for ranges. */
-interface Said {
+interface BuilderState {
   readonly document: Fields;
   readonly seed: string;
   readonly protocols: Protocols;
 }
 
 /** Options that are top-level keys in a file rather than keys of `cluster`. */
-const BESIDE = Object.keys(scenarioSchema.shape).filter((key) => key !== 'cluster');
+const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter((key) => key !== 'cluster');
 
 /**
  * @param options the keys of a scenario file, with those of `cluster` moved to the top level
@@ -53,27 +53,27 @@ export function timedScenario(
   for (const [key, value] of Object.entries(options) as [string, unknown][]) {
     if (value === undefined) continue;
     if (CLUSTER_KEYS.includes(key)) cluster[key] = treeOf(value, ['cluster', key]);
-    else if (BESIDE.includes(key)) document[key] = treeOf(value, [key]);
+    else if (TOP_LEVEL_KEYS.includes(key)) document[key] = treeOf(value, [key]);
     else problems.push({ path: [key], text: unknownOption(key) });
   }
   return fluent({ document, seed, protocols }, problems);
 }
 
 function unknownOption(key: string): string {
-  const instead = INSTEAD.get(key);
-  if (instead === undefined) return unknownKey(key, [...CLUSTER_KEYS, ...BESIDE]);
+  const instead = FILE_SYNTAX_EQUIVALENTS.get(key);
+  if (instead === undefined) return describeUnknownKey(key, [...CLUSTER_KEYS, ...TOP_LEVEL_KEYS]);
   return `cannot be mixed with options in scenario file syntax: use ${instead} instead`;
 }
 
-function fluent(said: Said, problems: readonly Problem[] = []): FluentScenario {
-  const { document: tree, seed, protocols } = said;
+function fluent(state: BuilderState, problems: readonly Problem[] = []): FluentScenario {
+  const { document: tree, seed, protocols } = state;
   const read = readTree({ tree, problems, name: PLACE, place: PLACE, protocols, linesOf });
   const steps: Steps = {
-    at: (time, naming) => healableStep(said, { ...naming, at: time }),
-    every: (time, more) => plainStep(said, { ...more, every: time }),
-    when: (event, more) => plainStep(said, { ...more, when: event }),
+    at: (time, naming) => healableStep(state, { ...naming, at: time }),
+    every: (time, more) => plainStep(state, { ...more, every: time }),
+    when: (event, more) => plainStep(state, { ...more, when: event }),
   };
-  return withHidden(read.scenarioFor(seed), steps);
+  return withHiddenMethods(read.scenarioFor(seed), steps);
 }
 
 /** Returns an object with one method per fault action. */
@@ -82,20 +82,27 @@ function methodsOf(act: (name: string, what: unknown) => FluentScenario): unknow
   return Object.fromEntries(entries);
 }
 
-function plainStep(said: Said, trigger: object): Step {
-  return methodsOf((name, what) => fluent(withStep(said, trigger, name, what))) as Step;
+function plainStep(state: BuilderState, trigger: object): Step {
+  return methodsOf((name, what) => fluent(withStep(state, trigger, name, what))) as Step;
 }
 
-function healableStep(said: Said, trigger: object): HealableStep {
+function healableStep(state: BuilderState, trigger: object): HealableStep {
   return methodsOf((name, what) => {
-    const more = withStep(said, trigger, name, what);
+    const more = withStep(state, trigger, name, what);
     const scenario = fluent(more);
     if (name !== 'partition' && name !== 'link') return scenario;
-    return withHidden(scenario, { heal: (time: unknown) => healed(more, name, scenario, time) });
+    return withHiddenMethods(scenario, {
+      heal: (time: unknown) => withHeal(more, name, scenario, time),
+    });
   }) as HealableStep;
 }
 
-function withStep({ document, ...said }: Said, trigger: object, name: string, what: unknown): Said {
+function withStep(
+  { document, ...said }: BuilderState,
+  trigger: object,
+  name: string,
+  what: unknown,
+): BuilderState {
   const faults = (document['faults'] ?? []) as readonly Tree[];
   const given = name === 'partition' && Array.isArray(what) ? { groups: what as unknown } : what;
   // Use null, because an undefined action would be omitted and then reported as missing.
@@ -106,13 +113,18 @@ function withStep({ document, ...said }: Said, trigger: object, name: string, wh
 const HEAL_TIME = duration('Time when the step is undone.').schema;
 
 /** Returns the scenario with its last step ending at the given time. */
-function healed({ document, ...said }: Said, name: string, built: Scenario, time: unknown) {
+function withHeal(
+  { document, ...said }: BuilderState,
+  name: string,
+  built: Scenario,
+  time: unknown,
+) {
   const steps = document['faults'] as readonly Fields[];
   const last = steps.length - 1;
   const { [last]: step = {} } = steps;
   const action = step[name] as Fields;
   const path: Path = ['faults', last, 'heal'];
-  const values = new Values(built.tickMicros, drawnBy(said.seed));
+  const values = new ValueResolver(built.tickMicros, seededSampler(said.seed));
   values.name(['faults', last], built.faults[last]!.id);
   const read = HEAL_TIME.safeParse(treeOf(time, path));
   const problems = problemsOf(read.error?.issues ?? [], path);
@@ -122,7 +134,7 @@ function healed({ document, ...said }: Said, name: string, built: Scenario, time
     ? values.ticks({ ...read.data, min: at + 1 }, built.durationTicks - 1)
     : NaN;
   problems.push(...values.problems);
-  if (problems.length > 0) throw refusal({ place: PLACE, linesOf }, problems);
+  if (problems.length > 0) throw toInputErrors({ place: PLACE, linesOf }, problems);
   const lasting = treeOf(`${until - at} ticks`, ['faults', last, name, 'for']);
   const faults = steps.with(last, { ...step, [name]: { ...action, for: lasting } });
   return fluent({ document: { ...document, faults }, ...said });
@@ -133,7 +145,7 @@ function healed({ document, ...said }: Said, name: string, built: Scenario, time
  */
 function linesOf(problems: readonly Problem[]): string[] {
   return problems.map(({ path, text }) => {
-    const place = pathText(path[0] === 'cluster' && path.length > 1 ? path.slice(1) : path);
+    const place = formatKeyPath(path[0] === 'cluster' && path.length > 1 ? path.slice(1) : path);
     return place === '' ? text : `${place}: ${text}`;
   });
 }

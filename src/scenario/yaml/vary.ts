@@ -6,7 +6,7 @@ import type { MapForm } from '../keys/kind';
 import { network } from '../keys/network';
 import { workload } from '../keys/workload';
 import { isLeaf, type Path, type Tree } from './tree';
-import { pathText } from './values';
+import { formatKeyPath } from './values';
 
 /** Replaces or adds the value at a path. */
 export interface Override {
@@ -19,8 +19,8 @@ const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
   ['cluster.membership', 'protocol'],
   ...Object.entries({ cluster, network, workload }).flatMap(([part, { form }]) => {
     return (form as MapForm).keys.flatMap(({ name, kind }): [string, string][] => {
-      const { under } = kind.form as MapForm;
-      return under === undefined ? [] : [[`${part}.${name}`, under]];
+      const { shorthandKey } = kind.form as MapForm;
+      return shorthandKey === undefined ? [] : [[`${part}.${name}`, shorthandKey]];
     });
   }),
 ]);
@@ -29,7 +29,7 @@ const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
  * Returns the tree with the overrides applied in order.
  * @throws InputError if a path passes through a scalar or has an index out of range
  */
-export function withSettings(tree: Tree, settings: readonly Override[]): Tree {
+export function withOverrides(tree: Tree, settings: readonly Override[]): Tree {
   return settings.reduce((made, { path, text }) => {
     const leaf = Object.assign(() => text, { path });
     return withValue(made, path, 0, leaf);
@@ -37,7 +37,7 @@ export function withSettings(tree: Tree, settings: readonly Override[]): Tree {
 }
 
 /** Returns the override that supplied the value at a path, if any. */
-export function settingAt(path: Path, settings: readonly Override[]): Override | undefined {
+export function overrideAt(path: Path, settings: readonly Override[]): Override | undefined {
   return settings.findLast((setting) => setting.path.every((part, i) => part === path[i]));
 }
 
@@ -48,9 +48,9 @@ function withValue(tree: Tree, path: Path, depth: number, value: Tree): Tree {
     const items = Array.isArray(tree) ? (tree as readonly Tree[]) : [];
     if (key >= items.length) {
       const count = `${items.length} item${items.length === 1 ? '' : 's'}`;
-      throw refusal(
+      throw overrideError(
         path,
-        `index out of range: ${pathText(path.slice(0, depth))} has ${count}, and indexes start at 0`,
+        `index out of range: ${formatKeyPath(path.slice(0, depth))} has ${count}, and indexes start at 0`,
       );
     }
     return items.map((item, i) => (i === key ? withValue(item, path, depth + 1, value) : item));
@@ -66,15 +66,15 @@ type Fields = Record<string, Tree>;
 /** Returns the value as a map, expanding a shorthand if necessary. */
 function fieldsOf(tree: Tree, path: Path, depth: number): Fields {
   if (tree === undefined) return {};
-  const here = pathText(path.slice(0, depth));
+  const here = formatKeyPath(path.slice(0, depth));
   if (Array.isArray(tree))
-    throw refusal(path, `${here} is a list: add an index, such as ${here}[0]`);
+    throw overrideError(path, `${here} is a list: add an index, such as ${here}[0]`);
   if (!isLeaf(tree)) return tree as Fields;
   const word = SHORT_FORMS.get(here);
   if (word !== undefined) return { [word]: tree };
-  throw refusal(path, `${here} is ${JSON.stringify(tree())} and has no keys`);
+  throw overrideError(path, `${here} is ${JSON.stringify(tree())} and has no keys`);
 }
 
-function refusal(path: Path, problem: string): InputError {
-  return new InputError(`--vary ${pathText(path)}`, problem);
+function overrideError(path: Path, problem: string): InputError {
+  return new InputError(`--vary ${formatKeyPath(path)}`, problem);
 }

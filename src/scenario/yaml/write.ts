@@ -12,8 +12,8 @@ import { workload as workloadKeys } from '../keys/workload';
 import type { Scenario } from '../scenario';
 import { writeAction } from './actions';
 import { writeExpectation } from './expectations';
-import { given } from './given';
-import { timeText } from './quantities';
+import { omitUndefined } from './given';
+import { formatDurationLiteral } from './quantities';
 
 /** Maps and lists up to this length are written on one line. */
 const LINE_MAX = 96;
@@ -22,18 +22,18 @@ const LINE_MAX = 96;
  * Omits `rubric`, which only `.conf` files have. Writes defaults explicitly, so that the file keeps
  * its meaning if they change.
  */
-export function yamlText(scenario: Scenario): string {
-  return textOfWords(wordsOf(scenario));
+export function toYaml(scenario: Scenario): string {
+  return stringifyFileObject(toFileObject(scenario));
 }
 
 /** Converts a scenario to a plain object with the keys of a scenario file, including defaults. */
-export function wordsOf(scenario: Scenario): object {
+export function toFileObject(scenario: Scenario): object {
   const { name, tickMicros, durationTicks, cluster: built } = scenario;
   const { network, disk, workload, faults } = scenario;
-  const ticks = (count: number) => timeText(count, tickMicros);
-  return given({
+  const ticks = (count: number) => formatDurationLiteral(count, tickMicros);
+  return omitUndefined({
     name,
-    tick: tickMicros === undefined ? 'course' : timeText(1, tickMicros),
+    tick: tickMicros === undefined ? 'course' : formatDurationLiteral(1, tickMicros),
     duration: ticks(durationTicks),
     cluster: {
       nodes: built.nodes,
@@ -52,7 +52,7 @@ export function wordsOf(scenario: Scenario): object {
 type Ticks = (ticks: number) => string;
 
 /** Formats short lists and maps in flow style and long ones in block style. */
-export function textOfWords(words: object): string {
+export function stringifyFileObject(words: object): string {
   const document = new Document(words, { aliasDuplicateObjects: false });
   visit(document, {
     Collection: (_, node, path) => {
@@ -71,7 +71,7 @@ function stepOf(step: FaultStep, ticks: Ticks): object {
   const [least, most] = (['low', 'high'] as const).map((end) => {
     const { id, announce } = step;
     const one = withNumbers(step, ranges, (range) => range[end]);
-    return given({ id, ...triggerOf(one, ticks), ...writeAction(one, ticks), announce });
+    return omitUndefined({ id, ...triggerOf(one, ticks), ...writeAction(one, ticks), announce });
   });
   return withRanges(least, most) as object;
 }
@@ -94,7 +94,7 @@ function triggerOf(step: FaultStep, ticks: Ticks): object {
     return { every: ticks(step.every), from: ticks(step.first), to: ticks(step.last) };
   }
   const { kind, node, member, key } = step.when;
-  const when = given({
+  const when = omitUndefined({
     event: kind,
     node: node && nodeName(node),
     member: member && nodeName(member),

@@ -7,7 +7,7 @@ const OPERATION_BYTES_MIN = 16_384;
 /** The estimate falls from the largest value to the minimum in about 80 small reads. */
 const ESTIMATE_DECAY = 0.95;
 
-export interface Operation {
+export interface AdmittedOperation {
   /** The payload size; undefined for a read, whose size is known only afterwards. */
   readonly bytes: number | undefined;
   /** Must call `release` exactly once, and not synchronously. */
@@ -18,13 +18,13 @@ export interface Operation {
  * Limits the store operations in flight for all clients of a node. At the limit, connections are
  * served round-robin.
  */
-export class Admission {
+export class AdmissionControl {
   /** One queue per waiting connection. Empty while `inFlightBytes` is below the limit. */
-  private readonly waiting = new Set<Queue<Operation>>();
+  private readonly waiting = new Set<Queue<AdmittedOperation>>();
   private inFlightBytes = 0;
   private readEstimate = 0;
 
-  costOf(bytes: Operation['bytes']): number {
+  costOf(bytes: AdmittedOperation['bytes']): number {
     return Math.max(bytes ?? this.readEstimate, OPERATION_BYTES_MIN);
   }
 
@@ -34,7 +34,7 @@ export class Admission {
   }
 
   /** Starts the operation, or leaves it in its connection's queue until there is capacity. */
-  submit(operation: Operation, queue: Queue<Operation>): void {
+  submit(operation: AdmittedOperation, queue: Queue<AdmittedOperation>): void {
     if (this.inFlightBytes < IN_FLIGHT_BYTES_MAX) {
       this.start(operation);
       return;
@@ -43,12 +43,12 @@ export class Admission {
     this.waiting.add(queue);
   }
 
-  cancel(queue: Queue<Operation>): void {
+  cancel(queue: Queue<AdmittedOperation>): void {
     this.waiting.delete(queue);
     queue.clear();
   }
 
-  private start({ bytes, start }: Operation): void {
+  private start({ bytes, start }: AdmittedOperation): void {
     const cost = this.costOf(bytes);
     this.inFlightBytes += cost;
     start(() => {

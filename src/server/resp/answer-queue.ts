@@ -1,40 +1,40 @@
 import { Queue } from './queue';
 
-interface Expected {
+interface ReplySlot {
   reply: string | undefined;
 }
 
 /** Maximum number of replies per connection that are pending or unsent. */
-export const ANSWERS_MAX = 128;
+export const REPLIES_MAX = 128;
 /** The queue counts as full once its unsent replies reach this size. */
 const BYTES_MAX = 1_048_576;
 
 /** Keeps one connection's replies in request order, even if the requests complete out of order. */
-export class AnswerQueue {
-  private readonly expected = new Queue<Expected>();
+export class ReplyQueue {
+  private readonly slots = new Queue<ReplySlot>();
   /** Total size of the unsent replies. */
   bytes = 0;
 
   get isEmpty(): boolean {
-    return this.expected.length === 0;
+    return this.slots.length === 0;
   }
 
   get isFull(): boolean {
-    return this.expected.length >= ANSWERS_MAX || this.bytes >= BYTES_MAX;
+    return this.slots.length >= REPLIES_MAX || this.bytes >= BYTES_MAX;
   }
 
   /** Reserves a slot for the next request, and returns the callback that fills it. */
-  expect(): (reply: string) => void {
-    const expected: Expected = { reply: undefined };
-    this.expected.push(expected);
+  reserve(): (reply: string) => void {
+    const slots: ReplySlot = { reply: undefined };
+    this.slots.push(slots);
     return (reply) => {
-      expected.reply = reply;
+      slots.reply = reply;
       this.bytes += reply.length;
     };
   }
 
   clear(): void {
-    this.expected.clear();
+    this.slots.clear();
     this.bytes = 0;
   }
 
@@ -45,10 +45,10 @@ export class AnswerQueue {
   take(): string {
     let text = '';
     while (text.length < BYTES_MAX) {
-      const reply = this.expected.peek()?.reply;
+      const reply = this.slots.peek()?.reply;
       if (reply === undefined) break;
       text += reply;
-      this.expected.shift();
+      this.slots.shift();
     }
     this.bytes -= text.length;
     return text;

@@ -2,34 +2,34 @@
 
 import { isUtf8 } from 'node:buffer';
 import type { OrderedStore } from './ordered-store';
-import { refusalOfCommand } from './refused-commands';
-import type { Protocol } from './reply';
-import type { ServerFacts } from './server-facts';
-import type { Session } from './session';
+import { unsupportedCommandError } from './refused-commands';
+import type { RespVersion } from './reply';
+import type { ServerContext } from './server-facts';
+import type { ClientSession } from './session';
 
 /** One invocation of a command. */
-export interface Call {
+export interface CommandCall {
   /** The command name in lowercase. */
   readonly name: string;
   /**
    * The command name as sent, then the arguments. Their number is checked against the arity before
    * `run`.
    */
-  readonly words: readonly Buffer[];
+  readonly args: readonly Buffer[];
   /**
    * The RESP version for the reply, fixed at request time so that a later HELLO cannot change it.
    */
-  readonly protocol: Protocol;
-  readonly session: Session;
+  readonly protocol: RespVersion;
+  readonly session: ClientSession;
   readonly store: OrderedStore;
-  readonly server: ServerFacts;
+  readonly server: ServerContext;
   /** Charges the connection for memory that the command holds until it replies. */
   readonly hold: (bytes: number) => void;
   /** Must be called exactly once. */
-  readonly answer: (reply: string) => void;
+  readonly respond: (reply: string) => void;
 }
 
-export interface Command {
+export interface RespCommand {
   /** Lowercase. */
   readonly name: string;
   /** Number of arguments, including the command name. As in Redis, -N means at least N. */
@@ -40,7 +40,7 @@ export interface Command {
   /** Key positions: first, last (negative counts from the end) and step. */
   readonly keys?: readonly [number, number, number];
   /** Executes the command. It may throw a CommandError only before it has had any effect. */
-  readonly run: (call: Call) => void;
+  readonly run: (call: CommandCall) => void;
 }
 
 /** The message is sent as the error reply, so it must start with an error code such as ERR. */
@@ -50,24 +50,24 @@ export const SYNTAX_ERROR = 'ERR syntax error';
 
 const KEY_BYTES_MAX = 1024;
 const PATTERN_BYTES_MAX = 4096;
-const WHOLE = /^(?:0|-?[1-9][0-9]{0,18})$/;
+const INTEGER = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
-export function keyOf(word: Buffer): string {
-  if (word.length === 0) throw new CommandError('ERR invalid key: must not be empty');
-  if (word.length > KEY_BYTES_MAX) {
+export function parseKey(arg: Buffer): string {
+  if (arg.length === 0) throw new CommandError('ERR invalid key: must not be empty');
+  if (arg.length > KEY_BYTES_MAX) {
     throw new CommandError(
-      `ERR invalid key: ${word.length} bytes exceeds the limit of ${KEY_BYTES_MAX}`,
+      `ERR invalid key: ${arg.length} bytes exceeds the limit of ${KEY_BYTES_MAX}`,
     );
   }
-  if (word[0] === 0) throw new CommandError('ERR invalid key: must not start with a NUL byte');
-  if (!isUtf8(word)) throw new CommandError('ERR invalid key: must be valid UTF-8');
-  return word.toString('utf8');
+  if (arg[0] === 0) throw new CommandError('ERR invalid key: must not start with a NUL byte');
+  if (!isUtf8(arg)) throw new CommandError('ERR invalid key: must be valid UTF-8');
+  return arg.toString('utf8');
 }
 
 /** Accepts 64-bit integers, as Redis does. The result is rounded beyond 2^53, so callers must check their own range. */
-export function integerOf(word: Buffer): number {
-  const text = word.toString('latin1');
-  if (!WHOLE.test(text) || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) {
+export function parseInteger(arg: Buffer): number {
+  const text = arg.toString('latin1');
+  if (!INTEGER.test(text) || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) {
     throw new CommandError('ERR value is not an integer or out of range');
   }
   return Number(text);
@@ -81,18 +81,18 @@ export function requireShortPatterns(patterns: readonly Buffer[]): void {
 }
 
 /** Decodes an option or subcommand name to lowercase. */
-export function wordOf(word: Buffer | undefined): string {
-  return word?.toString('latin1').toLowerCase() ?? '';
+export function parseKeyword(arg: Buffer | undefined): string {
+  return arg?.toString('latin1').toLowerCase() ?? '';
 }
 
-export function wrongNumber(name: string): string {
+export function arityError(name: string): string {
   return `ERR wrong number of arguments for '${name}' command`;
 }
 
 /** The error for an unsupported subcommand, with a reason if it is a known Redis subcommand. */
-export function unknownSubcommand(command: string, name: string): string {
+export function unknownSubcommandError(command: string, name: string): string {
   return (
-    refusalOfCommand(`${command}|${name}`) ??
+    unsupportedCommandError(`${command}|${name}`) ??
     `ERR unknown subcommand '${name.slice(0, 128)}' of ${command.toUpperCase()}`
   );
 }

@@ -1,6 +1,6 @@
 /** All supported commands, keyed by lowercase name. */
 
-import type { Command } from './command';
+import type { RespCommand } from './command';
 import { commandCommand } from './command-command';
 import { CONNECTION_COMMANDS } from './connection-commands';
 import { KEY_COMMANDS } from './key-commands';
@@ -17,7 +17,7 @@ const table = new Map(
     ringCommand,
   ].map((command) => [command.name, command]),
 );
-const itself = commandCommand(table);
-table.set(itself.name, itself);
+const introspection = commandCommand(table);
+table.set(introspection.name, introspection);
 
-export const COMMANDS: ReadonlyMap<string, Command> = table;
+export const COMMANDS: ReadonlyMap<string, RespCommand> = table;

@@ -1,18 +1,28 @@
 /** Connection commands: authentication, protocol negotiation and client metadata. */
 
 import {
-  type Call,
-  type Command,
+  type CommandCall,
+  type RespCommand,
   CommandError,
-  integerOf,
+  parseInteger,
   SYNTAX_ERROR,
-  unknownSubcommand,
-  wordOf,
-  wrongNumber,
+  unknownSubcommandError,
+  parseKeyword,
+  arityError,
 } from './command';
-import { array, bulk, integer, map, nothing, OK, plainText, type Protocol, simple } from './reply';
+import {
+  array,
+  bulk,
+  integer,
+  map,
+  nullReply,
+  OK,
+  verbatim,
+  type RespVersion,
+  simple,
+} from './reply';
 import { REDIS_VERSION } from './server-facts';
-import type { Session } from './session';
+import type { ClientSession } from './session';
 
 const USER = 'default';
 const WRONG_PASSWORD = 'WRONGPASS invalid username-password pair or user is disabled.';
@@ -22,68 +32,73 @@ const HELLO_FIRST =
 /** Printable ASCII without spaces, because CLIENT LIST separates its fields with spaces. */
 const NAME = /^[!-~]*$/;
 
-function ping({ words, answer }: Call): void {
-  if (words.length > 2) throw new CommandError(wrongNumber('ping'));
-  answer(words[1] === undefined ? simple('PONG') : bulk(words[1].toString('latin1')));
+function ping({ args, respond }: CommandCall): void {
+  if (args.length > 2) throw new CommandError(arityError('ping'));
+  respond(args[1] === undefined ? simple('PONG') : bulk(args[1].toString('latin1')));
 }
 
-function echo({ words, answer }: Call): void {
-  answer(bulk(words[1]!.toString('latin1')));
+function echo({ args, respond }: CommandCall): void {
+  respond(bulk(args[1]!.toString('latin1')));
 }
 
-function isRight(user: Buffer | undefined, password: Buffer, session: Session): boolean {
+function checkCredentials(
+  user: Buffer | undefined,
+  password: Buffer,
+  session: ClientSession,
+): boolean {
   if (user !== undefined && user.toString('latin1') !== USER) return false;
   return session.password === undefined || session.password.matches(password);
 }
 
-function auth({ words, session, answer }: Call): void {
-  if (words.length > 3) throw new CommandError(SYNTAX_ERROR);
-  const user = words.length === 3 ? words[1] : undefined;
+function auth({ args, session, respond }: CommandCall): void {
+  if (args.length > 3) throw new CommandError(SYNTAX_ERROR);
+  const user = args.length === 3 ? args[1] : undefined;
   if (session.password === undefined && user === undefined) {
     throw new CommandError(
       'ERR AUTH <password> called without any password configured for the default user. Are you sure your ' +
         'configuration is correct?',
     );
   }
-  if (!isRight(user, words.at(-1)!, session)) throw new CommandError(WRONG_PASSWORD);
+  if (!checkCredentials(user, args.at(-1)!, session)) throw new CommandError(WRONG_PASSWORD);
   session.isAuthenticated = true;
-  answer(OK);
+  respond(OK);
 }
 
-function protocolOf(word: Buffer): Protocol {
+function parseRespVersion(word: Buffer): RespVersion {
   const version = word.toString('latin1');
   if (version === '2') return 2;
   if (version === '3') return 3;
   throw new CommandError('NOPROTO unsupported protocol version');
 }
 
-function nameOf(word: Buffer | undefined): string {
+function parseClientName(word: Buffer | undefined): string {
   const name = word?.toString('latin1') ?? '';
   if (NAME.test(name)) return name;
   throw new CommandError('ERR Client names cannot contain spaces, newlines or special characters.');
 }
 
 /** HELLO [protover [AUTH username password] [SETNAME name]] */
-function hello({ words, session, answer }: Call): void {
-  const protocol = words[1] === undefined ? session.protocol : protocolOf(words[1]);
+function hello({ args, session, respond }: CommandCall): void {
+  const protocol = args[1] === undefined ? session.protocol : parseRespVersion(args[1]);
   let { isAuthenticated, name } = session;
-  for (let i = 2; i < words.length;) {
-    const option = wordOf(words[i]);
-    if (option === 'auth' && i + 2 < words.length) {
-      if (!isRight(words[i + 1], words[i + 2]!, session)) throw new CommandError(WRONG_PASSWORD);
+  for (let i = 2; i < args.length;) {
+    const option = parseKeyword(args[i]);
+    if (option === 'auth' && i + 2 < args.length) {
+      if (!checkCredentials(args[i + 1], args[i + 2]!, session))
+        throw new CommandError(WRONG_PASSWORD);
       isAuthenticated = true;
       i += 3;
-    } else if (option === 'setname' && i + 1 < words.length) {
-      name = nameOf(words[i + 1]);
+    } else if (option === 'setname' && i + 1 < args.length) {
+      name = parseClientName(args[i + 1]);
       i += 2;
     } else throw new CommandError(`ERR Syntax error in HELLO option '${option}'`);
   }
   if (!isAuthenticated) throw new CommandError(HELLO_FIRST);
   Object.assign(session, { protocol, isAuthenticated, name });
-  answer(helloReply(session));
+  respond(helloReply(session));
 }
 
-function helloReply({ id, protocol }: Session): string {
+function helloReply({ id, protocol }: ClientSession): string {
   return map(
     [
       ['server', bulk('redis')],
@@ -98,31 +113,31 @@ function helloReply({ id, protocol }: Session): string {
   );
 }
 
-function select({ words, session, answer }: Call): void {
+function select({ args, session, respond }: CommandCall): void {
   session.hasFailedSelect = true;
-  if (integerOf(words[1]!) !== 0) throw new CommandError('ERR DB index is out of range');
+  if (parseInteger(args[1]!) !== 0) throw new CommandError('ERR DB index is out of range');
   session.hasFailedSelect = false;
-  answer(OK);
+  respond(OK);
 }
 
-function reset({ session, answer }: Call): void {
+function reset({ session, respond }: CommandCall): void {
   session.reset();
-  answer(simple('RESET'));
+  respond(simple('RESET'));
 }
 
-function quit({ session, answer }: Call): void {
+function quit({ session, respond }: CommandCall): void {
   session.hasQuit = true;
-  answer(OK);
+  respond(OK);
 }
 
 /** Formats a client for CLIENT INFO and CLIENT LIST. */
-function clientLine(session: Session): string {
+function formatClientInfo(session: ClientSession): string {
   const facts = {
     id: session.id,
     addr: session.address,
     laddr: session.localAddress,
     name: session.name,
-    age: Math.floor((Date.now() - session.begunAtMs) / 1000),
+    age: Math.floor((Date.now() - session.connectedAtMs) / 1000),
     db: 0,
     user: USER,
     resp: session.protocol,
@@ -133,60 +148,62 @@ function clientLine(session: Session): string {
   return `${words.join(' ')}\n`;
 }
 
-function setInfo([, , attribute, value]: readonly Buffer[], session: Session): void {
-  const name = wordOf(attribute);
-  if (name === 'lib-name') session.libraryName = nameOf(value);
-  else if (name === 'lib-ver') session.libraryVersion = nameOf(value);
+function setInfo([, , attribute, value]: readonly Buffer[], session: ClientSession): void {
+  const name = parseKeyword(attribute);
+  if (name === 'lib-name') session.libraryName = parseClientName(value);
+  else if (name === 'lib-ver') session.libraryVersion = parseClientName(value);
   else throw new CommandError(`ERR Unrecognized option '${name}'`);
 }
 
-function isSwitch(word: Buffer | undefined): boolean {
-  return ['on', 'off'].includes(wordOf(word));
+function isOnOrOff(word: Buffer | undefined): boolean {
+  return ['on', 'off'].includes(parseKeyword(word));
 }
 
 /** The subcommands of CLIENT, each with its arity and handler. */
-const CLIENT: Readonly<Record<string, readonly [words: number, reply: (call: Call) => string]>> = {
+const CLIENT_SUBCOMMANDS: Readonly<
+  Record<string, readonly [words: number, reply: (call: CommandCall) => string]>
+> = {
   id: [2, ({ session }) => integer(session.id)],
-  info: [2, ({ session, protocol }) => plainText(clientLine(session), protocol)],
-  list: [2, ({ session, protocol }) => plainText(clientLine(session), protocol)],
+  info: [2, ({ session, protocol }) => verbatim(formatClientInfo(session), protocol)],
+  list: [2, ({ session, protocol }) => verbatim(formatClientInfo(session), protocol)],
   getname: [
     2,
-    ({ session, protocol }) => (session.name === '' ? nothing(protocol) : bulk(session.name)),
+    ({ session, protocol }) => (session.name === '' ? nullReply(protocol) : bulk(session.name)),
   ],
   setname: [
     3,
-    ({ words, session }) => {
-      session.name = nameOf(words[2]);
+    ({ args, session }) => {
+      session.name = parseClientName(args[2]);
       return OK;
     },
   ],
   setinfo: [
     4,
-    ({ words, session }) => {
-      setInfo(words, session);
+    ({ args, session }) => {
+      setInfo(args, session);
       return OK;
     },
   ],
   // Accepted for compatibility; both have no effect.
-  'no-evict': [3, switched],
-  'no-touch': [3, switched],
+  'no-evict': [3, acceptOnOrOff],
+  'no-touch': [3, acceptOnOrOff],
 };
 
-function switched({ words }: Call): string {
-  if (!isSwitch(words[2])) throw new CommandError(SYNTAX_ERROR);
+function acceptOnOrOff({ args }: CommandCall): string {
+  if (!isOnOrOff(args[2])) throw new CommandError(SYNTAX_ERROR);
   return OK;
 }
 
-function client(call: Call): void {
-  const name = wordOf(call.words[1]);
-  const found = Object.hasOwn(CLIENT, name) ? CLIENT[name] : undefined;
-  if (found === undefined) throw new CommandError(unknownSubcommand('client', name));
+function client(call: CommandCall): void {
+  const name = parseKeyword(call.args[1]);
+  const found = Object.hasOwn(CLIENT_SUBCOMMANDS, name) ? CLIENT_SUBCOMMANDS[name] : undefined;
+  if (found === undefined) throw new CommandError(unknownSubcommandError('client', name));
   const [words, reply] = found;
-  if (call.words.length !== words) throw new CommandError(wrongNumber(`client|${name}`));
-  call.answer(reply(call));
+  if (call.args.length !== words) throw new CommandError(arityError(`client|${name}`));
+  call.respond(reply(call));
 }
 
-export const CONNECTION_COMMANDS: readonly Command[] = [
+export const CONNECTION_COMMANDS: readonly RespCommand[] = [
   { name: 'ping', arity: -1, summary: 'Returns PONG.', group: 'connection', run: ping },
   { name: 'echo', arity: 2, summary: 'Returns its argument.', group: 'connection', run: echo },
   {

@@ -1,34 +1,34 @@
 import type { Duplex } from 'node:stream';
-import { AnswerQueue } from './answer-queue';
+import { ReplyQueue } from './answer-queue';
 import type { ClientMemory } from './client-memory';
-import { type Call, wordOf } from './command';
+import { type CommandCall, parseKeyword } from './command';
 import type { OrderedStore } from './ordered-store';
 import { error } from './reply';
-import { bytesOf, ProtocolError, type Request, RequestParser } from './request-parser';
-import { serveRequest } from './serve-request';
-import type { ServerFacts } from './server-facts';
-import type { Session } from './session';
+import { requestBytes, ProtocolError, type RespRequest, RequestParser } from './request-parser';
+import { dispatchRequest } from './serve-request';
+import type { ServerContext } from './server-facts';
+import type { ClientSession } from './session';
 
 /** Leaves room for an MSET with several maximum-size values. */
 const REQUEST_BYTES_MAX = 16_777_216;
 /** Unauthenticated clients need only short requests, such as AUTH and HELLO. */
-const STRANGERS_REQUEST_BYTES_MAX = 16_384;
+const UNAUTHENTICATED_BYTES_MAX = 16_384;
 /** Detects HTTP requests. As in Redis, this blocks cross-protocol attacks from web pages. */
-const OF_WEB_PAGES = /^(?:post$|host:)/;
+const HTTP_REQUEST = /^(?:post$|host:)/;
 
 /** Serves the requests of one client, as many at once as its limits allow. */
 export class Connection {
   private parser = new RequestParser();
-  private readonly answers = new AnswerQueue();
+  private readonly replies = new ReplyQueue();
   /** Memory of the unanswered requests. They keep running after the client disconnects, unless it was evicted. */
   private requestBytes = 0;
   private isEvicted = false;
-  private willSend = false;
+  private isSendScheduled = false;
   /** The client has closed its side of the connection. */
   private hasEnded = false;
   /** No more requests are read, and the connection closes once the pending replies are sent. */
   private isEnding = false;
-  private patience: NodeJS.Timeout | undefined;
+  private timer: NodeJS.Timeout | undefined;
 
   /**
    * @param timeoutMs how long the client may stall while authenticating, sending a request or
@@ -36,24 +36,24 @@ export class Connection {
    */
   constructor(
     private readonly socket: Duplex,
-    private readonly session: Session,
+    private readonly session: ClientSession,
     private readonly store: OrderedStore,
     private readonly memory: ClientMemory,
-    private readonly server: ServerFacts,
-    private readonly patienceMs: number,
+    private readonly server: ServerContext,
+    private readonly timeoutMs: number,
   ) {
     socket.on('data', (chunk: Buffer) => {
       if (this.isEnding) return;
       this.parser.push(chunk);
-      this.takeRequests();
+      this.readRequests();
     });
     socket.on('end', () => {
       this.hasEnded = true;
-      this.goOn();
+      this.pump();
     });
     socket.on('drain', () => {
-      this.stopPatience();
-      this.goOn();
+      this.stopTimeout();
+      this.pump();
     });
     socket.on('close', () => {
       this.discardBuffers();
@@ -66,7 +66,7 @@ export class Connection {
   /** Stops reading requests, and closes the connection after replying to those in flight. */
   end(): void {
     this.isEnding = true;
-    this.goOn();
+    this.pump();
   }
 
   evict(): void {
@@ -78,37 +78,37 @@ export class Connection {
 
   private discardBuffers(): void {
     this.isEnding = true;
-    this.stopPatience();
+    this.stopTimeout();
     this.parser = new RequestParser();
-    this.answers.clear();
+    this.replies.clear();
   }
 
   private reportMemory(): void {
     if (this.isEvicted) return;
-    const { socket, parser, answers, session } = this;
-    const buffered = parser.heldBytes + answers.bytes + socket.writableLength + session.heldBytes;
+    const { socket, parser, replies, session } = this;
+    const buffered = parser.heldBytes + replies.bytes + socket.writableLength + session.heldBytes;
     this.memory.report(this, this.requestBytes + (socket.destroyed ? 0 : buffered));
   }
 
   /** Batches the replies from one turn of the event loop into a single write. */
-  private sendSoon(): void {
-    if (this.willSend) return;
-    this.willSend = true;
+  private scheduleSend(): void {
+    if (this.isSendScheduled) return;
+    this.isSendScheduled = true;
     setImmediate(() => {
-      this.willSend = false;
-      this.goOn();
+      this.isSendScheduled = false;
+      this.pump();
     });
   }
 
-  private goOn(): void {
+  private pump(): void {
     this.send();
-    this.takeRequests();
+    this.readRequests();
   }
 
   /** Writes the replies that are ready, until the socket applies backpressure. */
   private send(): void {
     while (this.socket.writable && !this.socket.writableNeedDrain) {
-      const text = this.answers.take();
+      const text = this.replies.take();
       if (text === '') return;
       this.socket.write(text, 'latin1');
     }
@@ -118,7 +118,7 @@ export class Connection {
    * Does not send replies, so a deep pipeline fills the reply queue and yields to other
    * connections.
    */
-  private takeRequests(): void {
+  private readRequests(): void {
     while (!this.isEnding && !this.isFull) {
       const request = this.nextRequest();
       if (request === undefined) {
@@ -126,50 +126,50 @@ export class Connection {
         break;
       }
       this.serve(request);
-      if (this.session.isAuthenticated) this.stopPatience();
+      if (this.session.isAuthenticated) this.stopTimeout();
     }
-    if (this.isEnding) this.endOnceAnswered();
+    if (this.isEnding) this.closeIfDrained();
     else if (this.isFull) this.socket.pause();
     else if (this.socket.isPaused()) this.socket.resume();
-    if (this.isClientsTurn) this.startPatience();
+    if (this.isWaitingForClient) this.startTimeout();
     this.reportMemory();
   }
 
   private get isFull(): boolean {
-    return this.answers.isFull || this.store.isFull;
+    return this.replies.isFull || this.store.isFull;
   }
 
-  private nextRequest(): Request | undefined {
+  private nextRequest(): RespRequest | undefined {
     const { isAuthenticated } = this.session;
     try {
-      return this.parser.next(isAuthenticated ? REQUEST_BYTES_MAX : STRANGERS_REQUEST_BYTES_MAX);
+      return this.parser.next(isAuthenticated ? REQUEST_BYTES_MAX : UNAUTHENTICATED_BYTES_MAX);
     } catch (problem) {
       if (!(problem instanceof ProtocolError)) throw problem;
-      this.expectAnswer(0).answer(error(`ERR Protocol error: ${problem.message}`));
+      this.reserveReply(0).respond(error(`ERR Protocol error: ${problem.message}`));
       this.isEnding = true;
       return undefined;
     }
   }
 
-  private serve(request: Request): void {
-    const { words, refusal } = request;
+  private serve(request: RespRequest): void {
+    const { args, rejection } = request;
     const { session, store, server } = this;
-    const name = wordOf(words[0]);
-    if (OF_WEB_PAGES.test(name)) {
+    const name = parseKeyword(args[0]);
+    if (HTTP_REQUEST.test(name)) {
       this.isEnding = true;
       this.socket.destroy();
       return;
     }
     server.requests.add();
     const { protocol } = session;
-    const { hold, answer } = this.expectAnswer(bytesOf(request));
-    serveRequest({ name, words, protocol, session, store, server, hold, answer }, refusal);
+    const { hold, respond } = this.reserveReply(requestBytes(request));
+    dispatchRequest({ name, args, protocol, session, store, server, hold, respond }, rejection);
     if (session.hasQuit) this.isEnding = true;
   }
 
   /** Reserves the next slot in the reply queue, and charges `bytes` until the reply is ready. */
-  private expectAnswer(bytes: number): Pick<Call, 'hold' | 'answer'> {
-    const enqueue = this.answers.expect();
+  private reserveReply(bytes: number): Pick<CommandCall, 'hold' | 'respond'> {
+    const enqueue = this.replies.reserve();
     let held = bytes;
     this.requestBytes += bytes;
     return {
@@ -178,17 +178,17 @@ export class Connection {
         this.requestBytes += more;
         this.reportMemory();
       },
-      answer: (reply) => {
+      respond: (reply) => {
         this.requestBytes -= held;
         if (!this.socket.destroyed) enqueue(reply);
         this.reportMemory();
-        this.sendSoon();
+        this.scheduleSend();
       },
     };
   }
 
-  private endOnceAnswered(): void {
-    if (!this.answers.isEmpty || !this.socket.writable) return;
+  private closeIfDrained(): void {
+    if (!this.replies.isEmpty || !this.socket.writable) return;
     this.socket.end(() => {
       this.socket.destroy();
     });
@@ -198,20 +198,20 @@ export class Connection {
    * Whether the server is waiting for the client to authenticate, finish a request or read its
    * replies.
    */
-  private get isClientsTurn(): boolean {
+  private get isWaitingForClient(): boolean {
     if (!this.session.isAuthenticated || this.socket.writableNeedDrain) return true;
-    return this.isEnding ? this.answers.isEmpty : !this.isFull && this.parser.isWithinRequest;
+    return this.isEnding ? this.replies.isEmpty : !this.isFull && this.parser.hasPartialRequest;
   }
 
-  private startPatience(): void {
+  private startTimeout(): void {
     if (this.socket.destroyed) return;
-    this.patience ??= setTimeout(() => {
+    this.timer ??= setTimeout(() => {
       this.socket.destroy();
-    }, this.patienceMs);
+    }, this.timeoutMs);
   }
 
-  private stopPatience(): void {
-    clearTimeout(this.patience);
-    this.patience = undefined;
+  private stopTimeout(): void {
+    clearTimeout(this.timer);
+    this.timer = undefined;
   }
 }

@@ -13,7 +13,7 @@ export function matchesGlob(text: string, pattern: string): boolean {
       starInText = inText;
       continue;
     }
-    const end = at < pattern.length ? endOfMatch(pattern, at, text.charAt(inText)) : undefined;
+    const end = at < pattern.length ? matchCharacter(pattern, at, text.charAt(inText)) : undefined;
     if (end !== undefined) {
       at = end;
       inText++;
@@ -27,9 +27,9 @@ export function matchesGlob(text: string, pattern: string): boolean {
 }
 
 /** Matches one character. Returns the next pattern index, or undefined on a mismatch. */
-function endOfMatch(pattern: string, at: number, character: string): number | undefined {
+function matchCharacter(pattern: string, at: number, character: string): number | undefined {
   if (pattern[at] === '?') return at + 1;
-  if (pattern[at] === '[') return endOfSet(pattern, at + 1, character);
+  if (pattern[at] === '[') return matchSet(pattern, at + 1, character);
   const literal = pattern[at] === '\\' && at + 1 < pattern.length ? at + 1 : at;
   return pattern[literal] === character ? literal + 1 : undefined;
 }
@@ -37,7 +37,7 @@ function endOfMatch(pattern: string, at: number, character: string): number | un
 /**
  * @param start index after the opening bracket; an unclosed set extends to the end of the pattern
  */
-function endOfSet(pattern: string, start: number, character: string): number | undefined {
+function matchSet(pattern: string, start: number, character: string): number | undefined {
   const isNegated = pattern[start] === '^';
   let at = isNegated ? start + 1 : start;
   let isIn = false;

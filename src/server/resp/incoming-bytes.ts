@@ -9,41 +9,41 @@ const EMPTY: Buffer = Buffer.alloc(0);
 /** Approximate memory of a chunk besides its bytes. It dominates when bytes arrive one at a time. */
 const CHUNK_OVERHEAD_BYTES = 256;
 
-export class IncomingBytes {
+export class InputBuffer {
   /** Number of unread bytes. */
   length = 0;
   private chunk = EMPTY;
-  private at = 0;
-  private later: Buffer[] = [];
+  private offset = 0;
+  private queuedChunks: Buffer[] = [];
 
   /** Approximate memory held, including the consumed part of the current chunk. */
   get heldBytes(): number {
-    return this.at + this.length + this.later.length * CHUNK_OVERHEAD_BYTES;
+    return this.offset + this.length + this.queuedChunks.length * CHUNK_OVERHEAD_BYTES;
   }
 
   push(chunk: Buffer): void {
-    this.later.push(chunk);
+    this.queuedChunks.push(chunk);
     this.length += chunk.length;
   }
 
   /** Returns the next byte without consuming it. */
   peek(): number | undefined {
-    return this.has(1) ? this.chunk[this.at] : undefined;
+    return this.ensureAvailable(1) ? this.chunk[this.offset] : undefined;
   }
 
   /** Consumes `count` bytes, or returns undefined if fewer are available. */
   take(count: number): Buffer | undefined {
-    if (!this.has(count)) return undefined;
-    const bytes = this.chunk.subarray(this.at, this.at + count);
+    if (!this.ensureAvailable(count)) return undefined;
+    const bytes = this.chunk.subarray(this.offset, this.offset + count);
     this.advance(count);
     return bytes;
   }
 
   /** Discards up to `limit` bytes, and returns the number discarded. */
-  skip(most: number): number {
+  skip(limit: number): number {
     let skipped = 0;
-    while (skipped < most && this.has(1)) {
-      const count = Math.min(most - skipped, this.chunk.length - this.at);
+    while (skipped < limit && this.ensureAvailable(1)) {
+      const count = Math.min(limit - skipped, this.chunk.length - this.offset);
       this.advance(count);
       skipped += count;
     }
@@ -57,46 +57,46 @@ export class IncomingBytes {
   takeLine(): Buffer | undefined {
     const end = this.lineEnd();
     if (end < 0) return undefined;
-    const hasReturn = end > this.at && this.chunk[end - 1] === CARRIAGE_RETURN;
-    const line = this.chunk.subarray(this.at, hasReturn ? end - 1 : end);
-    this.advance(end + 1 - this.at);
+    const hasReturn = end > this.offset && this.chunk[end - 1] === CARRIAGE_RETURN;
+    const line = this.chunk.subarray(this.offset, hasReturn ? end - 1 : end);
+    this.advance(end + 1 - this.offset);
     return line;
   }
 
   private advance(count: number): void {
-    this.at += count;
+    this.offset += count;
     this.length -= count;
-    if (this.at < this.chunk.length) return;
+    if (this.offset < this.chunk.length) return;
     // An idle connection must not keep its last chunk alive.
     this.chunk = EMPTY;
-    this.at = 0;
+    this.offset = 0;
   }
 
   /** Returns the index of the next line feed in the current chunk, or -1 if none has arrived. */
   private lineEnd(): number {
-    if (!this.has(1)) return -1;
-    const end = this.chunk.indexOf(LINE_FEED, this.at);
-    if (end >= 0 || this.later.length === 0) return end;
+    if (!this.ensureAvailable(1)) return -1;
+    const end = this.chunk.indexOf(LINE_FEED, this.offset);
+    if (end >= 0 || this.queuedChunks.length === 0) return end;
     this.join();
-    return this.chunk.indexOf(LINE_FEED, this.at);
+    return this.chunk.indexOf(LINE_FEED, this.offset);
   }
 
   /**
    * Whether `count` bytes are available. If so, also makes them contiguous in the current chunk.
    */
-  private has(count: number): boolean {
+  private ensureAvailable(count: number): boolean {
     if (count > this.length) return false;
-    if (this.at === this.chunk.length && this.later.length > 0) {
-      this.chunk = this.later.shift() ?? EMPTY;
-      this.at = 0;
+    if (this.offset === this.chunk.length && this.queuedChunks.length > 0) {
+      this.chunk = this.queuedChunks.shift() ?? EMPTY;
+      this.offset = 0;
     }
-    if (this.at + count > this.chunk.length) this.join();
+    if (this.offset + count > this.chunk.length) this.join();
     return true;
   }
 
   private join(): void {
-    this.chunk = Buffer.concat([this.chunk.subarray(this.at), ...this.later]);
-    this.at = 0;
-    this.later = [];
+    this.chunk = Buffer.concat([this.chunk.subarray(this.offset), ...this.queuedChunks]);
+    this.offset = 0;
+    this.queuedChunks = [];
   }
 }

@@ -2,21 +2,21 @@
  * Splits an inline command into whitespace-separated arguments, with the quoting rules of Redis.
  */
 
-const BLANKS = ' \t\r\n\v\f\0';
+const WHITESPACE = ' \t\r\n\v\f\0';
 const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 const HEX_BYTE = /^x[0-9a-f]{2}/i;
 
 /** Returns undefined if the quotes are unbalanced. */
-export function inlineWords(line: Buffer): Buffer[] | undefined {
+export function splitInlineCommand(line: Buffer): Buffer[] | undefined {
   const text = line.toString('latin1');
   const words: Buffer[] = [];
   let at = 0;
   while (at < text.length) {
-    if (isBlank(text, at)) {
+    if (isWhitespace(text, at)) {
       at++;
       continue;
     }
-    const word = wordAt(text, at);
+    const word = parseArgument(text, at);
     if (word === undefined) return undefined;
     words.push(Buffer.from(word.text, 'latin1'));
     at = word.end;
@@ -24,34 +24,35 @@ export function inlineWords(line: Buffer): Buffer[] | undefined {
   return words;
 }
 
-interface Word {
+interface InlineArgument {
   readonly text: string;
   /** Index of the first character after the argument. */
   readonly end: number;
 }
 
-function isBlank(text: string, at: number): boolean {
-  return BLANKS.includes(text.charAt(at));
+function isWhitespace(text: string, at: number): boolean {
+  return WHITESPACE.includes(text.charAt(at));
 }
 
 /**
  * An argument ends at whitespace or at a closing quote, which must be followed by whitespace or the
  * end of the line.
  */
-function wordAt(text: string, start: number): Word | undefined {
+function parseArgument(text: string, start: number): InlineArgument | undefined {
   let end = start;
-  for (; end < text.length && !isBlank(text, end); end++) {
+  for (; end < text.length && !isWhitespace(text, end); end++) {
     const character = text.charAt(end);
     if (character !== '"' && character !== "'") continue;
-    const quoted = character === '"' ? doubleQuoted(text, end + 1) : singleQuoted(text, end + 1);
-    if (quoted === undefined || !isBlank(text, quoted.end)) return undefined;
+    const quoted =
+      character === '"' ? parseDoubleQuoted(text, end + 1) : parseSingleQuoted(text, end + 1);
+    if (quoted === undefined || !isWhitespace(text, quoted.end)) return undefined;
     return { text: text.slice(start, end) + quoted.text, end: quoted.end };
   }
   return { text: text.slice(start, end), end };
 }
 
 /** @param start index after the opening quote */
-function doubleQuoted(text: string, start: number): Word | undefined {
+function parseDoubleQuoted(text: string, start: number): InlineArgument | undefined {
   let word = '';
   for (let at = start; at < text.length; at++) {
     const character = text.charAt(at);
@@ -70,7 +71,7 @@ function doubleQuoted(text: string, start: number): Word | undefined {
 }
 
 /** @param start index after the opening quote */
-function singleQuoted(text: string, start: number): Word | undefined {
+function parseSingleQuoted(text: string, start: number): InlineArgument | undefined {
   let word = '';
   for (let at = start; at < text.length; at++) {
     if (text.charAt(at) === "'") return { text: word, end: at + 1 };

@@ -1,19 +1,19 @@
 /** Generic key commands: deletion, existence, expiry and scanning. */
 
-import { type Answer, CURSOR_MAX } from '../key-values';
+import { type StoreResult, CURSOR_MAX } from '../key-values';
 import {
-  type Call,
-  type Command,
+  type CommandCall,
+  type RespCommand,
   CommandError,
-  integerOf,
-  keyOf,
+  parseInteger,
+  parseKey,
   requireShortPatterns,
   SYNTAX_ERROR,
-  wordOf,
+  parseKeyword,
 } from './command';
 import { matchesGlob } from './glob';
-import { readProblem, writesProblem } from './outcomes';
-import { array, bulk, error, integer, simple, utf8Characters } from './reply';
+import { readError, multiWriteError } from './outcomes';
+import { array, bulk, error, integer, simple, toByteString } from './reply';
 
 const COUNT_DEFAULT = 10;
 /** COUNT is only a hint, and is capped because a larger page would delay other clients. */
@@ -23,59 +23,63 @@ const MATCH_COST_MAX = 16_384;
 const KEYS_UNKNOWN = error('UNAVAILABLE too few nodes responded to cover the whole key space');
 const CURSOR = /^[0-9]{1,16}$/;
 
-function remove({ words, store, answer }: Call): void {
-  const keys = words.slice(1).map(keyOf);
-  store.forEach<Answer>(
+function remove({ args, store, respond }: CommandCall): void {
+  const keys = args.slice(1).map(parseKey);
+  store.forEach<StoreResult>(
     keys,
     (key, done) => {
       store.remove(key, done);
     },
     (removed) => {
       const count = removed.filter(({ outcome }) => outcome === 'ok').length;
-      answer(writesProblem(keys, removed) ?? integer(count));
+      respond(multiWriteError(keys, removed) ?? integer(count));
     },
   );
 }
 
-function exists({ words, store, answer }: Call): void {
-  store.forEach<{ problem: string | undefined; isThere: boolean }>(
-    words.slice(1).map(keyOf),
+function exists({ args, store, respond }: CommandCall): void {
+  store.forEach<{ problem: string | undefined; isFound: boolean }>(
+    args.slice(1).map(parseKey),
     (key, done) => {
       store.read(key, (found) => {
-        done({ problem: readProblem(found), isThere: found.outcome === 'ok' });
+        done({ problem: readError(found), isFound: found.outcome === 'ok' });
       });
     },
     (found) => {
       const problem = found.find((one) => one.problem !== undefined)?.problem;
-      answer(problem ?? integer(found.filter(({ isThere }) => isThere).length));
+      respond(problem ?? integer(found.filter(({ isFound }) => isFound).length));
     },
   );
 }
 
-function type({ words, store, answer }: Call): void {
-  store.read(keyOf(words[1]!), (found) => {
-    answer(readProblem(found) ?? simple(found.outcome === 'ok' ? 'string' : 'none'));
+function type({ args, store, respond }: CommandCall): void {
+  store.read(parseKey(args[1]!), (found) => {
+    respond(readError(found) ?? simple(found.outcome === 'ok' ? 'string' : 'none'));
   });
 }
 
 /** @param convert maps the expiry time to the value to report, both in milliseconds */
-function expiryCommand(told: (expiresAt: number) => number, unitMs: number): Command['run'] {
-  return ({ words, store, answer }) => {
-    store.read(keyOf(words[1]!), (found) => {
-      answer(readProblem(found) ?? integer(expiryNumber(found, told, unitMs)));
+function expiryCommand(convert: (expiresAt: number) => number, unitMs: number): RespCommand['run'] {
+  return ({ args, store, respond }) => {
+    store.read(parseKey(args[1]!), (found) => {
+      respond(readError(found) ?? integer(expiryNumber(found, convert, unitMs)));
     });
   };
 }
 
 /** As in Redis, returns -2 if the key does not exist and -1 if it has no expiry. */
-function expiryNumber(found: Answer, told: (expiresAt: number) => number, unitMs: number): number {
+function expiryNumber(
+  found: StoreResult,
+  convert: (expiresAt: number) => number,
+  unitMs: number,
+): number {
   if (found.outcome !== 'ok') return -2;
   if (found.expiresAt === undefined) return -1;
-  return Math.round(Math.max(told(found.expiresAt), 0) / unitMs);
+  return Math.round(Math.max(convert(found.expiresAt), 0) / unitMs);
 }
 
-const fromNow = (expiresAt: number) => expiresAt - Date.now();
-const onTheClock = (expiresAt: number) => expiresAt;
+const asTtl = (expiresAt: number) => expiresAt - Date.now();
+const asTimestamp = (expiresAt: number) => expiresAt;
 
 interface ScanOptions {
   pattern: string | undefined;
@@ -83,50 +87,50 @@ interface ScanOptions {
   count: number;
 }
 
-function scanOptions(words: readonly Buffer[]): ScanOptions {
+function parseScanOptions(words: readonly Buffer[]): ScanOptions {
   const options: ScanOptions = { pattern: undefined, type: 'string', count: COUNT_DEFAULT };
   for (let i = 0; i < words.length; i += 2) {
     const value = words[i + 1];
-    const name = wordOf(words[i]);
+    const name = parseKeyword(words[i]);
     if (value === undefined) throw new CommandError(SYNTAX_ERROR);
     if (name === 'match') {
       requireShortPatterns([value]);
       options.pattern = value.toString('latin1');
-    } else if (name === 'type') options.type = wordOf(value);
-    else if (name === 'count') options.count = Math.min(integerOf(value), COUNT_MAX);
+    } else if (name === 'type') options.type = parseKeyword(value);
+    else if (name === 'count') options.count = Math.min(parseInteger(value), COUNT_MAX);
     else throw new CommandError(SYNTAX_ERROR);
   }
   if (options.count < 1) throw new CommandError(SYNTAX_ERROR);
   return options;
 }
 
-function scan({ words, store, answer }: Call): void {
-  const cursor = words[1]!.toString('latin1');
+function scan({ args, store, respond }: CommandCall): void {
+  const cursor = args[1]!.toString('latin1');
   if (!CURSOR.test(cursor) || Number(cursor) > CURSOR_MAX)
     throw new CommandError('ERR invalid cursor');
-  const { pattern, type, count } = scanOptions(words.slice(2));
+  const { pattern, type, count } = parseScanOptions(args.slice(2));
   const affordable = Math.floor(MATCH_COST_MAX / (pattern?.length ?? 1));
   store.scan(Number(cursor), Math.min(count, affordable), (page) => {
     if (page === undefined) {
-      answer(KEYS_UNKNOWN);
+      respond(KEYS_UNKNOWN);
       return;
     }
     const found = page.keys
-      .map(utf8Characters)
+      .map(toByteString)
       .filter((key) => pattern === undefined || matchesGlob(key, pattern));
     // All values are strings.
     const shown = type === 'string' ? found : [];
-    answer(array([bulk(String(page.next)), array(shown.map(bulk))]));
+    respond(array([bulk(String(page.next)), array(shown.map(bulk))]));
   });
 }
 
-function dbsize({ store, answer }: Call): void {
+function dbsize({ store, respond }: CommandCall): void {
   store.count((keys) => {
-    answer(keys === undefined ? KEYS_UNKNOWN : integer(keys));
+    respond(keys === undefined ? KEYS_UNKNOWN : integer(keys));
   });
 }
 
-export const KEY_COMMANDS: readonly Command[] = [
+export const KEY_COMMANDS: readonly RespCommand[] = [
   {
     name: 'del',
     arity: -2,
@@ -167,7 +171,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     summary: 'Returns the remaining TTL of a key in seconds.',
     group: 'generic',
     keys: [1, 1, 1],
-    run: expiryCommand(fromNow, 1000),
+    run: expiryCommand(asTtl, 1000),
   },
   {
     name: 'pttl',
@@ -175,7 +179,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     summary: 'Returns the remaining TTL of a key in milliseconds.',
     group: 'generic',
     keys: [1, 1, 1],
-    run: expiryCommand(fromNow, 1),
+    run: expiryCommand(asTtl, 1),
   },
   {
     name: 'expiretime',
@@ -183,7 +187,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     summary: 'Returns the expiry time of a key as a Unix timestamp in seconds.',
     group: 'generic',
     keys: [1, 1, 1],
-    run: expiryCommand(onTheClock, 1000),
+    run: expiryCommand(asTimestamp, 1000),
   },
   {
     name: 'pexpiretime',
@@ -191,7 +195,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     summary: 'Returns the expiry time of a key as a Unix timestamp in milliseconds.',
     group: 'generic',
     keys: [1, 1, 1],
-    run: expiryCommand(onTheClock, 1),
+    run: expiryCommand(asTimestamp, 1),
   },
   {
     name: 'scan',

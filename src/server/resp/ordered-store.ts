@@ -1,5 +1,5 @@
-import type { Answer, KeyPage, KeyValues } from '../key-values';
-import type { Admission, Operation } from './admission';
+import type { StoreResult, KeyPage, KeyValueStore } from '../key-values';
+import type { AdmissionControl, AdmittedOperation } from './admission';
 import { Queue } from './queue';
 
 type Done<Result> = (result: Result) => void;
@@ -17,24 +17,24 @@ const PAGE_BYTES = 1_048_576;
  */
 export class OrderedStore {
   /** Keys with a submitted operation, and the operations queued behind it. */
-  private readonly keys = new Map<string, Queue<Operation>>();
-  private readonly awaitingAdmission = new Queue<Operation>();
+  private readonly keys = new Map<string, Queue<AdmittedOperation>>();
+  private readonly awaitingAdmission = new Queue<AdmittedOperation>();
   private unfinished = 0;
   private unfinishedBytes = 0;
   /** Set while a barrier or a multi-key command holds back later commands. Called after each key operation. */
   private resume: (() => void) | undefined;
 
   constructor(
-    private readonly store: KeyValues,
-    private readonly admission: Admission,
+    private readonly store: KeyValueStore,
+    private readonly admission: AdmissionControl,
   ) {}
 
   get isFull(): boolean {
     return this.resume !== undefined || !this.hasCapacity;
   }
 
-  read(key: string, done: Done<Answer>): void {
-    this.inOrder(key, undefined, done, (ended) => {
+  read(key: string, done: Done<StoreResult>): void {
+    this.submitInKeyOrder(key, undefined, done, (ended) => {
       this.store.read(key, (answer) => {
         this.admission.observeRead(answer.outcome === 'ok' ? answer.value.length : 0);
         ended(answer);
@@ -42,26 +42,26 @@ export class OrderedStore {
     });
   }
 
-  put(key: string, value: Buffer, expiresAt: number | undefined, done: Done<Answer>): void {
-    this.inOrder(key, value.length, done, (ended) => {
+  put(key: string, value: Buffer, expiresAt: number | undefined, done: Done<StoreResult>): void {
+    this.submitInKeyOrder(key, value.length, done, (ended) => {
       this.store.put(key, value.toString('latin1'), expiresAt, ended);
     });
   }
 
-  remove(key: string, done: Done<Answer>): void {
-    this.inOrder(key, undefined, done, (ended) => {
+  remove(key: string, done: Done<StoreResult>): void {
+    this.submitInKeyOrder(key, undefined, done, (ended) => {
       this.store.remove(key, ended);
     });
   }
 
   scan(from: number, count: number, done: Done<KeyPage | undefined>): void {
-    this.asBarrier(PAGE_BYTES, done, (ended) => {
+    this.submitBarrier(PAGE_BYTES, done, (ended) => {
       this.store.scan(from, count, ended);
     });
   }
 
   count(done: Done<number | undefined>): void {
-    this.asBarrier(0, done, (ended) => {
+    this.submitBarrier(0, done, (ended) => {
       this.store.count(ended);
     });
   }
@@ -103,7 +103,7 @@ export class OrderedStore {
     return this.unfinished < OPERATIONS_MAX && this.unfinishedBytes < BYTES_MAX;
   }
 
-  private asBarrier<Result>(
+  private submitBarrier<Result>(
     bytes: number,
     done: Done<Result>,
     run: (ended: Done<Result>) => void,
@@ -121,11 +121,11 @@ export class OrderedStore {
     this.resume();
   }
 
-  private inOrder(
+  private submitInKeyOrder(
     key: string,
-    bytes: Operation['bytes'],
-    done: Done<Answer>,
-    run: (ended: Done<Answer>) => void,
+    bytes: AdmittedOperation['bytes'],
+    done: Done<StoreResult>,
+    run: (ended: Done<StoreResult>) => void,
   ): void {
     const cost = this.admission.costOf(bytes);
     this.unfinished++;

@@ -1,25 +1,25 @@
 /** Counts events, in total and during the last full second. */
-export class Rate {
+export class RateCounter {
   total = 0;
   private second = 0;
-  private inThis = 0;
-  private inLast = 0;
+  private currentCount = 0;
+  private previousCount = 0;
 
   add(): void {
-    this.turnTo(Math.floor(Date.now() / 1000));
+    this.advanceTo(Math.floor(Date.now() / 1000));
     this.total++;
-    this.inThis++;
+    this.currentCount++;
   }
 
   get perSecond(): number {
-    this.turnTo(Math.floor(Date.now() / 1000));
-    return this.inLast;
+    this.advanceTo(Math.floor(Date.now() / 1000));
+    return this.previousCount;
   }
 
-  private turnTo(second: number): void {
+  private advanceTo(second: number): void {
     if (second === this.second) return;
-    this.inLast = second === this.second + 1 ? this.inThis : 0;
-    this.inThis = 0;
+    this.previousCount = second === this.second + 1 ? this.currentCount : 0;
+    this.currentCount = 0;
     this.second = second;
   }
 }

@@ -1,21 +1,22 @@
 /** The Redis commands that this server does not support, with the reason for each. */
 
-const READS_AND_WRITES =
+const READ_MODIFY_WRITE =
   'it needs an atomic read-modify-write, which quorum replication cannot provide';
-const ONE_STEP = 'keys are stored on different replicas, so multi-key operations cannot be atomic';
+const MULTI_KEY_ATOMICITY =
+  'keys are stored on different replicas, so multi-key operations cannot be atomic';
 const ONLY_STRINGS = 'only string values are stored, not lists, hashes, sets or streams';
 const CHANNELS = 'this server has no Pub/Sub';
 const SCRIPTS = 'scripts must run atomically, which quorum replication cannot provide';
 const ADMINISTRATION = 'Redis administration commands do not apply to this server';
 
 /** Lowercase command names, grouped by reason. A subcommand is written `command|subcommand`. */
-const REFUSED: readonly (readonly [string, string])[] = [
+const UNSUPPORTED: readonly (readonly [string, string])[] = [
   [
-    READS_AND_WRITES,
+    READ_MODIFY_WRITE,
     'append bitfield bitop copy decr decrby delex expire expireat getdel getex getset incr incrby incrbyfloat move msetnx persist ' +
       'pexpire pexpireat pfadd pfmerge rename renamenx restore setbit setnx setrange',
   ],
-  [ONE_STEP, 'watch unwatch flushall flushdb msetex swapdb'],
+  [MULTI_KEY_ATOMICITY, 'watch unwatch flushall flushdb msetex swapdb'],
   [SCRIPTS, 'eval eval_ro evalsha evalsha_ro fcall fcall_ro function script'],
   [
     ONLY_STRINGS,
@@ -65,21 +66,21 @@ const REFUSED: readonly (readonly [string, string])[] = [
 ];
 
 const REASONS = new Map(
-  REFUSED.flatMap(([reason, names]) => names.split(' ').map((name) => [name, reason] as const)),
+  UNSUPPORTED.flatMap(([reason, names]) => names.split(' ').map((name) => [name, reason] as const)),
 );
 
 /** Returns the error for an unsupported Redis command, or undefined if the name is not listed. */
-export function refusalOfCommand(name: string): string | undefined {
+export function unsupportedCommandError(name: string): string | undefined {
   const reason = REASONS.get(name);
   return reason === undefined
     ? undefined
     : `ERR ${name.replace('|', ' ').toUpperCase()} is not supported: ${reason}`;
 }
 
-const REFUSED_OPTIONS = ['nx', 'xx', 'get', 'keepttl', 'ifeq', 'ifne', 'ifdeq', 'ifdne'];
+const UNSUPPORTED_OPTIONS = ['nx', 'xx', 'get', 'keepttl', 'ifeq', 'ifne', 'ifdeq', 'ifdne'];
 
 /** Returns the error for an unsupported SET option, or undefined for any other option. */
-export function refusalOfOption(option: string): string | undefined {
-  if (!REFUSED_OPTIONS.includes(option)) return undefined;
-  return `ERR SET with ${option.toUpperCase()} is not supported: ${READS_AND_WRITES}`;
+export function unsupportedOptionError(option: string): string | undefined {
+  if (!UNSUPPORTED_OPTIONS.includes(option)) return undefined;
+  return `ERR SET with ${option.toUpperCase()} is not supported: ${READ_MODIFY_WRITE}`;
 }

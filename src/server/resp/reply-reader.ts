@@ -3,10 +3,10 @@
  * receive one.
  */
 
-import { IncomingBytes } from './incoming-bytes';
+import { InputBuffer } from './incoming-bytes';
 import { ProtocolError, VALUE_BYTES_MAX } from './request-parser';
 
-export interface Reply {
+export interface RespReply {
   readonly isError: boolean;
   /** The content of a bulk string, simple string, error or integer; undefined for a null reply. */
   readonly bytes: Buffer | undefined;
@@ -14,8 +14,8 @@ export interface Reply {
 
 const LINE_BYTES_MAX = 65_536;
 
-export class ReplyReader {
-  private readonly incoming = new IncomingBytes();
+export class ReplyParser {
+  private readonly incoming = new InputBuffer();
   /** Length of the bulk string being read, once its header has been parsed. */
   private valueBytes: number | undefined;
 
@@ -27,7 +27,7 @@ export class ReplyReader {
    * Returns the next reply, or undefined if it is incomplete.
    * @throws ProtocolError
    */
-  next(): Reply | undefined {
+  next(): RespReply | undefined {
     if (this.valueBytes !== undefined) return this.takeValue(this.valueBytes);
     const line = this.incoming.takeLine();
     if ((line?.length ?? this.incoming.length) > LINE_BYTES_MAX)
@@ -46,7 +46,7 @@ export class ReplyReader {
     }
   }
 
-  private beginValue(length: string): Reply | undefined {
+  private beginValue(length: string): RespReply | undefined {
     if (length === '-1') return { isError: false, bytes: undefined };
     if (!/^[0-9]+$/.test(length)) throw new ProtocolError('invalid bulk length');
     const bytes = Number(length);
@@ -56,7 +56,7 @@ export class ReplyReader {
     return this.takeValue(bytes);
   }
 
-  private takeValue(length: number): Reply | undefined {
+  private takeValue(length: number): RespReply | undefined {
     // Include the trailing CRLF.
     const bytes = this.incoming.take(length + 2);
     if (bytes === undefined) return undefined;

@@ -3,12 +3,12 @@
  * representation, so a reply can be written to a socket without an extra copy.
  */
 
-export type Protocol = 2 | 3;
+export type RespVersion = 2 | 3;
 
 export const OK = '+OK\r\n';
 
 /** Encodes text as UTF-8, and returns the bytes as a Latin-1 string. */
-export function utf8Characters(text: string): string {
+export function toByteString(text: string): string {
   return Buffer.from(text, 'utf8').toString('latin1');
 }
 
@@ -19,7 +19,7 @@ export function simple(text: string): string {
 
 /** @param text an uppercase error code followed by a message; line breaks become spaces */
 export function error(text: string): string {
-  return `-${utf8Characters(text.replace(/[\r\n]/g, ' '))}\r\n`;
+  return `-${toByteString(text.replace(/[\r\n]/g, ' '))}\r\n`;
 }
 
 export function integer(number: number): string {
@@ -34,22 +34,25 @@ export function array(items: readonly string[]): string {
   return `*${items.length}\r\n${items.join('')}`;
 }
 
-export function nothing(protocol: Protocol): string {
+export function nullReply(protocol: RespVersion): string {
   return protocol === 3 ? '_\r\n' : '$-1\r\n';
 }
 
 /** Encodes a map of already encoded values. RESP2 has no maps, so it gets a flat array. */
-export function map(entries: readonly (readonly [string, string])[], protocol: Protocol): string {
+export function map(
+  entries: readonly (readonly [string, string])[],
+  protocol: RespVersion,
+): string {
   const items = entries.flatMap(([name, reply]) => [bulk(name), reply]);
   return protocol === 3 ? `%${entries.length}\r\n${items.join('')}` : array(items);
 }
 
-export function set(items: readonly string[], protocol: Protocol): string {
+export function set(items: readonly string[], protocol: RespVersion): string {
   return protocol === 3 ? `~${items.length}\r\n${items.join('')}` : array(items);
 }
 
 /** Encodes human-readable text: a verbatim string in RESP3, or a bulk string in RESP2. */
-export function plainText(text: string, protocol: Protocol): string {
-  const characters = utf8Characters(text);
+export function verbatim(text: string, protocol: RespVersion): string {
+  const characters = toByteString(text);
   return protocol === 3 ? `=${characters.length + 4}\r\ntxt:${characters}\r\n` : bulk(characters);
 }

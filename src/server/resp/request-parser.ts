@@ -1,16 +1,16 @@
 /** An incremental parser for RESP requests: arrays of bulk strings, and inline commands. */
 
-import { IncomingBytes } from './incoming-bytes';
-import { inlineWords } from './inline-words';
+import { InputBuffer } from './incoming-bytes';
+import { splitInlineCommand } from './inline-words';
 
-export interface Request {
+export interface RespRequest {
   /** The command name and arguments, cut off at the first one that exceeded a size limit. */
-  readonly words: readonly Buffer[];
+  readonly args: readonly Buffer[];
   /**
    * Set if the request is too large. It was still consumed in full, so the connection remains
    * usable.
    */
-  readonly refusal: string | undefined;
+  readonly rejection: string | undefined;
 }
 
 /** Malformed input. The start of the next request cannot be found, so the connection must close. */
@@ -20,11 +20,11 @@ export const VALUE_BYTES_MAX = 1_048_576;
 const LINE_BYTES_MAX = 65_536;
 /** Maximum size of a length header, such as `$5`. */
 const LENGTH_LINE_BYTES_MAX = 32;
-const WORDS_MAX = 1_048_576;
+const ARGS_MAX = 1_048_576;
 /** The bulk string limit of Redis. A longer string is a protocol error instead of being skipped. */
 const SKIPPED_BYTES_MAX = 536_870_912;
 /** Approximate memory overhead per argument. */
-const WORD_OVERHEAD_BYTES = 100;
+const ARG_OVERHEAD_BYTES = 100;
 
 const ARRAY = 0x2a;
 const STRING = 0x24;
@@ -34,19 +34,19 @@ const CARRIAGE_RETURN = 0x0d;
 const LINE_FEED = 0x0a;
 
 /** Approximate memory of a parsed request. */
-export function bytesOf({ words }: Request): number {
-  return words.reduce((bytes, { length }) => bytes + length + WORD_OVERHEAD_BYTES, 0);
+export function requestBytes({ args }: RespRequest): number {
+  return args.reduce((bytes, { length }) => bytes + length + ARG_OVERHEAD_BYTES, 0);
 }
 
 export class RequestParser {
-  private readonly incoming = new IncomingBytes();
-  private words: Buffer[] = [];
-  private wordsToCome = 0;
+  private readonly incoming = new InputBuffer();
+  private args: Buffer[] = [];
+  private argsRemaining = 0;
   /** Length of the next argument, once its header has been parsed. */
-  private wordLength: number | undefined;
+  private argLength: number | undefined;
   private bytesToSkip = 0;
   private cost = 0;
-  private refusal: string | undefined;
+  private rejection: string | undefined;
 
   push(chunk: Buffer): void {
     this.incoming.push(chunk);
@@ -58,8 +58,8 @@ export class RequestParser {
   }
 
   /** Whether any input has been received but not yet returned as a request. */
-  get isWithinRequest(): boolean {
-    return this.incoming.length > 0 || this.wordsToCome > 0;
+  get hasPartialRequest(): boolean {
+    return this.incoming.length > 0 || this.argsRemaining > 0;
   }
 
   /**
@@ -67,19 +67,19 @@ export class RequestParser {
    * @param bytesMax size limit; a larger request is skipped and returned with a `rejection`
    * @throws ProtocolError
    */
-  next(bytesMax: number): Request | undefined {
+  next(bytesMax: number): RespRequest | undefined {
     for (;;) {
-      if (this.wordsToCome > 0) return this.takeWords(bytesMax) ? this.finish() : undefined;
+      if (this.argsRemaining > 0) return this.takeArgs(bytesMax) ? this.finish() : undefined;
       const first = this.incoming.peek();
       if (first === undefined) return undefined;
       if (first !== ARRAY) {
-        const words = this.takeInline();
-        if (words === undefined) return undefined;
-        if (words.length > 0) return { words, refusal: undefined };
+        const args = this.takeInline();
+        if (args === undefined) return undefined;
+        if (args.length > 0) return { args, rejection: undefined };
       } else {
-        const count = this.takeLength('multibulk length', WORDS_MAX);
+        const count = this.takeLength('multibulk length', ARGS_MAX);
         if (count === undefined) return undefined;
-        this.wordsToCome = Math.max(count, 0);
+        this.argsRemaining = Math.max(count, 0);
       }
     }
   }
@@ -88,9 +88,9 @@ export class RequestParser {
   private takeInline(): Buffer[] | undefined {
     const line = this.takeLine(LINE_BYTES_MAX, 'too big inline request');
     if (line === undefined) return undefined;
-    const words = inlineWords(line);
-    if (words === undefined) throw new ProtocolError('unbalanced quotes in request');
-    return words;
+    const args = splitInlineCommand(line);
+    if (args === undefined) throw new ProtocolError('unbalanced quotes in request');
+    return args;
   }
 
   private takeLine(bytesMax: number, problem: string): Buffer | undefined {
@@ -100,39 +100,39 @@ export class RequestParser {
   }
 
   /** Parses a length header, ignoring its leading type byte. */
-  private takeLength(name: string, most: number): number | undefined {
+  private takeLength(name: string, max: number): number | undefined {
     const line = this.takeLine(LENGTH_LINE_BYTES_MAX, `invalid ${name}`);
     if (line === undefined) return undefined;
-    const length = wholeNumber(line, 1);
-    if (length === undefined || length > most) throw new ProtocolError(`invalid ${name}`);
+    const length = parseInteger(line, 1);
+    if (length === undefined || length > max) throw new ProtocolError(`invalid ${name}`);
     return length;
   }
 
   /** Returns true once all arguments of the request have been consumed. */
-  private takeWords(bytesMax: number): boolean {
-    while (this.wordsToCome > 0) {
+  private takeArgs(bytesMax: number): boolean {
+    while (this.argsRemaining > 0) {
       if (this.bytesToSkip > 0) {
         this.bytesToSkip -= this.incoming.skip(this.bytesToSkip);
         if (this.bytesToSkip > 0) return false;
-        this.wordsToCome--;
+        this.argsRemaining--;
         continue;
       }
-      this.wordLength ??= this.takeWordLength();
-      if (this.wordLength === undefined) return false;
-      this.refusal ??= this.tooLarge(this.wordLength, bytesMax);
-      if (this.refusal !== undefined) {
-        this.bytesToSkip = this.wordLength + 2;
-        this.wordLength = undefined;
+      this.argLength ??= this.takeArgLength();
+      if (this.argLength === undefined) return false;
+      this.rejection ??= this.checkSize(this.argLength, bytesMax);
+      if (this.rejection !== undefined) {
+        this.bytesToSkip = this.argLength + 2;
+        this.argLength = undefined;
         continue;
       }
-      const word = this.incoming.take(this.wordLength + 2);
-      if (word === undefined) return false;
-      this.keep(word, this.wordLength);
+      const arg = this.incoming.take(this.argLength + 2);
+      if (arg === undefined) return false;
+      this.addArg(arg, this.argLength);
     }
     return true;
   }
 
-  private takeWordLength(): number | undefined {
+  private takeArgLength(): number | undefined {
     const first = this.incoming.peek();
     if (first === undefined) return undefined;
     if (first !== STRING) {
@@ -143,36 +143,36 @@ export class RequestParser {
     return length;
   }
 
-  private tooLarge(length: number, bytesMax: number): string | undefined {
+  private checkSize(length: number, bytesMax: number): string | undefined {
     if (length > VALUE_BYTES_MAX) {
       return `argument of ${length} bytes exceeds the limit of ${VALUE_BYTES_MAX} bytes`;
     }
-    const cost = this.cost + length + WORD_OVERHEAD_BYTES;
+    const cost = this.cost + length + ARG_OVERHEAD_BYTES;
     return cost > bytesMax ? `request exceeds the limit of ${bytesMax} bytes` : undefined;
   }
 
-  /** @param word the argument, including its trailing CRLF */
-  private keep(word: Buffer, length: number): void {
-    if (word[length] !== CARRIAGE_RETURN || word[length + 1] !== LINE_FEED) {
+  /** @param arg the argument, including its trailing CRLF */
+  private addArg(arg: Buffer, length: number): void {
+    if (arg[length] !== CARRIAGE_RETURN || arg[length + 1] !== LINE_FEED) {
       throw new ProtocolError('bulk string does not match its declared length');
     }
-    this.words.push(word.subarray(0, length));
-    this.cost += length + WORD_OVERHEAD_BYTES;
-    this.wordLength = undefined;
-    this.wordsToCome--;
+    this.args.push(arg.subarray(0, length));
+    this.cost += length + ARG_OVERHEAD_BYTES;
+    this.argLength = undefined;
+    this.argsRemaining--;
   }
 
-  private finish(): Request {
-    const { words, refusal } = this;
-    this.words = [];
+  private finish(): RespRequest {
+    const { args, rejection } = this;
+    this.args = [];
     this.cost = 0;
-    this.refusal = undefined;
-    return { words, refusal };
+    this.rejection = undefined;
+    return { args, rejection };
   }
 }
 
 /** Parses the bytes from `start` on as a decimal integer; undefined if they are not one. */
-function wholeNumber(bytes: Buffer, start: number): number | undefined {
+function parseInteger(bytes: Buffer, start: number): number | undefined {
   const isNegative = bytes[start] === MINUS;
   let number = 0;
   const first = isNegative ? start + 1 : start;

@@ -1,19 +1,19 @@
 import { type AddressInfo, createServer, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { getHeapStatistics } from 'node:v8';
-import { type Info, together } from '../info';
-import type { KeyValues } from '../key-values';
+import { type Info, mergeInfo } from '../info';
+import type { KeyValueStore } from '../key-values';
 import type { RingControl } from '../ring-control';
-import { Traffic } from '../traffic';
-import { Admission } from './admission';
+import { TrafficCounter } from '../traffic';
+import { AdmissionControl } from './admission';
 import { ClientMemory } from './client-memory';
 import { Connection } from './connection';
 import { OrderedStore } from './ordered-store';
 import { Password } from './password';
-import { Rate } from './rate';
+import { RateCounter } from './rate';
 import { error } from './reply';
-import { REDIS_VERSION, type ServerFacts } from './server-facts';
-import { Session } from './session';
+import { REDIS_VERSION, type ServerContext } from './server-facts';
+import { ClientSession } from './session';
 
 export interface RespOptions {
   /** If omitted, clients need not authenticate. */
@@ -24,7 +24,7 @@ export interface RespOptions {
    * How long a client may stall while authenticating, sending a request or reading replies; one
    * minute by default.
    */
-  readonly patienceMs?: number;
+  readonly timeoutMs?: number;
   /** Memory for the requests and replies of all clients; an eighth of the heap limit by default. */
   readonly clientBytesMax?: number;
   /** Enables the RING command. */
@@ -33,22 +33,22 @@ export interface RespOptions {
 
 const CONNECTIONS_MAX = 10_000;
 const CLIENT_HEAP_SHARE = 1 / 8;
-const PATIENCE_MS = 60_000;
+const CLIENT_TIMEOUT_MS = 60_000;
 /** Idle time before TCP keep-alive probes start. */
 const KEEP_ALIVE_MS = 60_000;
 
 /** Serves a key-value store over the Redis protocol (RESP). */
 export class RespServer {
   private readonly connections = new Map<Duplex, Connection>();
-  private readonly admission = new Admission();
+  private readonly admission = new AdmissionControl();
   private readonly memory: ClientMemory;
   private readonly password: Password | undefined;
   private readonly connectionsMax: number;
-  private readonly patienceMs: number;
+  private readonly timeoutMs: number;
   /** Excludes connections rejected at the client limit. */
-  readonly traffic = new Traffic();
+  readonly traffic = new TrafficCounter();
   private accepted = 0;
-  private readonly begunAtMs = Date.now();
+  private readonly startedAtMs = Date.now();
   /**
    * Allows half-open connections, so that a client that has finished sending still gets its
    * replies.
@@ -65,8 +65,8 @@ export class RespServer {
     },
   );
   private readonly ring: RingControl | undefined;
-  private readonly facts: ServerFacts = {
-    requests: new Rate(),
+  private readonly context: ServerContext = {
+    requests: new RateCounter(),
     info: () => this.info(),
     ring: () => this.ring,
     settings: () => ({
@@ -79,17 +79,17 @@ export class RespServer {
   };
 
   constructor(
-    private readonly store: KeyValues,
+    private readonly store: KeyValueStore,
     options: RespOptions = {},
   ) {
-    const { password, connectionsMax, patienceMs, clientBytesMax, ring } = options;
+    const { password, connectionsMax, timeoutMs, clientBytesMax, ring } = options;
     this.ring = ring;
     this.memory = new ClientMemory(
       clientBytesMax ?? Math.floor(getHeapStatistics().heap_size_limit * CLIENT_HEAP_SHARE),
     );
     this.password = password === undefined ? undefined : new Password(password);
     this.connectionsMax = connectionsMax ?? CONNECTIONS_MAX;
-    this.patienceMs = patienceMs ?? PATIENCE_MS;
+    this.timeoutMs = timeoutMs ?? CLIENT_TIMEOUT_MS;
   }
 
   /**
@@ -114,20 +114,20 @@ export class RespServer {
    */
   accept(socket: Duplex): void {
     if (this.connections.size >= this.connectionsMax) {
-      refuse(socket);
+      rejectClient(socket);
       return;
     }
     this.accepted++;
     const { remote, local } = addressesOf(socket);
-    const session = new Session(this.accepted, remote, local, Date.now(), this.password);
+    const session = new ClientSession(this.accepted, remote, local, Date.now(), this.password);
     const store = new OrderedStore(this.store, this.admission);
     const connection = new Connection(
       socket,
       session,
       store,
       this.memory,
-      this.facts,
-      this.patienceMs,
+      this.context,
+      this.timeoutMs,
     );
     this.connections.set(socket, connection);
     this.traffic.add(socket);
@@ -150,9 +150,9 @@ export class RespServer {
   }
 
   private info(): Info {
-    const uptime = Math.floor((Date.now() - this.begunAtMs) / 1000);
+    const uptime = Math.floor((Date.now() - this.startedAtMs) / 1000);
     const memory = process.memoryUsage.rss();
-    const { requests } = this.facts;
+    const { requests } = this.context;
     const own = {
       Server: {
         redis_version: REDIS_VERSION,
@@ -186,11 +186,11 @@ export class RespServer {
       Replication: { role: 'master' },
       Cluster: { cluster_enabled: 0 },
     };
-    return together(own, this.store.info());
+    return mergeInfo(own, this.store.info());
   }
 }
 
-function refuse(socket: Duplex): void {
+function rejectClient(socket: Duplex): void {
   socket.on('error', () => undefined);
   socket.end(error('ERR max number of clients reached'), () => {
     socket.destroy();

@@ -2,39 +2,39 @@
 
 import type { OwnerChange, RingControl, RingOutcome } from '../ring-control';
 import {
-  type Call,
-  type Command,
+  type CommandCall,
+  type RespCommand,
   CommandError,
-  unknownSubcommand,
-  wordOf,
-  wrongNumber,
+  unknownSubcommandError,
+  parseKeyword,
+  arityError,
 } from './command';
-import { error, plainText, simple } from './reply';
-import { linesOf } from './server-commands';
+import { error, verbatim, simple } from './reply';
+import { formatInfoFields } from './server-commands';
 
-function ring(call: Call): void {
-  const { words, protocol, server, answer } = call;
+function ring(call: CommandCall): void {
+  const { args, protocol, server, respond } = call;
   const control = server.ring();
   if (control === undefined) throw new CommandError('ERR RING is not available on this server');
-  const name = wordOf(words[1]);
+  const name = parseKeyword(args[1]);
   if (name === 'status') {
-    if (words.length > 2) throw new CommandError(wrongNumber('ring|status'));
-    answer(plainText(linesOf(control.status()), protocol));
+    if (args.length > 2) throw new CommandError(arityError('ring|status'));
+    respond(verbatim(formatInfoFields(control.status()), protocol));
     return;
   }
   if (name === 'force-remove' || name === 'reset-votes') {
     force(name, control, call);
     return;
   }
-  control.change(changeIn(name, words.slice(2)), (outcome) => {
-    answer(replyTo(outcome));
+  control.change(parseOwnerChange(name, args.slice(2)), (outcome) => {
+    respond(encodeOutcome(outcome));
   });
 }
 
 /** The mode comes before the IDs, because "confirm" is a valid node ID. */
-function force(name: string, control: RingControl, { words, protocol, answer }: Call): void {
-  const mode = wordOf(words[2]);
-  const ids = words.slice(3).map((word) => word.toString('utf8'));
+function force(name: string, control: RingControl, { args, protocol, respond }: CommandCall): void {
+  const mode = parseKeyword(args[2]);
+  const ids = args.slice(3).map((word) => word.toString('utf8'));
   const takesIds = name === 'force-remove';
   if ((mode !== 'plan' && mode !== 'confirm') || takesIds !== ids.length > 0) {
     const usage = `RING ${name.toUpperCase()} PLAN|CONFIRM${takesIds ? ' id [id ...]' : ''}`;
@@ -42,29 +42,29 @@ function force(name: string, control: RingControl, { words, protocol, answer }: 
   }
   if (mode === 'confirm') {
     control.force(ids, (outcome) => {
-      answer(replyTo(outcome));
+      respond(encodeOutcome(outcome));
     });
     return;
   }
   const plan = control.planForce(ids);
-  if (plan.outcome === 'refused') answer(replyTo(plan));
-  else answer(plainText(plan.warnings.join('\r\n'), protocol));
+  if (plan.outcome === 'refused') respond(encodeOutcome(plan));
+  else respond(verbatim(plan.warnings.join('\r\n'), protocol));
 }
 
-function changeIn(name: string, words: readonly Buffer[]): OwnerChange {
+function parseOwnerChange(name: string, words: readonly Buffer[]): OwnerChange {
   if (name !== 'add' && name !== 'remove' && name !== 'replace') {
-    throw new CommandError(unknownSubcommand('ring', name));
+    throw new CommandError(unknownSubcommandError('ring', name));
   }
   const [first = '', second = ''] = words.map((word) => word.toString('utf8'));
   if (words.length !== (name === 'replace' ? 2 : 1)) {
-    throw new CommandError(wrongNumber(`ring|${name}`));
+    throw new CommandError(arityError(`ring|${name}`));
   }
   return name === 'replace'
     ? { kind: name, replaced: first, member: second }
     : { kind: name, member: first };
 }
 
-function replyTo(outcome: RingOutcome): string {
+function encodeOutcome(outcome: RingOutcome): string {
   switch (outcome.outcome) {
     case 'begun':
       return simple('Ring change started. Use RING STATUS to check its progress.');
@@ -75,7 +75,7 @@ function replyTo(outcome: RingOutcome): string {
   }
 }
 
-export const ringCommand: Command = {
+export const ringCommand: RespCommand = {
   name: 'ring',
   arity: -2,
   summary:

@@ -1,12 +1,12 @@
 /** Checks a request's authentication, transaction state and arity, then runs its command. */
 
-import { type Call, CommandError, wrongNumber } from './command';
+import { type CommandCall, CommandError, arityError } from './command';
 import { COMMANDS } from './commands';
-import { refusalOfCommand } from './refused-commands';
+import { unsupportedCommandError } from './refused-commands';
 import { error } from './reply';
 import { transactionReply } from './transactions';
 
-const SERVED_TO_ALL = ['auth', 'hello', 'quit'];
+const NO_AUTH_COMMANDS = ['auth', 'hello', 'quit'];
 const NO_DATABASE =
   'ERR the last SELECT failed: only database 0 exists; remove the database number from the client URL or send SELECT 0';
 /** Maximum length of the name, and of the arguments, quoted in an "unknown command" error. */
@@ -16,33 +16,34 @@ const SHOWN_MAX = 128;
  * Replies to the request, either immediately or when its command completes.
  * @param rejection set if the parser rejected the request as too large
  */
-export function serveRequest(call: Call, refusal: string | undefined): void {
-  const { name, session, answer } = call;
-  if (!session.isAuthenticated && !SERVED_TO_ALL.includes(name)) {
-    answer(error('NOAUTH Authentication required.'));
+export function dispatchRequest(call: CommandCall, rejection: string | undefined): void {
+  const { name, session, respond } = call;
+  if (!session.isAuthenticated && !NO_AUTH_COMMANDS.includes(name)) {
+    respond(error('NOAUTH Authentication required.'));
     return;
   }
   const reply = transactionReply(name, session);
   if (reply !== undefined) {
-    answer(reply);
+    respond(reply);
     return;
   }
   try {
-    if (refusal !== undefined) throw new CommandError(`ERR ${refusal}`);
+    if (rejection !== undefined) throw new CommandError(`ERR ${rejection}`);
     run(call);
   } catch (problem) {
     if (!(problem instanceof CommandError)) throw problem;
-    answer(error(problem.message));
+    respond(error(problem.message));
   }
 }
 
-function run(call: Call): void {
-  const { name, words, session } = call;
+function run(call: CommandCall): void {
+  const { name, args, session } = call;
   const command = COMMANDS.get(name);
-  if (command === undefined) throw new CommandError(refusalOfCommand(name) ?? unknown(words));
+  if (command === undefined)
+    throw new CommandError(unsupportedCommandError(name) ?? unknownCommandError(args));
   const { arity, group } = command;
-  if (arity < 0 ? words.length < -arity : words.length !== arity) {
-    throw new CommandError(wrongNumber(name));
+  if (arity < 0 ? args.length < -arity : args.length !== arity) {
+    throw new CommandError(arityError(name));
   }
   if (session.hasFailedSelect && group !== 'connection' && group !== 'server') {
     throw new CommandError(NO_DATABASE);
@@ -50,7 +51,7 @@ function run(call: Call): void {
   command.run(call);
 }
 
-function unknown([name, ...rest]: readonly Buffer[]): string {
+function unknownCommandError([name, ...rest]: readonly Buffer[]): string {
   let shown = '';
   for (const word of rest) {
     if (shown.length >= SHOWN_MAX) break;

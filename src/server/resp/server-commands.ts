@@ -1,58 +1,58 @@
 /** INFO, TIME and CONFIG. */
 
 import {
-  type Call,
-  type Command,
+  type CommandCall,
+  type RespCommand,
   CommandError,
   requireShortPatterns,
-  unknownSubcommand,
-  wordOf,
-  wrongNumber,
+  unknownSubcommandError,
+  parseKeyword,
+  arityError,
 } from './command';
 import type { Info } from '../info';
 import { matchesGlob } from './glob';
-import { array, bulk, map, plainText, utf8Characters } from './reply';
+import { array, bulk, map, verbatim, toByteString } from './reply';
 
 const EVERY_SECTION = ['all', 'everything', 'default'];
 
 /** INFO [section ...] */
-function info({ words, protocol, server, answer }: Call): void {
-  const wanted = words.slice(1).map(wordOf);
+function info({ args, protocol, server, respond }: CommandCall): void {
+  const wanted = args.slice(1).map(parseKeyword);
   const isWanted = (section: string) =>
     wanted.length === 0 ||
     wanted.some((name) => EVERY_SECTION.includes(name) || name === section.toLowerCase());
   const sections = Object.entries(server.info())
     .filter(([section]) => isWanted(section))
-    .map(([section, facts]) => `# ${section}\r\n${linesOf(facts)}`);
-  answer(plainText(sections.join('\r\n'), protocol));
+    .map(([section, fields]) => `# ${section}\r\n${formatInfoFields(fields)}`);
+  respond(verbatim(sections.join('\r\n'), protocol));
 }
 
 /** Formats fields as `name:value` lines. */
-export function linesOf(facts: Info[string]): string {
-  return Object.entries(facts)
+export function formatInfoFields(fields: Info[string]): string {
+  return Object.entries(fields)
     .map(([name, value]) => `${name}:${value}\r\n`)
     .join('');
 }
 
-function time({ answer }: Call): void {
+function time({ respond }: CommandCall): void {
   const now = Date.now();
-  answer(array([bulk(String(Math.floor(now / 1000))), bulk(String((now % 1000) * 1000))]));
+  respond(array([bulk(String(Math.floor(now / 1000))), bulk(String((now % 1000) * 1000))]));
 }
 
 /** CONFIG GET pattern [pattern ...] */
-function config({ words, protocol, server, answer }: Call): void {
-  const name = wordOf(words[1]);
-  if (name !== 'get') throw new CommandError(unknownSubcommand('config', name));
-  if (words.length < 3) throw new CommandError(wrongNumber('config|get'));
-  requireShortPatterns(words.slice(2));
-  const patterns = words.slice(2).map(wordOf);
+function config({ args, protocol, server, respond }: CommandCall): void {
+  const name = parseKeyword(args[1]);
+  if (name !== 'get') throw new CommandError(unknownSubcommandError('config', name));
+  if (args.length < 3) throw new CommandError(arityError('config|get'));
+  requireShortPatterns(args.slice(2));
+  const patterns = args.slice(2).map(parseKeyword);
   const settings = Object.entries(server.settings())
     .filter(([setting]) => patterns.some((pattern) => matchesGlob(setting, pattern)))
-    .map(([setting, value]) => [setting, bulk(utf8Characters(value))] as const);
-  answer(map(settings, protocol));
+    .map(([setting, value]) => [setting, bulk(toByteString(value))] as const);
+  respond(map(settings, protocol));
 }
 
-export const SERVER_COMMANDS: readonly Command[] = [
+export const SERVER_COMMANDS: readonly RespCommand[] = [
   {
     name: 'info',
     arity: -1,

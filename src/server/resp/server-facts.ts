@@ -1,11 +1,11 @@
 import type { Info } from '../info';
 import type { RingControl } from '../ring-control';
-import type { Rate } from './rate';
+import type { RateCounter } from './rate';
 
 /** The server state that commands can access. */
-export interface ServerFacts {
+export interface ServerContext {
   /** Counts the requests of all clients. */
-  readonly requests: Rate;
+  readonly requests: RateCounter;
   readonly info: () => Info;
   /** The parameters that CONFIG GET reports. */
   readonly settings: () => Readonly<Record<string, string>>;

@@ -1,9 +1,9 @@
 import type { Password } from './password';
-import type { Protocol } from './reply';
+import type { RespVersion } from './reply';
 
 /** The per-connection state that commands read and change. */
-export class Session {
-  protocol: Protocol = 2;
+export class ClientSession {
+  protocol: RespVersion = 2;
   name = '';
   libraryName = '';
   libraryVersion = '';
@@ -24,7 +24,7 @@ export class Session {
     readonly id: number,
     readonly address: string,
     readonly localAddress: string,
-    readonly begunAtMs: number,
+    readonly connectedAtMs: number,
     readonly password: Password | undefined,
   ) {
     this.isAuthenticated = password === undefined;

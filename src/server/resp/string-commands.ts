@@ -1,64 +1,64 @@
 /** String commands: GET, SET and their variants. */
 
-import type { Answer } from '../key-values';
+import type { StoreResult } from '../key-values';
 import {
-  type Call,
-  type Command,
+  type CommandCall,
+  type RespCommand,
   CommandError,
-  keyOf,
+  parseKey,
   SYNTAX_ERROR,
-  wordOf,
-  wrongNumber,
+  parseKeyword,
+  arityError,
 } from './command';
-import { type ExpiryOption, isExpiryOption, expiryOf } from './expiry';
-import { readProblem, writeProblem, writesProblem } from './outcomes';
-import { refusalOfOption } from './refused-commands';
-import { array, bulk, integer, nothing, OK, type Protocol } from './reply';
+import { type ExpiryOption, isExpiryOption, parseExpiry } from './expiry';
+import { readError, writeError, multiWriteError } from './outcomes';
+import { unsupportedOptionError } from './refused-commands';
+import { array, bulk, integer, nullReply, OK, type RespVersion } from './reply';
 
 /** Limit on the total size of the values in one MGET reply. */
-const ANSWER_BYTES_MAX = 67_108_864;
-const TOO_MUCH: Answer = {
+const REPLY_BYTES_MAX = 67_108_864;
+const REPLY_TOO_LARGE: StoreResult = {
   outcome: 'failed',
-  reason: `the values exceed ${ANSWER_BYTES_MAX} bytes in total; request fewer keys at a time`,
+  reason: `the values exceed ${REPLY_BYTES_MAX} bytes in total; request fewer keys at a time`,
 };
 
-function valueReply(answer: Answer, protocol: Protocol): string {
+function valueReply(answer: StoreResult, protocol: RespVersion): string {
   if (answer.outcome === 'ok') return bulk(answer.value);
-  return readProblem(answer) ?? nothing(protocol);
+  return readError(answer) ?? nullReply(protocol);
 }
 
-function get({ words, protocol, store, answer }: Call): void {
-  store.read(keyOf(words[1]!), (found) => {
-    answer(valueReply(found, protocol));
+function get({ args, protocol, store, respond }: CommandCall): void {
+  store.read(parseKey(args[1]!), (found) => {
+    respond(valueReply(found, protocol));
   });
 }
 
-function strlen({ words, store, answer }: Call): void {
-  store.read(keyOf(words[1]!), (found) => {
+function strlen({ args, store, respond }: CommandCall): void {
+  store.read(parseKey(args[1]!), (found) => {
     const length = found.outcome === 'ok' ? found.value.length : 0;
-    answer(readProblem(found) ?? integer(length));
+    respond(readError(found) ?? integer(length));
   });
 }
 
-function mget({ words, protocol, store, hold, answer }: Call): void {
+function mget({ args, protocol, store, hold, respond }: CommandCall): void {
   let bytes = 0;
-  store.forEach<Answer>(
-    words.slice(1).map(keyOf),
+  store.forEach<StoreResult>(
+    args.slice(1).map(parseKey),
     (key, done) => {
-      if (bytes > ANSWER_BYTES_MAX) {
-        done(TOO_MUCH);
+      if (bytes > REPLY_BYTES_MAX) {
+        done(REPLY_TOO_LARGE);
         return;
       }
       store.read(key, (found) => {
         const length = found.outcome === 'ok' ? found.value.length : 0;
         bytes += length;
-        if (bytes <= ANSWER_BYTES_MAX) hold(length);
-        done(bytes > ANSWER_BYTES_MAX ? TOO_MUCH : found);
+        if (bytes <= REPLY_BYTES_MAX) hold(length);
+        done(bytes > REPLY_BYTES_MAX ? REPLY_TOO_LARGE : found);
       });
     },
     (found) => {
-      const problem = found.find((one) => readProblem(one) !== undefined);
-      answer(
+      const problem = found.find((one) => readError(one) !== undefined);
+      respond(
         problem === undefined
           ? array(found.map((one) => valueReply(one, protocol)))
           : valueReply(problem, protocol),
@@ -68,55 +68,55 @@ function mget({ words, protocol, store, hold, answer }: Call): void {
 }
 
 /** @param expiresAt undefined for no expiry; a time in the past deletes the key */
-function write(call: Call, value: Buffer, expiresAt: number | undefined): void {
-  const { words, store, answer } = call;
-  const key = keyOf(words[1]!);
-  const done = (written: Answer) => {
-    answer(writeProblem(written) ?? OK);
+function write(call: CommandCall, value: Buffer, expiresAt: number | undefined): void {
+  const { args, store, respond } = call;
+  const key = parseKey(args[1]!);
+  const done = (written: StoreResult) => {
+    respond(writeError(written) ?? OK);
   };
   if (expiresAt !== undefined && expiresAt <= Date.now()) store.remove(key, done);
   else store.put(key, value, expiresAt, done);
 }
 
-function set(call: Call): void {
-  const [, , value, ...options] = call.words;
+function set(call: CommandCall): void {
+  const [, , value, ...options] = call.args;
   let expiresAt: number | undefined;
   while (options.length > 0) {
-    const option = wordOf(options.shift());
-    const refusal = refusalOfOption(option);
-    if (refusal !== undefined) throw new CommandError(refusal);
+    const option = parseKeyword(options.shift());
+    const unsupported = unsupportedOptionError(option);
+    if (unsupported !== undefined) throw new CommandError(unsupported);
     const time = options.shift();
     if (!isExpiryOption(option) || time === undefined || expiresAt !== undefined) {
       throw new CommandError(SYNTAX_ERROR);
     }
-    expiresAt = expiryOf(option, time, 'set');
+    expiresAt = parseExpiry(option, time, 'set');
   }
   write(call, value!, expiresAt);
 }
 
 /** Creates the handler for SETEX or PSETEX, which take a key, a TTL and a value. */
-function setWith(option: ExpiryOption): Command['run'] {
+function setWith(option: ExpiryOption): RespCommand['run'] {
   return (call) => {
-    const [, , time, value] = call.words;
-    write(call, value!, expiryOf(option, time!, call.name));
+    const [, , time, value] = call.args;
+    write(call, value!, parseExpiry(option, time!, call.name));
   };
 }
 
-function mset({ words, store, answer }: Call): void {
-  if (words.length % 2 === 0) throw new CommandError(wrongNumber('mset'));
-  const keys = words.filter((_, i) => i % 2 === 1).map(keyOf);
-  store.forEach<Answer>(
+function mset({ args, store, respond }: CommandCall): void {
+  if (args.length % 2 === 0) throw new CommandError(arityError('mset'));
+  const keys = args.filter((_, i) => i % 2 === 1).map(parseKey);
+  store.forEach<StoreResult>(
     keys,
-    (key, done, place) => {
-      store.put(key, words[2 * place + 2]!, undefined, done);
+    (key, done, index) => {
+      store.put(key, args[2 * index + 2]!, undefined, done);
     },
     (written) => {
-      answer(writesProblem(keys, written) ?? OK);
+      respond(multiWriteError(keys, written) ?? OK);
     },
   );
 }
 
-export const STRING_COMMANDS: readonly Command[] = [
+export const STRING_COMMANDS: readonly RespCommand[] = [
   {
     name: 'get',
     arity: 2,

@@ -1,18 +1,18 @@
 /** Wraps a store to count operations by outcome and, if metrics are enabled, to time them. */
 
-import { type Info, together } from '../info';
-import type { Answer, KeyPage, KeyValues } from '../key-values';
+import { type Info, mergeInfo } from '../info';
+import type { StoreResult, KeyPage, KeyValueStore } from '../key-values';
 
 export const OPERATIONS = ['read', 'put', 'delete'] as const;
 export type OperationName = (typeof OPERATIONS)[number];
 
-export type OutcomeCounts = Readonly<Record<OperationName, Record<Answer['outcome'], number>>>;
+export type OutcomeCounts = Readonly<Record<OperationName, Record<StoreResult['outcome'], number>>>;
 
 export interface LatencyObserver {
   observeLatency(operation: OperationName, seconds: number): void;
 }
 
-export class MeasuredStore implements KeyValues {
+export class InstrumentedStore implements KeyValueStore {
   readonly outcomes: OutcomeCounts = {
     read: { ok: 0, missing: 0, failed: 0, unknown: 0 },
     put: { ok: 0, missing: 0, failed: 0, unknown: 0 },
@@ -20,30 +20,30 @@ export class MeasuredStore implements KeyValues {
   };
 
   /**
-   * @param more returns additional INFO sections
+   * @param extraInfo returns additional INFO sections
    * @param observer if omitted, operations are counted but not timed
    */
   constructor(
-    private readonly store: KeyValues,
-    private readonly more: () => Info,
+    private readonly store: KeyValueStore,
+    private readonly extraInfo: () => Info,
     private readonly observer?: LatencyObserver,
   ) {}
 
-  read(key: string, done: (answer: Answer) => void): void {
-    this.store.read(key, this.measured('read', done));
+  read(key: string, done: (answer: StoreResult) => void): void {
+    this.store.read(key, this.instrument('read', done));
   }
 
   put(
     key: string,
     value: string,
     expiresAt: number | undefined,
-    done: (answer: Answer) => void,
+    done: (answer: StoreResult) => void,
   ): void {
-    this.store.put(key, value, expiresAt, this.measured('put', done));
+    this.store.put(key, value, expiresAt, this.instrument('put', done));
   }
 
-  remove(key: string, done: (answer: Answer) => void): void {
-    this.store.remove(key, this.measured('delete', done));
+  remove(key: string, done: (answer: StoreResult) => void): void {
+    this.store.remove(key, this.instrument('delete', done));
   }
 
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
@@ -60,13 +60,15 @@ export class MeasuredStore implements KeyValues {
         ([outcome, count]) => [`${operation}_${outcome}`, count] as const,
       ),
     );
-    return together(this.store.info(), this.more(), { Operations: Object.fromEntries(counts) });
+    return mergeInfo(this.store.info(), this.extraInfo(), {
+      Operations: Object.fromEntries(counts),
+    });
   }
 
-  private measured(
+  private instrument(
     operation: OperationName,
-    done: (answer: Answer) => void,
-  ): (answer: Answer) => void {
+    done: (answer: StoreResult) => void,
+  ): (answer: StoreResult) => void {
     const startMs = this.observer === undefined ? 0 : performance.now();
     return (answer) => {
       this.observer?.observeLatency(operation, (performance.now() - startMs) / 1000);

@@ -2,7 +2,7 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { NodeStatus } from '../../node/node';
-import type { Traffic } from '../traffic';
+import type { TrafficCounter } from '../traffic';
 import { type OperationName, OPERATIONS, type OutcomeCounts } from './measured-store';
 
 /** Upper bounds in seconds. */
@@ -14,7 +14,7 @@ export interface MetricsSnapshot {
   readonly version: string;
   readonly status: NodeStatus;
   readonly outcomes: OutcomeCounts;
-  readonly traffic: Readonly<Record<'clients' | 'nodes', Traffic>>;
+  readonly traffic: Readonly<Record<'clients' | 'nodes', TrafficCounter>>;
 }
 
 export class Metrics {

@@ -10,7 +10,7 @@ import type { WithIds } from '../node-ids';
  * Returns the reason why a node is unhealthy, or undefined if it is healthy.
  * @param name the node's internal name, such as `n1`
  */
-export function troubleOf(
+export function findHealthProblem(
   name: string,
   { members, ring, store, clock }: NodeStatus,
 ): string | undefined {
@@ -21,12 +21,12 @@ export function troubleOf(
     return 'data is damaged or missing; if this node has no peers, stop it and run salvage';
   }
   if (store.isRebuilding) return 'rebuilding lost data from other replicas';
-  const there = owners.filter((owner) => (members as readonly string[]).includes(owner));
-  if (there.length * 2 > owners.length) return clock && clockTrouble(clock);
-  return `only ${there.length} of ${owners.length} ring owners are reachable`;
+  const reachable = owners.filter((owner) => (members as readonly string[]).includes(owner));
+  if (reachable.length * 2 > owners.length) return clock && findClockProblem(clock);
+  return `only ${reachable.length} of ${owners.length} ring owners are reachable`;
 }
 
-function clockTrouble({ state, offsetTicks }: ClockStatus): string | undefined {
+function findClockProblem({ state, offsetTicks }: ClockStatus): string | undefined {
   if (state === 'ok') return undefined;
   if (state === 'unchecked') return 'clock has not been checked against peers yet';
   const seconds = (Math.abs(offsetTicks) / 1000).toFixed(1);
@@ -34,19 +34,19 @@ function clockTrouble({ state, offsetTicks }: ClockStatus): string | undefined {
 }
 
 /** The members, owners and ring changes, as fields for INFO and RING STATUS. */
-export function clusterFacts({ members, ring }: WithIds<NodeStatus>): Info[string] {
+export function clusterInfo({ members, ring }: WithIds<NodeStatus>): Info[string] {
   const { epoch, owners, movement, next } = ring!;
   return {
     members: members.join(' '),
     owners: owners.join(' '),
     ring_epoch: epoch,
-    movement: movement === undefined ? '' : changeInWords(movement),
+    movement: movement === undefined ? '' : formatRingChange(movement),
     movement_waits_for: movement?.awaited.join(' ') ?? '',
-    next_movements: next.map(changeInWords).join(', '),
+    next_movements: next.map(formatRingChange).join(', '),
   };
 }
 
 /** The `owners` command parses this format, so it must not change. */
-function changeInWords({ member, change, replaces }: WithIds<RingChange>): string {
+function formatRingChange({ member, change, replaces }: WithIds<RingChange>): string {
   return `${member} ${change}${replaces === undefined ? '' : ` for ${replaces}`}`;
 }

@@ -8,28 +8,31 @@ import type { Contact } from '../certificates';
 /** Keeps monitoring traffic from overloading the node. */
 const CONNECTIONS_MAX = 100;
 /** Time limit for receiving a request, and for an idle socket. */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
-export interface Watch {
+export interface MonitoredNode {
   /** Returns the reason why the node is unhealthy, or undefined if it is healthy. */
-  readonly trouble: () => string | undefined;
+  readonly healthProblem: () => string | undefined;
   /** Returns the metrics in the Prometheus text format, or undefined while the node is starting. */
   readonly metrics: () => Promise<string> | undefined;
 }
 
 /** @throws InputError if the address is unavailable */
-export async function serveWatch({ host, port }: Contact, watch: Watch): Promise<Server> {
-  const patience = { requestTimeout: PATIENCE_MS, headersTimeout: PATIENCE_MS };
-  const server = createServer(patience, ({ method, url = '' }, response) => {
+export async function startHttpServer(
+  { host, port }: Contact,
+  node: MonitoredNode,
+): Promise<Server> {
+  const timeouts = { requestTimeout: TIMEOUT_MS, headersTimeout: TIMEOUT_MS };
+  const server = createServer(timeouts, ({ method, url = '' }, response) => {
     if (method !== 'GET' && method !== 'HEAD') {
       response.setHeader('Allow', 'GET, HEAD');
       // Close the connection instead of reading the request body.
       response.setHeader('Connection', 'close');
-      say(response, 405, 'only GET and HEAD are allowed\n');
-    } else void answer(response, url.replace(/\?.*$/s, ''), watch);
+      respond(response, 405, 'only GET and HEAD are allowed\n');
+    } else void handleRequest(response, url.replace(/\?.*$/s, ''), node);
   });
   server.maxConnections = CONNECTIONS_MAX;
-  server.setTimeout(PATIENCE_MS);
+  server.setTimeout(TIMEOUT_MS);
   server.listen(port, host);
   try {
     await once(server, 'listening');
@@ -39,24 +42,24 @@ export async function serveWatch({ host, port }: Contact, watch: Watch): Promise
   return server;
 }
 
-async function answer(
+async function handleRequest(
   response: ServerResponse,
   path: string,
-  { trouble, metrics }: Watch,
+  { healthProblem, metrics }: MonitoredNode,
 ): Promise<void> {
   if (path === '/healthz') {
-    const problem = trouble();
-    say(response, problem === undefined ? 200 : 503, `${problem ?? 'ok'}\n`);
+    const problem = healthProblem();
+    respond(response, problem === undefined ? 200 : 503, `${problem ?? 'ok'}\n`);
     return;
   }
   const text = path === '/metrics' ? await metrics() : undefined;
   if (text !== undefined) {
-    say(response, 200, text, 'text/plain; version=0.0.4; charset=utf-8');
-  } else if (path === '/metrics') say(response, 503, 'the node has not started yet\n');
-  else say(response, 404, 'not found; use /healthz or /metrics\n');
+    respond(response, 200, text, 'text/plain; version=0.0.4; charset=utf-8');
+  } else if (path === '/metrics') respond(response, 503, 'the node has not started yet\n');
+  else respond(response, 404, 'not found; use /healthz or /metrics\n');
 }
 
-function say(
+function respond(
   response: ServerResponse,
   status: number,
   text: string,

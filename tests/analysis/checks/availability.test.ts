@@ -1,4 +1,4 @@
-import { Availability } from '../../../src/analysis/checks/availability';
+import { AvailabilityCheck } from '../../../src/analysis/checks/availability';
 import { runScenario } from '../../../src/experiment/run-scenario';
 import type { Outcome } from '../../../src/node/store/store-events';
 import type { OperationName, Reason } from '../../../src/node/store/store-messages';
@@ -6,11 +6,11 @@ import { cluster, type ClusterOptions } from '../../../src/scenario/cluster';
 
 /** Tells of operations, the first of them number 1. */
 class Told {
-  readonly availability: Availability;
+  readonly availability: AvailabilityCheck;
   private requests = 0;
 
   constructor(atLeast = 0.5) {
-    this.availability = new Availability({ atLeast });
+    this.availability = new AvailabilityCheck({ atLeast });
   }
 
   tell(kind: string, node: number, data?: object): this {
@@ -97,7 +97,7 @@ test('the share is what is asked for, or more', () => {
 });
 
 test('in a window those count that began in it, whenever they end', () => {
-  const availability = new Availability({ atLeast: 1, firstTick: 10, lastTick: 20 });
+  const availability = new AvailabilityCheck({ atLeast: 1, firstTick: 10, lastTick: 20 });
   const tell = (kind: string, time: number, data: object) => {
     availability.on({ id: 1, time, node: 1, kind, cause: 0, a: 0, b: 0, c: 0, data });
   };

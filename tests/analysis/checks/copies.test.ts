@@ -1,4 +1,4 @@
-import { Copies } from '../../../src/analysis/checks/copies';
+import { ReplicaTracker } from '../../../src/analysis/checks/copies';
 import { NO_VERSION } from '../../../src/node/store/record';
 import { Story } from '../../support/hand-made-events';
 import { COURSE_PLAN } from '../../support/course-plan';
@@ -6,18 +6,18 @@ import { COURSE_PLAN } from '../../support/course-plan';
 /** Key `k` is to be on 3, 4 and 5 of five nodes; without 3 on 4, 5 and 1. */
 const RIGHT = [3, 4, 5];
 
-function fiveNodes(wanted = 3): Story<Copies> {
-  return new Story(new Copies(wanted, COURSE_PLAN)).startsTogether(1, 2, 3, 4, 5).at(10);
+function fiveNodes(wanted = 3): Story<ReplicaTracker> {
+  return new Story(new ReplicaTracker(wanted, COURSE_PLAN)).startsTogether(1, 2, 3, 4, 5).at(10);
 }
 
 /** Key `k` on its nodes, acknowledged at tick 12. */
-function created(wanted = 3): Story<Copies> {
+function created(wanted = 3): Story<ReplicaTracker> {
   return fiveNodes(wanted).operates(1, 'create', 'k', RIGHT);
 }
 
 /** Who holds the key, and who should. */
-function copies({ sink }: Story<Copies>, key = 'k'): number[][] {
-  return [sink.holders(key), sink.lacking(key)];
+function copies({ sink }: Story<ReplicaTracker>, key = 'k'): number[][] {
+  return [sink.holders(key), sink.liveReplicasLacking(key)];
 }
 
 test('a key that nobody wrote', () => {
@@ -50,11 +50,11 @@ test('what is on other nodes than those that are to hold it is lacking', () => {
     [1, 2, 3],
     [4, 5],
   ]);
-  expect(story.sink.keys.get('k')!.shortSince).toBe(12);
+  expect(story.sink.keys.get('k')!.underReplicatedSince).toBe(12);
 });
 
 test('on the operator’s ring a node keeps its place while it is down, and nobody takes it', () => {
-  const story = new Story(new Copies(3, { ...COURSE_PLAN, owners: [1, 2, 3, 4] }))
+  const story = new Story(new ReplicaTracker(3, { ...COURSE_PLAN, owners: [1, 2, 3, 4] }))
     .startsTogether(1, 2, 3, 4, 5)
     .at(10);
   story.operates(5, 'create', 'k', [1, 3, 4]).at(20).crashes(1);
@@ -66,7 +66,7 @@ test('on the operator’s ring a node keeps its place while it is down, and nobo
 test('by views the next of those that are up takes the place of one that is down', () => {
   const story = created().at(20).crashes(3);
   expect(copies(story)).toEqual([[4, 5], [1]]);
-  expect(story.sink.keys.get('k')!.shortSince).toBe(20);
+  expect(story.sink.keys.get('k')!.underReplicatedSince).toBe(20);
   story.at(45).copies(1, 'k', 4);
   expect(copies(story)).toEqual([[1, 4, 5], []]);
   expect(story.sink.keys.get('k')).toMatchObject({ shortSince: undefined, longestShort: 25 });
@@ -78,7 +78,7 @@ test('a replica that is late counts from when it carried the write out', () => {
   const story = fiveNodes();
   const asked = story.invokes(1, 'create', 'k', 'v');
   story.at(11).serves(asked, [3, 4]).at(12).completes(1, asked);
-  expect(story.sink.keys.get('k')!.shortSince).toBe(12);
+  expect(story.sink.keys.get('k')!.underReplicatedSince).toBe(12);
   story.at(19).serves(asked, [5]);
   expect(copies(story)).toEqual([RIGHT, []]);
   expect(story.sink.keys.get('k')).toMatchObject({ shortSince: undefined, longestShort: 7 });
@@ -146,10 +146,13 @@ describe('an acknowledged delete', () => {
   test('ends the time in which there were too few', () => {
     const story = created().at(20).crashes(3).at(25);
     story.operates(2, 'delete', 'k', [4, 5]);
-    const { shortSince, longestShort } = story.sink.keys.get('k')!;
-    expect({ shortSince, longestShort }).toEqual({ shortSince: undefined, longestShort: 7 });
+    const { underReplicatedSince, longestUnderReplication } = story.sink.keys.get('k')!;
+    expect({ shortSince: underReplicatedSince, longestShort: longestUnderReplication }).toEqual({
+      shortSince: undefined,
+      longestShort: 7,
+    });
     story.at(90).crashes(4);
-    expect(story.sink.keys.get('k')!.shortSince).toBeUndefined();
+    expect(story.sink.keys.get('k')!.underReplicatedSince).toBeUndefined();
   });
 
   test('is undone by a new create', () => {
@@ -201,14 +204,14 @@ test('what was given up without the key ever being written is nothing', () => {
 test('the longest of several times with too few counts', () => {
   const story = created().at(20).crashes(3).at(25).copies(1, 'k', 4);
   story.at(30).crashes(4).at(50).copies(2, 'k', 5).at(60).crashes(1).at(62).starts(1);
-  expect(story.sink.keys.get('k')!.longestShort).toBe(20);
+  expect(story.sink.keys.get('k')!.longestUnderReplication).toBe(20);
 });
 
 test('a further loss does not begin the time anew, and other copies than those wanted may go', () => {
   const story = created(2).at(20).crashes(5);
-  expect(story.sink.keys.get('k')!.shortSince).toBeUndefined();
+  expect(story.sink.keys.get('k')!.underReplicatedSince).toBeUndefined();
   story.at(30).crashes(4).at(40).crashes(3);
-  expect(story.sink.keys.get('k')!.shortSince).toBe(30);
+  expect(story.sink.keys.get('k')!.underReplicatedSince).toBe(30);
 });
 
 describe('a tombstone that is purged', () => {
@@ -216,7 +219,7 @@ describe('a tombstone that is purged', () => {
     const story = created().operates(1, 'delete', 'k', RIGHT);
     for (const node of RIGHT) story.purges(node, 'k');
     expect(story.sink.keys.get('k')).toMatchObject({ isWritten: false, shortSince: undefined });
-    expect(story.sink.keepers('k')).toEqual([]);
+    expect(story.sink.nodesStoring('k')).toEqual([]);
   });
 
   test('of one that nobody heard the end of neither', () => {
@@ -238,7 +241,7 @@ test('what was to stay for a while is not short of copies when that is over', ()
   const expiring = (end: number) => {
     const story = fiveNodes().operatesFor(30, 1, 'put', 'k', RIGHT);
     expect(story.sink.keys.get('k')).toMatchObject({ expiresAt: 40, shortSince: undefined });
-    return story.at(end).crashes(3).sink.keys.get('k')!.shortSince;
+    return story.at(end).crashes(3).sink.keys.get('k')!.underReplicatedSince;
   };
   expect([expiring(39), expiring(40)]).toEqual([39, undefined]);
 });

@@ -1,10 +1,10 @@
 import { detectionTime, disseminationTime } from '../../../src/analysis/checks/detection-time';
-import { Detection } from '../../../src/analysis/measures/detection';
+import { DetectionTracker } from '../../../src/analysis/measures/detection';
 import { Story } from '../../support/hand-made-events';
 
 /** Node 3 fails at 100, is suspected 5 and 6 ticks later, removed 20 and 24 ticks later. */
-function failing(): Story<Detection> {
-  const told = new Story(new Detection()).startsTogether(1, 2, 3).at(100).crashes(3).at(105);
+function failing(): Story<DetectionTracker> {
+  const told = new Story(new DetectionTracker()).startsTogether(1, 2, 3).at(100).crashes(3).at(105);
   return told.suspects(1, 3).at(106).suspects(2, 3);
 }
 
@@ -12,7 +12,7 @@ const removed = () => failing().at(120).removes(1, 3).at(124).removes(2, 3);
 
 type Limits = Omit<Parameters<typeof detectionTime>[2], 'check'>;
 
-function detected(told: Story<Detection>, now: number, limits: Limits) {
+function detected(told: Story<DetectionTracker>, now: number, limits: Limits) {
   return detectionTime(told.sink, now, { check: 'detectionTime', ...limits });
 }
 
@@ -56,12 +56,12 @@ test('a node that is back before its time is up says nothing, later it does', ()
 });
 
 test('where nobody failed nothing can be told', () => {
-  const told = new Story(new Detection()).startsTogether(1, 2);
+  const told = new Story(new DetectionTracker()).startsTogether(1, 2);
   expect(detected(told, 200, { firstTicks: 20 }).verdict).toBe('unknown');
 });
 
 test('dissemination counts from the first removal', () => {
-  const of = (told: Story<Detection>, now: number, atMost: number) =>
+  const of = (told: Story<DetectionTracker>, now: number, atMost: number) =>
     disseminationTime(told.sink, now, atMost).verdict;
   expect([of(removed(), 200, 4), of(removed(), 200, 3)]).toEqual(['pass', 'fail']);
   const half = failing().at(120).removes(1, 3);

@@ -1,5 +1,5 @@
 import { earlyExpiryTicks } from '../../../src/analysis/checks/early-expiry';
-import { Ledger } from '../../../src/analysis/checks/ledger';
+import { StaleReadDetector } from '../../../src/analysis/checks/ledger';
 import type { EventView } from '../../../src/node/events';
 import { cluster } from '../../../src/scenario/cluster';
 
@@ -22,7 +22,7 @@ test.each([
 ])(
   'a value due at 100 and missing at %i gives %i stale and %i undecided reads',
   (at, stale, undecided) => {
-    const ledger = new Ledger(40);
+    const ledger = new StaleReadDetector(40);
     const put = {
       client: 1,
       request: 1,
@@ -41,6 +41,6 @@ test.each([
     ] as const;
     for (const [kind, time, data] of events)
       ledger.on({ id: 1, node: 1, kind, time, data } as EventView);
-    expect([ledger.staleReads.length, ledger.openByClocks]).toEqual([stale, undecided]);
+    expect([ledger.staleReads.length, ledger.undecidedByClockFaults]).toEqual([stale, undecided]);
   },
 );

@@ -7,17 +7,17 @@ import type { FaultStep } from '../../../src/scenario/fault-plan';
 import { runScenario } from '../../../src/experiment/run-scenario';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import type { FileOperation } from '../../../src/node/host';
-import { LogStorage } from '../../../src/node/storage/log-storage';
+import { WalStorage } from '../../../src/node/storage/log-storage';
 import { Coordinator } from '../../../src/node/store/coordinator';
-import { Lifetimes } from '../../../src/node/store/lifetimes';
+import { ExpiryScheduler } from '../../../src/node/store/lifetimes';
 import * as quorum from '../../../src/node/store/quorum';
-import { type Answered, newestFound } from '../../../src/node/store/read-repair';
+import { type ReceivedReply, newestFound } from '../../../src/node/store/read-repair';
 import type { StoredRecord, Version } from '../../../src/node/store/record';
-import { RememberedReplies } from '../../../src/node/store/remembered-replies';
+import { ReplyCache } from '../../../src/node/store/remembered-replies';
 import { Replica } from '../../../src/node/store/replica';
 import type { StoreOptions } from '../../../src/node/store/store';
 import type { ReplicaRequest } from '../../../src/node/store/store-messages';
-import { Streaming } from '../../../src/node/store/streaming';
+import { RangeStreamer } from '../../../src/node/store/streaming';
 import { cluster, type ClusterOptions } from '../../../src/scenario/cluster';
 import type { Expectation } from '../../../src/scenario/expectation';
 import type { ClientsOptions } from '../../../src/scenario/clients';
@@ -164,7 +164,7 @@ interface Bend {
 }
 
 function saysThatItHasAll(): void {
-  bend(Streaming, 'begin', () => {
+  bend(RangeStreamer, 'begin', () => {
     return function ({ name }: RingVersion) {
       // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
       this.view.streamed(name);
@@ -224,8 +224,8 @@ const BENDS: readonly Bend[] = [
       workload: clients({ count: 8, keys: ONE_KEY, mix: { ...MOSTLY_READ, put: 0.2 } }),
     },
     bend: () => {
-      bend(Coordinator, 'repairFirst', () => {
-        return function (progress: { answers: readonly Answered[] }) {
+      bend(Coordinator, 'startBlockingRepair', () => {
+        return function (progress: { answers: readonly ReceivedReply[] }) {
           // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
           this.endRead(progress, newestFound(progress.answers));
         };
@@ -241,14 +241,14 @@ const BENDS: readonly Bend[] = [
     },
     bend: () => {
       bend(
-        Lifetimes,
+        ExpiryScheduler,
         'isOver',
         () =>
           ({ deleted }: StoredRecord) =>
             deleted,
       );
       bend(
-        Lifetimes,
+        ExpiryScheduler,
         'endOf',
         () =>
           ({ deleted }: StoredRecord) =>
@@ -318,14 +318,14 @@ const BENDS: readonly Bend[] = [
           return this.clock.stamp() as Version;
         };
       });
-      bend(RememberedReplies, 'get', () => () => undefined);
+      bend(ReplyCache, 'get', () => () => undefined);
     },
   },
   {
     breaks: 'storageKeepsAcknowledged',
     where: 'storage acknowledges what it has not synced',
     bend: () => {
-      bend(LogStorage, 'run', (original) => {
+      bend(WalStorage, 'run', (original) => {
         return function (operations: readonly FileOperation[], then: unknown) {
           const unsynced = operations.filter(({ kind }) => kind !== 'fsync');
           original.call(this, unsynced, then);

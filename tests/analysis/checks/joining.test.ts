@@ -1,8 +1,8 @@
-import { Joining } from '../../../src/analysis/checks/joining';
+import { JoinTracker } from '../../../src/analysis/checks/joining';
 import { Story } from '../../support/hand-made-events';
 
-function story(subject: number): Story<Joining> {
-  return new Story(new Joining(subject));
+function story(subject: number): Story<JoinTracker> {
+  return new Story(new JoinTracker(subject));
 }
 
 test('a node that never started', () => {

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
-import { Ledger } from '../../../src/analysis/checks/ledger';
+import { StaleReadDetector } from '../../../src/analysis/checks/ledger';
 import type { Outcome } from '../../../src/node/store/store-events';
 import { ClientStory } from '../../support/client-histories';
 import { tries } from '../../support/trials';
 
-type Told = ClientStory<Ledger>;
+type Told = ClientStory<StaleReadDetector>;
 
 function story(): Told {
-  return new ClientStory(new Ledger());
+  return new ClientStory(new StaleReadDetector());
 }
 
 /** What each stale read gave, `-` for nothing. */
@@ -454,10 +454,10 @@ describe('what was to stay for a while', () => {
 
   test('cannot be judged where clocks were changed', () => {
     const told = put().does('changed', 0).reads(3, 4, 'k', undefined);
-    expect([stale(told), told.sink.openByClocks]).toEqual([['k=-'], 0]);
+    expect([stale(told), told.sink.undecidedByClockFaults]).toEqual([['k=-'], 0]);
     told.does('changed', 2).reads(5, 6, 'k', undefined);
-    expect([stale(told), told.sink.openByClocks]).toEqual([['k=-'], 1]);
+    expect([stale(told), told.sink.undecidedByClockFaults]).toEqual([['k=-'], 1]);
     told.writes(7, 8, 'k', 'b').reads(9, 10, 'k', undefined);
-    expect([stale(told), told.sink.openByClocks]).toEqual([['k=-', 'k=-'], 1]);
+    expect([stale(told), told.sink.undecidedByClockFaults]).toEqual([['k=-', 'k=-'], 1]);
   });
 });

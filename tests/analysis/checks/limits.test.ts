@@ -2,21 +2,21 @@
 
 import { acknowledgedWritesSurvive } from '../../../src/analysis/checks/acknowledged-writes-survive';
 import { deletesStayDeleted } from '../../../src/analysis/checks/deletes-stay-deleted';
-import { Ledger, UNKNOWN_MAX } from '../../../src/analysis/checks/ledger';
-import { asGiven } from '../../../src/history/verdict';
+import { StaleReadDetector, UNKNOWN_MAX } from '../../../src/analysis/checks/ledger';
+import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { ClientStory } from '../../support/client-histories';
 
 describe('the ledger', () => {
   /** Key `k` holds `new`; then so many writes of it end nobody knows how, `lost 0` the first. */
-  function lost(count: number): ClientStory<Ledger> {
-    const told = new ClientStory(new Ledger()).writes(1, 2, 'k', 'new');
+  function lost(count: number): ClientStory<StaleReadDetector> {
+    const told = new ClientStory(new StaleReadDetector()).writes(1, 2, 'k', 'new');
     for (let i = 0; i < count; i++) told.writes(3, 4, 'k', `lost ${i}`, 'unknown');
     return told;
   }
 
-  function verdicts({ sink }: ClientStory<Ledger>): string[] {
+  function verdicts({ sink }: ClientStory<StaleReadDetector>): string[] {
     const judged = [acknowledgedWritesSurvive(sink), deletesStayDeleted(sink)];
-    return judged.map((one) => asGiven(one).verdict);
+    return judged.map((one) => finalizeDefaultVerdict(one).verdict);
   }
 
   test('knows every value up to the limit', () => {
@@ -33,7 +33,7 @@ describe('the ledger', () => {
       verdict: 'unknown',
       reason: expect.stringContaining(`more than ${UNKNOWN_MAX} writes`) as string,
     });
-    expect(told.sink.openCounts).toEqual({ byWrite: 1, byDelete: 0 });
+    expect(told.sink.undecidedCounts).toEqual({ byWrite: 1, byDelete: 0 });
   });
 
   test('is as sure as ever of other keys, and that there must be something', () => {
@@ -50,7 +50,9 @@ describe('the ledger', () => {
   });
 
   test('remembers a delete of unknown end whatever else is forgotten', () => {
-    const told = new ClientStory(new Ledger()).writes(1, 2, 'k', 'v').deletes(3, 4, 'k', 'unknown');
+    const told = new ClientStory(new StaleReadDetector())
+      .writes(1, 2, 'k', 'v')
+      .deletes(3, 4, 'k', 'unknown');
     for (let i = 0; i <= UNKNOWN_MAX; i++) told.writes(5, 6, 'k', `lost ${i}`, 'unknown');
     expect(verdicts(told.reads(7, 8, 'k', undefined))).toEqual(['pass', 'pass']);
   });

@@ -1,7 +1,7 @@
-import { LoneWrites } from '../../../src/analysis/checks/lone-writes';
+import { UncontendedWrites } from '../../../src/analysis/checks/lone-writes';
 
-function lone(): { writes: LoneWrites; ask: (name: string, key?: string) => void } {
-  const writes = new LoneWrites();
+function lone(): { writes: UncontendedWrites; ask: (name: string, key?: string) => void } {
+  const writes = new UncontendedWrites();
   const ask = (name: string, key = 'k') => {
     writes.onAsked(name, { key });
   };

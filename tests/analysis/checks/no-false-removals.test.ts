@@ -1,9 +1,14 @@
 import { noFalseRemovals } from '../../../src/analysis/checks/no-false-removals';
-import { Views } from '../../../src/analysis/checks/views';
+import { ViewTracker } from '../../../src/analysis/checks/views';
 import { Story } from '../../support/hand-made-events';
 
 test('passes where only the dead were removed', () => {
-  const story = new Story(new Views()).startsTogether(1, 2).at(40).crashes(2).at(60).removes(1, 2);
+  const story = new Story(new ViewTracker())
+    .startsTogether(1, 2)
+    .at(40)
+    .crashes(2)
+    .at(60)
+    .removes(1, 2);
   expect(noFalseRemovals(story.sink)).toEqual({
     check: 'noFalseRemovals',
     verdict: 'pass',
@@ -13,7 +18,7 @@ test('passes where only the dead were removed', () => {
 });
 
 test('fails for good, even where the member returned', () => {
-  const story = new Story(new Views()).startsTogether(1, 2).at(40).removes(1, 2);
+  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
   const removal = story.id;
   expect(noFalseRemovals(story.at(45).joins(1, 2).sink)).toEqual({
     check: 'noFalseRemovals',
@@ -24,7 +29,11 @@ test('fails for good, even where the member returned', () => {
 });
 
 test('does not mind those that may be removed, or so many', () => {
-  const story = new Story(new Views()).startsTogether(1, 2, 3).at(40).removes(1, 2).removes(1, 3);
+  const story = new Story(new ViewTracker())
+    .startsTogether(1, 2, 3)
+    .at(40)
+    .removes(1, 2)
+    .removes(1, 3);
   const verdict = (allowed: object) => noFalseRemovals(story.sink, allowed).verdict;
   expect(verdict({ except: [2] })).toBe('fail');
   expect(verdict({ except: [2, 3] })).toBe('pass');
@@ -36,7 +45,7 @@ test('does not mind those that may be removed, or so many', () => {
 });
 
 test('names three of them, and shows ten', () => {
-  const story = new Story(new Views()).startsTogether(1, 2);
+  const story = new Story(new ViewTracker()).startsTogether(1, 2);
   for (let tick = 20; tick < 35; tick++) story.at(tick).removes(1, 2).joins(1, 2);
   const { reason, evidence } = noFalseRemovals(story.sink);
   expect(reason).toBe(

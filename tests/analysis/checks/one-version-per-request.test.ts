@@ -1,5 +1,5 @@
 import { OneVersionPerRequest } from '../../../src/analysis/checks/one-version-per-request';
-import { asGiven } from '../../../src/history/verdict';
+import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { StoreHistory } from '../../support/store-history';
 
 function story(): StoreHistory<OneVersionPerRequest> {
@@ -7,7 +7,7 @@ function story(): StoreHistory<OneVersionPerRequest> {
 }
 
 function verdictOf({ sink }: StoreHistory<OneVersionPerRequest>): string {
-  return asGiven(sink.verdict()).verdict;
+  return finalizeDefaultVerdict(sink.verdict()).verdict;
 }
 
 test('two answers that say the same', () => {

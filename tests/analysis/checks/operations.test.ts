@@ -1,10 +1,10 @@
 import fc from 'fast-check';
-import { OperationOutcomes } from '../../../src/analysis/checks/operations';
+import { OperationCounter } from '../../../src/analysis/checks/operations';
 import type { Outcome } from '../../../src/node/store/store-events';
 
 const OF = { client: 0, operation: 'read', key: 'k', value: '' } as const;
 
-function told(outcomes: OperationOutcomes) {
+function told(outcomes: OperationCounter) {
   const show = (kind: string, node: number, time: number, data: unknown) => {
     outcomes.on({ kind, node, time, data, id: 1, cause: 0, a: 0, b: 0, c: 0 });
   };
@@ -37,13 +37,13 @@ function nearestRank(latencies: readonly number[], percent: number): number {
 
 test('nothing happened', () => {
   const none = { count: 0, latencyTicks: undefined };
-  expect(new OperationOutcomes().finish()).toEqual({ ok: none, fail: none, unknown: none });
+  expect(new OperationCounter().finish()).toEqual({ ok: none, fail: none, unknown: none });
 });
 
 test('percentiles are by nearest rank, for each outcome by itself', () => {
   const latency = fc.array(fc.nat({ max: 50 }), { maxLength: 250 });
   const property = fc.property(latency, latency, latency, (ok, fail, unknown) => {
-    const outcomes = new OperationOutcomes();
+    const outcomes = new OperationCounter();
     const tell = told(outcomes);
     let request = 0;
     const all = Object.entries({ ok, fail, unknown }) as [Outcome, number[]][];
@@ -64,7 +64,7 @@ test('percentiles are by nearest rank, for each outcome by itself', () => {
 });
 
 test('latencies are sorted as numbers', () => {
-  const outcomes = new OperationOutcomes();
+  const outcomes = new OperationCounter();
   const tell = told(outcomes);
   for (const [request, ticks] of [100, 9, 20].entries()) {
     tell.invoked(request, 0);
@@ -74,7 +74,7 @@ test('latencies are sorted as numbers', () => {
 });
 
 test('an operation whose coordinator died before it could tell counts as unknown', () => {
-  const outcomes = new OperationOutcomes();
+  const outcomes = new OperationCounter();
   const tell = told(outcomes);
   tell.invoked(1, 10);
   tell.invoked(2, 10);
@@ -90,7 +90,7 @@ test('an operation whose coordinator died before it could tell counts as unknown
 });
 
 test('an operation whose coordinator died is unknown, and those of others go on', () => {
-  const outcomes = new OperationOutcomes();
+  const outcomes = new OperationCounter();
   const tell = told(outcomes);
   tell.invoked(1, 0, 1);
   tell.invoked(2, 0, 2);
@@ -101,7 +101,7 @@ test('an operation whose coordinator died is unknown, and those of others go on'
 });
 
 test('operations are told apart by client and request', () => {
-  const outcomes = new OperationOutcomes();
+  const outcomes = new OperationCounter();
   const tell = told(outcomes);
   tell.invoked(1, 0);
   tell.asked(1, 5, 2);
@@ -116,7 +116,7 @@ test('operations are told apart by client and request', () => {
 });
 
 test('what a client asked counts once, as the client saw it, however many coordinators it took', () => {
-  const outcomes = new OperationOutcomes();
+  const outcomes = new OperationCounter();
   const tell = told(outcomes);
   tell.asked(1, 10, 2);
   tell.invoked(1, 10, 1, 2);

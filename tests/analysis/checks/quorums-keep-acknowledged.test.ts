@@ -1,5 +1,5 @@
-import { Copies } from '../../../src/analysis/checks/copies';
-import { Forgotten } from '../../../src/analysis/checks/forgotten';
+import { ReplicaTracker } from '../../../src/analysis/checks/copies';
+import { PurgeTracker } from '../../../src/analysis/checks/forgotten';
 import { QuorumsKeepAcknowledged } from '../../../src/analysis/checks/quorums-keep-acknowledged';
 import type { RingChangedEvent } from '../../../src/node/ring/ring-events';
 import { COURSE_PLAN } from '../../support/course-plan';
@@ -9,8 +9,8 @@ const GRACE = 100;
 
 /** All of n1 to n3 have a key, which two of them are enough to read; n4 is on no ring. */
 function written(): StoreHistory<QuorumsKeepAcknowledged> {
-  const forgotten = new Forgotten(GRACE);
-  const copies = new Copies(3, { ...COURSE_PLAN, owners: [1, 2, 3] });
+  const forgotten = new PurgeTracker(GRACE);
+  const copies = new ReplicaTracker(3, { ...COURSE_PLAN, owners: [1, 2, 3] });
   const told = new StoreHistory(new QuorumsKeepAcknowledged(2, copies, forgotten));
   const write = told.starts([1, 2, 3, 4]).wants(0, 'put', 'k', 'v');
   told.at(10).invokes(1, write).serves([1, 2, 3], write, { version: 5 });
@@ -99,8 +99,8 @@ test('an older tombstone that comes back does no harm', () => {
 });
 
 test('without a write there is nothing to judge', () => {
-  const copies = new Copies(3, COURSE_PLAN);
-  const sink = new QuorumsKeepAcknowledged(2, copies, new Forgotten(GRACE));
+  const copies = new ReplicaTracker(3, COURSE_PLAN);
+  const sink = new QuorumsKeepAcknowledged(2, copies, new PurgeTracker(GRACE));
   expect(sink.verdict()).toMatchObject({
     verdict: 'unknown',
     reason: 'no acknowledged write to judge',

@@ -1,17 +1,17 @@
-import { Forgotten } from '../../../src/analysis/checks/forgotten';
+import { PurgeTracker } from '../../../src/analysis/checks/forgotten';
 import { QuorumsMeet } from '../../../src/analysis/checks/quorums-meet';
 import { NO_VERSION } from '../../../src/node/store/record';
-import { asGiven } from '../../../src/history/verdict';
+import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { StoreHistory } from '../../support/store-history';
 
 /** Tombstones are kept for 50 ticks. */
 function story(): StoreHistory<QuorumsMeet> {
-  const forgotten = new Forgotten(50);
+  const forgotten = new PurgeTracker(50);
   return new StoreHistory(new QuorumsMeet(forgotten), forgotten);
 }
 
 function verdictOf({ sink }: StoreHistory<QuorumsMeet>): string {
-  return asGiven(sink.verdict()).verdict;
+  return finalizeDefaultVerdict(sink.verdict()).verdict;
 }
 
 test('what was acknowledged is heard of, or something newer', () => {

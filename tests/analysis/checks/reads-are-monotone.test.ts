@@ -1,16 +1,16 @@
-import { Forgotten } from '../../../src/analysis/checks/forgotten';
+import { PurgeTracker } from '../../../src/analysis/checks/forgotten';
 import { ReadsAreMonotone } from '../../../src/analysis/checks/reads-are-monotone';
-import { asGiven } from '../../../src/history/verdict';
+import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { StoreHistory } from '../../support/store-history';
 
 /** Tombstones are kept for 50 ticks. */
 function story(): StoreHistory<ReadsAreMonotone> {
-  const forgotten = new Forgotten(50);
+  const forgotten = new PurgeTracker(50);
   return new StoreHistory(new ReadsAreMonotone(forgotten), forgotten);
 }
 
 function verdictOf({ sink }: StoreHistory<ReadsAreMonotone>): string {
-  return asGiven(sink.verdict()).verdict;
+  return finalizeDefaultVerdict(sink.verdict()).verdict;
 }
 
 test('reads that give the same or newer, and reads of other keys', () => {

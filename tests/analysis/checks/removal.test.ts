@@ -1,11 +1,11 @@
-import { Removal } from '../../../src/analysis/checks/removal';
+import { RemovalTracker } from '../../../src/analysis/checks/removal';
 import { Story } from '../../support/hand-made-events';
 
-function story(subject: number): Story<Removal> {
-  return new Story(new Removal(subject));
+function story(subject: number): Story<RemovalTracker> {
+  return new Story(new RemovalTracker(subject));
 }
 
-function observers({ sink }: Story<Removal>): number[] {
+function observers({ sink }: Story<RemovalTracker>): number[] {
   return [...sink.observers].sort((a, b) => a - b);
 }
 

@@ -1,5 +1,5 @@
-import { Copies } from '../../../src/analysis/checks/copies';
-import { Forgotten } from '../../../src/analysis/checks/forgotten';
+import { ReplicaTracker } from '../../../src/analysis/checks/copies';
+import { PurgeTracker } from '../../../src/analysis/checks/forgotten';
 import { replicasAgree } from '../../../src/analysis/checks/replicas-agree';
 import type { Verdict } from '../../../src/history/verdict';
 import type { EventSink, EventView } from '../../../src/node/events';
@@ -9,8 +9,8 @@ import { Story } from '../../support/hand-made-events';
 const SETTLE = 50;
 
 class Both implements EventSink {
-  readonly copies = new Copies(3, COURSE_PLAN);
-  readonly forgotten = new Forgotten(Infinity);
+  readonly copies = new ReplicaTracker(3, COURSE_PLAN);
+  readonly forgotten = new PurgeTracker(Infinity);
   readonly kinds = [...this.copies.kinds];
 
   on(event: EventView): void {

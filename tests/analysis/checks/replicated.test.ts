@@ -1,4 +1,4 @@
-import { Copies } from '../../../src/analysis/checks/copies';
+import { ReplicaTracker } from '../../../src/analysis/checks/copies';
 import { replicated } from '../../../src/analysis/checks/replicated';
 import type { Verdict } from '../../../src/history/verdict';
 import type { EventView } from '../../../src/node/events';
@@ -8,11 +8,11 @@ import { COURSE_PLAN } from '../../support/course-plan';
 const SETTLE = 50;
 
 /** Of four nodes 3, 4 and 1 are to hold the keys `k` and `old`; without 3 it is 4, 1 and 2. */
-function nodes(...up: number[]): Story<Copies> {
-  return new Story(new Copies(3, COURSE_PLAN)).startsTogether(...up).at(10);
+function nodes(...up: number[]): Story<ReplicaTracker> {
+  return new Story(new ReplicaTracker(3, COURSE_PLAN)).startsTogether(...up).at(10);
 }
 
-function verdictOf({ sink }: Story<Copies>, now: number): Verdict {
+function verdictOf({ sink }: Story<ReplicaTracker>, now: number): Verdict {
   return replicated(sink, now, SETTLE);
 }
 
@@ -59,7 +59,7 @@ test('is open until a lost copy had time to be made again, and then decided', ()
 
 test('where rings follow views and nodes that were up were removed, it is open until these merged', () => {
   const at = (now: number, operators?: readonly number[]) => {
-    const story = new Story(new Copies(3, { ...COURSE_PLAN, owners: operators }))
+    const story = new Story(new ReplicaTracker(3, { ...COURSE_PLAN, owners: operators }))
       .startsTogether(1, 2, 3, 4)
       .at(10);
     story.operates(2, 'create', 'k', [3, 4]).at(100).removes(1, 4);
@@ -91,7 +91,7 @@ test('where fewer nodes are up than copies are wanted, one on each is enough', (
   });
 });
 
-test.each<[string, (story: Story<Copies>) => void]>([
+test.each<[string, (story: Story<ReplicaTracker>) => void]>([
   ['a node that has only just started', (story) => void story.starts(4)],
   [
     'a node that has only just gone on',

@@ -1,9 +1,9 @@
-import { RightNodes } from '../../../src/analysis/checks/right-nodes';
+import { ReplicaPlacement } from '../../../src/analysis/checks/right-nodes';
 import { ringOf } from '../../../src/node/ring/ring-of';
-import { ringSpace } from '../../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../../src/node/ring/ring-space';
 import { range } from '../../support/course-logs';
 
-const SPACE = ringSpace({ hash: 'murmur3', tokens: 10, ties: 'address' });
+const SPACE = createTokenSpace({ hash: 'murmur3', tokens: 10, ties: 'address' });
 const KEYS = range(1, 50).map((i) => `k${i}`);
 
 function rightOn(nodes: readonly number[]): (readonly number[])[] {
@@ -11,19 +11,19 @@ function rightOn(nodes: readonly number[]): (readonly number[])[] {
   return KEYS.map((key) => ring.preferenceList(key, 3).map(({ address }) => address));
 }
 
-const all = (right: RightNodes) => KEYS.map((key) => right.of(key));
+const all = (right: ReplicaPlacement) => KEYS.map((key) => right.replicasOf(key));
 
 test('by views they are of the nodes that are up, whoever came and went before', () => {
-  const right = new RightNodes(3, { space: SPACE, owners: undefined });
-  expect(right.of('k1')).toEqual([]);
+  const right = new ReplicaPlacement(3, { space: SPACE, owners: undefined });
+  expect(right.replicasOf('k1')).toEqual([]);
   for (const up of [[1], [1, 2, 3, 4], [1, 4, 5], [5, 4, 3, 2, 1], [2]]) {
-    right.onUp(up);
+    right.onLiveNodesChanged(up);
     expect(all(right)).toEqual(rightOn(up));
   }
 });
 
 test('on the operator’s ring they are those of its newest version, whoever is up', () => {
-  const right = new RightNodes(3, { space: SPACE, owners: [1, 2, 3, 4] });
+  const right = new ReplicaPlacement(3, { space: SPACE, owners: [1, 2, 3, 4] });
   const told = {
     kind: 'ringChanged',
     checksum: 1,
@@ -33,7 +33,7 @@ test('on the operator’s ring they are those of its newest version, whoever is 
     places: [],
     replacing: [],
   } as const;
-  right.onUp([1, 2]);
+  right.onLiveNodesChanged([1, 2]);
   expect(all(right)).toEqual(rightOn([1, 2, 3, 4]));
   // While 5 is to come it is not to hold anything.
   right.onRingChanged({ ...told, epoch: 2, added: [], taken: [], moving: [5] });

@@ -1,11 +1,11 @@
 import { acknowledgedWritesSurvive } from '../../../src/analysis/checks/acknowledged-writes-survive';
 import { deletesStayDeleted } from '../../../src/analysis/checks/deletes-stay-deleted';
-import { Ledger } from '../../../src/analysis/checks/ledger';
-import { asGiven } from '../../../src/history/verdict';
+import { StaleReadDetector } from '../../../src/analysis/checks/ledger';
+import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { ClientStory } from '../../support/client-histories';
 
-function story(): ClientStory<Ledger> {
-  return new ClientStory(new Ledger());
+function story(): ClientStory<StaleReadDetector> {
+  return new ClientStory(new StaleReadDetector());
 }
 
 test('both pass where only what may be was read', () => {
@@ -45,7 +45,7 @@ test('an older value than an acknowledged one is the first, with both events', (
       'a read of "k \\"1\\"" returned "a" at tick 6, though a newer write had been acknowledged',
     evidence: [told.id, newer],
   });
-  expect(asGiven(deletesStayDeleted(told.sink)).verdict).toBe('pass');
+  expect(finalizeDefaultVerdict(deletesStayDeleted(told.sink)).verdict).toBe('pass');
 });
 
 test('nothing, where there is to be something, is the first', () => {
@@ -66,7 +66,7 @@ test('a value from before a delete is the second', () => {
     reason: 'a read of "k" returned "a" at tick 6, though a delete had been acknowledged',
     evidence: [told.id, deleted],
   });
-  expect(asGiven(acknowledgedWritesSurvive(told.sink)).verdict).toBe('pass');
+  expect(finalizeDefaultVerdict(acknowledgedWritesSurvive(told.sink)).verdict).toBe('pass');
 });
 
 test('a value that nobody wrote, of a key that nobody wrote, has one event to show', () => {
@@ -95,5 +95,5 @@ test('nothing, where what there is to be may have expired by a clock that was ch
     verdict: 'unknown',
     reason: '1 read cannot be judged: values expire by clocks, and clocks were changed',
   });
-  expect(asGiven(deletesStayDeleted(told.sink)).verdict).toBe('pass');
+  expect(finalizeDefaultVerdict(deletesStayDeleted(told.sink)).verdict).toBe('pass');
 });

@@ -1,5 +1,5 @@
 import { StorageKeepsAcknowledged } from '../../../src/analysis/checks/storage-keeps-acknowledged';
-import { asGiven } from '../../../src/history/verdict';
+import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { StoreHistory } from '../../support/store-history';
 
 /** n1 has acknowledged version 5 of k by a write, and version 3 of l by a copy. */
@@ -10,7 +10,7 @@ function story(): StoreHistory<StorageKeepsAcknowledged> {
 }
 
 function verdictOf({ sink }: StoreHistory<StorageKeepsAcknowledged>): string {
-  return asGiven(sink.verdict()).verdict;
+  return finalizeDefaultVerdict(sink.verdict()).verdict;
 }
 
 const ALL = { k: 5, l: 3 };

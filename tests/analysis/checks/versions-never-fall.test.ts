@@ -1,5 +1,5 @@
 import { VersionsNeverFall } from '../../../src/analysis/checks/versions-never-fall';
-import { asGiven } from '../../../src/history/verdict';
+import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { StoreHistory } from '../../support/store-history';
 
 /** n1 has version 5 of k. */
@@ -9,7 +9,7 @@ function story(): StoreHistory<VersionsNeverFall> {
 }
 
 function verdictOf({ sink }: StoreHistory<VersionsNeverFall>): string {
-  return asGiven(sink.verdict()).verdict;
+  return finalizeDefaultVerdict(sink.verdict()).verdict;
 }
 
 test('versions that rise, or stay, and other nodes and keys', () => {

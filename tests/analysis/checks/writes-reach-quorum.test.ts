@@ -1,5 +1,5 @@
 import { WritesReachQuorum } from '../../../src/analysis/checks/writes-reach-quorum';
-import { asGiven } from '../../../src/history/verdict';
+import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { StoreHistory } from '../../support/store-history';
 
 /** Two nodes are a quorum. */
@@ -8,7 +8,7 @@ function story(): StoreHistory<WritesReachQuorum> {
 }
 
 function verdictOf({ sink }: StoreHistory<WritesReachQuorum>): string {
-  return asGiven(sink.verdict()).verdict;
+  return finalizeDefaultVerdict(sink.verdict()).verdict;
 }
 
 test('two nodes that have it, or something newer, are enough', () => {

@@ -1,9 +1,12 @@
-import { reasonOfAttempt, refusal } from '../../../src/analysis/explain/attempt-words';
-import type { Context } from '../../../src/analysis/explain/explained';
+import {
+  explainAttemptOutcome,
+  describeRejection,
+} from '../../../src/analysis/explain/attempt-words';
+import type { ExplainContext } from '../../../src/analysis/explain/explained';
 import {
   type Attempt,
-  OperationStory,
-  type Part,
+  OperationTrace,
+  type ReplicaExchange,
 } from '../../../src/analysis/explain/operation-story';
 import { cluster } from '../../../src/index';
 import { NO_VERSION } from '../../../src/node/store/record';
@@ -11,7 +14,7 @@ import type { Outcome } from '../../../src/node/store/store-events';
 import type { OperationName, Reason } from '../../../src/node/store/store-messages';
 
 const version = NO_VERSION;
-const SCENE = { scenario: cluster({ nodes: 5, store: true }) } as unknown as Context;
+const SCENE = { scenario: cluster({ nodes: 5, store: true }) } as unknown as ExplainContext;
 
 /** An attempt at an operation that n1, n2, ... answer so; undefined is a refusal by another ring. */
 function reason(
@@ -20,9 +23,9 @@ function reason(
   said: readonly (Reason | undefined)[],
   quorum?: number,
 ): string {
-  const story = new OperationStory({ client: 1, request: 1, operation, key: 'k' }, undefined);
+  const story = new OperationTrace({ client: 1, request: 1, operation, key: 'k' }, undefined);
   const base = { sentAt: 5, order: 0, fate: 'arrived', fateAt: 6, fateId: 7 } as const;
-  const parts = said.map((each, i): Part => {
+  const exchanges = said.map((each, i): ReplicaExchange => {
     const node = `n${i + 1}` as const;
     const outcome = each === '' ? 'ok' : 'fail';
     if (each !== undefined) {
@@ -40,10 +43,10 @@ function reason(
     time: 5,
     quorum,
     cause: 1,
-    parts,
+    exchanges,
     end: { id: 50, time: 9, outcome, reason: outcome === 'ok' ? '' : why },
   };
-  return reasonOfAttempt(attempt, outcome, story, SCENE);
+  return explainAttemptOutcome(attempt, outcome, story, SCENE);
 }
 
 test.each([
@@ -53,7 +56,7 @@ test.each([
   ['stale', 'has a newer version'],
 ] as const)('%s is said as %j', (why, words) => {
   const served = { id: 1, time: 1, outcome: 'fail', value: '', reason: why, version } as const;
-  expect(refusal(served)).toBe(words);
+  expect(describeRejection(served)).toBe(words);
 });
 
 test('who uses another ring has refused, writes and reads', () => {

@@ -1,4 +1,4 @@
-import { chainInWords } from '../../../src/analysis/explain/chain-words';
+import { formatCausalChain } from '../../../src/analysis/explain/chain-words';
 import type { SimulationEvent } from '../../../src/index';
 
 function timer(id: number, name = 'period'): SimulationEvent {
@@ -7,7 +7,7 @@ function timer(id: number, name = 'period'): SimulationEvent {
 
 function chainOf(events: readonly SimulationEvent[]): string[] {
   const causes = new Map(events.map((event) => [event.id, event]));
-  return chainInWords([...causes.keys()], causes, { faults: [] }).map((line) =>
+  return formatCausalChain([...causes.keys()], causes, { faults: [] }).map((line) =>
     line.replace(/ +/g, ' '),
   );
 }
@@ -44,5 +44,5 @@ test('of a long chain both ends are shown, and what is between is counted', () =
 test('causes that were not kept are counted, too', () => {
   const causes = new Map([timer(50), timer(1, 'x')].map((event) => [event.id, event]));
   const ids = Array.from({ length: 50 }, (_, i) => 50 - i);
-  expect(chainInWords(ids, causes, { faults: [] }).join('\n')).toContain('48 causes between');
+  expect(formatCausalChain(ids, causes, { faults: [] }).join('\n')).toContain('48 causes between');
 });

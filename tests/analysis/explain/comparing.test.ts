@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { Application } from '../../../src/experiment/application';
 import { RunChecks } from '../../../src/analysis/checks/run-checks';
-import { partingOf } from '../../../src/history/check-points';
-import { canonical, digestOf } from '../../../src/history/canonical';
+import { findCheckpointDivergence } from '../../../src/history/check-points';
+import { canonicalJson, digestOf } from '../../../src/history/canonical';
 import { Ancestry } from '../../../src/analysis/explain/ancestry';
-import { comparison, type SideSeen } from '../../../src/analysis/explain/comparison';
-import { Consequences, type Side } from '../../../src/analysis/explain/consequences';
+import { formatRunDiff, type DivergencePoint } from '../../../src/analysis/explain/comparison';
+import { OutcomeDiff, type Side } from '../../../src/analysis/explain/consequences';
 import { differingVerdicts } from '../../../src/analysis/explain/differing-verdicts';
 import { FingerprintTrail } from '../../../src/analysis/explain/fingerprint-trail';
 import { differingSteps } from '../../../src/history/saved-run';
-import { wrapped } from '../../../src/analysis/explain/wrapped';
+import { wrapLine } from '../../../src/analysis/explain/wrapped';
 import { cluster, type Scenario } from '../../../src/index';
 import type { EventView } from '../../../src/node/events';
 import { eventsOf } from '../../support/course-runs';
@@ -19,12 +19,15 @@ const point = (events: number, fingerprint: string) => ({ events, time: events, 
 
 test('runs part after the last check point that both have alike', () => {
   const before = [point(1, 'a'), point(2, 'b'), point(4, 'c')];
-  expect(partingOf(before, before)).toEqual({ same: before[2], differs: undefined });
-  expect(partingOf(before, [point(1, 'a'), point(3, 'x'), point(4, 'd')])).toEqual({
+  expect(findCheckpointDivergence(before, before)).toEqual({ same: before[2], differs: undefined });
+  expect(findCheckpointDivergence(before, [point(1, 'a'), point(3, 'x'), point(4, 'd')])).toEqual({
     same: before[0],
     differs: before[2],
   });
-  expect(partingOf(before, [point(2, 'x')])).toEqual({ same: undefined, differs: before[1] });
+  expect(findCheckpointDivergence(before, [point(2, 'x')])).toEqual({
+    same: undefined,
+    differs: before[1],
+  });
 });
 
 function trailOf(scenario: ReturnType<typeof cluster>, seed: string, upTo: number) {
@@ -64,7 +67,7 @@ test('the first event that differs is found as by comparing them all', () => {
 test('consequences are what one side had and the other not, whatever their ids', () => {
   const faults = [{ id: 'crash', at: 60, crash: { nodes: [2] } }];
   const scenario = cluster({ nodes: 4, durationTicks: 120, faults });
-  const consequences = new Consequences();
+  const consequences = new OutcomeDiff();
   runWith(scenario, '1', [consequences.sinkFor('a', 1)]);
   runWith({ ...scenario, faults: [] }, '1', [consequences.sinkFor('b', 1)]);
   const only = consequences.only('a').map(({ kind, node }) => `${kind} ${node}`);
@@ -82,9 +85,9 @@ test('consequences are what one side had and the other not, whatever their ids',
 function compared(a: Scenario, b: Scenario, seed: string): string[] {
   const upTo = Math.max(eventsOf(a, seed).length, eventsOf(b, seed).length);
   const id = trailOf(a, seed, upTo).firstDifference(trailOf(b, seed, upTo));
-  const consequences = new Consequences();
+  const consequences = new OutcomeDiff();
   const finished: ReturnType<RunChecks['finish']>[] = [];
-  const look = (side: Side, scenario: Scenario): SideSeen => {
+  const look = (side: Side, scenario: Scenario): DivergencePoint => {
     const ancestry = new Ancestry(id, 0);
     const checks = new RunChecks(scenario);
     const run = runWith(scenario, seed, [
@@ -100,7 +103,7 @@ function compared(a: Scenario, b: Scenario, seed: string): string[] {
   const sides = { a: look('a', a), b: look('b', b) };
   const title = `Comparing A with B, ${'long '.repeat(60)}`;
   const checks = differingVerdicts(finished[0]!, finished[1]!);
-  return comparison(title, id, sides, consequences, checks);
+  return formatRunDiff(title, id, sides, consequences, checks);
 }
 
 test('a comparison takes less than a screen, whatever differs', () => {
@@ -182,7 +185,7 @@ test('a digest does not depend on the order of fields, and on all else', () => {
       const json = JSON.parse(JSON.stringify(value)) as object;
       const turned = Object.fromEntries(Object.entries(json).reverse());
       expect(digestOf(turned)).toBe(digestOf(json));
-      expect(JSON.parse(canonical(json))).toEqual(json);
+      expect(JSON.parse(canonicalJson(json))).toEqual(json);
     }),
   );
   expect(digestOf({ a: 1, b: 2 })).not.toBe(digestOf({ a: 2, b: 1 }));
@@ -199,12 +202,12 @@ test('steps that differ are named', () => {
 });
 
 test('prose is wrapped at words, further in', () => {
-  expect(wrapped('short')).toEqual(['short']);
-  const lines = wrapped(`  ${'word '.repeat(40)}end`);
+  expect(wrapLine('short')).toEqual(['short']);
+  const lines = wrapLine(`  ${'word '.repeat(40)}end`);
   expect(lines.length).toBe(3);
   expect(lines.every((line) => line.length <= 80)).toBe(true);
   expect(lines[1]).toMatch(/^ {4}word/);
-  const broken = wrapped(`  ${'x'.repeat(200)}`);
+  const broken = wrapLine(`  ${'x'.repeat(200)}`);
   expect(broken.every((line) => line.length <= 80)).toBe(true);
   expect(broken.join('').replaceAll(' ', '')).toBe('x'.repeat(200));
 });

@@ -1,7 +1,7 @@
 /** Hinted handoff: what is told of writes that were kept for replicas that did not take them. */
 
 import { cluster, type EventKind, runScenario, type Scenario } from '../../../src/index';
-import { KeptHints } from '../../../src/analysis/explain/kept-hints';
+import { HintTracker } from '../../../src/analysis/explain/kept-hints';
 import type { StoreEvent } from '../../../src/node/store/store-events';
 import { ANOMALIES } from '../../support/anomalies';
 import { explained, explainedCheck } from '../../support/explained-runs';
@@ -124,8 +124,8 @@ describe('hints of a key', () => {
   const newer = { ...version, timestamp: 4 };
   let id = 0;
 
-  function told(events: readonly StoreEvent[]): KeptHints {
-    const kept = new KeptHints('k');
+  function told(events: readonly StoreEvent[]): HintTracker {
+    const kept = new HintTracker('k');
     id = 0;
     for (const data of events) {
       const numbers = { id: ++id, time: 10 * id, cause: 3, a: 0, b: 0, c: 0 };
@@ -158,14 +158,14 @@ describe('hints of a key', () => {
   test('belongs to whose version it has, or may be anybody else’s', () => {
     const kept = told([served, hinted, { ...hinted, home: 4, version: newer }]);
     const [known, open] = kept.all;
-    expect(kept.mayBeOf(known!, { client: 0, request: 7 })).toBe(true);
-    expect(kept.mayBeOf(known!, { client: 0, request: 8 })).toBe(false);
-    expect(kept.mayBeOf(open!, { client: 0, request: 8 })).toBe(true);
+    expect(kept.mayBelongTo(known!, { client: 0, request: 7 })).toBe(true);
+    expect(kept.mayBelongTo(known!, { client: 0, request: 8 })).toBe(false);
+    expect(kept.mayBelongTo(open!, { client: 0, request: 8 })).toBe(true);
   });
 
   test('is there from its event to its end', () => {
     const kept = told([hinted, served, { kind: 'hintDelivered', key: 'k', home: 3 }]);
-    expect([1, 2, 3].map((event) => kept.keptAt('n2', event)?.home)).toEqual([
+    expect([1, 2, 3].map((event) => kept.heldAt('n2', event)?.home)).toEqual([
       undefined,
       'n3',
       undefined,

@@ -5,8 +5,8 @@ import { Application } from '../../../src/experiment/application';
 import { readEventLine, readHeader } from '../../../src/history/event-lines';
 import { readSavedRun } from '../../../src/history/saved-run';
 import { replayScenario } from '../../../src/history/replay-scenario';
-import { inWords } from '../../../src/analysis/explain/words';
-import { eventOf } from '../../../src/history/event';
+import { describeEventWithTime } from '../../../src/analysis/explain/words';
+import { toSimulationEvent } from '../../../src/history/event';
 import { InputError } from '../../../src/scenario/input-error';
 import { anyCharacter } from '../../support/any-character';
 import { EVERY_ACTION } from '../../support/every-action';
@@ -134,7 +134,7 @@ export function testHostileFiles(numRuns: number): void {
     `${numRuns} damaged lines of events are refused in a line, or put in words`,
     () => {
       const views = [EVERY_ACTION, EVERY_STORE_SETTING].flatMap((each) => eventsOf(each, '3'));
-      const lines = views.map((view) => JSON.stringify(eventOf(view)));
+      const lines = views.map((view) => JSON.stringify(toSimulationEvent(view)));
       const header = {
         format: 'ringsim events',
         version: 3,
@@ -155,7 +155,8 @@ export function testHostileFiles(numRuns: number): void {
       fc.assert(
         fc.property(texts, (line) => {
           const event = read(() => readEventLine('a file', line));
-          if (event !== undefined && inWords(event, { faults: [] }).length > 0) told++;
+          if (event !== undefined && describeEventWithTime(event, { faults: [] }).length > 0)
+            told++;
           const found = read(() => readHeader('a file', line));
           if (found !== undefined) JSON.stringify(found);
         }),

@@ -2,7 +2,7 @@
 
 import { cluster, type Scenario } from '../../../src/index';
 import type { FileOperation } from '../../../src/node/host';
-import { LogStorage } from '../../../src/node/storage/log-storage';
+import { WalStorage } from '../../../src/node/storage/log-storage';
 import { Replica } from '../../../src/node/store/replica';
 import { bend } from '../../support/bend';
 import { ANOMALIES } from '../../support/anomalies';
@@ -146,7 +146,7 @@ test('versionsNeverFall: what brought the older version', () => {
 });
 
 test('storageKeepsAcknowledged: how the node came to read back what it has', () => {
-  bend(LogStorage, 'run', (original) => {
+  bend(WalStorage, 'run', (original) => {
     return function (operations: readonly FileOperation[], then: unknown) {
       const unsynced = operations.filter(({ kind }) => kind !== 'fsync');
       original.call(this, unsynced, then);

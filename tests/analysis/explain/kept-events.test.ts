@@ -1,4 +1,4 @@
-import { explainKept } from '../../../src/analysis/explain/kept-events';
+import { explainSavedEvent } from '../../../src/analysis/explain/kept-events';
 import { runScenario } from '../../../src/index';
 import { cluster } from '../../../src/scenario/cluster';
 
@@ -12,7 +12,7 @@ function told(level: 'outcomes' | 'messages', find: { kind: 'removed' } | { kind
   const all = runScenario(scenario, { seed: '1', events: 'messages' });
   const { id } = all.events.where(find)[0]!;
   const { events } = runScenario(scenario, { seed: '1', events: level });
-  return explainKept({ events, level, plan: all.plan }, id).join('\n');
+  return explainSavedEvent({ events, level, plan: all.plan }, id).join('\n');
 }
 
 test('with all events kept the whole chain is told, to its beginning', () => {

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { EventLines } from '../../../src/history/event-lines';
+import { EventLogWriter } from '../../../src/history/event-lines';
 import { readSavedRun } from '../../../src/history/saved-run';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { type EventLevel } from '../../../src/history/history';
@@ -41,7 +41,7 @@ export function testRandomPlans(numRuns: number): void {
     });
     const here = stories.map(({ scenario, seed }, i) => {
       const level = LEVELS[i % 3]!;
-      const lines = new EventLines(
+      const lines = new EventLogWriter(
         { scenario: 'random', seed, level },
         (i % 7) * 50,
         () => undefined,

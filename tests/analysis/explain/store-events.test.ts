@@ -1,8 +1,8 @@
 /** What the store's events say, in words and as lines. */
 
-import { EventLines, readEventLine } from '../../../src/history/event-lines';
-import { whatHappened } from '../../../src/analysis/explain/words';
-import { eventOf } from '../../../src/history/event';
+import { EventLogWriter, readEventLine } from '../../../src/history/event-lines';
+import { describeEvent } from '../../../src/analysis/explain/words';
+import { toSimulationEvent } from '../../../src/history/event';
 import { cluster, runScenario } from '../../../src/index';
 import { NO_VERSION } from '../../../src/node/store/record';
 import type { StoreEvent } from '../../../src/node/store/store-events';
@@ -13,8 +13,8 @@ const OPTIONS = { quorum: 1, ttlTicks: 30, seen: 0, version: NO_VERSION };
 
 function wordsOf(data: StoreEvent): string {
   const numbers = { id: 5, time: 7, cause: 3, a: 0, b: 0, c: 0 };
-  const event = eventOf({ ...numbers, node: 2, kind: data.kind, data });
-  return whatHappened(event, { faults: [] });
+  const event = toSimulationEvent({ ...numbers, node: 2, kind: data.kind, data });
+  return describeEvent(event, { faults: [] });
 }
 
 const PUT = { client: 0, request: 7, operation: 'put', key: 'k', value: 'new' } as const;
@@ -87,7 +87,7 @@ const BUSY = cluster({
 test('lines hold all of them, with what was said beside operations', () => {
   const lines: string[] = [];
   const named = { scenario: 'busy', seed: '1', level: 'outcomes' } as const;
-  runWith(BUSY, '1', [new EventLines(named, Infinity, (line) => lines.push(line))]);
+  runWith(BUSY, '1', [new EventLogWriter(named, Infinity, (line) => lines.push(line))]);
   const read = lines.slice(1).map((line) => readEventLine('file', line)!);
   const { events } = runScenario(BUSY, { seed: '1', events: 'outcomes' });
   expect(read).toEqual(JSON.parse(JSON.stringify([...events])));
@@ -96,7 +96,7 @@ test('lines hold all of them, with what was said beside operations', () => {
     expect(kinds).toContain(kind);
   }
   expect(read.some((event) => event.kind === 'invoked' && event.options?.quorum === 1)).toBe(true);
-  const words = read.map((event) => whatHappened(event, { faults: BUSY.faults as never }));
+  const words = read.map((event) => describeEvent(event, { faults: BUSY.faults as never }));
   expect(words.filter((line) => /undefined|\[object/.test(line))).toEqual([]);
 });
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { changeInWords } from '../../../src/analysis/explain/change-words';
-import { diagram } from '../../../src/analysis/explain/diagram';
-import { wrapped } from '../../../src/analysis/explain/wrapped';
+import { describeFault } from '../../../src/analysis/explain/change-words';
+import { renderDiagram } from '../../../src/analysis/explain/diagram';
+import { wrapLine } from '../../../src/analysis/explain/wrapped';
 import { explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
 
@@ -15,9 +15,10 @@ test('explanations of YAML scenarios give times in seconds, never in ticks', () 
 });
 
 test('durations stay in ticks if ticks have no length', () => {
-  const step = { id: 'skew', at: 1, clock: { nodes: [1] }, stepTicks: 20 };
-  expect(changeInWords(step)).toBe('clock on n1 was set 20 ticks ahead');
-  expect(changeInWords(step, 1000)).toBe('clock on n1 was set 20 ms ahead');
+  const rule = { clock: { nodes: [1] }, stepTicks: 20 };
+  const step = { id: 'skew', at: 1, ...rule, rule };
+  expect(describeFault(step)).toBe('clock on n1 was set 20 ticks ahead');
+  expect(describeFault(step, 1000)).toBe('clock on n1 was set 20 ms ahead');
 });
 
 test('the time column of a diagram widens to fit its longest time', () => {
@@ -27,7 +28,7 @@ test('the time column of a diagram widens to fit its longest time', () => {
     text: 'ok',
     weight: 2 as const,
   }));
-  expect(diagram({ nodes: ['n1'], marks, stateAt: () => '|', tickMicros: 1000 })).toEqual([
+  expect(renderDiagram({ nodes: ['n1'], marks, stateAt: () => '|', tickMicros: 1000 })).toEqual([
     'time       n1',
     '250 ms     ok',
     '110.308 s  ok',
@@ -36,5 +37,5 @@ test('the time column of a diagram widens to fit its longest time', () => {
 
 test('wrapping keeps a number and its time unit on one line', () => {
   const start = 'x'.repeat(73);
-  expect(wrapped(`${start} 10.072 s later`)).toEqual([start, '  10.072 s later']);
+  expect(wrapLine(`${start} 10.072 s later`)).toEqual([start, '  10.072 s later']);
 });

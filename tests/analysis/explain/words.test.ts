@@ -1,4 +1,4 @@
-import { quoted } from '../../../src/analysis/explain/words';
+import { quoteValue } from '../../../src/analysis/explain/words';
 
 test.each([
   ['v"1"', '"v\\"1\\""'],
@@ -11,5 +11,5 @@ test.each([
     `"${'a long story '.repeat(20).slice(0, 99)}... (262 characters) ...${'a long story '.repeat(4).slice(-39)}"`,
   ],
 ])('%j is told as %s', (text, told) => {
-  expect(quoted(text)).toBe(told);
+  expect(quoteValue(text)).toBe(told);
 });

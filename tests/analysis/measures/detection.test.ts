@@ -1,16 +1,16 @@
-import { Detection, type MeasuredFailure } from '../../../src/analysis/measures/detection';
+import { DetectionTracker, type MeasuredFailure } from '../../../src/analysis/measures/detection';
 import { Story } from '../../support/hand-made-events';
 
-function story(followedMax?: number): Story<Detection> {
-  return new Story(new Detection(followedMax));
+function story(followedMax?: number): Story<DetectionTracker> {
+  return new Story(new DetectionTracker(followedMax));
 }
 
 /** Five nodes that know each other; the third fails at 100. */
-function failing(): Story<Detection> {
+function failing(): Story<DetectionTracker> {
   return story().startsTogether(1, 2, 3, 4, 5).at(100).crashes(3);
 }
 
-function only({ sink }: Story<Detection>): MeasuredFailure {
+function only({ sink }: Story<DetectionTracker>): MeasuredFailure {
   const [failure, ...more] = sink.failures();
   expect(more).toEqual([]);
   return failure!;
@@ -111,20 +111,20 @@ test('but not who means its earlier life', () => {
 test('failures beyond those that are followed are counted', () => {
   const told = story(2).startsTogether(1, 2, 3, 4, 5).at(10).crashes(3).crashes(4).crashes(5);
   expect(told.sink.failures().map(({ node }) => node)).toEqual([3, 4]);
-  expect(told.sink.leftOut).toBe(1);
+  expect(told.sink.untracked).toBe(1);
 });
 
 test('what all have noticed makes room', () => {
   const told = story(1).startsTogether(1, 2, 3, 4).at(10).crashes(3).at(20).removedBy(3, 1, 2, 4);
   told.crashes(4);
   expect(told.sink.failures().map(({ node }) => node)).toEqual([3, 4]);
-  expect(told.sink.leftOut).toBe(0);
+  expect(told.sink.untracked).toBe(0);
 });
 
 test('a hundred thousand nodes, a hundred failures: bits, and no table of pairs', () => {
   const nodes = 100_000;
   const failures = 100;
-  const detection = new Detection();
+  const detection = new DetectionTracker();
   const view = { id: 1, cause: 0, a: 1, b: 0, c: 0, data: undefined };
   for (let node = 1; node <= nodes; node++) {
     detection.on({ ...view, time: 0, node, kind: 'started' });

@@ -1,10 +1,10 @@
 /** Measures of whole runs: what they come to, and that they agree with what else is known of the run. */
 
 import { cluster, runScenario, type TimedOptions } from '../../../src/index';
-import { FIGURES } from '../../../src/analysis/measures/figures';
+import { RUN_METRICS } from '../../../src/analysis/measures/figures';
 import type { Measures } from '../../../src/analysis/measures/measures';
 import { medianInterval } from '../../../src/analysis/measures/median';
-import { predicted } from '../../../src/analysis/measures/predicted';
+import { predictMetrics } from '../../../src/analysis/measures/predicted';
 import { measureRows } from '../../../src/analysis/summary/measure-rows';
 import type { FaultStep } from '../../../src/scenario/fault-plan';
 
@@ -52,7 +52,7 @@ test('the load is that of the messages', () => {
 
 /** One number a run, by name. */
 function figures(measures: Measures): Record<string, number | undefined> {
-  return Object.fromEntries(FIGURES.map(({ name, of }) => [name, of(measures)]));
+  return Object.fromEntries(RUN_METRICS.map(({ name, of }) => [name, of(measures)]));
 }
 
 test('a partition: whoever is cut off is taken for failed, by mistake', () => {
@@ -87,7 +87,7 @@ test('what theory says of heartbeats, within its range', () => {
     duration: '90s',
     faults: [{ at: '40s..41s', crash: 'n4' }],
   };
-  const { 'first removal': first, 'all removed': all, messages } = predicted(cluster(options));
+  const { 'first removal': first, 'all removed': all, messages } = predictMetrics(cluster(options));
   const samples = Array.from({ length: 20 }, (_, i) => {
     const seed = String(i);
     return figures(runScenario(cluster(options, { seed }), { seed }).measures);
@@ -121,7 +121,7 @@ test.each([
       const seed = String(i);
       return figures(runScenario(cluster(options, { seed }), { seed }).measures);
     });
-    const foretold = predicted(cluster(options));
+    const foretold = predictMetrics(cluster(options));
     for (const name of names) {
       const { interval } = medianInterval(samples.map((sample) => sample[name]!));
       const { low, high } = foretold[name]!;
@@ -132,15 +132,17 @@ test.each([
 );
 
 test('alone there is nothing to foretell', () => {
-  expect(predicted(cluster({ nodes: 1 }))).toEqual({});
+  expect(predictMetrics(cluster({ nodes: 1 }))).toEqual({});
 });
 
 test.each(['heartbeat', 'swim', 'phi'] as const)(
   'with %s nothing is foretold of the messages of a store, but what was of failures',
   (protocol) => {
-    const { messages, ...others } = predicted(cluster({ nodes: 5, membership: { protocol } }));
+    const { messages, ...others } = predictMetrics(cluster({ nodes: 5, membership: { protocol } }));
     expect(messages).toBeDefined();
-    expect(predicted(cluster({ nodes: 5, membership: { protocol }, store: true }))).toEqual(others);
+    expect(predictMetrics(cluster({ nodes: 5, membership: { protocol }, store: true }))).toEqual(
+      others,
+    );
   },
 );
 

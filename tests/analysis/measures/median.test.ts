@@ -1,8 +1,8 @@
 import {
   medianInterval,
   medianOf,
-  rankOfLow,
-  shareInterval,
+  lowerBoundRank,
+  wilsonInterval,
 } from '../../../src/analysis/measures/median';
 
 test.each([
@@ -33,7 +33,7 @@ test.each([
   [1001, 469],
   [1_000_000, 499_020],
 ])('of %d values the interval begins with the %d-th', (n, rank) => {
-  expect(rankOfLow(n)).toBe(rank);
+  expect(lowerBoundRank(n)).toBe(rank);
 });
 
 test('the interval goes from the k-th smallest to the k-th largest', () => {
@@ -62,12 +62,12 @@ test.each([
   [0, 20, 0, 0.1611],
   [1, 29, 0.0061, 0.1718],
 ])('%d of %d', (some, all, low, high) => {
-  const interval = shareInterval(some, all);
+  const interval = wilsonInterval(some, all);
   expect(interval[0]).toBeCloseTo(low, 4);
   expect(interval[1]).toBeCloseTo(high, 4);
 });
 
 test('where none or all are, that is an end of the interval, and no rounding', () => {
-  expect(shareInterval(0, 6)[0]).toBe(0);
-  expect(shareInterval(6, 6)[1]).toBe(1);
+  expect(wilsonInterval(0, 6)[0]).toBe(0);
+  expect(wilsonInterval(6, 6)[1]).toBe(1);
 });

@@ -1,4 +1,4 @@
-import { messageLoad, UpTime } from '../../../src/analysis/measures/message-load';
+import { computeMessageLoad, UpTime } from '../../../src/analysis/measures/message-load';
 import { Story } from '../../support/hand-made-events';
 
 test('nodes count for as long as they are up', () => {
@@ -14,7 +14,7 @@ test('messages and bytes a node and second, in all and by kind', () => {
     { kind: 'leave', sent: 0, bytes: 0 },
   ];
   // Ten nodes for ten seconds.
-  const load = messageLoad(sent, 100_000, 1000);
+  const load = computeMessageLoad(sent, 100_000, 1000);
   expect(load.nodeSeconds).toBe(100);
   expect(load.perNodeSecond).toEqual({ messages: 5, bytes: 70 });
   expect(load.kinds).toEqual([
@@ -25,6 +25,6 @@ test('messages and bytes a node and second, in all and by kind', () => {
 
 test('a tick of the course stands for a second; where nobody was up there is nothing', () => {
   const sent = [{ kind: 'ping', sent: 300, bytes: 6000 }];
-  expect(messageLoad(sent, 100).perNodeSecond).toEqual({ messages: 3, bytes: 60 });
-  expect(messageLoad([], 0, 1000).perNodeSecond).toEqual({ messages: 0, bytes: 0 });
+  expect(computeMessageLoad(sent, 100).perNodeSecond).toEqual({ messages: 3, bytes: 60 });
+  expect(computeMessageLoad([], 0, 1000).perNodeSecond).toEqual({ messages: 0, bytes: 0 });
 });

@@ -8,8 +8,8 @@ import {
   type TimedOptions,
 } from '../../../src/index';
 import type { FaultStep } from '../../../src/scenario/fault-plan';
-import { HintFates } from '../../../src/analysis/measures/hint-counts';
-import { Measuring } from '../../../src/analysis/measures/measures';
+import { HintCounter } from '../../../src/analysis/measures/hint-counts';
+import { MeasureCollector } from '../../../src/analysis/measures/measures';
 import { PendingMoves } from '../../../src/analysis/measures/pending-moves';
 import type { StoreMeasures } from '../../../src/analysis/measures/store-measures';
 import type { OperationStep } from '../../../src/scenario/script';
@@ -93,7 +93,7 @@ test("an operator's commands that were refused", () => {
 describe('hints', () => {
   /** Tells the fold of hints of one key, kept by n1 unless told otherwise. */
   function hints() {
-    const fates = new HintFates();
+    const fates = new HintCounter();
     const tell = (kind: string, data: object = {}, node = 1, storage = 1) => {
       const event = { id: 0, time: 0, cause: 0, a: 0, c: 0, kind, node, b: storage };
       fates.on({ ...event, data: { kind, key: 'k', home: 3, ...data } });
@@ -212,8 +212,10 @@ test('a node that lags behind does not bring an ended change of the ring back', 
 test('without a store nothing of it is measured, nor watched', () => {
   const scenario = cluster({ nodes: 3, durationTicks: 20 });
   expect(runScenario(scenario).measures).not.toHaveProperty('store');
-  expect(new Measuring(scenario).sinks.flatMap(({ kinds }) => kinds)).not.toContain('hinted');
-  const ofStore = new Measuring(cluster({ nodes: 3, ...STORE }));
+  expect(new MeasureCollector(scenario).sinks.flatMap(({ kinds }) => kinds)).not.toContain(
+    'hinted',
+  );
+  const ofStore = new MeasureCollector(cluster({ nodes: 3, ...STORE }));
   expect(ofStore.sinks.flatMap(({ kinds }) => kinds)).toContain('hinted');
 });
 

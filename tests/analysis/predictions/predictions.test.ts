@@ -6,21 +6,21 @@ import {
   gossipLoad,
   gossipRounds,
   heartbeatDetection,
-  missed,
+  missProbability,
 } from '../../../src/analysis/predictions/gossip';
 import { exp, power } from '../../../src/analysis/predictions/powers';
 import {
   falseSuspicion,
-  firstPing,
-  firstPingBy,
+  meanTimeToFirstPing,
+  firstPingQuantile,
   firstPingRounds,
   messagesPerProbe,
 } from '../../../src/analysis/predictions/probing';
 import {
-  firstDead,
-  firstDeadBy,
-  minimumSuspicion,
-  suspicionAfter,
+  meanTimeToFirstDead,
+  firstDeadQuantile,
+  minSuspicionTimeout,
+  suspicionTimeout,
 } from '../../../src/analysis/predictions/suspicion';
 
 /** memberlist's settings for a LAN. */
@@ -46,15 +46,15 @@ test('the first ping in lock-step', () => {
 });
 
 test('the first ping at phases of their own is near exponential with mean 1', () => {
-  expect(firstPing(10_000)).toBeCloseTo(1, 3);
-  expect(firstPingBy(0.5, 10_000)).toBeCloseTo(Math.LN2, 3);
-  expect(firstPingBy(0.99, 128)).toBeGreaterThan(4.3);
-  expect(firstPingBy(0.99, 128)).toBeLessThan(4.61);
+  expect(meanTimeToFirstPing(10_000)).toBeCloseTo(1, 3);
+  expect(firstPingQuantile(0.5, 10_000)).toBeCloseTo(Math.LN2, 3);
+  expect(firstPingQuantile(0.99, 128)).toBeGreaterThan(4.3);
+  expect(firstPingQuantile(0.99, 128)).toBeLessThan(4.61);
 });
 
 test('the first ping by a single other, which two passes bound', () => {
   // Half of the time it is still to come in this pass, after 1/3 on average, else after 5/6.
-  expect(firstPing(2)).toBeCloseTo(7 / 12, 6);
+  expect(meanTimeToFirstPing(2)).toBeCloseTo(7 / 12, 6);
 });
 
 /** Nodes that go through shuffled lists, simulated: how long until one of them meets the last. */
@@ -75,7 +75,7 @@ test.each([3, 5, 32])('the first ping among %d, by simulation', (members) => {
   let sum = 0;
   for (let i = 0; i < trials; i++) sum += simulatedFirstPing(members, random);
   // Its deviation is below its mean, which is below 1: four of the mean of so many are 0.02.
-  expect(Math.abs(sum / trials - firstPing(members))).toBeLessThan(0.02);
+  expect(Math.abs(sum / trials - meanTimeToFirstPing(members))).toBeLessThan(0.02);
 });
 
 test.each([
@@ -86,19 +86,19 @@ test.each([
   [128, 8.428],
   [1000, 12],
 ])("memberlist's shortest suspicion among %d", (members, seconds) => {
-  expect(minimumSuspicion(lan(members))).toBeCloseTo(seconds, 6);
+  expect(minSuspicionTimeout(lan(members))).toBeCloseTo(seconds, 6);
 });
 
 test('a suspicion that others confirm ends sooner', () => {
-  const times = [0, 1, 2, 3].map((confirmed) => suspicionAfter(confirmed, lan(128)));
+  const times = [0, 1, 2, 3].map((confirmed) => suspicionTimeout(confirmed, lan(128)));
   expect(times.map((time) => time.toFixed(2))).toEqual(['50.57', '23.98', '8.43', '8.43']);
-  expect(suspicionAfter(0, lan(32))).toBeCloseTo(36.1, 1);
+  expect(suspicionTimeout(0, lan(32))).toBeCloseTo(36.1, 1);
 });
 
 test('where too few are there to confirm it, it is the shortest', () => {
-  expect(suspicionAfter(0, lan(3))).toBe(4);
-  expect(suspicionAfter(0, lan(4))).toBe(24);
-  expect(suspicionAfter(0, { ...lan(32), mult: 2 })).toBeCloseTo(3.01, 6);
+  expect(suspicionTimeout(0, lan(3))).toBe(4);
+  expect(suspicionTimeout(0, lan(4))).toBe(24);
+  expect(suspicionTimeout(0, { ...lan(32), mult: 2 })).toBeCloseTo(3.01, 6);
 });
 
 /** Means that others simulated, of some hundreds of runs each: hence the 2 %. */
@@ -109,12 +109,12 @@ test.each([
   [100, 10.05],
   [128, 10.5],
 ])('the first declared dead among %d', (members, seconds) => {
-  expect(Math.abs(firstDead(lan(members)) / seconds - 1)).toBeLessThan(0.02);
+  expect(Math.abs(meanTimeToFirstDead(lan(members)) / seconds - 1)).toBeLessThan(0.02);
 });
 
 test('its median and 99th percentile among 128', () => {
-  expect(firstDeadBy(0.5, lan(128))).toBeCloseTo(10.12, 2);
-  expect(Math.abs(firstDeadBy(0.99, lan(128)) / 14.1 - 1)).toBeLessThan(0.02);
+  expect(firstDeadQuantile(0.5, lan(128))).toBeCloseTo(10.12, 2);
+  expect(Math.abs(firstDeadQuantile(0.99, lan(128)) / 14.1 - 1)).toBeLessThan(0.02);
 });
 
 /** Below 3 the confirmations often come too late for the shortest time-out, which it leaves out. */
@@ -123,7 +123,7 @@ test.each([
   [4, 10.14],
   [3, 8.05],
 ])('tuned to a multiplier of %d', (mult, seconds) => {
-  expect(Math.abs(firstDeadBy(0.5, { ...lan(128), mult }) / seconds - 1)).toBeLessThan(0.02);
+  expect(Math.abs(firstDeadQuantile(0.5, { ...lan(128), mult }) / seconds - 1)).toBeLessThan(0.02);
 });
 
 /** What was measured takes up to about one round more. */
@@ -140,9 +140,9 @@ test.each([
 });
 
 test('news that gossip alone does not bring to all', () => {
-  expect(missed(64, 8, 0.25)).toBeCloseTo(0.16, 2);
-  expect(missed(100, 12, 0.25)).toBeCloseTo(0.012, 3);
-  expect(missed(1000, 1, 0)).toBe(1);
+  expect(missProbability(64, 8, 0.25)).toBeCloseTo(0.16, 2);
+  expect(missProbability(100, 12, 0.25)).toBeCloseTo(0.012, 3);
+  expect(missProbability(1000, 1, 0)).toBe(1);
 });
 
 test.each([

@@ -1,4 +1,4 @@
-import { OperationOutcomes } from '../../../src/analysis/checks/operations';
+import { OperationCounter } from '../../../src/analysis/checks/operations';
 import { summaryLines } from '../../../src/analysis/summary/run-summary';
 import { runScenario } from '../../../src/experiment/application';
 import type { Reason } from '../../../src/node/store/store-messages';
@@ -6,7 +6,7 @@ import { quiet } from '../../support/course-runs';
 
 /** Counts one failed client operation per `[reason, latency]` pair. */
 function countFailures(...failures: [Reason, number][]) {
-  const outcomes = new OperationOutcomes();
+  const outcomes = new OperationCounter();
   const event = { node: 1, id: 1, cause: 0, a: 0, b: 0, c: 0 };
   for (const [request, [reason, time]] of failures.entries()) {
     const data = { client: 1, request, outcome: 'fail', reason };

@@ -1,17 +1,17 @@
-import { OperationOutcomes } from '../../../src/analysis/checks/operations';
-import { summaryLines, titleOf } from '../../../src/analysis/summary/run-summary';
+import { OperationCounter } from '../../../src/analysis/checks/operations';
+import { summaryLines, formatTitle } from '../../../src/analysis/summary/run-summary';
 import { runScenario } from '../../../src/experiment/application';
 import { confOf, quiet, shipped } from '../../support/course-runs';
 
 function summary(scenario = shipped('create'), seed = '7') {
-  const outcomes = new OperationOutcomes();
+  const outcomes = new OperationCounter();
   const run = runScenario(scenario, seed, [outcomes]);
   return { run, lines: summaryLines(run, outcomes.finish(), 1.23456) };
 }
 
 test('the title says what runs', () => {
-  expect(titleOf(shipped('read'))).toBe('read: 10 nodes, membership and store');
-  expect(titleOf(quiet(1, 10))).toBe('some: 1 node, membership');
+  expect(formatTitle(shipped('read'))).toBe('read: 10 nodes, membership and store');
+  expect(formatTitle(quiet(1, 10))).toBe('some: 1 node, membership');
 });
 
 test('a run in figures, a line each', () => {

@@ -1,9 +1,9 @@
-import type { Mark } from '../../../src/analysis/explain/explained';
+import type { DiagramMark } from '../../../src/analysis/explain/explained';
 import { messageDiagram } from '../../../src/cli/pictures/message-diagram';
 
 const FRAME = { left: 24, top: 40, right: 776 };
 
-function drawn(nodes: readonly string[], marks: readonly Mark[]) {
+function drawn(nodes: readonly string[], marks: readonly DiagramMark[]) {
   const { markup } = messageDiagram({ nodes, marks, stateAt: () => '|' }, FRAME);
   const source = markup.map((part) => part.source).join('');
   const texts = [...source.matchAll(/<text[^>]*>([^<]*)</g)].map(([, text]) => text);
@@ -16,14 +16,14 @@ const SENT = { id: 7, from: 'n1', to: 'n2', sentAt: 1 } as const;
 test('a message is one arrow, whichever of its ends are marked', () => {
   const start = { ...SENT, fate: 'under way', fateAt: 1 } as const;
   const end = { ...SENT, fate: 'arrived', fateAt: 3 } as const;
-  const marks: Mark[] = [
+  const marks: DiagramMark[] = [
     { time: 1, node: 'n1', text: '>2', weight: 4, message: start },
     { time: 3, node: 'n2', text: '<1', weight: 1, message: end },
   ];
   const both = drawn(['n1', 'n2'], marks);
   expect(both).toEqual({ texts: ['n1', 'n2', 'tick', '1', '3'], arrived: 1, late: 0, lost: 0 });
   // So many weightier ticks leave no room for that of its arrival.
-  const others = Array.from({ length: 30 }, (_, i): Mark => {
+  const others = Array.from({ length: 30 }, (_, i): DiagramMark => {
     return { time: 10 + i, node: 'n1', text: 'asked', weight: 3 };
   });
   const cropped = drawn(['n1', 'n2'], [...marks, ...others]);
@@ -34,7 +34,7 @@ test('a message is one arrow, whichever of its ends are marked', () => {
 });
 
 test('what did not arrive says to whom, and why', () => {
-  const marks = (['lost', 'cut', 'link full'] as const).map((fate, time): Mark => {
+  const marks = (['lost', 'cut', 'link full'] as const).map((fate, time): DiagramMark => {
     return {
       time,
       node: 'n1',
@@ -50,7 +50,7 @@ test('what did not arrive says to whom, and why', () => {
 
 test('signs are words, and those of hosts without a line name them', () => {
   const message = { ...SENT, from: 'n9', fate: 'arrived', fateAt: 5 } as const;
-  const marks: Mark[] = [
+  const marks: DiagramMark[] = [
     { time: 5, node: 'n2', text: '<9', weight: 1, message },
     { time: 5, node: 'n2', text: '-3', weight: 4 },
     { time: 6, node: 'n1', text: '=ok', weight: 4 },

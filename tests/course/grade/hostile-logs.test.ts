@@ -4,7 +4,7 @@ import {
   COURSE_NODES,
   COURSE_RUBRICS,
   type CourseName,
-  Recogniser,
+  ScenarioDetector,
 } from '../../../src/course/grade/recognise';
 import { DbgLogReader } from '../../../src/course/read-dbg-log';
 import { addressOf, entry } from '../../support/course-logs';
@@ -16,7 +16,7 @@ function graderOf(name: CourseName): Grader {
 
 function gradeOf(name: CourseName, bytes: Uint8Array): Grade {
   const grader = graderOf(name);
-  const recogniser = new Recogniser();
+  const recogniser = new ScenarioDetector();
   const reader = new DbgLogReader((entry) => {
     grader.add(entry);
     recogniser.add(entry);

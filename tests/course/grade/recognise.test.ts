@@ -1,14 +1,14 @@
 import {
   type CourseName,
-  namedIn,
-  Recogniser,
-  type Recognised,
+  scenarioInFileName,
+  ScenarioDetector,
+  type DetectedScenario,
 } from '../../../src/course/grade/recognise';
 import { entry } from '../../support/course-logs';
 import { WRITTEN_LOGS, WRITTEN_NAMES } from './written-logs';
 
-function recognised(texts: readonly string[], named?: CourseName): Recognised | undefined {
-  const recogniser = new Recogniser();
+function recognised(texts: readonly string[], named?: CourseName): DetectedScenario | undefined {
+  const recogniser = new ScenarioDetector();
   for (const text of texts) {
     // One node each, so that failures are of different nodes.
     recogniser.add(entry(texts.indexOf(text) + 1, 100, text));
@@ -20,7 +20,7 @@ const FAILURE = 'Node failed at time=100';
 const OTHER_FAILURE = 'Node failed at time = 100';
 
 test.each(WRITTEN_NAMES)('a log of %s is known by what is in it', (name) => {
-  const recogniser = new Recogniser();
+  const recogniser = new ScenarioDetector();
   for (const { text } of WRITTEN_LOGS[name].lines) {
     const [, address = '', , ...words] = text.split(' ');
     recogniser.add({ address, time: 0, text: words.join(' ') });
@@ -47,7 +47,7 @@ test.each<[string, string[], CourseName | undefined, CourseName | undefined]>([
 });
 
 test('a node that says twice that it failed is one', () => {
-  const recogniser = new Recogniser();
+  const recogniser = new ScenarioDetector();
   recogniser.add(entry(4, 100, FAILURE));
   recogniser.add(entry(4, 100, FAILURE));
   expect(recogniser.scenario(undefined)?.name).toBe('singlefailure');
@@ -69,5 +69,5 @@ test.each<[string, CourseName | undefined]>([
   ['readme.log', undefined],
   ['create-read.log', undefined],
 ])('the name %s tells %s', (name, scenario) => {
-  expect(namedIn(name)).toBe(scenario);
+  expect(scenarioInFileName(name)).toBe(scenario);
 });

@@ -1,9 +1,9 @@
 import {
   NewerIncarnations,
-  presentLives,
+  checkRestartsKnown,
   Unsuspected,
 } from '../../../src/experiment/conformance/life-checks';
-import { Views } from '../../../src/analysis/checks/views';
+import { ViewTracker } from '../../../src/analysis/checks/views';
 import type { EventView } from '../../../src/node/events';
 
 let id = 0;
@@ -51,7 +51,7 @@ test('who is not to be suspected must not be, by anybody', () => {
 });
 
 test('whoever was restarted is heard of again by all who were there', () => {
-  const views = new Views();
+  const views = new ViewTracker();
   const tell = (time: number, kind: string, node: number, data?: object) => {
     views.on(event(kind, node, data, time));
   };
@@ -64,10 +64,10 @@ test('whoever was restarted is heard of again by all who were there', () => {
   tell(5, 'crashed', 2);
   tell(6, 'started', 2);
   tell(7, 'joined', 2, { member: 1 });
-  expect(presentLives(views)).toMatchObject({
+  expect(checkRestartsKnown(views)).toMatchObject({
     verdict: 'fail',
     reason: 'n1 never heard that n2 was restarted',
   });
   tell(8, 'returned', 1, { member: 2 });
-  expect(presentLives(views).verdict).toBe('pass');
+  expect(checkRestartsKnown(views).verdict).toBe('pass');
 });

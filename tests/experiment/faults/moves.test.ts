@@ -1,9 +1,9 @@
 import type { FaultStep } from '../../../src/scenario/fault-plan';
-import { whatHappened } from '../../../src/analysis/explain/words';
-import { eventOf } from '../../../src/history/event';
+import { describeEvent } from '../../../src/analysis/explain/words';
+import { toSimulationEvent } from '../../../src/history/event';
 import type { RingChangedEvent } from '../../../src/node/ring/ring-events';
 import { ringOf } from '../../../src/node/ring/ring-of';
-import { ringSpace } from '../../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../../src/node/ring/ring-space';
 import type { ClusterOptions } from '../../../src/scenario/cluster';
 import { asPlan, faultRun, type FaultRun } from '../../support/fault-runs';
 
@@ -66,9 +66,9 @@ test('an owner that is gone is replaced: another has its tokens, and whoever see
     { id: 'replace', at: 40, addOwner: 5, replaces: 3 },
   ]);
   expect(ends(run)).toEqual(['4 nodes 2: +5 -3']);
-  const [told, changed] = run.of('command', 'ringChanged').map(eventOf);
+  const [told, changed] = run.of('command', 'ringChanged').map(toSimulationEvent);
   expect(told).toMatchObject({ move: 'replaceOwner', member: 'n5', replaced: 'n3' });
-  expect(whatHappened(told!, { faults: run.resolved })).toBe('n1 was told to replace n3 by n5');
+  expect(describeEvent(told!, { faults: run.resolved })).toBe('n1 was told to replace n3 by n5');
   expect(changed).toMatchObject({ places: [{ node: 'n5', of: 'n3' }], replacing: [] });
   const again = faultRun(asPlan(run.resolved), RING);
   expect(again.fingerprint).toBe(run.fingerprint);
@@ -88,7 +88,7 @@ test('a step that finds nobody to tell does nothing, and says so', () => {
 });
 
 test('the replicas of a key are those of the newest ring', () => {
-  const space = ringSpace({ hash: 'murmur3', tokens: 20, ties: 'address' });
+  const space = createTokenSpace({ hash: 'murmur3', tokens: 20, ties: 'address' });
   const isOn5 = (key: string) => {
     return ringOf(space, [1, 2, 3, 4, 5]).preferenceList(key, 3)[0]!.address === 5;
   };
@@ -118,7 +118,7 @@ test('while a movement is under way it says who is to come, and who waits', () =
   );
   expect(ends(run)).toEqual(['4 nodes 3: ?5 ?2']);
   const said = run.of('command', 'moveRefused', 'ringChanged').map((view) => {
-    return whatHappened(eventOf(view), { faults: run.resolved });
+    return describeEvent(toSimulationEvent(view), { faults: run.resolved });
   });
   expect(said[0]).toBe('n1 was told to add n5');
   expect(said).toContain('n3 switched to epoch 2 of the ring, which adds or removes n5');

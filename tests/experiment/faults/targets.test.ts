@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import type { Target } from '../../../src/scenario/fault-plan';
-import { type Circumstances, nodesOf } from '../../../src/experiment/faults/targets';
+import { type TargetContext, nodesOf } from '../../../src/experiment/faults/targets';
 import { positionOfKey, positionOfNode, RING_SIZE } from '../../../src/node/ring/course-hash';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { range } from '../../support/course-logs';
@@ -11,7 +11,7 @@ const ROOT = new RandomRoot('targets');
 const key = fc.string({ minLength: 1, maxLength: 8 });
 const upNodes = fc.subarray(range(1, 12)).map((nodes) => nodes.sort((a, b) => a - b));
 
-function given(up: readonly number[], changes: Partial<Circumstances> = {}): Circumstances {
+function given(up: readonly number[], changes: Partial<TargetContext> = {}): TargetContext {
   let stream: Stream | undefined;
   return {
     nodes: 12,
@@ -103,7 +103,7 @@ test('slots are those from the first to the second, clockwise, both included', (
   expect(one(at + 1, at)).toEqual([4]);
 });
 
-test.each<[string, Target, Partial<Circumstances>, number[]]>([
+test.each<[string, Target, Partial<TargetContext>, number[]]>([
   ['introducers that are up', { introducers: true }, { introducers: [2, 3, 9] }, [2, 9]],
   ['the coordinator of a key', { coordinatorOf: 'k' }, { coordinators: new Map([['k', 5]]) }, [5]],
   [

@@ -16,7 +16,7 @@ describe('--bootstrap-expect', () => {
         seed,
       );
       for (const node of [1, 2, 3])
-        sim.inject({ crash: { nodes: [node] }, restartAfter: draw.whole(1, 5000) });
+        sim.inject({ crash: { nodes: [node] }, restartAfter: draw.integer(1, 5000) });
       sim.wait(12);
       expect(sim.reported('created')).toEqual([1]);
       for (const node of [1, 2, 3]) {

@@ -1,5 +1,5 @@
 import { nodeMessages } from '../../../src/node/node';
-import { troubleOf } from '../../../src/server/watch/node-facts';
+import { findHealthProblem } from '../../../src/server/watch/node-facts';
 import { FullNodes } from '../../support/full-nodes';
 
 const HOUR = 3_600_000;
@@ -30,7 +30,7 @@ describe.each([
     expect(world.program(2).canStamp()).toBe(false);
     expect(stamping(world.run(50))).not.toContain(2);
     expect(stamping(world)).toHaveLength(size - 1);
-    expect(troubleOf('n2', world.program(2).status())).toContain(`3600.0 s ${direction}`);
+    expect(findHealthProblem('n2', world.program(2).status())).toContain(`3600.0 s ${direction}`);
     expect(stamping(world.skew(0, 2).run(5))).toHaveLength(size);
     expect(world.host(2).events.filter(({ kind }) => kind.startsWith('clock'))).toEqual([
       { kind: 'clockSkewed', direction, ticks: HOUR },

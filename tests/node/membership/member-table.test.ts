@@ -49,7 +49,7 @@ describe('the table of members', () => {
       expect(columns.map((column) => column[row])).toEqual([id, 2 * id, 3 * id]);
       expect(table.stateOf(row)).toBe(id % 4);
       const isAliveOther = id % 4 === ALIVE && row !== OWN_ROW;
-      expect(table.aliveAs[row]).toBe(isAliveOther ? id : NOT_ALIVE);
+      expect(table.liveIncarnation[row]).toBe(isAliveOther ? id : NOT_ALIVE);
     }
   });
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 
-import { FollowView } from '../../../src/node/ring/follow-view';
+import { AutoRing } from '../../../src/node/ring/follow-view';
 import { RING_CHANGE } from '../../../src/node/ring/ring-policy';
 import { COURSE_RING } from '../../../src/node/ring/ring-settings';
-import { ringSpace } from '../../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../../src/node/ring/ring-space';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { TokenRing } from '../../../src/node/ring/token-ring';
 import { FakeHost } from '../../support/protocol-host';
@@ -14,11 +14,11 @@ type Change = readonly [member: number, incarnation: number | undefined];
 class Follower {
   readonly host = new FakeHost(1);
   readonly versions: RingVersion[] = [];
-  readonly ring: FollowView;
+  readonly ring: AutoRing;
 
   constructor(ties: 'address' | 'arrival' = 'address') {
-    const empty = TokenRing.empty(ringSpace({ ...COURSE_RING, ties }));
-    this.ring = new FollowView(this.host, empty, (version) => this.versions.push(version));
+    const empty = TokenRing.empty(createTokenSpace({ ...COURSE_RING, ties }));
+    this.ring = new AutoRing(this.host, empty, (version) => this.versions.push(version));
   }
 
   change(changes: readonly Change[]): this {

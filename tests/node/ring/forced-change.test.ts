@@ -2,7 +2,7 @@
 
 import { exposureOf } from '../../../src/node/ring/diagnosis';
 import { swimMessages } from '../../../src/node/membership/swim/swim-messages';
-import { ringOfOwners, stateAfter, votersOf } from '../../../src/node/ring/ring-state';
+import { ringOfOwners, stateAfterMovement, votersOf } from '../../../src/node/ring/ring-state';
 import { RandomRoot } from '../../../src/simulation/random';
 import { range } from '../../support/course-logs';
 import { KEYS, RecoveryCluster } from '../../support/recovery-cluster';
@@ -247,7 +247,7 @@ test.each(range(1, 6))(
   'concurrent commands and restarts keep every surviving copy (seed %d)',
   (seed) => {
     const random = new RandomRoot(String(seed)).stream('disaster');
-    const owners = random.whole(4, 7);
+    const owners = random.integer(4, 7);
     const cluster = new RecoveryCluster(owners, String(seed));
     const alive = range(1, owners);
     const pick = () => alive[random.below(alive.length)]!;
@@ -259,13 +259,13 @@ test.each(range(1, 6))(
     ] as const;
     cluster.command(pick(), moves[random.below(3)]!).run(random.below(100) / 1000);
     cluster.crash(
-      ...range(1, random.whole(2, owners - 2)).flatMap(() =>
+      ...range(1, random.integer(2, owners - 2)).flatMap(() =>
         alive.splice(random.below(alive.length), 1),
       ),
     );
     const { state } = cluster.run(SETTLE).facts(pick());
     // The dead owners may have decided to end the movement; its leaving replicas then drop their copies.
-    const ring = ringOfOwners(cluster.initial, stateAfter(state));
+    const ring = ringOfOwners(cluster.initial, stateAfterMovement(state));
     const surviving = acknowledged.filter((key) => {
       const holders = cluster.holders(key, 'new');
       return ring.preferenceList(key, 3).some(({ address }) => holders.includes(address));

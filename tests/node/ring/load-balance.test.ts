@@ -12,10 +12,10 @@ import {
   shareDeviation,
   shareQuantile,
 } from '../../../src/analysis/predictions/ring-load';
-import { arcsHold, positionsIn } from '../../../src/node/ring/arcs';
+import { rangesContain, countPositions } from '../../../src/node/ring/arcs';
 import { ringOf } from '../../../src/node/ring/ring-of';
-import { ringSpace } from '../../../src/node/ring/ring-space';
-import { changedArcs, type TokenRing } from '../../../src/node/ring/token-ring';
+import { createTokenSpace } from '../../../src/node/ring/ring-space';
+import { changedRanges, type TokenRing } from '../../../src/node/ring/token-ring';
 import { range } from '../../support/course-logs';
 import { tries } from '../../support/trials';
 
@@ -27,7 +27,7 @@ const KINDS = NODES.flatMap((nodes) => TOKENS.map((tokens) => [nodes, tokens] as
 const PLACED = 400_000;
 
 function ringsOf(nodes: number, tokens: number): TokenRing[] {
-  const space = ringSpace({ hash: 'murmur3', tokens, ties: 'address' });
+  const space = createTokenSpace({ hash: 'murmur3', tokens, ties: 'address' });
   const rings = Math.max(10, Math.round(tries(PLACED) / (nodes * tokens)));
   return range(0, Math.min(rings, tries(5000)) - 1).map((ring) => {
     return ringOf(space, range(1 + ring * 1000, nodes + ring * 1000));
@@ -37,7 +37,7 @@ function ringsOf(nodes: number, tokens: number): TokenRing[] {
 /** Each node's share of the positions that it is a replica of, of `count`. */
 function sharesOf(ring: TokenRing, count = 1): number[] {
   return ring.owners.map(
-    ({ address }) => positionsIn(ring.arcsOf(address, count)) / ring.space.size,
+    ({ address }) => countPositions(ring.rangesOf(address, count)) / ring.space.size,
   );
 }
 
@@ -135,31 +135,31 @@ describe.each(KINDS)('when a node joins %i with %i tokens', (nodes, tokens) => {
     return {
       before,
       joiner,
-      after: before.changed({ joined: [{ address: joiner, incarnation: 0 }] }),
+      after: before.withChanges({ joined: [{ address: joiner, incarnation: 0 }] }),
     };
   });
 
   test('it takes 1/(N+1) of all positions, and min(3, N+1)/(N+1) with copies', () => {
     const moved = joins.map(
-      ({ before, after }) => positionsIn(changedArcs(before, after, 1)) / 2 ** 32,
+      ({ before, after }) => countPositions(changedRanges(before, after, 1)) / 2 ** 32,
     );
     expectNear(moved, movedByJoin(nodes));
     const copied = joins.map(
-      ({ before, after }) => positionsIn(changedArcs(before, after, 3)) / 2 ** 32,
+      ({ before, after }) => countPositions(changedRanges(before, after, 3)) / 2 ** 32,
     );
     expectNear(copied, copiedByJoin(nodes, 3));
   });
 
   test('keys move to it alone, from it alone when it leaves, and no other key moves', () => {
     for (const { before, after, joiner } of joins.slice(0, 20)) {
-      const arcs = changedArcs(before, after, 1);
-      expect(changedArcs(after, before, 1)).toEqual(arcs);
-      expect(after.arcsOf(joiner, 1)).toEqual(arcs);
+      const arcs = changedRanges(before, after, 1);
+      expect(changedRanges(after, before, 1)).toEqual(arcs);
+      expect(after.rangesOf(joiner, 1)).toEqual(arcs);
       const strays = range(1, 200).filter((i) => {
         const position = before.positionOf(`key ${i}`);
-        const [was] = before.listAt(position, 1);
-        const [is] = after.listAt(position, 1);
-        return is!.address !== (arcsHold(arcs, position) ? joiner : was!.address);
+        const [was] = before.preferenceListAt(position, 1);
+        const [is] = after.preferenceListAt(position, 1);
+        return is!.address !== (rangesContain(arcs, position) ? joiner : was!.address);
       });
       expect(strays).toEqual([]);
     }

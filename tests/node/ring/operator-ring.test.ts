@@ -2,7 +2,7 @@ import type { Message } from '../../../src/node/message';
 import { type OperatorOptions, OperatorRing } from '../../../src/node/ring/operator-ring';
 import { RING_CHANGE } from '../../../src/node/ring/ring-policy';
 import { firstState, type RingState } from '../../../src/node/ring/ring-state';
-import type { KeptRing } from '../../../src/node/ring/ring-text';
+import type { PersistedRing } from '../../../src/node/ring/ring-text';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { courseRing } from '../../support/course-plan';
 import { FakeHost } from '../../support/protocol-host';
@@ -14,7 +14,8 @@ const NO_VOTE = { promised: { round: 0, proposer: 0, boot: 0 } };
 class Node {
   readonly host = new FakeHost(1);
   readonly versions: RingVersion[] = [];
-  readonly storing: { readonly ring: KeptRing; readonly then: (isKept: boolean) => void }[] = [];
+  readonly storing: { readonly ring: PersistedRing; readonly then: (isKept: boolean) => void }[] =
+    [];
   readonly ring: OperatorRing;
   /** Whom it believes to be down. */
   readonly down = new Set<number>();
@@ -23,12 +24,12 @@ class Node {
     const initial = INITIAL;
     const members = () => [1, 2, 3];
     const isUp = (node: number) => !this.down.has(node);
-    const keep: OperatorOptions['keep'] = (ring, then) => {
+    const persist: OperatorOptions['persist'] = (ring, then) => {
       this.storing.push({ ring, then });
     };
     this.ring = new OperatorRing(
       this.host,
-      { initial, pending: 'inflate', replicas, retryTicks: 5, members, isUp, keep },
+      { initial, pending: 'inflate', replicas, retryTicks: 5, members, isUp, persist },
       (version) => this.versions.push(version),
     );
     if (stored === 'not read back') return;
@@ -151,7 +152,7 @@ test('a gainer that has come up again has to say anew that it has everything', (
   const said = { kind: 'ringStreamed', epoch: 2 } as Message;
   node.ring.onMessage(2, said);
   node.ring.joined(2, 65_536);
-  node.ring.streamed(node.ring.current.name);
+  node.ring.onStreamingDone(node.ring.current.name);
   expect(wanted(node)).toEqual([]);
   node.ring.onMessage(2, said);
   expect(wanted(node)).toMatchObject([{ epoch: 3 }, { epoch: 3 }]);
@@ -162,7 +163,7 @@ test('what another movement brings ends nothing', () => {
   node.ring.onMessage(2, told(COMING));
   node.endTick().host.take();
   node.ring.onMessage(9, { kind: 'ringStreamed', epoch: 1 } as Message);
-  node.ring.streamed('another');
+  node.ring.onStreamingDone('another');
   expect(wanted(node)).toEqual([]);
   node.ring.onMessage(9, { kind: 'ringStreamed', epoch: 2 } as Message);
   expect(wanted(node)).toHaveLength(2);
@@ -270,8 +271,8 @@ test('a version is made again of its name, whoever made it', () => {
   const node = new Node(1, { ...CAME, moving: [2] });
   const { name } = node.ring.current;
   const again = new Node(1, { ...CAME, coordinator: 3, moving: [2] }).ring.current;
-  const later = new Node().ring.named(name);
+  const later = new Node().ring.versionNamed(name);
   expect([again.name, later?.name]).toEqual([name, name]);
   expect(later?.inspect()).toEqual(node.ring.current.inspect());
-  expect(node.ring.named('4 1 0')).toBeUndefined();
+  expect(node.ring.versionNamed('4 1 0')).toBeUndefined();
 });

@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 
 import {
-  type Arc,
-  arcsHold,
-  arcsWithout,
-  commonArcs,
-  mergeArcs,
-  positionsIn,
+  type TokenRange,
+  rangesContain,
+  subtractRange,
+  intersectRanges,
+  mergeRanges,
+  countPositions,
 } from '../../../src/node/ring/arcs';
-import type { RingSpace } from '../../../src/node/ring/ring-space';
-import { cutArcs, TokenRing } from '../../../src/node/ring/token-ring';
+import type { TokenSpace } from '../../../src/node/ring/ring-space';
+import { splitRanges, TokenRing } from '../../../src/node/ring/token-ring';
 import { tries } from '../../support/trials';
 
 const SIZE = 40;
@@ -21,7 +21,7 @@ const tokens = fc.array(fc.array(fc.nat(SIZE - 1), { minLength: 1, maxLength: 3 
 });
 
 function ringOf(tokensOf: readonly (readonly number[])[]): TokenRing {
-  const space: RingSpace = {
+  const space: TokenSpace = {
     size: SIZE,
     ties: 'address',
     positionOf: () => 0,
@@ -36,7 +36,7 @@ test('the partners of an owner are those who are with it in the list of some pos
     fc.property(tokens, fc.integer({ min: 1, max: 4 }), (tokensOf, count) => {
       const ring = ringOf(tokensOf);
       const lists = POSITIONS.map((position) =>
-        ring.listAt(position, count).map(({ address }) => address),
+        ring.preferenceListAt(position, count).map(({ address }) => address),
       );
       for (const { address } of ring.owners) {
         const together = lists.filter((list) => list.includes(address)).flat();
@@ -58,14 +58,16 @@ test('the common arcs of two lists have the positions that are in both, in order
   const arcs = fc
     .array(fc.tuple(position, position))
     .map((ends) =>
-      mergeArcs(ends.map(([a, b]): Arc => ({ first: Math.min(a, b), last: Math.max(a, b) }))),
+      mergeRanges(
+        ends.map(([a, b]): TokenRange => ({ first: Math.min(a, b), last: Math.max(a, b) })),
+      ),
     );
   fc.assert(
     fc.property(arcs, arcs, (a, b) => {
-      const common = commonArcs(a, b);
+      const common = intersectRanges(a, b);
       expect(common).toEqual([...common].sort((x, y) => x.first - y.first));
-      const inBoth = POSITIONS.filter((at) => arcsHold(a, at) && arcsHold(b, at));
-      expect(POSITIONS.filter((at) => arcsHold(common, at))).toEqual(inBoth);
+      const inBoth = POSITIONS.filter((at) => rangesContain(a, at) && rangesContain(b, at));
+      expect(POSITIONS.filter((at) => rangesContain(common, at))).toEqual(inBoth);
       const counted = common.reduce((sum, { first, last }) => sum + last - first + 1, 0);
       expect(counted).toBe(inBoth.length);
     }),
@@ -75,15 +77,17 @@ test('the common arcs of two lists have the positions that are in both, in order
 
 test('arcs without one have their other positions, in order and apart', () => {
   const position = fc.nat(SIZE - 1);
-  const arc = fc.tuple(position, position).map(([a, b]): Arc => {
+  const arc = fc.tuple(position, position).map(([a, b]): TokenRange => {
     return { first: Math.min(a, b), last: Math.max(a, b) };
   });
   fc.assert(
-    fc.property(fc.array(arc).map(mergeArcs), arc, (arcs, gone) => {
-      const left = arcsWithout(arcs, gone);
-      const expected = POSITIONS.filter((at) => arcsHold(arcs, at) && !arcsHold([gone], at));
-      expect(POSITIONS.filter((at) => arcsHold(left, at))).toEqual(expected);
-      expect(positionsIn(left)).toBe(expected.length);
+    fc.property(fc.array(arc).map(mergeRanges), arc, (arcs, gone) => {
+      const left = subtractRange(arcs, gone);
+      const expected = POSITIONS.filter(
+        (at) => rangesContain(arcs, at) && !rangesContain([gone], at),
+      );
+      expect(POSITIONS.filter((at) => rangesContain(left, at))).toEqual(expected);
+      expect(countPositions(left)).toBe(expected.length);
     }),
     { seed: 4, numRuns: tries(500) },
   );
@@ -95,17 +99,17 @@ test('arcs are cut into pieces, none of them empty, in which neither ring has ot
   fc.assert(
     fc.property(tokens, tokens, ends, (a, b, [one, other]) => {
       const rings = [ringOf(a), ringOf(b)];
-      const arcs = mergeArcs([
+      const arcs = mergeRanges([
         { first: 0, last: Math.min(one!, other!) },
         { first: Math.max(one!, other!), last: SIZE - 1 },
       ]);
-      const pieces = cutArcs(arcs, rings);
+      const pieces = splitRanges(arcs, rings);
       const covered = pieces.flatMap(({ first, last }) => POSITIONS.slice(first, last + 1));
-      expect(covered).toEqual(POSITIONS.filter((at) => arcsHold(arcs, at)));
+      expect(covered).toEqual(POSITIONS.filter((at) => rangesContain(arcs, at)));
       for (const { first, last } of pieces) {
         expect(first).toBeLessThanOrEqual(last);
         for (const ring of rings) {
-          const lists = POSITIONS.slice(first, last + 1).map((at) => ring.listAt(at, 9));
+          const lists = POSITIONS.slice(first, last + 1).map((at) => ring.preferenceListAt(at, 9));
           for (const list of lists) expect(list).toEqual(lists[0]);
         }
       }

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import { Moves } from '../../../src/node/ring/moves';
+import { ChangeQueue } from '../../../src/node/ring/moves';
 import { ringMessages } from '../../../src/node/ring/ring-messages';
 import { ringOf } from '../../../src/node/ring/ring-of';
-import { ringSpace } from '../../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../../src/node/ring/ring-space';
 import {
   addressesIn,
   differenceFrom,
@@ -10,25 +10,25 @@ import {
   ownersOf,
   ringOfOwners,
   type RingState,
-  stateAfter,
+  stateAfterMovement,
 } from '../../../src/node/ring/ring-state';
 import {
-  keptOf,
-  type KeptRing,
-  keptText,
-  nameOf,
-  namedState,
+  decodePersistedRing,
+  type PersistedRing,
+  encodePersistedRing,
+  encodeVersionName,
+  decodeVersionName,
 } from '../../../src/node/ring/ring-text';
 import { anyRingState } from '../../support/ring-states';
 import { tries } from '../../support/trials';
 
-const SPACE = ringSpace({ hash: 'murmur3', tokens: 4, ties: 'address' });
+const SPACE = createTokenSpace({ hash: 'murmur3', tokens: 4, ties: 'address' });
 const INITIAL = ringOf(SPACE, [1, 2, 3, 4]);
-const moves = new Moves(3, () => true);
+const moves = new ChangeQueue(3, () => true);
 
 const NO_ONE = { round: 0, proposer: 0, boot: 0 };
 const ballot = fc.record({ round: fc.maxSafeNat(), proposer: fc.nat(9), boot: fc.maxSafeNat() });
-const kept: fc.Arbitrary<KeptRing> = fc.record({
+const kept: fc.Arbitrary<PersistedRing> = fc.record({
   state: anyRingState,
   vote: fc.record({
     promised: ballot,
@@ -40,24 +40,30 @@ const kept: fc.Arbitrary<KeptRing> = fc.record({
 test('what is stored is read as it was', () => {
   fc.assert(
     fc.property(kept, (each) => {
-      expect(keptOf(keptText(each))).toEqual(each);
+      expect(decodePersistedRing(encodePersistedRing(each))).toEqual(each);
     }),
     { seed: 1, numRuns: tries(200) },
   );
 });
 
 test('what is damaged is nothing, or something else that can be stored', () => {
-  const text = keptText({ state: firstState(INITIAL), vote: { promised: NO_ONE }, isVoter: true });
-  expect(['', 'x', text.slice(1), `${text}x`].map(keptOf)).toEqual(Array(4).fill(undefined));
-  expect(['4 1 0', text].map(namedState)).toEqual([undefined, undefined]);
+  const text = encodePersistedRing({
+    state: firstState(INITIAL),
+    vote: { promised: NO_ONE },
+    isVoter: true,
+  });
+  expect(['', 'x', text.slice(1), `${text}x`].map(decodePersistedRing)).toEqual(
+    Array(4).fill(undefined),
+  );
+  expect(['4 1 0', text].map(decodeVersionName)).toEqual([undefined, undefined]);
   fc.assert(
     fc.property(kept, fc.nat(), fc.nat(255), (each, at, byte) => {
-      const whole = keptText(each);
+      const whole = encodePersistedRing(each);
       const place = at % whole.length;
-      const read = keptOf(
+      const read = decodePersistedRing(
         whole.slice(0, place) + String.fromCharCode(byte) + whole.slice(place + 1),
       );
-      if (read !== undefined) expect(keptOf(keptText(read))).toEqual(read);
+      if (read !== undefined) expect(decodePersistedRing(encodePersistedRing(read))).toEqual(read);
     }),
     { seed: 1, numRuns: tries(500) },
   );
@@ -66,9 +72,13 @@ test('what is damaged is nothing, or something else that can be stored', () => {
 test('a name is that of the rings, whoever else waits for their turn', () => {
   const state = { ...firstState(INITIAL), epoch: 5, since: 5, moving: [6] };
   const later = { ...state, epoch: 7, coordinator: 3, boot: 2, moving: [6, 2] };
-  expect(nameOf(later)).toBe(nameOf(state));
-  expect(nameOf({ ...state, since: 6 })).not.toBe(nameOf(state));
-  expect(namedState(nameOf(later))).toMatchObject({ since: 5, owners: state.owners, moving: [6] });
+  expect(encodeVersionName(later)).toBe(encodeVersionName(state));
+  expect(encodeVersionName({ ...state, since: 6 })).not.toBe(encodeVersionName(state));
+  expect(decodeVersionName(encodeVersionName(later))).toMatchObject({
+    since: 5,
+    owners: state.owners,
+    moving: [6],
+  });
 });
 
 /** After each command its movement ends. */
@@ -78,9 +88,9 @@ function afterAll(commands: readonly (readonly [number, number])[]): RingState {
     const command = isThere
       ? ({ kind: 'removeOwner', member } as const)
       : ({ kind: 'replaceOwner', member, replaced } as const);
-    const { state: next, refused } = moves.afterCommand(state, command);
-    if (refused.length === 0 || isThere) return stateAfter(next);
-    return stateAfter(moves.afterCommand(state, { kind: 'addOwner', member }).state);
+    const { state: next, refused } = moves.applyCommand(state, command);
+    if (refused.length === 0 || isThere) return stateAfterMovement(next);
+    return stateAfterMovement(moves.applyCommand(state, { kind: 'addOwner', member }).state);
   }, firstState(INITIAL));
 }
 
@@ -105,17 +115,19 @@ test('whoever came, went or took whose place: each place is of one owner, and a 
 test('a state grows with the owners that there are, not with those that have come and gone', () => {
   const members = Array.from({ length: 1000 }, (_, i) => i + 5);
   const last = members.reduce((state, member) => {
-    const come = stateAfter(moves.afterCommand(state, { kind: 'addOwner', member }).state);
-    return stateAfter(moves.afterCommand(come, { kind: 'removeOwner', member: member - 1 }).state);
+    const come = stateAfterMovement(moves.applyCommand(state, { kind: 'addOwner', member }).state);
+    return stateAfterMovement(
+      moves.applyCommand(come, { kind: 'removeOwner', member: member - 1 }).state,
+    );
   }, firstState(INITIAL));
   expect([...addressesIn(last.owners)]).toEqual([1, 2, 3, 1004]);
   expect(ringMessages.size({ kind: 'ringState', ...last })).toBeLessThan(80);
 });
 
 test('a command is refused where the ring would not fit a message, and nothing changes', () => {
-  const full = new Moves(3, ({ moving }) => moving.length < 2);
+  const full = new ChangeQueue(3, ({ moving }) => moving.length < 2);
   const state = { ...firstState(INITIAL), moving: [6] };
-  expect(full.afterCommand(state, { kind: 'addOwner', member: 7 })).toEqual({
+  expect(full.applyCommand(state, { kind: 'addOwner', member: 7 })).toEqual({
     state,
     refused: [{ member: 7, reason: 'the ring would not fit a message' }],
   });

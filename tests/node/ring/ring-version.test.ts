@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { arcsHold } from '../../../src/node/ring/arcs';
+import { rangesContain } from '../../../src/node/ring/arcs';
 import { positionOfKey, RING_SIZE } from '../../../src/node/ring/course-hash';
 import { NO_RING, type Owner, RingVersion } from '../../../src/node/ring/ring-version';
 import type { TokenRing } from '../../../src/node/ring/token-ring';
@@ -83,7 +83,7 @@ describe('while a movement is under way', () => {
   const owners = [at(1, 310), at(2, 320), at(3, 330), at(4, 340)];
   const ring = placedRing([...owners, at(5, 315)]);
   const five = ring.ownerOf(5)!;
-  const four = ring.changed({ left: [5] });
+  const four = ring.withChanges({ left: [5] });
   const joining = new RingVersion(2, four, ring);
   const leaving = new RingVersion(2, ring, four);
 
@@ -113,8 +113,8 @@ describe('while a movement is under way', () => {
   test('the arcs that changed are those of the present ring and of the next', () => {
     const before = new RingVersion(1, four);
     const changed = (a: RingVersion, b: RingVersion) => {
-      const arcs = b.changedArcs(a, 3);
-      return range(0, RING_SIZE - 1).filter((slot) => arcsHold(arcs, slot));
+      const arcs = b.changedRanges(a, 3);
+      return range(0, RING_SIZE - 1).filter((slot) => rangesContain(arcs, slot));
     };
     const moved = changed(before, new RingVersion(3, ring));
     expect(moved).toHaveLength(RING_SIZE - (330 - 315));
@@ -132,7 +132,7 @@ describe('while a movement is under way', () => {
 
   test('nodes agree on a movement, not only on the rings that it is between', () => {
     const agreed = (epoch: number, next?: TokenRing, name?: string) =>
-      new RingVersion(epoch, four, next, name).agreed;
+      new RingVersion(epoch, four, next, name).requestTag;
     expect(agreed(2, ring, 'one')).not.toBe(agreed(4, ring, 'another'));
     // Others come to wait for the end of it.
     expect(agreed(2, ring, 'one')).toBe(agreed(3, ring, 'one'));

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 
-import { type Arc, arcsHold, positionsIn } from '../../../src/node/ring/arcs';
+import { type TokenRange, rangesContain, countPositions } from '../../../src/node/ring/arcs';
 import { ringOf } from '../../../src/node/ring/ring-of';
 import type { RingTies } from '../../../src/node/ring/ring-settings';
-import { type RingSpace, ringSpace } from '../../../src/node/ring/ring-space';
+import { type TokenSpace, createTokenSpace } from '../../../src/node/ring/ring-space';
 import {
-  changedArcs,
+  changedRanges,
   gainersOf,
   type Owner,
   type OwnerChanges,
@@ -19,7 +19,7 @@ const SIZE = 48;
 const NODES = 8;
 
 interface World {
-  readonly space: RingSpace;
+  readonly space: TokenSpace;
   readonly tokens: ReadonlyMap<number, readonly number[]>;
 }
 
@@ -76,7 +76,7 @@ const anyChange = fc
     left: left.filter((address) => !joined.some((owner) => owner.address === address)),
   }));
 
-function positionsOf(arcs: readonly Arc[]): number[] {
+function positionsOf(arcs: readonly TokenRange[]): number[] {
   return arcs.flatMap(({ first, last }) => range(first, last));
 }
 
@@ -84,7 +84,7 @@ describe('a preference list', () => {
   test('is what a walk over all positions finds, none twice', () => {
     fc.assert(
       fc.property(anyWorld, anyOwners, fc.nat(SIZE - 1), fc.nat(9), (world, owners, at, count) => {
-        const list = TokenRing.of(world.space, owners).listAt(at, count);
+        const list = TokenRing.of(world.space, owners).preferenceListAt(at, count);
         expect(list).toEqual(walk(world, owners, at, count));
         expect(new Set(list).size).toBe(list.length);
       }),
@@ -93,19 +93,22 @@ describe('a preference list', () => {
   });
 
   test('of a key is that of its position', () => {
-    const ring = ringOf(ringSpace({ hash: 'murmur3', tokens: 20, ties: 'address' }), range(1, 30));
+    const ring = ringOf(
+      createTokenSpace({ hash: 'murmur3', tokens: 20, ties: 'address' }),
+      range(1, 30),
+    );
     for (let i = 0; i < 100; i++) {
       const key = `key ${i}`;
-      expect(ring.preferenceList(key, 3)).toEqual(ring.listAt(ring.positionOf(key), 3));
+      expect(ring.preferenceList(key, 3)).toEqual(ring.preferenceListAt(ring.positionOf(key), 3));
     }
   });
 
   test('on 2^32 goes round after the last token', () => {
-    const space = ringSpace({ hash: 'murmur3', tokens: 1, ties: 'address' });
+    const space = createTokenSpace({ hash: 'murmur3', tokens: 1, ties: 'address' });
     const ring = ringOf(space, [1, 2, 3]);
     const first = Math.min(...[1, 2, 3].map((node) => space.tokensOf(node)[0]!));
-    expect(ring.listAt(2 ** 32 - 1, 1)).toEqual(ring.listAt(first, 1));
-    expect(ring.listAt(0, 1)).toEqual(ring.listAt(first, 1));
+    expect(ring.preferenceListAt(2 ** 32 - 1, 1)).toEqual(ring.preferenceListAt(first, 1));
+    expect(ring.preferenceListAt(0, 1)).toEqual(ring.preferenceListAt(first, 1));
   });
 });
 
@@ -116,7 +119,7 @@ describe('ties on a token', () => {
     [3, [7]],
   ]);
   const listOf = (ties: RingTies, ...nodes: number[]) => {
-    const list = ringOf({ ...placedSpace(tokens, ties), size: SIZE }, nodes).listAt(3, 3);
+    const list = ringOf({ ...placedSpace(tokens, ties), size: SIZE }, nodes).preferenceListAt(3, 3);
     return list.map(({ address }) => address);
   };
 
@@ -131,7 +134,9 @@ describe('ties on a token', () => {
 
   test('an owner that comes under another incarnation keeps its place', () => {
     const ring = ringOf({ ...placedSpace(tokens, 'arrival'), size: SIZE }, [3, 1]);
-    const list = ring.changed({ joined: [{ address: 3, incarnation: 1 }] }).listAt(0, 2);
+    const list = ring
+      .withChanges({ joined: [{ address: 3, incarnation: 1 }] })
+      .preferenceListAt(0, 2);
     expect(list.map(({ address }) => address)).toEqual([3, 1]);
   });
 });
@@ -147,14 +152,14 @@ describe('a changed ring', () => {
           let ring = TokenRing.of(world.space, owners);
           let expected = owners;
           for (const change of changes) {
-            ring = ring.changed(change);
+            ring = ring.withChanges(change);
             expected = ownersAfter(expected, change);
           }
           const straight = TokenRing.of(world.space, expected);
           expect(ring.owners).toEqual(straight.owners);
           expect(ring.checksum).toBe(straight.checksum);
           for (let at = 0; at < SIZE; at++) {
-            expect(ring.listAt(at, 3)).toEqual(straight.listAt(at, 3));
+            expect(ring.preferenceListAt(at, 3)).toEqual(straight.preferenceListAt(at, 3));
           }
         },
       ),
@@ -163,11 +168,11 @@ describe('a changed ring', () => {
   });
 
   test('is the same ring for all who make the same change of the same ring, and no other', () => {
-    const space = ringSpace({ hash: 'murmur3', tokens: 5, ties: 'address' });
+    const space = createTokenSpace({ hash: 'murmur3', tokens: 5, ties: 'address' });
     const ring = ringOf(space, [1, 2, 3]);
     const four = { address: 4, incarnation: 0 };
-    const after = ring.changed({ joined: [four], left: [2] });
-    expect(ring.changed({ joined: [four], left: [2] })).toBe(after);
+    const after = ring.withChanges({ joined: [four], left: [2] });
+    expect(ring.withChanges({ joined: [four], left: [2] })).toBe(after);
     const others = [
       { joined: [{ ...four, incarnation: 1 }], left: [2] },
       { joined: [four], left: [1] },
@@ -175,26 +180,31 @@ describe('a changed ring', () => {
       { left: [2] },
       { joined: [{ ...four, address: 5 }], left: [2] },
     ];
-    for (const other of others) expect(ring.changed(other)).not.toBe(after);
-    expect(after.changed({ joined: [four], left: [2] })).not.toBe(after);
-    expect(ring.changed({})).toBe(ring);
+    for (const other of others) expect(ring.withChanges(other)).not.toBe(after);
+    expect(after.withChanges({ joined: [four], left: [2] })).not.toBe(after);
+    expect(ring.withChanges({})).toBe(ring);
   });
 
   test('leaves the former as it was', () => {
-    const ring = ringOf(ringSpace({ hash: 'murmur3', tokens: 5, ties: 'address' }), [1, 2, 3]);
-    const before = range(0, 99).map((i) => ring.listAt(i * 40_000_000, 2));
-    ring.changed({ joined: [{ address: 9, incarnation: 0 }], left: [2] });
-    expect(range(0, 99).map((i) => ring.listAt(i * 40_000_000, 2))).toEqual(before);
+    const ring = ringOf(
+      createTokenSpace({ hash: 'murmur3', tokens: 5, ties: 'address' }),
+      [1, 2, 3],
+    );
+    const before = range(0, 99).map((i) => ring.preferenceListAt(i * 40_000_000, 2));
+    ring.withChanges({ joined: [{ address: 9, incarnation: 0 }], left: [2] });
+    expect(range(0, 99).map((i) => ring.preferenceListAt(i * 40_000_000, 2))).toEqual(before);
   });
 });
 
 describe('the checksum', () => {
-  const space = ringSpace({ hash: 'murmur3', tokens: 8, ties: 'address' });
+  const space = createTokenSpace({ hash: 'murmur3', tokens: 8, ties: 'address' });
 
   test('is the same for the same owners, whatever their incarnations and their order', () => {
     const ring = ringOf(space, [1, 2, 3]);
     expect(ringOf(space, [3, 1, 2]).checksum).toBe(ring.checksum);
-    expect(ring.changed({ joined: [{ address: 2, incarnation: 7 }] }).checksum).toBe(ring.checksum);
+    expect(ring.withChanges({ joined: [{ address: 2, incarnation: 7 }] }).checksum).toBe(
+      ring.checksum,
+    );
   });
 
   test('differs between sets of owners, and is 0 for none alone', () => {
@@ -231,13 +241,13 @@ describe('arcs', () => {
         fc.integer({ min: 1, max: 4 }),
         (world, owners, node, count) => {
           const ring = TokenRing.of(world.space, owners);
-          const arcs = ring.arcsOf(node, count);
+          const arcs = ring.rangesOf(node, count);
           const expected = range(0, SIZE - 1).filter((at) =>
             walk(world, owners, at, count).some(({ address }) => address === node),
           );
           expect(positionsOf(arcs)).toEqual(expected);
-          expect(positionsIn(arcs)).toBe(expected.length);
-          expect(range(0, SIZE - 1).filter((at) => arcsHold(arcs, at))).toEqual(expected);
+          expect(countPositions(arcs)).toBe(expected.length);
+          expect(range(0, SIZE - 1).filter((at) => rangesContain(arcs, at))).toEqual(expected);
         },
       ),
       { seed: 3, numRuns: tries(2000) },
@@ -253,14 +263,14 @@ describe('arcs', () => {
         fc.integer({ min: 1, max: 4 }),
         (world, owners, change, count) => {
           const before = TokenRing.of(world.space, owners);
-          const after = before.changed(change);
+          const after = before.withChanges(change);
           const now = ownersAfter(owners, change);
           const expected = range(0, SIZE - 1).filter(
             (at) =>
               JSON.stringify(walk(world, owners, at, count)) !==
               JSON.stringify(walk(world, now, at, count)),
           );
-          expect(positionsOf(changedArcs(before, after, count))).toEqual(expected);
+          expect(positionsOf(changedRanges(before, after, count))).toEqual(expected);
         },
       ),
       { seed: 4, numRuns: tries(2000) },
@@ -283,7 +293,7 @@ describe('arcs', () => {
             const had = addresses(owners, at);
             return addresses(now, at).filter((address) => !had.includes(address));
           });
-          const gainers = gainersOf(before, before.changed(change), count);
+          const gainers = gainersOf(before, before.withChanges(change), count);
           expect([...gainers].sort()).toEqual([...new Set(expected)].sort());
         },
       ),
@@ -292,8 +302,8 @@ describe('arcs', () => {
   });
 
   test('of a ring of 2^32 are whole where everybody has everything', () => {
-    const ring = ringOf(ringSpace({ hash: 'murmur3', tokens: 3, ties: 'address' }), [1, 2]);
-    expect(ring.arcsOf(1, 2)).toEqual([{ first: 0, last: 2 ** 32 - 1 }]);
-    expect(positionsIn([...ring.arcsOf(1, 1), ...ring.arcsOf(2, 1)])).toBe(2 ** 32);
+    const ring = ringOf(createTokenSpace({ hash: 'murmur3', tokens: 3, ties: 'address' }), [1, 2]);
+    expect(ring.rangesOf(1, 2)).toEqual([{ first: 0, last: 2 ** 32 - 1 }]);
+    expect(countPositions([...ring.rangesOf(1, 1), ...ring.rangesOf(2, 1)])).toBe(2 ** 32);
   });
 });

@@ -4,13 +4,13 @@ import {
   type ScanMessage,
   scanMessages,
 } from '../../../src/node/router/cluster-scan';
-import type { KeyHere } from '../../../src/node/store/store';
+import type { ScannedKey } from '../../../src/node/store/store';
 import { FakeHost } from '../../support/protocol-host';
 
 type Faults = Readonly<Record<number, 'silent' | 'disconnected' | 'rebuilding'>>;
 
 /** Scans through node 1, and counts the requests that had to time out. */
-function scanOf(stored: readonly (readonly KeyHere[])[], faults: Faults = {}) {
+function scanOf(stored: readonly (readonly ScannedKey[])[], faults: Faults = {}) {
   const hosts = stored.map((_, i) => new FakeHost(i + 1));
   const nodes = stored.map(
     (keys, i) =>
@@ -58,11 +58,11 @@ function scanOf(stored: readonly (readonly KeyHere[])[], faults: Faults = {}) {
 }
 
 /** Places each key on three nodes. */
-function placed(keys: number, nodes: number): KeyHere[][] {
-  const stored: KeyHere[][] = Array.from({ length: nodes }, () => []);
+function placed(keys: number, nodes: number): ScannedKey[][] {
+  const stored: ScannedKey[][] = Array.from({ length: nodes }, () => []);
   for (let i = 0; i < keys; i++) {
     const version = { timestamp: 1, storageId: 1, counter: i };
-    const key: KeyHere = { key: `key ${i}`, point: 1000 * i, version, holds: 'value' };
+    const key: ScannedKey = { key: `key ${i}`, point: 1000 * i, version, holds: 'value' };
     for (let copy = 0; copy < 3; copy++) stored[(i + copy) % nodes]!.push(key);
   }
   return stored;

@@ -1,10 +1,14 @@
-import { RequestRouter, type Result } from '../../../src/node/router/request-router';
+import { RequestRouter, type RoutedResult } from '../../../src/node/router/request-router';
 import { operationOptions } from '../../../src/node/store/operation-options';
 import { NO_VERSION } from '../../../src/node/store/record';
-import type { Answer, Operation, OperationName } from '../../../src/node/store/store-messages';
+import type {
+  OperationResponse,
+  Operation,
+  OperationName,
+} from '../../../src/node/store/store-messages';
 import { FakeHost } from '../../support/protocol-host';
 
-type End = Pick<Answer, 'outcome' | 'reason'>;
+type End = Pick<OperationResponse, 'outcome' | 'reason'>;
 
 const OK: End = { outcome: 'ok', reason: '' };
 const MISSING: End = { outcome: 'fail', reason: 'no such key' };
@@ -14,7 +18,7 @@ const OLD_RING: End = { outcome: 'unknown', reason: 'wrong epoch' };
 /** Submits one request on node 1. Node 2 coordinates writes. */
 function submit(operation: OperationName, clock = { isTrusted: true, isChecking: false }) {
   const host = new FakeHost(1);
-  const results: Result[] = [];
+  const results: RoutedResult[] = [];
   const router = new RequestRouter(
     host,
     { operationTimeoutTicks: 5000 },

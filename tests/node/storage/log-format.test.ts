@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
 import { HEADER_BYTES, versionOf } from '../../../src/node/storage/file-header';
-import type { LogEntry } from '../../../src/node/storage/log-format';
+import type { WalEntry } from '../../../src/node/storage/log-format';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/node/store/record';
 import { anyText, anyVersion, recordOf } from '../../support/protocol-arbitraries';
 import { tries } from '../../support/trials';
@@ -11,10 +11,10 @@ import { logBytes, readLog, readSnapshot, snapshotBytes } from './whole-files';
 const record = fc.option(recordOf(anyVersion), { nil: undefined });
 const entries = fc
   .array(fc.record({ key: anyText, record }), { maxLength: 6 })
-  .map((changes) => changes.map((change, i): LogEntry => ({ number: i + 5, ...change })));
+  .map((changes) => changes.map((change, i): WalEntry => ({ number: i + 5, ...change })));
 const RUNS = { seed: 1, numRuns: tries(1000) };
 
-function entry(number: number, key = 'k'): LogEntry {
+function entry(number: number, key = 'k'): WalEntry {
   return { number, key, record: numbered(number) };
 }
 

@@ -5,7 +5,7 @@ import { makeStorage } from '../../../src/node/storage/make-storage';
 import type { Storage, StorageToken } from '../../../src/node/storage/storage';
 import type { StorageOptions } from '../../../src/node/storage/storage-options';
 import type { StoredRecord } from '../../../src/node/store/record';
-import type { Draws, Unsynced } from '../../../src/simulation/files';
+import type { RandomSource, Unsynced } from '../../../src/simulation/files';
 import { RandomRoot } from '../../../src/simulation/random';
 import type { DiskError } from '../../../src/simulation/disk';
 import { Aborted, FakeHost } from '../../support/protocol-host';
@@ -36,7 +36,7 @@ export class StorageMachine {
     this.done.length = 0;
     const recalled = new Map<string, StoredRecord>();
     this.storage = makeStorage(this.host, this.options, {
-      recalled: (records) => {
+      loaded: (records) => {
         for (const [key, record] of records) recalled.set(key, record);
       },
       recovered: () => {
@@ -76,7 +76,7 @@ export class StorageMachine {
   }
 
   /** Begins the next boot after the process died or, where it is said what of, a loss of power. */
-  crash(unsynced: Unsynced | 'kept', draws: Draws = { below: () => 0 }): this {
+  crash(unsynced: Unsynced | 'kept', draws: RandomSource = { below: () => 0 }): this {
     if (unsynced !== 'kept') this.host.files.losePower(unsynced, draws);
     this.boot();
     return this;
@@ -102,7 +102,7 @@ export class StorageMachine {
 }
 
 /** Calls an action with so many streams of draws. */
-export function withSomeDraws(count: number, action: (draws: Draws) => void): void {
+export function withSomeDraws(count: number, action: (draws: RandomSource) => void): void {
   const root = new RandomRoot('torn');
   for (let i = 0; i < count; i++) action(root.stream(`torn ${i}`));
 }

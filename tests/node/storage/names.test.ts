@@ -4,12 +4,12 @@ import { LOG_DEFAULTS, MEMORY } from '../../../src/node/storage/storage-options'
 import type { StorageEvent } from '../../../src/node/storage/storage-events';
 import {
   KEY_BYTES_MAX,
-  NAME_BYTES_MORE,
+  SYSTEM_KEY_EXTRA_BYTES,
   INTERNAL_KEY_PREFIX,
 } from '../../../src/node/store/record';
 import { recordOf, StorageMachine } from './machine';
 
-const LONGEST = `${INTERNAL_KEY_PREFIX}${'é'.repeat((KEY_BYTES_MAX + NAME_BYTES_MORE) / 2 - 1)}n`;
+const LONGEST = `${INTERNAL_KEY_PREFIX}${'é'.repeat((KEY_BYTES_MAX + SYSTEM_KEY_EXTRA_BYTES) / 2 - 1)}n`;
 
 test.each([MEMORY, LOG_DEFAULTS, { ...LOG_DEFAULTS, snapshotEvery: 1 }])(
   'the longest name is stored like a key: %j',

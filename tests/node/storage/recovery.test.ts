@@ -1,16 +1,16 @@
 import { CHUNK_BYTES } from '../../../src/node/storage/chunked-file';
-import { joined, type LogEntry } from '../../../src/node/storage/log-format';
+import { concatBytes, type WalEntry } from '../../../src/node/storage/log-format';
 import { recordOf } from './machine';
 import { logBytes, recover, snapshotBytes } from './whole-files';
 
-function put(number: number, key: string): LogEntry {
+function put(number: number, key: string): WalEntry {
   return { number, key, record: recordOf(number) };
 }
 
-const removal = (number: number, key: string): LogEntry => ({ number, key, record: undefined });
-const log = (...entries: LogEntry[]) => logBytes(entries, true);
+const removal = (number: number, key: string): WalEntry => ({ number, key, record: undefined });
+const log = (...entries: WalEntry[]) => logBytes(entries, true);
 
-function snapshot(number: number, ...entries: LogEntry[]): Uint8Array {
+function snapshot(number: number, ...entries: WalEntry[]): Uint8Array {
   const records = new Map(entries.map(({ key, record }) => [key, record!]));
   return snapshotBytes({ number, records }, true);
 }
@@ -122,9 +122,9 @@ describe('files of several chunks', () => {
 
   test('are damaged if a valid entry follows in a later chunk, and torn otherwise', () => {
     const good = log(put(1, 'a'));
-    const torn = joined([good, new Uint8Array(CHUNK_BYTES + 1)]);
+    const torn = concatBytes([good, new Uint8Array(CHUNK_BYTES + 1)]);
     expect(recover(torn, undefined, true)).toMatchObject({ tornBytes: CHUNK_BYTES + 1 });
-    const damaged = joined([torn, log(put(9, 'b'))]);
+    const damaged = concatBytes([torn, log(put(9, 'b'))]);
     expect(recover(damaged, undefined, true)).toEqual({ file: 'log', offset: good.length });
   });
 });

@@ -1,23 +1,27 @@
-import { headerBytes } from '../../../src/node/storage/file-header';
-import { entriesBytes, type LogEntry } from '../../../src/node/storage/log-format';
+import { encodeHeader } from '../../../src/node/storage/file-header';
+import { encodeEntries, type WalEntry } from '../../../src/node/storage/log-format';
 import { applySalvage, diagnose, type SalvagePlan } from '../../../src/node/storage/salvage';
 import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
-import { IDENTITY, LACKING, WHOLE } from '../../../src/node/store/identity-record';
+import {
+  IDENTITY_KEY,
+  MARKER_DATA_MISSING,
+  MARKER_INTACT,
+} from '../../../src/node/store/identity-record';
 import type { SimulatedDisk } from '../../../src/simulation/disk';
 import { recordOf, StorageMachine, withSomeDraws } from './machine';
 import { diskWith, logBytes, runTask, snapshotBytes } from './whole-files';
 
 const valued = (value: string) => ({ ...recordOf(1), value });
-const put = (number: number, key: string, value = 'v'): LogEntry => ({
+const put = (number: number, key: string, value = 'v'): WalEntry => ({
   number,
   key,
   record: valued(value),
 });
-const log = (...entries: LogEntry[]) => logBytes(entries, true);
+const log = (...entries: WalEntry[]) => logBytes(entries, true);
 
 function snapshot(number: number, ...keys: string[]): Uint8Array {
   const records = new Map(keys.map((key) => [key, valued('v')]));
-  return snapshotBytes({ number, records: records.set(IDENTITY, valued(WHOLE)) }, true);
+  return snapshotBytes({ number, records: records.set(IDENTITY_KEY, valued(MARKER_INTACT)) }, true);
 }
 
 function flipped(bytes: Uint8Array, offset: number): Uint8Array {
@@ -36,7 +40,7 @@ const diagnosisOf = (disk: SimulatedDisk) => runTask(disk, diagnose([...disk.cop
 const planOf = (disk: SimulatedDisk) => diagnosisOf(disk) as SalvagePlan;
 const keysOf = (records: { keys(): Iterable<string> }) =>
   [...records.keys()]
-    .filter((key) => key !== IDENTITY)
+    .filter((key) => key !== IDENTITY_KEY)
     .sort()
     .join('');
 
@@ -49,8 +53,8 @@ function machineWith(files: Parameters<typeof diskWith>[0]): StorageMachine {
 /** Restarts as the store does, and returns the keys that it would serve. */
 function serve(machine: StorageMachine): string | undefined {
   const records = machine.crash('lost').settle().recovered!;
-  if (records.get(IDENTITY)?.value === WHOLE) return keysOf(records);
-  machine.storage.put(IDENTITY, valued(LACKING));
+  if (records.get(IDENTITY_KEY)?.value === MARKER_INTACT) return keysOf(records);
+  machine.storage.put(IDENTITY_KEY, valued(MARKER_DATA_MISSING));
   machine.settle();
   return undefined;
 }
@@ -95,20 +99,24 @@ test('a truncated snapshot yields its complete records', () => {
 
 test('intact files and newer formats are left alone', () => {
   expect(diagnosisOf(diskWith(FILES))).toEqual({ kind: 'intact' });
-  expect(diagnosisOf(diskWith({ ...FILES, log: headerBytes(99) }))).toEqual({
+  expect(diagnosisOf(diskWith({ ...FILES, log: encodeHeader(99) }))).toEqual({
     kind: 'newer',
     file: 'log',
   });
 });
 
 test('an entry inside a damaged value is not taken for a write', () => {
-  const value = String.fromCharCode(...entriesBytes([put(7, 'x')], true));
+  const value = String.fromCharCode(...encodeEntries([put(7, 'x')], true));
   const damaged = flipped(log(put(1, 'a', value), put(2, 'b')), 40);
   expect(keysOf(planOf(diskWith({ log: damaged })).records)).toBe('b');
 });
 
 test('an unfinished rebuild is merged with the files that it was to replace', () => {
-  const rebuilt = log(put(1, IDENTITY, LACKING), { number: 2, key: 'a', record: recordOf(5) });
+  const rebuilt = log(put(1, IDENTITY_KEY, MARKER_DATA_MISSING), {
+    number: 2,
+    key: 'a',
+    record: recordOf(5),
+  });
   const { records } = planOf(diskWith({ 'snapshot.damaged-2': FILES.snapshot, log: rebuilt }));
   expect([records.get('a'), records.get('b')]).toEqual([recordOf(5), valued('v')]);
 });

@@ -3,11 +3,16 @@
 import { type DiskTask, RESUME } from '../../../src/node/storage/disk-task';
 import type { DiskResult } from '../../../src/node/host';
 import { ChunkedFile } from '../../../src/node/storage/chunked-file';
-import { headerBytes } from '../../../src/node/storage/file-header';
-import { entriesBytes, joined, type LogEntry } from '../../../src/node/storage/log-format';
-import { LogReader, type Rest } from '../../../src/node/storage/log-reader';
-import { type Damage, type Found, openFiles, Recovery } from '../../../src/node/storage/recovery';
-import { endBytes } from '../../../src/node/storage/snapshot-format';
+import { encodeHeader } from '../../../src/node/storage/file-header';
+import { encodeEntries, concatBytes, type WalEntry } from '../../../src/node/storage/log-format';
+import { WalReader, type WalTail } from '../../../src/node/storage/log-reader';
+import {
+  type FileDamage,
+  type RecoveredState,
+  openFiles,
+  Recovery,
+} from '../../../src/node/storage/recovery';
+import { encodeTrailer } from '../../../src/node/storage/snapshot-format';
 import type { StoredRecord } from '../../../src/node/store/record';
 import { SimulatedDisk } from '../../../src/simulation/disk';
 
@@ -28,23 +33,23 @@ export function runTask<T>(disk: Pick<SimulatedDisk, 'perform'>, task: DiskTask<
   }
 }
 
-export function logBytes(entries: readonly LogEntry[], isChecked: boolean): Uint8Array {
-  return joined([headerBytes(), entriesBytes(entries, isChecked)]);
+export function logBytes(entries: readonly WalEntry[], isChecked: boolean): Uint8Array {
+  return concatBytes([encodeHeader(), encodeEntries(entries, isChecked)]);
 }
 
 export interface LogContent {
-  readonly entries: readonly LogEntry[];
+  readonly entries: readonly WalEntry[];
   readonly end: number;
-  readonly rest: Rest;
+  readonly rest: WalTail;
 }
 
 export function readLog(bytes: Uint8Array, isChecked: boolean, first?: number): LogContent {
   const disk = diskWith({ log: bytes });
-  const reader = new LogReader(runTask(disk, ChunkedFile.open('log')), isChecked, first);
-  const entries: LogEntry[] = [];
+  const reader = new WalReader(runTask(disk, ChunkedFile.open('log')), isChecked, first);
+  const entries: WalEntry[] = [];
   const read = () => runTask(disk, reader.read());
   for (let entry = read(); entry !== undefined; entry = read()) entries.push(entry);
-  return { entries, end: reader.end, rest: runTask(disk, reader.rest(reader.last ?? 0)) };
+  return { entries, end: reader.end, rest: runTask(disk, reader.classifyTail(reader.last ?? 0)) };
 }
 
 export interface Snapshot {
@@ -54,8 +59,8 @@ export interface Snapshot {
 
 export function snapshotBytes({ number, records }: Snapshot, isChecked: boolean): Uint8Array {
   const entries = Array.from(records, ([key, record], i) => ({ number: i + 1, key, record }));
-  const end = endBytes({ number, count: records.size }, isChecked);
-  return joined([headerBytes(), entriesBytes(entries, isChecked), end]);
+  const end = encodeTrailer({ number, count: records.size }, isChecked);
+  return concatBytes([encodeHeader(), encodeEntries(entries, isChecked), end]);
 }
 
 /** What a snapshot holds; the offset from which on it is damaged where it is. */
@@ -65,7 +70,7 @@ export function readSnapshot(bytes: Uint8Array, isChecked: boolean): Snapshot | 
 }
 
 /** All that was found, its records in a Map. */
-interface Whole extends Omit<Found, 'records'> {
+interface Whole extends Omit<RecoveredState, 'records'> {
   readonly records: ReadonlyMap<string, StoredRecord>;
 }
 
@@ -75,7 +80,7 @@ export function recover(
   snapshot: Uint8Array | undefined,
   isChecked: boolean,
   oldLog?: Uint8Array,
-): Whole | Damage {
+): Whole | FileDamage {
   const disk = diskWith({ snapshot, 'log.old': oldLog, log });
   const found = runTask(disk, new Recovery(runTask(disk, openFiles()), isChecked).run());
   return 'records' in found ? { ...found, records: new Map(found.records) } : found;

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 
 import { COURSE_RING } from '../../../src/node/ring/ring-settings';
-import { type RingSpace, ringSpace } from '../../../src/node/ring/ring-space';
+import { type TokenSpace, createTokenSpace } from '../../../src/node/ring/ring-space';
 import type { AntiEntropyOptions } from '../../../src/node/store/anti-entropy';
-import { Exchange } from '../../../src/node/store/exchange';
+import { RecordExchange } from '../../../src/node/store/exchange';
 import { compareVersions, type StoredRecord } from '../../../src/node/store/record';
 import type { StoreOptions } from '../../../src/node/store/store';
 import { type StoreMessage, storeMessages } from '../../../src/node/store/store-messages';
@@ -11,7 +11,7 @@ import { RandomRoot } from '../../../src/simulation/random';
 import { recordOf, SIXTEENTHS, Stores } from '../../support/store-world';
 import { trials, tries } from '../../support/trials';
 
-const TOKENS = ringSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 8 });
+const TOKENS = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 8 });
 const COMPARING = ['syncDigests', 'syncKeys'];
 const KINDS = ['full', 'merkle'] as const;
 
@@ -20,7 +20,7 @@ interface Setting {
   readonly everyTicks?: number;
   readonly nodes?: readonly number[];
   readonly seed?: string;
-  readonly space?: RingSpace;
+  readonly space?: TokenSpace;
   readonly more?: Partial<StoreOptions>;
 }
 
@@ -205,7 +205,7 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
   });
 
   test('goes on where what it said was lost, and does not wait for copies for ever', () => {
-    const forgetting = jest.spyOn(Exchange.prototype, 'forgetOverdue');
+    const forgetting = jest.spyOn(RecordExchange.prototype, 'pruneTimedOut');
     const stores = same({ kind }, keysUpTo(20)).give(1, 'new', recordOf(2));
     stores.world.fate = ({ message }) => (message.kind === 'copy' ? 0 : 1);
     expect(stores.run(30).holders('new').size).toBe(1);

@@ -1,7 +1,11 @@
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import type { CoordinatorOptions } from '../../../src/node/store/coordinator';
 import { NO_VERSION, type StoredRecord, type Version } from '../../../src/node/store/record';
-import type { CompletedEvent, InvokedEvent, Outcome } from '../../../src/node/store/store-events';
+import type {
+  StoreCompletedEvent,
+  StoreInvokedEvent,
+  Outcome,
+} from '../../../src/node/store/store-events';
 import type {
   Operation,
   OperationName,
@@ -55,7 +59,7 @@ function madeAt(timestamp: number): ReplicaReply {
 function coordinate(ring: RingVersion = FOUR) {
   const host = new FakeHost(1);
   const coordinator = coordinatorOn(host, OPTIONS, () => ring);
-  const completed = () => host.recorded<CompletedEvent>('completed');
+  const completed = () => host.recorded<StoreCompletedEvent>('completed');
   return { host, coordinator, completed };
 }
 
@@ -225,7 +229,7 @@ describe('a coordinator', () => {
   test('notes an operation when it takes it on', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('delete'));
-    expect(host.recorded<InvokedEvent>('invoked')).toEqual([
+    expect(host.recorded<StoreInvokedEvent>('invoked')).toEqual([
       { ...operationOf('delete'), kind: 'invoked' },
     ]);
   });
@@ -389,7 +393,7 @@ describe('what clients ask beside', () => {
   const setUp = (setting: CoordinatorSetting = {}, more: Partial<CoordinatorOptions> = {}) => {
     const host = new FakeHost(1);
     const coordinator = coordinatorOn(host, { ...OPTIONS, ...more }, () => FOUR, setting);
-    const completed = () => host.recorded<CompletedEvent>('completed');
+    const completed = () => host.recorded<StoreCompletedEvent>('completed');
     return { host, coordinator, completed };
   };
 
@@ -406,7 +410,7 @@ describe('what clients ask beside', () => {
       coordinator.onReply(replica, replyOf(true, recordOf(1)));
     }
     expect(completed()).toMatchObject([{ outcome: 'ok' }]);
-    expect(host.recorded<InvokedEvent>('invoked')).toMatchObject([optionsOf({ quorum })]);
+    expect(host.recorded<StoreInvokedEvent>('invoked')).toMatchObject([optionsOf({ quorum })]);
   });
 
   test('a value that is to stay for a while expires so long after its version', () => {
@@ -596,7 +600,7 @@ describe('a sloppy quorum', () => {
     const isUp = (node: number) => !down.includes(node);
     const options = { ...OPTIONS, quorum: 'sloppy' } as const;
     const coordinator = coordinatorOn(host, options, () => FOUR, { isUp, countHints });
-    return { host, coordinator, completed: () => host.recorded<CompletedEvent>('completed') };
+    return { host, coordinator, completed: () => host.recorded<StoreCompletedEvent>('completed') };
   };
 
   test('asks the next on the ring for one that is down, and tells all whose write it is', () => {

@@ -1,7 +1,11 @@
 import { ADDRESS_MAX } from '../../../src/node/address';
-import { Hints } from '../../../src/node/store/hints';
-import { SideRecords } from '../../../src/node/store/side-records';
-import { KEY_BYTES_MAX, NAME_BYTES_MORE, type StoredRecord } from '../../../src/node/store/record';
+import { HintedHandoff } from '../../../src/node/store/hints';
+import { SystemRecords } from '../../../src/node/store/side-records';
+import {
+  KEY_BYTES_MAX,
+  SYSTEM_KEY_EXTRA_BYTES,
+  type StoredRecord,
+} from '../../../src/node/store/record';
 import type {
   OperationName,
   ReplicaRequest,
@@ -28,7 +32,7 @@ function setUp(host = new FakeHost(1), more: { readonly graceTicks?: number } = 
   const retired = new Set<number>();
   const records: string[] = [];
   const storage = new MemoryStorage(host, {
-    recalled: (stored) => {
+    loaded: (stored) => {
       for (const [name, record] of stored) if (!hints.onRecovered(name, record)) records.push(name);
     },
     recovered: () => undefined,
@@ -37,8 +41,8 @@ function setUp(host = new FakeHost(1), more: { readonly graceTicks?: number } = 
     },
   });
   const options = { windowTicks: WINDOW, countTowardW: false, ...more };
-  const side = new SideRecords(storage);
-  const hints: Hints = new Hints(host, options, RETRY, side, {
+  const side = new SystemRecords(storage);
+  const hints: HintedHandoff = new HintedHandoff(host, options, RETRY, side, {
     isUp: (node) => up.has(node),
     isOwner: (node) => !retired.has(node),
   });
@@ -378,5 +382,5 @@ test('the name of a hint is longer than its key by no more than storage takes', 
   hints.onMissed(ADDRESS_MAX, key, recordOf(5));
   settle();
   const [name] = host.stored.keys();
-  expect(utf8Length(name!) - KEY_BYTES_MAX).toBeLessThanOrEqual(NAME_BYTES_MORE);
+  expect(utf8Length(name!) - KEY_BYTES_MAX).toBeLessThanOrEqual(SYSTEM_KEY_EXTRA_BYTES);
 });

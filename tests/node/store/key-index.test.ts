@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 
-import { arcsBetween, mergeArcs } from '../../../src/node/ring/arcs';
+import { rangesBetween, mergeRanges } from '../../../src/node/ring/arcs';
 import { COURSE_RING } from '../../../src/node/ring/ring-settings';
-import { ringSpace } from '../../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../../src/node/ring/ring-space';
 import { KeyIndex } from '../../../src/node/store/key-index';
-import { POINTS } from '../../../src/node/store/point-tree';
+import { TOKEN_COUNT } from '../../../src/node/store/point-tree';
 import { tries } from '../../support/trials';
 
-const COURSE = ringSpace(COURSE_RING);
-const MURMUR = ringSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 4 });
-const ALL = { first: 0, last: POINTS - 1 };
+const COURSE = createTokenSpace(COURSE_RING);
+const MURMUR = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 4 });
+const ALL = { first: 0, last: TOKEN_COUNT - 1 };
 
 /** What is done to an index: keys that are added, if they are not there, and taken out. */
 const keys = fc.nat(200).map((number) => `key ${number}`);
@@ -43,12 +43,12 @@ describe.each([
         const positions = chosen.map((ends) =>
           ends.map((end) => Math.floor((end / 1000) * space.size)),
         );
-        const arcs = mergeArcs(positions.flatMap(([a, b]) => arcsBetween(a!, b!, space.size)));
+        const arcs = mergeRanges(positions.flatMap(([a, b]) => rangesBetween(a!, b!, space.size)));
         const expected = list.filter((key) => {
           const position = space.positionOf(key);
           return arcs.some(({ first, last }) => first <= position && position <= last);
         });
-        expect(index.keysIn(arcs.map((arc) => index.pointsOf(arc)))).toEqual(expected);
+        expect(index.keysIn(arcs.map((arc) => index.toTokenRange(arc)))).toEqual(expected);
         expect(index.size).toBe(list.length);
       }),
       { seed: 1, numRuns: tries(500) },
@@ -60,15 +60,17 @@ describe.each([
       fc.property(changes, fraction, fraction, (done, a, b) => {
         const index = new KeyIndex(space);
         const list = listAfter(done, index);
-        const ends = [a, b].sort((x, y) => x - y).map((end) => Math.floor((end / 1000) * POINTS));
+        const ends = [a, b]
+          .sort((x, y) => x - y)
+          .map((end) => Math.floor((end / 1000) * TOKEN_COUNT));
         const points = { first: ends[0]!, last: ends[1]! };
         const seen: string[] = [];
         index.visit(points, (key, point) => {
-          expect(point).toBe(index.pointOf(key));
+          expect(point).toBe(index.tokenOf(key));
           seen.push(key);
         });
         const expected = list.filter((key) => {
-          const point = index.pointOf(key);
+          const point = index.tokenOf(key);
           return points.first <= point && point <= points.last;
         });
         expect(seen.sort()).toEqual(expected.sort());
@@ -92,13 +94,13 @@ describe.each([
 
   test('has the points of keys spread over the circle, those of a position in its arc', () => {
     const index = new KeyIndex(space);
-    const points = Array.from({ length: 10_000 }, (_, i) => index.pointOf(`key ${i}`));
+    const points = Array.from({ length: 10_000 }, (_, i) => index.tokenOf(`key ${i}`));
     expect(new Set(points).size).toBeGreaterThan(9990);
     expect(Math.min(...points)).toBeGreaterThanOrEqual(ALL.first);
     expect(Math.max(...points)).toBeLessThanOrEqual(ALL.last);
     for (let i = 0; i < 100; i++) {
       const position = space.positionOf(`key ${i}`);
-      const { first, last } = index.pointsOf({ first: position, last: position });
+      const { first, last } = index.toTokenRange({ first: position, last: position });
       expect(points[i]).toBeGreaterThanOrEqual(first);
       expect(points[i]).toBeLessThanOrEqual(last);
     }

@@ -1,4 +1,4 @@
-import { Lifetimes } from '../../../src/node/store/lifetimes';
+import { ExpiryScheduler } from '../../../src/node/store/lifetimes';
 import type { StoredRecord } from '../../../src/node/store/record';
 import { unguardedClock } from '../../../src/node/store/store-clock';
 import { FakeHost } from '../../support/protocol-host';
@@ -22,9 +22,9 @@ function setUp(graceTicks?: number) {
     get: (key: string) => stored.get(key),
     backlog: () => state.backlog,
     expire: (key: string) => told.push(`${host.now}: ${key} expires`),
-    over: (key: string) => told.push(`${host.now}: ${key} is over`),
+    graceEnded: (key: string) => told.push(`${host.now}: ${key} is over`),
   };
-  const lifetimes = new Lifetimes(
+  const lifetimes = new ExpiryScheduler(
     host,
     graceTicks === undefined ? {} : { graceTicks },
     clock,
@@ -112,8 +112,8 @@ test.each([
 ])('%s to be passed on no more', (_, record, isOver) => {
   const { host, lifetimes } = setUp(50);
   host.now = 60;
-  expect(lifetimes.isOver(record)).toBe(isOver);
-  expect(setUp().lifetimes.isOver(record)).toBe(false);
+  expect(lifetimes.isPurgeable(record)).toBe(isOver);
+  expect(setUp().lifetimes.isPurgeable(record)).toBe(false);
 });
 
 test('other timers are not its own', () => {

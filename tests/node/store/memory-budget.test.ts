@@ -1,5 +1,5 @@
 import { recordBytes } from '../../../src/node/store/memory-budget';
-import { RememberedReplies } from '../../../src/node/store/remembered-replies';
+import { ReplyCache } from '../../../src/node/store/remembered-replies';
 import { FullNodes } from '../../support/full-nodes';
 import { recordOf } from '../../support/store-world';
 
@@ -100,7 +100,7 @@ test('finished operations do not wait for a dead replica beyond their allowance'
 });
 
 test('the reply cache is bounded in bytes', () => {
-  const replies = new RememberedReplies(() => 1_000_000, 4_000_000);
+  const replies = new ReplyCache(() => 1_000_000, 4_000_000);
   const all = Array.from({ length: 9 }, (_, request) => ({ client: 1, request }));
   for (const reply of all) replies.add(reply);
   expect(all.filter((reply) => replies.get(reply) !== undefined)).toHaveLength(3);

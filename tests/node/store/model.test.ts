@@ -4,7 +4,7 @@ import fc from 'fast-check';
 
 import { LOG_DEFAULTS, MEMORY } from '../../../src/node/storage/storage-options';
 import type { StoreOptions } from '../../../src/node/store/store';
-import type { CompletedEvent } from '../../../src/node/store/store-events';
+import type { StoreCompletedEvent } from '../../../src/node/store/store-events';
 import {
   type OperationName,
   type OperationOptions,
@@ -124,7 +124,7 @@ class Ask implements fc.Command<Model, Real> {
     for (const [key, { expiresAt }] of values) if (expiresAt <= real.now) values.delete(key);
   }
 
-  private askOf(real: Real, request: number, value: string, begun: number): CompletedEvent {
+  private askOf(real: Real, request: number, value: string, begun: number): StoreCompletedEvent {
     const { operation, key, node, more } = this;
     const { nodes, store } = real.drawn;
     const options: Partial<OperationOptions> = {
@@ -155,7 +155,7 @@ class Ask implements fc.Command<Model, Real> {
     request: number,
     value: string,
     begun: number,
-    end: CompletedEvent,
+    end: StoreCompletedEvent,
   ): void {
     if (real.drawn.store?.dedupe === false) return;
     const stored = this.stayingIn(real);

@@ -1,5 +1,5 @@
 import type { KeyVersion } from '../../../src/node/store/store-messages';
-import { Exchange } from '../../../src/node/store/exchange';
+import { RecordExchange } from '../../../src/node/store/exchange';
 import { Offers } from '../../../src/node/store/offers';
 import type { Replica } from '../../../src/node/store/replica';
 import { FakeHost } from '../../support/protocol-host';
@@ -13,7 +13,7 @@ function setUp() {
   host.maxMessageBytes = 1_000_000;
   const down = new Set<number>();
   const replica = { get: () => RECORD } as unknown as Replica;
-  const exchange = new Exchange(host, { offerRetryTicks: RETRY }, replica);
+  const exchange = new RecordExchange(host, { offerRetryTicks: RETRY }, replica);
   const offers = new Offers(host, RETRY, replica, exchange, (node) => !down.has(node));
   return {
     host,

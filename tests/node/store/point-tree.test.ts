@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
-import type { Arc } from '../../../src/node/ring/arcs';
-import { POINTS, PointTree, type Sums } from '../../../src/node/store/point-tree';
+import type { TokenRange } from '../../../src/node/ring/arcs';
+import { TOKEN_COUNT, MerkleTree, type HashSums } from '../../../src/node/store/point-tree';
 import { tries } from '../../support/trials';
 
 /** How often a point was asked for. */
@@ -22,8 +22,8 @@ class Item {
 /** Points that lie close together, so that parts are cut down to single ones, and anywhere. */
 const points = fc.oneof(
   fc.nat(9),
-  fc.nat(9).map((i) => POINTS - 1 - i),
-  fc.nat(POINTS - 1),
+  fc.nat(9).map((i) => TOKEN_COUNT - 1 - i),
+  fc.nat(TOKEN_COUNT - 1),
 );
 const somePoints = fc.oneof(
   fc.array(points, { minLength: 1, maxLength: 300 }),
@@ -31,12 +31,12 @@ const somePoints = fc.oneof(
 );
 const arcs = fc
   .tuple(points, points)
-  .map(([a, b]): Arc => ({ first: Math.min(a, b), last: Math.max(a, b) }));
+  .map(([a, b]): TokenRange => ({ first: Math.min(a, b), last: Math.max(a, b) }));
 const word = fc.integer({ min: -0x8000_0000, max: 0x7fff_ffff });
 /** Items are added, then each step takes out one, or adds it again, or gives it other words. */
 const steps = fc.array(fc.record({ which: fc.nat(), low: word, high: word }), { maxLength: 300 });
 
-function sumsOf(items: readonly Item[]): Sums {
+function sumsOf(items: readonly Item[]): HashSums {
   const add = (name: 'low' | 'high') => items.reduce((sum, item) => (sum + item[name]) | 0, 0);
   return { count: items.length, low: add('low'), high: add('high') };
 }
@@ -50,7 +50,7 @@ describe('a tree of points', () => {
         fc.nat(300),
         fc.array(arcs, { minLength: 1, maxLength: 5 }),
         (places, done, left, asked) => {
-          const tree = new PointTree<Item>();
+          const tree = new MerkleTree<Item>();
           const items = places.map((point) => new Item(point));
           const there = new Set(items);
           for (const item of items) tree.add(item);
@@ -59,7 +59,7 @@ describe('a tree of points', () => {
             if (!there.has(item)) {
               there.add(item);
               tree.add(item);
-            } else if (low % 4 === 0) tree.mark(item, low, high);
+            } else if (low % 4 === 0) tree.setHash(item, low, high);
             else {
               there.delete(item);
               tree.remove(item);
@@ -91,8 +91,11 @@ describe('a tree of points', () => {
   });
 
   test('looks at a few hundred of many items at most, whatever it is asked', () => {
-    const tree = new PointTree<Item>();
-    const items = Array.from({ length: 20_000 }, (_, i) => new Item((i * 0x9e37_79b1) % POINTS));
+    const tree = new MerkleTree<Item>();
+    const items = Array.from(
+      { length: 20_000 },
+      (_, i) => new Item((i * 0x9e37_79b1) % TOKEN_COUNT),
+    );
     const looksOf = (action: () => void) => {
       looks = 0;
       action();
@@ -104,11 +107,11 @@ describe('a tree of points', () => {
       }),
     );
     expect(Math.max(...added)).toBeLessThan(200);
-    const sums = looksOf(() => tree.sumsOf({ first: 1_000, last: POINTS - 1_000 }));
+    const sums = looksOf(() => tree.sumsOf({ first: 1_000, last: TOKEN_COUNT - 1_000 }));
     expect(sums).toBeGreaterThan(0);
     expect(sums).toBeLessThan(200);
     const stopped = looksOf(() => {
-      tree.visit({ first: 1_000, last: POINTS - 1_000 }, () => false);
+      tree.visit({ first: 1_000, last: TOKEN_COUNT - 1_000 }, () => false);
     });
     expect(stopped).toBeLessThan(200);
     const removed = items.slice(0, 19_990).map((item) =>
@@ -118,7 +121,7 @@ describe('a tree of points', () => {
     );
     expect(Math.max(...removed)).toBeLessThan(200);
     let parts = 0;
-    tree.visit({ first: 0, last: POINTS - 1 }, () => ++parts > 0);
+    tree.visit({ first: 0, last: TOKEN_COUNT - 1 }, () => ++parts > 0);
     expect(parts).toBe(1);
   });
 });

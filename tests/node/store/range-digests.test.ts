@@ -1,23 +1,23 @@
 import fc from 'fast-check';
 
-import type { Arc } from '../../../src/node/ring/arcs';
+import type { TokenRange } from '../../../src/node/ring/arcs';
 import { COURSE_RING } from '../../../src/node/ring/ring-settings';
-import { type RingSpace, ringSpace } from '../../../src/node/ring/ring-space';
+import { type TokenSpace, createTokenSpace } from '../../../src/node/ring/ring-space';
 import { KeyIndex } from '../../../src/node/store/key-index';
-import { POINTS } from '../../../src/node/store/point-tree';
+import { TOKEN_COUNT } from '../../../src/node/store/point-tree';
 import { type RangeDigest, RangeDigests } from '../../../src/node/store/range-digests';
 import type { Version } from '../../../src/node/store/record';
 import { closeVersion } from '../../support/protocol-arbitraries';
 import { tries } from '../../support/trials';
 
-const COURSE = ringSpace(COURSE_RING);
+const COURSE = createTokenSpace(COURSE_RING);
 /** Keys at the very ends of what leaves have. */
-const EVEN: RingSpace = {
-  ...ringSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 1 }),
+const EVEN: TokenSpace = {
+  ...createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 1 }),
   positionOf: (key) => Number(key.slice(4)) * STEP,
 };
 const STEP = 0x100_0000;
-const ALL: Arc = { first: 0, last: POINTS - 1 };
+const ALL: TokenRange = { first: 0, last: TOKEN_COUNT - 1 };
 
 /** Records that come, in place of what there is, and go. */
 const keys = fc.nat(150).map((number) => `key ${number}`);
@@ -26,12 +26,12 @@ const changes = fc.array(
   { maxLength: 500 },
 );
 const points = fc.oneof(
-  fc.nat(POINTS - 1),
+  fc.nat(TOKEN_COUNT - 1),
   fc.nat(255).map((i) => i * STEP),
 );
 const arcs = fc
   .tuple(points, points)
-  .map(([a, b]): Arc => ({ first: Math.min(a, b), last: Math.max(a, b) }));
+  .map(([a, b]): TokenRange => ({ first: Math.min(a, b), last: Math.max(a, b) }));
 
 /** A replica's keys and their digests, as it keeps them. */
 class Records {
@@ -57,10 +57,10 @@ class Records {
   }
 
   /** Digests of nothing but what is in an arc, made anew, the last key first. */
-  anew(arc: Arc): RangeDigest {
+  anew(arc: TokenRange): RangeDigest {
     const fresh = new Records(this.space);
     for (const [key, version] of [...this.versions].reverse()) {
-      const point = this.index.pointOf(key);
+      const point = this.index.tokenOf(key);
       if (arc.first <= point && point <= arc.last) fresh.set(key, version);
     }
     return fresh.digests.of(ALL);
@@ -109,7 +109,7 @@ describe('digests of arcs', () => {
     for (let i = 0; i < 256; i++) records.set(`key ${i}`, version);
     for (let i = 0; i < 256; i++) {
       const upTo = records.digests.of({ first: 0, last: i * STEP });
-      const from = records.digests.of({ first: i * STEP, last: POINTS - 1 });
+      const from = records.digests.of({ first: i * STEP, last: TOKEN_COUNT - 1 });
       expect([upTo.count, from.count]).toEqual([i + 1, 256 - i]);
     }
   });
@@ -146,11 +146,11 @@ describe('digests of arcs', () => {
 
   test('are zero where nothing is', () => {
     const records = new Records().set('a', { timestamp: 1, storageId: 2, counter: 3 });
-    const point = records.index.pointOf('a');
+    const point = records.index.tokenOf('a');
     const nothing = { count: 0, low: 0, high: 0 };
     expect(records.digests.of({ first: 0, last: point - 1 })).toEqual(nothing);
     expect(records.digests.of({ first: point, last: point }).count).toBe(1);
-    expect(records.digests.of({ first: point + 1, last: POINTS - 1 })).toEqual(nothing);
+    expect(records.digests.of({ first: point + 1, last: TOKEN_COUNT - 1 })).toEqual(nothing);
     expect(records.set('a', undefined).digests.of(ALL)).toEqual(nothing);
   });
 });

@@ -2,7 +2,7 @@
 
 import type { Reason, ReplicaReply } from '../../../src/node/store/store-messages';
 import { RingVersion } from '../../../src/node/ring/ring-version';
-import type { CompletedEvent } from '../../../src/node/store/store-events';
+import type { StoreCompletedEvent } from '../../../src/node/store/store-events';
 import { coordinatorOn } from '../../support/coordinators';
 import { placedRing } from '../../support/placed-ring';
 import { FakeHost } from '../../support/protocol-host';
@@ -47,7 +47,7 @@ function read(self: number, { down = [] as number[], next = false } = {}) {
     host.timers = host.timers.filter((timer) => timer !== first);
     coordinator.onTimer(first!.kind, first!.data);
   };
-  const ends = () => host.recorded<CompletedEvent>('completed').map(({ value }) => value);
+  const ends = () => host.recorded<StoreCompletedEvent>('completed').map(({ value }) => value);
   return { host, coordinator, asked, answer, pass, ends };
 }
 

@@ -1,6 +1,6 @@
 import type { CoordinatorOptions } from '../../../src/node/store/coordinator';
 import { NO_VERSION, type StoredRecord } from '../../../src/node/store/record';
-import type { CompletedEvent } from '../../../src/node/store/store-events';
+import type { StoreCompletedEvent } from '../../../src/node/store/store-events';
 import type { Operation, Reason, ReplicaReply } from '../../../src/node/store/store-messages';
 import { type CoordinatorSetting, coordinatorOn } from '../../support/coordinators';
 import { placedVersion } from '../../support/placed-ring';
@@ -55,7 +55,7 @@ function reading(
   coordinator.onOperation(READ);
   host.take();
   const ends = () => {
-    return host.recorded<CompletedEvent>('completed').map(({ outcome, value }) => {
+    return host.recorded<StoreCompletedEvent>('completed').map(({ outcome, value }) => {
       return `${outcome} '${value}'`;
     });
   };
@@ -279,7 +279,7 @@ test('what has expired is read as nothing, whatever replicas say', () => {
   const expired = { ...recordOf(5), expiresAt: 20 };
   coordinator.onReply(11, { ...replyOf(expired), ok: true, reason: '' });
   coordinator.onReply(12, replyOf());
-  expect(host.recorded<CompletedEvent>('completed')).toMatchObject([
+  expect(host.recorded<StoreCompletedEvent>('completed')).toMatchObject([
     { outcome: 'fail', value: '', version: expired.version, reason: 'no such key' },
   ]);
 });
@@ -287,7 +287,7 @@ test('what has expired is read as nothing, whatever replicas say', () => {
 test('a read that nobody but other rings answered is unknown', () => {
   const { host, coordinator } = reading('none');
   for (const replica of REPLICAS) coordinator.onReply(replica, replyOf(undefined, 'wrong epoch'));
-  expect(host.recorded<CompletedEvent>('completed')).toMatchObject([
+  expect(host.recorded<StoreCompletedEvent>('completed')).toMatchObject([
     { outcome: 'unknown', reason: 'wrong epoch', version: NO_VERSION },
   ]);
 });

@@ -1,12 +1,17 @@
-import { type Arc, commonArcs, mergeArcs, positionsIn } from '../../../src/node/ring/arcs';
+import {
+  type TokenRange,
+  intersectRanges,
+  mergeRanges,
+  countPositions,
+} from '../../../src/node/ring/arcs';
 import { COURSE_RING } from '../../../src/node/ring/ring-settings';
 import { ringOf } from '../../../src/node/ring/ring-of';
-import { ringSpace } from '../../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../../src/node/ring/ring-space';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import { Rebuild } from '../../../src/node/store/rebuild';
 import { FakeStreams } from '../../support/fake-streams';
 
-const SPACE = ringSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 4 });
+const SPACE = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 4 });
 
 function versionOf(epoch: number, nodes: number): RingVersion {
   const all = Array.from({ length: nodes }, (_, i) => i + 1);
@@ -16,13 +21,13 @@ function versionOf(epoch: number, nodes: number): RingVersion {
 function listening(self: number, replicas: number, writeQuorum: number, fake: FakeStreams) {
   const ends: string[] = [];
   /** What it has said last that it lacks. */
-  const lacking: Arc[] = [];
+  const lacking: TokenRange[] = [];
   const rebuild = new Rebuild(self, { replicas, writeQuorum }, fake.streams, {
-    lacking: (arcs) => {
+    onRangesMissing: (arcs) => {
       ends.push('begin');
       lacking.splice(0, Infinity, ...arcs);
     },
-    whole: () => {
+    onRebuilt: () => {
       ends.push('end');
     },
   });
@@ -83,7 +88,7 @@ test('each arc is asked of those who have it: on a ring of many, not of everyone
   const { fake, ends } = rebuilding(6, 2, 2);
   for (const { arcs, source } of fake.open) {
     for (const { last } of arcs) {
-      const list = versionOf(1, 6).current.listAt(last, 2);
+      const list = versionOf(1, 6).current.preferenceListAt(last, 2);
       expect(list.map(({ address }) => address).sort()).toEqual([1, source]);
     }
   }
@@ -114,10 +119,10 @@ test('after its end another ring brings only what was not there', () => {
   // 4 is to go again: what it had comes here, and nothing else is asked for.
   const [after, before] = [versionOf(3, 3).current, versionOf(3, 4).current];
   rebuild.onRing(new RingVersion(3, before, after));
-  const gained = positionsIn(after.arcsOf(1, 3)) - positionsIn(before.arcsOf(1, 3));
-  expect([positionsIn(lacking), ends.at(-1)]).toEqual([gained, 'begin']);
+  const gained = countPositions(after.rangesOf(1, 3)) - countPositions(before.rangesOf(1, 3));
+  expect([countPositions(lacking), ends.at(-1)]).toEqual([gained, 'begin']);
   const asked = fake.open.flatMap(({ arcs }) => arcs);
-  expect(commonArcs(mergeArcs(asked), before.arcsOf(1, 3))).toEqual([]);
+  expect(intersectRanges(mergeRanges(asked), before.rangesOf(1, 3))).toEqual([]);
   for (const source of fake.sources) fake.bring(source);
   rebuild.onRing(new RingVersion(4, after));
   expect([fake.open, ends.slice(2)]).toEqual([[], ['begin', 'end', 'end']]);
@@ -144,8 +149,8 @@ test('in a later boot it goes on from the version by which all was there', () =>
   expect(resumed(1, 3).ends).toEqual(['end']);
   const { ends, lacking } = resumed(1, 6);
   expect(ends).toEqual(['begin']);
-  const had = versionOf(1, 6).current.arcsOf(1, 3);
-  expect([positionsIn(lacking) > 0, commonArcs(lacking, had)]).toEqual([true, []]);
+  const had = versionOf(1, 6).current.rangesOf(1, 3);
+  expect([countPositions(lacking) > 0, intersectRanges(lacking, had)]).toEqual([true, []]);
 });
 
 test('while a range moves enough of either ring have to have brought all', () => {

@@ -1,4 +1,4 @@
-import { RememberedReplies } from '../../../src/node/store/remembered-replies';
+import { ReplyCache } from '../../../src/node/store/remembered-replies';
 
 interface Reply {
   readonly client: number;
@@ -11,7 +11,7 @@ const MEGABYTE = 1024 * 1024;
 
 /** Gives replies of so many characters each, and returns the requests that are forgotten meanwhile. */
 function remembering(count: number, characters: number) {
-  const replies = new RememberedReplies<Reply>((reply) => reply.characters);
+  const replies = new ReplyCache<Reply>((reply) => reply.characters);
   const forgotten: number[] = [];
   for (let request = 1; request <= count; request++) {
     const client = request % 3;

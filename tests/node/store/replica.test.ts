@@ -7,9 +7,13 @@ import {
   type StoredRecord,
   type Version,
 } from '../../../src/node/store/record';
-import { Replica, type ReplicaOptions, type WorldOptions } from '../../../src/node/store/replica';
+import {
+  Replica,
+  type ReplicaOptions,
+  type ReplicaRuntimeOptions,
+} from '../../../src/node/store/replica';
 import { MemoryStorage } from '../../../src/node/storage/memory-storage';
-import type { ServedEvent } from '../../../src/node/store/store-events';
+import type { StoreServedEvent } from '../../../src/node/store/store-events';
 import type {
   OperationName,
   ReplicaReply,
@@ -53,14 +57,14 @@ function requestOf(
 
 function setUp(
   stored: readonly (readonly [string, StoredRecord])[] = [],
-  options: ReplicaOptions & WorldOptions = {},
+  options: ReplicaOptions & ReplicaRuntimeOptions = {},
 ) {
   const host = new FakeHost(1);
   host.stored = new Map(stored);
   const told: string[] = [];
   const storage = new MemoryStorage(host, {
-    recalled: (records) => {
-      for (const [key, record] of records) replica.onRecalled(key, record);
+    loaded: (records) => {
+      for (const [key, record] of records) replica.loadRecord(key, record);
     },
     recovered: () => {
       replica.onRecovered();
@@ -75,7 +79,7 @@ function setUp(
     writeEnded: () => undefined,
     copyStored: (key, from) => told.push(`copy of ${key} from n${from}`),
     recovered: () => told.push('recovered'),
-    over: (key) => replica.purge(key),
+    graceEnded: (key) => replica.purge(key),
     changed: (key, record) => {
       if (record === undefined) index.delete(key);
       else index.set(key, record);
@@ -122,7 +126,7 @@ function setUp(
 
 function started(
   stored: readonly (readonly [string, StoredRecord])[] = [],
-  options: ReplicaOptions & WorldOptions = {},
+  options: ReplicaOptions & ReplicaRuntimeOptions = {},
 ) {
   const all = setUp(stored, options);
   all.start();
@@ -194,7 +198,7 @@ describe('what a replica carries out', () => {
     expect(reply.found).toEqual(operation === 'read' ? stored.map(([, record]) => record) : shown);
     const refusal = operation === 'create' ? 'exists' : 'no such key';
     expect(reply.reason).toBe(ok ? '' : refusal);
-    const [served] = host.recorded<ServedEvent>('served');
+    const [served] = host.recorded<StoreServedEvent>('served');
     expect(served).toMatchObject({ outcome: ok ? 'ok' : 'fail', reason: reply.reason });
     expect(served!.version).toEqual(replica.get('k')?.version ?? NO_VERSION);
   });
@@ -227,7 +231,7 @@ describe('what a replica carries out', () => {
     ask(requestOf('create', 1));
     ask(requestOf('read', 2));
     ask(requestOf('create', 3));
-    const served = host.recorded<ServedEvent>('served');
+    const served = host.recorded<StoreServedEvent>('served');
     expect(served.map(({ operation, value, outcome }) => [operation, value, outcome])).toEqual([
       ['create', 'of 1', 'ok'],
       ['read', 'of 1', 'ok'],
@@ -240,7 +244,7 @@ describe('what a replica carries out', () => {
     expect(ask(requestOf('update', 3))).toMatchObject({ ok: true, found: [{ version: at(3) }] });
     expect(ask(requestOf('delete', 4))).toMatchObject({ ok: true, found: [{ version: at(4) }] });
     expect(replica.get('k')).toEqual(recordOf(5));
-    const served = host.recorded<ServedEvent>('served');
+    const served = host.recorded<StoreServedEvent>('served');
     expect(served.map(({ version }) => version)).toEqual([at(5), at(5)]);
   });
 });
@@ -638,7 +642,7 @@ describe('what expires', () => {
     expect(ask(requestOf('read', 9))).toMatchObject({ ok: true });
     host.now = 20;
     expect(ask(requestOf('read', 9))).toMatchObject({ ok: false, reason: 'no such key' });
-    expect(host.recorded<ServedEvent>('served').at(-1)!.value).toBe('');
+    expect(host.recorded<StoreServedEvent>('served').at(-1)!.value).toBe('');
     passUntil(20);
     expect(replica.get('k')).toEqual(recordOf(3, true));
     expect(host.stored.get('k')).toEqual(replica.get('k'));

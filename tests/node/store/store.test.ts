@@ -1,7 +1,7 @@
 import { NO_VOTE } from '../../../src/node/ring/paxos';
 import { firstState } from '../../../src/node/ring/ring-state';
 import { RingVersion } from '../../../src/node/ring/ring-version';
-import { Store, type StoreGround } from '../../../src/node/store/store';
+import { Store, type StoreDependencies } from '../../../src/node/store/store';
 import type { Operation } from '../../../src/node/store/store-messages';
 import { placedVersion } from '../../support/placed-ring';
 import { completeDisk, FakeHost } from '../../support/protocol-host';
@@ -16,7 +16,7 @@ const OPTIONS = {
 };
 
 /** A store that is its own only replica, and whose mail to itself arrives at once. */
-function alone(ground: Partial<StoreGround> = {}) {
+function alone(ground: Partial<StoreDependencies> = {}) {
   const host = new FakeHost(1);
   const ring = placedVersion(1, [{ address: 1, incarnation: 0, position: 0 }]);
   const store = new Store(host, OPTIONS, { ...ground, ring: () => ring });
@@ -126,7 +126,7 @@ describe('requests by another ring', () => {
     operate('create', 1, 'a');
     settle();
     const state = { ...firstState(other), epoch: 4, since: 4, moving: [1] };
-    store.keepRing({ state, vote: NO_VOTE, isVoter: true }, jest.fn());
+    store.persistRing({ state, vote: NO_VOTE, isVoter: true }, jest.fn());
     operate('read', 2);
     settle();
     expect(host.recorded('completed')).toMatchObject([

@@ -1,11 +1,11 @@
 import { COURSE_RING } from '../../../src/node/ring/ring-settings';
 import { ringOf } from '../../../src/node/ring/ring-of';
-import { ringSpace } from '../../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../../src/node/ring/ring-space';
 import { RingVersion } from '../../../src/node/ring/ring-version';
-import { Streaming, type StreamingOptions } from '../../../src/node/store/streaming';
+import { RangeStreamer, type StreamingOptions } from '../../../src/node/store/streaming';
 import { FakeStreams } from '../../support/fake-streams';
 
-const SPACE = ringSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 8 });
+const SPACE = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 8 });
 const REPLICAS = 3;
 
 function moving(epoch: number, from: readonly number[], to: readonly number[]): RingVersion {
@@ -20,7 +20,7 @@ function streaming(
 ) {
   const fake = new FakeStreams();
   const streamed: number[] = [];
-  const streaming = new Streaming(
+  const streaming = new RangeStreamer(
     { replicas: REPLICAS, readQuorum: 2, writeQuorum: 2, ...quorums, streamFrom },
     fake.streams,
     {
@@ -64,7 +64,7 @@ test('or from the first that is up, whoever that is', () => {
   expect(fake.sources).not.toContain(1);
   for (const { source, arcs } of fake.open) {
     for (const { last } of arcs) {
-      const present = JOIN.current.listAt(last, REPLICAS).map(({ address }) => address);
+      const present = JOIN.current.preferenceListAt(last, REPLICAS).map(({ address }) => address);
       expect(present.find((node) => node !== 1)).toBe(source);
     }
   }
@@ -78,7 +78,7 @@ test('it asks for what it gains, neither more nor less', () => {
   for (let i = 0; i < 2000; i++) {
     const position = i * 2_147_483;
     const has = (ring: RingVersion['current']) =>
-      ring.listAt(position, REPLICAS).some(({ address }) => address === 2);
+      ring.preferenceListAt(position, REPLICAS).some(({ address }) => address === 2);
     const isGained = has(leave.next!) && !has(leave.current);
     const isAsked = asked.some(({ first, last }) => first <= position && position <= last);
     expect(isAsked).toBe(isGained);

@@ -1,10 +1,15 @@
 import fc from 'fast-check';
 
 import type { Message } from '../../../src/node/message';
-import { type Arc, arcsBetween, arcsHold, mergeArcs } from '../../../src/node/ring/arcs';
-import { Exchange } from '../../../src/node/store/exchange';
+import {
+  type TokenRange,
+  rangesBetween,
+  rangesContain,
+  mergeRanges,
+} from '../../../src/node/ring/arcs';
+import { RecordExchange } from '../../../src/node/store/exchange';
 import { KeyIndex } from '../../../src/node/store/key-index';
-import { POINTS } from '../../../src/node/store/point-tree';
+import { TOKEN_COUNT } from '../../../src/node/store/point-tree';
 import type { Replica } from '../../../src/node/store/replica';
 import {
   type StoreMessage,
@@ -12,14 +17,14 @@ import {
   type StreamKeys,
   type StreamRequest,
 } from '../../../src/node/store/store-messages';
-import { Streams } from '../../../src/node/store/streams';
+import { StreamSessions } from '../../../src/node/store/streams';
 import { RandomRoot } from '../../../src/simulation/random';
 import { FakeHost } from '../../support/protocol-host';
 import { tries } from '../../support/trials';
 
 /** A key says where it is: `7:a` at point 7. */
-const SPACE = { size: POINTS, positionOf: (key: string) => parseInt(key) };
-const ALL = [{ first: 0, last: POINTS - 1 }];
+const SPACE = { size: TOKEN_COUNT, positionOf: (key: string) => parseInt(key) };
+const ALL = [{ first: 0, last: TOKEN_COUNT - 1 }];
 const RETRY = 10;
 const RECORD = { version: { timestamp: 1, storageId: 1, counter: 1 }, deleted: false, value: 'v' };
 /** A list of two keys of three letters takes as much. */
@@ -35,7 +40,7 @@ class Node {
   readonly compared: number[] = [];
   /** What is to be called once all is stored that it is storing; undefined where it is storing nothing. */
   storing: (() => void)[] | undefined;
-  readonly streams: Streams;
+  readonly streams: StreamSessions;
   private readonly index = new KeyIndex(SPACE);
 
   constructor(self: number, maxMessageBytes: number) {
@@ -48,12 +53,16 @@ class Node {
       else this.storing.push(then);
     };
     const replica = { get, afterWrites, memory: { isExhausted: false } };
-    const exchange = new Exchange(host, { offerRetryTicks: RETRY }, replica as unknown as Replica);
+    const exchange = new RecordExchange(
+      host,
+      { offerRetryTicks: RETRY },
+      replica as unknown as Replica,
+    );
     const state = { replica: replica as unknown as Replica, index, exchange };
-    this.streams = new Streams(host, RETRY, state, {
+    this.streams = new StreamSessions(host, RETRY, state, {
       epoch: () => this.epoch,
       compareWith: (node) => this.compared.push(node),
-      isWhole: () => this.isWhole,
+      isIntact: () => this.isWhole,
     });
   }
 
@@ -80,7 +89,7 @@ class Node {
 }
 
 /** A node, 1, that streams another's keys, and what it has come to know. */
-function streaming(keys: readonly string[], arcs: readonly Arc[] = ALL, bytes = TWO_KEYS) {
+function streaming(keys: readonly string[], arcs: readonly TokenRange[] = ALL, bytes = TWO_KEYS) {
   const source = new Node(2, bytes);
   source.store(...keys);
   const node = new Node(1, bytes);
@@ -213,7 +222,10 @@ test('or, where they do not fit, in several lists, not to be mixed with those of
 });
 
 test('an arc without keys is told as well, and arcs that go past the end of the ring', () => {
-  const { ends, requests, list, hear } = streaming([], arcsBetween(POINTS - 9, 4, POINTS));
+  const { ends, requests, list, hear } = streaming(
+    [],
+    rangesBetween(TOKEN_COUNT - 9, 4, TOKEN_COUNT),
+  );
   const [request] = requests();
   expect(request!.arcs).toHaveLength(2);
   const told = list(request!);
@@ -289,7 +301,7 @@ test('lists of hundreds of messages come to an end though one in twenty is lost'
 });
 
 /** Few points, so that many keys share one. */
-const point = fc.constantFrom(0, 1, 2, 40, 2 ** 31, POINTS - 2, POINTS - 1);
+const point = fc.constantFrom(0, 1, 2, 40, 2 ** 31, TOKEN_COUNT - 2, TOKEN_COUNT - 1);
 const someKeys = fc.uniqueArray(
   fc
     .tuple(point, fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g'))
@@ -299,7 +311,7 @@ const someKeys = fc.uniqueArray(
 
 test('it ends, having all that was there all the time, whatever is lost, doubled, late or changed', () => {
   const arcs = fc.array(fc.tuple(point, point), { minLength: 1, maxLength: 3 }).map((ends) => {
-    return mergeArcs(ends.flatMap(([after, upTo]) => arcsBetween(after, upTo, POINTS)));
+    return mergeRanges(ends.flatMap(([after, upTo]) => rangesBetween(after, upTo, TOKEN_COUNT)));
   });
   const bytes = fc.integer({ min: 68, max: 200 });
   const steps = fc.integer({ min: 0, max: 300 });
@@ -326,7 +338,7 @@ test('it ends, having all that was there all the time, whatever is lost, doubled
         else source.store(changed);
       }
       const missing = [...had].filter((key) => {
-        return arcsHold(asked, SPACE.positionOf(key)) && !node.keys.has(key);
+        return rangesContain(asked, SPACE.positionOf(key)) && !node.keys.has(key);
       });
       expect(missing).toEqual([]);
     }),

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { compareTimes, compareVersions, type StampTime } from '../../../src/node/store/record';
+import { compareTimes, compareVersions, type HybridTime } from '../../../src/node/store/record';
 import { VersionClock } from '../../../src/node/store/version-clock';
 import { FakeHost } from '../../support/protocol-host';
 import { tries } from '../../support/trials';
@@ -71,7 +71,7 @@ describe('a version clock', () => {
       fc.property(what, (all) => {
         const host = new FakeHost(3);
         let clock = new VersionClock(host, { clock: kind });
-        let highest: StampTime = { timestamp: 0 };
+        let highest: HybridTime = { timestamp: 0 };
         const stamped = new Set<string>();
         for (const { kind: what, to } of all) {
           if (what === 'set') host.wallAhead = to;

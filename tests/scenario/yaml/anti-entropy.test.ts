@@ -1,5 +1,5 @@
 import { cluster } from '../../../src/index';
-import { yamlText } from '../../../src/scenario/yaml/write';
+import { toYaml } from '../../../src/scenario/yaml/write';
 import { problemsIn, scenarioOf } from '../../support/yaml-files';
 
 function fileWith(antiEntropy: string, before = 'duration: 60s'): string {
@@ -13,13 +13,13 @@ test.each([
 ])('anti-entropy as %s is what it says, and survives being written', (text, expected) => {
   const read = scenarioOf(fileWith(text));
   expect(read.cluster.store?.antiEntropy).toEqual(expected);
-  expect(scenarioOf(yamlText(read), 'another')).toEqual(read);
+  expect(scenarioOf(toYaml(read), 'another')).toEqual(read);
 });
 
 test('in the course’s ticks it begins every 20', () => {
   const read = scenarioOf(fileWith('{}', 'tick: course\nduration: 700 ticks'));
   expect(read.cluster.store?.antiEntropy).toEqual({ kind: 'merkle', everyTicks: 20 });
-  expect(scenarioOf(yamlText(read))).toEqual(read);
+  expect(scenarioOf(toYaml(read))).toEqual(read);
 });
 
 test('it is said in code by the same words', () => {

@@ -1,4 +1,4 @@
-import { completionAt, meaningAt } from '../../../src/scenario/yaml/completion';
+import { completionAt, descriptionAt } from '../../../src/scenario/yaml/completion';
 
 /** The words at the `|` in a text: those of keys with a colon. */
 function wordsAt(marked: string): string[] {
@@ -40,10 +40,10 @@ test.each(['# |', 'name: "|"', 'nothing: { | }', '!!! [ | {'])(
 
 test('tells of a key, and of a value what its key means', () => {
   const text = 'cluster: { nodes: 5 }\nexpect:\n  - replicated\n';
-  const nodes = meaningAt(text, text.indexOf('nodes'));
+  const nodes = descriptionAt(text, text.indexOf('nodes'));
   expect(nodes).toMatch(/^Nodes n1, n2, .* from 1 to 1000000/);
-  expect(meaningAt(text, text.indexOf('5'))).toBe(nodes);
-  expect(meaningAt(text, text.indexOf('replicated'))).toMatch(/^At the end every acknowledged/);
-  expect(meaningAt('network: { loss: 1% }', 11)).toMatch(/Default: 0%\./);
-  expect(meaningAt(text, text.indexOf('{'))).toBeUndefined();
+  expect(descriptionAt(text, text.indexOf('5'))).toBe(nodes);
+  expect(descriptionAt(text, text.indexOf('replicated'))).toMatch(/^At the end every acknowledged/);
+  expect(descriptionAt('network: { loss: 1% }', 11)).toMatch(/Default: 0%\./);
+  expect(descriptionAt(text, text.indexOf('{'))).toBeUndefined();
 });

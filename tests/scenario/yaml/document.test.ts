@@ -2,7 +2,7 @@ import {
   isLeaf,
   type Tree,
   VALUES_MAX,
-  WORDS_MAX,
+  TOKENS_MAX,
   YamlDocument,
 } from '../../../src/scenario/yaml/document';
 import { YAML_BYTES_MAX } from '../../../src/scenario/yaml/read';
@@ -85,16 +85,16 @@ const BOMB = `a0: &a0 [${'x,'.repeat(99)}x]\n${[1, 2, 3]
   .join('\n')}`;
 
 const DEEP = 'too many lists and maps in each other';
-const RICH = `more than ${WORDS_MAX} words and signs`;
+const RICH = `more than ${TOKENS_MAX} words and signs`;
 
 test.each([
   ['a bomb of aliases', BOMB, `more than ${VALUES_MAX} values`],
-  ['lists in lists', '['.repeat(WORDS_MAX), `1:65 ${DEEP}`],
-  ['lists in a line', '- '.repeat(WORDS_MAX), DEEP],
-  ['keys that are maps', '? '.repeat(WORDS_MAX), DEEP],
-  ['maps in maps', '{a: '.repeat(WORDS_MAX), DEEP],
+  ['lists in lists', '['.repeat(TOKENS_MAX), `1:65 ${DEEP}`],
+  ['lists in a line', '- '.repeat(TOKENS_MAX), DEEP],
+  ['keys that are maps', '? '.repeat(TOKENS_MAX), DEEP],
+  ['maps in maps', '{a: '.repeat(TOKENS_MAX), DEEP],
   ['indented maps', Array.from({ length: 700 }, (_, i) => `${' '.repeat(i)}a:`).join('\n'), DEEP],
-  ['too many commas', `[${','.repeat(WORDS_MAX)}`, RICH],
+  ['too many commas', `[${','.repeat(TOKENS_MAX)}`, RICH],
 ])('%s: refused in seconds', (_, text, problem) => {
   expect(text.length).toBeLessThanOrEqual(YAML_BYTES_MAX);
   expect(problems(text).some((line) => line.includes(problem))).toBe(true);

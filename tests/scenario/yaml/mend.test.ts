@@ -4,7 +4,7 @@ import {
   type Tree,
   YamlDocument,
 } from '../../../src/scenario/yaml/document';
-import { mended, restsOn } from '../../../src/scenario/yaml/mend';
+import { withPlaceholder, isSideEffectOf } from '../../../src/scenario/yaml/mend';
 
 const TEXT = 'a: { b: 1, c: [{ d: 2, e: 3 }, 4] }\nf: 5';
 const { tree } = new YamlDocument(TEXT);
@@ -36,14 +36,14 @@ test.each([
   [at([]), { a: { b: '1', c: [{ d: '2', e: '3' }, '4'] }, f: '5' }],
 ])('mended of %j', (problem, left) => {
   const before = plain(tree);
-  expect(plain(mended(tree, problem))).toEqual(left);
+  expect(plain(withPlaceholder(tree, problem))).toEqual(left);
   expect(plain(tree)).toEqual(before);
 });
 
 test('what is no leaf may be a map, or a list', () => {
   let now: Tree = tree;
   const found = ['?', {}, ['?', '?']].map(() => {
-    now = mended(now, at(['a']));
+    now = withPlaceholder(now, at(['a']));
     return (plain(now) as { readonly a: unknown }).a;
   });
   expect(found).toEqual(['?', {}, ['?', '?']]);
@@ -65,5 +65,5 @@ test.each<[boolean, Problem, Problem]>([
   [true, at(['a', 'x']), at(['a'], { lacks: 'x' })],
   [false, at(['a']), at(['a'], { lacks: 'x' })],
 ])('%j: what is said at %j may be for want of %j', (does, problem, mend) => {
-  expect(restsOn(problem, mend)).toBe(does);
+  expect(isSideEffectOf(problem, mend)).toBe(does);
 });

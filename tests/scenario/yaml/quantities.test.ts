@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import {
-  bytesOf,
-  rateOf,
-  shareOf,
-  shareText,
-  timeOf,
-  timeText,
+  parseSize,
+  parseRate,
+  parsePercentage,
+  formatPercentage,
+  parseTime,
+  formatDurationLiteral,
 } from '../../../src/scenario/yaml/quantities';
 import { tries } from '../../support/trials';
 
@@ -23,13 +23,13 @@ test.each([
   // 4.35 * 1e6 is 4349999.999999999.
   ['4.35s', { micros: 4_350_000 }],
 ])('%s is a time', (text, time) => {
-  expect(timeOf(text)).toEqual(time);
+  expect(parseTime(text)).toEqual(time);
 });
 
 test.each(['', '15', 's', '-1s', '1m', '1 day', '1S', '.5s', '1s ', 'NaNs', '0x1s', '1,5s', '１s'])(
   '%j is no time',
   (text) => {
-    expect(timeOf(text)).toBeUndefined();
+    expect(parseTime(text)).toBeUndefined();
   },
 );
 
@@ -38,11 +38,11 @@ test.each([
   ['1/20ms', { count: 1, per: { micros: 20_000 } }],
   ['3/1000 ticks', { count: 3, per: { ticks: 1000 } }],
 ])('%s is a rate', (text, rate) => {
-  expect(rateOf(text)).toEqual(rate);
+  expect(parseRate(text)).toEqual(rate);
 });
 
 test.each(['50', '50s', '0/s', '1/0s', '/s', '1/', '50 per s', '-1/s'])('%j is no rate', (text) => {
-  expect(rateOf(text)).toBeUndefined();
+  expect(parseRate(text)).toBeUndefined();
 });
 
 test.each([
@@ -52,11 +52,11 @@ test.each([
   ['1.5MB', 1_500_000],
   ['1MiB', 1_048_576],
 ])('%s is %d bytes', (text, bytes) => {
-  expect(bytesOf(text)).toBe(bytes);
+  expect(parseSize(text)).toBe(bytes);
 });
 
 test.each(['1400', '4 KB', '-1B', 'B'])('%j is no size', (text) => {
-  expect(bytesOf(text)).toBeUndefined();
+  expect(parseSize(text)).toBeUndefined();
 });
 
 test.each([
@@ -68,11 +68,11 @@ test.each([
   ['7%', 0.07],
   ['29%', 0.29],
 ])('%s is a share', (text, share) => {
-  expect(shareOf(text)).toBe(share);
+  expect(parsePercentage(text)).toBe(share);
 });
 
 test.each(['1', '%', '-1%', '1%%', '1 percent'])('%j is no share', (text) => {
-  expect(shareOf(text)).toBeUndefined();
+  expect(parsePercentage(text)).toBeUndefined();
 });
 
 test.each([
@@ -81,13 +81,13 @@ test.each([
   [1, '100%'],
   [0, '0%'],
 ])('%d is written %s', (share, text) => {
-  expect(shareText(share)).toBe(text);
+  expect(formatPercentage(share)).toBe(text);
 });
 
 test('every share reads as it was, to the last bit', () => {
   fc.assert(
     fc.property(fc.double({ min: 0, max: 1, noNaN: true }), (share) => {
-      expect(shareOf(shareText(share))).toBe(share);
+      expect(parsePercentage(formatPercentage(share))).toBe(share);
     }),
     { numRuns: tries(2000), examples: [[0.1 + 0.2], [1 / 3], [5e-324], [1 - 2 ** -53]] },
   );
@@ -105,7 +105,7 @@ test.each([
   [700, undefined, '700 ticks'],
   [1, undefined, '1 tick'],
 ])('%d ticks of %d us are written %s', (ticks, micros, text) => {
-  expect(timeText(ticks, micros)).toBe(text);
+  expect(formatDurationLiteral(ticks, micros)).toBe(text);
 });
 
 test('every whole number of ticks reads as it was', () => {
@@ -114,7 +114,7 @@ test('every whole number of ticks reads as it was', () => {
       fc.integer({ min: 0, max: 0x7fff_ffff }),
       fc.integer({ min: 10, max: 1_000_000 }),
       (ticks, micros) => {
-        const time = timeOf(timeText(ticks, micros))!;
+        const time = parseTime(formatDurationLiteral(ticks, micros))!;
         expect('ticks' in time ? time.ticks : time.micros / micros).toBe(ticks);
       },
     ),

@@ -1,5 +1,5 @@
 import type { Scenario } from '../../../src/scenario/scenario';
-import { pathOf } from '../../../src/scenario/yaml/path-of';
+import { parsePath } from '../../../src/scenario/yaml/path-of';
 import { readYaml } from '../../../src/scenario/yaml/read';
 
 const FILE = `duration: 60s
@@ -14,7 +14,7 @@ faults:
 function withThese(...given: string[]): Scenario {
   const settings = given.map((each) => {
     const [path = '', text = ''] = each.split('=');
-    return { path: pathOf(path), text };
+    return { path: parsePath(path), text };
   });
   return readYaml('x.yaml', Buffer.from(FILE), settings).scenarioFor('1');
 }
@@ -88,7 +88,7 @@ test.each([
 test.each(['', '.', 'a.', '.a', 'a b', 'a[', 'a[x]', '[0]', '__proto__.x', 'a[0]b'])(
   '%j is no path',
   (text) => {
-    expect(() => pathOf(text)).toThrow(
+    expect(() => parsePath(text)).toThrow(
       `--vary: cannot be ${JSON.stringify(text)}: keys of the file, such as cluster.membership.fail or faults[0].at`,
     );
   },

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { cluster } from '../../../src/scenario/cluster';
 import type { Scenario } from '../../../src/scenario/scenario';
-import { yamlText } from '../../../src/scenario/yaml/write';
+import { toYaml } from '../../../src/scenario/yaml/write';
 import { anyCharacter } from '../../support/any-character';
 import { COURSE_SCENARIOS, shipped } from '../../support/course-runs';
 import { EVERY_ACTION } from '../../support/every-action';
@@ -11,7 +11,7 @@ import { scenarioOf, SHIPPED_YAML } from '../../support/yaml-files';
 import { tries } from '../../support/trials';
 
 function expectRoundTrip(scenario: Scenario): void {
-  expect(scenarioOf(yamlText(scenario), 'another')).toEqual(scenario);
+  expect(scenarioOf(toYaml(scenario), 'another')).toEqual(scenario);
 }
 
 test('a scenario with a bit of everything survives', () => {

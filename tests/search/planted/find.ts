@@ -4,9 +4,13 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { crashOf, type Failure, failureOf } from '../../../src/search/failure';
-import { drawnScenario } from '../../../src/search/drawn-scenario';
-import { judgedAtRest } from '../../../src/search/until-rest';
+import {
+  crashSignature,
+  type FailureSignature,
+  failureSignature,
+} from '../../../src/search/failure';
+import { generateScenario } from '../../../src/search/drawn-scenario';
+import { runUntilQuiescent } from '../../../src/search/until-rest';
 import { readYaml } from '../../../src/scenario/yaml/read';
 
 const SEARCHES = 10;
@@ -25,18 +29,20 @@ interface Search {
   readonly firstSeed: number;
   seeds: number;
   cpuSeconds: number;
-  failure?: Failure | undefined;
+  failure?: FailureSignature | undefined;
 }
 
 const [file = ''] = process.argv.slice(2);
 const { scenarioFor } = readYaml(file, readFileSync(file));
 
-function failureWith(seed: string): Failure | undefined {
+function failureWith(seed: string): FailureSignature | undefined {
   try {
     const scenario = scenarioFor(seed);
-    return failureOf(judgedAtRest(drawnScenario(scenario, seed), seed, scenario.durationTicks));
+    return failureSignature(
+      runUntilQuiescent(generateScenario(scenario, seed), seed, scenario.durationTicks),
+    );
   } catch (error) {
-    return crashOf(error);
+    return crashSignature(error);
   }
 }
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { duplexPair } from 'node:stream';
-import type { Answer } from '../../../src/server/key-values';
+import type { StoreResult } from '../../../src/server/key-values';
 import { RespServer } from '../../../src/server/resp/resp-server';
 import { MapKeyValues } from '../../support/map-key-values';
 import { arrive, exchange, request, untilEnd, withServer } from '../../support/resp-servers';
@@ -47,7 +47,7 @@ describe('order', () => {
     class CountingKeyValues extends MapKeyValues {
       atWork = 0;
       most = 0;
-      override read(key: string, done: (answer: Answer) => void): void {
+      override read(key: string, done: (answer: StoreResult) => void): void {
         this.most = Math.max(this.most, ++this.atWork);
         setImmediate(() => {
           this.atWork--;
@@ -74,13 +74,13 @@ describe('limits', () => {
   test('a client that does not read its answers has few of them made, and is closed', async () => {
     class LargeKeyValues extends MapKeyValues {
       reads = 0;
-      override read(key: string, done: (answer: Answer) => void): void {
+      override read(key: string, done: (answer: StoreResult) => void): void {
         this.reads++;
         super.read(key, done);
       }
     }
     const store = new LargeKeyValues();
-    const server = new RespServer(store, { patienceMs: 50 });
+    const server = new RespServer(store, { timeoutMs: 50 });
     const [client, served] = duplexPair();
     server.accept(served);
     client.write(request('SET', 'a', 'x'.repeat(1_000_000)));
@@ -109,7 +109,7 @@ describe('limits', () => {
   });
 
   test('a client that reads late has all of its answers', async () => {
-    const server = new RespServer(new MapKeyValues(), { patienceMs: LONG_MS });
+    const server = new RespServer(new MapKeyValues(), { timeoutMs: LONG_MS });
     const [client, served] = duplexPair();
     server.accept(served);
     client.end(`SET a ${'x'.repeat(10_000)}\r\n${'GET a\r\n'.repeat(1000)}`);
@@ -123,7 +123,7 @@ describe('limits', () => {
   });
 
   test('half a request ends in a closed connection, a client that is silent stays', async () => {
-    const options = { patienceMs: 50 };
+    const options = { timeoutMs: 50 };
     await withServer(
       new MapKeyValues(),
       async (port) => {
@@ -147,7 +147,7 @@ describe('limits', () => {
     });
 
     test('in sending requests', async () => {
-      const server = new RespServer(new MapKeyValues(), { patienceMs: 1000 });
+      const server = new RespServer(new MapKeyValues(), { timeoutMs: 1000 });
       const [client, served] = duplexPair();
       server.accept(served);
       for (let time = 0; time < 5; time++) {
@@ -168,7 +168,7 @@ describe('limits', () => {
     test('in reading answers', async () => {
       const store = new MapKeyValues();
       store.put('a', 'x'.repeat(1_048_576), undefined, () => undefined);
-      const server = new RespServer(store, { patienceMs: 1000 });
+      const server = new RespServer(store, { timeoutMs: 1000 });
       const [client, served] = duplexPair();
       server.accept(served);
       client.write('GET a\r\n'.repeat(5));

@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as poll } from 'node:timers/promises';
-import type { Command } from '../../../src/server/resp/command';
+import type { RespCommand } from '../../../src/server/resp/command';
 import { COMMANDS } from '../../../src/server/resp/commands';
 import type { RunningNode } from '../../../src/server/running-node';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
@@ -49,7 +49,7 @@ const OPTIONS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Well-formed argument lists to mutate. "1" is a valid key, value, cursor and TTL. */
-function examplesOf({ name, arity }: Command): string[][] {
+function examplesOf({ name, arity }: RespCommand): string[][] {
   const counts = arity > 0 ? [arity - 1] : [-arity - 1, -arity];
   const plain = counts.map((count) => new Array<string>(count).fill('1'));
   return [...plain, ...(OPTIONS[name] ?? []).map((line) => line.split(' '))];
@@ -108,7 +108,7 @@ async function expectOneReplyEach(requests: readonly (readonly Word[])[]): Promi
 beforeAll(async () => {
   for (const number of [1, 2, 3]) nodes.push(await cluster.start(number));
   const isReady = (node: RunningNode) =>
-    node.status().ring?.owners.length === 3 && node.trouble() === undefined;
+    node.status().ring?.owners.length === 3 && node.healthProblem() === undefined;
   while (!nodes.every(isReady)) await poll(20);
   await send('SET canary intact\r\n');
 });
@@ -148,7 +148,7 @@ describe.each(Array.from({ length: tries(64) }, (_, seed) => seed))('seed %i', (
   test('corrupted and truncated requests', async () => {
     const random = new RandomRoot(String(seed)).stream('corruption');
     for (let round = 0; round < tries(100); round++) {
-      const bytes = request(...randomRequest(random)).subarray(0, random.whole(1, 200));
+      const bytes = request(...randomRequest(random)).subarray(0, random.integer(1, 200));
       bytes[random.below(bytes.length)] = pick([...Buffer.from('\0\r\n"$*-09é')], random);
       countReplies(await send(bytes));
     }

@@ -1,10 +1,10 @@
-import type { Answer } from '../../../src/server/key-values';
-import { readProblem, writeProblem, writesProblem } from '../../../src/server/resp/outcomes';
+import type { StoreResult } from '../../../src/server/key-values';
+import { readError, writeError, multiWriteError } from '../../../src/server/resp/outcomes';
 
 const FULL = { outcome: 'failed', reason: 'out of memory' } as const;
-const UNCERTAIN: Answer = { ...FULL, outcome: 'unknown' };
+const UNCERTAIN: StoreResult = { ...FULL, outcome: 'unknown' };
 
-test.each<[string, Answer[]]>([
+test.each<[string, StoreResult[]]>([
   ['OOM', [FULL]],
   ['OOM', [FULL, FULL]],
   ['PARTIAL', [FULL, { outcome: 'ok', value: '' }]],
@@ -12,11 +12,11 @@ test.each<[string, Answer[]]>([
   ['UNKNOWN', [FULL, UNCERTAIN]],
 ])('OOM is only for writes that had no effect: %s for %j', (code, answers) => {
   const keys = answers.map((_, i) => `key${i}`);
-  expect(writesProblem(keys, answers)).toMatch(new RegExp(`^-${code} .*delete keys`));
+  expect(multiWriteError(keys, answers)).toMatch(new RegExp(`^-${code} .*delete keys`));
 });
 
 test('clock skew points to /healthz', () => {
-  for (const reply of [readProblem, writeProblem]) {
+  for (const reply of [readError, writeError]) {
     expect(reply({ outcome: 'failed', reason: 'clock skew' })).toMatch(/^-UNAVAILABLE .*\/healthz/);
   }
 });
@@ -24,5 +24,5 @@ test('clock skew points to /healthz', () => {
 test('an error names at most 1,000 keys', () => {
   const keys = Array.from({ length: 1005 }, (_, i) => `key${i}`);
   const answers = keys.map(() => FULL);
-  expect(writesProblem(keys, answers)).toContain('"key999" and 5 more:');
+  expect(multiWriteError(keys, answers)).toContain('"key999" and 5 more:');
 });

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
-import { array, bulk, error, integer, nothing, simple } from '../../../src/server/resp/reply';
-import { ReplyReader } from '../../../src/server/resp/reply-reader';
+import { array, bulk, error, integer, nullReply, simple } from '../../../src/server/resp/reply';
+import { ReplyParser } from '../../../src/server/resp/reply-reader';
 import { ProtocolError } from '../../../src/server/resp/request-parser';
 import { cut, shares } from '../../support/cut-bytes';
 import { tries } from '../../support/trials';
 
 /** Every reply in the chunks, and the error that ended them, if any. */
 function repliesIn(chunks: readonly Buffer[]): unknown[] {
-  const reader = new ReplyReader();
+  const reader = new ReplyParser();
   const found: unknown[] = [];
   try {
     for (const chunk of chunks) {
@@ -33,7 +33,7 @@ test('what a server of ours replies is read, however its bytes are cut', () => {
     fc.nat().map((number) => [integer(number), String(number)]),
     fc.constantFrom(
       [simple('OK'), 'OK'],
-      [nothing(2), undefined],
+      [nullReply(2), undefined],
       [error('ERR no'), { error: 'ERR no' }],
     ),
   );

@@ -15,8 +15,8 @@ function parsed(chunks: readonly Buffer[], bytesMax = BYTES_MAX): unknown[] {
     for (const chunk of chunks) {
       parser.push(chunk);
       for (let next; (next = parser.next(bytesMax)) !== undefined;) {
-        const words = next.words.map((word) => word.toString('latin1'));
-        found.push(next.refusal === undefined ? words : { refusal: next.refusal });
+        const words = next.args.map((word) => word.toString('latin1'));
+        found.push(next.rejection === undefined ? words : { refusal: next.rejection });
       }
     }
   } catch (problem) {
@@ -83,11 +83,11 @@ test('what is too large is skipped without being kept', () => {
   liveBytes();
   expect(process.memoryUsage().arrayBuffers).toBeLessThan(50 * 1_048_576);
   parser.push(Buffer.from('\r\nPING\r\n'));
-  expect(parser.next(BYTES_MAX)?.refusal).toBe(
+  expect(parser.next(BYTES_MAX)?.rejection).toBe(
     'a string of 104857600 bytes is larger than 1048576',
   );
-  expect(parser.next(BYTES_MAX)?.words.map(String)).toEqual(['PING']);
-  expect(parser.isWithinRequest).toBe(false);
+  expect(parser.next(BYTES_MAX)?.args.map(String)).toEqual(['PING']);
+  expect(parser.hasPartialRequest).toBe(false);
 });
 
 test('a request of many words is refused by all that they take', () => {

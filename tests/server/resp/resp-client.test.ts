@@ -8,12 +8,12 @@ const host = '127.0.0.1';
 test('it asks, and reads what there is, and what there is not', async () => {
   await withServer(new MapKeyValues(), async (port) => {
     const client = await RespClient.connect({ host, port });
-    expect(await client.ask('SET', 'k', 'a\r\nb\xff')).toMatchObject({ isError: false });
-    expect((await client.ask('GET', 'k')).bytes?.toString('latin1')).toBe('a\r\nb\xff');
-    expect(await client.ask('GET', 'none')).toEqual({ isError: false, bytes: undefined });
-    expect(await client.ask('NONE')).toMatchObject({ isError: true });
+    expect(await client.send('SET', 'k', 'a\r\nb\xff')).toMatchObject({ isError: false });
+    expect((await client.send('GET', 'k')).bytes?.toString('latin1')).toBe('a\r\nb\xff');
+    expect(await client.send('GET', 'none')).toEqual({ isError: false, bytes: undefined });
+    expect(await client.send('NONE')).toMatchObject({ isError: true });
     client.close();
-    await expect(client.ask('GET', 'k')).rejects.toThrow('the connection was closed');
+    await expect(client.send('GET', 'k')).rejects.toThrow('the connection was closed');
   });
 });
 
@@ -21,9 +21,9 @@ test('a request whose connection is lost is told so', async () => {
   await withAnswers(['+PONG\r\n'], async (port) => {
     const client = await RespClient.connect({ host, port });
     const lost = `${host}:${port}: the connection was lost`;
-    await expect(client.ask('GET', 'k')).rejects.toThrow(lost);
+    await expect(client.send('GET', 'k')).rejects.toThrow(lost);
     expect(client.isConnected).toBe(false);
-    await expect(client.ask('GET', 'k')).rejects.toThrow(lost);
+    await expect(client.send('GET', 'k')).rejects.toThrow(lost);
   });
 });
 

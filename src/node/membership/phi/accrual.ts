@@ -9,7 +9,7 @@
  */
 
 import { ln } from '../fan-out';
-import { Intervals } from './intervals';
+import { ArrivalWindow } from './intervals';
 
 /** Parameters of the phi accrual failure detector. */
 export interface AccrualOptions {
@@ -39,12 +39,16 @@ const LN10 = 2.302585092994046;
 const CASSANDRA_PERIODS = 2;
 
 /** Returns the initial interval estimates for a newly discovered member. */
-export function firstIntervals({ distribution, periodTicks, window }: AccrualOptions): Intervals {
+export function initialWindow({
+  distribution,
+  periodTicks,
+  window,
+}: AccrualOptions): ArrivalWindow {
   if (distribution === 'exponential') {
-    return new Intervals([CASSANDRA_PERIODS * periodTicks], window);
+    return new ArrivalWindow([CASSANDRA_PERIODS * periodTicks], window);
   }
   const deviation = Math.floor(periodTicks / 4);
-  return new Intervals([periodTicks - deviation, periodTicks + deviation], window);
+  return new ArrivalWindow([periodTicks - deviation, periodTicks + deviation], window);
 }
 
 /**
@@ -62,7 +66,7 @@ export function isSample(
 }
 
 /** Returns a function that computes a member's suspicion timeout, rounded up to whole ticks. */
-export function silenceLimit(options: AccrualOptions): (intervals: Intervals) => number {
+export function suspicionTimeout(options: AccrualOptions): (intervals: ArrivalWindow) => number {
   const { distribution, threshold, minDeviationTicks, pauseTicks } = options;
   if (distribution === 'exponential') return ({ mean }) => Math.ceil(threshold * LN10 * mean);
   const deviations = deviationsAt(threshold);
@@ -77,22 +81,22 @@ export function silenceLimit(options: AccrualOptions): (intervals: Intervals) =>
  * approximation of the normal tail, 1 / (1 + e^(y (1.5976 + 0.070566 y^2))) = 10^-threshold, for y.
  */
 export function deviationsAt(threshold: number): number {
-  const tail = rootOf((x) => ln(x) + threshold * LN10, 1e-300, 1);
+  const tail = findRoot((x) => ln(x) + threshold * LN10, 1e-300, 1);
   const odds = threshold * LN10 + ln(1 - tail);
-  return rootOf((y) => y * (1.5976 + 0.070566 * y * y) - odds, -40, 40);
+  return findRoot((y) => y * (1.5976 + 0.070566 * y * y) - odds, -40, 40);
 }
 
 /**
  * Finds the root of an increasing function by bisection, which gives the same result on every
  * engine.
  */
-function rootOf(rising: (x: number) => number, from: number, to: number): number {
+function findRoot(increasing: (x: number) => number, from: number, to: number): number {
   let low = from;
   let high = to;
   for (;;) {
     const middle = (low + high) / 2;
     if (middle <= low || middle >= high) return middle;
-    if (rising(middle) < 0) low = middle;
+    if (increasing(middle) < 0) low = middle;
     else high = middle;
   }
 }

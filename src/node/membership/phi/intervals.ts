@@ -2,7 +2,7 @@
 
 const FIRST_CAPACITY = 16;
 
-export class Intervals {
+export class ArrivalWindow {
   private window: Int32Array;
   /** Number of intervals in the window; never more than `size`. */
   private count = 0;
@@ -26,7 +26,7 @@ export class Intervals {
   add(interval: number): void {
     if (this.count === this.window.length && this.count < this.size) this.grow();
     if (this.count < this.window.length) this.count++;
-    else this.forget(this.window[this.next]!);
+    else this.evict(this.window[this.next]!);
     this.window[this.next] = interval;
     this.next = (this.next + 1) % this.window.length;
     this.sum += interval;
@@ -42,7 +42,7 @@ export class Intervals {
     return Math.sqrt(Math.max(0, this.sumOfSquares / this.count - mean * mean));
   }
 
-  private forget(interval: number): void {
+  private evict(interval: number): void {
     this.sum -= interval;
     this.sumOfSquares -= interval * interval;
   }

@@ -1,7 +1,7 @@
 /** Messages of the phi accrual protocol. */
 
 import { unsigned } from '../../fields';
-import { Catalogue } from '../../message';
+import { Catalog } from '../../message';
 
 const INT31_MAX = 0x7fffffff;
 
@@ -13,7 +13,7 @@ export interface BeatMessage {
   readonly sequence: number;
 }
 
-export const phiMessages = Catalogue.of<BeatMessage>({
+export const phiMessages = Catalog.of<BeatMessage>({
   beat: {
     number: 192,
     fields: { incarnation: unsigned(INT31_MAX), sequence: unsigned(INT31_MAX) },

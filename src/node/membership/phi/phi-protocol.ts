@@ -1,8 +1,8 @@
 /** Declares the `phi` protocol and its scenario parameters. */
 
 import type { MembershipProtocol } from '../membership-protocol';
-import { firstIntervals, silenceLimit } from './accrual';
-import { LEAST_MESSAGE_BYTES, Phi, type PhiOptions } from './phi';
+import { initialWindow, suspicionTimeout } from './accrual';
+import { MIN_MESSAGE_BYTES, Phi, type PhiOptions } from './phi';
 import { phiMessages } from './phi-messages';
 
 /** Upper limit that keeps 10^-threshold well within the range of a double. */
@@ -11,7 +11,7 @@ const THRESHOLD_MAX = 100;
 /**
  * Within this many periods per member, a removed member is contacted with probability 1 - e^-10.
  */
-const TELLINGS = 10;
+const MERGE_PERIODS_PER_NODE = 10;
 
 /** Estimated memory per member, and per stored interval. */
 const MEMBER_BYTES = 300;
@@ -19,7 +19,7 @@ const INTERVAL_BYTES = 4;
 
 export const phi: MembershipProtocol<PhiOptions> = {
   messages: phiMessages,
-  leastMessageBytes: LEAST_MESSAGE_BYTES,
+  leastMessageBytes: MIN_MESSAGE_BYTES,
   parameters: {
     periodTicks: {
       what: 'Interval between heartbeats.',
@@ -75,12 +75,12 @@ export const phi: MembershipProtocol<PhiOptions> = {
   problem: () => undefined,
   noticeTicks: (options) => {
     const { periodTicks, removeTicks } = options;
-    return periodTicks + silenceLimit(options)(firstIntervals(options)) + removeTicks;
+    return periodTicks + suspicionTimeout(options)(initialWindow(options)) + removeTicks;
   },
   // A member is removed only after it has been suspected for `removeTicks`.
   patienceTicks: ({ removeTicks }) => removeTicks,
   // Each period, a node sends its heartbeat to one random removed member.
-  mergeTicks: ({ periodTicks }, nodes) => TELLINGS * nodes * periodTicks,
+  mergeTicks: ({ periodTicks }, nodes) => MERGE_PERIODS_PER_NODE * nodes * periodTicks,
   viewBytes: ({ window }, nodes) => ({
     objects: MEMBER_BYTES * nodes,
     columns: INTERVAL_BYTES * window * nodes,

@@ -18,10 +18,10 @@ import {
   rowsThatFit,
   RowWriter,
 } from '../heartbeat-messages';
-import { firstOfBoot } from '../incarnations';
+import { firstIncarnationOfBoot } from '../incarnations';
 import type { MembershipListener, MemberState } from '../membership';
-import { type AccrualOptions, firstIntervals, isSample, silenceLimit } from './accrual';
-import type { Intervals } from './intervals';
+import { type AccrualOptions, initialWindow, isSample, suspicionTimeout } from './accrual';
+import type { ArrivalWindow } from './intervals';
 import type { BeatMessage } from './phi-messages';
 
 /** Parameters of the phi accrual membership protocol. */
@@ -43,33 +43,33 @@ interface Member {
   heardAt: number;
   /** Monotonic time at which the current suspicion began; meaningful only while suspected. */
   suspectedAt: number;
-  readonly intervals: Intervals;
+  readonly intervals: ArrivalWindow;
   /** Timer for the next timeout check. Undefined once the member is removed. */
-  look: TimerId | undefined;
+  timer: TimerId | undefined;
   /** Monotonic time at which `timer` fires. */
   dueAt: number;
 }
 
 /** A join reply must fit at least one row. */
-export const LEAST_MESSAGE_BYTES = bytesForRows(1);
-const SILENCE: TimerKind = { name: 'silence', layer: 'membership' };
+export const MIN_MESSAGE_BYTES = bytesForRows(1);
+const TIMEOUT: TimerKind = { name: 'silence', layer: 'membership' };
 
 export class Phi extends HeartbeatBase<PhiOptions> {
   private readonly others = new Map<Address, Member>();
-  private readonly limitOf: (intervals: Intervals) => number;
+  private readonly timeoutFor: (intervals: ArrivalWindow) => number;
   private readonly writer = new RowWriter();
   protected incarnation: number;
   protected heartbeat = 0;
 
   constructor(host: Host, options: PhiOptions, listener: MembershipListener) {
     super(host, options, listener);
-    if (host.maxMessageBytes < LEAST_MESSAGE_BYTES) {
+    if (host.maxMessageBytes < MIN_MESSAGE_BYTES) {
       throw new RangeError(
-        `the message size limit of ${host.maxMessageBytes} bytes is too small: the phi protocol needs at least ${LEAST_MESSAGE_BYTES}`,
+        `the message size limit of ${host.maxMessageBytes} bytes is too small: the phi protocol needs at least ${MIN_MESSAGE_BYTES}`,
       );
     }
-    this.incarnation = firstOfBoot(host.boot);
-    this.limitOf = silenceLimit(options);
+    this.incarnation = firstIncarnationOfBoot(host.boot);
+    this.timeoutFor = suspicionTimeout(options);
   }
 
   stateOf(member: Address): MemberState | undefined {
@@ -88,7 +88,7 @@ export class Phi extends HeartbeatBase<PhiOptions> {
         this.onBeat(from, message.incarnation, message.sequence);
         return true;
       case 'joinReply':
-        this.contact.inGroup = true;
+        this.introducers.inGroup = true;
         this.merge(from, message.rows);
         return true;
       default:
@@ -97,8 +97,8 @@ export class Phi extends HeartbeatBase<PhiOptions> {
   }
 
   onTimer(kind: TimerKind, data: number): void {
-    if (kind === PERIOD) this.beat();
-    else if (kind === SILENCE) this.lookAt(this.others.get(data)!);
+    if (kind === PERIOD) this.sendHeartbeats();
+    else if (kind === TIMEOUT) this.checkTimeout(this.others.get(data)!);
     else this.contactIntroducers();
   }
 
@@ -108,23 +108,23 @@ export class Phi extends HeartbeatBase<PhiOptions> {
       state,
       incarnation,
       heardAt: member.heardAt,
-      limit: this.limitOf(member.intervals),
+      limit: this.timeoutFor(member.intervals),
     }));
   }
 
-  private beat(): void {
+  private sendHeartbeats(): void {
     this.host.setTimer(this.options.periodTicks, PERIOD);
     const { incarnation } = this;
     const beat: BeatMessage = { kind: 'beat', incarnation, sequence: ++this.heartbeat };
     this.sendToView(beat);
-    this.tellOneRemoved(beat);
+    this.probeRemovedNode(beat);
   }
 
   /**
    * Sends the heartbeat to one random removed member. Without this, two nodes that removed each
    * other during a partition would never communicate again.
    */
-  private tellOneRemoved(beat: BeatMessage): void {
+  private probeRemovedNode(beat: BeatMessage): void {
     const all = [...this.others.values()];
     const removed = all.filter(({ state }) => state === 'removed');
     if (removed.length === 0) return;
@@ -134,57 +134,57 @@ export class Phi extends HeartbeatBase<PhiOptions> {
   private onBeat(from: Address, incarnation: number, sequence: number): void {
     const member = this.others.get(from);
     if (member === undefined || incarnation > member.incarnation) {
-      this.hearOf(from, incarnation);
+      this.aliveNode(from, incarnation);
       this.others.get(from)!.sequence = sequence;
-      this.showItself(from);
+      this.resendHeartbeat(from);
       return;
     }
     if (incarnation < member.incarnation || sequence <= member.sequence) return;
     member.sequence = sequence;
     if (member.state === 'removed') this.notifyOfRemoval(from, incarnation);
-    else this.hear(member);
+    else this.recordHeartbeat(member);
   }
 
-  private hear(member: Member): void {
+  private recordHeartbeat(member: Member): void {
     const now = this.host.monotonicNow();
     const interval = now - member.heardAt;
     const wasSuspected = member.state === 'suspected';
     if (isSample(this.options, interval, wasSuspected)) member.intervals.add(interval);
-    if (wasSuspected) this.tellAliveAgain(member);
+    if (wasSuspected) this.clearSuspicion(member);
     member.heardAt = now;
     // The deadline usually moves later. The timer is then left to fire early and reschedule itself.
-    const due = now + this.limitOf(member.intervals);
-    if (due < member.dueAt) this.awaitSilence(member, due);
+    const due = now + this.timeoutFor(member.intervals);
+    if (due < member.dueAt) this.scheduleCheck(member, due);
   }
 
   /**
    * Suspects or removes the member if its deadline has passed, and otherwise reschedules the check.
    */
-  private lookAt(member: Member): void {
+  private checkTimeout(member: Member): void {
     const now = this.host.monotonicNow();
-    const limit = this.limitOf(member.intervals);
-    if (member.state === 'alive' && now - member.heardAt >= limit) this.suspect(member);
+    const limit = this.timeoutFor(member.intervals);
+    if (member.state === 'alive' && now - member.heardAt >= limit) this.suspectNode(member);
     const isSuspected = member.state === 'suspected';
     const due = isSuspected
       ? member.suspectedAt + this.options.removeTicks
       : member.heardAt + limit;
-    if (isSuspected && due <= now) this.remove(member);
-    else this.awaitSilence(member, due);
+    if (isSuspected && due <= now) this.removeNode(member);
+    else this.scheduleCheck(member, due);
   }
 
-  private awaitSilence(member: Member, due: number): void {
-    if (member.look !== undefined) this.host.cancel(member.look);
-    member.look = this.host.setTimer(due - this.host.monotonicNow(), SILENCE, member.address);
+  private scheduleCheck(member: Member, due: number): void {
+    if (member.timer !== undefined) this.host.cancel(member.timer);
+    member.timer = this.host.setTimer(due - this.host.monotonicNow(), TIMEOUT, member.address);
     member.dueAt = due;
   }
 
   /** Adds a new member, or resets the state of a known member that has a higher incarnation. */
-  private hearOf(address: Address, incarnation: number): void {
+  private aliveNode(address: Address, incarnation: number): void {
     const known = this.others.get(address);
     const isReturn = known !== undefined && known.state !== 'removed';
-    if (known?.state === 'suspected') this.tellAliveAgain(known);
-    if (known?.look !== undefined) this.host.cancel(known.look);
-    const intervals = firstIntervals(this.options);
+    if (known?.state === 'suspected') this.clearSuspicion(known);
+    if (known?.timer !== undefined) this.host.cancel(known.timer);
+    const intervals = initialWindow(this.options);
     const heardAt = this.host.monotonicNow();
     const member: Member = {
       address,
@@ -194,32 +194,32 @@ export class Phi extends HeartbeatBase<PhiOptions> {
       heardAt,
       suspectedAt: heardAt,
       intervals,
-      look: undefined,
+      timer: undefined,
       dueAt: heardAt,
     };
     this.others.set(address, member);
-    this.awaitSilence(member, heardAt + this.limitOf(intervals));
+    this.scheduleCheck(member, heardAt + this.timeoutFor(intervals));
     const kind = isReturn ? 'returned' : 'joined';
     if (!isReturn) this.viewSize++;
     this.record({ kind, member: address, incarnation });
     this.listener[kind](address, incarnation);
   }
 
-  private tellAliveAgain(member: Member): void {
+  private clearSuspicion(member: Member): void {
     member.state = 'alive';
     this.record({ kind: 'aliveAgain', member: member.address });
     this.listener.aliveAgain(member.address);
   }
 
-  private suspect(member: Member): void {
+  private suspectNode(member: Member): void {
     member.state = 'suspected';
     member.suspectedAt = this.host.monotonicNow();
     this.record({ kind: 'suspected', member: member.address });
     this.listener.suspected(member.address);
   }
 
-  private remove(member: Member): void {
-    this.takeOut(member);
+  private removeNode(member: Member): void {
+    this.removeFromView(member);
     this.record({ kind: 'removed', member: member.address, incarnation: member.incarnation });
     this.listener.removed(member.address);
   }
@@ -232,14 +232,14 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     if (member === undefined || member.state === 'removed') return;
     if (member.incarnation > incarnation) return;
     member.incarnation = incarnation;
-    this.takeOut(member);
+    this.removeFromView(member);
     this.record({ kind: 'left', member: address, incarnation });
     this.listener.left(address);
   }
 
-  private takeOut(member: Member): void {
-    if (member.look !== undefined) this.host.cancel(member.look);
-    member.look = undefined;
+  private removeFromView(member: Member): void {
+    if (member.timer !== undefined) this.host.cancel(member.timer);
+    member.timer = undefined;
     member.state = 'removed';
     this.viewSize--;
   }
@@ -256,9 +256,9 @@ export class Phi extends HeartbeatBase<PhiOptions> {
 
   protected handleJoin(from: Address, incarnation: number): void {
     const known = this.others.get(from);
-    if (known === undefined || incarnation > known.incarnation) this.hearOf(from, incarnation);
+    if (known === undefined || incarnation > known.incarnation) this.aliveNode(from, incarnation);
     else if (known.state === 'removed') this.notifyOfRemoval(from, known.incarnation);
-    this.forEachPart((rows) => {
+    this.forEachChunk((rows) => {
       this.sendTo(from, { kind: 'joinReply', rows });
     });
   }
@@ -271,17 +271,17 @@ export class Phi extends HeartbeatBase<PhiOptions> {
   private merge(from: Address, { words, start, end }: Rows): void {
     for (let i = start; i < end; i += ROW_WORDS) {
       const address = words[i]!;
-      const told = words[i + 1]!;
+      const reported = words[i + 1]!;
       const known = this.others.get(address);
-      if (address === this.host.self) this.outliveIfNewer(told);
-      else if (known !== undefined && told <= known.incarnation) continue;
-      else if (address === from) this.hearOf(address, told);
-      else this.showItself(address);
+      if (address === this.host.self) this.refuteIfNewer(reported);
+      else if (known !== undefined && reported <= known.incarnation) continue;
+      else if (address === from) this.aliveNode(address, reported);
+      else this.resendHeartbeat(address);
     }
   }
 
   /** Resends the latest heartbeat. Receivers that already have it ignore the duplicate. */
-  private showItself(to: Address): void {
+  private resendHeartbeat(to: Address): void {
     const beat: BeatMessage = {
       kind: 'beat',
       incarnation: this.incarnation,
@@ -290,12 +290,12 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     this.host.send(to, beat);
   }
 
-  private outliveIfNewer(incarnation: number): void {
+  private refuteIfNewer(incarnation: number): void {
     if (incarnation > this.incarnation) this.refute(incarnation);
   }
 
   /** Splits the view over as few messages as possible. */
-  private forEachPart(use: (rows: Rows) => void): void {
+  private forEachChunk(use: (rows: Rows) => void): void {
     const capacity = rowsThatFit(this.host.maxMessageBytes);
     const members = [...this.members()];
     for (let first = 0; first < members.length; first += capacity) {

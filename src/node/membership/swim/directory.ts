@@ -9,7 +9,7 @@ import type { Address } from '../../address';
 const NONE = -1;
 const FIRST_CAPACITY = 8;
 
-export class Directory {
+export class AddressIndex {
   /** Number of indices assigned. */
   size = 0;
   private addresses = new Int32Array(FIRST_CAPACITY);
@@ -17,9 +17,9 @@ export class Directory {
   private slots = new Int32Array(2 * FIRST_CAPACITY).fill(NONE);
 
   /** Creates an index of the given addresses, in order. */
-  static of(addresses: Iterable<Address>): Directory {
-    const directory = new Directory();
-    for (const address of addresses) directory.numberOf(address);
+  static of(addresses: Iterable<Address>): AddressIndex {
+    const directory = new AddressIndex();
+    for (const address of addresses) directory.intern(address);
     return directory;
   }
 
@@ -36,12 +36,12 @@ export class Directory {
   }
 
   /** Returns the index of an address, assigning the next one if needed. */
-  numberOf(address: Address): number {
+  intern(address: Address): number {
     const known = this.find(address);
     if (known >= 0) return known;
     if (this.size === this.addresses.length) this.grow();
     this.addresses[this.size] = address;
-    this.enter(this.size);
+    this.addToSlots(this.size);
     return this.size++;
   }
 
@@ -49,7 +49,7 @@ export class Directory {
     return this.addresses[number]!;
   }
 
-  private enter(number: number): void {
+  private addToSlots(number: number): void {
     const mask = this.slots.length - 1;
     let slot = this.addresses[number]! & mask;
     while (this.slots[slot]! >= 0) slot = (slot + 1) & mask;
@@ -61,6 +61,6 @@ export class Directory {
     this.addresses = new Int32Array(2 * addresses.length);
     this.addresses.set(addresses);
     this.slots = new Int32Array(2 * slots.length).fill(NONE);
-    for (let number = 0; number < this.size; number++) this.enter(number);
+    for (let number = 0; number < this.size; number++) this.addToSlots(number);
   }
 }

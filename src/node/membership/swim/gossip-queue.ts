@@ -30,18 +30,18 @@ interface Span {
   /** The node that suspects these members or declared them dead; 0 if none. */
   readonly accuser: Address;
   /** Messages built without these updates. Their send count is `takes - skipped`. */
-  without: number;
+  skipped: number;
 }
 
 /** Encoded updates that sent messages refer to. Append-only: written words must not be modified. */
-interface Written {
+interface EncodedUpdates {
   readonly words: Int32Array;
   start: number;
   end: number;
 }
 
 export class GossipQueue {
-  private runs: Span[] = [];
+  private spans: Span[] = [];
   /** Total number of members in `spans`. Each member appears at most once. */
   private size = 0;
   /** Number of messages that have taken updates from this queue. */
@@ -49,7 +49,7 @@ export class GossipQueue {
   /**
    * All pending updates, cached while they fit in one message. Undefined if the cache is invalid.
    */
-  private written: Written | undefined = emptyFor(FIRST_CAPACITY);
+  private encoded: EncodedUpdates | undefined = allocateUpdates(FIRST_CAPACITY);
 
   /** @param capacity the maximum number of updates per message */
   constructor(
@@ -67,13 +67,13 @@ export class GossipQueue {
    * @param isNew whether the member was unknown, in which case no earlier update can be pending
    */
   add(index: number, update: Update, isNew = false): void {
-    if (!isNew) this.forget(index);
-    this.append({ first: index, end: index + 1, accuser: update.accuser, without: this.takes });
-    if (this.size > this.capacity) this.written = undefined;
-    if (this.written === undefined) return;
-    if (this.written.end === this.written.words.length) this.written = moved(this.written);
-    writeUpdate(this.written.words, this.written.end, update);
-    this.written.end += UPDATE_WORDS;
+    if (!isNew) this.removeUpdate(index);
+    this.append({ first: index, end: index + 1, accuser: update.accuser, skipped: this.takes });
+    if (this.size > this.capacity) this.encoded = undefined;
+    if (this.encoded === undefined) return;
+    if (this.encoded.end === this.encoded.words.length) this.encoded = copyUpdates(this.encoded);
+    writeUpdate(this.encoded.words, this.encoded.end, update);
+    this.encoded.end += UPDATE_WORDS;
   }
 
   /** Returns the updates for one message and increments their send counts. */
@@ -81,41 +81,41 @@ export class GossipQueue {
     if (this.isEmpty) return NO_UPDATES;
     this.takes++;
     if (this.size > this.capacity) return this.takeLeastSent(limit);
-    this.written ??= this.writeAll();
-    const { written, runs } = this;
-    const { words, start, end } = written;
+    this.encoded ??= this.writeAll();
+    const { encoded, spans } = this;
+    const { words, start, end } = encoded;
     // The oldest spans have the highest send counts, so they reach the limit first. This also holds
     // after an overflow, because skipped updates are sent before newer ones are repeated.
-    while (runs.length > 0 && this.takes - runs[0]!.without >= limit) {
-      const done = lengthOf(runs.shift()!);
+    while (spans.length > 0 && this.takes - spans[0]!.skipped >= limit) {
+      const done = lengthOf(spans.shift()!);
       this.size -= done;
-      written.start += done * UPDATE_WORDS;
+      encoded.start += done * UPDATE_WORDS;
     }
     return { words, start, end };
   }
 
   /** Fills one message with the least-sent updates, preferring the newest among equals. */
   private takeLeastSent(limit: number): Updates {
-    const { runs } = this;
-    const rare = this.rarest();
-    const message = emptyFor(this.capacity);
-    this.runs = [];
+    const { spans } = this;
+    const cutoff = this.findCutoff();
+    const message = allocateUpdates(this.capacity);
+    this.spans = [];
     this.size = 0;
-    for (const run of runs) {
-      const { end, accuser, without } = run;
-      let left = without < rare.without ? lengthOf(run) : 0;
-      if (without === rare.without) {
-        left = Math.min(lengthOf(run), rare.left);
-        rare.left -= left;
+    for (const span of spans) {
+      const { end, accuser, skipped } = span;
+      let left = skipped < cutoff.skipped ? lengthOf(span) : 0;
+      if (skipped === cutoff.skipped) {
+        left = Math.min(lengthOf(span), cutoff.left);
+        cutoff.left -= left;
       }
-      const first = run.first + left;
+      const first = span.first + left;
       // `takes` already counts this message.
-      if (left > 0) this.append({ first: run.first, end: first, accuser, without: without + 1 });
+      if (left > 0) this.append({ first: span.first, end: first, accuser, skipped: skipped + 1 });
       if (first === end) continue;
       for (let index = first; index < end; index++) this.write(index, accuser, message);
-      if (this.takes - without < limit) this.append({ first, end, accuser, without });
+      if (this.takes - skipped < limit) this.append({ first, end, accuser, skipped });
     }
-    this.written = undefined;
+    this.encoded = undefined;
     return message;
   }
 
@@ -123,59 +123,59 @@ export class GossipQueue {
    * Finds the cutoff for one message. The message takes every update that was skipped more than
    * `skipped` times, and all but the first `left` of those skipped exactly that often.
    */
-  private rarest(): { readonly without: number; left: number } {
+  private findCutoff(): { readonly skipped: number; left: number } {
     /** Number of members for each send count. */
     const counts: number[] = [];
-    for (const run of this.runs) {
-      const sent = this.takes - 1 - run.without;
+    for (const span of this.spans) {
+      const sent = this.takes - 1 - span.skipped;
       while (counts.length <= sent) counts.push(0);
-      counts[sent]! += lengthOf(run);
+      counts[sent]! += lengthOf(span);
     }
     let left = -this.capacity;
     let sent = -1;
     while (left <= 0) left += counts[++sent]!;
-    return { without: this.takes - 1 - sent, left };
+    return { skipped: this.takes - 1 - sent, left };
   }
 
-  private append(run: Span): void {
-    const { runs } = this;
-    const last = runs.at(-1);
+  private append(span: Span): void {
+    const { spans } = this;
+    const last = spans.at(-1);
     const isNext =
-      last?.end === run.first && last.accuser === run.accuser && last.without === run.without;
-    if (isNext) last.end = run.end;
-    else runs.push(run);
-    this.size += lengthOf(run);
+      last?.end === span.first && last.accuser === span.accuser && last.skipped === span.skipped;
+    if (isNext) last.end = span.end;
+    else spans.push(span);
+    this.size += lengthOf(span);
   }
 
   /** Removes the pending update about a member, if there is one. */
-  private forget(index: number): void {
-    const { runs } = this;
+  private removeUpdate(index: number): void {
+    const { spans } = this;
     let before = 0;
-    for (let at = 0; at < runs.length; at++) {
-      const { first, end, accuser, without } = runs[at]!;
+    for (let at = 0; at < spans.length; at++) {
+      const { first, end, accuser, skipped } = spans[at]!;
       if (index < first || index >= end) {
         before += end - first;
         continue;
       }
-      if (index + 1 < end) runs.splice(at + 1, 0, { first: index + 1, end, accuser, without });
-      if (first < index) runs[at]!.end = index;
-      else runs.splice(at, 1);
+      if (index + 1 < end) spans.splice(at + 1, 0, { first: index + 1, end, accuser, skipped });
+      if (first < index) spans[at]!.end = index;
+      else spans.splice(at, 1);
       this.size--;
-      this.written = this.written && moved(this.written, before + index - first);
+      this.encoded = this.encoded && copyUpdates(this.encoded, before + index - first);
       return;
     }
   }
 
   /** Encodes all pending updates into a buffer with 100% spare capacity. */
-  private writeAll(): Written {
-    const all = emptyFor(Math.max(FIRST_CAPACITY, 2 * this.size));
-    for (const { first, end, accuser } of this.runs) {
+  private writeAll(): EncodedUpdates {
+    const all = allocateUpdates(Math.max(FIRST_CAPACITY, 2 * this.size));
+    for (const { first, end, accuser } of this.spans) {
       for (let index = first; index < end; index++) this.write(index, accuser, all);
     }
     return all;
   }
 
-  private write(index: number, accuser: Address, to: Written): void {
+  private write(index: number, accuser: Address, to: EncodedUpdates): void {
     this.table.write(index, accuser, to.words, to.end);
     to.end += UPDATE_WORDS;
   }
@@ -186,8 +186,8 @@ function lengthOf({ first, end }: Span): number {
 }
 
 /** Copies updates to a buffer of twice their size, omitting the one at position `dropped`. */
-function moved({ words, start, end }: Written, dropped = -1): Written {
-  const to = emptyFor(Math.max(FIRST_CAPACITY, (2 * (end - start)) / UPDATE_WORDS));
+function copyUpdates({ words, start, end }: EncodedUpdates, dropped = -1): EncodedUpdates {
+  const to = allocateUpdates(Math.max(FIRST_CAPACITY, (2 * (end - start)) / UPDATE_WORDS));
   const gap = start + dropped * UPDATE_WORDS;
   for (let at = start; at < end; at++) {
     if (at < gap || at >= gap + UPDATE_WORDS) to.words[to.end++] = words[at]!;
@@ -195,6 +195,6 @@ function moved({ words, start, end }: Written, dropped = -1): Written {
   return to;
 }
 
-function emptyFor(updates: number): Written {
+function allocateUpdates(updates: number): EncodedUpdates {
   return { words: new Int32Array(updates * UPDATE_WORDS), start: 0, end: 0 };
 }

@@ -6,10 +6,10 @@
 
 import type { TimerKind } from '../../host';
 import { GossipQueue, retransmitLimit } from './gossip-queue';
-import { DEAD, isIncluded, updateOf } from './members';
+import { DEAD, isInView, updateOf } from './members';
 import { updatesThatFit } from './swim-messages';
-import { drawOthers, type SwimNode } from './swim-node';
-import { countOf, NO_UPDATES, type Update, type Updates, updatesFrom } from './updates';
+import { sampleOthers, type SwimNode } from './swim-node';
+import { countOf, NO_UPDATES, type Update, type Updates, prependUpdate } from './updates';
 import { MEMBERLIST_UPDATES } from './wire';
 
 export const GOSSIP: TimerKind = { name: 'gossip', layer: 'membership' };
@@ -31,7 +31,7 @@ export class Gossip {
   /** How many times this node sends each update. */
   get retransmitLimit(): number {
     const { options, members } = this.node;
-    return retransmitLimit(options.retransmitMult, members.included);
+    return retransmitLimit(options.retransmitMult, members.viewSize);
   }
 
   /**
@@ -57,7 +57,7 @@ export class Gossip {
   /** Like `take`, but puts the current state of the member at `index` first. */
   takeWith(index: number): Updates {
     const { host, members } = this.node;
-    return updatesFrom(updateOf(members, index, host.self), this.take());
+    return prependUpdate(updateOf(members, index, host.self), this.take());
   }
 
   /** Gossips to a few random members. The timer stops when there are no updates or no targets. */
@@ -65,8 +65,9 @@ export class Gossip {
     const { node } = this;
     const { host, options, members } = node;
     const isTarget = (state: number, index: number) =>
-      isIncluded(state) || (state === DEAD && this.isLatelyDead(index));
-    const targets = this.queue === undefined ? [] : drawOthers(node, options.gossipNodes, isTarget);
+      isInView(state) || (state === DEAD && this.isRecentlyDead(index));
+    const targets =
+      this.queue === undefined ? [] : sampleOthers(node, options.gossipNodes, isTarget);
     this.isRunning = targets.length > 0;
     if (!this.isRunning) return;
     host.setTimer(options.gossipIntervalTicks, GOSSIP);
@@ -81,7 +82,7 @@ export class Gossip {
     if (this.node.options.gossipToTheDeadTicks === 0) return;
     this.deadSince ??= new Map();
     for (const earlier of this.deadSince.keys()) {
-      if (this.isLatelyDead(earlier)) break;
+      if (this.isRecentlyDead(earlier)) break;
       this.deadSince.delete(earlier);
     }
     this.deadSince.set(index, this.node.host.monotonicNow());
@@ -106,7 +107,7 @@ export class Gossip {
     host.setTimer(gossipIntervalTicks - (sinceLast % gossipIntervalTicks), GOSSIP);
   }
 
-  private isLatelyDead(index: number): boolean {
+  private isRecentlyDead(index: number): boolean {
     const { host, options } = this.node;
     const since = this.deadSince?.get(index);
     return since !== undefined && host.monotonicNow() - since < options.gossipToTheDeadTicks;

@@ -39,7 +39,7 @@ export class IndirectPings {
 
   /** Relays an ack to the requester. Returns false if it does not match an indirect ping. */
   onAck(number: number): boolean {
-    const ping = this.end(number);
+    const ping = this.finishPing(number);
     if (ping === undefined) return false;
     const { requester, sequence } = ping;
     this.node.send(requester, { kind: 'ack', sequence, updates: this.gossip.take() });
@@ -48,12 +48,12 @@ export class IndirectPings {
 
   /** Sends a nack, if enabled, because the target did not respond in time. */
   onTimer(number: number): void {
-    const ping = this.end(number);
+    const ping = this.finishPing(number);
     if (ping === undefined || !this.node.options.nacks) return;
     this.node.send(ping.requester, { kind: 'nack', sequence: ping.sequence });
   }
 
-  private end(number: number): IndirectPing | undefined {
+  private finishPing(number: number): IndirectPing | undefined {
     const ping = this.pending?.get(number);
     if (ping === undefined) return undefined;
     this.node.host.cancel(ping.timer);

@@ -5,12 +5,12 @@
 
 import type { Address } from '../../address';
 import type { TimerKind } from '../../host';
-import { lifeOf } from '../incarnations';
+import { baseIncarnation } from '../incarnations';
 import type { MemberStates } from './member-states';
 import { DEAD, LEFT, stateOf, UNKNOWN } from './members';
 import type { Prober } from './prober';
 import type { PushPull } from './push-pull';
-import { drawOthers, type SwimNode } from './swim-node';
+import { sampleOthers, type SwimNode } from './swim-node';
 
 /** Triggers the next attempt to reach missing introducers and dead members. */
 export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
@@ -25,7 +25,7 @@ export function missingIntroducers(node: SwimNode, isInGroup: boolean): Address[
   });
 }
 
-export class Joining {
+export class JoinManager {
   private tries = 0;
   private lastRemovalAt = 0;
   private isRunning = false;
@@ -48,13 +48,13 @@ export class Joining {
     else if (first !== undefined) this.node.record({ kind: 'joinTried', introducer: first });
     const incarnation = members.incarnationAt(selfIndex);
     this.node.record({ kind: 'joined', member: self, incarnation });
-    listener.joined(self, lifeOf(incarnation));
-    this.contact();
+    listener.joined(self, baseIncarnation(incarnation));
+    this.contactMissingNodes();
   }
 
   onTimer(): void {
     this.isRunning = false;
-    this.contact();
+    this.contactMissingNodes();
   }
 
   onRemoved(): void {
@@ -63,9 +63,9 @@ export class Joining {
   }
 
   /** Exchanges state with a live node outside the view, unless it is dead and `heal` is off. */
-  onOutsider(from: Address): void {
+  onNonMemberSeen(from: Address): void {
     const { members, options } = this.node;
-    if (stateOf(members, from) !== DEAD || options.heal) this.pushPull.begin(from);
+    if (stateOf(members, from) !== DEAD || options.heal) this.pushPull.pushPullNode(from);
   }
 
   /** Schedules the next attempt, if any node remains to be contacted. */
@@ -82,15 +82,15 @@ export class Joining {
   }
 
   /** Contacts one missing introducer and, with some probability, one dead member. */
-  private contact(): void {
+  private contactMissingNodes(): void {
     const { node } = this;
     const { host, members } = node;
     const missing = missingIntroducers(node, this.isInGroup);
     const introducer = missing[this.tries++ % missing.length];
-    if (!this.isInGroup && introducer !== undefined) this.pushPull.begin(introducer);
+    if (!this.isInGroup && introducer !== undefined) this.pushPull.pushPullNode(introducer);
     else if (introducer !== undefined) this.prober.ping(introducer);
-    if (this.isHealing && host.random.below(members.included) < this.states.deadCount) {
-      const [dead] = drawOthers(node, 1, (state) => state === DEAD);
+    if (this.isHealing && host.random.below(members.viewSize) < this.states.deadCount) {
+      const [dead] = sampleOthers(node, 1, (state) => state === DEAD);
       this.prober.ping(members.addressAt(dead!));
     }
     this.setTimer();
@@ -107,7 +107,7 @@ export class Joining {
   /** Whether this node is still trying to reach dead members. */
   private get isHealing(): boolean {
     const { host, options } = this.node;
-    const isLate = host.monotonicNow() - this.lastRemovalAt >= options.healLimitTicks;
-    return options.heal && this.states.deadCount > 0 && !isLate;
+    const isExpired = host.monotonicNow() - this.lastRemovalAt >= options.healLimitTicks;
+    return options.heal && this.states.deadCount > 0 && !isExpired;
   }
 }

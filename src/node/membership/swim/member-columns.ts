@@ -1,8 +1,8 @@
 /** A member table owned by a single node, stored in typed arrays. */
 
 import type { Address } from '../../address';
-import { Directory } from './directory';
-import { ALIVE, isIncluded, type Members, UNKNOWN } from './members';
+import { AddressIndex } from './directory';
+import { ALIVE, isInView, type Members, UNKNOWN } from './members';
 import { writeUpdate } from './updates';
 
 const NO_INDEX = -1;
@@ -10,15 +10,15 @@ const FIRST_CAPACITY = 8;
 
 export class MemberColumns implements Members {
   size = 0;
-  included = 0;
+  viewSize = 0;
   private incarnations = new Int32Array(0);
   private states = new Uint8Array(0);
 
   /** @param directory may be shared with other nodes */
-  constructor(private readonly directory = new Directory()) {}
+  constructor(private readonly directory = new AddressIndex()) {}
 
   /** Creates a converged view in which all given members are alive at incarnation 0. */
-  static converged(addresses: Iterable<Address>, directory = new Directory()): MemberColumns {
+  static converged(addresses: Iterable<Address>, directory = new AddressIndex()): MemberColumns {
     const members = new MemberColumns(directory);
     for (const address of addresses) members.add(address, 0);
     return members;
@@ -30,7 +30,7 @@ export class MemberColumns implements Members {
   }
 
   add(address: Address, incarnation: number): number {
-    const index = this.directory.numberOf(address);
+    const index = this.directory.intern(address);
     if (index >= this.states.length) this.grow(index + 1);
     this.size = Math.max(this.size, index + 1);
     this.set(index, ALIVE, incarnation);
@@ -64,14 +64,14 @@ export class MemberColumns implements Members {
   }
 
   set(index: number, state: number, incarnation: number): void {
-    this.included += Number(isIncluded(state)) - Number(isIncluded(this.states[index]!));
+    this.viewSize += Number(isInView(state)) - Number(isInView(this.states[index]!));
     this.states[index] = state;
     this.incarnations[index] = incarnation;
   }
 
-  private grow(least: number): void {
+  private grow(minCapacity: number): void {
     const { incarnations, states } = this;
-    const capacity = Math.max(FIRST_CAPACITY, least, 2 * states.length);
+    const capacity = Math.max(FIRST_CAPACITY, minCapacity, 2 * states.length);
     this.incarnations = new Int32Array(capacity);
     this.states = new Uint8Array(capacity);
     this.incarnations.set(incarnations);

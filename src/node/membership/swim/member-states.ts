@@ -7,9 +7,9 @@
 
 import type { Address } from '../../address';
 import { invariant } from '../../invariant';
-import { lifeOf } from '../incarnations';
+import { baseIncarnation } from '../incarnations';
 import type { Gossip } from './gossip';
-import { ALIVE, DEAD, isIncluded, LEFT, SUSPECT } from './members';
+import { ALIVE, DEAD, isInView, LEFT, SUSPECT } from './members';
 import { refute } from './refutation';
 import { SuspicionTimer } from './suspicion-timer';
 import type { SwimNode } from './swim-node';
@@ -35,11 +35,11 @@ export class MemberStates {
   ) {}
 
   /** Applies the updates piggybacked on a message. */
-  hear(from: Address, { words, start, end }: Updates): void {
+  applyUpdates(from: Address, { words, start, end }: Updates): void {
     for (let at = start; at < end; at += UPDATE_WORDS) {
       const [state, member] = [words[at + STATE]!, words[at + MEMBER]!];
-      if (this.isOld(member, state, words[at + INCARNATION]!)) continue;
-      this.update(from, updateAt(words, at));
+      if (this.isStale(member, state, words[at + INCARNATION]!)) continue;
+      this.applyUpdate(from, updateAt(words, at));
     }
   }
 
@@ -47,23 +47,23 @@ export class MemberStates {
    * Merges one page of a peer's full state. Members that the peer lists as dead are only suspected,
    * so that they can refute. This node becomes the accuser, because the page does not name one.
    */
-  merge(from: Address, { words, start, end }: Updates): void {
+  mergeState(from: Address, { words, start, end }: Updates): void {
     const { self } = this.node.host;
     for (let at = start; at < end; at += UPDATE_WORDS) {
       const state = words[at + STATE] === DEAD ? SUSPECT : words[at + STATE]!;
-      if (this.isOld(words[at + MEMBER]!, state, words[at + INCARNATION]!)) continue;
-      const said = updateAt(words, at);
-      this.update(from, state === SUSPECT ? { ...said, state, accuser: self } : said);
+      if (this.isStale(words[at + MEMBER]!, state, words[at + INCARNATION]!)) continue;
+      const reported = updateAt(words, at);
+      this.applyUpdate(from, state === SUSPECT ? { ...reported, state, accuser: self } : reported);
     }
   }
 
   /** Applies an alive update about another member. */
-  alive(update: Update): void {
+  aliveNode(update: Update): void {
     const { members, listener } = this.node;
     const { member, incarnation } = update;
     const index = members.find(member);
     if (index < 0) {
-      this.join(members.add(member, incarnation), update, true);
+      this.announceJoin(members.add(member, incarnation), update, true);
       return;
     }
     // Refuting a suspicion or death requires a strictly higher incarnation.
@@ -78,8 +78,8 @@ export class MemberStates {
       this.deadCount--;
       this.gossip.onReturn(index);
     }
-    if (!isIncluded(before)) {
-      this.join(index, update, false);
+    if (!isInView(before)) {
+      this.announceJoin(index, update, false);
       return;
     }
     this.gossip.add(index, update);
@@ -87,14 +87,14 @@ export class MemberStates {
       this.node.record({ kind: 'aliveAgain', member });
       listener.aliveAgain(member);
     }
-    if (lifeOf(incarnation) !== lifeOf(known)) {
+    if (baseIncarnation(incarnation) !== baseIncarnation(known)) {
       this.node.record({ kind: 'returned', member, incarnation });
-      listener.returned(member, lifeOf(incarnation));
+      listener.returned(member, baseIncarnation(incarnation));
     }
   }
 
   /** Applies a suspect update about another member. */
-  suspect(update: Update): void {
+  suspectNode(update: Update): void {
     const { members, listener } = this.node;
     const { member, incarnation, accuser } = update;
     const index = members.find(member);
@@ -103,7 +103,7 @@ export class MemberStates {
     if (incarnation < members.incarnationAt(index)) return;
     const before = members.stateAt(index);
     if (before === SUSPECT) {
-      this.confirm(index, update);
+      this.confirmSuspicion(index, update);
       return;
     }
     // The member is already dead or has left.
@@ -118,7 +118,7 @@ export class MemberStates {
   }
 
   /** Applies a dead or left update about another member. */
-  dead(update: Update): void {
+  deadNode(update: Update): void {
     const { members, listener } = this.node;
     const { state, member, incarnation } = update;
     const index = members.find(member);
@@ -127,7 +127,7 @@ export class MemberStates {
     if (incarnation < members.incarnationAt(index)) return;
     // Ignore a member that is already dead or has left.
     const before = members.stateAt(index);
-    if (!isIncluded(before)) return;
+    if (!isInView(before)) return;
 
     members.set(index, state, incarnation);
     if (before === SUSPECT) this.endSuspicion(member);
@@ -153,31 +153,31 @@ export class MemberStates {
    * Fast check for already known updates, which are the majority. With Lifeguard, a repeated
    * suspicion is never stale, because it may come from a new accuser.
    */
-  private isOld(member: Address, state: number, incarnation: number): boolean {
+  private isStale(member: Address, state: number, incarnation: number): boolean {
     const { host, options, members } = this.node;
     if (state === SUSPECT && options.suspicionMaxTimeoutMult > 1) return false;
     return member !== host.self && members.covers(member, state, incarnation);
   }
 
-  private update(from: Address, update: Update): void {
+  private applyUpdate(from: Address, update: Update): void {
     const { state, member } = update;
     if (member === this.node.host.self) refute(this.node, this.gossip, from, update);
-    else if (state === ALIVE) this.alive(update);
-    else if (state === SUSPECT) this.suspect(update);
-    else this.dead(update);
+    else if (state === ALIVE) this.aliveNode(update);
+    else if (state === SUSPECT) this.suspectNode(update);
+    else this.deadNode(update);
   }
 
   /** Announces a member that has entered the view. `isNew` means that it was previously unknown. */
-  private join(index: number, update: Update, isNew: boolean): void {
+  private announceJoin(index: number, update: Update, isNew: boolean): void {
     const { member, incarnation } = update;
     this.gossip.add(index, update, isNew);
     this.node.record({ kind: 'joined', member, incarnation });
-    this.node.listener.joined(member, lifeOf(incarnation));
+    this.node.listener.joined(member, baseIncarnation(incarnation));
     this.node.onJoined();
   }
 
   /** Counts each new accuser once, and gossips the confirmation if it shortens the timeout. */
-  private confirm(index: number, update: Update): void {
+  private confirmSuspicion(index: number, update: Update): void {
     if (!this.suspicions!.confirm(update.member, update.accuser)) return;
     this.node.members.set(index, SUSPECT, update.incarnation);
     this.gossip.add(index, update);

@@ -2,7 +2,7 @@
 
 import type { Address } from '../../address';
 import type { ViewStore } from '../membership-protocol';
-import { Directory } from './directory';
+import { AddressIndex } from './directory';
 import { MemberColumns } from './member-columns';
 import type { Members } from './members';
 
@@ -17,11 +17,11 @@ export interface MemberStore extends ViewStore {
 
 /** Gives each node its own table. */
 export class SeparateMembers implements MemberStore {
-  private readonly directory: Directory;
+  private readonly directory: AddressIndex;
 
   /** @param converged nodes that start with each other already in their views */
   constructor(private readonly converged: readonly Address[]) {
-    this.directory = Directory.of(converged);
+    this.directory = AddressIndex.of(converged);
   }
 
   firstView(node: Address): Members {
@@ -32,11 +32,11 @@ export class SeparateMembers implements MemberStore {
   }
 
   newView(node: Address): Members {
-    this.directory.numberOf(node);
+    this.directory.intern(node);
     return new MemberColumns(this.directory);
   }
 
-  forget(): void {
+  discardView(): void {
     // Nothing to do: the table is garbage-collected with its node.
   }
 }

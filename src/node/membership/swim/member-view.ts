@@ -2,7 +2,7 @@
 
 import type { Address } from '../../address';
 import type { MemberState, View } from '../membership';
-import { isIncluded, type Members, stateOf } from './members';
+import { isInView, type Members, stateOf } from './members';
 
 /** Indexed by state: UNKNOWN, ALIVE, SUSPECT, DEAD, LEFT. */
 const NAMES: readonly (MemberState | undefined)[] = [
@@ -17,7 +17,7 @@ export class MemberView implements View {
   constructor(private readonly table: Members) {}
 
   get size(): number {
-    return this.table.included;
+    return this.table.viewSize;
   }
 
   stateOf(member: Address): MemberState | undefined {
@@ -26,7 +26,7 @@ export class MemberView implements View {
 
   *members(): Iterable<Address> {
     for (let index = 0; index < this.table.size; index++) {
-      if (isIncluded(this.table.stateAt(index))) yield this.table.addressAt(index);
+      if (isInView(this.table.stateAt(index))) yield this.table.addressAt(index);
     }
   }
 

@@ -19,7 +19,7 @@ export const DEAD = 3;
 /** Left voluntarily. */
 export const LEFT = 4;
 
-export function isIncluded(state: number): boolean {
+export function isInView(state: number): boolean {
   return state === ALIVE || state === SUSPECT;
 }
 
@@ -27,7 +27,7 @@ export interface Members {
   /** Exclusive upper bound on the indices of known members. */
   readonly size: number;
   /** Number of members in the view: alive or suspected. */
-  readonly included: number;
+  readonly viewSize: number;
   /** Returns the index of a member, or -1 if this node does not know the address. */
   find(address: Address): number;
   /** Adds an unknown address in state ALIVE, and returns its index. */
@@ -57,7 +57,7 @@ export function updateOf(members: Members, index: number, accuser: Address): Upd
 }
 
 /** Returns the indices of up to `count` distinct acceptable members, chosen uniformly at random. */
-export function draw(
+export function sampleMembers(
   members: Members,
   random: Random,
   count: number,

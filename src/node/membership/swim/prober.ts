@@ -10,17 +10,17 @@ import type { TimerId, TimerKind } from '../../host';
 import { applyDelta, scaleTimeout } from './awareness';
 import type { Gossip } from './gossip';
 import type { MemberStates } from './member-states';
-import { ALIVE, isIncluded, SUSPECT } from './members';
+import { ALIVE, isInView, SUSPECT } from './members';
 import { Permutation } from './permutation';
 import { ReliablePing } from './reliable-ping';
-import { drawOthers, type SwimNode } from './swim-node';
+import { sampleOthers, type SwimNode } from './swim-node';
 
 /** Ends one protocol period and starts the next. */
 export const PROBE: TimerKind = { name: 'probe', layer: 'membership' };
 /** Timeout of the direct ping, which starts the indirect probe. */
-export const HELP: TimerKind = { name: 'help', layer: 'membership' };
+export const PROBE_TIMEOUT: TimerKind = { name: 'help', layer: 'membership' };
 
-const NOBODY = -1;
+const NO_TARGET = -1;
 const SEQUENCES = 0x1_0000_0000;
 
 export class Prober {
@@ -28,12 +28,12 @@ export class Prober {
   /** The order in which members are probed. */
   private round: Permutation | undefined;
   /** Index of the member being probed, or NO_TARGET. At most one probe is in flight. */
-  private target = NOBODY;
+  private target = NO_TARGET;
   private sequence = 0;
   /** The target's incarnation when it was pinged. */
   private incarnation = 0;
   private deadline = 0;
-  private helpTimer: TimerId = 0;
+  private timeoutTimer: TimerId = 0;
   /** Helpers that have not sent a nack yet. Undefined if no nacks are expected. */
   private helpers: Address[] | undefined;
   private reliable: ReliablePing | undefined;
@@ -50,7 +50,7 @@ export class Prober {
   /** Starts probing at a random offset, unless already started or this node is alone. */
   start(): void {
     const { host, options, members } = this.node;
-    if (this.isRunning || members.included < 2) return;
+    if (this.isRunning || members.viewSize < 2) return;
     this.isRunning = true;
     host.setTimer(1 + host.random.below(options.probeIntervalTicks), PROBE);
   }
@@ -64,26 +64,26 @@ export class Prober {
   /** Starts the next probe, unless a poor health score has extended the current one. */
   onProbeTimer(): void {
     const { host } = this.node;
-    if (this.target !== NOBODY) {
+    if (this.target !== NO_TARGET) {
       const left = this.deadline - host.monotonicNow();
       if (left > 0) {
         host.setTimer(left, PROBE);
         return;
       }
-      this.fail();
+      this.failProbe();
     }
     this.target = this.nextTarget();
-    this.isRunning = this.target !== NOBODY;
-    if (this.isRunning) this.begin();
+    this.isRunning = this.target !== NO_TARGET;
+    if (this.isRunning) this.probeNode();
   }
 
   /** Asks helpers to ping the target, because the direct ping timed out. */
-  onHelpTimer(): void {
+  onProbeTimeout(): void {
     const { node, target, sequence } = this;
     const { host, options, members } = node;
     const member = members.addressAt(target);
     const isHelper = (state: number, index: number) => state === ALIVE && index !== target;
-    const helpers = drawOthers(node, options.indirectChecks, isHelper).map((index) =>
+    const helpers = sampleOthers(node, options.indirectChecks, isHelper).map((index) =>
       members.addressAt(index),
     );
     for (const helper of helpers) {
@@ -97,9 +97,9 @@ export class Prober {
 
   /** Completes the current probe. Returns false if the ack belongs to a different ping. */
   onAck(sequence: number): boolean {
-    if (this.target === NOBODY || sequence !== this.sequence) return false;
-    this.changeHealth(-1);
-    this.end();
+    if (this.target === NO_TARGET || sequence !== this.sequence) return false;
+    this.adjustHealthScore(-1);
+    this.endProbe();
     return true;
   }
 
@@ -118,7 +118,7 @@ export class Prober {
   }
 
   /** Adjusts the health score. A positive delta means worse health and longer probe deadlines. */
-  changeHealth(delta: number): void {
+  adjustHealthScore(delta: number): void {
     this.healthScore = applyDelta(this.healthScore, delta, this.node.options.awarenessMax);
   }
 
@@ -133,36 +133,36 @@ export class Prober {
     return this.target + this.lastSequence + (this.round?.size ?? 0);
   }
 
-  private begin(): void {
+  private probeNode(): void {
     const { host, options, members, selfIndex } = this.node;
     const { target } = this;
     this.deadline =
       host.monotonicNow() + scaleTimeout(options.probeIntervalTicks, this.healthScore);
     this.sequence = this.nextSequence();
     this.incarnation = members.incarnationAt(target);
-    this.helpTimer = host.setTimer(options.probeTimeoutTicks, HELP);
+    this.timeoutTimer = host.setTimer(options.probeTimeoutTicks, PROBE_TIMEOUT);
     host.setTimer(options.probeIntervalTicks, PROBE);
     const isBuddy = options.buddy && members.stateAt(target) === SUSPECT;
     // A restarted node includes its own state in every probe, in case the target missed the gossip
     // about the restart.
-    const about = isBuddy ? target : host.boot > 1 ? selfIndex : NOBODY;
-    const updates = about === NOBODY ? this.gossip.take() : this.gossip.takeWith(about);
+    const about = isBuddy ? target : host.boot > 1 ? selfIndex : NO_TARGET;
+    const updates = about === NO_TARGET ? this.gossip.take() : this.gossip.takeWith(about);
     this.node.send(members.addressAt(target), { kind: 'ping', sequence: this.sequence, updates });
   }
 
   /** Suspects the target after a failed probe, and worsens the health score for missing nacks. */
-  private fail(): void {
+  private failProbe(): void {
     const { host, members } = this.node;
     const { target, incarnation, helpers } = this;
-    this.changeHealth(helpers === undefined ? 1 : helpers.length);
-    this.end();
+    this.adjustHealthScore(helpers === undefined ? 1 : helpers.length);
+    this.endProbe();
     const member = members.addressAt(target);
-    this.states.suspect({ state: SUSPECT, member, incarnation, accuser: host.self });
+    this.states.suspectNode({ state: SUSPECT, member, incarnation, accuser: host.self });
   }
 
-  private end(): void {
-    this.node.host.cancel(this.helpTimer);
-    this.target = NOBODY;
+  private endProbe(): void {
+    this.node.host.cancel(this.timeoutTimer);
+    this.target = NO_TARGET;
     this.helpers = undefined;
     this.reliable?.end();
     this.reliable = undefined;
@@ -171,11 +171,11 @@ export class Prober {
   /** Returns the index of the next member to probe, or NO_TARGET if this node is alone. */
   private nextTarget(): number {
     const { host, members, selfIndex } = this.node;
-    if (members.included < 2) return NOBODY;
+    if (members.viewSize < 2) return NO_TARGET;
     for (;;) {
-      const index = this.round?.next() ?? NOBODY;
-      if (index === NOBODY) this.round = new Permutation(members.size, host.random);
-      else if (index < members.size && index !== selfIndex && isIncluded(members.stateAt(index))) {
+      const index = this.round?.next() ?? NO_TARGET;
+      if (index === NO_TARGET) this.round = new Permutation(members.size, host.random);
+      else if (index < members.size && index !== selfIndex && isInView(members.stateAt(index))) {
         return index;
       }
     }

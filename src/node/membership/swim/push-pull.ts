@@ -9,7 +9,7 @@ import type { TimerId, TimerKind } from '../../host';
 import type { MemberStates } from './member-states';
 import { ALIVE, UNKNOWN } from './members';
 import { type SwimMessage, updatesThatFit } from './swim-messages';
-import { drawOthers, type SwimNode } from './swim-node';
+import { sampleOthers, type SwimNode } from './swim-node';
 import { UPDATE_WORDS, type Updates } from './updates';
 
 export const PUSH_PULL: TimerKind = { name: 'push-pull', layer: 'membership' };
@@ -34,7 +34,7 @@ export function pushPullScale(members: number): number {
 }
 
 /** The initiator's state for one exchange. */
-interface Session {
+interface Exchange {
   readonly partner: Address;
   readonly number: number;
   /**
@@ -50,7 +50,7 @@ interface Session {
 export class PushPull {
   /** Whether any exchange initiated by this node has completed. */
   hasCompleted = false;
-  private session: Session | undefined;
+  private session: Exchange | undefined;
   private sessions = 0;
   private isRunning = false;
 
@@ -64,30 +64,30 @@ export class PushPull {
    */
   start(): void {
     const { host, members } = this.node;
-    if (this.isRunning || members.included < 2) return;
+    if (this.isRunning || members.viewSize < 2) return;
     this.isRunning = true;
     host.setTimer(1 + host.random.below(this.interval), PUSH_PULL);
   }
 
   onTimer(): void {
     const { node } = this;
-    const [partner] = drawOthers(node, 1, (state) => state === ALIVE);
+    const [partner] = sampleOthers(node, 1, (state) => state === ALIVE);
     // Keep the timer running even without a partner, because suspected members may still refute.
-    this.isRunning = node.members.included > 1;
+    this.isRunning = node.members.viewSize > 1;
     if (this.isRunning) node.host.setTimer(this.interval, PUSH_PULL);
-    if (partner !== undefined) this.begin(node.members.addressAt(partner));
+    if (partner !== undefined) this.pushPullNode(node.members.addressAt(partner));
   }
 
   /** Starts an exchange, unless one is already in progress. */
-  begin(partner: Address): void {
+  pushPullNode(partner: Address): void {
     if (this.session !== undefined) return;
     const number = ++this.sessions;
     this.session = { partner, number, own: 0, nextOwn: 0, wanted: 0, retries: 0, timer: 0 };
-    this.ask(this.session);
+    this.sendRequest(this.session);
   }
 
   onRequest(from: Address, { session, wanted, updates }: Request): void {
-    this.states.merge(from, updates);
+    this.states.mergeState(from, updates);
     const page = this.pageAt(wanted);
     const next = page.next === NO_MORE ? 0 : page.next;
     this.node.send(from, { kind: 'pushPullReply', session, wanted, next, updates: page.updates });
@@ -97,7 +97,7 @@ export class PushPull {
     const { session } = this;
     if (session?.partner !== from || session.number !== reply.session) return;
     if (session.wanted !== reply.wanted) return;
-    this.states.merge(from, reply.updates);
+    this.states.mergeState(from, reply.updates);
     this.node.host.cancel(session.timer);
     session.own = session.nextOwn;
     session.wanted = reply.next === 0 ? NO_MORE : reply.next;
@@ -105,7 +105,7 @@ export class PushPull {
     if (session.own === NO_MORE && session.wanted === NO_MORE) {
       this.session = undefined;
       this.hasCompleted = true;
-    } else this.ask(session);
+    } else this.sendRequest(session);
   }
 
   onRetryTimer(): void {
@@ -113,11 +113,11 @@ export class PushPull {
     if (session.retries === 0) this.session = undefined;
     else {
       session.retries--;
-      this.ask(session);
+      this.sendRequest(session);
     }
   }
 
-  private ask(session: Session): void {
+  private sendRequest(session: Exchange): void {
     const { partner, number, own, wanted } = session;
     session.timer = this.node.host.setTimer(this.node.options.joinRetryTicks, SYNC_RETRY);
     // Build the page before the reply is merged, so that the partner's updates are not echoed back.
@@ -142,6 +142,6 @@ export class PushPull {
 
   private get interval(): number {
     const { options, members } = this.node;
-    return options.pushPullIntervalTicks * pushPullScale(members.included);
+    return options.pushPullIntervalTicks * pushPullScale(members.viewSize);
   }
 }

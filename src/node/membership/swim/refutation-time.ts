@@ -12,7 +12,7 @@ import { log10 } from './logarithm';
  * SuspicionMult * max(1, log10 N) * ProbeInterval in ticks, with the logarithm truncated to three
  * decimals.
  */
-export function leastSuspicionTicks(mult: number, members: number, probeInterval: number): number {
+export function minSuspicionTicks(mult: number, members: number, probeInterval: number): number {
   const scale = Math.floor(log10(Math.max(10, members)) * 1000);
   return Math.floor((mult * scale * probeInterval) / 1000);
 }
@@ -21,14 +21,14 @@ export function leastSuspicionTicks(mult: number, members: number, probeInterval
  * Returns the timeout in ticks after `confirmations` of the `expected` confirmations have arrived.
  */
 export function suspicionTicks(
-  least: number,
-  most: number,
+  min: number,
+  max: number,
   confirmations: number,
   expected: number,
 ): number {
-  if (expected === 0) return least;
+  if (expected === 0) return min;
   const share = ln(confirmations + 1) / ln(expected + 1);
-  return Math.max(least, Math.floor(most - (most - least) * share));
+  return Math.max(min, Math.floor(max - (max - min) * share));
 }
 
 export class Suspicion {
@@ -41,8 +41,8 @@ export class Suspicion {
   constructor(
     accuser: Address,
     private readonly since: number,
-    private readonly least: number,
-    private readonly most: number,
+    private readonly min: number,
+    private readonly max: number,
     readonly expected: number,
   ) {
     this.accusers = [accuser];
@@ -51,7 +51,7 @@ export class Suspicion {
   /** The time at which the suspect is declared dead. */
   get deadline(): number {
     const confirmations = this.accusers.length - 1;
-    return this.since + suspicionTicks(this.least, this.most, confirmations, this.expected);
+    return this.since + suspicionTicks(this.min, this.max, confirmations, this.expected);
   }
 
   /** Counts an accuser. Returns false for a duplicate, or if no more confirmations are needed. */

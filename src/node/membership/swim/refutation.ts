@@ -9,18 +9,18 @@ import { INCARNATION_MAX } from '../incarnations';
 import type { Gossip } from './gossip';
 import { ALIVE, DEAD, SUSPECT, updateOf } from './members';
 import type { SwimNode } from './swim-node';
-import { type Update, updatesFrom } from './updates';
+import { type Update, prependUpdate } from './updates';
 
-export function refute(node: SwimNode, gossip: Gossip, from: Address, said: Update): void {
+export function refute(node: SwimNode, gossip: Gossip, from: Address, update: Update): void {
   const { members, selfIndex } = node;
   const own = members.incarnationAt(selfIndex);
-  const { state, incarnation, accuser } = said;
+  const { state, incarnation, accuser } = update;
   if (incarnation < own) {
     // The update is already refuted, so correct the sender directly. Skip senders that only relay
     // another node's suspicion, because they may have received the refutation since.
     const isAccuser = state === DEAD || (state === SUSPECT && accuser === from);
     if (!isAccuser) return;
-    node.send(from, { kind: 'news', updates: updatesFrom(updateOf(members, selfIndex, 0)) });
+    node.send(from, { kind: 'news', updates: prependUpdate(updateOf(members, selfIndex, 0)) });
     return;
   }
   // This is an echo of the node's own announcement.

@@ -13,11 +13,11 @@ import { NO_UPDATES } from './updates';
 export const RESEND: TimerKind = { name: 'resend', layer: 'membership' };
 
 /** Ratio of TCP's initial retransmission timeout (1 s, RFC 6298) to Linux's minimum (200 ms). */
-const OPENING_MULT = 5;
+const CONNECT_TIMEOUT_MULT = 5;
 
 export class ReliablePing {
   private isOpen = false;
-  private wait: number;
+  private timeoutTicks: number;
   private timer: TimerId = 0;
 
   /** @param resendTicks the minimum retransmission timeout */
@@ -27,7 +27,7 @@ export class ReliablePing {
     private readonly sequence: number,
     private readonly resendTicks: number,
   ) {
-    this.wait = OPENING_MULT * resendTicks;
+    this.timeoutTicks = CONNECT_TIMEOUT_MULT * resendTicks;
     this.send();
   }
 
@@ -36,12 +36,12 @@ export class ReliablePing {
     if (this.isOpen || sequence !== this.sequence) return;
     this.end();
     this.isOpen = true;
-    this.wait = this.resendTicks;
+    this.timeoutTicks = this.resendTicks;
     this.send();
   }
 
   onResendTimer(): void {
-    this.wait *= 2;
+    this.timeoutTicks *= 2;
     this.send();
   }
 
@@ -55,6 +55,6 @@ export class ReliablePing {
       ? { kind: 'ping', sequence, updates: NO_UPDATES }
       : { kind: 'connect', sequence };
     this.host.send(this.target, message);
-    this.timer = this.host.setTimer(this.wait, RESEND);
+    this.timer = this.host.setTimer(this.timeoutTicks, RESEND);
   }
 }

@@ -7,7 +7,7 @@ import type { Address } from '../../address';
 import type { TimerId, TimerKind } from '../../host';
 import { invariant } from '../../invariant';
 import { DEAD } from './members';
-import { leastSuspicionTicks, Suspicion } from './refutation-time';
+import { minSuspicionTicks, Suspicion } from './refutation-time';
 import type { SwimNode } from './swim-node';
 import type { Update } from './updates';
 
@@ -29,7 +29,7 @@ export class SuspicionTimer {
   /** @param states receives each expired suspect, and must call `end` for it */
   constructor(
     private readonly node: SwimNode,
-    private readonly states: { dead(update: Update): void },
+    private readonly states: { deadNode(update: Update): void },
   ) {}
 
   get isEmpty(): boolean {
@@ -39,16 +39,16 @@ export class SuspicionTimer {
   begin(suspect: Address, accuser: Address): void {
     const { host, options, members } = this.node;
     const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalTicks } = options;
-    const size = members.included;
+    const size = members.viewSize;
     const now = host.monotonicNow();
-    const least = leastSuspicionTicks(suspicionMult, size, probeIntervalTicks);
-    const most = suspicionMaxTimeoutMult * least;
+    const min = minSuspicionTicks(suspicionMult, size, probeIntervalTicks);
+    const max = suspicionMaxTimeoutMult * min;
     // Expect no confirmations if Lifeguard is off or the cluster is too small to provide them.
     const wanted = suspicionMaxTimeoutMult === 1 ? 0 : suspicionMult - 2;
     const expected = size - 2 < wanted ? 0 : Math.max(0, wanted);
-    let deadline = now + least;
+    let deadline = now + min;
     if (expected > 0) {
-      const suspicion = new Suspicion(accuser, now, least, most, expected);
+      const suspicion = new Suspicion(accuser, now, min, max, expected);
       this.confirmable ??= new Map();
       this.confirmable.set(suspect, suspicion);
       deadline = suspicion.deadline;
@@ -89,7 +89,7 @@ export class SuspicionTimer {
     for (let at = this.deadlines.findIndex(isDue); at >= 0; at = this.deadlines.findIndex(isDue)) {
       const member = this.suspects[at]!;
       const incarnation = members.incarnationAt(members.find(member));
-      this.states.dead({ state: DEAD, member, incarnation, accuser: host.self });
+      this.states.deadNode({ state: DEAD, member, incarnation, accuser: host.self });
     }
     if (!this.isEmpty) this.setTimer(this.firstDeadline);
   }

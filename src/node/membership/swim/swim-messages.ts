@@ -2,7 +2,7 @@
 
 import { ADDRESS_MAX, nodeName } from '../../address';
 import { address, type Field, unsigned } from '../../fields';
-import { Catalogue } from '../../message';
+import { Catalog } from '../../message';
 import { ALIVE, LEFT } from './members';
 import {
   ACCUSER,
@@ -72,7 +72,7 @@ export function bytesForUpdates(updates: number): number {
 }
 
 /** A message must fit one gossiped update plus one about the receiver. */
-export const LEAST_MESSAGE_BYTES = bytesForUpdates(2);
+export const MIN_MESSAGE_BYTES = bytesForUpdates(2);
 
 /** Cached because global lookups are slow in Jest's sandbox. */
 const { imul } = Math;
@@ -131,7 +131,7 @@ const updatesField: Field<Updates> = {
 
 const number = unsigned(UINT32_MAX);
 
-export const swimMessages = Catalogue.of<SwimMessage>({
+export const swimMessages = Catalog.of<SwimMessage>({
   ping: { number: 160, fields: { sequence: number, updates: updatesField } },
   pingRequest: {
     number: 161,

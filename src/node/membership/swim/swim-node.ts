@@ -4,7 +4,7 @@ import type { Address } from '../../address';
 import type { Host } from '../../host';
 import type { MembershipListener } from '../membership';
 import type { MembershipEvent } from '../membership-events';
-import { draw, type Members } from './members';
+import { sampleMembers, type Members } from './members';
 import type { SwimMessage } from './swim-messages';
 import type { SwimOptions } from './swim-options';
 
@@ -25,16 +25,16 @@ export interface SwimNode {
   /** Called when this node refutes an update about itself. */
   onRefuted(): void;
   /** Called when a node outside the view turns out to be alive. */
-  onOutsider(from: Address): void;
+  onNonMemberSeen(from: Address): void;
 }
 
 /** Returns the indices of up to `count` random acceptable members, excluding this node. */
-export function drawOthers(
+export function sampleOthers(
   { host, members, selfIndex }: SwimNode,
   count: number,
   isAcceptable: (state: number, index: number) => boolean,
 ): number[] {
-  return draw(
+  return sampleMembers(
     members,
     host.random,
     count,

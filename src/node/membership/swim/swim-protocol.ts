@@ -4,9 +4,9 @@ import type { MembershipProtocol } from '../membership-protocol';
 import type { Parameter, Parameters, ParameterValue } from '../parameters';
 import { type MemberStore, SeparateMembers } from './member-store';
 import { SharedMembers } from './shared-members';
-import { leastSuspicionTicks } from './refutation-time';
+import { minSuspicionTicks } from './refutation-time';
 import { Swim } from './swim';
-import { LEAST_MESSAGE_BYTES, swimMessages } from './swim-messages';
+import { MIN_MESSAGE_BYTES, swimMessages } from './swim-messages';
 import {
   LIFEGUARD_LAN,
   LIFEGUARD_LOCAL,
@@ -25,7 +25,7 @@ const MEMBER_BYTES = 30;
 /** While nodes join, each needs two bits per member: one holder bit and one unknown bit. */
 const JOINING_PER_BYTE = 4;
 /** Within this many heal intervals, a dead member is pinged with probability 1 - e^-10. */
-const HEALS = 10;
+const MERGE_HEAL_INTERVALS = 10;
 /** Upper limit for the number of indirect probes and gossip targets. */
 const TARGETS_MAX = 100;
 
@@ -35,7 +35,7 @@ function protocol(
 ): MembershipProtocol<SwimOptions, MemberStore> {
   return {
     messages: swimMessages,
-    leastMessageBytes: LEAST_MESSAGE_BYTES,
+    leastMessageBytes: MIN_MESSAGE_BYTES,
     bytesOf: ({ wire }) => (wire === 'memberlist' ? memberlistBytes : undefined),
     parameters: parametersWith(defaults),
     presets,
@@ -45,7 +45,8 @@ function protocol(
     // learn of the suspicion too late to refute it.
     patienceTicks: ({ probeIntervalTicks, probeTimeoutTicks }) =>
       probeIntervalTicks - probeTimeoutTicks,
-    mergeTicks: ({ heal, healIntervalTicks }) => (heal ? HEALS * healIntervalTicks : 0),
+    mergeTicks: ({ heal, healIntervalTicks }) =>
+      heal ? MERGE_HEAL_INTERVALS * healIntervalTicks : 0,
     viewBytes: (_options, nodes, start) => ({
       objects: VIEW_BYTES,
       columns: start === 'converged' ? MEMBER_BYTES : nodes / JOINING_PER_BYTE,
@@ -61,14 +62,14 @@ function protocol(
 }
 
 /** A parameter declaration without its default, which differs between SWIM and Lifeguard. */
-type Described = { readonly what: string; readonly before?: ParameterValue } & (
+type ParameterSpec = { readonly what: string; readonly before?: ParameterValue } & (
   | { readonly kind: 'time'; readonly min: number }
   | { readonly kind: 'count'; readonly min: number; readonly max: number }
   | { readonly kind: 'flag' }
   | { readonly kind: 'word'; readonly words: readonly string[] }
 );
 
-const DESCRIBED: Readonly<Record<keyof SwimParameters, Described>> = {
+const PARAMETER_SPECS: Readonly<Record<keyof SwimParameters, ParameterSpec>> = {
   probeIntervalTicks: {
     what: 'The protocol period. Each node probes one member per period.',
     kind: 'time',
@@ -173,7 +174,7 @@ const DESCRIBED: Readonly<Record<keyof SwimParameters, Described>> = {
 };
 
 function parametersWith(defaults: SwimParameters): Parameters<SwimParameters> {
-  const all = Object.entries(DESCRIBED).map(([name, described]): [string, Parameter] => {
+  const all = Object.entries(PARAMETER_SPECS).map(([name, described]): [string, Parameter] => {
     const value = defaults[name as keyof SwimParameters];
     const written = described.kind === 'time' ? `${String(value)}ms` : value;
     return [name, { ...described, default: written } as Parameter];
@@ -208,22 +209,22 @@ function problem(options: SwimOptions, nodes: number, roundTripTicks: number) {
 /** Round-robin probing reaches every member within two rounds; the suspicion timeout follows. */
 function noticeTicks(options: SwimOptions, nodes: number): number {
   const { probeIntervalTicks, awarenessMax, suspicionMult, suspicionMaxTimeoutMult } = options;
-  const least = leastSuspicionTicks(suspicionMult, nodes, probeIntervalTicks);
+  const least = minSuspicionTicks(suspicionMult, nodes, probeIntervalTicks);
   const probed = 2 * nodes * probeIntervalTicks * awarenessMax;
   return probed + least * suspicionMaxTimeoutMult;
 }
 
 export const swim = protocol(SWIM);
 /** Without Serf, memberlist does not reconnect to dead members. */
-const alone = (preset: SwimParameters): SwimParameters => ({ ...preset, heal: false });
+const withoutHealing = (preset: SwimParameters): SwimParameters => ({ ...preset, heal: false });
 
 export const lifeguard = protocol(LIFEGUARD_LAN, {
   serf: LIFEGUARD_LAN,
   'serf-wan': LIFEGUARD_WAN,
   'serf-local': LIFEGUARD_LOCAL,
-  memberlist: alone(LIFEGUARD_LAN),
-  'memberlist-wan': alone(LIFEGUARD_WAN),
-  'memberlist-local': alone(LIFEGUARD_LOCAL),
+  memberlist: withoutHealing(LIFEGUARD_LAN),
+  'memberlist-wan': withoutHealing(LIFEGUARD_WAN),
+  'memberlist-local': withoutHealing(LIFEGUARD_LOCAL),
   // Former names of the Serf presets, kept as aliases.
   lan: LIFEGUARD_LAN,
   wan: LIFEGUARD_WAN,

@@ -13,25 +13,25 @@
 import type { Address } from '../../address';
 import type { Host, TimerKind } from '../../host';
 import type { Message } from '../../message';
-import { firstOfBoot } from '../incarnations';
+import { firstIncarnationOfBoot } from '../incarnations';
 import type { Membership, MembershipListener, View } from '../membership';
 import type { MembershipEvent } from '../membership-events';
 import { Gossip, GOSSIP } from './gossip';
 import { IndirectPings, RELAY } from './indirect-ping';
-import { CONTACT, Joining, missingIntroducers } from './joining';
+import { CONTACT, JoinManager, missingIntroducers } from './joining';
 import { MemberColumns } from './member-columns';
 import { MemberStates } from './member-states';
 import { MemberView } from './member-view';
-import { isIncluded, LEFT, type Members, stateOf } from './members';
-import { answerPing } from './ping-answer';
-import { HELP, PROBE, Prober } from './prober';
+import { isInView, LEFT, type Members, stateOf } from './members';
+import { handlePing } from './ping-answer';
+import { PROBE_TIMEOUT, PROBE, Prober } from './prober';
 import { PUSH_PULL, PushPull, SYNC_RETRY } from './push-pull';
 import { RESEND } from './reliable-ping';
 import { SUSPICION } from './suspicion-timer';
-import { LEAST_MESSAGE_BYTES, type SwimMessage } from './swim-messages';
-import { drawOthers, type SwimNode } from './swim-node';
+import { MIN_MESSAGE_BYTES, type SwimMessage } from './swim-messages';
+import { sampleOthers, type SwimNode } from './swim-node';
 import type { SwimOptions } from './swim-options';
-import { updatesFrom } from './updates';
+import { prependUpdate } from './updates';
 
 export class Swim implements Membership, SwimNode {
   readonly selfIndex: number;
@@ -42,9 +42,9 @@ export class Swim implements Membership, SwimNode {
   /**
    * Created lazily, because most nodes of a large converged cluster never need these components.
    */
-  private indirectPingsIfAny: IndirectPings | undefined;
-  private pushPullIfAny: PushPull | undefined;
-  private joiningIfAny: Joining | undefined;
+  private lazyIndirectPings: IndirectPings | undefined;
+  private lazyPushPull: PushPull | undefined;
+  private lazyJoining: JoinManager | undefined;
 
   /**
    * @param members the initial table, empty by default. Members of a converged table are not
@@ -56,13 +56,13 @@ export class Swim implements Membership, SwimNode {
     readonly listener: MembershipListener,
     readonly members: Members = new MemberColumns(),
   ) {
-    if (host.maxMessageBytes < LEAST_MESSAGE_BYTES) {
+    if (host.maxMessageBytes < MIN_MESSAGE_BYTES) {
       throw new RangeError(
-        `the message size limit of ${host.maxMessageBytes} bytes is too small: SWIM needs at least ${LEAST_MESSAGE_BYTES}`,
+        `the message size limit of ${host.maxMessageBytes} bytes is too small: SWIM needs at least ${MIN_MESSAGE_BYTES}`,
       );
     }
-    const incarnation = firstOfBoot(host.boot);
-    this.isConverged = members.included > 0;
+    const incarnation = firstIncarnationOfBoot(host.boot);
+    this.isConverged = members.viewSize > 0;
     const known = members.find(host.self);
     this.selfIndex = known < 0 ? members.add(host.self, incarnation) : known;
     this.gossip = new Gossip(this);
@@ -76,7 +76,7 @@ export class Swim implements Membership, SwimNode {
 
   start(): void {
     if (this.isConverged) {
-      this.record({ kind: 'knewAll', members: this.members.included });
+      this.record({ kind: 'knewAll', members: this.members.viewSize });
       if (missingIntroducers(this, true).length > 0) this.joining.setTimer();
     } else this.joining.start();
     this.onJoined();
@@ -86,8 +86,8 @@ export class Swim implements Membership, SwimNode {
   leave(): void {
     const { host, members, selfIndex } = this;
     const incarnation = members.incarnationAt(selfIndex);
-    const updates = updatesFrom({ state: LEFT, member: host.self, incarnation, accuser: 0 });
-    for (const index of drawOthers(this, this.gossip.retransmitLimit, isIncluded)) {
+    const updates = prependUpdate({ state: LEFT, member: host.self, incarnation, accuser: 0 });
+    for (const index of sampleOthers(this, this.gossip.retransmitLimit, isInView)) {
       this.send(members.addressAt(index), { kind: 'news', updates });
     }
   }
@@ -96,15 +96,15 @@ export class Swim implements Membership, SwimNode {
     const message = received as SwimMessage;
     switch (message.kind) {
       case 'ping':
-        this.states.hear(from, message.updates);
-        answerPing(this, this.gossip, from, message.sequence);
+        this.states.applyUpdates(from, message.updates);
+        handlePing(this, this.gossip, from, message.sequence);
         return true;
       case 'ack':
-        this.states.hear(from, message.updates);
+        this.states.applyUpdates(from, message.updates);
         this.onAck(from, message.sequence);
         return true;
       case 'pingRequest':
-        this.states.hear(from, message.updates);
+        this.states.applyUpdates(from, message.updates);
         this.indirectPings.onRequest(from, message.sequence, message.target);
         return true;
       case 'nack':
@@ -117,7 +117,7 @@ export class Swim implements Membership, SwimNode {
         this.prober.onConnected(message.sequence);
         return true;
       case 'news':
-        this.states.hear(from, message.updates);
+        this.states.applyUpdates(from, message.updates);
         return true;
       case 'pushPull':
         this.pushPull.onRequest(from, message);
@@ -135,8 +135,8 @@ export class Swim implements Membership, SwimNode {
       case PROBE:
         this.prober.onProbeTimer();
         return;
-      case HELP:
-        this.prober.onHelpTimer();
+      case PROBE_TIMEOUT:
+        this.prober.onProbeTimeout();
         return;
       case SUSPICION:
         this.states.onSuspicionTimer();
@@ -187,27 +187,27 @@ export class Swim implements Membership, SwimNode {
   }
 
   onRefuted(): void {
-    this.prober.changeHealth(1);
+    this.prober.adjustHealthScore(1);
   }
 
-  onOutsider(from: Address): void {
-    this.joining.onOutsider(from);
+  onNonMemberSeen(from: Address): void {
+    this.joining.onNonMemberSeen(from);
   }
 
   private get indirectPings(): IndirectPings {
-    this.indirectPingsIfAny ??= new IndirectPings(this, this.prober, this.gossip);
-    return this.indirectPingsIfAny;
+    this.lazyIndirectPings ??= new IndirectPings(this, this.prober, this.gossip);
+    return this.lazyIndirectPings;
   }
 
   private get pushPull(): PushPull {
-    this.pushPullIfAny ??= new PushPull(this, this.states);
-    return this.pushPullIfAny;
+    this.lazyPushPull ??= new PushPull(this, this.states);
+    return this.lazyPushPull;
   }
 
-  private get joining(): Joining {
+  private get joining(): JoinManager {
     const { states, prober, pushPull, isConverged } = this;
-    this.joiningIfAny ??= new Joining(this, states, prober, pushPull, isConverged);
-    return this.joiningIfAny;
+    this.lazyJoining ??= new JoinManager(this, states, prober, pushPull, isConverged);
+    return this.lazyJoining;
   }
 
   /**
@@ -215,6 +215,6 @@ export class Swim implements Membership, SwimNode {
    */
   private onAck(from: Address, sequence: number): void {
     if (this.prober.onAck(sequence) || this.indirectPings.onAck(sequence)) return;
-    if (!isIncluded(stateOf(this.members, from))) this.onOutsider(from);
+    if (!isInView(stateOf(this.members, from))) this.onNonMemberSeen(from);
   }
 }

@@ -49,7 +49,7 @@ export function writeUpdate(words: Int32Array, at: number, update: Update): void
 }
 
 /** Returns a new list with `first` followed by `others`. */
-export function updatesFrom(first: Update, others: Updates = NO_UPDATES): Updates {
+export function prependUpdate(first: Update, others: Updates = NO_UPDATES): Updates {
   const { words, start, end } = others;
   const all = new Int32Array(UPDATE_WORDS + end - start);
   writeUpdate(all, 0, first);

@@ -1,11 +1,11 @@
 import {
   type AccrualOptions,
   deviationsAt,
-  firstIntervals,
+  initialWindow,
   isSample,
-  silenceLimit,
+  suspicionTimeout,
 } from '../../../../src/node/membership/phi/accrual';
-import { Intervals } from '../../../../src/node/membership/phi/intervals';
+import { ArrivalWindow } from '../../../../src/node/membership/phi/intervals';
 
 const CASSANDRA: AccrualOptions = {
   periodTicks: 1000,
@@ -18,28 +18,28 @@ const CASSANDRA: AccrualOptions = {
 const AKKA: AccrualOptions = { ...CASSANDRA, distribution: 'normal' };
 
 /** Intervals that were all alike. */
-function steady(interval: number): Intervals {
-  return new Intervals(
+function steady(interval: number): ArrivalWindow {
+  return new ArrivalWindow(
     Array.from({ length: 1000 }, () => interval),
     1000,
   );
 }
 
 test('Cassandra’s phi of 8 at a heartbeat a second takes 18.4 s', () => {
-  const limit = silenceLimit(CASSANDRA);
+  const limit = suspicionTimeout(CASSANDRA);
   expect(limit(steady(1000))).toBe(Math.ceil(8 * Math.LN10 * 1000));
   expect(limit(steady(1000)) / 1000).toBeCloseTo(18.42, 2);
 });
 
 test('Akka’s phi of 8 takes the mean, the pause and 5.23 deviations: 4.52 s', () => {
-  const limit = silenceLimit(AKKA);
+  const limit = suspicionTimeout(AKKA);
   expect(limit(steady(1000))).toBe(4523);
 });
 
 test('Cassandra begins with one sample of two periods, Akka with two around one period', () => {
-  const cassandra = firstIntervals({ ...CASSANDRA, periodTicks: 300 });
+  const cassandra = initialWindow({ ...CASSANDRA, periodTicks: 300 });
   expect([cassandra.mean, cassandra.deviation]).toEqual([600, 0]);
-  const akka = firstIntervals({ ...AKKA, periodTicks: 300 });
+  const akka = initialWindow({ ...AKKA, periodTicks: 300 });
   expect([akka.mean, akka.deviation]).toEqual([300, 75]);
 });
 
@@ -66,6 +66,6 @@ test.each([0.3, 1, 3, 8, 12.5, 16])(
 test('a deviation above the least counts as it is', () => {
   const intervals = steady(1000);
   for (let i = 0; i < 1000; i++) intervals.add(i % 2 === 0 ? 700 : 1300);
-  const limit = silenceLimit({ ...AKKA, pauseTicks: 0 });
+  const limit = suspicionTimeout({ ...AKKA, pauseTicks: 0 });
   expect(limit(intervals)).toBe(Math.ceil(1000 + deviationsAt(8) * 300));
 });

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 
-import { Intervals } from '../../../../src/node/membership/phi/intervals';
+import { ArrivalWindow } from '../../../../src/node/membership/phi/intervals';
 
 test('has the mean and deviation of the latest, as many as it remembers', () => {
   const property = fc.property(
     fc.array(fc.integer({ min: 1, max: 100_000 }), { maxLength: 200 }),
     fc.integer({ min: 2, max: 50 }),
     (added, size) => {
-      const intervals = new Intervals([750, 1250], size);
+      const intervals = new ArrivalWindow([750, 1250], size);
       for (const interval of added) intervals.add(interval);
       const latest = [750, 1250, ...added].slice(-size);
       const mean = latest.reduce((a, b) => a + b) / latest.length;

@@ -1,7 +1,7 @@
 import { heartbeatMessages } from '../../../../src/node/membership/heartbeat-messages';
 import { Phi, type PhiOptions } from '../../../../src/node/membership/phi/phi';
 import { phiMessages } from '../../../../src/node/membership/phi/phi-messages';
-import { Catalogue } from '../../../../src/node/message';
+import { Catalog } from '../../../../src/node/message';
 import type { NetworkOptions } from '../../../../src/simulation/emulnet';
 import { cutBetween } from '../../../../src/simulation/links';
 import { MembershipCluster } from '../../../support/membership-cluster';
@@ -18,7 +18,7 @@ const CASSANDRA: PhiOptions = {
   joinRetryTicks: 1000,
 };
 const AKKA: PhiOptions = { ...CASSANDRA, distribution: 'normal' };
-const messages = Catalogue.union(heartbeatMessages, phiMessages);
+const messages = Catalog.union(heartbeatMessages, phiMessages);
 
 function nodes(
   count: number,

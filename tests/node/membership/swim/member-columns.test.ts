@@ -1,5 +1,11 @@
 import { MemberColumns } from '../../../../src/node/membership/swim/member-columns';
-import { ALIVE, DEAD, draw, LEFT, SUSPECT } from '../../../../src/node/membership/swim/members';
+import {
+  ALIVE,
+  DEAD,
+  sampleMembers,
+  LEFT,
+  SUSPECT,
+} from '../../../../src/node/membership/swim/members';
 import { RandomRoot } from '../../../../src/simulation/random';
 
 test('finds what was added, by indices in the order of learning', () => {
@@ -25,7 +31,7 @@ test('counts those that are alive or suspected', () => {
   const members = MemberColumns.converged([1, 2, 3]);
   const counts = [SUSPECT, DEAD, DEAD, LEFT, ALIVE].map((state) => {
     members.set(1, state, 5);
-    return members.included;
+    return members.viewSize;
   });
   expect(counts).toEqual([3, 2, 2, 2, 3]);
   expect(members.incarnationAt(1)).toBe(5);
@@ -37,17 +43,17 @@ describe('a draw', () => {
   test('has nobody twice, nobody unacceptable, and all where so many are wanted', () => {
     const { random } = { random: new RandomRoot('draw').stream('some') };
     for (let i = 0; i < 50; i++) {
-      const drawn = draw(members, random, 3, (index) => index !== 2);
+      const drawn = sampleMembers(members, random, 3, (index) => index !== 2);
       expect(new Set(drawn).size).toBe(3);
       expect(drawn).not.toContain(2);
     }
-    expect(draw(members, random, 9, () => true).sort()).toEqual([0, 1, 2, 3, 4]);
+    expect(sampleMembers(members, random, 9, () => true).sort()).toEqual([0, 1, 2, 3, 4]);
   });
 
   test('takes each with equal chances', () => {
     const random = new RandomRoot('draw').stream('one');
     const counts = [0, 0, 0, 0, 0];
-    for (let i = 0; i < 5000; i++) counts[draw(members, random, 1, () => true)[0]!]!++;
+    for (let i = 0; i < 5000; i++) counts[sampleMembers(members, random, 1, () => true)[0]!]!++;
     for (const count of counts) expect(Math.abs(count - 1000)).toBeLessThan(120);
   });
 });

@@ -58,7 +58,7 @@ function contents(members: Members): unknown[] {
     if (index < 0) return undefined;
     return [index, members.stateAt(index), members.incarnationAt(index), members.addressAt(index)];
   });
-  return [members.size, members.included, ...rows];
+  return [members.size, members.viewSize, ...rows];
 }
 
 test('a shared store gives back, to each node, what it was told', () => {
@@ -75,7 +75,7 @@ test('a shared store gives back, to each node, what it was told', () => {
           if (each.does === 'learns' && mine.has(each.node)) {
             learn(mine.get(each.node)!, each.member, each.state);
           } else if (each.does !== 'learns') {
-            if (mine.delete(each.node)) store.forget(each.node);
+            if (mine.delete(each.node)) store.discardView(each.node);
             if (each.does === 'restarts') mine.set(each.node, store.newView(each.node));
           }
         }
@@ -101,7 +101,7 @@ test('what all nodes that are up know is a fact no more, nor what nobody holds',
   views[0]!.set(1, ALIVE, 1);
   expect(store.facts).toBe(1);
   views[2]!.set(1, ALIVE, 1);
-  store.forget(2);
+  store.discardView(2);
   expect(store.facts).toBe(0);
 });
 

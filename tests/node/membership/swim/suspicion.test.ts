@@ -1,5 +1,5 @@
 import {
-  leastSuspicionTicks,
+  minSuspicionTicks,
   Suspicion,
   suspicionTicks,
 } from '../../../../src/node/membership/swim/refutation-time';
@@ -8,18 +8,18 @@ const MULT = 4;
 const INTERVAL = 1000;
 
 test('lasts at least SuspicionMult * max(1, log10 N) probe intervals', () => {
-  const least = [1, 5, 10, 32, 100, 128, 1000].map((n) => leastSuspicionTicks(MULT, n, INTERVAL));
+  const least = [1, 5, 10, 32, 100, 128, 1000].map((n) => minSuspicionTicks(MULT, n, INTERVAL));
   expect(least).toEqual([4000, 4000, 4000, 6020, 8000, 8428, 12_000]);
   for (let n = 1; n < 2000; n++) {
     const formula = MULT * Math.max(1, Math.log10(n)) * INTERVAL;
-    const ticks = leastSuspicionTicks(MULT, n, INTERVAL);
+    const ticks = minSuspicionTicks(MULT, n, INTERVAL);
     expect(formula - ticks).toBeLessThan(1 + MULT);
     expect(ticks - formula).toBeLessThan(1e-6);
   }
 });
 
 test('falls with confirmations as memberlist computes it', () => {
-  const least = leastSuspicionTicks(MULT, 128, INTERVAL);
+  const least = minSuspicionTicks(MULT, 128, INTERVAL);
   const waits = [0, 1, 2, 3].map((c) => suspicionTicks(least, 6 * least, c, MULT - 2));
   expect(waits).toEqual([50_568, 23_980, 8428, 8428]);
   expect(suspicionTicks(least, 6 * least, 0, 0)).toBe(least);

@@ -4,7 +4,7 @@
  */
 
 import { Prober } from '../../../../src/node/membership/swim/prober';
-import { leastSuspicionTicks } from '../../../../src/node/membership/swim/refutation-time';
+import { minSuspicionTicks } from '../../../../src/node/membership/swim/refutation-time';
 import { swimMessages } from '../../../../src/node/membership/swim/swim-messages';
 import { LIFEGUARD_LAN, SWIM } from '../../../../src/node/membership/swim/swim-options';
 import { SwimCluster } from '../../../support/swim-cluster';
@@ -97,7 +97,7 @@ function probing(
       if (data === 'probe') probes++;
     },
   });
-  const failed = jest.spyOn(Prober.prototype as unknown as { fail: () => void }, 'fail');
+  const failed = jest.spyOn(Prober.prototype as unknown as { failProbe: () => void }, 'failProbe');
   cluster.startAll().run(periods * PERIOD);
   const failures = failed.mock.calls.length;
   failed.mockRestore();
@@ -113,7 +113,7 @@ export function numbers(
   describe.each(crashes)('of %i nodes, over %i crashes', (nodes, runs) => {
     const found = Array.from({ length: runs }, (_, i) => detect(nodes, `crash ${i}`));
     const firstPing = meanFirstPing(nodes - 1) * PERIOD;
-    const least = leastSuspicionTicks(LIFEGUARD_LAN.suspicionMult, nodes, PERIOD);
+    const least = minSuspicionTicks(LIFEGUARD_LAN.suspicionMult, nodes, PERIOD);
 
     test('the crashed node is first pinged after about a period', () => {
       expectMean(
