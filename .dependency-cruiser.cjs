@@ -1,5 +1,6 @@
-/** The rooms of src/, from the ground up: each may import those before it. See docs/design.md, "The rooms". */
-const ROOMS = [
+/** The layers of src/, lowest first. Each may import only itself and the layers before it. */
+const LAYERS = [
+  'common',
   'node',
   'simulation',
   'scenario',
@@ -10,13 +11,35 @@ const ROOMS = [
   'experiment',
   'search',
   'page',
+  'io',
   'cli',
 ];
-/** All that the simulation knows of a node: what it may ask for, say and record. */
+/** The same rule for the directories of src/scenario. */
+const SCENARIO_LAYERS = [
+  'parts',
+  'generated',
+  'model',
+  'validate',
+  'builder',
+  'schema',
+  'formats',
+  'fluent',
+];
+/** The only parts of src/node that the simulation kernel may use. */
 const HOST = 'node/(host|message|address|fields|events|fingerprint)\\.ts$';
-/** Entry points: nothing imports them. */
+/** Entry points, which nothing imports. */
 const ENTRIES =
   '^src/(cli/main|index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy)\\.ts$';
+const PACKAGES = ['npm', 'npm-dev', 'core'];
+
+function layered(root, layers) {
+  return layers.map((layer, index) => ({
+    name: `imports-of-${layer}`,
+    severity: 'error',
+    from: { path: `^${root}/${layer}/` },
+    to: { path: `^${root}/`, pathNot: `^${root}/(${layers.slice(0, index + 1).join('|')})/` },
+  }));
+}
 
 /** @type {import('dependency-cruiser').IConfiguration} */
 module.exports = {
@@ -28,69 +51,45 @@ module.exports = {
       from: { orphan: true, path: '^src/', pathNot: ENTRIES },
       to: {},
     },
-    ...ROOMS.map((room, floor) => ({
-      name: `imports-of-${room}`,
-      severity: 'error',
-      from: { path: `^src/${room}/` },
-      to: { path: '^src/', pathNot: `^src/(${ROOMS.slice(0, floor + 1).join('|')})/` },
-    })),
+    ...layered('src', LAYERS),
+    ...layered('src/scenario', SCENARIO_LAYERS),
     {
       name: 'simulation-knows-no-protocol',
-      comment: 'It meets a node through its host alone.',
+      comment: 'The kernel interacts with nodes only through the Host interface.',
       severity: 'error',
       from: { path: '^src/simulation/' },
       to: { path: '^src/node/', pathNot: `^src/${HOST}` },
     },
     {
       name: 'experiment-and-server-are-apart',
-      comment: 'The two worlds of a node.',
+      comment: 'Simulated and real hosts are independent implementations.',
       severity: 'error',
-      from: { path: '^src/(experiment|search|page)/' },
+      from: { path: '^src/(experiment|search|page|io)/' },
       to: { path: '^src/server/' },
     },
     {
-      name: 'imports-of-jest',
-      comment:
-        'Of the command line the matchers know the shell, to print commands for it, and pages.',
+      name: 'library-does-not-import-cli',
       severity: 'error',
-      from: { path: '^src/jest/' },
-      to: { path: '^src/cli/', pathNot: '^src/cli/((this-)?shell|page-file)\\.ts$' },
+      from: { path: '^src/(jest/|index\\.ts$)' },
+      to: { path: '^src/cli/' },
     },
     {
-      name: 'imports-of-the-library',
-      comment: 'Of the command line the public library knows the reading of files alone.',
+      name: 'pure-layers-use-no-packages',
       severity: 'error',
-      from: { path: '^src/index\\.ts$' },
-      to: { path: '^src/cli/', pathNot: '^src/cli/load-scenario\\.ts$' },
-    },
-    {
-      name: 'pure-rooms-use-no-packages',
-      severity: 'error',
-      from: {
-        path: '^src/(node|simulation|history|analysis|course|experiment|search)/',
-      },
-      to: {
-        dependencyTypes: ['npm', 'npm-dev', 'core'],
-        pathNot: 'node_modules/(@types/)?seedrandom/',
-      },
+      from: { path: '^src/(node|simulation|history|analysis|course|experiment|search)/' },
+      to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/(@types/)?seedrandom/' },
     },
     {
       name: 'page-draws-with-d3',
       severity: 'error',
       from: { path: '^src/page/', pathNot: '^src/page/playground/' },
-      to: {
-        dependencyTypes: ['npm', 'npm-dev', 'core'],
-        pathNot: 'node_modules/(@types/)?d3-',
-      },
+      to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/(@types/)?d3-' },
     },
     {
       name: 'playground-has-an-editor',
       severity: 'error',
       from: { path: '^src/page/playground/' },
-      to: {
-        dependencyTypes: ['npm', 'npm-dev', 'core'],
-        pathNot: 'node_modules/@(codemirror|lezer)/',
-      },
+      to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/@(codemirror|lezer)/' },
     },
   ],
   options: {

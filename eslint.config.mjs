@@ -1,7 +1,7 @@
 import eslint from '@eslint/js';
 import tseslint from 'typescript-eslint';
 
-/** What engines compute differently, or what lets the machine into a run. */
+/** Math functions whose results differ between JavaScript engines. */
 const APPROXIMATED = [
   'acos',
   'acosh',
@@ -49,7 +49,7 @@ const deterministic = {
     {
       globals: FORBIDDEN_GLOBALS.map((name) => ({
         name,
-        message: 'Only src/cli and src/server may touch the machine.',
+        message: 'Simulation, node and analysis code must be deterministic.',
       })),
       checkGlobalObject: true,
       globalObjects: ['global'],
@@ -57,7 +57,7 @@ const deterministic = {
   ],
   'no-restricted-properties': [
     'error',
-    { object: 'Math', property: 'random', message: 'Draw from a stream of the run.' },
+    { object: 'Math', property: 'random', message: 'Use one of the random streams of the run.' },
     ...APPROXIMATED.map((property) => ({
       object: 'Math',
       property,
@@ -101,10 +101,10 @@ export default tseslint.config(
       },
     },
     rules: {
-      // Indexing typed columns within their bounds is what the kernel does all day.
+      // The kernel constantly indexes typed arrays within known bounds.
       '@typescript-eslint/no-non-null-assertion': 'off',
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
-      // `{ rule: _rule, ...rest }` is how a field is left out.
+      // `{ rule: _rule, ...rest }` omits a field.
       '@typescript-eslint/no-unused-vars': ['error', { ignoreRestSiblings: true }],
     },
   },
@@ -112,6 +112,7 @@ export default tseslint.config(
     files: ['src/**'],
     ignores: [
       'src/cli/**',
+      'src/io/**',
       'src/server/**',
       'src/jest/**',
       'src/page/**',

@@ -44,9 +44,6 @@ module.exports = {
       },
     ],
   },
-  // What import() names is the file that TypeScript would have made.
-  moduleNameMapper: {
-    '^(\\./arguments|\\.\\./scenario/yaml/schema|\\.\\./experiment/conformance/conformance|\\.\\./(search|server)/[a-z/-]+)\\.js$':
-      '$1',
-  },
+  // Dynamic imports use the `.js` extension, as Node's module resolution requires.
+  moduleNameMapper: { '^(\\.\\.?/.*)\\.js$': '$1' },
 };

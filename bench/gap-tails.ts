@@ -1,11 +1,11 @@
 /**
  * The tail of heartbeat gaps as it is, beside the bound from which the fan-out is derived
- * (`src/node/membership/fan-out.ts`).
+ * (`src/node/membership/heartbeat/fan-out.ts`).
  */
 
 import { Application } from '../src/experiment/application';
-import { fanOutFor, spreadPeriods, reachExponent } from '../src/node/membership/fan-out';
-import { readConf } from '../src/scenario/conf';
+import { fanOutFor, spreadPeriods, reachExponent } from '../src/node/membership/heartbeat/fan-out';
+import { readConf } from '../src/scenario/formats/conf/read';
 
 interface MemberRow {
   readonly heartbeat: number;

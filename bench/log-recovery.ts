@@ -2,7 +2,7 @@
 
 import { type DiskTask, RESUME } from '../src/node/storage/disk-task';
 import { encodeHeader } from '../src/node/storage/file-header';
-import { encodeEntries, concatBytes, type WalEntry } from '../src/node/storage/log-format';
+import { encodeEntries, concatBytes, type WalEntry } from '../src/node/storage/wal-format';
 import { openFiles, Recovery } from '../src/node/storage/recovery';
 
 const ENTRIES = 100_000;

@@ -4,18 +4,18 @@
  */
 
 import { PerformanceObserver } from 'node:perf_hooks';
-import { ringOf } from '../src/node/ring/ring-of';
+import { ringOf } from '../src/node/ring/placement/initial-ring';
 import { encodeHeader } from '../src/node/storage/file-header';
-import { encodeEntries } from '../src/node/storage/log-format';
+import { encodeEntries } from '../src/node/storage/wal-format';
 import { encodeTrailer } from '../src/node/storage/snapshot-format';
 import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../src/node/store/record';
 import {
   type Operation,
   type StabilizationMessage,
   storeMessages,
-} from '../src/node/store/store-messages';
-import { cluster } from '../src/scenario/cluster';
-import { ringPlan } from '../src/scenario/scenario';
+} from '../src/node/store/messages';
+import { cluster } from '../src/scenario/builder/cluster';
+import { ringPlan } from '../src/scenario/model/scenario';
 import { inChild } from './child';
 import { type LongCall, NodeWorld } from './node-world';
 import { ownTime } from './own-time';

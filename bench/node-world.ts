@@ -7,7 +7,7 @@ import type { Address } from '../src/node/address';
 import type { DiskResult, FileOperation, Host, TimerKind } from '../src/node/host';
 import type { Message } from '../src/node/message';
 import { Node, type NodeOptions, nodeMessages } from '../src/node/node';
-import { concatBytes } from '../src/node/storage/log-format';
+import { concatBytes } from '../src/node/storage/wal-format';
 import { RandomRoot } from '../src/simulation/random';
 import { ownTime } from './own-time';
 

@@ -1,7 +1,7 @@
 /** What an operation costs the code of its nodes alone: time, and memory that is given back later. */
 
 import { Session } from 'node:inspector';
-import type { Operation, OperationName } from '../src/node/store/store-messages';
+import type { Operation, OperationName } from '../src/node/store/messages';
 import { StoreWorld } from './store-world';
 import type { StoreLine } from './store';
 

@@ -1,8 +1,8 @@
 /** What is measured of the ring: preference lists, and what another owner costs. */
 
-import { ringOf } from '../src/node/ring/ring-of';
-import { createTokenSpace } from '../src/node/ring/ring-space';
-import { changedRanges } from '../src/node/ring/token-ring';
+import { ringOf } from '../src/node/ring/placement/initial-ring';
+import { createTokenSpace } from '../src/node/ring/placement/token-space';
+import { changedRanges } from '../src/node/ring/placement/token-ring';
 
 /** A line of the bench. */
 export interface RingLine {

@@ -4,8 +4,8 @@
  */
 
 import { Application } from '../src/experiment/application';
-import { loadScenario } from '../src/cli/load-scenario';
-import { EventLogWriter } from '../src/history/event-lines';
+import { loadScenario } from '../src/io/load-scenario';
+import { EventLogWriter } from '../src/history/event-log';
 import { History } from '../src/history/history';
 import type { EventSink } from '../src/node/events';
 import { inChild } from './child';

@@ -4,12 +4,12 @@ import type { Address } from '../src/node/address';
 import type { Host, TimerKind } from '../src/node/host';
 import type { Message } from '../src/node/message';
 import { COURSE_RING } from '../src/node/ring/ring-settings';
-import { createTokenSpace } from '../src/node/ring/ring-space';
+import { createTokenSpace } from '../src/node/ring/placement/token-space';
 import { RingVersion } from '../src/node/ring/ring-version';
-import { TokenRing } from '../src/node/ring/token-ring';
+import { TokenRing } from '../src/node/ring/placement/token-ring';
 import type { StoredRecord } from '../src/node/store/record';
 import { Store, type StoreOptions } from '../src/node/store/store';
-import { storeMessages } from '../src/node/store/store-messages';
+import { storeMessages } from '../src/node/store/messages';
 import { RandomRoot } from '../src/simulation/random';
 
 const SPACE = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 150 });

@@ -1,7 +1,7 @@
 /** What clients' operations cost: by cluster size, and with many keys beside few. */
 
 import { Application } from '../src/experiment/application';
-import { cluster } from '../src/scenario/cluster';
+import { cluster } from '../src/scenario/builder/cluster';
 import type { EventView } from '../src/node/events';
 
 const WARM_UP_TICKS = 2_000;

@@ -7,11 +7,11 @@ import { runScenario } from '../src/experiment/application';
 import type { RunRecord } from '../src/history/run';
 import { Expectations } from '../src/analysis/checks/expectations';
 import type { Verdict } from '../src/history/verdict';
-import { describeFault } from '../src/analysis/explain/change-words';
-import type { ResolvedFault } from '../src/scenario/fault-plan';
+import { describeFault } from '../src/analysis/explain/format/describe-fault';
+import type { ResolvedFault } from '../src/scenario/model/fault-plan';
 import { nodeName } from '../src/node/address';
-import type { Scenario } from '../src/scenario/scenario';
-import { readYaml } from '../src/scenario/yaml/read';
+import type { Scenario } from '../src/scenario/model/scenario';
+import { readYaml } from '../src/scenario/formats/yaml/read';
 import { anomaliesIn, type Anomaly } from './anomaly-files';
 import { RunDiagram } from './run-diagram';
 

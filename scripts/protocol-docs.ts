@@ -2,7 +2,7 @@
 
 import type { Parameter } from '../src/node/membership/parameters';
 import { type AnyProtocol, PROTOCOLS } from '../src/node/membership/protocols';
-import { fileKeyOf } from '../src/scenario/membership';
+import { fileKeyOf } from '../src/scenario/builder/membership';
 
 /** The text between these is made: `<!-- parameters of phi -->` and `<!-- end -->`. */
 const MADE = /(<!-- parameters of (\w+) -->\n)[^]*?(<!-- end -->)/g;

@@ -3,14 +3,14 @@
  * went and was taken out. `explain` draws how it came to one event; this is the story around it.
  */
 
-import { renderDiagram } from '../src/analysis/explain/diagram';
-import type { DiagramMark } from '../src/analysis/explain/explained';
-import { LIFECYCLE_LABELS } from '../src/analysis/explain/node-state';
+import { renderDiagram } from '../src/analysis/explain/format/diagram';
+import type { DiagramMark } from '../src/analysis/explain/types';
+import { LIFECYCLE_LABELS } from '../src/analysis/explain/format/node-state';
 import { messageTypeOf } from '../src/history/event';
 import { nodeName } from '../src/node/address';
 import { compareVersions, NO_VERSION, type Version } from '../src/node/store/record';
-import type { OperationName } from '../src/node/store/store-messages';
-import type { Outcome } from '../src/node/store/store-events';
+import type { OperationName } from '../src/node/store/messages';
+import type { Outcome } from '../src/node/store/events';
 import { DROP_REASONS, type EventSink, type EventView } from '../src/node/events';
 
 type Weight = DiagramMark['weight'];

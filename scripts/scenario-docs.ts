@@ -7,9 +7,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeMessages } from '../src/node/node';
-import { TOKENS_MAX } from '../src/scenario/yaml/document';
-import { YAML_BYTES_MAX } from '../src/scenario/yaml/read';
-import { jsonSchema, type JsonSchema as Schema } from '../src/scenario/yaml/schema';
+import { TOKENS_MAX } from '../src/scenario/formats/yaml/document';
+import { YAML_BYTES_MAX } from '../src/scenario/formats/yaml/read';
+import { jsonSchema, type JsonSchema as Schema } from '../src/scenario/schema/schema';
 import { withTables } from './protocol-docs';
 import { withTypes } from './type-docs';
 import { validatorsSource, inputTypesSource } from './scenario-types';
@@ -182,8 +182,8 @@ if (require.main === module) {
   const top = join(__dirname, '..');
   writeFileSync(join(top, 'scenario.schema.json'), JSON.stringify(schema, null, 2));
   writeFileSync(join(top, 'docs', 'scenarios.md'), scenarioDocs(schema));
-  writeFileSync(join(top, 'src', 'scenario', 'words.ts'), inputTypesSource());
-  writeFileSync(join(top, 'src', 'scenario', 'shapes.ts'), validatorsSource());
+  writeFileSync(join(top, 'src', 'scenario', 'generated', 'input-types.ts'), inputTypesSource());
+  writeFileSync(join(top, 'src', 'scenario', 'generated', 'validators.ts'), validatorsSource());
   const protocols = join(top, 'docs', 'protocols.md');
   writeFileSync(protocols, withTables(readFileSync(protocols, 'utf8')));
   const results = join(top, 'docs', 'results.md');

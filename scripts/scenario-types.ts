@@ -1,28 +1,28 @@
 /** Generates the input types and validators of scenarios from the key declarations. */
 
 import { PROTOCOLS } from '../src/node/membership/protocols';
-import { CHECKS } from '../src/scenario/keys/checks';
-import { clusterWith } from '../src/scenario/keys/cluster';
-import { disk } from '../src/scenario/keys/disk';
-import type { FaultSyntax } from '../src/scenario/keys/step-form';
-import { FAULTS } from '../src/scenario/keys/faults';
+import { CHECKS } from '../src/scenario/schema/keys/checks';
+import { clusterWith } from '../src/scenario/schema/keys/cluster';
+import { disk } from '../src/scenario/schema/keys/disk';
+import type { FaultSyntax } from '../src/scenario/schema/keys/fault-syntax';
+import { FAULTS } from '../src/scenario/schema/keys/faults';
 import {
   type MapKey,
   type ValueKind,
   type MapForm,
   fieldNameOf,
   documentedDefault,
-} from '../src/scenario/keys/kind';
-import { network } from '../src/scenario/keys/network';
-import { operation } from '../src/scenario/keys/operations';
-import { replication } from '../src/scenario/keys/replication';
-import { keysOf } from '../src/scenario/keys/map';
-import { ring } from '../src/scenario/keys/ring';
-import { event, namingKeys, everyKeys, whenKeys } from '../src/scenario/keys/steps';
-import { storage } from '../src/scenario/keys/storage';
-import { clients, workload } from '../src/scenario/keys/workload';
-import * as shape from '../src/scenario/shape';
-import * as valueShapes from '../src/scenario/value-shapes';
+} from '../src/scenario/schema/core/value-kind';
+import { network } from '../src/scenario/schema/keys/network';
+import { operation } from '../src/scenario/schema/keys/operations';
+import { replication } from '../src/scenario/schema/keys/replication';
+import { keysOf } from '../src/scenario/schema/core/container-kinds';
+import { ring } from '../src/scenario/schema/keys/ring';
+import { event, namingKeys, everyKeys, whenKeys } from '../src/scenario/schema/keys/steps';
+import { storage } from '../src/scenario/schema/keys/storage';
+import { clients, workload } from '../src/scenario/schema/keys/workload';
+import * as shape from '../src/common/validators';
+import * as valueShapes from '../src/scenario/parts/value-validators';
 import { block, docstring } from './code-text';
 
 const VALUE_INPUT_TYPES = [
@@ -89,10 +89,10 @@ export function inputTypesSource(): string {
     importOf(
       'type ',
       ['MembershipWords', 'MembershipWordsOf'],
-      './membership-words',
+      '../parts/membership-input-types',
       text,
     ).trimEnd(),
-    importOf('type ', VALUE_INPUT_TYPES, './value-words', text),
+    importOf('type ', VALUE_INPUT_TYPES, '../parts/value-input-types', text),
     text,
   ].join('\n');
 }
@@ -141,19 +141,19 @@ export function validatorsSource(): string {
   ].join('\n');
   return [
     `/**\n * Validators for the sections of a scenario, and the types of its faults and checks.\n * ${GENERATED_NOTICE}\n */\n`,
-    "import type { Address } from '../node/address';",
-    "import type { LogOptions } from '../node/storage/storage-options';",
-    "import type { StoreOptions } from '../node/store/store';",
-    "import type { DiskOptions } from '../simulation/disk';",
-    "import type { Delay } from '../simulation/delay';",
-    "import type { NetworkOptions } from '../simulation/emulnet';",
-    "import type { ClientsOptions } from './clients';",
-    "import type { NamedRing } from './ring';",
-    "import type { OperationStep } from './script';",
-    "import type { FieldsOf } from './shape';",
-    "import type { Target } from './target';",
-    importOf('', Object.keys(shape), './shape', text).trimEnd(),
-    importOf('', Object.keys(valueShapes), './value-shapes', text),
+    "import type { Address } from '../../node/address';",
+    "import type { LogOptions } from '../../node/storage/storage-options';",
+    "import type { StoreOptions } from '../../node/store/store';",
+    "import type { DiskOptions } from '../../simulation/disk';",
+    "import type { Delay } from '../../simulation/delay';",
+    "import type { NetworkOptions } from '../../simulation/emulnet';",
+    "import type { ClientsOptions } from '../parts/clients';",
+    "import type { NamedRing } from '../parts/ring-options';",
+    "import type { OperationStep } from '../parts/workload';",
+    "import type { FieldsOf } from '../../common/validators';",
+    "import type { Target } from '../parts/target';",
+    importOf('', Object.keys(shape), '../../common/validators', text).trimEnd(),
+    importOf('', Object.keys(valueShapes), '../parts/value-validators', text),
     text,
   ].join('\n');
 }

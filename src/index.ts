@@ -5,10 +5,10 @@
  * @packageDocumentation
  */
 
-export { InputError } from './scenario/input-error';
+export { InputError } from './common/input-error';
 export { type BuildOptions, cluster, type Without } from './experiment/cluster';
-export { loadScenario, type LoadOptions } from './cli/load-scenario';
-export { type Part, readConf, type ReadScenario } from './scenario/conf';
+export { loadScenario, type LoadOptions } from './io/load-scenario';
+export { type Part, readConf, type ReadScenario } from './scenario/formats/conf/read';
 export { runScenario, simulation } from './experiment/run-scenario';
 export { fields } from './node/field-types';
 export {
@@ -17,7 +17,7 @@ export {
   type CustomMessage,
   type CustomProtocolOptions,
   type CustomProtocol,
-} from './scenario/users-protocol';
+} from './scenario/builder/custom-protocol';
 
 export type { Address, MemberName, NodeName } from './node/address';
 export type {
@@ -26,17 +26,17 @@ export type {
   ResolvedOperation,
   Script,
   CourseTest,
-} from './scenario/script';
+} from './scenario/parts/workload';
 export type { ExpectationResult } from './history/verdict';
-export type { ClusterOptions } from './scenario/cluster';
-export type { RingInput, NamedRing, RingOptions, RingPreset } from './scenario/ring';
-export type { StorageInput } from './scenario/storage';
-export type { LogFile } from './node/storage/log-files';
+export type { ClusterOptions } from './scenario/builder/cluster';
+export type { RingInput, NamedRing, RingOptions, RingPreset } from './scenario/parts/ring-options';
+export type { StorageInput } from './scenario/builder/storage';
+export type { LogFile } from './node/storage/file-names';
 export type { LogOptions, MemoryOptions, StorageOptions } from './node/storage/storage-options';
-export type { AntiEntropyOptions } from './node/store/anti-entropy';
-export type { HintOptions } from './node/store/hints';
-export type { OperationOptions } from './node/store/store-messages';
-export type { Unsynced } from './simulation/files';
+export type { AntiEntropyOptions } from './node/store/repair/anti-entropy';
+export type { HintOptions } from './node/store/repair/hinted-handoff';
+export type { OperationOptions } from './node/store/messages';
+export type { Unsynced } from './simulation/file-system';
 export type {
   PendingRule,
   RingHash,
@@ -51,7 +51,7 @@ export type {
   HealableStep,
   Step,
   Steps,
-} from './scenario/fluent';
+} from './scenario/fluent/fluent';
 export type {
   EventWords,
   ExpectationWords,
@@ -66,7 +66,7 @@ export type {
   TimedOptions,
   TriggerWords,
   WithinWords,
-} from './scenario/timed-words';
+} from './scenario/fluent/input-types';
 export type {
   ActionWords,
   CheckWithWords,
@@ -83,7 +83,7 @@ export type {
   StorageWords,
   WhenWords,
   WorkloadWords,
-} from './scenario/words';
+} from './scenario/generated/input-types';
 export type {
   Count,
   Duration,
@@ -97,12 +97,12 @@ export type {
   TargetMap,
   TargetWords,
   TimeUnit,
-} from './scenario/value-words';
+} from './scenario/parts/value-input-types';
 export type { FingerprintCheckpoint } from './node/fingerprint';
 export type { ClientOperation } from './history/operation';
-export type { IdleReason, IdleStep } from './experiment/faults/idle';
-export type { CourseScenario, Rubric, Scenario } from './scenario/scenario';
-export type { Delay } from './simulation/delay';
+export type { IdleReason, IdleStep } from './experiment/faults/idle-steps';
+export type { CourseScenario, Rubric, Scenario } from './scenario/model/scenario';
+export type { Delay } from './simulation/network/delay';
 export type { DiskOptions } from './simulation/disk';
 export type { DropReason } from './node/events';
 export type {
@@ -159,7 +159,7 @@ export type {
   TornTailEvent,
 } from './history/event';
 export type { EventFilter, EventLevel, History } from './history/history';
-export type { FieldRange } from './scenario/field-ranges';
+export type { FieldRange } from './scenario/parts/field-ranges';
 export type {
   Action,
   StepRanges,
@@ -170,9 +170,9 @@ export type {
   StepName,
   Target,
   Trigger,
-} from './scenario/fault-plan';
-export type { ClientsOptions, CoordinatorRole } from './scenario/clients';
-export type { LinkSettings } from './simulation/links';
+} from './scenario/model/fault-plan';
+export type { ClientsOptions, CoordinatorRole } from './scenario/parts/clients';
+export type { LinkSettings } from './simulation/network/links';
 export type { Grade } from './course/grade/grade';
 export type {
   IntroducerWords,
@@ -180,7 +180,7 @@ export type {
   MembershipWordsOf,
   ParameterWords,
   UsersMembershipWords,
-} from './scenario/membership-words';
+} from './scenario/parts/membership-input-types';
 export type { AccrualOptions } from './node/membership/phi/accrual';
 export type {
   MembershipInput,
@@ -211,11 +211,11 @@ export type { Kinded, Message, RecordedEvent } from './node/message';
 export type { NodeStatus } from './node/node';
 export type { RingChange, RingMovement, RingStatus } from './node/ring/ring-status';
 export type { StoredRecord } from './node/store/record';
-export type { HeartbeatOptions } from './node/membership/heartbeat';
+export type { HeartbeatOptions } from './node/membership/heartbeat/heartbeat';
 export type { MembershipOptions, Parameter, ParameterValue } from './node/membership/parameters';
 export type { PhiOptions } from './node/membership/phi/phi';
 export type { SwimOptions, SwimParameters } from './node/membership/swim/swim-options';
-export type { Wire } from './node/membership/swim/wire';
+export type { Wire } from './node/membership/swim/wire-size';
 export type { LogLines, ShownLine } from './course/grade/line-sample';
 export type {
   Damage,
@@ -223,17 +223,17 @@ export type {
   FailedDisk,
   RebuiltReplica,
   TornTail,
-} from './analysis/measures/damage';
+} from './analysis/measures/storage-damage';
 export type { MeasuredFailure } from './analysis/measures/detection';
 export type { HintCounts } from './analysis/measures/hint-counts';
 export type { Measures } from './analysis/measures/measures';
 export type { KindCount, MessageLoad, PerNodeSecond } from './analysis/measures/message-load';
-export type { DetectionTimes } from './analysis/measures/noticing';
+export type { DetectionTimes } from './analysis/measures/detection-progress';
 export type { RefusedMove } from './analysis/measures/refused-moves';
 export type { StoreMeasures } from './analysis/measures/store-measures';
-export type { NetworkCounts, NetworkOptions } from './simulation/emulnet';
+export type { NetworkCounts, NetworkOptions } from './simulation/network/emulnet';
 export type { Observation, Run } from './experiment/run';
-export type { OperationName, Reason } from './node/store/store-messages';
+export type { OperationName, Reason } from './node/store/messages';
 export type {
   OperationHandle,
   OperationSettings,
@@ -241,19 +241,19 @@ export type {
   Simulation,
   SimulationOptions,
 } from './experiment/simulation';
-export type { Outcome } from './node/store/store-events';
-export type { QuorumOptions } from './node/store/quorum';
+export type { Outcome } from './node/store/events';
+export type { QuorumOptions } from './node/store/coordinator/quorum';
 export type { RubricRow } from './course/grade/rubric-row';
 export type { RunRecord } from './history/run';
-export type { StabilizerOptions } from './node/store/stabilizer';
+export type { StabilizerOptions } from './node/store/repair/stabilizer';
 export type { StoreOptions, StoreStatus } from './node/store/store';
-export type { Expectation } from './scenario/expectation';
-export type { CheckOptions, Faults } from './scenario/shapes';
+export type { Expectation } from './scenario/model/expectation';
+export type { CheckOptions, Faults } from './scenario/generated/validators';
 export type { Verdict } from './history/verdict';
 export type { Version } from './node/store/record';
 export type { ClockStatus } from './node/cluster/clock-guard';
 export type { ClockState } from './node/cluster/clock-messages';
-export type { MemoryStatus } from './node/store/memory-budget';
+export type { MemoryStatus } from './node/store/replica/memory-budget';
 
 // Type names from earlier releases.
 export type {
@@ -261,18 +261,21 @@ export type {
   CustomMessage as UsersMessage,
   CustomProtocolOptions as UsersOptions,
   CustomProtocol as UsersProtocol,
-} from './scenario/users-protocol';
+} from './scenario/builder/custom-protocol';
 export type { ExpectationResult as Expected } from './history/verdict';
-export type { RingInput as GivenRing, RingOptions as RingChoices } from './scenario/ring';
-export type { StorageInput as GivenStorage } from './scenario/storage';
+export type {
+  RingInput as GivenRing,
+  RingOptions as RingChoices,
+} from './scenario/parts/ring-options';
+export type { StorageInput as GivenStorage } from './scenario/builder/storage';
 export type { RingRejectionReason as Refusal } from './node/ring/ring-events';
 export type { FingerprintCheckpoint as CheckPoint } from './node/fingerprint';
 export type { NodeReplacement as PlaceOfNode, LifecycleEvent as LifeEvent } from './history/event';
-export type { StepRanges as Drawn } from './scenario/fault-plan';
+export type { StepRanges as Drawn } from './scenario/model/fault-plan';
 export type {
   MembershipInput as GivenOptions,
   CustomMembershipOptions as UsersMembership,
   CustomProtocolName as UsersName,
 } from './node/membership/protocols';
 export type { LogLines as Lines } from './course/grade/line-sample';
-export type { DetectionTimes as Noticed } from './analysis/measures/noticing';
+export type { DetectionTimes as Noticed } from './analysis/measures/detection-progress';

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RespClient } from '../../src/server/resp/resp-client';
+import { RespClient } from '../../src/server/client/resp-client';
 import { freePorts, listens, type Processes, until } from './processes';
 
 export interface System {

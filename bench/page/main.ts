@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
-import { loadScenario } from '../../src/cli/load-scenario';
-import { renderViewerHtml } from '../../src/cli/page-file';
+import { loadScenario } from '../../src/io/load-scenario';
+import { renderViewerHtml } from '../../src/io/viewer-html';
 import { BROWSER, startBrowser } from '../../tests/support/browser';
 
 const FILES = ['testcases/minority.yaml', 'bench/page/thousand-nodes.yaml'];

@@ -1,9 +1,9 @@
 /** Entry point of the CLI and of its worker threads. */
 
 import { isMainThread } from 'node:worker_threads';
-import { exitWithParent } from './end-with-parent';
+import { exitWithParent } from './process/exit-with-parent';
 import { runProgram } from './program';
-import { handleWriteErrors } from './terminal';
+import { handleWriteErrors } from './terminal/terminal';
 
 if (isMainThread) {
   handleWriteErrors();
@@ -15,7 +15,7 @@ if (isMainThread) {
   });
 } else {
   // This is a worker thread started by `search` or `compare`.
-  void import('./thread-work.js').then(({ runWorker }) => {
+  void import('./workers/worker-main.js').then(({ runWorker }) => {
     runWorker();
   });
 }

@@ -1,12 +1,12 @@
 /** Dispatches the command-line arguments and maps errors to exit codes. */
 
 import { PROTOCOLS } from '../node/membership/protocols';
-import { InputError, InputErrors, escapeControlCharacters } from '../scenario/input-error';
-import { PROGRAM } from './program-name';
-import { SAVE_NOTHING, runCommand } from './run-command';
-import { DEFAULT_SEED } from './default-seed';
-import { warn } from './terminal';
-import { detectShell } from './this-shell';
+import { InputError, InputErrors, escapeControlCharacters } from '../common/input-error';
+import { PROGRAM } from './process/program-name';
+import { SAVE_NOTHING, runCommand } from './commands/run/run';
+import { DEFAULT_SEED } from '../io/default-seed';
+import { warn } from './terminal/terminal';
+import { detectShell } from '../io/detect-shell';
 
 const BAD_INPUT = 2;
 const INTERNAL_ERROR = 70;
@@ -36,7 +36,7 @@ async function dispatch(args: string[]): Promise<number> {
     const common = { ...plain, ...protocols, saveOptions: SAVE_NOTHING };
     return runCommand({ files: args, seed: DEFAULT_SEED, ...common });
   }
-  const { parseArguments } = await import('./arguments.js');
+  const { parseArguments } = await import('./flags/parse-arguments.js');
   return parseArguments(args);
 }
 

@@ -1,7 +1,7 @@
 /** Prints a scenario's announcements and, for course scenarios, its node starts while it runs. */
 
 import { formatIdAndPort } from '../node/address';
-import type { Scenario } from '../scenario/scenario';
+import type { Scenario } from '../scenario/model/scenario';
 import type { EventSink, EventView } from '../node/events';
 
 /** Maximum number of node starts printed, so that large clusters do not flood the output. */

@@ -6,9 +6,9 @@ import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
   StoreServedEvent,
-} from '../node/store/store-events';
-import { escapeControlCharacters } from '../scenario/input-error';
-import type { Scenario } from '../scenario/scenario';
+} from '../node/store/events';
+import { escapeControlCharacters } from '../common/input-error';
+import type { Scenario } from '../scenario/model/scenario';
 import type { EventSink, EventView } from '../node/events';
 
 /** The file's first line; every entry follows it as `\n ADDRESS [t] TEXT`. */

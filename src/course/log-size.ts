@@ -1,8 +1,8 @@
 /** Estimates the size of a run's dbg.log from its membership changes and operations. */
 
-import type { FaultStep, Target } from '../scenario/fault-plan';
-import { type Scenario, startingNodes } from '../scenario/scenario';
-import { expectedOperationCount } from '../scenario/clients';
+import type { FaultStep, Target } from '../scenario/model/fault-plan';
+import { type Scenario, startingNodes } from '../scenario/model/scenario';
+import { expectedOperationCount } from '../scenario/parts/clients';
 
 /** Typical size of a join or removal line. */
 const CHANGE_BYTES = 56;

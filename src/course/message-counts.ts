@@ -1,6 +1,6 @@
 /** The course's msgcount.log: messages sent and received per node and tick. */
 
-import type { Scenario } from '../scenario/scenario';
+import type { Scenario } from '../scenario/model/scenario';
 import { DROP_REASONS, type EventSink, type EventView } from '../node/events';
 
 const PER_LINE = 10;

@@ -4,11 +4,11 @@
  */
 
 import { type Address, nodeName, parseLoggedAddress } from '../node/address';
-import { escapeControlCharacters } from '../scenario/input-error';
+import { escapeControlCharacters } from '../common/input-error';
 import type { LogEntry } from './dbg-log';
 import { type LogFilter, matchesFilter } from './log-filter';
-import { MembershipSummary } from './membership-fold';
-import { LINE_BYTES_MAX } from './read-dbg-log';
+import { MembershipSummary } from './membership-summary';
+import { LINE_BYTES_MAX } from './dbg-log-reader';
 
 const TICK_WIDTH = 4;
 const NODE_WIDTH = 5;

@@ -1,9 +1,9 @@
 /** The timeline of the course's store scenarios: 100 inserts, then one of four tests. */
 
-import type { FaultStep, ReplicaRank } from '../scenario/fault-plan';
-import type { OperationName } from '../node/store/store-messages';
+import type { FaultStep, ReplicaRank } from '../scenario/model/fault-plan';
+import type { OperationName } from '../node/store/messages';
 import type { Stream } from '../simulation/random';
-import type { CourseTest, OperationStep, Script } from '../scenario/script';
+import type { CourseTest, OperationStep, Script } from '../scenario/parts/workload';
 
 /** The ticks at which the course's inserts and tests run. */
 export const COURSE_TIMES = { insert: 100, t1: 150, t2: 175, t3part1: 225, t3part2: 275, t4: 285 };

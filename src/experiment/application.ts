@@ -1,26 +1,32 @@
 /** Builds and drives one run of a scenario, and publishes its events to the sinks. */
 
-import type { IdleStep } from './faults/idle';
+import type { IdleStep } from './faults/idle-steps';
 import { FaultInjector } from './faults/injector';
-import type { FaultStep } from '../scenario/fault-plan';
+import type { FaultStep } from '../scenario/model/fault-plan';
 import { isClient } from '../node/address';
 import type { Host } from '../node/host';
 import type { ViewStore } from '../node/membership/membership-protocol';
 import { protocolOf, customProtocolOf } from '../node/membership/protocols';
 import { Catalog } from '../node/message';
-import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogues';
+import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogs';
 import { Node, nodeMessages } from '../node/node';
-import { ringOf } from '../node/ring/ring-of';
+import { ringOf } from '../node/ring/placement/initial-ring';
 import type { RingOptions } from '../node/ring/ring-policy';
-import { allNodes, ringPlan, type Scenario, startingNodes, startTick } from '../scenario/scenario';
+import {
+  allNodes,
+  ringPlan,
+  type Scenario,
+  startingNodes,
+  startTick,
+} from '../scenario/model/scenario';
 import type { EventSink, EventView } from '../node/events';
 import { Kernel } from '../simulation/kernel';
 import { type CourseTimeline, courseTimeline } from '../course/timeline';
 import { clientProgram, type ClientSetting } from './workload/client-programs';
 import { ClientRunner } from './workload/client-runner';
-import { clientsOf, COORDINATOR } from '../scenario/clients';
-import { ScriptRunner } from './workload/operations';
-import type { OperationStep } from '../scenario/script';
+import { clientsOf, COORDINATOR } from '../scenario/parts/clients';
+import { ScriptRunner } from './workload/script-runner';
+import type { OperationStep } from '../scenario/parts/workload';
 import { Deployment } from './production/deployment';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';

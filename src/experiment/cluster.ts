@@ -1,17 +1,17 @@
 /** Builds scenarios in code, with times in ticks or in scenario-file units. */
 
 import type { Protocols } from '../node/membership/protocols';
-import { cluster as clusterInTicks, type ClusterOptions } from '../scenario/cluster';
-import { type FluentScenario, type Steps, withHiddenMethods } from '../scenario/fluent';
-import { InputError, InputErrors } from '../scenario/input-error';
-import type { Scenario } from '../scenario/scenario';
-import { protocolsWith, type CustomProtocol } from '../scenario/users-protocol';
+import { cluster as clusterInTicks, type ClusterOptions } from '../scenario/builder/cluster';
+import { type FluentScenario, type Steps, withHiddenMethods } from '../scenario/fluent/fluent';
+import { InputError, InputErrors } from '../common/input-error';
+import type { Scenario } from '../scenario/model/scenario';
+import { protocolsWith, type CustomProtocol } from '../scenario/builder/custom-protocol';
 import {
   FILE_SYNTAX_EQUIVALENTS,
   FILE_SYNTAX_KEYS,
   type ScenarioWords,
   type TimedOptions,
-} from '../scenario/timed-words';
+} from '../scenario/fluent/input-types';
 
 /** Options for building a scenario. */
 export interface BuildOptions {
@@ -89,7 +89,7 @@ export function cluster(
 function timedScenario(options: object, seed: string, protocols: Protocols): FluentScenario {
   const timed =
     // eslint-disable-next-line no-restricted-globals, @typescript-eslint/no-require-imports -- a static import would always load yaml and zod
-    require('../scenario/yaml/timed-scenario') as typeof import('../scenario/yaml/timed-scenario');
+    require('../scenario/fluent/timed-scenario') as typeof import('../scenario/fluent/timed-scenario');
   return timed.timedScenario(options, seed, protocols);
 }
 

@@ -3,7 +3,7 @@
 import { Application } from './application';
 import type { RunRecord } from '../history/run';
 import type { Address } from '../node/address';
-import type { Expectation } from '../scenario/expectation';
+import type { Expectation } from '../scenario/model/expectation';
 import { explainCheck } from '../analysis/explain/explain-check';
 import { explainEvent, type Passes } from '../analysis/explain/explain-event';
 import { replayScenario } from '../history/replay-scenario';

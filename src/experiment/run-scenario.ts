@@ -1,6 +1,6 @@
 /** Library entry points for running scenarios. */
 
-import type { Scenario } from '../scenario/scenario';
+import type { Scenario } from '../scenario/model/scenario';
 import type { Run } from './run';
 import { Simulation, type SimulationOptions } from './simulation';
 

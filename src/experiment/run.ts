@@ -3,7 +3,7 @@
 import type { RunRecord } from '../history/run';
 import type { ExpectationResult } from '../history/verdict';
 import type { Verdict } from '../history/verdict';
-import type { IdleStep } from './faults/idle';
+import type { IdleStep } from './faults/idle-steps';
 import type { Grade } from '../course/grade/grade';
 import type { Measures } from '../analysis/measures/measures';
 import { DBG_LOG_HEAD, DbgLog, dbgLogLine, isStatistic } from '../course/dbg-log';

@@ -1,22 +1,22 @@
 import { Application } from './application';
 import type { RunRecord } from '../history/run';
 import { RunChecks } from '../analysis/checks/run-checks';
-import type { IdleStep } from './faults/idle';
+import type { IdleStep } from './faults/idle-steps';
 import { Grader } from '../course/grade/grade';
 import { MeasureCollector } from '../analysis/measures/measures';
 import { type Address, nodeName, type NodeName, parseAddress } from '../node/address';
-import type { OperationName } from '../node/store/store-messages';
+import type { OperationName } from '../node/store/messages';
 import { DbgLog } from '../course/dbg-log';
 import {
   type OperationQuorum,
   requireQuorumIntersection,
   requireOperation,
-} from '../scenario/require-operations';
-import { InputError, truncateInput } from '../scenario/input-error';
-import type { CourseScenario, Scenario } from '../scenario/scenario';
+} from '../scenario/validate/operations';
+import { InputError, truncateInput } from '../common/input-error';
+import type { CourseScenario, Scenario } from '../scenario/model/scenario';
 import type { EventSink } from '../node/events';
 import type { NodeStatus } from '../node/node';
-import type { OperationStep } from '../scenario/script';
+import type { OperationStep } from '../scenario/parts/workload';
 import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import { type Observation, Run } from './run';

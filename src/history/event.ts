@@ -4,12 +4,12 @@ import { type Address, type MemberName, nodeName, type NodeName } from '../node/
 import type { Kinded } from '../node/message';
 import { nodeMessages } from '../node/node';
 import type { RingRejectionReason } from '../node/ring/ring-events';
-import type { TokenAssignment } from '../node/ring/ring-state';
+import type { TokenAssignment } from '../node/ring/consensus/ring-state';
 import type { DiskOperation } from '../node/host';
-import type { LogFile } from '../node/storage/log-files';
-import type { Outcome } from '../node/store/store-events';
+import type { LogFile } from '../node/storage/file-names';
+import type { Outcome } from '../node/store/events';
 import type { Version } from '../node/store/record';
-import type { OperationName, OperationOptions, Reason } from '../node/store/store-messages';
+import type { OperationName, OperationOptions, Reason } from '../node/store/messages';
 import { DROP_REASONS, type DropReason, type EventView } from '../node/events';
 
 /** The fields common to all events. */

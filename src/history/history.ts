@@ -1,7 +1,7 @@
 /** Stores a run's events compactly in typed arrays, for iteration and queries. */
 
 import type { NodeName } from '../node/address';
-import { InputError } from '../scenario/input-error';
+import { InputError } from '../common/input-error';
 import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/events';
 import { type EventKind, type EventOf, toSimulationEvent, type SimulationEvent } from './event';
 

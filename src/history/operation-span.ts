@@ -4,8 +4,8 @@
  * `completed`.
  */
 
-import type { StoreCompletedEvent } from '../node/store/store-events';
-import type { RequestId } from '../node/store/store-messages';
+import type { StoreCompletedEvent } from '../node/store/events';
+import type { RequestId } from '../node/store/messages';
 
 export function startEventKind({ client }: RequestId): string {
   return client > 0 ? 'asked' : 'invoked';

@@ -2,10 +2,10 @@
 
 import type { RunRecord } from './run';
 import { isFinalResult } from './operation-span';
-import { requestKey, type RequestKey } from './request-id';
+import { requestKey, type RequestKey } from './request-key';
 import { type Address, nodeName, type NodeName } from '../node/address';
-import type { StoreCompletedEvent, Outcome } from '../node/store/store-events';
-import type { OperationName } from '../node/store/store-messages';
+import type { StoreCompletedEvent, Outcome } from '../node/store/events';
+import type { OperationName } from '../node/store/messages';
 import type { EventSink, EventView } from '../node/events';
 import type { History } from './history';
 

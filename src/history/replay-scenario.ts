@@ -1,9 +1,9 @@
 /** Builds a scenario that replays a run, with all random choices and rules already resolved. */
 
 import type { RunRecord } from './run';
-import type { FaultStep } from '../scenario/fault-plan';
-import type { Scenario } from '../scenario/scenario';
-import type { OperationStep } from '../scenario/script';
+import type { FaultStep } from '../scenario/model/fault-plan';
+import type { Scenario } from '../scenario/model/scenario';
+import type { OperationStep } from '../scenario/parts/workload';
 
 /**
  * Turns the run's plan into explicit steps. If one step is then removed, the others keep their

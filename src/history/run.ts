@@ -2,11 +2,11 @@
  * The record of a finished run. The scenario and seed reproduce it; the other fields are results.
  */
 
-import type { ResolvedFault } from '../scenario/fault-plan';
-import type { Scenario } from '../scenario/scenario';
-import type { NetworkCounts } from '../simulation/emulnet';
+import type { ResolvedFault } from '../scenario/model/fault-plan';
+import type { Scenario } from '../scenario/model/scenario';
+import type { NetworkCounts } from '../simulation/network/emulnet';
 import type { FingerprintCheckpoint } from '../node/fingerprint';
-import type { Announcement, ResolvedOperation } from '../scenario/script';
+import type { Announcement, ResolvedOperation } from '../scenario/parts/workload';
 
 /** The format version. Increase it with every change that affects readers. */
 export const RUN_VERSION = 4;

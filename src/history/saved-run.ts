@@ -3,17 +3,17 @@
 import { type RunRecord, RUN_VERSION } from './run';
 import type { ExpectationResult } from './verdict';
 import type { Verdict } from './verdict';
-import { actionOf } from '../scenario/fault-plan';
+import { actionOf } from '../scenario/model/fault-plan';
 import type { EventLevel } from './history';
 import { PROTOCOLS, type Protocols, withProtocol } from '../node/membership/protocols';
-import { validateScenario } from '../scenario/cluster';
-import { InputError } from '../scenario/input-error';
+import { validateScenario } from '../scenario/builder/cluster';
+import { InputError } from '../common/input-error';
 import {
   announcement,
   resolvedFault,
   resolvedOperation,
   scenarioValidatorWith,
-} from '../scenario/scenario-shape';
+} from '../scenario/validate/saved-scenario';
 import {
   count,
   list,
@@ -23,10 +23,10 @@ import {
   type Validator,
   table,
   text,
-} from '../scenario/shape';
-import { canonicalJson, digestOf } from './canonical';
-import { parseJson, requireFormat } from './format';
-import { withLegacyDefaults, withoutLegacyDefaults } from './later-parameters';
+} from '../common/validators';
+import { canonicalJson, digestOf } from './canonical-json';
+import { parseJson, requireFormat } from './file-format';
+import { withLegacyDefaults, withoutLegacyDefaults } from './legacy-parameters';
 import { replayScenario } from './replay-scenario';
 
 const RUN_FORMAT = 'ringsim run';

@@ -1,5 +1,5 @@
-import type { Expectation } from '../scenario/expectation';
-import { convertTicks, formatRunLength } from '../scenario/time-words';
+import type { Expectation } from '../scenario/model/expectation';
+import { convertTicks, formatRunLength } from '../common/time-format';
 
 /** The result of a check. */
 export interface Verdict {

@@ -1,11 +1,11 @@
 /** Exposes every scenario check as a matcher with the same name. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
-import type { Expectation } from '../scenario/expectation';
-import { checks } from '../scenario/shapes';
+import type { Expectation } from '../scenario/model/expectation';
+import { checks } from '../scenario/generated/validators';
 import { requireRun, requireOptions } from './observation';
 import { buildResult } from './result';
-import { findCheckToExplain, evaluateCheck } from './verdict-on';
+import { findCheckToExplain, evaluateCheck } from './evaluate-check';
 
 type CheckMatcher = (this: MatcherContext, received: unknown, parameters?: object) => MatcherResult;
 

@@ -1,9 +1,9 @@
 /** Matchers for cluster membership: joins, removals and false removals. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
-import { JoinTracker } from '../analysis/checks/joining';
-import { RemovalTracker } from '../analysis/checks/removal';
-import { ViewTracker } from '../analysis/checks/views';
+import { JoinTracker } from '../analysis/checks/membership/join-tracker';
+import { RemovalTracker } from '../analysis/checks/membership/removal-tracker';
+import { ViewTracker } from '../analysis/checks/membership/view-tracker';
 import { nodeName } from '../node/address';
 import {
   addressOf,
@@ -17,7 +17,7 @@ import {
 } from './observation';
 import { checkObservers, type By, formatNodeTimes } from './observers';
 import { type MatcherFinding, isEmpty, buildResult } from './result';
-import { findCheckToExplain } from './verdict-on';
+import { findCheckToExplain } from './evaluate-check';
 
 /** Options that select which nodes must observe a join or a removal, and how soon. */
 export interface Observers {

@@ -2,8 +2,8 @@
 
 import type { Observation } from '../experiment/run';
 import { type Address, nodeName, parseAddress } from '../node/address';
-import type { Scenario } from '../scenario/scenario';
-import { formatTime, formatDuration } from '../scenario/time-words';
+import type { Scenario } from '../scenario/model/scenario';
+import { formatTime, formatDuration } from '../common/time-format';
 
 /** A finished or unfinished run. */
 export interface ObservedRun extends Observation {

@@ -4,7 +4,7 @@ import type { MatcherContext, MatcherResult } from './matcher';
 import type { CheckToExplain } from '../experiment/explain-run';
 import { ineffectiveStepLines } from '../analysis/summary/run-summary';
 import { type ObservedRun, describeRun } from './observation';
-import { explanationLines } from './why';
+import { explanationLines } from './explanation';
 
 export interface MatcherFinding {
   readonly pass: boolean;

@@ -1,11 +1,11 @@
 /** `test.search`: runs a scenario with many seeds and shrinks the first failure. */
 
-import type { RunEvaluation } from '../experiment/judge';
-import { escapeControlCharacters } from '../scenario/input-error';
-import type { Scenario } from '../scenario/scenario';
-import type { FailureSignature } from '../search/failure';
-import { ResultAccumulator, seedResultOf } from '../search/found';
-import { runAndCheck } from '../search/trials';
+import type { RunEvaluation } from '../experiment/run-evaluator';
+import { escapeControlCharacters } from '../common/input-error';
+import type { Scenario } from '../scenario/model/scenario';
+import type { FailureSignature } from '../search/failure-signature';
+import { ResultAccumulator, seedResultOf } from '../search/results';
+import { runAndCheck } from '../search/shrink/trials';
 import { type AddTest, type SeedContext, seedsOf, withReplay } from './seeds';
 import type { RunningTest } from './test-command';
 
@@ -92,8 +92,9 @@ function formatShrunkScenario(
 ): readonly string[] {
   // Load lazily: a static import would load the YAML parser in every test file.
   /* eslint-disable @typescript-eslint/no-require-imports */
-  const { shrink } = require('../search/shrink') as typeof import('../search/shrink');
-  const { minimalYaml } = require('../search/settings') as typeof import('../search/settings');
+  const { shrink } = require('../search/shrink/shrink') as typeof import('../search/shrink/shrink');
+  const { minimalYaml } =
+    require('../search/shrink/default-settings') as typeof import('../search/shrink/default-settings');
   /* eslint-enable @typescript-eslint/no-require-imports */
   let smallest: Scenario | undefined;
   for (const smaller of shrink(scenario, seed, failure)) smallest = smaller;

@@ -1,7 +1,7 @@
 /** `test.seeds`: defines one test per seed and adds a replay command to each failure. */
 
 import { inspect, types } from 'node:util';
-import { detectShell } from '../cli/this-shell';
+import { detectShell } from '../io/detect-shell';
 import { type RunningTest, testCommand } from './test-command';
 
 /** The environment variable that restricts `test.seeds` and `test.search` to one seed. */

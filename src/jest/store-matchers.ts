@@ -1,11 +1,11 @@
 /** Matchers for the key-value store: replication and operation outcomes. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
-import { ReplicaTracker } from '../analysis/checks/copies';
+import { ReplicaTracker } from '../analysis/checks/trackers/replica-tracker';
 import type { ClientOperation } from '../history/operation';
 import type { OperationHandle } from '../experiment/simulation';
-import type { Outcome } from '../node/store/store-events';
-import { ringPlan } from '../scenario/scenario';
+import type { Outcome } from '../node/store/events';
+import { ringPlan } from '../scenario/model/scenario';
 import {
   formatRunDuration,
   formatRunTime,

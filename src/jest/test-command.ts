@@ -1,8 +1,8 @@
 /** Builds the jest or vitest command that reruns a single test. */
 
 import { relative } from 'node:path';
-import { detectShell } from '../cli/this-shell';
-import { type Shell, quoteShellArg, withEnvironment } from '../cli/shell';
+import { detectShell } from '../io/detect-shell';
+import { type Shell, quoteShellArg, withEnvironment } from '../io/shell-quote';
 
 /** The file and name of the currently running test. */
 export interface RunningTest {

@@ -4,7 +4,7 @@ import type { ExpectedEvent } from './event-matchers';
 import type { Observers } from './membership-matchers';
 import type { ExpectedOutcome, Replication } from './store-matchers';
 import type { OperationHandle } from '../experiment/simulation';
-import type { CheckOptions } from '../scenario/shapes';
+import type { CheckOptions } from '../scenario/generated/validators';
 
 /** One matcher per scenario check, with the same name and parameters. Times are in ticks. */
 export type CheckMatchers<R> = {

@@ -1,7 +1,7 @@
 /** Field types for messages and events. Each type defines its size, digest and wire encoding. */
 
 import { nodeName } from './address';
-import { compileCodec } from './field-by-field';
+import { compileCodec } from './struct-codec';
 import { decodeLatin1, utf8Bytes, utf8Length, utf8Text } from './utf8';
 
 /** Cached because global lookups are slow in Jest's sandbox. */

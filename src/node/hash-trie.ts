@@ -4,7 +4,7 @@
  * next bits of the key hash (a burst trie; Heinz, Zobel and Williams, 2002).
  */
 
-import { murmur3 } from './ring/murmur3';
+import { murmur3 } from './ring/placement/murmur3';
 
 /** A leaf splits above this size. It is small because all leaves fill up at about the same time. */
 const KEYS_MAX = 1_024;

@@ -5,7 +5,7 @@
 
 import type { Allocate, Field } from './fields';
 import { ByteReader, ByteWriter, type Digest, plainValue } from './fields';
-import { type StructCodec, compileCodec } from './field-by-field';
+import { type StructCodec, compileCodec } from './struct-codec';
 
 /** A message or event: an immutable plain object with a `kind` discriminator. */
 export interface Kinded {

@@ -4,7 +4,7 @@ import { type Address, type NodeName, nodeName } from './address';
 import { ClockGuard, type ClockStatus } from './cluster/clock-guard';
 import { clockEvents, clockMessages } from './cluster/clock-messages';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from './host';
-import { heartbeatMessages } from './membership/heartbeat-messages';
+import { heartbeatMessages } from './membership/heartbeat/heartbeat-messages';
 import type { Membership, MembershipListener } from './membership/membership';
 import { membershipEvents } from './membership/membership-events';
 import type { ViewStore } from './membership/membership-protocol';
@@ -14,7 +14,7 @@ import { protocolOf } from './membership/protocols';
 import { swimMessages } from './membership/swim/swim-messages';
 import { Catalog, type Message } from './message';
 import type { RingFacts } from './ring/diagnosis';
-import { AutoRing } from './ring/follow-view';
+import { AutoRing } from './ring/auto-ring';
 import { type OperatorOptions, OperatorRing } from './ring/operator-ring';
 import { ringEvents } from './ring/ring-events';
 import { ringMessages } from './ring/ring-messages';
@@ -25,9 +25,9 @@ import { storageEvents } from './storage/storage-events';
 import type { StorageOptions } from './storage/storage-options';
 import { type LocalKeyPage, Store, type StoreOptions, type StoreStatus } from './store/store';
 import type { Version } from './store/record';
-import type { ReplicaRuntimeOptions } from './store/replica';
-import { storeEvents } from './store/store-events';
-import { type Operation, type OperationOptions, storeMessages } from './store/store-messages';
+import type { ReplicaRuntimeOptions } from './store/replica/replica';
+import { storeEvents } from './store/events';
+import { type Operation, type OperationOptions, storeMessages } from './store/messages';
 
 /** A node's status, as shown to operators. */
 export interface NodeStatus {

@@ -1,12 +1,12 @@
 /** Shows two runs side by side with a shared player, starting where they diverge. */
 
-import { formatTime } from '../scenario/time-words';
-import { element, link } from './elements';
-import { formatNumber } from './in-words';
+import { formatTime } from '../common/time-format';
+import { element, link } from './ui/dom';
+import { formatNumber } from './ui/format';
 import { Player } from './player';
 import { RunView } from './run-view';
-import type { ViewerOutcome, ViewerRun } from './shown-run';
-import { cloneTemplate, simulate } from './simulated-run';
+import type { ViewerOutcome, ViewerRun } from './worker/protocol';
+import { cloneTemplate, simulate } from './worker/client';
 
 /** Length in ticks of the initial range around the divergence. */
 const LENGTH = 40;

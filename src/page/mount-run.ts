@@ -1,10 +1,10 @@
 /** Mounts the viewer for a single run, with its own player. */
 
-import { findPart } from './elements';
+import { findPart } from './ui/dom';
 import { Player } from './player';
 import { RunView } from './run-view';
-import type { ViewerRun } from './shown-run';
-import { cloneTemplate, simulate } from './simulated-run';
+import type { ViewerRun } from './worker/protocol';
+import { cloneTemplate, simulate } from './worker/client';
 
 /**
  * Replaces the contents of `container` with the viewer. Returns a function that stops and removes

@@ -1,9 +1,9 @@
 /** Entry point of the page that `view` writes. It shows one run, or two side by side. */
 
 import { mountComparison } from './comparison';
-import { byId } from './elements';
+import { byId } from './ui/dom';
 import { mountRun } from './mount-run';
-import type { ViewerRun } from './shown-run';
+import type { ViewerRun } from './worker/protocol';
 
 const runs = JSON.parse(byId('run').textContent) as ViewerRun[];
 document.title = runs.map(({ scenario, seed }) => `${scenario.name}, seed ${seed}`).join(' | ');

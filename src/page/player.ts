@@ -1,8 +1,8 @@
 /** Playback controls. The player owns the current time and zoom of one run or of a comparison. */
 
-import { formatTime } from '../scenario/time-words';
-import { findPart } from './elements';
-import type { TimeRange } from './fit-range';
+import { formatTime } from '../common/time-format';
+import { findPart } from './ui/dom';
+import type { TimeRange } from './diagram/fit-range';
 
 /** A view that follows the player's current time. */
 export interface PlayerListener {

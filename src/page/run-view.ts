@@ -1,21 +1,21 @@
 /** Renders a finished run at the player's current time and handles input on its panels. */
 
 import { type Address, isClient, nodeName } from '../node/address';
-import { mountFilterMenu } from './choices';
-import { ClusterState } from './cluster-state';
-import { indexAfter } from './columns';
-import { Diagram, EVENTS_MAX, HOSTS_MAX } from './diagram';
-import { element, link, findPart } from './elements';
-import { fitRange, type TimeRange } from './fit-range';
-import { type CausalHighlight, findHighlight } from './lit';
-import { nodeRows, showNodes } from './node-table';
+import { mountFilterMenu } from './ui/filter-menu';
+import { ClusterState } from './data/cluster-state';
+import { indexAfter } from './data/event-columns';
+import { Diagram, EVENTS_MAX, HOSTS_MAX } from './diagram/diagram';
+import { element, link, findPart } from './ui/dom';
+import { fitRange, type TimeRange } from './diagram/fit-range';
+import { type CausalHighlight, findHighlight } from './data/causal-highlight';
+import { nodeRows, showNodes } from './panels/node-table';
 import { type PlayerListener, MIN_RANGE_TICKS, type Player } from './player';
-import { RequestThrottle } from './questions';
-import { formatNumber } from './in-words';
-import { drawRing, hostNear, type HostPositions } from './ring-drawing';
-import { showKeys } from './key-table';
-import type { KeysResponse } from './key-holdings';
-import { StateView } from './state-view';
+import { RequestThrottle } from './worker/request-throttle';
+import { formatNumber } from './ui/format';
+import { drawRing, hostNear, type HostPositions } from './panels/ring';
+import { showKeys } from './panels/key-table';
+import type { KeysResponse } from './worker/key-holdings';
+import { StateView } from './panels/node-state-tree';
 import type {
   FailureCause,
   KeysRequest,
@@ -26,10 +26,10 @@ import type {
   ViewerRun,
   EventDetails,
   WorkerRequest,
-} from './shown-run';
-import { showExplanation, showEventDetails } from './story-view';
-import { Timeline } from './time-line';
-import { TimeZoom } from './time-zoom';
+} from './worker/protocol';
+import { showExplanation, showEventDetails } from './panels/event-details';
+import { Timeline } from './timeline/timeline';
+import { TimeZoom } from './diagram/pan-zoom';
 
 /** Approximate number of events in the initial diagram, assuming that they are evenly spaced. */
 const INITIAL_EVENTS = 120;

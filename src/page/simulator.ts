@@ -2,23 +2,23 @@
  * The viewer's web worker. It runs the scenario, stores its history and answers queries about it.
  */
 
-import { chainSteps } from '../analysis/explain/chain-words';
+import { chainSteps } from '../analysis/explain/format/causal-chain';
 import { explainEvent } from '../analysis/explain/explain-event';
-import type { RenderedExplanation } from '../analysis/explain/explained';
-import { describeEvent } from '../analysis/explain/words';
+import type { RenderedExplanation } from '../analysis/explain/types';
+import { describeEvent } from '../analysis/explain/format/describe-event';
 import { Application } from '../experiment/application';
-import { RunEvaluator, type RunEvaluation } from '../experiment/judge';
+import { RunEvaluator, type RunEvaluation } from '../experiment/run-evaluator';
 import { ownersOf, tokenRangeShares } from '../analysis/summary/ring-load';
 import { History } from '../history/history';
 import type { RunRecord } from '../history/run';
 import { parseAddress } from '../node/address';
-import { ringOf } from '../node/ring/ring-of';
-import { escapeControlCharacters } from '../scenario/input-error';
-import { allNodes, ringPlan, type Scenario } from '../scenario/scenario';
-import { buildColumns } from './columns';
-import { faultBands } from './fault-bands';
-import { KeyHoldings } from './key-holdings';
-import { NodeInspector } from './node-states';
+import { ringOf } from '../node/ring/placement/initial-ring';
+import { escapeControlCharacters } from '../common/input-error';
+import { allNodes, ringPlan, type Scenario } from '../scenario/model/scenario';
+import { buildColumns } from './data/event-columns';
+import { faultBands } from './data/fault-bands';
+import { KeyHoldings } from './worker/key-holdings';
+import { NodeInspector } from './worker/node-inspector';
 import type {
   FailureCause,
   WorkerResponse,
@@ -26,7 +26,7 @@ import type {
   ViewerCheck,
   ViewerRun,
   WorkerRequest,
-} from './shown-run';
+} from './worker/protocol';
 
 /** Maximum number of events stored, at about 300 bytes each. */
 const HISTORY_EVENTS_MAX = 3_000_000;

@@ -1,10 +1,10 @@
 /** The file format of a saved search, which covers one shard or all seeds. */
 
-import { canonicalJson } from '../history/canonical';
-import { parseJson, requireFormat } from '../history/format';
-import { InputError } from '../scenario/input-error';
-import { count, list, object, oneOf, optional, type ValidatorOf, text } from '../scenario/shape';
-import { type FailureGroup, ResultAccumulator, type SearchResults, type Goal } from './found';
+import { canonicalJson } from '../history/canonical-json';
+import { parseJson, requireFormat } from '../history/file-format';
+import { InputError } from '../common/input-error';
+import { count, list, object, oneOf, optional, type ValidatorOf, text } from '../common/validators';
+import { type FailureGroup, ResultAccumulator, type SearchResults, type Goal } from './results';
 
 const FORMAT = 'ringsim search';
 const VERSION = 1;

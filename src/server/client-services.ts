@@ -3,16 +3,16 @@
 import type { Socket } from 'node:net';
 import { nodeName } from '../node/address';
 import type { ActiveNode } from '../node/cluster/active-node';
-import { maxClientConnections } from './connections-max';
-import { withNodeIds } from './node-ids';
-import { RouterStore } from './node-store';
+import { maxClientConnections } from './net/connection-limit';
+import { withNodeIds } from './admin/node-ids';
+import { RouterStore } from './router-store';
 import { RespServer } from './resp/resp-server';
-import { RingOperator } from './ring-operator';
-import type { ServeOptions } from './serve-options';
-import type { TrafficCounter } from './traffic';
-import { type LatencyObserver, InstrumentedStore } from './watch/measured-store';
-import type { MetricsSnapshot } from './watch/metrics';
-import { clusterInfo, findHealthProblem } from './watch/node-facts';
+import { RingOperator } from './admin/ring-operator';
+import type { ServeOptions } from './config/serve-options';
+import type { TrafficCounter } from './net/traffic-counter';
+import { type LatencyObserver, InstrumentedStore } from './metrics/instrumented-store';
+import type { MetricsSnapshot } from './metrics/metrics';
+import { clusterInfo, findHealthProblem } from './metrics/health';
 
 export class ClientServices {
   readonly operator: RingOperator;

@@ -6,13 +6,13 @@ import { ClusterNode } from '../node/cluster/cluster-node';
 import { contactOf, type StoredIdentity } from '../node/cluster/identity';
 import type { RecordedEvent } from '../node/message';
 import { ClientServices } from './client-services';
-import { maxClientConnections } from './connections-max';
-import { NodeListener } from './door';
-import { type SessionExit, MachineHost } from './machine-host';
-import { withNodeIds } from './node-ids';
-import { ClusterSecret } from './secret';
-import type { ServeOptions } from './serve-options';
-import type { Metrics } from './watch/metrics';
+import { maxClientConnections } from './net/connection-limit';
+import { NodeListener } from './net/listener';
+import { type SessionExit, MachineHost } from './host/machine-host';
+import { withNodeIds } from './admin/node-ids';
+import { ClusterSecret } from './net/cluster-secret';
+import type { ServeOptions } from './config/serve-options';
+import type { Metrics } from './metrics/metrics';
 
 const RECOVERY_POLL_MS = 10;
 

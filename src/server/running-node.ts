@@ -8,15 +8,15 @@ import {
   sharedSettings,
 } from '../node/cluster/shared-settings';
 import type { NodeStatus } from '../node/node';
-import { InputError } from '../scenario/input-error';
-import { lockDirectory } from './folder-lock';
-import { readStoredIdentity, rejectNestedCopy, resetDirectory } from './identity';
-import type { SessionExit } from './machine-host';
+import { InputError } from '../common/input-error';
+import { lockDirectory } from './host/directory-lock';
+import { readStoredIdentity, rejectNestedCopy, resetDirectory } from './host/identity-file';
+import type { SessionExit } from './host/machine-host';
 import { NodeServer } from './node-server';
-import type { ServeOptions } from './serve-options';
-import { defaultSettings } from './settings';
+import type { ServeOptions } from './config/serve-options';
+import { defaultSettings } from './config/settings';
 
-export type { ServeOptions } from './serve-options';
+export type { ServeOptions } from './config/serve-options';
 
 export class RunningNode {
   /** Resolves once the node accepts clients. Rejects with an InputError if it cannot or must not start. */

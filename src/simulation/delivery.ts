@@ -5,8 +5,8 @@
 
 import type { Address } from '../node/address';
 import type { Message } from '../node/message';
-import type { ExecutionContext } from './at-work';
-import type { MutationDetector } from './sent-messages';
+import type { ExecutionContext } from './execution-context';
+import type { MutationDetector } from './mutation-detector';
 import type { World } from './simulated-host';
 
 export class Delivery {

@@ -4,7 +4,7 @@
  * writes after an fsync. Data survives restarts until the disk is wiped.
  */
 
-import { type ByteRange, type RandomSource, Files, type Unsynced } from './files';
+import { type ByteRange, type RandomSource, Files, type Unsynced } from './file-system';
 
 /** An operation on keyed records. */
 export type RecordOperation =

@@ -5,7 +5,7 @@
 
 import type { Disk, DiskOperation, TimerId } from '../node/host';
 import { type DiskOptions, SimulatedDisk } from './disk';
-import type { RandomSource } from './files';
+import type { RandomSource } from './file-system';
 import { NodeClock } from './node-clock';
 
 /** A scheduler entry that became due while its node was paused. */

@@ -2,8 +2,8 @@
 
 import { Digest } from '../node/fields';
 import type { Catalog, Message } from '../node/message';
-import type { Parcel } from './emulnet';
-import type { MutationDetector } from './sent-messages';
+import type { Parcel } from './network/emulnet';
+import type { MutationDetector } from './mutation-detector';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 

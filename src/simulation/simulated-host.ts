@@ -17,9 +17,9 @@ import type {
   TimerKind,
 } from '../node/host';
 import type { Catalog, Message, RecordedEvent } from '../node/message';
-import { Aborted } from './at-work';
+import { Aborted } from './execution-context';
 import { type DiskOptions, storageIdOf, type StorageOperation } from './disk';
-import type { EmulNet } from './emulnet';
+import type { EmulNet } from './network/emulnet';
 import type { EventLog } from '../node/events';
 import { type Deferred, Machine } from './machine';
 import type { ParcelMaker } from './parcel-maker';

@@ -1,5 +1,5 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
-import { RUN_FILE } from '../../src/cli/run-file';
+import { RUN_FILE } from '../../src/cli/files/saved-run-file';
 import { ask } from '../support/ask-program';
 import { folderPerTest, QUICK } from '../support/cli-program';
 

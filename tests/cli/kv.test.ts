@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { KvSession } from '../../src/cli/kv-session';
+import { KvSession } from '../../src/cli/commands/kv/kv-session';
 import { RespServer } from '../../src/server/resp/resp-server';
 import { ask } from '../support/ask-program';
 import { APPLICATION, folderPerTest } from '../support/cli-program';

@@ -2,9 +2,9 @@
 
 import { cpSync, rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { RespClient } from '../../src/server/resp/resp-client';
+import { RespClient } from '../../src/server/client/resp-client';
 import { RunningNode } from '../../src/server/running-node';
-import { readSettings } from '../../src/server/settings';
+import { readSettings } from '../../src/server/config/settings';
 import { ask } from '../support/ask-program';
 import { folderPerTest } from '../support/cli-program';
 import { range } from '../support/course-logs';

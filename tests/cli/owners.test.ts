@@ -1,5 +1,5 @@
-import { readIdentity } from '../../src/server/identity';
-import type { OwnerChange, RingControl, RingOutcome } from '../../src/server/ring-control';
+import { readIdentity } from '../../src/server/host/identity-file';
+import type { OwnerChange, RingControl, RingOutcome } from '../../src/server/admin/ring-control';
 import { ask } from '../support/ask-program';
 import { CA, OF_NODE } from '../support/certificates';
 import { folderPerTest } from '../support/cli-program';

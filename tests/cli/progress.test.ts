@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import { ask } from '../support/ask-program';
 import { folderPerTest, QUICK } from '../support/cli-program';
-import { Progress, printLine, warn } from '../../src/cli/terminal';
+import { Progress, printLine, warn } from '../../src/cli/terminal/terminal';
 
 const a = folderPerTest();
 

@@ -1,8 +1,8 @@
 import { ask, askCommand } from '../support/ask-program';
 import { Application } from '../../src/experiment/application';
-import { advance } from '../../src/cli/advance';
-import { loadProtocols } from '../../src/cli/protocol-module';
-import { readYaml } from '../../src/scenario/yaml/read';
+import { advance } from '../../src/cli/workers/advance';
+import { loadProtocols } from '../../src/cli/flags/protocol-module';
+import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { folderPerTest } from '../support/cli-program';
 import { BEATS, bent, doingInPeriod, LIVES, NOTING_LIVES } from '../support/users-protocols';
 

@@ -1,7 +1,7 @@
 import yargs from 'yargs';
-import type { Command } from '../../src/cli/command';
-import { load } from '../../src/cli/load-command';
-import { serve } from '../../src/cli/serve-command';
+import type { Command } from '../../src/cli/commands/command';
+import { load } from '../../src/cli/commands/load';
+import { serve } from '../../src/cli/commands/serve/serve';
 
 const REQUIRED = '--node-id n1 --port 7001 --data-dir d1';
 

@@ -1,6 +1,6 @@
 /** Clients of a cluster that write, read and delete a few keys, and keep a ledger of what they asked and were told. */
 
-import { ConnectionError, RespClient } from '../../src/server/resp/resp-client';
+import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import type { RandomRoot, Stream } from '../../src/simulation/random';
 import type { Operation } from './linearizable';
 

@@ -1,7 +1,7 @@
 /**
  * Judges what clients saw of one key: whether there is an order of all operations, each at some moment between its
  * question and its answer, in which every read gives what was written last (linearizability: Herlihy and Wing, 1990).
- * The check of simulations, `src/analysis/checks/ledger.ts`, asks for less: a delete that may have happened explains
+ * The check of simulations, `src/analysis/checks/trackers/stale-read-detector.ts`, asks for less: a delete that may have happened explains
  * every later read of nothing, and reads may alternate between writes of one time.
  *
  * The search keeps what may be so after each answer ("just in time": Lowe, 2017). It relies on no value being written

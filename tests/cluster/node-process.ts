@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ConnectionError, RespClient } from '../../src/server/resp/resp-client';
+import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import { freePort } from '../support/free-port';
 import { CLOCK_SHIM_FLAG } from './clock-shim';
 

@@ -1,8 +1,8 @@
 import { Application } from '../../src/experiment/application';
-import type { FaultStep } from '../../src/scenario/fault-plan';
+import type { FaultStep } from '../../src/scenario/model/fault-plan';
 import { DbgLog, dbgLogLine } from '../../src/course/dbg-log';
 import { estimatedLogBytes } from '../../src/course/log-size';
-import { cluster, type ClusterOptions } from '../../src/scenario/cluster';
+import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';
 
 const swim = { protocol: 'swim' } as const;
 const later = Array.from({ length: 20 }, (_, i) => 81 + i);

@@ -1,8 +1,8 @@
 import { runScenario } from '../../src/experiment/application';
-import { OperationCounter } from '../../src/analysis/checks/operations';
+import { OperationCounter } from '../../src/analysis/measures/operation-counts';
 import { ineffectiveStepLines, summaryLines } from '../../src/analysis/summary/run-summary';
-import { formatTime, formatDuration } from '../../src/scenario/time-words';
-import { cluster } from '../../src/scenario/cluster';
+import { formatTime, formatDuration } from '../../src/common/time-format';
+import { cluster } from '../../src/scenario/builder/cluster';
 
 test.each([
   [700, undefined, '700 ticks'],

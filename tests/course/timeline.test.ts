@@ -1,7 +1,11 @@
 import { DbgLog } from '../../src/course/dbg-log';
 import { RandomRoot, type Stream } from '../../src/simulation/random';
 import { courseTimeline } from '../../src/course/timeline';
-import { COURSE_TESTS, type CourseTest, type OperationStep } from '../../src/scenario/script';
+import {
+  COURSE_TESTS,
+  type CourseTest,
+  type OperationStep,
+} from '../../src/scenario/parts/workload';
 import { range } from '../support/course-logs';
 import { confOf } from '../support/course-runs';
 import { tries } from '../support/trials';

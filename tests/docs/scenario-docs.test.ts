@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { scenarioDocs } from '../../scripts/scenario-docs';
 import { validatorsSource, inputTypesSource } from '../../scripts/scenario-types';
-import { jsonSchema } from '../../src/scenario/yaml/schema';
+import { jsonSchema } from '../../src/scenario/schema/schema';
 import { ROOT } from '../support/cli-program';
 import { problemsIn, SHIPPED_YAML } from '../support/yaml-files';
 
@@ -19,8 +19,8 @@ test('scenario.schema.json is the schema', () => {
 });
 
 test.each([
-  ['words.ts', inputTypesSource],
-  ['shapes.ts', validatorsSource],
+  ['generated/input-types.ts', inputTypesSource],
+  ['generated/validators.ts', validatorsSource],
 ])('src/scenario/%s is what the keys say', (file, text) => {
   const shipped = readFileSync(join(ROOT, 'src', 'scenario', file), 'utf8');
   expect({ [MADE_BY]: shipped }).toEqual({ [MADE_BY]: text() });

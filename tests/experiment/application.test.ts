@@ -2,7 +2,7 @@ import '../../src/jest';
 import { Application, runScenario } from '../../src/experiment/application';
 import { cluster, type EventLevel, type Run, runScenario as runWhole } from '../../src/index';
 import type { Message } from '../../src/node/message';
-import type { Scenario } from '../../src/scenario/scenario';
+import type { Scenario } from '../../src/scenario/model/scenario';
 import {
   ALL_KINDS,
   COURSE_SCENARIOS,

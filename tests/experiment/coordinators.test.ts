@@ -6,11 +6,11 @@ import { Expectations } from '../../src/analysis/checks/expectations';
 import { runScenario as runOf } from '../../src/experiment/application';
 import { runScenario } from '../../src/index';
 import { clientAddress } from '../../src/node/address';
-import { cluster, type ClusterOptions } from '../../src/scenario/cluster';
-import { InputError } from '../../src/scenario/input-error';
+import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';
+import { InputError } from '../../src/common/input-error';
 import type { EventView } from '../../src/node/events';
-import type { ClientsOptions } from '../../src/scenario/clients';
-import type { OperationStep } from '../../src/scenario/script';
+import type { ClientsOptions } from '../../src/scenario/parts/clients';
+import type { OperationStep } from '../../src/scenario/parts/workload';
 import { ROOT } from '../support/cli-program';
 import { scenarioOf } from '../support/yaml-files';
 

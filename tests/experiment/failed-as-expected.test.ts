@@ -1,7 +1,7 @@
 import { runScenario } from '../../src/experiment/application';
-import { RunEvaluator } from '../../src/experiment/judge';
-import type { Expectation } from '../../src/scenario/expectation';
-import type { Scenario } from '../../src/scenario/scenario';
+import { RunEvaluator } from '../../src/experiment/run-evaluator';
+import type { Expectation } from '../../src/scenario/model/expectation';
+import type { Scenario } from '../../src/scenario/model/scenario';
 import { quiet } from '../support/course-runs';
 
 const FAILS: Expectation = { check: 'messageLoad', atMost: 0 };

@@ -7,11 +7,11 @@ import {
   runScenario,
   type Scenario,
 } from '../../src/index';
-import { cluster as inTicks } from '../../src/scenario/cluster';
-import type { Steps } from '../../src/scenario/fluent';
-import type { StepWords, TimedOptions } from '../../src/scenario/timed-words';
-import { FAULTS } from '../../src/scenario/keys/faults';
-import { toYaml } from '../../src/scenario/yaml/write';
+import { cluster as inTicks } from '../../src/scenario/builder/cluster';
+import type { Steps } from '../../src/scenario/fluent/fluent';
+import type { StepWords, TimedOptions } from '../../src/scenario/fluent/input-types';
+import { FAULTS } from '../../src/scenario/schema/keys/faults';
+import { toYaml } from '../../src/scenario/formats/yaml/write';
 import { PLAN_NODES, PLAN_TICKS, plan } from '../support/plan-arbitraries';
 import { tries } from '../support/trials';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';

@@ -5,7 +5,7 @@ import {
   createSavedRun,
   type SavedRun,
 } from '../../src/history/saved-run';
-import { cluster } from '../../src/scenario/cluster';
+import { cluster } from '../../src/scenario/builder/cluster';
 import { EVERY_ACTION } from '../support/every-action';
 import { EVERY_STORE_SETTING } from '../support/every-store-setting';
 import { keptRun, throughJson } from '../support/random-plans';

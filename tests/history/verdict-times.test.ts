@@ -1,5 +1,5 @@
 import { reportProblems, finalizeVerdict } from '../../src/history/verdict';
-import { failureSignature } from '../../src/search/failure';
+import { failureSignature } from '../../src/search/failure-signature';
 
 function printed(reason: string, tickMicros?: number): string {
   return finalizeVerdict(reportProblems('check', 'fail', [reason], []), tickMicros).reason;

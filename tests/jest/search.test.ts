@@ -1,7 +1,7 @@
 import { cluster } from '../../src/index';
 import { searchingTest } from '../../src/jest/search';
 import type { AddTest } from '../../src/jest/seeds';
-import type { Scenario } from '../../src/scenario/scenario';
+import type { Scenario } from '../../src/scenario/model/scenario';
 import { ANOMALIES } from '../support/anomalies';
 import { scenarioOf } from '../support/yaml-files';
 

@@ -1,11 +1,11 @@
 /** A day of virtual time: what a run keeps does not grow with its length. */
 
 import { Application } from '../../src/experiment/application';
-import { OperationCounter } from '../../src/analysis/checks/operations';
+import { OperationCounter } from '../../src/analysis/measures/operation-counts';
 import { RunChecks } from '../../src/analysis/checks/run-checks';
-import { RunEvaluator } from '../../src/experiment/judge';
+import { RunEvaluator } from '../../src/experiment/run-evaluator';
 import { CourseOutput } from '../../src/course/course-output';
-import { readYaml } from '../../src/scenario/yaml/read';
+import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { liveBytes } from '../support/heap';
 
 const HOUR = 3_600_000;

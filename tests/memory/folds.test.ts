@@ -1,11 +1,11 @@
 /** Folds over the operations of clients: what they keep does not grow with the length of a run. */
 
-import { AvailabilityCheck } from '../../src/analysis/checks/availability';
-import { ReplicaTracker } from '../../src/analysis/checks/copies';
-import { StaleReadDetector } from '../../src/analysis/checks/ledger';
-import { OperationCounter } from '../../src/analysis/checks/operations';
-import type { OperationName } from '../../src/node/store/store-messages';
-import type { Outcome } from '../../src/node/store/store-events';
+import { AvailabilityCheck } from '../../src/analysis/checks/store/availability';
+import { ReplicaTracker } from '../../src/analysis/checks/trackers/replica-tracker';
+import { StaleReadDetector } from '../../src/analysis/checks/trackers/stale-read-detector';
+import { OperationCounter } from '../../src/analysis/measures/operation-counts';
+import type { OperationName } from '../../src/node/store/messages';
+import type { Outcome } from '../../src/node/store/events';
 import type { EventSink } from '../../src/node/events';
 import { liveBytes } from '../support/heap';
 import { COURSE_PLAN } from '../support/course-plan';

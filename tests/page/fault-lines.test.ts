@@ -1,5 +1,5 @@
 import { findFaultLines, toggleEdits } from '../../src/page/playground/fault-lines';
-import { readDraft } from '../../src/page/playground/read-text';
+import { readDraft } from '../../src/page/playground/parse-draft';
 
 const TEXT = `duration: 20s
 cluster: { nodes: 3 }

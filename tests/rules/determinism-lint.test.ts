@@ -7,7 +7,7 @@ const PURE_ROOMS = [
   'src/history/run.ts',
   'src/analysis/summary/run-summary.ts',
 ];
-const CLI = 'src/cli/seeds.ts';
+const CLI = 'src/cli/flags/seeds.ts';
 
 /** What the machine could get in by, and the rule that keeps it out. */
 const FORBIDDEN: readonly (readonly [what: string, text: string, rule: string])[] = [

@@ -33,9 +33,9 @@ const CLEAN: Tree = {
   'src/simulation/random.ts':
     "import seedrandom from 'seedrandom';\nexport const x = seedrandom;\n",
   'src/simulation/simulated-host.ts': `${USES('../node/host')}export * from './random';\n`,
-  'src/scenario/conf.ts': USES('../simulation/simulated-host'),
+  'src/scenario/formats/conf/read.ts': USES('../simulation/simulated-host'),
   'src/history/run.ts': "export { y as x } from '../scenario/conf';\n",
-  'src/analysis/checks/operations.ts': "export { x } from '../../history/run';\n",
+  'src/analysis/measures/operation-counts.ts': "export { x } from '../../history/run';\n",
   'src/course/log.ts': "export { x } from '../analysis/checks/operations';\n",
   'src/experiment/application.ts':
     "export { x } from '../course/log';\nexport { y } from '../node/node';\n",
@@ -57,7 +57,7 @@ const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[
   [
     'a node imports a folder of its own, and the scenario',
     { 'src/node/store/c.ts': `${USES('../host')}import '../../scenario/conf';\n` },
-    'imports-of-node: src/node/store/c.ts -> src/scenario/conf.ts',
+    'imports-of-node: src/node/store/c.ts -> src/scenario/formats/conf/read.ts',
   ],
   [
     'the simulation knows a protocol',
@@ -77,7 +77,7 @@ const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[
   [
     'a history imports what judges it',
     { 'src/history/g.ts': USES('../analysis/checks/operations') },
-    'imports-of-history: src/history/g.ts -> src/analysis/checks/operations.ts',
+    'imports-of-history: src/history/g.ts -> src/analysis/measures/operation-counts.ts',
   ],
   [
     'an analysis runs something',

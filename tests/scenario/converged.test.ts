@@ -1,8 +1,8 @@
 /** Clusters that start converged. */
 
 import { RunChecks } from '../../src/analysis/checks/run-checks';
-import type { OperationStep } from '../../src/scenario/script';
-import { cluster, type ClusterOptions } from '../../src/scenario/cluster';
+import type { OperationStep } from '../../src/scenario/parts/workload';
+import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';
 import { runScenario } from '../../src/experiment/application';
 import { runScenario as runInLibrary } from '../../src/experiment/run-scenario';
 import { DetectionTracker } from '../../src/analysis/measures/detection';

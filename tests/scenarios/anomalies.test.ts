@@ -1,4 +1,4 @@
-import { toYaml } from '../../src/scenario/yaml/write';
+import { toYaml } from '../../src/scenario/formats/yaml/write';
 import { ANOMALIES, misfits, verdictsOf } from '../support/anomalies';
 import { differences } from '../support/differences';
 import { problemsIn, scenarioOf } from '../support/yaml-files';

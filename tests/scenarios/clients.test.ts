@@ -1,7 +1,7 @@
 /** Clients are on the network: what is lost, cut or slow for all else is so for them. */
 
 import { runScenario } from '../../src/index';
-import type { StoreAnsweredEvent, StoreServedEvent } from '../../src/node/store/store-events';
+import type { StoreAnsweredEvent, StoreServedEvent } from '../../src/node/store/events';
 import { scenarioOf } from '../support/yaml-files';
 
 const SECONDS = 20;

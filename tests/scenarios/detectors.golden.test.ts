@@ -1,5 +1,5 @@
 import { runScenario } from '../../src/experiment/application';
-import { cluster } from '../../src/scenario/cluster';
+import { cluster } from '../../src/scenario/builder/cluster';
 import { expectGolden } from '../support/golden';
 
 const group = (first: number, last: number) => ({

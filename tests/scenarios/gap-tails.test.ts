@@ -5,7 +5,7 @@
  */
 
 import { gapCounts, tailBound, tailShare } from '../../bench/gap-tails';
-import { DESIGN_LOSS } from '../../src/node/membership/fan-out';
+import { DESIGN_LOSS } from '../../src/node/membership/heartbeat/fan-out';
 import { tries } from '../support/trials';
 
 /** A share is taken for known where it comes from so many gaps. */

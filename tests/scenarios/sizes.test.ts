@@ -1,5 +1,5 @@
-import { readConf } from '../../src/scenario/conf';
-import { startTick } from '../../src/scenario/scenario';
+import { readConf } from '../../src/scenario/formats/conf/read';
+import { startTick } from '../../src/scenario/model/scenario';
 import { expectMembership, expectOperations, MEMBERSHIP_NAMES } from '../support/cli-membership';
 
 /** 200 and more are in `slow/large.slow.ts`. */

@@ -1,7 +1,7 @@
 /** A node that cannot write who it is. */
 
 import { mkdirSync, rmdirSync } from 'node:fs';
-import { readIdentity } from '../../src/server/identity';
+import { readIdentity } from '../../src/server/host/identity-file';
 import { folderPerTest } from '../support/cli-program';
 import { freePort } from '../support/free-port';
 import { RealNodes } from '../support/real-nodes';

@@ -3,9 +3,9 @@
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RespClient } from '../../src/server/resp/resp-client';
+import { RespClient } from '../../src/server/client/resp-client';
 import { RunningNode, type ServeOptions } from '../../src/server/running-node';
-import { readSettings } from '../../src/server/settings';
+import { readSettings } from '../../src/server/config/settings';
 import { freePort } from '../support/free-port';
 import { LOOPBACK as host } from '../support/real-nodes';
 

@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { NodeListener } from '../../src/server/door';
+import { NodeListener } from '../../src/server/net/listener';
 import { freePort } from '../support/free-port';
 import { arrive, untilEnd } from '../support/resp-servers';
 

@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis';
-import { InstrumentedStore } from '../../src/server/watch/measured-store';
-import { Metrics } from '../../src/server/watch/metrics';
+import { InstrumentedStore } from '../../src/server/metrics/instrumented-store';
+import { Metrics } from '../../src/server/metrics/metrics';
 import { MapKeyValues } from '../support/map-key-values';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
 

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { readIdentity } from '../../src/server/identity';
+import { readIdentity } from '../../src/server/host/identity-file';
 import { RunningNode, type ServeOptions } from '../../src/server/running-node';
-import { defaultSettings } from '../../src/server/settings';
+import { defaultSettings } from '../../src/server/config/settings';
 import { freePort } from '../support/free-port';
 
 const HOST = '127.0.0.1';

@@ -1,9 +1,9 @@
 /** What chance does to messages: how often, and that nothing changes what it does to others. */
 
 import fc from 'fast-check';
-import type { Delay } from '../../src/simulation/delay';
-import type { NetworkOptions } from '../../src/simulation/emulnet';
-import type { LinkRule } from '../../src/simulation/links';
+import type { Delay } from '../../src/simulation/network/delay';
+import type { NetworkOptions } from '../../src/simulation/network/emulnet';
+import type { LinkRule } from '../../src/simulation/network/links';
 import { RandomRoot } from '../../src/simulation/random';
 import { network, NODES, parcel, SEED, TYPE } from '../support/emulated-network';
 import { constant } from '../support/toy-protocol';

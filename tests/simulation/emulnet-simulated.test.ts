@@ -1,7 +1,7 @@
 /** The network as nodes see it: through a simulation, with a toy protocol. */
 
-import { cutBetween, type LinkRule } from '../../src/simulation/links';
-import type { NetworkOptions } from '../../src/simulation/emulnet';
+import { cutBetween, type LinkRule } from '../../src/simulation/network/links';
+import type { NetworkOptions } from '../../src/simulation/network/emulnet';
 import type { Kernel } from '../../src/simulation/kernel';
 import {
   constant,

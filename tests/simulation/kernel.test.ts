@@ -1,6 +1,6 @@
 import type { TimerKind } from '../../src/node/host';
 import { DROP_REASONS, type EventView } from '../../src/node/events';
-import { ProgramError } from '../../src/simulation/at-work';
+import { ProgramError } from '../../src/simulation/execution-context';
 import type { Kernel } from '../../src/simulation/kernel';
 import {
   constant,

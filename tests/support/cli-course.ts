@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readConf } from '../../src/scenario/conf';
-import type { Scenario } from '../../src/scenario/scenario';
+import { readConf } from '../../src/scenario/formats/conf/read';
+import type { Scenario } from '../../src/scenario/model/scenario';
 
 /** One of the shipped scenarios. */
 export function courseScenario(name: string): Scenario {

@@ -1,8 +1,8 @@
 /** Histories of clients' operations, told to a fold as a simulation would tell them. */
 
-import type { Outcome } from '../../src/node/store/store-events';
+import type { Outcome } from '../../src/node/store/events';
 import { NO_VERSION } from '../../src/node/store/record';
-import type { OperationName, OperationOptions } from '../../src/node/store/store-messages';
+import type { OperationName, OperationOptions } from '../../src/node/store/messages';
 import type { EventSink } from '../../src/node/events';
 
 /** An operation that began. */

@@ -4,19 +4,19 @@ import { type Address, isClient } from '../../src/node/address';
 import type { Host, Program, TimerKind } from '../../src/node/host';
 import type { Message } from '../../src/node/message';
 import { nodeEvents, nodeMessages } from '../../src/node/node';
-import { ringOf } from '../../src/node/ring/ring-of';
+import { ringOf } from '../../src/node/ring/placement/initial-ring';
 import { COURSE_RING } from '../../src/node/ring/ring-settings';
-import { createTokenSpace } from '../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import { NO_VERSION } from '../../src/node/store/record';
 import type { StoreOptions } from '../../src/node/store/store';
-import type { Outcome } from '../../src/node/store/store-events';
+import type { Outcome } from '../../src/node/store/events';
 import type {
   OperationResponse as AnswerMessage,
   Operation,
   Reason,
-} from '../../src/node/store/store-messages';
+} from '../../src/node/store/messages';
 import { Kernel } from '../../src/simulation/kernel';
-import { type ClientsOptions, clientsOf } from '../../src/scenario/clients';
+import { type ClientsOptions, clientsOf } from '../../src/scenario/parts/clients';
 import { ClientRunner } from '../../src/experiment/workload/client-runner';
 import { clientProgram, type ClientSetting } from '../../src/experiment/workload/client-programs';
 import { constant } from './toy-protocol';

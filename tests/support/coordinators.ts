@@ -7,8 +7,8 @@ import {
   type CoordinatorOptions,
   type CoordinatorRules,
   type CoordinatorView,
-} from '../../src/node/store/coordinator';
-import { VersionClock } from '../../src/node/store/version-clock';
+} from '../../src/node/store/coordinator/coordinator';
+import { VersionClock } from '../../src/node/store/hybrid-clock';
 
 /** What a coordinator goes by; what is not given is as in the course. */
 export interface CoordinatorSetting extends Partial<CoordinatorRules>, Partial<CoordinatorView> {

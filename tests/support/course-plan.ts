@@ -1,11 +1,11 @@
 /** The course's ring. */
 
 import type { Address } from '../../src/node/address';
-import type { RingPlan } from '../../src/node/ring/newest-ring';
+import type { RingPlan } from '../../src/node/ring/observed-ring';
 import { COURSE_RING } from '../../src/node/ring/ring-settings';
-import { ringOf } from '../../src/node/ring/ring-of';
-import { createTokenSpace } from '../../src/node/ring/ring-space';
-import type { TokenRing } from '../../src/node/ring/token-ring';
+import { ringOf } from '../../src/node/ring/placement/initial-ring';
+import { createTokenSpace } from '../../src/node/ring/placement/token-space';
+import type { TokenRing } from '../../src/node/ring/placement/token-ring';
 
 /** That of whoever is up. */
 export const COURSE_PLAN: RingPlan = { space: createTokenSpace(COURSE_RING), owners: undefined };

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { Application } from '../../src/experiment/application';
 import type { RunRecord } from '../../src/history/run';
 import { Grader, type Grade } from '../../src/course/grade/grade';
-import { clusterNodeEvents } from '../../src/node/cluster/catalogues';
+import { clusterNodeEvents } from '../../src/node/cluster/catalogs';
 import { CourseOutput } from '../../src/course/course-output';
 import { DbgLog, type LogEntry } from '../../src/course/dbg-log';
 import { MessageCounts } from '../../src/course/message-counts';
-import { type Part, readConf } from '../../src/scenario/conf';
-import type { CourseScenario as GradedScenario, Scenario } from '../../src/scenario/scenario';
+import { type Part, readConf } from '../../src/scenario/formats/conf/read';
+import type { CourseScenario as GradedScenario, Scenario } from '../../src/scenario/model/scenario';
 import { type EventView, KERNEL_EVENTS } from '../../src/node/events';
 
 export const COURSE_SCENARIOS = [

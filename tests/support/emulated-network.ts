@@ -1,4 +1,4 @@
-import { EmulNet, type NetworkOptions, type Parcel } from '../../src/simulation/emulnet';
+import { EmulNet, type NetworkOptions, type Parcel } from '../../src/simulation/network/emulnet';
 import { EventLog, type EventView } from '../../src/node/events';
 import { RandomRoot } from '../../src/simulation/random';
 import { constant } from './toy-protocol';

@@ -1,5 +1,5 @@
-import { cluster } from '../../src/scenario/cluster';
-import type { Scenario } from '../../src/scenario/scenario';
+import { cluster } from '../../src/scenario/builder/cluster';
+import type { Scenario } from '../../src/scenario/model/scenario';
 
 /** A short run whose scenario and plan have a bit of everything that there is. */
 export const EVERY_ACTION: Scenario = cluster({

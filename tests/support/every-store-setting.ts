@@ -1,5 +1,5 @@
-import { cluster } from '../../src/scenario/cluster';
-import type { Scenario } from '../../src/scenario/scenario';
+import { cluster } from '../../src/scenario/builder/cluster';
+import type { Scenario } from '../../src/scenario/model/scenario';
 
 /** A short run whose store, ring and storage have everything set that there is, and moves and loses some. */
 export const EVERY_STORE_SETTING: Scenario = cluster({

@@ -1,6 +1,6 @@
 import { explainCheck, type ExplainedVerdict } from '../../src/analysis/explain/explain-check';
 import { explainEvent, type Passes } from '../../src/analysis/explain/explain-event';
-import type { Scenario } from '../../src/scenario/scenario';
+import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
 
 /** The explanation of an event, as `explain` prints it. */

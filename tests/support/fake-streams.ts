@@ -1,7 +1,7 @@
 /** Streams that bring something when the test says so. */
 
-import type { TokenRange } from '../../src/node/ring/arcs';
-import type { StreamSession, StreamSessions } from '../../src/node/store/streams';
+import type { TokenRange } from '../../src/node/ring/placement/token-range';
+import type { StreamSession, StreamSessions } from '../../src/node/store/streaming/sessions';
 
 type Asked = Parameters<StreamSessions['begin']>[0];
 

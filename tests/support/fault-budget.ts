@@ -4,9 +4,9 @@
  * whole, from which the others are rebuilt. A fold that tells where a plan asks for more.
  */
 
-import { ReplicaPlacement } from '../../src/analysis/checks/right-nodes';
+import { ReplicaPlacement } from '../../src/analysis/checks/trackers/replica-placement';
 import type { RingChangedEvent } from '../../src/node/ring/ring-events';
-import { ringPlan, type Scenario } from '../../src/scenario/scenario';
+import { ringPlan, type Scenario } from '../../src/scenario/model/scenario';
 import type { EventSink, EventView } from '../../src/node/events';
 
 /** The plans have five owners, of whom most have to vote. */

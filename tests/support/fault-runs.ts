@@ -1,9 +1,9 @@
 /** Runs of small clusters under a plan of faults, with every event kept. */
 
 import { Application } from '../../src/experiment/application';
-import type { FaultStep, ResolvedFault } from '../../src/scenario/fault-plan';
-import { cluster, type ClusterOptions } from '../../src/scenario/cluster';
-import type { Scenario } from '../../src/scenario/scenario';
+import type { FaultStep, ResolvedFault } from '../../src/scenario/model/fault-plan';
+import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';
+import type { Scenario } from '../../src/scenario/model/scenario';
 import { DROP_REASONS, type EventView } from '../../src/node/events';
 import { ALL_KINDS } from './course-runs';
 

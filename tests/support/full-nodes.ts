@@ -2,12 +2,12 @@
 
 import type { Address } from '../../src/node/address';
 import { Node, nodeMessages, type NodeOptions } from '../../src/node/node';
-import { ringOf } from '../../src/node/ring/ring-of';
-import { createTokenSpace } from '../../src/node/ring/ring-space';
+import { ringOf } from '../../src/node/ring/placement/initial-ring';
+import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { Version } from '../../src/node/store/record';
 import type { StoreOptions } from '../../src/node/store/store';
-import type { OperationResponse, Operation } from '../../src/node/store/store-messages';
-import { cluster } from '../../src/scenario/cluster';
+import type { OperationResponse, Operation } from '../../src/node/store/messages';
+import { cluster } from '../../src/scenario/builder/cluster';
 import { FakeWorld } from './protocol-world';
 
 const CLIENT = 1000;

@@ -1,8 +1,8 @@
 /** Hand-made histories, shown to folds as a simulation would show them. */
 
 import { compareVersions, NO_VERSION, type Version } from '../../src/node/store/record';
-import type { OperationName, Reason } from '../../src/node/store/store-messages';
-import type { Outcome } from '../../src/node/store/store-events';
+import type { OperationName, Reason } from '../../src/node/store/messages';
+import type { Outcome } from '../../src/node/store/events';
 import type { EventSink } from '../../src/node/events';
 
 /** An operation of the story's one client. */

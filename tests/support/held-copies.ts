@@ -1,12 +1,12 @@
 /** What the copies fold says of a run, beside what nodes really store. */
 
 import { Application } from '../../src/experiment/application';
-import { ReplicaTracker } from '../../src/analysis/checks/copies';
+import { ReplicaTracker } from '../../src/analysis/checks/trackers/replica-tracker';
 import { cluster, type ClusterOptions, type FaultStep } from '../../src/index';
 import type { Version } from '../../src/node/store/record';
-import { allNodes, ringPlan, type Scenario } from '../../src/scenario/scenario';
+import { allNodes, ringPlan, type Scenario } from '../../src/scenario/model/scenario';
 import { RandomRoot } from '../../src/simulation/random';
-import type { ClientsOptions } from '../../src/scenario/clients';
+import type { ClientsOptions } from '../../src/scenario/parts/clients';
 
 const DURATION = 400;
 const LAST_STEP = 300;

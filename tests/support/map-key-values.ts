@@ -1,4 +1,4 @@
-import type { StoreResult, KeyPage, KeyValueStore } from '../../src/server/key-values';
+import type { StoreResult, KeyPage, KeyValueStore } from '../../src/server/key-value-store';
 
 interface Kept {
   readonly value: string;

@@ -5,7 +5,7 @@ import type { Host, Program } from '../../src/node/host';
 import type { Membership, MembershipListener } from '../../src/node/membership/membership';
 import { membershipEvents } from '../../src/node/membership/membership-events';
 import type { Catalog } from '../../src/node/message';
-import type { NetworkOptions } from '../../src/simulation/emulnet';
+import type { NetworkOptions } from '../../src/simulation/network/emulnet';
 import { Kernel } from '../../src/simulation/kernel';
 
 export interface Recorded {

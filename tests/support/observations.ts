@@ -5,7 +5,7 @@ import { Application } from '../../src/experiment/application';
 import { History } from '../../src/history/history';
 import type { ClientOperation } from '../../src/history/operation';
 import type { ObservedRun } from '../../src/jest/observation';
-import { cluster } from '../../src/scenario/cluster';
+import { cluster } from '../../src/scenario/builder/cluster';
 import { Story } from './hand-made-events';
 
 export const SEED = '7';

@@ -1,11 +1,11 @@
 /** Rings whose nodes stand where a test puts them. */
 
 import type { Address } from '../../src/node/address';
-import { positionOfKey, RING_SIZE } from '../../src/node/ring/course-hash';
+import { positionOfKey, RING_SIZE } from '../../src/node/ring/placement/course-hash';
 import type { RingTies } from '../../src/node/ring/ring-settings';
-import type { TokenSpace } from '../../src/node/ring/ring-space';
+import type { TokenSpace } from '../../src/node/ring/placement/token-space';
 import { RingVersion } from '../../src/node/ring/ring-version';
-import { TokenRing } from '../../src/node/ring/token-ring';
+import { TokenRing } from '../../src/node/ring/placement/token-ring';
 
 /** A node on the course's 512 slots. */
 export interface PlacedOwner {

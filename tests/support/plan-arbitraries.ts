@@ -1,9 +1,9 @@
 /** Random plans of faults for a cluster of five nodes and 60 ticks. */
 
 import fc from 'fast-check';
-import { numberIn } from '../../src/scenario/field-ranges';
-import type { Action, FaultStep, Target, Trigger } from '../../src/scenario/fault-plan';
-import type { LinkSettings } from '../../src/simulation/links';
+import { numberIn } from '../../src/scenario/parts/field-ranges';
+import type { Action, FaultStep, Target, Trigger } from '../../src/scenario/model/fault-plan';
+import type { LinkSettings } from '../../src/simulation/network/links';
 
 export const PLAN_NODES = 5;
 export const PLAN_TICKS = 60;

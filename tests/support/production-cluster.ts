@@ -5,9 +5,9 @@ import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';
 import type { EventSink } from '../../src/node/events';
 import type { RoutedResult } from '../../src/node/router/request-router';
-import type { OperationName } from '../../src/node/store/store-messages';
-import type { Action } from '../../src/scenario/fault-plan';
-import type { ScenarioWords } from '../../src/scenario/timed-words';
+import type { OperationName } from '../../src/node/store/messages';
+import type { Action } from '../../src/scenario/model/fault-plan';
+import type { ScenarioWords } from '../../src/scenario/fluent/input-types';
 
 /** A simulated cluster with the production preset, driven step by step. */
 export class ProductionCluster {

@@ -3,7 +3,10 @@
 import fc from 'fast-check';
 
 import { ADDRESS_MAX } from '../../src/node/address';
-import type { HeartbeatMessage, Rows } from '../../src/node/membership/heartbeat-messages';
+import type {
+  HeartbeatMessage,
+  Rows,
+} from '../../src/node/membership/heartbeat/heartbeat-messages';
 import type { StoredRecord, Version } from '../../src/node/store/record';
 import {
   type KeyVersion,
@@ -13,7 +16,7 @@ import {
   type Reason,
   type RequestOptions,
   type StoreMessage,
-} from '../../src/node/store/store-messages';
+} from '../../src/node/store/messages';
 import { anyCharacter } from './any-character';
 
 const INT31_MAX = 0x7fffffff;

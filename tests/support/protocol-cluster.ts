@@ -4,12 +4,12 @@ import type { Address } from '../../src/node/address';
 import type { Host } from '../../src/node/host';
 import { nodeEvents, nodeMessages, Node } from '../../src/node/node';
 import { COURSE_RING } from '../../src/node/ring/ring-settings';
-import { createTokenSpace } from '../../src/node/ring/ring-space';
+import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { RingSnapshot } from '../../src/node/ring/ring-version';
-import { TokenRing } from '../../src/node/ring/token-ring';
+import { TokenRing } from '../../src/node/ring/placement/token-ring';
 import type { StoredRecord } from '../../src/node/store/record';
-import type { StoreCompletedEvent, StoreEvent } from '../../src/node/store/store-events';
-import type { Operation, OperationName } from '../../src/node/store/store-messages';
+import type { StoreCompletedEvent, StoreEvent } from '../../src/node/store/events';
+import type { Operation, OperationName } from '../../src/node/store/messages';
 import type { EventView } from '../../src/node/events';
 import { Kernel } from '../../src/simulation/kernel';
 

@@ -5,7 +5,7 @@
 
 import type { Address } from '../../src/node/address';
 import type { StoredRecord } from '../../src/node/store/record';
-import type { OperationName } from '../../src/node/store/store-messages';
+import type { OperationName } from '../../src/node/store/messages';
 import { RandomRoot, type Stream } from '../../src/simulation/random';
 import { Cluster, type ClusterOptions } from './protocol-cluster';
 

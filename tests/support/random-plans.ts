@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { Application } from '../../src/experiment/application';
 import type { RunRecord } from '../../src/history/run';
-import type { FaultStep, Target } from '../../src/scenario/fault-plan';
+import type { FaultStep, Target } from '../../src/scenario/model/fault-plan';
 import { RunChecks } from '../../src/analysis/checks/run-checks';
 import { type SavedRun, createSavedRun } from '../../src/history/saved-run';
-import { cluster } from '../../src/scenario/cluster';
-import type { Scenario } from '../../src/scenario/scenario';
+import { cluster } from '../../src/scenario/builder/cluster';
+import type { Scenario } from '../../src/scenario/model/scenario';
 import type { EventSink, EventView } from '../../src/node/events';
 import { ALL_KINDS } from './course-runs';
 

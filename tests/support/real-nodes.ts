@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RunningNode, type ServeOptions } from '../../src/server/running-node';
-import { defaultSettings } from '../../src/server/settings';
+import { defaultSettings } from '../../src/server/config/settings';
 import { freePort } from './free-port';
 
 export const LOOPBACK = '127.0.0.1';

@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { ADDRESS_MAX } from '../../src/node/address';
-import { mergeRanges } from '../../src/node/ring/arcs';
-import type { RingState } from '../../src/node/ring/ring-state';
+import { mergeRanges } from '../../src/node/ring/placement/token-range';
+import type { RingState } from '../../src/node/ring/consensus/ring-state';
 
 const address = fc.integer({ min: 1, max: ADDRESS_MAX });
 const places = fc.array(fc.record({ node: address, of: address }), { maxLength: 5 });

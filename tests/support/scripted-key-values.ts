@@ -1,5 +1,5 @@
 import { EventEmitter, once } from 'node:events';
-import type { StoreResult } from '../../src/server/key-values';
+import type { StoreResult } from '../../src/server/key-value-store';
 import { MapKeyValues } from './map-key-values';
 
 /** Keys that begin with `failed` or `unknown` have such writes, and cannot be read. */

@@ -1,11 +1,11 @@
 /** Failures that were cut down, and whether anything can still be left out of them. */
 
-import { allNodes, type Scenario } from '../../src/scenario/scenario';
-import { generateScenario } from '../../src/search/drawn-scenario';
-import type { FailureSignature } from '../../src/search/failure';
-import { shrink } from '../../src/search/shrink';
-import { failureIn, Trials } from '../../src/search/trials';
-import { withNodes } from '../../src/search/without-nodes';
+import { allNodes, type Scenario } from '../../src/scenario/model/scenario';
+import { generateScenario } from '../../src/search/generate/generate-scenario';
+import type { FailureSignature } from '../../src/search/failure-signature';
+import { shrink } from '../../src/search/shrink/shrink';
+import { failureIn, Trials } from '../../src/search/shrink/trials';
+import { withNodes } from '../../src/search/shrink/remove-nodes';
 
 /** A failing scenario with so many more faults that a seed draws as it can have and still fail. */
 export function withDrawnFaults(scenario: Scenario, seed: string): Scenario {

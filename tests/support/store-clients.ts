@@ -7,12 +7,8 @@ import type { RingVersion } from '../../src/node/ring/ring-version';
 import type { StorageOptions } from '../../src/node/storage/storage-options';
 import type { StoredRecord } from '../../src/node/store/record';
 import { Store, type StoreOptions } from '../../src/node/store/store';
-import type { StoreCompletedEvent } from '../../src/node/store/store-events';
-import type {
-  Operation,
-  OperationName,
-  OperationOptions,
-} from '../../src/node/store/store-messages';
+import type { StoreCompletedEvent } from '../../src/node/store/events';
+import type { Operation, OperationName, OperationOptions } from '../../src/node/store/messages';
 import { placedVersion } from './placed-ring';
 import { FakeWorld } from './protocol-world';
 import { StoreNode } from './store-node';

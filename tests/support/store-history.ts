@@ -1,8 +1,8 @@
 /** What replicas, coordinators and clients tell of a store, by hand: a version is its timestamp, 0 is none. */
 
 import type { Version } from '../../src/node/store/record';
-import type { Outcome } from '../../src/node/store/store-events';
-import type { OperationName, OperationOptions, Reason } from '../../src/node/store/store-messages';
+import type { Outcome } from '../../src/node/store/events';
+import type { OperationName, OperationOptions, Reason } from '../../src/node/store/messages';
 import type { EventSink } from '../../src/node/events';
 
 export interface Request {

@@ -3,16 +3,16 @@
 import fc from 'fast-check';
 import { runScenario } from '../../src/experiment/application';
 import { createEvaluator } from '../../src/analysis/checks/expectations';
-import { SinkRegistry } from '../../src/analysis/checks/folds';
+import { SinkRegistry } from '../../src/analysis/checks/sink-registry';
 import { finalizeDefaultVerdict } from '../../src/history/verdict';
-import type { FaultStep, Target } from '../../src/scenario/fault-plan';
+import type { FaultStep, Target } from '../../src/scenario/model/fault-plan';
 import type { StoreOptions } from '../../src/node/store/store';
 import { DISK_ERRORS, type DiskError } from '../../src/simulation/disk';
-import { cluster } from '../../src/scenario/cluster';
-import type { Scenario } from '../../src/scenario/scenario';
-import { guaranteedChecks } from '../../src/search/promised-checks';
-import { maxClockSkew } from '../../src/search/ticks-apart';
-import type { StorageInput } from '../../src/scenario/storage';
+import { cluster } from '../../src/scenario/builder/cluster';
+import type { Scenario } from '../../src/scenario/model/scenario';
+import { guaranteedChecks } from '../../src/search/guaranteed-checks';
+import { maxClockSkew } from '../../src/search/generate/clock-skew';
+import type { StorageInput } from '../../src/scenario/builder/storage';
 import { FaultBudget } from './fault-budget';
 
 const NODES = 5;

@@ -1,14 +1,14 @@
 /** Stores that are told the ring, as their membership would, and left to themselves. */
 
-import { positionOfKey, RING_SIZE } from '../../src/node/ring/course-hash';
+import { positionOfKey, RING_SIZE } from '../../src/node/ring/placement/course-hash';
 import type { Host } from '../../src/node/host';
 import type { Message } from '../../src/node/message';
-import type { TokenSpace } from '../../src/node/ring/ring-space';
+import type { TokenSpace } from '../../src/node/ring/placement/token-space';
 import { type Owner, RingVersion } from '../../src/node/ring/ring-version';
-import { TokenRing } from '../../src/node/ring/token-ring';
+import { TokenRing } from '../../src/node/ring/placement/token-ring';
 import type { StoredRecord } from '../../src/node/store/record';
 import { Store, type StoreOptions } from '../../src/node/store/store';
-import { type StabilizationMessage, storeMessages } from '../../src/node/store/store-messages';
+import { type StabilizationMessage, storeMessages } from '../../src/node/store/messages';
 import { completeDisk } from './protocol-host';
 import { FakeWorld } from './protocol-world';
 import { StoreNode } from './store-node';

@@ -3,8 +3,8 @@
 import type { Address } from '../../src/node/address';
 import type { Host, Program, TimerKind } from '../../src/node/host';
 import { membershipEvents } from '../../src/node/membership/membership-events';
-import { MemberColumns } from '../../src/node/membership/swim/member-columns';
-import type { Members } from '../../src/node/membership/swim/members';
+import { MemberColumns } from '../../src/node/membership/swim/table/member-columns';
+import type { Members } from '../../src/node/membership/swim/table/members';
 import { Swim } from '../../src/node/membership/swim/swim';
 import { swimMessages } from '../../src/node/membership/swim/swim-messages';
 import {
@@ -13,7 +13,7 @@ import {
   type SwimParameters,
 } from '../../src/node/membership/swim/swim-options';
 import type { Message } from '../../src/node/message';
-import type { NetworkOptions } from '../../src/simulation/emulnet';
+import type { NetworkOptions } from '../../src/simulation/network/emulnet';
 import { Kernel } from '../../src/simulation/kernel';
 
 /** Swim as a whole program, with what it told its listener. */

@@ -2,7 +2,7 @@ import { counter, oneOf, text, unsigned } from '../../src/node/fields';
 import type { DiskResult, Host, Program, TimerKind } from '../../src/node/host';
 import { Catalog, type Message } from '../../src/node/message';
 import type { StoredRecord } from '../../src/node/store/record';
-import type { Delay } from '../../src/simulation/delay';
+import type { Delay } from '../../src/simulation/network/delay';
 import type { EventSink, EventView } from '../../src/node/events';
 import type { ProgramEntry } from '../../src/simulation/simulated-host';
 import { Kernel, type KernelOptions } from '../../src/simulation/kernel';

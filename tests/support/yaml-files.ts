@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Run } from '../../src/experiment/run';
 import type { Verdict } from '../../src/history/verdict';
-import { InputError } from '../../src/scenario/input-error';
-import type { Scenario } from '../../src/scenario/scenario';
-import { readYaml } from '../../src/scenario/yaml/read';
+import { InputError } from '../../src/common/input-error';
+import type { Scenario } from '../../src/scenario/model/scenario';
+import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { ROOT } from './cli-program';
 
 /** The least that is a scenario, to which tests add. */

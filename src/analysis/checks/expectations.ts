@@ -2,21 +2,21 @@
 
 import type { RunRecord } from '../../history/run';
 import { DetectionTracker } from '../measures/detection';
-import type { Expectation } from '../../scenario/expectation';
-import type { Scenario } from '../../scenario/scenario';
+import type { Expectation } from '../../scenario/model/expectation';
+import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
-import { detectionTime, disseminationTime } from './detection-time';
-import { failedRemoved } from './failed-removed';
-import { falseSuspicions } from './false-suspicions';
-import { SinkRegistry } from './folds';
-import { type CheckEvaluator, createStoreEvaluator } from './judge-of-store';
-import { messageLoad } from './message-load';
-import { noFalseRemovals } from './no-false-removals';
-import { antiEntropyCycleTicks, mergeTicksOf, settleTicksOf } from './settle';
+import { detectionTime, disseminationTime } from './membership/detection-time';
+import { failedRemoved } from './membership/failed-removed';
+import { falseSuspicions } from './membership/false-suspicions';
+import { SinkRegistry } from './sink-registry';
+import { type CheckEvaluator, createStoreEvaluator } from './store/evaluators';
+import { messageLoad } from './membership/message-load';
+import { noFalseRemovals } from './membership/no-false-removals';
+import { antiEntropyCycleTicks, mergeTicksOf, settleTicksOf } from './settle-time';
 import { finalizeVerdict, type ExpectationResult } from '../../history/verdict';
 import { Sometimes } from './sometimes';
-import { ViewTracker } from './views';
-import { viewsAgree } from './views-agree';
+import { ViewTracker } from './membership/view-tracker';
+import { viewsAgree } from './membership/views-agree';
 
 interface RegisteredCheck {
   readonly expectation: Expectation;

@@ -1,13 +1,13 @@
 /** Runs the default checks that apply to every run, plus the scenario's own expectations. */
 
 import type { RunRecord } from '../../history/run';
-import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/expectation';
-import type { Scenario } from '../../scenario/scenario';
+import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
+import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
 import { Expectations, createEvaluator } from './expectations';
 import type { ExpectationResult } from '../../history/verdict';
-import { SinkRegistry } from './folds';
-import type { CheckEvaluator } from './judge-of-store';
+import { SinkRegistry } from './sink-registry';
+import type { CheckEvaluator } from './store/evaluators';
 import { finalizeDefaultVerdict, type Verdict } from '../../history/verdict';
 
 const MEMBERSHIP_CHECKS: readonly Expectation[] = [

@@ -2,24 +2,24 @@
 
 import { RunChecks } from '../checks/run-checks';
 import type { Verdict } from '../../history/verdict';
-import { ViewTracker } from '../checks/views';
+import { ViewTracker } from '../checks/membership/view-tracker';
 import type { LifecycleEvent, MemberEvent } from '../../history/event';
 import { type Address, nodeName } from '../../node/address';
-import { escapeControlCharacters } from '../../scenario/input-error';
-import { PAIRS_NODES_MAX } from '../../scenario/expectation';
-import type { Scenario } from '../../scenario/scenario';
-import type { CheckOptions } from '../../scenario/shapes';
+import { escapeControlCharacters } from '../../common/input-error';
+import { PAIRS_NODES_MAX } from '../../scenario/model/expectation';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { CheckOptions } from '../../scenario/generated/validators';
 import { explainEvent, explainWith, firstPass, type Passes } from './explain-event';
-import type { RenderedExplanation } from './explained';
+import type { RenderedExplanation } from './types';
 import { explainReplicas } from './explain-replicas';
-import { detectorTraitsOf } from './news-words';
-import { ValueOrigins } from './origins';
-import { MessageLoadCounter } from './senders';
-import type { OperationEndEvent } from './stale-read';
-import { MissingMemberExplainer } from './stays-away';
-import { UndetectedFailureExplainer } from './still-in-view';
-import { UnansweredOperations } from './unanswered';
-import { wrapLine } from './wrapped';
+import { detectorTraitsOf } from './membership/detector-traits';
+import { ValueOrigins } from './consistency/value-origins';
+import { MessageLoadCounter } from './network/message-load';
+import type { OperationEndEvent } from './consistency/stale-read';
+import { MissingMemberExplainer } from './membership/missing-member';
+import { UndetectedFailureExplainer } from './membership/undetected-failure';
+import { UnansweredOperations } from './operations/unanswered-operations';
+import { wrapLine } from './format/wrap-line';
 
 /** A verdict together with its explanation. */
 export interface ExplainedVerdict extends RenderedExplanation {

@@ -4,17 +4,17 @@
  */
 
 import type { RunRecord } from '../../history/run';
-import { earlyExpiryTicks } from '../checks/early-expiry';
-import { StaleReadDetector } from '../checks/ledger';
+import { earlyExpiryTicks } from '../checks/store/early-expiry';
+import { StaleReadDetector } from '../checks/trackers/stale-read-detector';
 import type { SimulationEvent } from '../../history/event';
-import type { Scenario } from '../../scenario/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
-import { Ancestry } from './ancestry';
-import type { Explainer, RenderedExplanation } from './explained';
+import { Ancestry } from './trace/ancestry';
+import type { Explainer, RenderedExplanation } from './types';
 import { Explanation } from './explanation';
-import { HintTracker } from './kept-hints';
-import { explainerFor, roundsToKeep } from './explainers';
-import { type OperationEndEvent, StaleReadExplainer } from './stale-read';
+import { HintTracker } from './hints/hint-tracker';
+import { explainerFor, roundsToKeep } from './select-explainer';
+import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
 
 /** A request to replay the scenario with these sinks attached until `isEnough` returns true. */
 export interface Pass {

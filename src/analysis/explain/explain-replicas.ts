@@ -1,15 +1,15 @@
 /** The passes that explain a failed `replicasAgree` check. */
 
-import { SinkRegistry } from '../checks/folds';
-import { differingKeys } from '../checks/replicas-agree';
+import { SinkRegistry } from '../checks/sink-registry';
+import { differingKeys } from '../checks/store/replicas-agree';
 import { nodeName } from '../../node/address';
 import { compareVersions } from '../../node/store/record';
-import type { Scenario } from '../../scenario/scenario';
-import type { RenderedExplanation } from './explained';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { RenderedExplanation } from './types';
 import { explainWith, firstPass, collectHints, type Passes } from './explain-event';
-import { KeyHolders } from './key-holders';
-import { type KeyPlacement, ReplicaDivergenceExplainer } from './replicas-differ';
-import type { RecordedWrite } from './write-versions';
+import { KeyHolders } from './consistency/key-holders';
+import { type KeyPlacement, ReplicaDivergenceExplainer } from './consistency/replica-divergence';
+import type { RecordedWrite } from './operations/write-versions';
 
 /**
  * Explains the first key whose replicas diverge. Returns undefined if there is no such key, or if

@@ -5,12 +5,12 @@
 import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
 import { parseAddress } from '../../node/address';
-import { escapeControlCharacters } from '../../scenario/input-error';
-import type { Scenario } from '../../scenario/scenario';
-import { formatCausalChain } from './chain-words';
-import { describeFault } from './change-words';
-import { EventTrace } from './event-trace';
-import { renderDiagram } from './diagram';
+import { escapeControlCharacters } from '../../common/input-error';
+import type { Scenario } from '../../scenario/model/scenario';
+import { formatCausalChain } from './format/causal-chain';
+import { describeFault } from './format/describe-fault';
+import { EventTrace } from './trace/event-trace';
+import { renderDiagram } from './format/diagram';
 import type {
   EventAnalysis,
   ExplainContext,
@@ -19,14 +19,14 @@ import type {
   DiagramMark,
   Section,
   RenderedExplanation,
-} from './explained';
-import { hintLabel } from './hint-words';
-import { columnAt, LIFECYCLE_LABELS, lifecycleOf } from './node-state';
-import { ActiveFaults } from './active-changes';
-import { formatStepName } from './steps';
-import { timeOf } from './times';
-import { formatHeadline } from './words';
-import { wrapLine } from './wrapped';
+} from './types';
+import { hintLabel } from './hints/describe-hints';
+import { columnAt, LIFECYCLE_LABELS, lifecycleOf } from './format/node-state';
+import { ActiveFaults } from './trace/active-faults';
+import { formatStepName } from './trace/fault-steps';
+import { timeOf } from './format/times';
+import { formatHeadline } from './format/describe-event';
+import { wrapLine } from './format/wrap-line';
 
 const CHANGES_SHOWN = 5;
 /** Maximum number of causal chain events drawn in the diagram. */

@@ -10,7 +10,7 @@
 import type { Address } from '../../node/address';
 import type { EventSink, EventView } from '../../node/events';
 import { NodeSet } from './node-set';
-import { type DetectionTimes, DetectionProgress } from './noticing';
+import { type DetectionTimes, DetectionProgress } from './detection-progress';
 
 /** A node crash and the times at which other nodes detected it. */
 export interface MeasuredFailure {

@@ -5,7 +5,7 @@
 
 import type { Address } from '../../node/address';
 import { compareVersions, type Version } from '../../node/store/record';
-import type { StoreEvent } from '../../node/store/store-events';
+import type { StoreEvent } from '../../node/store/events';
 import type { EventSink, EventView } from '../../node/events';
 
 /** Hinted handoff totals across all nodes. `stored` is the sum of the other fields. */

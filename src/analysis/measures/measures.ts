@@ -1,6 +1,6 @@
 /** Collects all membership and store measurements of a run. */
 
-import type { Scenario } from '../../scenario/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
 import { DetectionTracker, type MeasuredFailure } from './detection';
 import { type KindCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';

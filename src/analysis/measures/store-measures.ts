@@ -1,6 +1,6 @@
 import type { Address } from '../../node/address';
 import type { EventSink } from '../../node/events';
-import { type Damage, DamageCollector } from './damage';
+import { type Damage, DamageCollector } from './storage-damage';
 import { type HintCounts, HintCounter } from './hint-counts';
 import { PendingMoves } from './pending-moves';
 import { type RefusedMove, RefusedMoves } from './refused-moves';

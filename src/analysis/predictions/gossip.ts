@@ -1,7 +1,7 @@
 /** Analytical model of gossip: rounds to converge, miss probability and message load. */
 
-import { ln } from '../../node/membership/fan-out';
-import { exp } from './powers';
+import { ln } from '../../node/membership/heartbeat/fan-out';
+import { exp } from './portable-math';
 
 /**
  * Rounds until an update reaches all N nodes if each informed node pushes it to b others per round:

@@ -3,7 +3,7 @@
  * share of the ring is the sum of V of the N V spacings and follows Beta(V, V (N - 1)).
  */
 
-import { power } from './powers';
+import { power } from './portable-math';
 
 /** The coefficient of variation (standard deviation over mean) of the nodes' shares. */
 export function shareDeviation(nodes: number, tokens: number): number {

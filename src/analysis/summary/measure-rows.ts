@@ -1,10 +1,10 @@
 /** Formats a run's measurements as summary rows. */
 
-import { RUN_METRICS, type RunMetricName } from '../measures/figures';
+import { RUN_METRICS, type RunMetricName } from '../measures/run-metrics';
 import type { Measures } from '../measures/measures';
-import type { Scenario } from '../../scenario/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import { storeRows } from './store-rows';
-import { formatDuration } from '../../scenario/time-words';
+import { formatDuration } from '../../common/time-format';
 
 type Row = [name: string, value: string];
 

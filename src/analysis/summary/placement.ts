@@ -1,7 +1,7 @@
 /** Reports which nodes of a ring store the given keys. */
 
 import { formatIdAndPort } from '../../node/address';
-import type { TokenRing } from '../../node/ring/token-ring';
+import type { TokenRing } from '../../node/ring/placement/token-ring';
 
 /**
  * A key, its ring position, and its first three replicas as addresses such as `3:0`. A replica is

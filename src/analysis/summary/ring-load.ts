@@ -4,8 +4,8 @@
  */
 
 import { type Address, nodeName } from '../../node/address';
-import { type TokenRange, countPositions } from '../../node/ring/arcs';
-import { changedRanges, splitRanges, type TokenRing } from '../../node/ring/token-ring';
+import { type TokenRange, countPositions } from '../../node/ring/placement/token-range';
+import { changedRanges, splitRanges, type TokenRing } from '../../node/ring/placement/token-ring';
 import {
   copiedByJoin,
   meanPeakOfOneToken,

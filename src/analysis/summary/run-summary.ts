@@ -1,12 +1,12 @@
 /** Formats the summary that is printed after a run. */
 
 import type { RunRecord } from '../../history/run';
-import type { Latency, OperationCounts } from '../checks/operations';
+import type { Latency, OperationCounts } from '../measures/operation-counts';
 import type { Measures } from '../measures/measures';
 import { DROP_REASONS, type DropReason } from '../../node/events';
-import type { Scenario } from '../../scenario/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import { measureRows } from './measure-rows';
-import { formatDuration } from '../../scenario/time-words';
+import { formatDuration } from '../../common/time-format';
 
 /** Returns a title such as `read: 10 nodes, membership and store`. */
 export function formatTitle({ name, cluster }: Scenario): string {

@@ -1,12 +1,12 @@
 /** Formats a run's store measurements as summary rows, omitting rows with nothing to report. */
 
-import type { Damage, DamagedFile } from '../measures/damage';
+import type { Damage, DamagedFile } from '../measures/storage-damage';
 import type { HintCounts } from '../measures/hint-counts';
 import type { RefusedMove } from '../measures/refused-moves';
 import type { StoreMeasures } from '../measures/store-measures';
 import { type Address, nodeName } from '../../node/address';
-import { FILES } from '../../node/storage/log-files';
-import { formatTime } from '../../scenario/time-words';
+import { FILES } from '../../node/storage/file-names';
+import { formatTime } from '../../common/time-format';
 import type { RingRejectionReason } from '../../node/ring/ring-events';
 
 type Row = [name: string, value: string];

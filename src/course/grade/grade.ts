@@ -1,7 +1,7 @@
 /** Grades a dbg.log against the course rubric. */
 
 import type { LogEntry } from '../dbg-log';
-import type { Rubric } from '../../scenario/scenario';
+import type { Rubric } from '../../scenario/model/scenario';
 import { MembershipGrader } from './membership-rubric';
 import type { RubricRow } from './rubric-row';
 import { StoreGrader } from './store-rubric';

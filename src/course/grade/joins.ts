@@ -1,7 +1,7 @@
 /** Tracks which nodes logged which other nodes as joined. */
 
 import type { LogEntry } from '../dbg-log';
-import { NAMES_MAX } from './budget';
+import { NAMES_MAX } from './grading-budget';
 import { LineSample } from './line-sample';
 import type { NodeNames } from './node-names';
 

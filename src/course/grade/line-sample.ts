@@ -1,7 +1,7 @@
 /** Samples log lines for display: keeps the first few and counts the rest. */
 
 import { dbgLogLine, type LogEntry } from '../dbg-log';
-import { escapeControlCharacters } from '../../scenario/input-error';
+import { escapeControlCharacters } from '../../common/input-error';
 
 const SHOWN_MAX = 3;
 const LENGTH_MAX = 200;

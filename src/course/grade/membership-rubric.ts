@@ -4,7 +4,7 @@
  */
 
 import type { LogEntry } from '../dbg-log';
-import { describeDiscarded, NAMES_MAX } from './budget';
+import { describeDiscarded, NAMES_MAX } from './grading-budget';
 import { Joins } from './joins';
 import type { LineSample } from './line-sample';
 import { NodeNames } from './node-names';

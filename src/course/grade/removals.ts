@@ -1,7 +1,7 @@
 /** Collects the distinct `removed` lines of a log and the nodes that they name. */
 
 import type { LogEntry } from '../dbg-log';
-import { GradingBudget } from './budget';
+import { GradingBudget } from './grading-budget';
 import { formatLogLine } from './line-sample';
 
 const ADDRESS = /-?[0-9]{1,3}(?:\.-?[0-9]{1,3}){3}:-?[0-9]+/g;

@@ -1,8 +1,8 @@
 /** Collects the log lines that the store rubric examines, within a memory budget. */
 
 import type { LogEntry } from '../dbg-log';
-import type { CourseTest } from '../../scenario/script';
-import { GradingBudget } from './budget';
+import type { CourseTest } from '../../scenario/parts/workload';
+import { GradingBudget } from './grading-budget';
 import { formatLogLine, type LineSample } from './line-sample';
 
 /** A success or failure line. */

@@ -1,9 +1,9 @@
 /** Grades a store scenario's dbg.log like the course's MP2 grader. */
 
 import type { LogEntry } from '../dbg-log';
-import type { CourseTest } from '../../scenario/script';
-import { createRows, deleteRows } from './every-key';
-import { failureRows } from './failure-tests';
+import type { CourseTest } from '../../scenario/parts/workload';
+import { createRows, deleteRows } from './create-delete-tests';
+import { failureRows } from './read-update-tests';
 import type { RubricRow } from './rubric-row';
 import { StoreLines } from './store-lines';
 

@@ -1,8 +1,8 @@
 /** A conformance case: a fault schedule that applies to any membership protocol. */
 
-import type { NodeWord } from '../../scenario/value-words';
-import type { StepWords } from '../../scenario/timed-words';
-import type { NetworkWords } from '../../scenario/words';
+import type { NodeWord } from '../../scenario/parts/value-input-types';
+import type { StepWords } from '../../scenario/fluent/input-types';
+import type { NetworkWords } from '../../scenario/generated/input-types';
 
 /** Durations in milliseconds, derived from the protocol's declared guarantees. */
 export interface ProtocolTiming {

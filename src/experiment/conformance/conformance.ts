@@ -2,16 +2,16 @@
 
 import type { RunRecord } from '../../history/run';
 import { Expectations } from '../../analysis/checks/expectations';
-import { mergeTicksOf, settleTicksOf } from '../../analysis/checks/settle';
+import { mergeTicksOf, settleTicksOf } from '../../analysis/checks/settle-time';
 import type { Verdict } from '../../history/verdict';
-import { ViewTracker } from '../../analysis/checks/views';
+import { ViewTracker } from '../../analysis/checks/membership/view-tracker';
 import { protocolOf, type Protocols } from '../../node/membership/protocols';
-import type { Expectation } from '../../scenario/expectation';
-import type { Scenario } from '../../scenario/scenario';
-import { timedScenario } from '../../scenario/yaml/timed-scenario';
+import type { Expectation } from '../../scenario/model/expectation';
+import type { Scenario } from '../../scenario/model/scenario';
+import { timedScenario } from '../../scenario/fluent/timed-scenario';
 import type { EventSink } from '../../node/events';
 import { type ConformanceCase, ms, type ProtocolTiming } from './case';
-import { NewerIncarnations, checkRestartsKnown, Unsuspected } from './life-checks';
+import { NewerIncarnations, checkRestartsKnown, Unsuspected } from './incarnation-checks';
 
 const NODES = 5;
 /** The message loss rate of the `loss` case. */

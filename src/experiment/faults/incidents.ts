@@ -1,7 +1,7 @@
 /** Applies the faults that need the production preset: backups, restores, clones and address changes. */
 
 import type { Address } from '../../node/address';
-import type { Incident, Target } from '../../scenario/fault-plan';
+import type { Incident, Target } from '../../scenario/model/fault-plan';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../production/deployment';
 

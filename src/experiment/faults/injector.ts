@@ -1,18 +1,18 @@
 /** Applies a fault plan to a simulation, and records how each step was resolved. */
 
 import { type Address, nodeName } from '../../node/address';
-import { ObservedRing, type RingPlan } from '../../node/ring/newest-ring';
+import { ObservedRing, type RingPlan } from '../../node/ring/observed-ring';
 import type { RingChangedEvent } from '../../node/ring/ring-events';
 import type { ForceCommand, RingCommand } from '../../node/ring/ring-messages';
-import type { StoreInvokedEvent } from '../../node/store/store-events';
-import type { TokenRing } from '../../node/ring/token-ring';
+import type { StoreInvokedEvent } from '../../node/store/events';
+import type { TokenRing } from '../../node/ring/placement/token-ring';
 import type { EventSink, EventView } from '../../node/events';
-import { cutBetween, type LinkRule } from '../../simulation/links';
-import { filterOf } from '../../simulation/message-filter';
+import { cutBetween, type LinkRule } from '../../simulation/network/links';
+import { filterOf } from '../../simulation/network/message-filter';
 import type { Stream } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
-import { type FieldRange, isFraction, withNumbers } from '../../scenario/field-ranges';
-import { type IdleReason, type IdleStep, idleReasonOf, unencounteredReasonOf } from './idle';
+import { type FieldRange, isFraction, withNumbers } from '../../scenario/parts/field-ranges';
+import { type IdleReason, type IdleStep, idleReasonOf, unencounteredReasonOf } from './idle-steps';
 import type { Deployment } from '../production/deployment';
 import { applyIncident } from './incidents';
 import { LinkChanges } from './link-changes';
@@ -26,7 +26,7 @@ import {
   type FaultStep,
   type ResolvedFault,
   type Target,
-} from '../../scenario/fault-plan';
+} from '../../scenario/model/fault-plan';
 import { nodesOf } from './targets';
 
 export interface InjectorContext {

@@ -1,6 +1,6 @@
 /** Active link rules, indexed by the names that a heal step can use. */
 
-import { healableIds } from '../../scenario/step-names';
+import { healableIds } from '../../scenario/model/step-ids';
 
 export class LinkChanges {
   /** Heal name to occurrence id to link rules. */

@@ -1,10 +1,10 @@
 /** Resolves the target of a fault to nodes. */
 
 import type { Address } from '../../node/address';
-import { positionOfNode, RING_SIZE } from '../../node/ring/course-hash';
-import type { TokenRing } from '../../node/ring/token-ring';
+import { positionOfNode, RING_SIZE } from '../../node/ring/placement/course-hash';
+import type { TokenRing } from '../../node/ring/placement/token-ring';
 import type { Stream } from '../../simulation/random';
-import { REPLICA_RANKS, type Target } from '../../scenario/fault-plan';
+import { REPLICA_RANKS, type Target } from '../../scenario/model/fault-plan';
 
 export interface TargetContext {
   /** Cluster size. */

@@ -8,7 +8,7 @@ import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import type { Contact } from '../../node/cluster/identity';
 import { isRolledBack } from '../../node/cluster/rollback';
 import type { Host } from '../../node/host';
-import { type Scenario, startingNodes } from '../../scenario/scenario';
+import { type Scenario, startingNodes } from '../../scenario/model/scenario';
 import type { Kernel } from '../../simulation/kernel';
 import { Clone } from './clone';
 import { type Backup, DataDirectory } from './data-directory';

@@ -5,8 +5,8 @@ import type { ActiveNode } from '../../node/cluster/active-node';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node/host';
 import type { Message } from '../../node/message';
 import { compareVersions, NO_VERSION } from '../../node/store/record';
-import { ReplyCache } from '../../node/store/remembered-replies';
-import type { OperationResponse, Operation, RequestId } from '../../node/store/store-messages';
+import { ReplyCache } from '../../node/store/replica/reply-cache';
+import type { OperationResponse, Operation, RequestId } from '../../node/store/messages';
 import type { Clone, CloneTimer } from './clone';
 import type { Packet, SimulatedProcess } from './simulated-process';
 

@@ -1,7 +1,7 @@
 /** One simulated `serve` process: a `ClusterNode` and its `ClusterHost`, at a port of a simulated machine. */
 
 import { type Address, nodeName, parseAddress } from '../../node/address';
-import type { GreetingMessage } from '../../node/cluster/catalogues';
+import type { GreetingMessage } from '../../node/cluster/catalogs';
 import type { ClusterHost, ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import { ClusterNode } from '../../node/cluster/cluster-node';
 import type { Candidate, StoredIdentity } from '../../node/cluster/identity';

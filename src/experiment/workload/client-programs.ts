@@ -4,10 +4,14 @@ import { type Address, clientNumber } from '../../node/address';
 import {
   StandaloneCoordinator,
   type StandaloneCoordinatorOptions,
-} from '../../node/client/lone-coordinator';
+} from '../../node/client/standalone-coordinator';
 import { StoreClient } from '../../node/client/store-client';
 import type { Host, Program } from '../../node/host';
-import { type ClientsOptions, COORDINATOR, type CoordinatorRole } from '../../scenario/clients';
+import {
+  type ClientsOptions,
+  COORDINATOR,
+  type CoordinatorRole,
+} from '../../scenario/parts/clients';
 
 export interface ClientSetting {
   readonly coordinator: CoordinatorRole;

@@ -7,12 +7,12 @@
 import { type Address, clientAddress, clientNumber } from '../../node/address';
 import { firstRequestOf } from '../../node/client/request-numbers';
 import { operationOptions } from '../../node/store/operation-options';
-import type { StoreAnsweredEvent } from '../../node/store/store-events';
-import type { Operation, OperationName } from '../../node/store/store-messages';
-import { delayOf } from '../../simulation/delay';
+import type { StoreAnsweredEvent } from '../../node/store/events';
+import type { Operation, OperationName } from '../../node/store/messages';
+import { delayOf } from '../../simulation/network/delay';
 import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
-import type { ClientsOptions } from '../../scenario/clients';
+import type { ClientsOptions } from '../../scenario/parts/clients';
 
 const RANDOM_RANGE = 0x1_0000_0000;
 

@@ -15,10 +15,10 @@ import {
   type Version,
   versionAt,
 } from '../store/record';
-import type { StoreAnsweredEvent, StoreAskedEvent } from '../store/store-events';
-import { type OperationResponse, isFinal, type Operation } from '../store/store-messages';
-import { timeAfter } from '../store/version-clock';
-import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './lone-coordinator';
+import type { StoreAnsweredEvent, StoreAskedEvent } from '../store/events';
+import { type OperationResponse, isFinal, type Operation } from '../store/messages';
+import { timeAfter } from '../store/hybrid-clock';
+import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';
 
 export interface ClientOptions {
   /** The nodes to send requests to; at least one. A smart client lists only itself. */

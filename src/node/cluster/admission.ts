@@ -25,7 +25,7 @@ import {
   isSameAddress,
   type Peer,
 } from './identity';
-import type { IdentityStore } from './identity-keeper';
+import type { IdentityStore } from './identity-store';
 import type { PeerTable } from './peer-table';
 import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';
 import type { NodeSession } from './session';

@@ -10,7 +10,7 @@
 import type { Address } from '../address';
 import type { Host, TimerId, TimerKind } from '../host';
 import type { Message } from '../message';
-import type { StoreClock } from '../store/store-clock';
+import type { StoreClock } from '../store/wall-clock';
 import type { ClockEvent, ClockMessage, ClockReply, ClockState } from './clock-messages';
 
 export interface ClockGuardOptions {

@@ -9,7 +9,7 @@ import { Bootstrap } from './bootstrap';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import { type Greeting, type GreetingReply, ROUND_TICKS } from './greeting';
 import type { Candidate, Contact, Identity, StoredIdentity } from './identity';
-import { IdentityStore } from './identity-keeper';
+import { IdentityStore } from './identity-store';
 import { randomId, NodeSession } from './session';
 
 const ROUND: TimerKind = { name: 'greetingRound', layer: 'membership' };

@@ -2,7 +2,7 @@
 
 import type { Host } from '../host';
 import type { RingCommand } from '../ring/ring-messages';
-import type { IdentityStore } from './identity-keeper';
+import type { IdentityStore } from './identity-store';
 
 /** Rounds between two requests. */
 const REQUEST_ROUNDS = 4;

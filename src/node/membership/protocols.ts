@@ -1,8 +1,8 @@
 /** The registry of membership protocols that scenarios can select. */
 
 import type { Address } from '../address';
-import { heartbeat } from './heartbeat-protocol';
-import type { HeartbeatOptions } from './heartbeat';
+import { heartbeat } from './heartbeat/heartbeat-protocol';
+import type { HeartbeatOptions } from './heartbeat/heartbeat';
 import type { MembershipProtocol } from './membership-protocol';
 import type { MembershipOptions } from './parameters';
 import { phi } from './phi/phi-protocol';

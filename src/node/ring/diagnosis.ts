@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../address';
-import { countPositions } from './arcs';
+import { countPositions } from './placement/token-range';
 import type { RingCondition } from './ring-messages';
 import {
   isForceRemoved,
@@ -15,8 +15,8 @@ import {
   type RingState,
   stateAfterMovement,
   votersOf,
-} from './ring-state';
-import { splitRanges, type TokenRing } from './token-ring';
+} from './consensus/ring-state';
+import { splitRanges, type TokenRing } from './placement/token-ring';
 
 /** One node's knowledge of the ring and its owners. */
 export interface RingFacts {

@@ -10,8 +10,8 @@ import {
   type RingState,
   stateAfterMovement,
   votersOf,
-} from './ring-state';
-import { gainersOf, type TokenRing } from './token-ring';
+} from './consensus/ring-state';
+import { gainersOf, type TokenRing } from './placement/token-ring';
 
 export class Movement {
   private readonly streamed = new Set<Address>();

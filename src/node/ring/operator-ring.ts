@@ -28,10 +28,10 @@ import { invariant } from '../invariant';
 import type { Message } from '../message';
 import type { RingFacts } from './diagnosis';
 import { HealthReports } from './health-reports';
-import { ForceRequests } from './force-requests';
+import { ForceRequests } from './consensus/force-requests';
 import { Movement } from './movement';
-import { ChangeQueue, type ChangeQueueResult, type RejectedChange } from './moves';
-import { RingConsensus } from './ring-consensus';
+import { ChangeQueue, type ChangeQueueResult, type RejectedChange } from './consensus/change-queue';
+import { RingConsensus } from './consensus/ring-consensus';
 import type { RingEvent } from './ring-events';
 import {
   type RingCondition,
@@ -55,11 +55,15 @@ import {
   type RingState,
   stateAfterMovement,
   votersOf,
-} from './ring-state';
+} from './consensus/ring-state';
 import { changesIn, type RingStatus } from './ring-status';
-import { type PersistedRing, encodeVersionName, decodeVersionName } from './ring-text';
+import {
+  type PersistedRing,
+  encodeVersionName,
+  decodeVersionName,
+} from './consensus/persisted-ring';
 import { RingVersion } from './ring-version';
-import type { Owner, TokenRing } from './token-ring';
+import type { Owner, TokenRing } from './placement/token-ring';
 
 export interface OperatorOptions {
   /** The cluster's initial ring. */

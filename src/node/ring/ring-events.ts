@@ -4,7 +4,7 @@ import { address, counter, listOf, oneOf, unsigned } from '../fields';
 import type { Address } from '../address';
 import { Catalog } from '../message';
 import { COUNT_MAX, places } from './ring-messages';
-import type { RingDifference, TokenAssignment } from './ring-state';
+import type { RingDifference, TokenAssignment } from './consensus/ring-state';
 
 /** A node switched to a new ring state. Owners are given as a difference from the initial ring. */
 export interface RingChangedEvent extends RingDifference {

@@ -3,10 +3,10 @@
 import type { Address } from '../address';
 import { address, counter, type Field, listOf, oneOf, optional, struct } from '../fields';
 import { Catalog } from '../message';
-import { type TokenRange, countPositions } from './arcs';
-import type { Ballot, Proposal } from './paxos';
-import type { ForcedChange, TokenAssignment, RingState } from './ring-state';
-import { OWNERS_MAX } from './token-ring';
+import { type TokenRange, countPositions } from './placement/token-range';
+import type { Ballot, Proposal } from './consensus/paxos';
+import type { ForcedChange, TokenAssignment, RingState } from './consensus/ring-state';
+import { OWNERS_MAX } from './placement/token-ring';
 
 /** An operator's command to add, remove or replace a ring owner. */
 export type RingCommand =

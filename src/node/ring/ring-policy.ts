@@ -10,9 +10,9 @@ import type { Message } from '../message';
 import type { RingFacts } from './diagnosis';
 import type { RingSettings } from './ring-settings';
 import type { RingStatus } from './ring-status';
-import type { PersistedRing } from './ring-text';
+import type { PersistedRing } from './consensus/persisted-ring';
 import type { RingVersion } from './ring-version';
-import type { TokenRing } from './token-ring';
+import type { TokenRing } from './placement/token-ring';
 
 /** Fires at the end of a tick to publish that tick's changes as one ring version. */
 export const RING_CHANGE: TimerKind = { name: 'ringChange', layer: 'store' };

@@ -1,7 +1,7 @@
 /** The ring status shown to operators: the owners, pending changes and streaming progress. */
 
 import { type NodeName, nodeName } from '../address';
-import { forcedLeavers, isOwner, type RingState } from './ring-state';
+import { forcedLeavers, isOwner, type RingState } from './consensus/ring-state';
 
 /** A node that is joining (`comes`) or leaving (`goes`) the ring. */
 export interface RingChange {

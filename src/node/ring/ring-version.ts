@@ -4,13 +4,13 @@
  */
 
 import type { Address } from '../address';
-import { type TokenRange, mergeRanges } from './arcs';
-import { murmur3 } from './murmur3';
-import { createTokenSpace } from './ring-space';
+import { type TokenRange, mergeRanges } from './placement/token-range';
+import { murmur3 } from './placement/murmur3';
+import { createTokenSpace } from './placement/token-space';
 import { COURSE_RING } from './ring-settings';
-import { changedRanges as changedArcsOf, type Owner, TokenRing } from './token-ring';
+import { changedRanges as changedArcsOf, type Owner, TokenRing } from './placement/token-ring';
 
-export type { Owner } from './token-ring';
+export type { Owner } from './placement/token-ring';
 
 /** A pending replica and the current replica that it replaces. */
 export interface Replacement {

@@ -4,7 +4,7 @@ import type { Address } from '../address';
 import { firstRequestOf } from '../client/request-numbers';
 import type { Host, TimerKind } from '../host';
 import type { Node } from '../node';
-import { RequestMap } from '../store/by-request';
+import { RequestMap } from '../store/request-map';
 import { NO_VERSION, type Version } from '../store/record';
 import type {
   OperationResponse,
@@ -13,7 +13,7 @@ import type {
   OperationOptions,
   Reason,
   RequestId,
-} from '../store/store-messages';
+} from '../store/messages';
 
 export interface ClientRequest {
   readonly operation: OperationName;

@@ -5,8 +5,8 @@
 
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
-import { DAMAGED, RECORD_FILES } from './log-files';
-import { WalReader } from './log-reader';
+import { DAMAGED, RECORD_FILES } from './file-names';
+import { WalReader } from './wal-reader';
 
 /**
  * Matches the suffix of damaged files. Recovery appends its boot number; salvage adds a sequence

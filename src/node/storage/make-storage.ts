@@ -1,7 +1,7 @@
 /** Creates the storage engine that the options select. */
 
 import type { Host } from '../host';
-import { WalStorage } from './log-storage';
+import { WalStorage } from './wal-storage';
 import { MemoryStorage } from './memory-storage';
 import type { Storage, StorageListener } from './storage';
 import type { StorageOptions } from './storage-options';

@@ -5,7 +5,7 @@
 
 import type { DiskResult, DiskToken, Host } from '../host';
 import type { StoredRecord } from '../store/record';
-import { abortOnDiskError } from './disk-steps';
+import { abortOnDiskError } from './disk-task-runner';
 import type { Storage, StorageListener, StorageToken } from './storage';
 
 export class MemoryStorage implements Storage {

@@ -5,9 +5,9 @@ import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { FORMAT_VERSION } from './file-header';
-import { type LogFile, OLD_WAL } from './log-files';
-import type { WalEntry } from './log-format';
-import { WalReader } from './log-reader';
+import { type LogFile, OLD_WAL } from './file-names';
+import type { WalEntry } from './wal-format';
+import { WalReader } from './wal-reader';
 import { openSnapshot } from './snapshot-format';
 
 /** Entries handled between pauses: a few milliseconds of work. */

@@ -5,8 +5,8 @@ import type { StoredRecord } from '../store/record';
 import type { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { isSnapshot } from './generations';
-import type { WalEntry } from './log-format';
-import { WalReader } from './log-reader';
+import type { WalEntry } from './wal-format';
+import { WalReader } from './wal-reader';
 import { apply } from './recovery';
 import { openSnapshot } from './snapshot-format';
 

@@ -8,10 +8,10 @@ import { ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { FORMAT_VERSION } from './file-header';
 import { generationsOf, nextSuffix } from './generations';
-import { RECORD_FILES } from './log-files';
+import { RECORD_FILES } from './file-names';
 import { findNewerFormat, openFiles, Recovery } from './recovery';
 import { type FileReport, SalvageReader } from './salvage-reader';
-import { DISCARD_SNAPSHOT, INSTALL_SNAPSHOT, writeSnapshot } from './snapshot-writer';
+import { DISCARD_SNAPSHOT, INSTALL_SNAPSHOT, writeSnapshot } from './compaction';
 
 type Records = HashTrie<StoredRecord>;
 

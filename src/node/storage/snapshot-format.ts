@@ -8,7 +8,7 @@ import { ByteReader, ByteWriter, counter, unsigned } from '../fields';
 import type { ChunkedFile } from './chunked-file';
 import { crc32 } from './crc32';
 import type { DiskTask } from './disk-task';
-import { WalReader } from './log-reader';
+import { WalReader } from './wal-reader';
 
 export interface SnapshotTrailer {
   /** The snapshot includes every change up to this sequence number, and possibly later ones. */

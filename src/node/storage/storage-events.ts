@@ -4,7 +4,7 @@ import { counter, oneOf, optional, text } from '../fields';
 import type { DiskOperation } from '../host';
 import { Catalog } from '../message';
 import { keyField, type Version, versionField } from '../store/record';
-import { FILES, type LogFile } from './log-files';
+import { FILES, type LogFile } from './file-names';
 
 export type StorageEvent =
   /**

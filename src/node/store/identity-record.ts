@@ -11,7 +11,7 @@
 
 import type { Host, TimerKind } from '../host';
 import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
-import type { SystemRecords } from './side-records';
+import type { SystemRecords } from './system-records';
 
 export const IDENTITY_KEY = `${INTERNAL_KEY_PREFIX}identity`;
 /**

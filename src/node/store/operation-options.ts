@@ -1,7 +1,7 @@
 /** Builds the per-operation options that a client sends to its coordinator. */
 
 import { NO_VERSION, type HybridTime, type Version } from './record';
-import type { OperationOptions } from './store-messages';
+import type { OperationOptions } from './messages';
 
 interface OptionsInput {
   readonly quorum?: number | undefined;

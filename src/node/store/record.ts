@@ -1,6 +1,6 @@
 /** Stored records and their versions: ordering and encoding. */
 
-import { byteText } from '../byte-text';
+import { byteText } from '../value-encoding';
 import { counter, type Field, oneOf, requireUnsigned, text, unsigned } from '../fields';
 
 export const KEY_BYTES_MAX = 1024;

@@ -3,9 +3,13 @@
  * version and honors its earlier votes.
  */
 
-import { type PersistedRing, decodePersistedRing, encodePersistedRing } from '../ring/ring-text';
+import {
+  type PersistedRing,
+  decodePersistedRing,
+  encodePersistedRing,
+} from '../ring/consensus/persisted-ring';
 import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
-import type { SystemRecords, StoredCallback } from './side-records';
+import type { SystemRecords, StoredCallback } from './system-records';
 
 const RING = `${INTERNAL_KEY_PREFIX}ring`;
 

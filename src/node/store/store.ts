@@ -7,37 +7,42 @@
 import type { Address } from '../address';
 import type { DiskResult, DiskToken, Host, TimerKind } from '../host';
 import type { Message } from '../message';
-import { type TokenRange, rangesContain, intersectRanges, mergeRanges } from '../ring/arcs';
+import {
+  type TokenRange,
+  rangesContain,
+  intersectRanges,
+  mergeRanges,
+} from '../ring/placement/token-range';
 import type { RingSettings } from '../ring/ring-settings';
-import type { RingState } from '../ring/ring-state';
-import { type PersistedRing, encodeVersionName } from '../ring/ring-text';
+import type { RingState } from '../ring/consensus/ring-state';
+import { type PersistedRing, encodeVersionName } from '../ring/consensus/persisted-ring';
 import type { RingVersion } from '../ring/ring-version';
 import { makeStorage } from '../storage/make-storage';
 import type { Storage } from '../storage/storage';
 import { MEMORY, type StorageOptions } from '../storage/storage-options';
-import { AntiEntropy, type AntiEntropyOptions } from './anti-entropy';
-import { Coordinator, type CoordinatorOptions } from './coordinator';
-import { RecordExchange } from './exchange';
-import { type HintOptions, HintedHandoff } from './hints';
+import { AntiEntropy, type AntiEntropyOptions } from './repair/anti-entropy';
+import { Coordinator, type CoordinatorOptions } from './coordinator/coordinator';
+import { RecordExchange } from './repair/record-exchange';
+import { type HintOptions, HintedHandoff } from './repair/hinted-handoff';
 import { IdentityRecord } from './identity-record';
-import { TOKEN_COUNT } from './point-tree';
-import { KeyIndex } from './key-index';
-import type { MemoryStatus } from './memory-budget';
-import { Offers } from './offers';
+import { TOKEN_COUNT } from './index/merkle-tree';
+import { KeyIndex } from './index/key-index';
+import type { MemoryStatus } from './replica/memory-budget';
+import { Offers } from './repair/offers';
 import { operationOptions } from './operation-options';
-import { RangeDigests } from './range-digests';
+import { RangeDigests } from './index/range-digests';
 import { compareVersions, isAlive, NO_VERSION, type StoredRecord, type Version } from './record';
-import { Rebuild } from './rebuild';
+import { Rebuild } from './streaming/rebuild';
 import {
   Replica,
   type ReplicaListener,
   type ReplicaOptions,
   type ReplicaRuntimeOptions,
-} from './replica';
+} from './replica/replica';
 import { RingRecord } from './ring-record';
-import { SystemRecords } from './side-records';
-import { Stabilizer, type StabilizerOptions } from './stabilizer';
-import type { StoreClock } from './store-clock';
+import { SystemRecords } from './system-records';
+import { Stabilizer, type StabilizerOptions } from './repair/stabilizer';
+import type { StoreClock } from './wall-clock';
 import type {
   KeyList,
   KeyVersion,
@@ -46,11 +51,11 @@ import type {
   ReplicaReply,
   ReplicaRequest,
   StoreMessage,
-} from './store-messages';
-import { RangeStreamer } from './streaming';
-import { StreamSessions } from './streams';
-import { TombstoneGc } from './tombstones';
-import { isTooFarAhead, VersionClock } from './version-clock';
+} from './messages';
+import { RangeStreamer } from './streaming/range-streamer';
+import { StreamSessions } from './streaming/sessions';
+import { TombstoneGc } from './replica/tombstone-gc';
+import { isTooFarAhead, VersionClock } from './hybrid-clock';
 
 /** Settings of the replicated key-value store. */
 export interface StoreOptions extends CoordinatorOptions, ReplicaOptions, StabilizerOptions {

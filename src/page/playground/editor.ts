@@ -21,13 +21,13 @@ import {
   type Tooltip,
 } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
-import { element } from '../elements';
-import type { Suggestion } from '../../scenario/yaml/completion';
-import { callParser } from './ask-reader';
-import { confCompletions } from './conf-words';
+import { element } from '../ui/dom';
+import type { Suggestion } from '../../scenario/formats/yaml/completion';
+import { callParser } from './parser-client';
+import { confCompletions } from './conf-completions';
 import type { EditorDiagnostic } from './draft';
-import { faultCheckboxes } from './fault-boxes';
-import { diagnosticsField, setDiagnostics } from './remarks';
+import { faultCheckboxes } from './fault-checkboxes';
+import { diagnosticsField, setDiagnostics } from './diagnostics';
 
 /** The page's Content Security Policy allows styles that carry this nonce. */
 const STYLES = EditorView.cspNonce.of('editor');

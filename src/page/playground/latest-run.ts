@@ -3,9 +3,9 @@
  * finishes.
  */
 
-import { element, findPart } from '../elements';
+import { element, findPart } from '../ui/dom';
 import { mountRun } from '../mount-run';
-import type { ViewerRun } from '../shown-run';
+import type { ViewerRun } from '../worker/protocol';
 
 interface Mounted {
   readonly box: HTMLElement;

@@ -1,12 +1,12 @@
 /** Entry point of the playground: a scenario editor next to a viewer that reruns on every edit. */
 
-import { byId } from '../elements';
-import { callParser } from './ask-reader';
+import { byId } from '../ui/dom';
+import { callParser } from './parser-client';
 import { Editor } from './editor';
 import { LatestRun } from './latest-run';
-import { decodeLink, encodeLink } from './link';
+import { decodeLink, encodeLink } from './share-link';
 import { type Draft, isConfFile } from './draft';
-import { ExampleMenu } from './shipped';
+import { ExampleMenu } from './example-menu';
 
 /** Debounce delay between the last edit and parsing. */
 const DEBOUNCE_MS = 300;

@@ -1,7 +1,7 @@
 /** The web worker that parses scenarios, so that a large text does not block typing. */
 
-import { completionAt, descriptionAt } from '../../scenario/yaml/completion';
-import { readDraft } from './read-text';
+import { completionAt, descriptionAt } from '../../scenario/formats/yaml/completion';
+import { readDraft } from './parse-draft';
 
 const handlers = { readDraft, completionAt, meaningAt: descriptionAt };
 

@@ -1,13 +1,13 @@
 import type { Duplex } from 'node:stream';
-import { ReplyQueue } from './answer-queue';
+import { ReplyQueue } from './reply-queue';
 import type { ClientMemory } from './client-memory';
-import { type CommandCall, parseKeyword } from './command';
+import { type CommandCall, parseKeyword } from './commands/command';
 import type { OrderedStore } from './ordered-store';
 import { error } from './reply';
 import { requestBytes, ProtocolError, type RespRequest, RequestParser } from './request-parser';
-import { dispatchRequest } from './serve-request';
-import type { ServerContext } from './server-facts';
-import type { ClientSession } from './session';
+import { dispatchRequest } from './dispatch';
+import type { ServerContext } from './server-context';
+import type { ClientSession } from './client-session';
 
 /** Leaves room for an MSET with several maximum-size values. */
 const REQUEST_BYTES_MAX = 16_777_216;

@@ -1,5 +1,5 @@
-import type { StoreResult, KeyPage, KeyValueStore } from '../key-values';
-import type { AdmissionControl, AdmittedOperation } from './admission';
+import type { StoreResult, KeyPage, KeyValueStore } from '../key-value-store';
+import type { AdmissionControl, AdmittedOperation } from './admission-control';
 import { Queue } from './queue';
 
 type Done<Result> = (result: Result) => void;

@@ -1,7 +1,7 @@
 /** An incremental parser for RESP requests: arrays of bulk strings, and inline commands. */
 
-import { InputBuffer } from './incoming-bytes';
-import { splitInlineCommand } from './inline-words';
+import { InputBuffer } from './input-buffer';
+import { splitInlineCommand } from './inline-command';
 
 export interface RespRequest {
   /** The command name and arguments, cut off at the first one that exceeded a size limit. */

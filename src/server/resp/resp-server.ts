@@ -2,18 +2,18 @@ import { type AddressInfo, createServer, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { getHeapStatistics } from 'node:v8';
 import { type Info, mergeInfo } from '../info';
-import type { KeyValueStore } from '../key-values';
-import type { RingControl } from '../ring-control';
-import { TrafficCounter } from '../traffic';
-import { AdmissionControl } from './admission';
+import type { KeyValueStore } from '../key-value-store';
+import type { RingControl } from '../admin/ring-control';
+import { TrafficCounter } from '../net/traffic-counter';
+import { AdmissionControl } from './admission-control';
 import { ClientMemory } from './client-memory';
 import { Connection } from './connection';
 import { OrderedStore } from './ordered-store';
 import { Password } from './password';
-import { RateCounter } from './rate';
+import { RateCounter } from './rate-counter';
 import { error } from './reply';
-import { REDIS_VERSION, type ServerContext } from './server-facts';
-import { ClientSession } from './session';
+import { REDIS_VERSION, type ServerContext } from './server-context';
+import { ClientSession } from './client-session';
 
 export interface RespOptions {
   /** If omitted, clients need not authenticate. */

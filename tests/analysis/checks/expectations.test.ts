@@ -3,13 +3,13 @@
 import '../../../src/jest';
 import { Expectations } from '../../../src/analysis/checks/expectations';
 import { runScenario } from '../../../src/experiment/run-scenario';
-import type { FaultStep } from '../../../src/scenario/fault-plan';
+import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { clientAddress } from '../../../src/node/address';
-import { cluster, type ClusterOptions } from '../../../src/scenario/cluster';
-import type { Expectation } from '../../../src/scenario/expectation';
-import type { NetworkOptions } from '../../../src/simulation/emulnet';
-import type { ClientsOptions } from '../../../src/scenario/clients';
-import type { OperationStep, Script } from '../../../src/scenario/script';
+import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
+import type { Expectation } from '../../../src/scenario/model/expectation';
+import type { NetworkOptions } from '../../../src/simulation/network/emulnet';
+import type { ClientsOptions } from '../../../src/scenario/parts/clients';
+import type { OperationStep, Script } from '../../../src/scenario/parts/workload';
 import { tries } from '../../support/trials';
 
 const DURATION = 400;

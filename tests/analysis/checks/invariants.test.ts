@@ -3,24 +3,24 @@
  * of a protocol that is bent in one place: there the one fails that names it, and no other.
  */
 
-import type { FaultStep } from '../../../src/scenario/fault-plan';
+import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { runScenario } from '../../../src/experiment/run-scenario';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import type { FileOperation } from '../../../src/node/host';
-import { WalStorage } from '../../../src/node/storage/log-storage';
-import { Coordinator } from '../../../src/node/store/coordinator';
-import { ExpiryScheduler } from '../../../src/node/store/lifetimes';
-import * as quorum from '../../../src/node/store/quorum';
-import { type ReceivedReply, newestFound } from '../../../src/node/store/read-repair';
+import { WalStorage } from '../../../src/node/storage/wal-storage';
+import { Coordinator } from '../../../src/node/store/coordinator/coordinator';
+import { ExpiryScheduler } from '../../../src/node/store/replica/expiry';
+import * as quorum from '../../../src/node/store/coordinator/quorum';
+import { type ReceivedReply, newestFound } from '../../../src/node/store/coordinator/read-repair';
 import type { StoredRecord, Version } from '../../../src/node/store/record';
-import { ReplyCache } from '../../../src/node/store/remembered-replies';
-import { Replica } from '../../../src/node/store/replica';
+import { ReplyCache } from '../../../src/node/store/replica/reply-cache';
+import { Replica } from '../../../src/node/store/replica/replica';
 import type { StoreOptions } from '../../../src/node/store/store';
-import type { ReplicaRequest } from '../../../src/node/store/store-messages';
-import { RangeStreamer } from '../../../src/node/store/streaming';
-import { cluster, type ClusterOptions } from '../../../src/scenario/cluster';
-import type { Expectation } from '../../../src/scenario/expectation';
-import type { ClientsOptions } from '../../../src/scenario/clients';
+import type { ReplicaRequest } from '../../../src/node/store/messages';
+import { RangeStreamer } from '../../../src/node/store/streaming/range-streamer';
+import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
+import type { Expectation } from '../../../src/scenario/model/expectation';
+import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 import { bend } from '../../support/bend';
 
 const INVARIANTS = [

@@ -1,8 +1,11 @@
 /** What the ledger does where more writes ended, nobody knows how, than it remembers. */
 
-import { acknowledgedWritesSurvive } from '../../../src/analysis/checks/acknowledged-writes-survive';
-import { deletesStayDeleted } from '../../../src/analysis/checks/deletes-stay-deleted';
-import { StaleReadDetector, UNKNOWN_MAX } from '../../../src/analysis/checks/ledger';
+import { acknowledgedWritesSurvive } from '../../../src/analysis/checks/store/acknowledged-writes-survive';
+import { deletesStayDeleted } from '../../../src/analysis/checks/store/deletes-stay-deleted';
+import {
+  StaleReadDetector,
+  UNKNOWN_MAX,
+} from '../../../src/analysis/checks/trackers/stale-read-detector';
 import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { ClientStory } from '../../support/client-histories';
 

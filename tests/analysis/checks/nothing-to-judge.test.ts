@@ -1,8 +1,8 @@
 /** Each check in a run in which nothing could have failed it, and in one in which something could have. */
 
 import { runScenario } from '../../../src/experiment/run-scenario';
-import type { Expectation } from '../../../src/scenario/expectation';
-import type { Scenario } from '../../../src/scenario/scenario';
+import type { Expectation } from '../../../src/scenario/model/expectation';
+import type { Scenario } from '../../../src/scenario/model/scenario';
 import { scenarioOf } from '../../support/yaml-files';
 
 /** Three nodes that clients write to, each key once. */

@@ -1,8 +1,8 @@
 import { RUN_VERSION } from '../../../src/history/run';
-import type { FaultStep, ResolvedFault } from '../../../src/scenario/fault-plan';
+import type { FaultStep, ResolvedFault } from '../../../src/scenario/model/fault-plan';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { readSavedRun, type SavedRun } from '../../../src/history/saved-run';
-import { cluster } from '../../../src/scenario/cluster';
+import { cluster } from '../../../src/scenario/builder/cluster';
 import { EVERY_ACTION } from '../../support/every-action';
 import { keptRun, runWith, throughJson } from '../../support/random-plans';
 

@@ -1,8 +1,8 @@
 /** Hinted handoff: what is told of writes that were kept for replicas that did not take them. */
 
 import { cluster, type EventKind, runScenario, type Scenario } from '../../../src/index';
-import { HintTracker } from '../../../src/analysis/explain/kept-hints';
-import type { StoreEvent } from '../../../src/node/store/store-events';
+import { HintTracker } from '../../../src/analysis/explain/hints/hint-tracker';
+import type { StoreEvent } from '../../../src/node/store/events';
 import { ANOMALIES } from '../../support/anomalies';
 import { explained, explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';

@@ -2,12 +2,12 @@
 
 import fc from 'fast-check';
 import { Application } from '../../../src/experiment/application';
-import { readEventLine, readHeader } from '../../../src/history/event-lines';
+import { readEventLine, readHeader } from '../../../src/history/event-log';
 import { readSavedRun } from '../../../src/history/saved-run';
 import { replayScenario } from '../../../src/history/replay-scenario';
-import { describeEventWithTime } from '../../../src/analysis/explain/words';
+import { describeEventWithTime } from '../../../src/analysis/explain/format/describe-event';
 import { toSimulationEvent } from '../../../src/history/event';
-import { InputError } from '../../../src/scenario/input-error';
+import { InputError } from '../../../src/common/input-error';
 import { anyCharacter } from '../../support/any-character';
 import { EVERY_ACTION } from '../../support/every-action';
 import { EVERY_STORE_SETTING } from '../../support/every-store-setting';

@@ -2,8 +2,8 @@
 
 import { cluster, type Scenario } from '../../../src/index';
 import type { FileOperation } from '../../../src/node/host';
-import { WalStorage } from '../../../src/node/storage/log-storage';
-import { Replica } from '../../../src/node/store/replica';
+import { WalStorage } from '../../../src/node/storage/wal-storage';
+import { Replica } from '../../../src/node/store/replica/replica';
 import { bend } from '../../support/bend';
 import { ANOMALIES } from '../../support/anomalies';
 import { explainedCheck } from '../../support/explained-runs';

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { EventLogWriter } from '../../../src/history/event-lines';
+import { EventLogWriter } from '../../../src/history/event-log';
 import { readSavedRun } from '../../../src/history/saved-run';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { type EventLevel } from '../../../src/history/history';

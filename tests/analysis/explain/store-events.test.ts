@@ -1,11 +1,11 @@
 /** What the store's events say, in words and as lines. */
 
-import { EventLogWriter, readEventLine } from '../../../src/history/event-lines';
-import { describeEvent } from '../../../src/analysis/explain/words';
+import { EventLogWriter, readEventLine } from '../../../src/history/event-log';
+import { describeEvent } from '../../../src/analysis/explain/format/describe-event';
 import { toSimulationEvent } from '../../../src/history/event';
 import { cluster, runScenario } from '../../../src/index';
 import { NO_VERSION } from '../../../src/node/store/record';
-import type { StoreEvent } from '../../../src/node/store/store-events';
+import type { StoreEvent } from '../../../src/node/store/events';
 import { runWith } from '../../support/random-plans';
 
 const version = { timestamp: 3, storageId: 1, counter: 1 };

@@ -1,12 +1,12 @@
 /** Measures of whole runs: what they come to, and that they agree with what else is known of the run. */
 
 import { cluster, runScenario, type TimedOptions } from '../../../src/index';
-import { RUN_METRICS } from '../../../src/analysis/measures/figures';
+import { RUN_METRICS } from '../../../src/analysis/measures/run-metrics';
 import type { Measures } from '../../../src/analysis/measures/measures';
-import { medianInterval } from '../../../src/analysis/measures/median';
-import { predictMetrics } from '../../../src/analysis/measures/predicted';
+import { medianInterval } from '../../../src/analysis/measures/confidence-intervals';
+import { predictMetrics } from '../../../src/analysis/measures/predicted-metrics';
 import { measureRows } from '../../../src/analysis/summary/measure-rows';
-import type { FaultStep } from '../../../src/scenario/fault-plan';
+import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 
 const crash = (id: string, at: number, ...nodes: number[]): FaultStep => ({
   id,

@@ -7,12 +7,12 @@ import {
   simulation,
   type TimedOptions,
 } from '../../../src/index';
-import type { FaultStep } from '../../../src/scenario/fault-plan';
+import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { HintCounter } from '../../../src/analysis/measures/hint-counts';
 import { MeasureCollector } from '../../../src/analysis/measures/measures';
 import { PendingMoves } from '../../../src/analysis/measures/pending-moves';
 import type { StoreMeasures } from '../../../src/analysis/measures/store-measures';
-import type { OperationStep } from '../../../src/scenario/script';
+import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { storeRows } from '../../../src/analysis/summary/store-rows';
 import type { EventView } from '../../../src/node/events';
 

@@ -1,6 +1,6 @@
 /** The formulas against numbers computed elsewhere: by hand, or by simulation of nothing else. */
 
-import { exponentialSilence, normalSilence } from '../../../src/analysis/predictions/accrual';
+import { exponentialSilence, normalSilence } from '../../../src/analysis/predictions/phi-accrual';
 import {
   allToAllLoad,
   gossipLoad,
@@ -8,20 +8,20 @@ import {
   heartbeatDetection,
   missProbability,
 } from '../../../src/analysis/predictions/gossip';
-import { exp, power } from '../../../src/analysis/predictions/powers';
+import { exp, power } from '../../../src/analysis/predictions/portable-math';
 import {
   falseSuspicion,
   meanTimeToFirstPing,
   firstPingQuantile,
   firstPingRounds,
   messagesPerProbe,
-} from '../../../src/analysis/predictions/probing';
+} from '../../../src/analysis/predictions/swim-probing';
 import {
   meanTimeToFirstDead,
   firstDeadQuantile,
   minSuspicionTimeout,
   suspicionTimeout,
-} from '../../../src/analysis/predictions/suspicion';
+} from '../../../src/analysis/predictions/suspicion-timeout';
 
 /** memberlist's settings for a LAN. */
 const lan = (members: number) => ({ members, probeInterval: 1, mult: 4, maxMult: 6 });

@@ -1,7 +1,7 @@
-import { OperationCounter } from '../../../src/analysis/checks/operations';
+import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import { summaryLines } from '../../../src/analysis/summary/run-summary';
 import { runScenario } from '../../../src/experiment/application';
-import type { Reason } from '../../../src/node/store/store-messages';
+import type { Reason } from '../../../src/node/store/messages';
 import { quiet } from '../../support/course-runs';
 
 /** Counts one failed client operation per `[reason, latency]` pair. */

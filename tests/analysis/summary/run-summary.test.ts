@@ -1,4 +1,4 @@
-import { OperationCounter } from '../../../src/analysis/checks/operations';
+import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import { summaryLines, formatTitle } from '../../../src/analysis/summary/run-summary';
 import { runScenario } from '../../../src/experiment/application';
 import { confOf, quiet, shipped } from '../../support/course-runs';

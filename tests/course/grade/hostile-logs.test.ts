@@ -5,8 +5,8 @@ import {
   COURSE_RUBRICS,
   type CourseName,
   ScenarioDetector,
-} from '../../../src/course/grade/recognise';
-import { DbgLogReader } from '../../../src/course/read-dbg-log';
+} from '../../../src/course/grade/detect-scenario';
+import { DbgLogReader } from '../../../src/course/dbg-log-reader';
 import { addressOf, entry } from '../../support/course-logs';
 import { BARE_LOGS, fileOf, WRITTEN_LOGS, WRITTEN_NAMES } from './written-logs';
 

@@ -1,6 +1,6 @@
 import { StoreGrader } from '../../../src/course/grade/store-rubric';
 import type { LogEntry } from '../../../src/course/dbg-log';
-import type { CourseTest } from '../../../src/scenario/script';
+import type { CourseTest } from '../../../src/scenario/parts/workload';
 import {
   added,
   changed,

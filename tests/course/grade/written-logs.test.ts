@@ -1,10 +1,14 @@
 /** The rules against logs that the project did not make. */
 
 import { type Grade, Grader } from '../../../src/course/grade/grade';
-import { COURSE_NODES, COURSE_RUBRICS, type CourseName } from '../../../src/course/grade/recognise';
+import {
+  COURSE_NODES,
+  COURSE_RUBRICS,
+  type CourseName,
+} from '../../../src/course/grade/detect-scenario';
 import type { RubricRow } from '../../../src/course/grade/rubric-row';
 import type { LogEntry } from '../../../src/course/dbg-log';
-import { DbgLogReader } from '../../../src/course/read-dbg-log';
+import { DbgLogReader } from '../../../src/course/dbg-log-reader';
 import {
   BARE_LOGS,
   type Costs,

@@ -1,6 +1,6 @@
 import { CASES } from '../../../src/experiment/conformance/cases';
 import { fields } from '../../../src/node/field-types';
-import { protocolsWith } from '../../../src/scenario/users-protocol';
+import { protocolsWith } from '../../../src/scenario/builder/custom-protocol';
 import { caseResult } from '../../support/conformance-runs';
 import { bent } from '../../support/users-protocols';
 

@@ -1,7 +1,7 @@
-import type { FaultStep } from '../../../src/scenario/fault-plan';
+import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { range } from '../../support/course-logs';
 import { faultRun, TRUSTING } from '../../support/fault-runs';
-import type { OperationStep } from '../../../src/scenario/script';
+import type { OperationStep } from '../../../src/scenario/parts/workload';
 
 const LAST = 79;
 /** Two nodes that gossip to each other once a tick, whatever becomes of it. */

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import type { FaultStep, ResolvedFault } from '../../../src/scenario/fault-plan';
-import { cluster } from '../../../src/scenario/cluster';
-import type { Scenario } from '../../../src/scenario/scenario';
-import type { OperationStep } from '../../../src/scenario/script';
+import type { FaultStep, ResolvedFault } from '../../../src/scenario/model/fault-plan';
+import { cluster } from '../../../src/scenario/builder/cluster';
+import type { Scenario } from '../../../src/scenario/model/scenario';
+import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { asPlan, FaultRun, faultRun } from '../../support/fault-runs';
 import { plan, PLAN_KEYS, PLAN_NODES, PLAN_TICKS, quietPlan } from '../../support/plan-arbitraries';
 import { tries } from '../../support/trials';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { Application } from '../../../src/experiment/application';
-import type { FaultStep, ResolvedFault, Target } from '../../../src/scenario/fault-plan';
+import type { FaultStep, ResolvedFault, Target } from '../../../src/scenario/model/fault-plan';
 import { runScenario } from '../../../src/index';
-import { positionOfKey } from '../../../src/node/ring/course-hash';
+import { positionOfKey } from '../../../src/node/ring/placement/course-hash';
 import { RandomRoot } from '../../../src/simulation/random';
 import { range } from '../../support/course-logs';
 import { eventsOf, quiet } from '../../support/course-runs';

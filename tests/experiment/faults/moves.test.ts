@@ -1,10 +1,10 @@
-import type { FaultStep } from '../../../src/scenario/fault-plan';
-import { describeEvent } from '../../../src/analysis/explain/words';
+import type { FaultStep } from '../../../src/scenario/model/fault-plan';
+import { describeEvent } from '../../../src/analysis/explain/format/describe-event';
 import { toSimulationEvent } from '../../../src/history/event';
 import type { RingChangedEvent } from '../../../src/node/ring/ring-events';
-import { ringOf } from '../../../src/node/ring/ring-of';
-import { createTokenSpace } from '../../../src/node/ring/ring-space';
-import type { ClusterOptions } from '../../../src/scenario/cluster';
+import { ringOf } from '../../../src/node/ring/placement/initial-ring';
+import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
+import type { ClusterOptions } from '../../../src/scenario/builder/cluster';
 import { asPlan, faultRun, type FaultRun } from '../../support/fault-runs';
 
 const RING: Partial<ClusterOptions> = {

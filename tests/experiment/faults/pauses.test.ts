@@ -1,4 +1,4 @@
-import type { FaultStep } from '../../../src/scenario/fault-plan';
+import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { asPlan, faultRun } from '../../support/fault-runs';
 
 const pause = { nodes: [2] };

@@ -1,12 +1,12 @@
 import { Application } from '../../../src/experiment/application';
 import { Expectations } from '../../../src/analysis/checks/expectations';
-import type { FaultStep } from '../../../src/scenario/fault-plan';
+import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import type { RecordedEvent } from '../../../src/node/message';
 import type { LogOptions } from '../../../src/node/storage/storage-options';
-import { cluster, type ClusterOptions } from '../../../src/scenario/cluster';
-import type { Scenario } from '../../../src/scenario/scenario';
+import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
+import type { Scenario } from '../../../src/scenario/model/scenario';
 import type { EventView } from '../../../src/node/events';
-import type { OperationStep } from '../../../src/scenario/script';
+import type { OperationStep } from '../../../src/scenario/parts/workload';
 
 const ALL = { nodes: [1, 2, 3] };
 const KINDS = ['recovered', 'tornTail', 'storageDamaged', 'snapshotTaken', 'completed', 'changed'];

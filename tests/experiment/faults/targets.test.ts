@@ -1,7 +1,11 @@
 import fc from 'fast-check';
-import type { Target } from '../../../src/scenario/fault-plan';
+import type { Target } from '../../../src/scenario/model/fault-plan';
 import { type TargetContext, nodesOf } from '../../../src/experiment/faults/targets';
-import { positionOfKey, positionOfNode, RING_SIZE } from '../../../src/node/ring/course-hash';
+import {
+  positionOfKey,
+  positionOfNode,
+  RING_SIZE,
+} from '../../../src/node/ring/placement/course-hash';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { range } from '../../support/course-logs';
 import { courseRing } from '../../support/course-plan';

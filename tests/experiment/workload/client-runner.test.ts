@@ -1,7 +1,7 @@
 import { clientAddress } from '../../../src/node/address';
 import { range } from '../../support/course-logs';
 import { type Attempt, ClientRun, type Respond } from '../../support/client-runs';
-import type { ClientsOptions } from '../../../src/scenario/clients';
+import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 
 const WHOLE = 100_000;
 /** What a message takes to a node, and an answer back. */

@@ -1,5 +1,5 @@
 import { nodeMessages } from '../../../src/node/node';
-import { findHealthProblem } from '../../../src/server/watch/node-facts';
+import { findHealthProblem } from '../../../src/server/metrics/health';
 import { FullNodes } from '../../support/full-nodes';
 
 const HOUR = 3_600_000;

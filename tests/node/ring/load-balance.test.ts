@@ -12,10 +12,10 @@ import {
   shareDeviation,
   shareQuantile,
 } from '../../../src/analysis/predictions/ring-load';
-import { rangesContain, countPositions } from '../../../src/node/ring/arcs';
-import { ringOf } from '../../../src/node/ring/ring-of';
-import { createTokenSpace } from '../../../src/node/ring/ring-space';
-import { changedRanges, type TokenRing } from '../../../src/node/ring/token-ring';
+import { rangesContain, countPositions } from '../../../src/node/ring/placement/token-range';
+import { ringOf } from '../../../src/node/ring/placement/initial-ring';
+import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
+import { changedRanges, type TokenRing } from '../../../src/node/ring/placement/token-ring';
 import { range } from '../../support/course-logs';
 import { tries } from '../../support/trials';
 

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { gainersOf } from '../../../src/node/ring/token-ring';
+import { gainersOf } from '../../../src/node/ring/placement/token-ring';
 import { RingWorld } from '../../support/ring-world';
 import { tries } from '../../support/trials';
 

@@ -1,8 +1,8 @@
 import type { Message } from '../../../src/node/message';
 import { type OperatorOptions, OperatorRing } from '../../../src/node/ring/operator-ring';
 import { RING_CHANGE } from '../../../src/node/ring/ring-policy';
-import { firstState, type RingState } from '../../../src/node/ring/ring-state';
-import type { PersistedRing } from '../../../src/node/ring/ring-text';
+import { firstState, type RingState } from '../../../src/node/ring/consensus/ring-state';
+import type { PersistedRing } from '../../../src/node/ring/consensus/persisted-ring';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { courseRing } from '../../support/course-plan';
 import { FakeHost } from '../../support/protocol-host';

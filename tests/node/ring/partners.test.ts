@@ -7,9 +7,9 @@ import {
   intersectRanges,
   mergeRanges,
   countPositions,
-} from '../../../src/node/ring/arcs';
-import type { TokenSpace } from '../../../src/node/ring/ring-space';
-import { splitRanges, TokenRing } from '../../../src/node/ring/token-ring';
+} from '../../../src/node/ring/placement/token-range';
+import type { TokenSpace } from '../../../src/node/ring/placement/token-space';
+import { splitRanges, TokenRing } from '../../../src/node/ring/placement/token-ring';
 import { tries } from '../../support/trials';
 
 const SIZE = 40;

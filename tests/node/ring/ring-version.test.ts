@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 
-import { rangesContain } from '../../../src/node/ring/arcs';
-import { positionOfKey, RING_SIZE } from '../../../src/node/ring/course-hash';
+import { rangesContain } from '../../../src/node/ring/placement/token-range';
+import { positionOfKey, RING_SIZE } from '../../../src/node/ring/placement/course-hash';
 import { NO_RING, type Owner, RingVersion } from '../../../src/node/ring/ring-version';
-import type { TokenRing } from '../../../src/node/ring/token-ring';
+import type { TokenRing } from '../../../src/node/ring/placement/token-ring';
 import { range } from '../../support/course-logs';
 import { type PlacedOwner, placedRing, placedVersion } from '../../support/placed-ring';
 import { tries } from '../../support/trials';

@@ -1,11 +1,7 @@
 import { RequestRouter, type RoutedResult } from '../../../src/node/router/request-router';
 import { operationOptions } from '../../../src/node/store/operation-options';
 import { NO_VERSION } from '../../../src/node/store/record';
-import type {
-  OperationResponse,
-  Operation,
-  OperationName,
-} from '../../../src/node/store/store-messages';
+import type { OperationResponse, Operation, OperationName } from '../../../src/node/store/messages';
 import { FakeHost } from '../../support/protocol-host';
 
 type End = Pick<OperationResponse, 'outcome' | 'reason'>;

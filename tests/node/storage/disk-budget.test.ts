@@ -1,7 +1,7 @@
 /** Disk use of a WAL on the simulated disk, checked after every disk operation. */
 
 import { CHUNK_BYTES } from '../../../src/node/storage/chunked-file';
-import { NEW_WAL, NEW_SNAPSHOT, RECORD_FILES } from '../../../src/node/storage/log-files';
+import { NEW_WAL, NEW_SNAPSHOT, RECORD_FILES } from '../../../src/node/storage/file-names';
 import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
 import { tombstone } from '../../../src/node/store/record';
 import { recordOf, StorageMachine } from './machine';

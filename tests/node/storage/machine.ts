@@ -5,7 +5,7 @@ import { makeStorage } from '../../../src/node/storage/make-storage';
 import type { Storage, StorageToken } from '../../../src/node/storage/storage';
 import type { StorageOptions } from '../../../src/node/storage/storage-options';
 import type { StoredRecord } from '../../../src/node/store/record';
-import type { RandomSource, Unsynced } from '../../../src/simulation/files';
+import type { RandomSource, Unsynced } from '../../../src/simulation/file-system';
 import { RandomRoot } from '../../../src/simulation/random';
 import type { DiskError } from '../../../src/simulation/disk';
 import { Aborted, FakeHost } from '../../support/protocol-host';

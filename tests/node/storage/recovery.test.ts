@@ -1,5 +1,5 @@
 import { CHUNK_BYTES } from '../../../src/node/storage/chunked-file';
-import { concatBytes, type WalEntry } from '../../../src/node/storage/log-format';
+import { concatBytes, type WalEntry } from '../../../src/node/storage/wal-format';
 import { recordOf } from './machine';
 import { logBytes, recover, snapshotBytes } from './whole-files';
 

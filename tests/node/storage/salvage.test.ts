@@ -1,5 +1,5 @@
 import { encodeHeader } from '../../../src/node/storage/file-header';
-import { encodeEntries, type WalEntry } from '../../../src/node/storage/log-format';
+import { encodeEntries, type WalEntry } from '../../../src/node/storage/wal-format';
 import { applySalvage, diagnose, type SalvagePlan } from '../../../src/node/storage/salvage';
 import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
 import {

@@ -4,8 +4,8 @@ import { type DiskTask, RESUME } from '../../../src/node/storage/disk-task';
 import type { DiskResult } from '../../../src/node/host';
 import { ChunkedFile } from '../../../src/node/storage/chunked-file';
 import { encodeHeader } from '../../../src/node/storage/file-header';
-import { encodeEntries, concatBytes, type WalEntry } from '../../../src/node/storage/log-format';
-import { WalReader, type WalTail } from '../../../src/node/storage/log-reader';
+import { encodeEntries, concatBytes, type WalEntry } from '../../../src/node/storage/wal-format';
+import { WalReader, type WalTail } from '../../../src/node/storage/wal-reader';
 import {
   type FileDamage,
   type RecoveredState,

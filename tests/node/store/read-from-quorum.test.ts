@@ -1,8 +1,8 @@
 /** Reads that are put to a quorum at first. */
 
-import type { Reason, ReplicaReply } from '../../../src/node/store/store-messages';
+import type { Reason, ReplicaReply } from '../../../src/node/store/messages';
 import { RingVersion } from '../../../src/node/ring/ring-version';
-import type { StoreCompletedEvent } from '../../../src/node/store/store-events';
+import type { StoreCompletedEvent } from '../../../src/node/store/events';
 import { coordinatorOn } from '../../support/coordinators';
 import { placedRing } from '../../support/placed-ring';
 import { FakeHost } from '../../support/protocol-host';

@@ -1,8 +1,8 @@
-import { NO_VOTE } from '../../../src/node/ring/paxos';
-import { firstState } from '../../../src/node/ring/ring-state';
+import { NO_VOTE } from '../../../src/node/ring/consensus/paxos';
+import { firstState } from '../../../src/node/ring/consensus/ring-state';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import { Store, type StoreDependencies } from '../../../src/node/store/store';
-import type { Operation } from '../../../src/node/store/store-messages';
+import type { Operation } from '../../../src/node/store/messages';
 import { placedVersion } from '../../support/placed-ring';
 import { completeDisk, FakeHost } from '../../support/protocol-host';
 import { StoreClients } from '../../support/store-clients';

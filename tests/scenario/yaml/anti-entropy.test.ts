@@ -1,5 +1,5 @@
 import { cluster } from '../../../src/index';
-import { toYaml } from '../../../src/scenario/yaml/write';
+import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { problemsIn, scenarioOf } from '../../support/yaml-files';
 
 function fileWith(antiEntropy: string, before = 'duration: 60s'): string {

@@ -1,8 +1,8 @@
 /** What holds of any file, however it came about, for as many as a test wants. */
 
 import fc from 'fast-check';
-import { InputError } from '../../../src/scenario/input-error';
-import { readYaml, YAML_BYTES_MAX } from '../../../src/scenario/yaml/read';
+import { InputError } from '../../../src/common/input-error';
+import { readYaml, YAML_BYTES_MAX } from '../../../src/scenario/formats/yaml/read';
 import { SHIPPED_YAML } from '../../support/yaml-files';
 
 const TEXTS = SHIPPED_YAML.map(([, text]) => text);

@@ -18,7 +18,7 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
     name: 'expiry by a fast clock',
     effect: 'A replica expires values early, and repair spreads its tombstones.',
     scenario,
-    file: 'store/replica.ts',
+    file: 'store/replica/replica.ts',
     right: 'new Lifetimes(host, options, clock, {',
     wrong: 'new Lifetimes(host, options, unguardedClock(host), {',
   },

@@ -8,10 +8,10 @@ import {
   crashSignature,
   type FailureSignature,
   failureSignature,
-} from '../../../src/search/failure';
-import { generateScenario } from '../../../src/search/drawn-scenario';
-import { runUntilQuiescent } from '../../../src/search/until-rest';
-import { readYaml } from '../../../src/scenario/yaml/read';
+} from '../../../src/search/failure-signature';
+import { generateScenario } from '../../../src/search/generate/generate-scenario';
+import { runUntilQuiescent } from '../../../src/search/quiescence';
+import { readYaml } from '../../../src/scenario/formats/yaml/read';
 
 const SEARCHES = 10;
 const SEEDS_MAX = 1_000;

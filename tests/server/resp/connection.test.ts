@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { duplexPair } from 'node:stream';
-import type { StoreResult } from '../../../src/server/key-values';
+import type { StoreResult } from '../../../src/server/key-value-store';
 import { RespServer } from '../../../src/server/resp/resp-server';
 import { MapKeyValues } from '../../support/map-key-values';
 import { arrive, exchange, request, untilEnd, withServer } from '../../support/resp-servers';

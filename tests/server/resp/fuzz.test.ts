@@ -4,8 +4,8 @@
  */
 
 import { setTimeout as poll } from 'node:timers/promises';
-import type { RespCommand } from '../../../src/server/resp/command';
-import { COMMANDS } from '../../../src/server/resp/commands';
+import type { RespCommand } from '../../../src/server/resp/commands/command';
+import { COMMANDS } from '../../../src/server/resp/commands/command-table';
 import type { RunningNode } from '../../../src/server/running-node';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { RealNodes } from '../../support/real-nodes';

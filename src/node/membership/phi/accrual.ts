@@ -8,8 +8,8 @@
  * per second and skips evaluation for a while after a local pause.
  */
 
-import { ln } from '../fan-out';
-import { ArrivalWindow } from './intervals';
+import { ln } from '../heartbeat/fan-out';
+import { ArrivalWindow } from './arrival-window';
 
 /** Parameters of the phi accrual failure detector. */
 export interface AccrualOptions {

@@ -9,7 +9,7 @@
 import type { Address } from '../../address';
 import type { Host, TimerId, TimerKind } from '../../host';
 import type { Message } from '../../message';
-import { HeartbeatBase, PERIOD } from '../heartbeat-base';
+import { HeartbeatBase, PERIOD } from '../heartbeat/heartbeat-base';
 import {
   bytesForRows,
   type HeartbeatMessage,
@@ -17,11 +17,11 @@ import {
   type Rows,
   rowsThatFit,
   RowWriter,
-} from '../heartbeat-messages';
+} from '../heartbeat/heartbeat-messages';
 import { firstIncarnationOfBoot } from '../incarnations';
 import type { MembershipListener, MemberState } from '../membership';
 import { type AccrualOptions, initialWindow, isSample, suspicionTimeout } from './accrual';
-import type { ArrivalWindow } from './intervals';
+import type { ArrivalWindow } from './arrival-window';
 import type { BeatMessage } from './phi-messages';
 
 /** Parameters of the phi accrual membership protocol. */

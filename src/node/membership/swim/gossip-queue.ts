@@ -11,7 +11,7 @@
 
 import type { Address } from '../../address';
 import { ceilLog10 } from './logarithm';
-import type { Members } from './members';
+import type { Members } from './table/members';
 import { NO_UPDATES, type Update, UPDATE_WORDS, type Updates, writeUpdate } from './updates';
 
 /** Small enough that the typed array is as cheap to allocate as an ordinary object. */

@@ -6,11 +6,11 @@
 
 import type { TimerKind } from '../../host';
 import { GossipQueue, retransmitLimit } from './gossip-queue';
-import { DEAD, isInView, updateOf } from './members';
+import { DEAD, isInView, updateOf } from './table/members';
 import { updatesThatFit } from './swim-messages';
 import { sampleOthers, type SwimNode } from './swim-node';
 import { countOf, NO_UPDATES, type Update, type Updates, prependUpdate } from './updates';
-import { MEMBERLIST_UPDATES } from './wire';
+import { MEMBERLIST_UPDATES } from './wire-size';
 
 export const GOSSIP: TimerKind = { name: 'gossip', layer: 'membership' };
 

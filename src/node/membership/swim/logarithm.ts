@@ -1,6 +1,6 @@
 /** Logarithms that give identical results on every JavaScript engine. */
 
-import { ln } from '../fan-out';
+import { ln } from '../heartbeat/fan-out';
 
 const LN10 = 2.302585092994046;
 

@@ -9,7 +9,7 @@ import type { Address } from '../../address';
 import { invariant } from '../../invariant';
 import { baseIncarnation } from '../incarnations';
 import type { Gossip } from './gossip';
-import { ALIVE, DEAD, isInView, LEFT, SUSPECT } from './members';
+import { ALIVE, DEAD, isInView, LEFT, SUSPECT } from './table/members';
 import { refute } from './refutation';
 import { SuspicionTimer } from './suspicion-timer';
 import type { SwimNode } from './swim-node';

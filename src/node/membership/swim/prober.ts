@@ -10,7 +10,7 @@ import type { TimerId, TimerKind } from '../../host';
 import { applyDelta, scaleTimeout } from './awareness';
 import type { Gossip } from './gossip';
 import type { MemberStates } from './member-states';
-import { ALIVE, isInView, SUSPECT } from './members';
+import { ALIVE, isInView, SUSPECT } from './table/members';
 import { Permutation } from './permutation';
 import { ReliablePing } from './reliable-ping';
 import { sampleOthers, type SwimNode } from './swim-node';

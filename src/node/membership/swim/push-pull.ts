@@ -7,7 +7,7 @@
 import type { Address } from '../../address';
 import type { TimerId, TimerKind } from '../../host';
 import type { MemberStates } from './member-states';
-import { ALIVE, UNKNOWN } from './members';
+import { ALIVE, UNKNOWN } from './table/members';
 import { type SwimMessage, updatesThatFit } from './swim-messages';
 import { sampleOthers, type SwimNode } from './swim-node';
 import { UPDATE_WORDS, type Updates } from './updates';

@@ -7,7 +7,7 @@ import type { Address } from '../../address';
 import { invariant } from '../../invariant';
 import { INCARNATION_MAX } from '../incarnations';
 import type { Gossip } from './gossip';
-import { ALIVE, DEAD, SUSPECT, updateOf } from './members';
+import { ALIVE, DEAD, SUSPECT, updateOf } from './table/members';
 import type { SwimNode } from './swim-node';
 import { type Update, prependUpdate } from './updates';
 

@@ -6,8 +6,8 @@
 import type { Address } from '../../address';
 import type { TimerId, TimerKind } from '../../host';
 import { invariant } from '../../invariant';
-import { DEAD } from './members';
-import { minSuspicionTicks, Suspicion } from './refutation-time';
+import { DEAD } from './table/members';
+import { minSuspicionTicks, Suspicion } from './suspicion';
 import type { SwimNode } from './swim-node';
 import type { Update } from './updates';
 

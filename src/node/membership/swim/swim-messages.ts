@@ -3,7 +3,7 @@
 import { ADDRESS_MAX, nodeName } from '../../address';
 import { address, type Field, unsigned } from '../../fields';
 import { Catalog } from '../../message';
-import { ALIVE, LEFT } from './members';
+import { ALIVE, LEFT } from './table/members';
 import {
   ACCUSER,
   countOf,

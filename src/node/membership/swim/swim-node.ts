@@ -4,7 +4,7 @@ import type { Address } from '../../address';
 import type { Host } from '../../host';
 import type { MembershipListener } from '../membership';
 import type { MembershipEvent } from '../membership-events';
-import { sampleMembers, type Members } from './members';
+import { sampleMembers, type Members } from './table/members';
 import type { SwimMessage } from './swim-messages';
 import type { SwimOptions } from './swim-options';
 

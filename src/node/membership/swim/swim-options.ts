@@ -1,7 +1,7 @@
 /** Parameters and presets for SWIM and its Lifeguard extensions. */
 
 import type { Address } from '../../address';
-import type { Wire } from './wire';
+import type { Wire } from './wire-size';
 
 /** Tuning parameters of SWIM and Lifeguard. Durations are in ticks. */
 export interface SwimParameters {

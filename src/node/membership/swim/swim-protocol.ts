@@ -2,9 +2,9 @@
 
 import type { MembershipProtocol } from '../membership-protocol';
 import type { Parameter, Parameters, ParameterValue } from '../parameters';
-import { type MemberStore, SeparateMembers } from './member-store';
-import { SharedMembers } from './shared-members';
-import { minSuspicionTicks } from './refutation-time';
+import { type MemberStore, SeparateMembers } from './table/member-store';
+import { SharedMembers } from './table/shared-members';
+import { minSuspicionTicks } from './suspicion';
 import { Swim } from './swim';
 import { MIN_MESSAGE_BYTES, swimMessages } from './swim-messages';
 import {
@@ -15,7 +15,7 @@ import {
   type SwimOptions,
   type SwimParameters,
 } from './swim-options';
-import { memberlistBytes } from './wire';
+import { memberlistBytes } from './wire-size';
 
 const MULT_MAX = 1000;
 /** Estimated memory per node when its view matches the shared base. */

@@ -5,7 +5,7 @@ import {
   isSample,
   suspicionTimeout,
 } from '../../../../src/node/membership/phi/accrual';
-import { ArrivalWindow } from '../../../../src/node/membership/phi/intervals';
+import { ArrivalWindow } from '../../../../src/node/membership/phi/arrival-window';
 
 const CASSANDRA: AccrualOptions = {
   periodTicks: 1000,

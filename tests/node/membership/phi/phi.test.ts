@@ -1,9 +1,9 @@
-import { heartbeatMessages } from '../../../../src/node/membership/heartbeat-messages';
+import { heartbeatMessages } from '../../../../src/node/membership/heartbeat/heartbeat-messages';
 import { Phi, type PhiOptions } from '../../../../src/node/membership/phi/phi';
 import { phiMessages } from '../../../../src/node/membership/phi/phi-messages';
 import { Catalog } from '../../../../src/node/message';
-import type { NetworkOptions } from '../../../../src/simulation/emulnet';
-import { cutBetween } from '../../../../src/simulation/links';
+import type { NetworkOptions } from '../../../../src/simulation/network/emulnet';
+import { cutBetween } from '../../../../src/simulation/network/links';
 import { MembershipCluster } from '../../../support/membership-cluster';
 
 const CASSANDRA: PhiOptions = {

@@ -2,7 +2,7 @@ import {
   minSuspicionTicks,
   Suspicion,
   suspicionTicks,
-} from '../../../../src/node/membership/swim/refutation-time';
+} from '../../../../src/node/membership/swim/suspicion';
 
 const MULT = 4;
 const INTERVAL = 1000;

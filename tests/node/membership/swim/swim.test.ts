@@ -1,7 +1,7 @@
 /** One node under the test's thumb: what it sends, when, and what it makes of what it hears. */
 
-import { MemberColumns } from '../../../../src/node/membership/swim/member-columns';
-import { ALIVE, DEAD, LEFT, SUSPECT } from '../../../../src/node/membership/swim/members';
+import { MemberColumns } from '../../../../src/node/membership/swim/table/member-columns';
+import { ALIVE, DEAD, LEFT, SUSPECT } from '../../../../src/node/membership/swim/table/members';
 import { Swim } from '../../../../src/node/membership/swim/swim';
 import { pushPullScale } from '../../../../src/node/membership/swim/push-pull';
 import type { SwimMessage } from '../../../../src/node/membership/swim/swim-messages';

@@ -1,0 +1,91 @@
+/** Checks how quickly node failures are detected, and how quickly all nodes learn of them. */
+
+import type { DetectionTracker, MeasuredFailure } from '../../measures/detection';
+import { disseminationTicks } from '../../measures/run-metrics';
+import { nodeName } from '../../../node/address';
+import type { Expectation } from '../../../scenario/model/expectation';
+import {
+  reportProblems,
+  reportPendingProblems,
+  type RawVerdict,
+  nothingToCheck,
+  type PendingProblem,
+  pass,
+} from '../../../history/verdict';
+
+type DetectionTime = Extract<Expectation, { readonly check: 'detectionTime' }>;
+
+/** A time limit on one phase of detecting a failure. */
+interface Deadline {
+  readonly failure: MeasuredFailure;
+  readonly what: string;
+  readonly atMost: number;
+  /** The tick at which the phase began; undefined if it has not begun. */
+  readonly since: number | undefined;
+  /** The duration of the phase in ticks; undefined if it has not finished. */
+  readonly took: number | undefined;
+}
+
+/** @param now the first tick that was not run */
+export function detectionTime(
+  detection: DetectionTracker,
+  now: number,
+  wanted: DetectionTime,
+): RawVerdict {
+  const { of = 'removal', firstTicks, allTicks } = wanted;
+  const deadlines = detection.failures().flatMap((failure): Deadline[] => {
+    const { first, all } = of === 'removal' ? failure.removed : failure.suspected;
+    const common = { failure, since: failure.at };
+    return [
+      { ...common, what: `the first ${of}`, atMost: firstTicks ?? Infinity, took: first },
+      { ...common, what: `${of} by all nodes`, atMost: allTicks ?? Infinity, took: all },
+    ];
+  });
+  const given = deadlines.filter(({ atMost }) => atMost < Infinity);
+  return checkDeadlines('detectionTime', given, now);
+}
+
+/** @param now the first tick that was not run */
+export function disseminationTime(
+  detection: DetectionTracker,
+  now: number,
+  atMost: number,
+): RawVerdict {
+  const deadlines = detection.failures().map((failure): Deadline => {
+    const { first } = failure.removed;
+    const since = first === undefined ? undefined : failure.at + first;
+    const what = 'dissemination of the removal';
+    return { failure, what, atMost, since, took: disseminationTicks(failure) };
+  });
+  return checkDeadlines('disseminationTime', deadlines, now);
+}
+
+function checkDeadlines(check: string, deadlines: readonly Deadline[], now: number): RawVerdict {
+  // Skip nodes that restarted before their deadline: the outcome can no longer be observed.
+  const observable = deadlines.filter(
+    (each) => each.took !== undefined || each.failure.returnedAt === undefined || isLate(each, now),
+  );
+  const late = observable.filter((each) => isLate(each, now));
+  if (late.length > 0) return reportProblems(check, 'fail', late.map(describeDeadline), []);
+  const open = observable.filter(({ took }) => took === undefined);
+  if (open.length > 0) return reportPendingProblems(check, now, open.map(toPendingProblem));
+  if (observable.length === 0) return nothingToCheck(check, 'failures to check');
+  const [{ what, took }] = [...observable].sort((a, b) => b.took! - a.took!) as [Deadline];
+  return pass(check, `${what} took at most ${took} ticks`);
+}
+
+/** Whether the phase exceeded its limit, whether or not it has finished. */
+function isLate({ failure, atMost, since, took }: Deadline, now: number): boolean {
+  if (took !== undefined) return took > atMost;
+  return since !== undefined && (failure.returnedAt ?? now) - since > atMost;
+}
+
+function toPendingProblem(wanted: Deadline): PendingProblem {
+  const { since = Infinity, atMost } = wanted;
+  return { description: describeDeadline(wanted), event: 0, decidedAt: since + atMost + 1 };
+}
+
+function describeDeadline({ failure: { node, at }, what, atMost, took }: Deadline): string {
+  const soFar = took === undefined ? 'did not finish' : `took ${took} ticks`;
+  return `${nodeName(node)} failed at tick ${at}: ${what} ${soFar} (limit: ${atMost} ticks)`;
+}

@@ -1,0 +1,44 @@
+/**
+ * Completeness check (Chandra and Toueg, 1996): every live node removes a failed node from its view
+ * within the settle time.
+ */
+
+import { nodeName } from '../../../node/address';
+import {
+  reportPendingProblems,
+  type RawVerdict,
+  nothingToCheck,
+  type PendingProblem,
+  pass,
+} from '../../../history/verdict';
+import type { ViewTracker } from './view-tracker';
+
+const CHECK = 'failedRemoved';
+
+/**
+ * @param now the first tick that was not run
+ * @param settleTicks time allowed between a failure and its removal
+ */
+export function failedRemoved(views: ViewTracker, now: number, settleTicks: number): RawVerdict {
+  if (!views.hasFailed) return nothingToCheck(CHECK, 'failures to check');
+  const up = views.up();
+  const problems: PendingProblem[] = [];
+  for (const [node, { failedAt, changedBy }] of views.boots) {
+    if (failedAt === undefined) continue;
+    const observers = up.filter((observer) => views.boots.get(observer)!.view.has(node));
+    if (observers.length === 0) continue;
+    const who = `${observers.length} of ${up.length} live nodes, including ${nodeName(observers[0]!)},`;
+    problems.push({
+      description: `${who} have not removed ${nodeName(node)}, which failed at tick ${failedAt}`,
+      event: changedBy,
+      decidedAt: failedAt + settleTicks + 1,
+    });
+  }
+  for (const [node, { event, observer, failedAt, ticks }] of views.slowestRemovals) {
+    if (ticks <= settleTicks) continue;
+    const what = `${nodeName(node)} in its view for ${ticks} ticks after the failure at tick ${failedAt}`;
+    problems.push({ description: `${nodeName(observer)} kept ${what}`, event, decidedAt: 0 });
+  }
+  if (problems.length === 0) return pass(CHECK, 'every failed node was removed from every view');
+  return reportPendingProblems(CHECK, now, problems);
+}

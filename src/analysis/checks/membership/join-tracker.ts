@@ -1,0 +1,40 @@
+/** Tracks which nodes added a given node (the subject) to their views, and when. */
+
+import type { Address } from '../../../node/address';
+import type { EventSink, EventView } from '../../../node/events';
+import { InitialViews } from './initial-views';
+
+export class JoinTracker implements EventSink {
+  readonly kinds = ['started', 'crashed', 'stopped', 'knewAll', 'joined', 'returned'];
+  /** The tick of the subject's latest start; undefined if it never started. */
+  startedAt: number | undefined;
+  /** The tick at which the subject failed; undefined while it is up. */
+  failedAt: number | undefined;
+  /** The start tick of every other live node. */
+  readonly others = new Map<Address, number>();
+  /** When each node, including the subject, first added the subject's latest boot to its view. */
+  readonly joinedAt = new Map<Address, number>();
+
+  private readonly first = new InitialViews();
+
+  constructor(private readonly subject: Address) {}
+
+  on({ kind, node, time, data }: EventView): void {
+    if (kind === 'knewAll') {
+      for (const observer of this.first.addTo(this.subject, node))
+        this.joinedAt.set(observer, time);
+    } else if (kind === 'joined' || kind === 'returned') {
+      const { member } = data as { readonly member: Address };
+      if (member === this.subject && !this.joinedAt.has(node)) this.joinedAt.set(node, time);
+    } else if (node === this.subject) {
+      this.failedAt = kind === 'started' ? undefined : time;
+      if (kind !== 'started') return;
+      this.startedAt = time;
+      this.joinedAt.clear();
+    } else {
+      this.joinedAt.delete(node);
+      if (kind === 'started') this.others.set(node, time);
+      else this.others.delete(node);
+    }
+  }
+}

@@ -1,0 +1,23 @@
+/** Checks the average number of messages that each node sends. */
+
+import type { RunRecord } from '../../../history/run';
+import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+
+const CHECK = 'messageLoad';
+
+/**
+ * @param now the first tick that was not run
+ * @param atMost limit in messages per node per 1000 ticks
+ */
+export function messageLoad(
+  { scenario, counts }: RunRecord,
+  now: number,
+  atMost: number,
+): RawVerdict {
+  if (counts.network.sent === 0) return nothingToCheck(CHECK, 'messages to check');
+  const { nodes } = scenario.cluster;
+  const load = (1000 * counts.network.sent) / (nodes * Math.max(1, now));
+  const reason = `${load.toFixed(1)} messages per node every 1000 ticks`;
+  if (load <= atMost) return pass(CHECK, reason);
+  return reportProblems(CHECK, 'fail', [`${reason} (limit: ${atMost})`], []);
+}

@@ -1,0 +1,51 @@
+/** Tracks which nodes removed a given node (the subject) from their views, and when. */
+
+import type { Address } from '../../../node/address';
+import type { EventSink, EventView } from '../../../node/events';
+import { InitialViews } from './initial-views';
+
+const LIFECYCLE_KINDS = ['started', 'crashed', 'stopped'];
+
+export class RemovalTracker implements EventSink {
+  readonly kinds = [...LIFECYCLE_KINDS, 'knewAll', 'joined', 'returned', 'removed', 'left'];
+  /** The tick at which the subject failed; undefined if it never failed or has restarted. */
+  failedAt: number | undefined;
+  /** Live nodes that have had the subject in their views. */
+  readonly observers = new Set<Address>();
+  /**
+   * When each observer removed the subject, rightly or not. Cleared if the observer adds it again.
+   */
+  readonly removedAt = new Map<Address, number>();
+
+  private readonly first = new InitialViews();
+
+  constructor(private readonly subject: Address) {}
+
+  on({ kind, node, time, data }: EventView): void {
+    if (LIFECYCLE_KINDS.includes(kind)) this.onLifecycle(kind, node, time);
+    else if (kind === 'knewAll') {
+      for (const observer of this.first.addTo(this.subject, node)) this.onKnown(observer);
+    } else if ((data as { member: Address }).member === this.subject && node !== this.subject) {
+      this.observers.add(node);
+      if (kind === 'removed' || kind === 'left') this.removedAt.set(node, time);
+      else this.removedAt.delete(node);
+    }
+  }
+
+  private onKnown(observer: Address): void {
+    if (observer !== this.subject) this.observers.add(observer);
+  }
+
+  private onLifecycle(kind: string, node: Address, time: number): void {
+    if (node !== this.subject) {
+      this.observers.delete(node);
+      this.removedAt.delete(node);
+      return;
+    }
+    this.failedAt = kind === 'started' ? undefined : time;
+    // A node that had already removed the subject by mistake cannot detect this failure.
+    if (kind === 'started') return;
+    for (const observer of this.removedAt.keys()) this.observers.delete(observer);
+    this.removedAt.clear();
+  }
+}

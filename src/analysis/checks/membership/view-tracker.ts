@@ -1,0 +1,152 @@
+/** Tracks which nodes are up and what each node's membership view contains. */
+
+import type { EventSink, EventView } from '../../../node/events';
+import { InitialViews } from './initial-views';
+
+/** A node's current or most recent boot. */
+export interface NodeBoot {
+  readonly startedAt: number;
+  /** Undefined while the node is up. */
+  failedAt: number | undefined;
+  /** ID of the node's latest start or failure event. */
+  changedBy: number;
+  /** Maps each member of the view to the tick at which it was added. */
+  readonly view: Map<number, number>;
+}
+
+/** The removal of a live node from an observer's view. */
+export interface FalseRemoval {
+  readonly event: number;
+  readonly time: number;
+  readonly observer: number;
+  readonly member: number;
+}
+
+/** The slowest removal of a failed node by any observer. */
+export interface SlowestRemoval {
+  /** ID of the removal event, or of the start event if the node restarted first. */
+  readonly event: number;
+  readonly observer: number;
+  readonly failedAt: number;
+  readonly ticks: number;
+}
+
+/** Maximum number of false removals kept. The rest are only counted. */
+const FALSE_REMOVALS_MAX = 1000;
+
+export class ViewTracker implements EventSink {
+  readonly kinds = [
+    'started',
+    'crashed',
+    'stopped',
+    'paused',
+    'resumed',
+    'changed',
+    'knewAll',
+    'joined',
+    'returned',
+    'removed',
+    'left',
+  ];
+  /** Every node that ever started. */
+  readonly boots = new Map<number, NodeBoot>();
+  readonly falseRemovals: FalseRemoval[] = [];
+  falseRemovalCount = 0;
+  /** Whether any node has crashed or stopped. */
+  hasFailed = false;
+  /** Whether any node has had another node in its view. */
+  hasSeenPeer = false;
+  /** For each failed node, the longest time that a live observer kept it in view. */
+  readonly slowestRemovals = new Map<number, SlowestRemoval>();
+  /** The tick of the latest start, failure, pause, resume, false removal or other fault. */
+  lastChange = 0;
+  private readonly first = new InitialViews();
+
+  on(event: EventView): void {
+    const { kind, node, time, id } = event;
+    if (kind === 'paused' || kind === 'resumed' || kind === 'changed') {
+      this.lastChange = time;
+      return;
+    }
+    if (kind === 'started') {
+      for (const observer of this.up()) this.recordRemovalTime(event, observer, node);
+      const boot = { startedAt: time, failedAt: undefined, changedBy: id, view: new Map() };
+      this.boots.set(node, boot);
+      this.lastChange = time;
+      return;
+    }
+    const boot = this.boots.get(node)!;
+    if (kind === 'crashed' || kind === 'stopped') {
+      this.hasFailed = true;
+      boot.failedAt = time;
+      boot.changedBy = id;
+      this.lastChange = time;
+      return;
+    }
+    if (kind === 'knewAll') {
+      this.onKnewAll(node, boot, time);
+      return;
+    }
+    const { member } = event.data as { readonly member: number };
+    if (kind === 'removed' || kind === 'left') {
+      if (kind === 'removed' && this.knowsCurrentBoot(boot, member))
+        this.addFalseRemoval(event, member);
+      this.recordRemovalTime(event, node, member);
+      boot.view.delete(member);
+    } else {
+      this.hasSeenPeer ||= member !== node;
+      boot.view.set(member, time);
+    }
+  }
+
+  /** The live nodes, in ascending order. */
+  up(): number[] {
+    const all = [...this.boots].filter(([, { failedAt }]) => failedAt === undefined);
+    return all.map(([node]) => node).sort((a, b) => a - b);
+  }
+
+  /**
+   * ID of the removal or start event since which `member` has been missing from the observer's
+   * view.
+   */
+  missingSince(observer: number, member: number): number {
+    const removal = this.falseRemovals.findLast((one) => {
+      return one.observer === observer && one.member === member;
+    });
+    const starts = [observer, member].map((node) => this.boots.get(node)!.changedBy);
+    return Math.max(removal?.event ?? 0, ...starts);
+  }
+
+  private onKnewAll(node: number, { view }: NodeBoot, time: number): void {
+    for (const other of this.first.add(node)) {
+      this.hasSeenPeer = true;
+      view.set(other, time);
+      this.boots.get(other)!.view.set(node, time);
+    }
+    view.set(node, time);
+  }
+
+  /** True if the member is up and the observer knows its current boot, not an earlier one. */
+  private knowsCurrentBoot({ view }: NodeBoot, member: number): boolean {
+    const boot = this.boots.get(member);
+    if (boot === undefined || boot.failedAt !== undefined) return false;
+    return (view.get(member) ?? -1) >= boot.startedAt;
+  }
+
+  /** Records how long the observer kept a failed member in its view. */
+  private recordRemovalTime({ id, time }: EventView, observer: number, member: number): void {
+    const failedAt = this.boots.get(member)?.failedAt;
+    if (failedAt === undefined || !this.boots.get(observer)!.view.has(member)) return;
+    const ticks = time - failedAt;
+    const slowest = this.slowestRemovals.get(member);
+    if (slowest !== undefined && slowest.ticks >= ticks) return;
+    this.slowestRemovals.set(member, { event: id, observer, failedAt, ticks });
+  }
+
+  private addFalseRemoval({ id, time, node }: EventView, member: number): void {
+    this.falseRemovalCount++;
+    this.lastChange = time;
+    if (this.falseRemovals.length >= FALSE_REMOVALS_MAX) return;
+    this.falseRemovals.push({ event: id, time, observer: node, member });
+  }
+}

@@ -1,0 +1,56 @@
+/** Convergence check: every live node's view eventually contains exactly the live nodes. */
+
+import { nodeName } from '../../../node/address';
+import { formatNodeList } from '../format-nodes';
+import {
+  reportPendingProblems,
+  type RawVerdict,
+  nothingToCheck,
+  type PendingProblem,
+  pass,
+} from '../../../history/verdict';
+import type { ViewTracker } from './view-tracker';
+
+const CHECK = 'viewsAgree';
+
+/**
+ * @param now the first tick that was not run
+ * @param settleTicks how long the check stays undecided after a start or a failure
+ * @param mergeTicks extra time allowed if live nodes are missing from each other's views
+ */
+export function viewsAgree(
+  views: ViewTracker,
+  now: number,
+  settleTicks: number,
+  mergeTicks = 0,
+): RawVerdict {
+  const up = views.up();
+  if (up.length === 0) return nothingToCheck(CHECK, 'live nodes to check');
+  const problems: Omit<PendingProblem, 'decidedAt'>[] = [];
+  let hasDiverged = false;
+  for (const observer of up) {
+    const { view, changedBy } = views.boots.get(observer)!;
+    const missing = up.filter((node) => !view.has(node));
+    const extra = [...view.keys()].filter((node) => !up.includes(node));
+    if (missing.length === 0 && extra.length === 0) continue;
+    hasDiverged ||= missing.length > 0;
+    const lacks = missing.length === 0 ? [] : [`lacks ${formatNodeList(missing)}`];
+    const has = extra.length === 0 ? [] : [`still includes ${formatNodeList(extra)}`];
+    const [lacked] = missing;
+    problems.push({
+      description: `${nodeName(observer)}'s view ${[...lacks, ...has].join(' and ')}`,
+      event:
+        lacked === undefined
+          ? // A custom protocol may report a member that never started.
+            (views.boots.get(extra[0]!)?.changedBy ?? changedBy)
+          : views.missingSince(observer, lacked),
+    });
+  }
+  if (problems.length === 0) return pass(CHECK, `the views of all ${up.length} live nodes agree`);
+  const decidedAt = views.lastChange + settleTicks + (hasDiverged ? mergeTicks : 0) + 1;
+  return reportPendingProblems(
+    CHECK,
+    now,
+    problems.map((problem) => ({ ...problem, decidedAt })),
+  );
+}

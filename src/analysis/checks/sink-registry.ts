@@ -1,0 +1,79 @@
+/** Creates the event sinks that checks need, on first use, and shares them between checks. */
+
+import { ringPlan, type Scenario } from '../../scenario/model/scenario';
+import type { EventSink } from '../../node/events';
+import { ReplicaTracker } from './trackers/replica-tracker';
+import { earlyExpiryTicks } from './store/early-expiry';
+import { PurgeTracker } from './trackers/purge-tracker';
+import { StaleReadDetector } from './trackers/stale-read-detector';
+import { QuorumsKeepAcknowledged } from './store/quorums-keep-acknowledged';
+import { WritesReachQuorum } from './store/writes-reach-quorum';
+
+export class SinkRegistry {
+  /** The sinks created so far. The caller must attach them to the run. */
+  readonly sinks: EventSink[] = [];
+  private readonly shared = new Map<unknown, EventSink>();
+
+  constructor(private readonly cluster: Scenario['cluster']) {}
+
+  of<T extends EventSink>(Sink: new () => T): T {
+    return this.getOrCreate(Sink, () => new Sink());
+  }
+
+  /** Registers a sink that is not shared with other checks. */
+  add<T extends EventSink>(sink: T): T {
+    this.sinks.push(sink);
+    return sink;
+  }
+
+  /** @param replicaCount number of nodes that should hold each key */
+  replicaTracker(replicaCount: number): ReplicaTracker {
+    return this.getOrCreate(
+      replicaCount,
+      () => new ReplicaTracker(replicaCount, ringPlan(this.cluster)),
+    );
+  }
+
+  staleReadDetector(scenario: Scenario): StaleReadDetector {
+    return this.getOrCreate(
+      StaleReadDetector,
+      () => new StaleReadDetector(earlyExpiryTicks(scenario)),
+    );
+  }
+
+  purgeTracker(): PurgeTracker {
+    const { store } = this.cluster;
+    return this.getOrCreate(PurgeTracker, () => new PurgeTracker(store?.graceTicks ?? Infinity));
+  }
+
+  /** Returns the shared instance of a sink that depends on the purge tracker. */
+  withPurgeTracker<T extends EventSink>(Sink: new (purgeTracker: PurgeTracker) => T): T {
+    const purgeTracker = this.purgeTracker();
+    return this.getOrCreate(Sink, () => new Sink(purgeTracker));
+  }
+
+  writesReachQuorum(): WritesReachQuorum {
+    const { store } = this.cluster;
+    return this.getOrCreate(
+      WritesReachQuorum,
+      () => new WritesReachQuorum(store?.writeQuorum ?? 0),
+    );
+  }
+
+  quorumsKeepAcknowledged(): QuorumsKeepAcknowledged {
+    const { store } = this.cluster;
+    return this.getOrCreate(QuorumsKeepAcknowledged, () => {
+      const replicaTracker = new ReplicaTracker(store?.replicas ?? 0, ringPlan(this.cluster));
+      const purgeTracker = new PurgeTracker(store?.graceTicks ?? Infinity);
+      return new QuorumsKeepAcknowledged(store?.readQuorum ?? 0, replicaTracker, purgeTracker);
+    });
+  }
+
+  private getOrCreate<T extends EventSink>(key: unknown, make: () => T): T {
+    const known = this.shared.get(key) as T | undefined;
+    if (known !== undefined) return known;
+    const sink = this.add(make());
+    this.shared.set(key, sink);
+    return sink;
+  }
+}

@@ -1,0 +1,26 @@
+import type { Address } from '../../../node/address';
+import type { Scenario } from '../../../scenario/model/scenario';
+
+/**
+ * Returns an upper bound, in ticks, on how early clock faults can make a value expire, or Infinity
+ * if there is no bound. The clock guard masks the worst clock, so the bound follows from the second
+ * worst.
+ */
+export function earlyExpiryTicks({ cluster, faults, durationTicks }: Scenario): number {
+  const { store, nodes } = cluster;
+  if (store?.clockGuard !== true || nodes < 3) return Infinity;
+  const errors = new Map<Address, number>();
+  for (const step of faults) {
+    if (!('clock' in step)) continue;
+    if (!('at' in step) || !('nodes' in step.clock)) return Infinity;
+    const { stepTicks = 0, driftPpm = 0 } = step;
+    const ticks = Math.abs(stepTicks) + (Math.abs(driftPpm) * durationTicks) / 1_000_000;
+    for (const node of step.clock.nodes) errors.set(node, (errors.get(node) ?? 0) + ticks);
+  }
+  const [, secondWorst = 0] = [...errors.values()].sort((a, b) => b - a);
+  // A trusted clock is within maxClockOffset of the estimated cluster time, and that estimate has
+  // an error of its own.
+  const trustedError = secondWorst + 2 * store.maxClockOffsetTicks!;
+  // A slow clock may timestamp the value and a fast clock may expire it, so the error counts twice.
+  return 2 * trustedError;
+}

@@ -1,0 +1,113 @@
+/** Builds the evaluator for each store check. */
+
+import type { RunRecord } from '../../../history/run';
+import type { Expectation } from '../../../scenario/model/expectation';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { EventSink } from '../../../node/events';
+import { acknowledgedWritesSurvive } from './acknowledged-writes-survive';
+import { AvailabilityCheck } from './availability';
+import { deletesStayDeleted } from './deletes-stay-deleted';
+import type { SinkRegistry } from '../sink-registry';
+import { OneVersionPerRequest } from './one-version-per-request';
+import { ScriptedOutcomes } from './outcome';
+import { QuorumsMeet } from './quorums-meet';
+import { ReadsAreMonotone } from './reads-are-monotone';
+import { ReadsWereWritten } from './reads-were-written';
+import { replicasAgree } from './replicas-agree';
+import { replicated } from './replicated';
+import { StorageKeepsAcknowledged } from './storage-keeps-acknowledged';
+import type { RawVerdict } from '../../../history/verdict';
+import { VersionsNeverFall } from './versions-never-fall';
+
+/**
+ * Evaluates a check after its sinks have seen the run. `now` is the first tick that was not run.
+ */
+export type CheckEvaluator = (run: RunRecord, now: number) => RawVerdict;
+
+type MembershipCheckName =
+  | 'viewsAgree'
+  | 'failedRemoved'
+  | 'noFalseRemovals'
+  | 'messageLoad'
+  | 'detectionTime'
+  | 'disseminationTime'
+  | 'falseSuspicions'
+  | 'sometimes';
+
+export type StoreExpectation = Exclude<Expectation, { readonly check: MembershipCheckName }>;
+
+/** How long the cluster may take to restore missing replicas. */
+interface SettleTimes {
+  readonly settleTicks: number;
+  /** Extra time allowed if live nodes were removed from views. */
+  readonly mergeTicks: number;
+}
+
+/** Checks whose sink takes no arguments and produces its own verdict. */
+const INVARIANTS = {
+  readsWereWritten: ReadsWereWritten,
+  versionsNeverFall: VersionsNeverFall,
+  oneVersionPerRequest: OneVersionPerRequest,
+  storageKeepsAcknowledged: StorageKeepsAcknowledged,
+} as const;
+
+export function createStoreEvaluator(
+  expectation: StoreExpectation,
+  scenario: Scenario,
+  registry: SinkRegistry,
+  { settleTicks, mergeTicks }: SettleTimes,
+): CheckEvaluator {
+  const { cluster } = scenario;
+  switch (expectation.check) {
+    case 'replicated': {
+      const copies = registry.replicaTracker(expectation.copies ?? cluster.store?.replicas ?? 0);
+      return (_run, now) => replicated(copies, now, settleTicks, mergeTicks);
+    }
+    case 'acknowledgedWritesSurvive': {
+      const ledger = registry.staleReadDetector(scenario);
+      return () => acknowledgedWritesSurvive(ledger);
+    }
+    case 'deletesStayDeleted': {
+      const ledger = registry.staleReadDetector(scenario);
+      return () => deletesStayDeleted(ledger);
+    }
+    case 'replicasAgree': {
+      const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
+      const forgotten = registry.purgeTracker();
+      return (_run, now) => replicasAgree(copies, forgotten, now, settleTicks, mergeTicks);
+    }
+    case 'writesReachQuorum': {
+      const sink = registry.writesReachQuorum();
+      return () => sink.verdict();
+    }
+    case 'readsAreMonotone': {
+      const sink = registry.withPurgeTracker(ReadsAreMonotone);
+      return () => sink.verdict();
+    }
+    case 'quorumsKeepAcknowledged': {
+      const sink = registry.quorumsKeepAcknowledged();
+      return () => sink.verdict();
+    }
+    case 'quorumsMeet': {
+      const sink = registry.withPurgeTracker(QuorumsMeet);
+      return () => sink.verdict();
+    }
+    case 'readsWereWritten':
+    case 'versionsNeverFall':
+    case 'oneVersionPerRequest':
+    case 'storageKeepsAcknowledged': {
+      const sink = registry.of<EventSink & { verdict(): RawVerdict }>(
+        INVARIANTS[expectation.check],
+      );
+      return () => sink.verdict();
+    }
+    case 'availability': {
+      const availability = registry.add(new AvailabilityCheck(expectation));
+      return () => availability.verdict();
+    }
+    case 'outcome': {
+      const outcomes = registry.of(ScriptedOutcomes);
+      return (run) => outcomes.verdict(run, expectation);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+/** Checks that a scripted operation had the expected outcome. */
+
+import type { RunRecord } from '../../../history/run';
+import type { StoreCompletedEvent, Outcome } from '../../../node/store/events';
+import type { Expectation } from '../../../scenario/model/expectation';
+import type { EventSink, EventView } from '../../../node/events';
+import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+
+interface ScriptedResult {
+  readonly event: number;
+  readonly outcome: Outcome;
+  readonly value: string;
+  readonly reason: string;
+}
+
+const CHECK = 'outcome';
+
+export class ScriptedOutcomes implements EventSink {
+  readonly kinds = ['completed'];
+  /** Keyed by request number. */
+  private readonly ends = new Map<number, ScriptedResult>();
+
+  on({ id, data }: EventView): void {
+    const { client, request, outcome, value, reason } = data as StoreCompletedEvent;
+    if (client === 0) this.ends.set(request, { event: id, outcome, value, reason });
+  }
+
+  verdict({ plan }: RunRecord, expected: Extract<Expectation, { check: 'outcome' }>): RawVerdict {
+    const { operation, is, value } = expected;
+    const step = plan.operations.find(({ id }) => id === operation);
+    if (step === undefined) {
+      return nothingToCheck(CHECK, `operation ${JSON.stringify(operation)} was started`);
+    }
+    const end = this.ends.get(step.request);
+    // An operation fails if its coordinator was down. If it never completed, its outcome is
+    // unknown.
+    const outcome = end?.outcome ?? (step.coordinator === undefined ? 'fail' : 'unknown');
+    const what = end?.outcome === 'ok' ? JSON.stringify(end.value) : end?.reason;
+    const found = `operation ${JSON.stringify(operation)} had outcome ${outcome}${what === undefined ? '' : ` (${what})`}`;
+    const isRight = outcome === is && (value === undefined || end?.value === value);
+    if (isRight) return pass(CHECK, found);
+    return reportProblems(CHECK, 'fail', [found], end === undefined ? [] : [end.event]);
+  }
+}

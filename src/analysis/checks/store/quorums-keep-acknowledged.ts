@@ -1,0 +1,119 @@
+/**
+ * Checks that every possible read quorum holds the latest acknowledged write of each key, whether
+ * or not a client reads it. In other words, fewer than R replicas may lack the write. If that write
+ * is a purged delete, no replica may still hold the deleted value.
+ *
+ * The check pauses during ring changes, when two rings serve requests. It also ignores a replica
+ * that lost its storage, because that replica serves no reads until it is rebuilt.
+ */
+
+import type { Address } from '../../../node/address';
+import type { EventSink, EventView } from '../../../node/events';
+import type { RingChangedEvent } from '../../../node/ring/ring-events';
+import type { RawVerdict } from '../../../history/verdict';
+import { compareVersions, type Version } from '../../../node/store/record';
+import type { ReplicaTracker, KeyReplication } from '../trackers/replica-tracker';
+import { Violations } from '../violations';
+import type { PurgeTracker } from '../trackers/purge-tracker';
+import { formatNodeList } from '../format-nodes';
+
+const CHECK = 'quorumsKeepAcknowledged';
+
+export class QuorumsKeepAcknowledged implements EventSink {
+  readonly kinds: readonly string[];
+  private readonly violations = new Violations();
+  /** Keys that changed since the last check. An `undefined` entry means all keys. */
+  private readonly changed = new Set<string | undefined>();
+  /** Keys already reported. A violation persists for a while, so each key is reported once. */
+  private readonly reported = new Set<string>();
+  /** For each key, the last acknowledged version that has no TTL. */
+  private readonly values = new Map<string, Version>();
+  private readonly storages = new Map<Address, number>();
+  /** Nodes that lost their storage and have not been rebuilt yet. */
+  private readonly lost = new Set<Address>();
+  private epoch = 1;
+  private isMoving = false;
+  private time = 0;
+
+  /**
+   * Both trackers must be private to this check. It forwards each event to them only after it has
+   * checked the state of the previous tick.
+   */
+  constructor(
+    private readonly readQuorum: number,
+    private readonly copies: ReplicaTracker,
+    private readonly purges: PurgeTracker,
+  ) {
+    this.kinds = [...copies.kinds, 'storageDamaged', 'rebuilt'];
+  }
+
+  on(event: EventView): void {
+    // Check only between ticks: WAL replay reports keys one at a time within a single tick.
+    if (event.time !== this.time) this.checkChangedKeys();
+    this.time = event.time;
+    const { kind, node } = event;
+    if (kind === 'started') this.onStarted(node, event.b);
+    else if (kind === 'storageDamaged') this.lost.add(node);
+    else if (kind === 'rebuilt') this.lost.delete(node);
+    else if (kind === 'ringChanged') this.onRingChanged(event.data as RingChangedEvent);
+    this.changed.add((event.data as { readonly key?: string } | undefined)?.key);
+    this.copies.on(event);
+    if (this.purges.kinds.includes(kind)) this.purges.on(event);
+  }
+
+  verdict(): RawVerdict {
+    this.checkChangedKeys();
+    const passed = 'every quorum had the latest acknowledged write of each key';
+    return this.violations.verdict(CHECK, passed, 'acknowledged writes to check');
+  }
+
+  private onStarted(node: Address, storage: number): void {
+    const before = this.storages.get(node) ?? storage;
+    this.storages.set(node, storage);
+    if (before !== storage) this.lost.add(node);
+  }
+
+  private onRingChanged({ epoch, moving }: RingChangedEvent): void {
+    if (epoch <= this.epoch) return;
+    this.epoch = epoch;
+    this.isMoving = moving.length > 0;
+  }
+
+  private checkChangedKeys(): void {
+    if (this.isMoving || this.changed.size === 0) return;
+    const keys = this.changed.has(undefined) ? this.copies.keys.keys() : this.changed;
+    for (const key of keys) this.checkKey(key!);
+    this.changed.clear();
+  }
+
+  private checkKey(key: string): void {
+    const state = this.copies.keys.get(key);
+    if (state === undefined || state.writtenBy === 0 || this.reported.has(key)) return;
+    this.violations.hasChecked = true;
+    if (state.isWritten && state.expiresAt === Infinity) this.values.set(key, state.acknowledged);
+    const problem = this.findViolation(key, state);
+    if (problem === undefined) return;
+    this.reported.add(key);
+    this.violations.add(`${problem} at tick ${this.time}`, state.writtenBy);
+  }
+
+  private findViolation(key: string, { held, acknowledged }: KeyReplication): string | undefined {
+    const without = this.copies.replicasLacking(key).filter((node) => !this.lost.has(node));
+    if (without.length === 0) return undefined;
+    const name = JSON.stringify(key);
+    const value = this.values.get(key);
+    // Look only for the last value: an even older version may be a harmless tombstone.
+    const isSuperseded =
+      value !== undefined && compareVersions(value, this.purges.newestPurged(key)) < 0;
+    const having = without.filter((node) => isSuperseded && isSame(held.get(node), value));
+    if (having.length > 0)
+      return `although its tombstone had been purged, ${formatNodeList(having)} still held the deleted value of ${name}`;
+    if (without.length < this.readQuorum) return undefined;
+    if (this.purges.mayBePurged(key, acknowledged, this.time)) return undefined;
+    return `a read quorum (${formatNodeList(without)}) lacked the latest acknowledged write of ${name}`;
+  }
+}
+
+function isSame(version: Version | undefined, other: Version): boolean {
+  return version !== undefined && compareVersions(version, other) === 0;
+}

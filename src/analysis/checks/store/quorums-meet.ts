@@ -1,0 +1,77 @@
+/**
+ * Checks that read and write quorums intersect, even across ring changes. At least one replica that
+ * responds to a read must have the newest write that was acknowledged before the read began, or a
+ * newer version.
+ */
+
+import { compareVersions, NO_VERSION, type Version } from '../../../node/store/record';
+import type { StoreCompletedEvent } from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/events';
+import { Violations } from '../violations';
+import type { PurgeTracker } from '../trackers/purge-tracker';
+import { startEventKind, endEventKind, isFinalResult } from '../../../history/operation-span';
+import { requestKey, type RequestKey } from '../../../history/request-key';
+import type { RawVerdict } from '../../../history/verdict';
+
+const CHECK = 'quorumsMeet';
+
+interface Write {
+  readonly version: Version;
+  /** ID of the event that acknowledged the write; 0 if there is no write yet. */
+  readonly event: number;
+}
+
+const NONE: Write = { version: NO_VERSION, event: 0 };
+
+export class QuorumsMeet implements EventSink {
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
+  /** The newest acknowledged write of each key. */
+  private readonly acknowledged = new Map<string, Write>();
+  /** For each in-flight read, the newest acknowledged write at the time the read began. */
+  private readonly floors = new Map<RequestKey, Write>();
+  private readonly violations = new Violations();
+
+  constructor(private readonly purges: PurgeTracker) {}
+
+  on(event: EventView): void {
+    const payload = event.data as StoreCompletedEvent;
+    if (payload.operation === 'read') this.onRead(event, payload);
+    else if (event.kind === 'completed') this.onWritten(event.id, payload);
+  }
+
+  verdict(): RawVerdict {
+    const passed = 'every read reached a replica with the latest acknowledged write';
+    const what = 'reads to check: no read followed an acknowledged write of its key';
+    return this.violations.verdict(CHECK, passed, what);
+  }
+
+  private onWritten(event: number, { key, version, outcome }: StoreCompletedEvent): void {
+    const newest = this.acknowledged.get(key) ?? NONE;
+    if (outcome !== 'ok' || compareVersions(version, newest.version) <= 0) return;
+    this.acknowledged.set(key, { version, event });
+  }
+
+  private onRead({ kind, id, time }: EventView, payload: StoreCompletedEvent): void {
+    const name = requestKey(payload);
+    if (kind === startEventKind(payload))
+      this.floors.set(name, this.acknowledged.get(payload.key) ?? NONE);
+    const floor = this.floors.get(name);
+    if (floor === undefined) return;
+    if (kind === 'completed' && isFinalResult(payload)) this.checkRead(id, time, payload, floor);
+    if (kind === endEventKind(payload)) this.floors.delete(name);
+  }
+
+  private checkRead(
+    event: number,
+    time: number,
+    { key, version }: StoreCompletedEvent,
+    floor: Write,
+  ): void {
+    if (floor !== NONE) this.violations.hasChecked = true;
+    if (compareVersions(version, floor.version) >= 0) return;
+    if (this.purges.mayBePurged(key, floor.version, time)) return;
+    const what = `a read of ${JSON.stringify(key)} at tick ${time}`;
+    const problem = `${what} reached no replica with the latest acknowledged write`;
+    this.violations.add(problem, event, floor.event);
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Monotonic reads check: a read that begins after another read of the same key has ended must
+ * return the same version or a newer one. This extends `acknowledgedWritesSurvive` and
+ * `deletesStayDeleted` from acknowledged writes to any write that a read has observed. Two reads
+ * that both find no value count as equal.
+ */
+
+import { compareVersions, NO_VERSION, type Version } from '../../../node/store/record';
+import type { StoreCompletedEvent } from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/events';
+import { Violations } from '../violations';
+import type { PurgeTracker } from '../trackers/purge-tracker';
+import { startEventKind, endEventKind, isFinalResult } from '../../../history/operation-span';
+import { requestKey, type RequestKey } from '../../../history/request-key';
+import type { RawVerdict } from '../../../history/verdict';
+
+const CHECK = 'readsAreMonotone';
+
+interface ReadResult {
+  readonly version: Version;
+  /** False if the key was not found. */
+  readonly isValue: boolean;
+  /** ID of the event that completed the read; 0 if there is no read yet. */
+  readonly event: number;
+}
+
+interface Read {
+  /** The newest result of any read of the key that ended before this read began. */
+  readonly floor: ReadResult;
+  result: ReadResult | undefined;
+}
+
+const NOTHING: ReadResult = { version: NO_VERSION, isValue: false, event: 0 };
+
+export class ReadsAreMonotone implements EventSink {
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
+  /** For each key, the newest result of a finished read. */
+  private readonly newest = new Map<string, ReadResult>();
+  private readonly reads = new Map<RequestKey, Read>();
+  private readonly violations = new Violations();
+
+  constructor(private readonly purges: PurgeTracker) {}
+
+  on({ kind, id, time, data }: EventView): void {
+    const payload = data as StoreCompletedEvent;
+    if (payload.operation !== 'read') return;
+    const name = requestKey(payload);
+    if (kind === startEventKind(payload)) {
+      this.reads.set(name, { floor: this.newest.get(payload.key) ?? NOTHING, result: undefined });
+    }
+    const read = this.reads.get(name);
+    // Ignore responses that arrive after the client has its result.
+    if (read === undefined) return;
+    if (kind === 'completed' && read.result === undefined && isFinalResult(payload)) {
+      read.result = { version: payload.version, isValue: payload.outcome === 'ok', event: id };
+      this.checkRead(id, time, payload, read.floor);
+    }
+    if (kind === endEventKind(payload)) this.end(name, payload.key, read);
+  }
+
+  verdict(): RawVerdict {
+    const passed = 'no read returned an older value than an earlier one';
+    const what = 'reads to check: no read followed a read that found the same key';
+    return this.violations.verdict(CHECK, passed, what);
+  }
+
+  private checkRead(
+    event: number,
+    time: number,
+    payload: StoreCompletedEvent,
+    floor: ReadResult,
+  ): void {
+    const { key, value, version, outcome } = payload;
+    if (floor !== NOTHING) this.violations.hasChecked = true;
+    if (compareVersions(version, floor.version) >= 0) return;
+    if (outcome !== 'ok' && !floor.isValue) return;
+    if (this.purges.mayBePurged(key, floor.version, time)) return;
+    const what = outcome === 'ok' ? JSON.stringify(value) : 'nothing';
+    const where = `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}`;
+    this.violations.add(
+      `${where}, which is older than the result of an earlier read`,
+      event,
+      floor.event,
+    );
+  }
+
+  private end(name: RequestKey, key: string, { result }: Read): void {
+    this.reads.delete(name);
+    const newest = this.newest.get(key) ?? NOTHING;
+    if (result === undefined || compareVersions(result.version, newest.version) <= 0) return;
+    this.newest.set(key, result);
+  }
+}

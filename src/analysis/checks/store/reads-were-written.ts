@@ -1,0 +1,37 @@
+/** Checks that every value returned by a read was submitted to a coordinator for that key. */
+
+import type { StoreCompletedEvent } from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/events';
+import { Violations } from '../violations';
+import { endEventKind } from '../../../history/operation-span';
+import type { RawVerdict } from '../../../history/verdict';
+import { WrittenValues } from '../trackers/bloom-filter';
+
+const CHECK = 'readsWereWritten';
+
+export class ReadsWereWritten implements EventSink {
+  readonly kinds = ['invoked', 'completed', 'answered'];
+  private readonly written = new WrittenValues();
+  private readonly violations = new Violations();
+
+  on({ kind, id, time, data }: EventView): void {
+    const payload = data as StoreCompletedEvent;
+    const { operation, key, value } = payload;
+    if (kind === 'invoked') {
+      if (operation !== 'read' && operation !== 'delete') this.written.add(key, value);
+      return;
+    }
+    if (operation !== 'read' || kind !== endEventKind(payload) || payload.outcome === 'unknown')
+      return;
+    this.violations.hasChecked = true;
+    // A failed read returns no value to check.
+    if (payload.outcome === 'fail') return;
+    if (this.written.has(key, value)) return;
+    const what = `a read of ${JSON.stringify(key)} returned ${JSON.stringify(value)}`;
+    this.violations.add(`${what} at tick ${time}, which was never written`, id);
+  }
+
+  verdict(): RawVerdict {
+    return this.violations.verdict(CHECK, 'every value read had been written', 'reads to check');
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Convergence check: once faults have healed and the cluster is quiet, all replicas of a key store
+ * the same version, including tombstones, and no other node stores the key.
+ */
+
+import type { Address } from '../../../node/address';
+import { compareVersions, NO_VERSION } from '../../../node/store/record';
+import type { ReplicaTracker, KeyReplication } from '../trackers/replica-tracker';
+import type { PurgeTracker } from '../trackers/purge-tracker';
+import { formatNodeList } from '../format-nodes';
+import {
+  reportPendingProblems,
+  type RawVerdict,
+  nothingToCheck,
+  type PendingProblem,
+  pass,
+} from '../../../history/verdict';
+
+const CHECK = 'replicasAgree';
+
+/**
+ * @param now the first tick that was not run
+ * @param settleTicks time allowed for replicas to converge
+ * @param mergeTicks extra time allowed if live nodes were removed from views
+ */
+export function replicasAgree(
+  copies: ReplicaTracker,
+  purges: PurgeTracker,
+  now: number,
+  settleTicks: number,
+  mergeTicks = 0,
+): RawVerdict {
+  const problems: PendingProblem[] = [];
+  const openTicks = settleTicks + (copies.hasDiverged ? mergeTicks : 0);
+  const lastMove = Math.max(copies.lastRecoveryAt, copies.lastFailureAt);
+  for (const [key, state] of copies.keys) {
+    const decidedAt = Math.max(state.changedAt, lastMove) + openTicks + 1;
+    for (const [i, description] of findDisagreements(copies, purges, key, state).entries()) {
+      problems.push({ description, event: i === 0 ? state.writtenBy : 0, decidedAt });
+    }
+  }
+  if (copies.keys.size === 0) return nothingToCheck(CHECK, 'keys to check: no key was written');
+  if (problems.length === 0)
+    return pass(CHECK, `the replicas of every key agree (${copies.keys.size} checked)`);
+  return reportPendingProblems(CHECK, now, problems);
+}
+
+/** The keys whose replicas disagree, in order of first appearance. */
+export function differingKeys(copies: ReplicaTracker, purges: PurgeTracker): string[] {
+  return [...copies.keys]
+    .filter(([key, state]) => findDisagreements(copies, purges, key, state).length > 0)
+    .map(([key]) => key);
+}
+
+function findDisagreements(
+  copies: ReplicaTracker,
+  purges: PurgeTracker,
+  key: string,
+  { held }: KeyReplication,
+): string[] {
+  const replicas = copies.liveReplicas(key);
+  const name = JSON.stringify(key);
+  const strays = copies.nodesStoring(key).filter((node) => !replicas.includes(node));
+  const [first, ...others] = replicas.filter((node) => held.has(node));
+  const versionOf = (node: Address | undefined) => held.get(node!) ?? NO_VERSION;
+  const different = others.filter((node) => {
+    return compareVersions(versionOf(node), versionOf(first)) !== 0;
+  });
+  const missing = first === undefined ? [] : replicas.filter((node) => !held.has(node));
+  // A replica without the key may simply have purged the tombstone before the others.
+  const isPurged = compareVersions(versionOf(first), purges.newestPurged(key)) === 0;
+  return [
+    ...(strays.length > 0
+      ? [`${formatNodeList(strays)} stored ${name} despite not owning it`]
+      : []),
+    ...(missing.length > 0 && !isPurged
+      ? [`${formatNodeList(missing)} had no copy of ${name}`]
+      : []),
+    ...(different.length > 0
+      ? [
+          `${formatNodeList(different)} had a different version of ${name} than ${formatNodeList([first!])}`,
+        ]
+      : []),
+  ];
+}

@@ -1,0 +1,56 @@
+/**
+ * Replication check: every acknowledged value eventually reaches all live nodes in its preference
+ * list.
+ */
+
+import type { ReplicaTracker } from '../trackers/replica-tracker';
+import { formatNodeList } from '../format-nodes';
+import {
+  reportPendingProblems,
+  type RawVerdict,
+  nothingToCheck,
+  type PendingProblem,
+  pass,
+} from '../../../history/verdict';
+
+const CHECK = 'replicated';
+
+/**
+ * @param now the first tick that was not run
+ * @param settleTicks time allowed to restore a missing copy
+ * @param mergeTicks extra time allowed if live nodes were removed from views
+ */
+export function replicated(
+  copies: ReplicaTracker,
+  now: number,
+  settleTicks: number,
+  mergeTicks = 0,
+): RawVerdict {
+  const problems: PendingProblem[] = [];
+  let keys = 0;
+  const openTicks = settleTicks + (copies.hasDiverged ? mergeTicks : 0);
+  for (const [key, { isWritten, writtenBy, expiresAt, underReplicatedSince }] of copies.keys) {
+    if (!isWritten || expiresAt <= now) continue;
+    keys++;
+    if (underReplicatedSince === undefined) continue;
+    // With a skewed clock, the value may have legitimately expired on that replica.
+    const isInDoubt = copies.hasClockFaults && expiresAt < Infinity;
+    // A node that has only just returned needs time to send or receive copies.
+    const since = Math.max(underReplicatedSince, copies.lastRecoveryAt);
+    const decidedAt = isInDoubt ? Infinity : since + openTicks + 1;
+    problems.push({ description: describeMissingCopies(copies, key), event: writtenBy, decidedAt });
+  }
+  if (keys === 0) return nothingToCheck(CHECK, 'keys to check: no key has an acknowledged value');
+  if (problems.length === 0) return pass(CHECK, `every key is fully replicated (${keys} checked)`);
+  return reportPendingProblems(CHECK, now, problems);
+}
+
+/** Returns text such as `n3 lacks "k", which n1, n2 have`. */
+function describeMissingCopies(copies: ReplicaTracker, key: string): string {
+  const lacking = copies.liveReplicasLacking(key);
+  const holders = copies.holders(key);
+  const who = holders.length === 0 ? 'no live node' : formatNodeList(holders);
+  const have = holders.length > 1 ? 'have' : 'has';
+  const lack = lacking.length > 1 ? 'lack' : 'lacks';
+  return `${formatNodeList(lacking)} ${lack} ${JSON.stringify(key)}, which ${who} ${have}`;
+}

@@ -1,0 +1,61 @@
+import {
+  type StaleReadDetector,
+  type StaleRead,
+  UNKNOWN_MAX,
+} from '../trackers/stale-read-detector';
+import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+
+/**
+ * Builds a verdict from the detected stale reads: those of deleted values if `byDelete` is true,
+ * otherwise all others.
+ */
+export function noStaleReads(
+  check: string,
+  ledger: StaleReadDetector,
+  byDelete: boolean,
+): RawVerdict {
+  const { staleReads, undecidedCounts, undecidedByClockFaults } = ledger;
+  const stale = staleReads.filter((read) => read.byDelete === byDelete);
+  const open = undecidedCounts[byDelete ? 'byDelete' : 'byWrite'];
+  if (stale.length === 0 && open > 0)
+    return reportProblems(check, 'unknown', [describeUndecidedReads(open)], []);
+  if (stale.length === 0 && !byDelete && undecidedByClockFaults > 0) {
+    return reportProblems(check, 'unknown', [describeClockFaultReads(undecidedByClockFaults)], []);
+  }
+  if (stale.length === 0 && !ledger.hasChecked[byDelete ? 'byDelete' : 'byWrite']) {
+    const write = byDelete ? 'delete' : 'write';
+    return nothingToCheck(
+      check,
+      `reads to check: no read followed an acknowledged ${write} of its key`,
+    );
+  }
+  if (stale.length === 0) return pass(check, 'no read was stale');
+  const evidence = stale.flatMap(({ event, supersededBy }) => [event, supersededBy]);
+  return reportProblems(
+    check,
+    'fail',
+    stale.map(describeStaleRead),
+    evidence.filter((event) => event > 0),
+  );
+}
+
+function describeUndecidedReads(reads: number): string {
+  return `${formatReadCount(reads)} cannot be checked: more than ${UNKNOWN_MAX} writes have an unknown outcome`;
+}
+
+function describeClockFaultReads(reads: number): string {
+  return `${formatReadCount(reads)} cannot be checked: a clock fault may have expired values early`;
+}
+
+function formatReadCount(reads: number): string {
+  return `${reads} read${reads === 1 ? '' : 's'}`;
+}
+
+function describeStaleRead({ time, key, value, byDelete, supersededBy }: StaleRead): string {
+  const what = value === undefined ? 'nothing' : JSON.stringify(value);
+  if (supersededBy === 0 && value !== undefined) {
+    return `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}, which was never written`;
+  }
+  const why = byDelete ? 'a delete' : 'a newer write';
+  return `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}, though ${why} had been acknowledged`;
+}

@@ -1,0 +1,176 @@
+/**
+ * Durability check for storage: every acknowledged record is recovered after a restart on the same
+ * disk, unless the disk suffered bit rot. Only WAL storage reports what it recovered. In addition,
+ * a node restored from a backup must not rejoin replication while it lacks records that it had
+ * acknowledged.
+ */
+
+import { nodeName } from '../../../node/address';
+import type { StorageEvent } from '../../../node/storage/storage-events';
+import { compareVersions, type Version } from '../../../node/store/record';
+import type { StoreEvent } from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/events';
+import { Violations } from '../violations';
+import type { RawVerdict } from '../../../history/verdict';
+
+const CHECK = 'storageKeepsAcknowledged';
+
+interface Stored {
+  readonly version: Version;
+  /** ID of the event that reported the version. */
+  readonly event: number;
+}
+
+interface NodeStorage {
+  /** The storage ID. A new ID means an empty disk. */
+  readonly storage: number;
+  /** True after bit rot, when the node may detect corruption and start empty. */
+  hasBitRot: boolean;
+  /** Acknowledged records that have not been removed since. */
+  readonly stored: Map<string, Stored>;
+  /** Acknowledged records that the current recovery has not replayed yet. */
+  readonly missing: Map<string, Stored>;
+  /** Number of `recalled` events still expected. */
+  remaining: number;
+  /** ID of the `recovered` event that began the current recovery. */
+  recoveryEvent: number;
+}
+
+export class StorageKeepsAcknowledged implements EventSink {
+  readonly kinds = [
+    'started',
+    'changed',
+    'recovered',
+    'recalled',
+    'storageDamaged',
+    'removing',
+    'served',
+    'copied',
+    'handedOff',
+    'purged',
+  ];
+  private readonly disks = new Map<number, NodeStorage>();
+  /** What each restored node had acknowledged before the restore. */
+  private readonly rolledBack = new Map<number, ReadonlyMap<string, Stored>>();
+  /** Restored nodes that have not started yet. */
+  private readonly restoring = new Set<number>();
+  private readonly violations = new Violations();
+
+  on(event: EventView): void {
+    const { kind, node } = event;
+    if (kind === 'started') this.onStarted(node, event.b);
+    else if (kind === 'changed') this.onChanged(event);
+    else this.onStorage(this.disks.get(node)!, event, event.data as StorageEvent | StoreEvent);
+  }
+
+  verdict(): RawVerdict {
+    const passed = 'every acknowledged record survived every restart';
+    const what = 'recoveries to check: no node replayed a WAL with acknowledged records';
+    return this.violations.verdict(CHECK, passed, what);
+  }
+
+  private onStarted(node: number, storage: number): void {
+    if (this.disks.get(node)?.storage === storage) return;
+    if (this.restoring.delete(node)) this.rolledBack.set(node, this.disks.get(node)!.stored);
+    else this.rolledBack.delete(node);
+    const nothing = {
+      hasBitRot: false,
+      stored: new Map(),
+      missing: new Map(),
+      remaining: 0,
+      recoveryEvent: 0,
+    };
+    this.disks.set(node, { storage, ...nothing });
+  }
+
+  /**
+   * Stops tracking a disk with bit rot: a corrupt last entry looks like a torn write and is
+   * legitimately truncated.
+   */
+  private onChanged({ node, data }: EventView): void {
+    const { text } = data as { readonly text: string };
+    const disk = this.disks.get(node);
+    if (text === 'backup restored') this.restoring.add(node);
+    if (disk === undefined || !text.startsWith('disk ') || !text.includes('"rot"')) return;
+    disk.hasBitRot = true;
+    disk.stored.clear();
+  }
+
+  private onStorage(disk: NodeStorage, event: EventView, payload: StorageEvent | StoreEvent): void {
+    const { stored } = disk;
+    switch (payload.kind) {
+      case 'storageDamaged':
+        if (disk.hasBitRot) stored.clear();
+        break;
+      case 'recovered':
+        // A backup that was wiped before its first start is just a lost disk.
+        if (payload.records === 0) this.rolledBack.delete(event.node);
+        this.beginRecovery(disk, event, payload.records);
+        break;
+      case 'recalled':
+        this.onRecalled(disk, event, payload.key, payload.version);
+        break;
+      // After any of these events, the key may legitimately be missing.
+      case 'removing':
+      case 'handedOff':
+      case 'purged':
+        stored.delete(payload.key);
+        break;
+      case 'served':
+        if (payload.operation === 'read' || payload.outcome !== 'ok') return;
+        stored.set(payload.key, { version: payload.version, event: event.id });
+        break;
+      case 'copied':
+        this.checkRollback(disk, event);
+        stored.set(payload.key, { version: payload.version, event: event.id });
+    }
+  }
+
+  /** Called when a node receives a copy, which proves that a peer has admitted it. */
+  private checkRollback({ stored }: NodeStorage, { id, node, time }: EventView): void {
+    for (const [key, { version, event }] of this.rolledBack.get(node) ?? []) {
+      const now = stored.get(key);
+      if (now !== undefined && compareVersions(now.version, version) >= 0) continue;
+      const what = `${nodeName(node)} rejoined from a backup that lacked the acknowledged write of ${JSON.stringify(key)}`;
+      this.violations.add(`${what} at tick ${time}`, id, event);
+    }
+    this.rolledBack.delete(node);
+  }
+
+  private beginRecovery(disk: NodeStorage, { id, node, time }: EventView, records: number): void {
+    const { stored, missing } = disk;
+    for (const [key, each] of stored) missing.set(key, each);
+    if (missing.size > 0) this.violations.hasChecked = true;
+    stored.clear();
+    disk.remaining = records;
+    disk.recoveryEvent = id;
+    this.finishRecoveryIfComplete(disk, node, time);
+  }
+
+  private onRecalled(
+    disk: NodeStorage,
+    { id, node, time }: EventView,
+    key: string,
+    version: Version,
+  ): void {
+    const { stored, missing } = disk;
+    disk.remaining--;
+    stored.set(key, { version, event: id });
+    const before = missing.get(key);
+    if (before !== undefined && compareVersions(version, before.version) >= 0) missing.delete(key);
+    this.finishRecoveryIfComplete(disk, node, time);
+  }
+
+  private finishRecoveryIfComplete(
+    { remaining, missing, recoveryEvent }: NodeStorage,
+    node: number,
+    time: number,
+  ): void {
+    if (remaining > 0) return;
+    for (const [key, { event }] of missing) {
+      const what = `${nodeName(node)} did not recover the acknowledged write of ${JSON.stringify(key)}`;
+      this.violations.add(`${what} when it restarted at tick ${time}`, recoveryEvent, event);
+    }
+    missing.clear();
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Checks that a replica's version of a key never decreases. Tracking resets when the replica drops
+ * the key or restarts.
+ */
+
+import { nodeName } from '../../../node/address';
+import { compareVersions, NO_VERSION, type Version } from '../../../node/store/record';
+import type { StoreEvent } from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/events';
+import { Violations } from '../violations';
+import type { RawVerdict } from '../../../history/verdict';
+
+const CHECK = 'versionsNeverFall';
+
+interface Held {
+  readonly version: Version;
+  /** ID of the event that reported the version. */
+  readonly event: number;
+}
+
+export class VersionsNeverFall implements EventSink {
+  readonly kinds = ['started', 'served', 'copied', 'handedOff', 'purged'];
+  /** The last reported version, by node and key. */
+  private readonly held = new Map<number, Map<string, Held>>();
+  private readonly violations = new Violations();
+
+  on(event: EventView): void {
+    const { kind, node } = event;
+    if (kind === 'started') {
+      this.held.set(node, new Map());
+      return;
+    }
+    const payload = event.data as Extract<
+      StoreEvent,
+      { kind: 'served' | 'copied' | 'handedOff' | 'purged' }
+    >;
+    const held = this.held.get(node)!;
+    if (payload.kind === 'handedOff' || payload.kind === 'purged') held.delete(payload.key);
+    else this.onVersionReported(event, held, payload.key, payload.version);
+  }
+
+  verdict(): RawVerdict {
+    const passed = "no replica's version of a key decreased";
+    const what = 'versions to check: no replica reported the same key twice';
+    return this.violations.verdict(CHECK, passed, what);
+  }
+
+  private onVersionReported(
+    { id, node, time }: EventView,
+    held: Map<string, Held>,
+    key: string,
+    version: Version,
+  ): void {
+    // A read or a rejected write may miss a key whose removal has not been reported yet.
+    if (compareVersions(version, NO_VERSION) === 0) return;
+    const before = held.get(key);
+    if (before !== undefined) this.violations.hasChecked = true;
+    if (before !== undefined && compareVersions(version, before.version) < 0) {
+      const whose = `${nodeName(node)}'s version of ${JSON.stringify(key)}`;
+      this.violations.add(`${whose} decreased at tick ${time}`, id, before.event);
+    }
+    held.set(key, { version, event: id });
+  }
+}

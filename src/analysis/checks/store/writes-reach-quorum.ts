@@ -1,0 +1,84 @@
+/**
+ * Checks that a write is acknowledged only after a quorum of distinct nodes has stored it. The
+ * quorum is W unless the operation specifies its own. Hints do not count, because reads never
+ * consult them.
+ */
+
+import type { Address } from '../../../node/address';
+import { compareVersions, type Version } from '../../../node/store/record';
+import type {
+  StoreCompletedEvent,
+  StoreInvokedEvent,
+  StoreServedEvent,
+} from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/events';
+import { Violations } from '../violations';
+import { startEventKind, endEventKind } from '../../../history/operation-span';
+import { requestKey, type RequestKey } from '../../../history/request-key';
+import type { RawVerdict } from '../../../history/verdict';
+
+const CHECK = 'writesReachQuorum';
+
+interface Write {
+  /** The version on each node that applied the write, across all attempts. */
+  readonly stored: Map<Address, Version>;
+  /** Number of nodes that must store the write. */
+  readonly quorum: number;
+}
+
+export class WritesReachQuorum implements EventSink {
+  readonly kinds = ['asked', 'invoked', 'served', 'completed', 'answered'];
+  private readonly writes = new Map<RequestKey, Write>();
+  private readonly violations = new Violations();
+  private acknowledged = 0;
+
+  constructor(private readonly writeQuorum: number) {}
+
+  on({ kind, id, node, time, data }: EventView): void {
+    const payload = data as StoreInvokedEvent | StoreServedEvent | StoreCompletedEvent;
+    if (payload.operation === 'read') return;
+    const name = requestKey(payload);
+    if (kind === startEventKind(payload))
+      this.writes.set(name, this.createWrite(payload as StoreInvokedEvent));
+    const write = this.writes.get(name);
+    // Ignore attempts that complete after the client has its result.
+    if (write === undefined) return;
+    if (kind === 'served') onServed(write, node, payload as StoreServedEvent);
+    else if (kind === 'completed')
+      this.onCompleted(write, id, time, payload as StoreCompletedEvent);
+    if (kind === endEventKind(payload)) this.writes.delete(name);
+  }
+
+  verdict(): RawVerdict {
+    const passed = `every acknowledged write reached its quorum (${this.acknowledged} checked)`;
+    return this.violations.verdict(CHECK, passed, 'acknowledged writes to check');
+  }
+
+  private createWrite({ options }: StoreInvokedEvent): Write {
+    const given = options?.quorum ?? 0;
+    return { stored: new Map(), quorum: given === 0 ? this.writeQuorum : given };
+  }
+
+  private onCompleted(
+    { stored, quorum }: Write,
+    event: number,
+    time: number,
+    { outcome, operation, key, version }: StoreCompletedEvent,
+  ): void {
+    if (outcome !== 'ok') return;
+    this.acknowledged++;
+    this.violations.hasChecked = true;
+    // A replica that acknowledged the write stores this version or a newer one.
+    const having = [...stored.values()].filter((each) => compareVersions(each, version) >= 0);
+    if (having.length >= quorum) return;
+    const what = `the ${operation} of ${JSON.stringify(key)} was acknowledged at tick ${time}`;
+    this.violations.add(
+      `${what}, but only ${having.length} of the required ${quorum} nodes had stored it`,
+      event,
+    );
+  }
+}
+
+function onServed({ stored }: Write, node: Address, { outcome, version }: StoreServedEvent): void {
+  if (outcome === 'ok') stored.set(node, version);
+}

@@ -1,0 +1,94 @@
+/**
+ * Tracks which versions replicas are allowed to have purged. Once a delete or an expired value has
+ * outlived its grace period, no replica needs to store that version or any older one.
+ */
+
+import { compareVersions, NO_VERSION, type Version } from '../../../node/store/record';
+import type {
+  StoreCompletedEvent,
+  StoreInvokedEvent,
+  StoreEvent,
+} from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/events';
+import { requestKey, type RequestKey } from '../../../history/request-key';
+
+type Purged = Extract<StoreEvent, { kind: 'purged' }>;
+
+/** A delete or a write with a TTL, which replicas eventually purge. */
+interface PurgeDeadline {
+  readonly version: Version;
+  /** The first tick at which replicas may purge the version. */
+  readonly from: number;
+}
+
+/** Purge deadlines of one key. */
+interface KeyDeadlines {
+  /** The newest version whose deadline has passed. */
+  purgeable: Version;
+  /** Future deadlines, earliest first. */
+  readonly upcoming: PurgeDeadline[];
+}
+
+export class PurgeTracker implements EventSink {
+  readonly kinds = ['purged', 'invoked', 'completed'];
+  /** For each key, the newest version that some replica has purged. */
+  private readonly purged = new Map<string, Version>();
+  private readonly deadlines = new Map<string, KeyDeadlines>();
+  /** TTLs of in-flight writes. */
+  private readonly ttls = new Map<RequestKey, number>();
+
+  /** @param graceTicks how long tombstones are kept; Infinity if they are never purged */
+  constructor(private readonly graceTicks: number) {}
+
+  on({ data }: EventView): void {
+    const payload = data as Purged | StoreInvokedEvent | StoreCompletedEvent;
+    if (payload.kind === 'purged') this.onPurged(payload);
+    else if (payload.kind === 'completed') this.onCompleted(payload);
+    else if ((payload.options?.ttlTicks ?? 0) > 0)
+      this.ttls.set(requestKey(payload), payload.options!.ttlTicks);
+  }
+
+  /** The newest version of the key that some replica has purged, or NO_VERSION. */
+  newestPurged(key: string): Version {
+    return this.purged.get(key) ?? NO_VERSION;
+  }
+
+  /** Whether this version of the key, or a newer one, may have been purged by `time`. */
+  mayBePurged(key: string, version: Version, time: number): boolean {
+    // Past the deadline, a purge may be in progress even though no event has reported it yet.
+    const purgeable = newestPurgeable(this.deadlines.get(key), time);
+    return (
+      compareVersions(this.newestPurged(key), version) >= 0 ||
+      compareVersions(purgeable, version) >= 0
+    );
+  }
+
+  private onPurged({ key, version }: Purged): void {
+    if (compareVersions(version, this.newestPurged(key)) > 0) this.purged.set(key, version);
+  }
+
+  private onCompleted(payload: StoreCompletedEvent): void {
+    const { key, operation, version } = payload;
+    const request = requestKey(payload);
+    const ttlTicks = operation === 'delete' ? 0 : this.ttls.get(request);
+    this.ttls.delete(request);
+    if (ttlTicks === undefined) return;
+    const from = version.timestamp + Math.max(ttlTicks, this.graceTicks);
+    if (from === Infinity) return;
+    const deadlines = this.deadlines.get(key) ?? { purgeable: NO_VERSION, upcoming: [] };
+    this.deadlines.set(key, deadlines);
+    const { upcoming } = deadlines;
+    const after = upcoming.findLastIndex((other) => other.from <= from) + 1;
+    upcoming.splice(after, 0, { version, from });
+  }
+}
+
+function newestPurgeable(deadlines: KeyDeadlines | undefined, time: number): Version {
+  if (deadlines === undefined) return NO_VERSION;
+  const { upcoming } = deadlines;
+  while (upcoming.length > 0 && upcoming[0]!.from <= time) {
+    const { version } = upcoming.shift()!;
+    if (compareVersions(version, deadlines.purgeable) > 0) deadlines.purgeable = version;
+  }
+  return deadlines.purgeable;
+}

@@ -1,0 +1,40 @@
+/**
+ * Computes which nodes should hold each key. Uses the operator's ring if there is one, and
+ * otherwise a ring of all live nodes, regardless of membership views.
+ */
+
+import type { Address } from '../../../node/address';
+import { ObservedRing, type RingPlan } from '../../../node/ring/observed-ring';
+import type { RingChangedEvent } from '../../../node/ring/ring-events';
+
+export class ReplicaPlacement {
+  private readonly ring: ObservedRing;
+  private readonly cache = new Map<string, readonly Address[]>();
+
+  /** @param count replicas per key; a ring with fewer nodes uses all of them */
+  constructor(
+    private readonly count: number,
+    plan: RingPlan,
+  ) {
+    this.ring = new ObservedRing(plan);
+  }
+
+  /** Must be called whenever the set of live nodes changes. */
+  onLiveNodesChanged(up: Iterable<Address>): void {
+    if (this.ring.onUp(up)) this.cache.clear();
+  }
+
+  /** Must be called whenever a node adopts a version of the operator's ring. */
+  onRingChanged(event: RingChangedEvent): void {
+    if (this.ring.onRingChanged(event)) this.cache.clear();
+  }
+
+  /** The key's replicas, primary first. On an operator's ring, some of them may be down. */
+  replicasOf(key: string): readonly Address[] {
+    const cache = this.cache.get(key);
+    if (cache !== undefined) return cache;
+    const nodes = this.ring.current.preferenceList(key, this.count).map(({ address }) => address);
+    this.cache.set(key, nodes);
+    return nodes;
+  }
+}

@@ -1,0 +1,286 @@
+/**
+ * Detects stale reads by modeling each key as a regular register (Lamport, 1986). A value is
+ * superseded if another write began after its write ended and was acknowledged before the read
+ * began. A write with an unknown outcome may take effect at any later time, so it never supersedes
+ * a value and is never superseded. A value with a TTL may be missing once the TTL has elapsed on
+ * the nodes' clocks.
+ *
+ * A scripted operation counts as its coordinator saw it, and a client operation as the client saw
+ * it.
+ */
+
+import type { Address } from '../../../node/address';
+import type { Outcome } from '../../../node/store/events';
+import type { OperationName, OperationOptions } from '../../../node/store/messages';
+import type { EventSink, EventView } from '../../../node/events';
+import { requestKey, type RequestKey } from '../../../history/request-key';
+
+/** A read that returned a superseded value, or one that was never written. */
+export interface StaleRead {
+  /** ID of the event that completed the read. */
+  readonly event: number;
+  readonly time: number;
+  readonly key: string;
+  /** The value returned; undefined if the key was not found. */
+  readonly value: string | undefined;
+  /** ID of the event that acknowledged the superseding write; 0 if the value was never written. */
+  readonly supersededBy: number;
+  /** True if the superseding write was a delete. */
+  readonly byDelete: boolean;
+}
+
+/** Summarizes all writes of one value to a key, or all deletes of the key. */
+interface Writes {
+  /** Number of these writes that are in flight. */
+  open: number;
+  /** The tick of the latest acknowledgment. */
+  endedAt: number;
+  /** The first tick at which the value may have expired, assuming correct clocks. */
+  expiresFrom: number;
+}
+
+/** Of a key's acknowledged writes, the one that began last. */
+interface NewestWrite {
+  readonly begunAt: number;
+  readonly event: number;
+  readonly isDelete: boolean;
+}
+
+interface KeyHistory {
+  /** Writes by value. The `undefined` entry covers deletes and the initial absence of the key. */
+  readonly writes: Map<string | undefined, Writes>;
+  /** Values of writes with an unknown outcome; `undefined` stands for a delete. */
+  readonly unknown: Set<string | undefined>;
+  /** The earliest `expiresFrom` among writes with an unknown outcome. */
+  unknownExpiresFrom: number;
+  /** In-flight operations, oldest first. */
+  readonly open: Map<RequestKey, TrackedOperation>;
+  newest: NewestWrite;
+  /** True once a superseded value has been pruned from `writes`. */
+  hasPruned: boolean;
+  /** True once a value has been evicted from `unknown`, although a read may still return it. */
+  hasEvictedUnknown: boolean;
+}
+
+/** The value of a write with an unknown outcome. */
+interface UnknownValue {
+  readonly key: KeyHistory;
+  readonly value: string;
+}
+
+interface TrackedOperation {
+  readonly payload: OperationPayload;
+  /** The node that received the operation. */
+  readonly node: Address;
+  readonly begunAt: number;
+  /** The newest acknowledged write at the time the operation began. */
+  readonly newest: NewestWrite;
+}
+
+interface OperationPayload {
+  readonly client: number;
+  readonly request: number;
+  readonly operation: OperationName;
+  readonly key: string;
+  readonly value: string;
+  readonly outcome?: Outcome;
+  readonly options?: OperationOptions;
+}
+
+/** Maximum number of stale reads kept of each kind. The rest are only counted. */
+const STALE_READS_MAX = 1000;
+/** Maximum number of writes with an unknown outcome to remember. The oldest is evicted. */
+export const UNKNOWN_MAX = 10_000;
+const NOTHING: NewestWrite = { begunAt: -1, event: 0, isDelete: false };
+
+export class StaleReadDetector implements EventSink {
+  readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped', 'changed'];
+  readonly staleReads: StaleRead[] = [];
+  /** Total stale reads, by the kind of operation that superseded the value. */
+  readonly staleCounts = { byWrite: 0, byDelete: 0 };
+  /** Whether any read followed an acknowledged write, or delete, of its key. */
+  readonly hasChecked = { byWrite: false, byDelete: false };
+  /** Reads that look stale but may have returned a value that was evicted from `unknown`. */
+  readonly undecidedCounts = { byWrite: 0, byDelete: 0 };
+  /** Reads that found no value when a skewed clock may have expired it early. */
+  undecidedByClockFaults = 0;
+  /** True once a fault has changed the clock or disk of any node. */
+  private hasClockFaults = false;
+  private readonly keys = new Map<string, KeyHistory>();
+  /** Eviction queue, oldest first. */
+  private readonly unknown: UnknownValue[] = [];
+
+  /**
+   * @param earlyExpiryTicks how early skewed clocks can expire a value; a value that disappears
+   * earlier is a lost write
+   */
+  constructor(private readonly earlyExpiryTicks = Infinity) {}
+
+  on(event: EventView): void {
+    if (event.kind === 'crashed' || event.kind === 'stopped') {
+      this.abandon(event);
+      return;
+    }
+    if (event.kind === 'changed') {
+      this.hasClockFaults ||= event.node !== 0;
+      return;
+    }
+    const payload = event.data as OperationPayload;
+    const isClientEvent = event.kind === 'asked' || event.kind === 'answered';
+    // A client operation is invoked once per attempt. Count only what the client saw.
+    if (isClientEvent !== payload.client > 0) return;
+    if (event.kind === 'asked' || event.kind === 'invoked') this.begin(event, payload);
+    else this.end(event, payload, payload.outcome!);
+  }
+
+  /** Gives the scripted operations of a coordinator that went down an unknown outcome. */
+  private abandon(event: EventView): void {
+    for (const { open } of this.keys.values()) {
+      for (const { payload, node } of [...open.values()]) {
+        if (node === event.node && payload.client === 0) this.end(event, payload, 'unknown');
+      }
+    }
+  }
+
+  private begin({ time, node }: EventView, payload: OperationPayload): void {
+    const key = this.keyOf(payload.key);
+    key.open.set(requestKey(payload), { payload, node, begunAt: time, newest: key.newest });
+    if (payload.operation === 'read') return;
+    const written = payload.operation === 'delete' ? undefined : payload.value;
+    const writes = key.writes.get(written) ?? {
+      open: 0,
+      endedAt: -Infinity,
+      expiresFrom: Infinity,
+    };
+    writes.open++;
+    const ttlTicks = payload.options?.ttlTicks ?? 0;
+    if (ttlTicks > 0) writes.expiresFrom = Math.min(writes.expiresFrom, time + ttlTicks);
+    key.writes.set(written, writes);
+  }
+
+  private end(event: EventView, payload: OperationPayload, outcome: Outcome): void {
+    const id = requestKey(payload);
+    const key = this.keyOf(payload.key);
+    const open = key.open.get(id);
+    if (open === undefined) return;
+    key.open.delete(id);
+    if (payload.operation === 'read') this.checkRead(event, payload, outcome, open, key);
+    else this.endWrite(event, payload, outcome, open, key);
+  }
+
+  private endWrite(
+    event: EventView,
+    payload: OperationPayload,
+    outcome: Outcome,
+    open: TrackedOperation,
+    key: KeyHistory,
+  ): void {
+    const isDelete = payload.operation === 'delete';
+    const written = isDelete ? undefined : payload.value;
+    const writes = key.writes.get(written);
+    // `begin` created this entry for the same value, so it should always exist.
+    if (writes === undefined) return;
+    writes.open--;
+    if (outcome === 'unknown') {
+      this.keepUnknown(key, written);
+      key.unknownExpiresFrom = Math.min(key.unknownExpiresFrom, writes.expiresFrom);
+    }
+    // A failed write had no effect.
+    if (outcome !== 'ok') return;
+    writes.endedAt = event.time;
+    if (open.begunAt < key.newest.begunAt) return;
+    key.newest = { begunAt: open.begunAt, event: event.id, isDelete };
+    this.prune(key);
+  }
+
+  private checkRead(
+    event: EventView,
+    payload: OperationPayload,
+    outcome: Outcome,
+    open: TrackedOperation,
+    key: KeyHistory,
+  ): void {
+    if (outcome === 'unknown') return;
+    const value = outcome === 'ok' ? payload.value : undefined;
+    const { newest } = open;
+    if (newest !== NOTHING) this.hasChecked[newest.isDelete ? 'byDelete' : 'byWrite'] = true;
+    if (mayBeCurrent(key.writes.get(value), newest.begunAt) || key.unknown.has(value)) return;
+    const expiresFrom = value === undefined ? firstExpiry(key, newest.begunAt) : Infinity;
+    if (expiresFrom <= event.time) return;
+    const isNearExpiry =
+      expiresFrom < Infinity && expiresFrom - event.time <= this.earlyExpiryTicks;
+    if (isNearExpiry && this.hasClockFaults) {
+      this.undecidedByClockFaults++;
+      return;
+    }
+    if (value !== undefined && key.hasEvictedUnknown) {
+      this.undecidedCounts[newest.isDelete ? 'byDelete' : 'byWrite']++;
+      return;
+    }
+    const isNeverWritten = value !== undefined && !key.writes.has(value) && !key.hasPruned;
+    const byDelete = newest.isDelete && !isNeverWritten;
+    const supersededBy = isNeverWritten ? 0 : newest.event;
+    const count = ++this.staleCounts[byDelete ? 'byDelete' : 'byWrite'];
+    if (count > STALE_READS_MAX) return;
+    const { id, time } = event;
+    this.staleReads.push({ event: id, time, key: payload.key, value, supersededBy, byDelete });
+  }
+
+  /** Prunes values that no in-flight or future read may return. */
+  private prune(key: KeyHistory): void {
+    const { writes, open, newest } = key;
+    const [first] = open.values();
+    const oldest = first === undefined ? newest.begunAt : first.newest.begunAt;
+    for (const [written, all] of writes) {
+      if (mayBeCurrent(all, oldest)) continue;
+      writes.delete(written);
+      // The `undefined` entry stands for an absent key, not for a written value.
+      if (written !== undefined) key.hasPruned = true;
+    }
+  }
+
+  /** Remembers a write with an unknown outcome. Any later read may return its value. */
+  private keepUnknown(key: KeyHistory, written: string | undefined): void {
+    if (key.unknown.has(written)) return;
+    key.unknown.add(written);
+    // Deletes take only one entry per key, so they never need eviction.
+    if (written === undefined) return;
+    this.unknown.push({ key, value: written });
+    if (this.unknown.length <= UNKNOWN_MAX) return;
+    const oldest = this.unknown.shift()!;
+    oldest.key.unknown.delete(oldest.value);
+    oldest.key.hasEvictedUnknown = true;
+  }
+
+  private keyOf(name: string): KeyHistory {
+    const known = this.keys.get(name);
+    if (known !== undefined) return known;
+    const before = { open: 0, endedAt: NOTHING.begunAt, expiresFrom: Infinity };
+    const key: KeyHistory = {
+      writes: new Map([[undefined, before]]),
+      unknown: new Set(),
+      unknownExpiresFrom: Infinity,
+      open: new Map(),
+      newest: NOTHING,
+      hasPruned: false,
+      hasEvictedUnknown: false,
+    };
+    this.keys.set(name, key);
+    return key;
+  }
+}
+
+/**
+ * Whether the key may still hold this value after a write that began at tick `newest` was
+ * acknowledged.
+ */
+function mayBeCurrent(writes: Writes | undefined, newest: number): boolean {
+  if (writes === undefined) return false;
+  return writes.open > 0 || writes.endedAt >= newest;
+}
+
+/** The earliest possible expiry among the values that the key may have held since tick `newest`. */
+function firstExpiry({ writes, unknownExpiresFrom }: KeyHistory, newest: number): number {
+  const standing = [...writes.values()].filter((all) => mayBeCurrent(all, newest));
+  return Math.min(unknownExpiresFrom, ...standing.map(({ expiresFrom }) => expiresFrom));
+}

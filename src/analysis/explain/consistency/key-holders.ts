@@ -1,0 +1,96 @@
+/** Tracks which version of a key each node holds at the end of a run, and since when. */
+
+import { nodeName } from '../../../node/address';
+import type { StorageEvent } from '../../../node/storage/storage-events';
+import type { Version } from '../../../node/store/record';
+import type { StoreEvent } from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/events';
+import type { Moment } from '../format/times';
+import { WriteVersions } from '../operations/write-versions';
+
+/** A node's current version of the key, with the event that last changed it. */
+export interface Holding extends Moment {
+  readonly node: string;
+  readonly version: Version | undefined;
+  /** How the node lost the key, as a verb phrase. Empty if it still holds a version. */
+  readonly how: string;
+}
+
+export class KeyHolders implements EventSink {
+  readonly kinds = [
+    'served',
+    'completed',
+    'copied',
+    'handedOff',
+    'purged',
+    'started',
+    'recovered',
+    'recalled',
+  ];
+  readonly writes = new WriteVersions();
+  readonly holdings = new Map<string, Holding>();
+  /** When each node last served a request for the key or stored a copy of it. */
+  readonly lastSeen = new Map<string, Moment>();
+  private readonly storages = new Map<number, number>();
+
+  constructor(private readonly key: string) {}
+
+  on(event: EventView): void {
+    if (event.kind === 'started') this.onStarted(event);
+    else this.onStoreEvent(event, event.data as StoreEvent | StorageEvent);
+  }
+
+  private onStarted(event: EventView): void {
+    const { node, b: storage } = event;
+    const before = this.storages.get(node) ?? storage;
+    this.storages.set(node, storage);
+    if (before !== storage) this.lose(event, 'restarted with an empty disk');
+  }
+
+  private onStoreEvent(event: EventView, data: StoreEvent | StorageEvent): void {
+    if (data.kind === 'recovered') {
+      // The `recalled` events that follow restore the keys that survived.
+      this.lose(event, 'lost the key during recovery');
+    } else if ('key' in data && data.key === this.key) this.onKey(event, data);
+  }
+
+  private onKey(event: EventView, data: StoreEvent | StorageEvent): void {
+    const { id, time } = event;
+    const node = nodeName(event.node);
+    switch (data.kind) {
+      case 'completed':
+        this.writes.on(id, data);
+        return;
+      case 'served':
+        this.writes.on(id, data);
+        this.lastSeen.set(node, { id, time });
+        if (data.operation !== 'read' && data.outcome === 'ok') this.hold(event, data.version);
+        return;
+      case 'copied':
+        this.lastSeen.set(node, { id, time });
+        this.hold(event, data.version);
+        return;
+      case 'recalled':
+        this.hold(event, data.version);
+        return;
+      case 'handedOff':
+        this.lose(event, 'dropped the key after a handoff');
+        return;
+      case 'purged':
+        this.lose(event, 'purged the tombstone');
+    }
+  }
+
+  private hold({ id, time, node: address }: EventView, version: Version): void {
+    const node = nodeName(address);
+    this.holdings.set(node, { node, id, time, version, how: '' });
+  }
+
+  private lose({ id, time, node: address }: EventView, how: string): void {
+    const node = nodeName(address);
+    const before = this.holdings.get(node);
+    if (before?.version !== undefined) {
+      this.holdings.set(node, { node, id, time, version: undefined, how });
+    }
+  }
+}

@@ -1,0 +1,136 @@
+/** Traces a write to explain why some replicas did not have it. */
+
+import { nodeName } from '../../../node/address';
+import type { EventView } from '../../../node/events';
+import { describeReplicaExchange, describeRejection } from '../operations/describe-attempt';
+import type { Section, ExplainContext } from '../types';
+import { describeFate } from '../network/message-fates';
+import type { HintTracker } from '../hints/hint-tracker';
+import { joinWithAnd } from '../format/join-with-and';
+import { type Attempt, type OperationId, OperationTrace } from '../operations/operation-trace';
+import { eventTimeOf, timeOf } from '../format/times';
+
+/** A copy of the key that a node received from another node. */
+interface Copy {
+  readonly id: number;
+  readonly time: number;
+  readonly node: string;
+  readonly from: string;
+}
+
+/** A tombstone purge at the end of the grace period. */
+type Purge = Omit<Copy, 'from'>;
+
+/** Number of most recent copies, and of purges, to retain. */
+const RETAINED_MAX = 1000;
+
+export class MissedWrite {
+  readonly operationTrace: OperationTrace;
+  private readonly copies: Copy[] = [];
+  private readonly purges: Purge[] = [];
+
+  /** @param hintTracker hints for the key, if hinted handoff is enabled */
+  constructor(
+    of: OperationId,
+    private readonly key: string,
+    hintTracker: HintTracker | undefined,
+  ) {
+    this.operationTrace = new OperationTrace(of, hintTracker);
+  }
+
+  on(event: EventView, sendOrder: () => number): void {
+    this.operationTrace.on(event, sendOrder);
+    const { kind, id, time } = event;
+    if (kind !== 'copied' && kind !== 'purged') return;
+    const { key, from } = event.data as { readonly key: string; readonly from: number };
+    if (key !== this.key) return;
+    const node = nodeName(event.node);
+    if (kind === 'purged') keep(this.purges, { id, time, node });
+    else keep(this.copies, { id, time, node, from: nodeName(from) });
+  }
+
+  /** The write's final attempt. */
+  get finalAttempt(): Attempt | undefined {
+    return this.operationTrace.attempts.at(-1);
+  }
+
+  /** Returns the coordinator and the replicas of the final attempt. */
+  nodes(): string[] {
+    const { finalAttempt } = this;
+    if (finalAttempt === undefined) return [];
+    return [finalAttempt.coordinator, ...finalAttempt.exchanges.map(({ request }) => request.to)];
+  }
+
+  /** Builds the section that shows how each contacted replica handled the write. */
+  writePathSection(title: string, context: ExplainContext): Section {
+    const { operationTrace, finalAttempt } = this;
+    const lines = operationTrace.attempts.flatMap((attempt) => {
+      const note =
+        attempt === finalAttempt
+          ? undefined
+          : `earlier attempt at ${timeOf(attempt.time, context)}`;
+      return attempt.exchanges.map((part) =>
+        describeReplicaExchange(part, attempt, operationTrace, context, note),
+      );
+    });
+    return { title, lines };
+  }
+
+  /**
+   * Explains why a node did not have the write at a given event.
+   * @param before id of that event; copies received later are ignored
+   */
+  explainMissingWrite(node: string, before: number, context: ExplainContext): string {
+    return `${this.describeRequest(node, context)}. ${this.describeRepair(node, before, context)}.`;
+  }
+
+  /** Describes a node's purge of the key's tombstone before the given event, if there was one. */
+  describePurge(node: string, before: number, context: ExplainContext): string | undefined {
+    const purge = this.purges.findLast((one) => one.node === node && one.id < before);
+    if (purge === undefined) return undefined;
+    const copy = this.copies.find((one) => one.node === node && one.id > purge.id);
+    const back =
+      copy === undefined || copy.id > before
+        ? ''
+        : `. It then received an older copy from ${copy.from} at ${eventTimeOf(copy, context)}`;
+    return `purged the tombstone at ${eventTimeOf(purge, context)}, when the grace period expired${back}`;
+  }
+
+  private describeRequest(node: string, context: ExplainContext): string {
+    const { attempts, served } = this.operationTrace;
+    const requests = attempts.flatMap(({ exchanges }) => exchanges.map(({ request }) => request));
+    const own = requests.filter(({ to }) => to === node);
+    if (own.length === 0) {
+      const hint = this.operationTrace.hints().find(({ home }) => home === node);
+      if (hint !== undefined) {
+        return `${node} was not sent the write, which went to fallback node ${hint.node} instead`;
+      }
+      const asked = joinWithAnd([...new Set(requests.map(({ to }) => to))]);
+      return `${node} was not sent the write, because the coordinator's ring placed the key on ${asked}`;
+    }
+    const replicaResult = served.get(node);
+    if (replicaResult?.outcome === 'ok')
+      return `${node} applied the write at ${timeOf(replicaResult.time, context)}, after the read`;
+    if (replicaResult !== undefined)
+      return `${node} rejected the write (${describeRejection(replicaResult)})`;
+    const missed = own.find(({ fate }) => fate !== 'arrived');
+    return missed === undefined
+      ? `${node} had received the write but not yet applied it`
+      : `${node} had not received the write: the request ${describeFate(missed, context)}`;
+  }
+
+  private describeRepair(node: string, before: number, context: ExplainContext): string {
+    const begun = this.operationTrace.asked?.id ?? this.operationTrace.attempts[0]?.id ?? 0;
+    const copy = this.copies.findLast(
+      (one) => one.node === node && one.id < before && one.id > begun,
+    );
+    return copy === undefined
+      ? `No other replica had repaired ${node}`
+      : `${node} had received a copy of the key from ${copy.from} at ${eventTimeOf(copy, context)}`;
+  }
+}
+
+function keep<T>(all: T[], one: T): void {
+  all.push(one);
+  if (all.length > RETAINED_MAX) all.shift();
+}

@@ -1,0 +1,79 @@
+/** Explains a write and a later read whose coordinators chose replicas from different rings. */
+
+import type { RingChangedEvent } from '../../../history/event';
+import type { EventView } from '../../../node/events';
+import type { DiagramMark, Section, ExplainContext } from '../types';
+import { joinWithAnd } from '../format/join-with-and';
+import type { Attempt } from '../operations/operation-trace';
+import { RingHistory } from '../operations/ring-history';
+import { eventTimeOf, timeOf } from '../format/times';
+
+/** An operation name, such as `read`, and one of its attempts. */
+export type NamedAttempt = readonly [operation: string, attempt: Attempt];
+
+export class RingMismatch {
+  private readonly rings = new RingHistory();
+
+  on(event: EventView): void {
+    this.rings.on(event);
+  }
+
+  /**
+   * The section is empty if both used the same replicas, or if sloppy quorums can explain the
+   * difference.
+   */
+  section(asked: readonly NamedAttempt[], context: ExplainContext): Section {
+    const lines = usedDifferentRings(asked, context)
+      ? asked.map(([operation, attempt]) => this.describeRingUsed(operation, attempt, context))
+      : [];
+    return { title: 'The coordinators used different rings:', lines };
+  }
+
+  /** Marks when each coordinator switched to the ring that it used. */
+  marks(asked: readonly NamedAttempt[], context: ExplainContext): DiagramMark[] {
+    if (!usedDifferentRings(asked, context)) return [];
+    return asked.flatMap(([, attempt]): DiagramMark[] => {
+      const change = this.changeBefore(attempt);
+      if (change === undefined) return [];
+      const { time, node, epoch } = change;
+      return [{ time, node, text: `ring ${epoch}`, weight: 3 }];
+    });
+  }
+
+  private describeRingUsed(
+    operation: string,
+    attempt: Attempt,
+    { scenario }: ExplainContext,
+  ): string {
+    const { coordinator, time } = attempt;
+    const asked = `${coordinator} sent the ${operation} to ${joinWithAnd(contactedReplicas(attempt))} at ${timeOf(time, scenario)}`;
+    if (scenario.cluster.ring.policy === 'auto')
+      return `${asked}, using the ring derived from its own membership view.`;
+    const change = this.changeBefore(attempt);
+    if (change === undefined) return `${asked}, using the initial ring.`;
+    const adopted = `which it adopted at ${eventTimeOf(change, scenario)}`;
+    return `${asked}, using ring epoch ${change.epoch}, ${adopted}. That ring has ${describeOwners(change)}.`;
+  }
+
+  /** Returns undefined if the coordinator used the initial ring or one derived from its view. */
+  private changeBefore({ coordinator, id }: Attempt): RingChangedEvent | undefined {
+    return this.rings.before(coordinator, id);
+  }
+}
+
+function usedDifferentRings(asked: readonly NamedAttempt[], { scenario }: ExplainContext): boolean {
+  if (scenario.cluster.store?.quorum === 'sloppy') return false;
+  return new Set(asked.map(([, attempt]) => contactedReplicas(attempt).sort().join())).size > 1;
+}
+
+function contactedReplicas({ exchanges }: Attempt): string[] {
+  return exchanges.map(({ request: { to } }) => to);
+}
+
+function describeOwners({ added, taken, moving }: RingChangedEvent): string {
+  const more = added.length === 0 ? '' : ` plus ${joinWithAnd(added)}`;
+  const less = taken.length === 0 ? '' : ` minus ${joinWithAnd(taken)}`;
+  const [first] = moving;
+  const under = first === undefined ? '' : `; ${first} is being added or removed`;
+  return `the initial owners${less}${more}${under}`;
+}

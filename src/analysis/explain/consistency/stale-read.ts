@@ -1,0 +1,175 @@
+/**
+ * Explains a stale read: what each replica returned, which replicas applied the newer write or
+ * delete, and why the replicas that answered the read did not have it.
+ */
+
+import type { AnsweredEvent, OutcomeEvent } from '../../../history/event';
+import type { EventView } from '../../../node/events';
+import {
+  marksOfOperation,
+  describeSupersedingWrite,
+  describeReplicaExchange,
+} from '../operations/describe-attempt';
+import { type NamedAttempt, RingMismatch } from './ring-mismatch';
+import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from '../types';
+import { hintsSection } from '../hints/describe-hints';
+import type { HintTracker } from '../hints/hint-tracker';
+import { MissedWrite } from './missed-write';
+import { lifecycleOf, describeNodeState } from '../format/node-state';
+import { type Attempt, hasAnswered, OperationTrace } from '../operations/operation-trace';
+import { eventTimeOf, timeOf } from '../format/times';
+import { describeOperation, quoteValue } from '../format/describe-event';
+
+/** When a replica applied a write. */
+interface Stored {
+  readonly time: number;
+}
+
+/**
+ * The event that ends an operation: the client's response, or the completion of a scripted
+ * operation.
+ */
+export type OperationEndEvent = AnsweredEvent | OutcomeEvent;
+
+export class StaleReadExplainer implements Explainer {
+  private readonly read: OperationTrace;
+  private readonly write: MissedWrite;
+  private readonly rings = new RingMismatch();
+
+  /**
+   * @param event the end of the stale read
+   * @param newer the end of the write or delete that the read should have seen
+   * @param hintTracker hints for the key, if hinted handoff is enabled
+   */
+  constructor(
+    private readonly event: OperationEndEvent,
+    private readonly newer: OperationEndEvent,
+    hintTracker: HintTracker | undefined,
+  ) {
+    this.read = new OperationTrace(event, hintTracker);
+    this.write = new MissedWrite(newer, newer.key, hintTracker);
+  }
+
+  on(event: EventView, sendOrder: () => number): void {
+    this.read.on(event, sendOrder);
+    this.write.on(event, sendOrder);
+    this.rings.on(event);
+  }
+
+  analyze(context: ExplainContext): EventAnalysis {
+    const { read, write, newer } = this;
+    const used = this.usedAttempt();
+    const asked = this.finalAttempts(used);
+    return {
+      why: this.reason(used, context),
+      parts: [
+        this.readPathSection(used, context),
+        write.writePathSection(`Write path of the newer ${newer.operation}:`, context),
+        hintsSection(write.operationTrace.hints(), context, this.event),
+        this.missedWriteSection(used, context),
+        this.rings.section(asked, context),
+      ],
+      marks: [
+        ...this.endMarks(),
+        ...this.rings.marks(asked, context),
+        ...marksOfOperation(write.operationTrace, context),
+        ...marksOfOperation(read, context),
+      ],
+      nodes: [
+        this.event.node,
+        ...(used === undefined ? [] : [used.coordinator, ...replicasOf(used)]),
+        ...write.nodes(),
+      ],
+    };
+  }
+
+  private reason(used: Attempt | undefined, context: ExplainContext): string {
+    const { newer, write } = this;
+    const who = newer.kind === 'answered' ? `client ${newer.client}` : newer.node;
+    const value = newer.operation === 'delete' ? '' : ` with value ${quoteValue(newer.value)}`;
+    const what = `${who}'s ${describeOperation(newer)}${value}`;
+    const when = `was acknowledged at ${eventTimeOf(newer, context)}`;
+    const heard = this.repliesUsedBy(used);
+    const [instead] = heard.map((node) => write.operationTrace.supersedingWrite(node));
+    if (instead === undefined) return `The read is stale: it missed ${what}, which ${when}.`;
+    return `The read is stale: ${what} ${when} but lost to ${describeSupersedingWrite(instead)}.`;
+  }
+
+  /** Returns the replicas whose replies the read used. */
+  private repliesUsedBy(used: Attempt | undefined): string[] {
+    const answered = used?.exchanges.filter((part) => hasAnswered(part, used)) ?? [];
+    return answered.map(({ request }) => request.to);
+  }
+
+  /** Returns the attempt whose result was returned to the client. */
+  private usedAttempt(): Attempt | undefined {
+    const { attempts } = this.read;
+    return attempts.findLast(({ end }) => end?.outcome === this.event.outcome) ?? attempts.at(-1);
+  }
+
+  /** Returns the final attempts of the write and the read, or nothing if either is missing. */
+  private finalAttempts(used: Attempt | undefined): NamedAttempt[] {
+    const { finalAttempt } = this.write;
+    if (finalAttempt === undefined || used === undefined) return [];
+    return [
+      [this.newer.operation, finalAttempt],
+      ['read', used],
+    ];
+  }
+
+  private readPathSection(used: Attempt | undefined, context: ExplainContext): Section {
+    if (used === undefined) return { title: 'Read path:', lines: [] };
+    const order = [...used.exchanges].sort(
+      (a, b) => Number(hasAnswered(b, used)) - Number(hasAnswered(a, used)),
+    );
+    return {
+      title: `Read path (coordinator ${used.coordinator}, started at ${timeOf(used.time, context)}):`,
+      lines: order.map((part) => {
+        const note = hasAnswered(part, used) ? undefined : 'not used';
+        return describeReplicaExchange(part, used, this.read, context, note);
+      }),
+    };
+  }
+
+  /** Explains, for each replica that the read used, why it did not have the newer write. */
+  private missedWriteSection(used: Attempt | undefined, context: ExplainContext): Section {
+    const lines = this.repliesUsedBy(used).flatMap((node) => {
+      const readAt = this.read.served.get(node)?.id ?? Infinity;
+      const stored = this.write.operationTrace.served.get(node);
+      const hadIt = stored?.outcome === 'ok' && stored.id < readAt;
+      // The write path section already reports that this replica kept a newer value.
+      if (hadIt && this.write.operationTrace.supersedingWrite(node) !== undefined) return [];
+      if (hadIt) return this.describeLostWrite(node, stored, readAt, context);
+      return [this.write.explainMissingWrite(node, readAt, context)];
+    });
+    return { title: `Why the read missed the ${this.newer.operation}:`, lines };
+  }
+
+  /**
+   * Explains how a replica may have lost a write that it had applied: a tombstone purge or a
+   * restart.
+   */
+  private describeLostWrite(
+    node: string,
+    stored: Stored,
+    before: number,
+    context: ExplainContext,
+  ): string[] {
+    const had = `${node} applied it at ${timeOf(stored.time, context)}`;
+    const forgotten = this.write.describePurge(node, before, context);
+    if (forgotten !== undefined) return [`${had} but ${forgotten}.`];
+    const ended = lifecycleOf(node, context).some(({ time }) => time >= stored.time);
+    return ended ? [`${had}. ${describeNodeState(node, context, stored.time)}`] : [];
+  }
+
+  private endMarks(): DiagramMark[] {
+    const { event, newer } = this;
+    return [event, newer].map(({ time, node, outcome }) => {
+      return { time, node, text: `=${outcome}`, weight: 4 };
+    });
+  }
+}
+
+function replicasOf({ exchanges }: Attempt): string[] {
+  return exchanges.map(({ request }) => request.to);
+}

@@ -1,0 +1,63 @@
+/**
+ * Traces where each replica that served a read got its value, even if no client wrote that value.
+ */
+
+import { nodeName } from '../../../node/address';
+import type { Version } from '../../../node/store/record';
+import type { StoreEvent } from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/events';
+import type { OperationEndEvent } from './stale-read';
+import { eventTimeOf, type Moment, type TickLength } from '../format/times';
+
+type KeyEvent =
+  StoreEvent | { readonly kind: 'recalled'; readonly key: string; readonly version: Version };
+
+export class ValueOrigins implements EventSink {
+  readonly kinds = ['crashed', 'stopped', 'served', 'copied', 'recalled'];
+  /** How each node obtained its current value of the key. */
+  private readonly origins = new Map<string, string>();
+  private readonly downs = new Map<string, Moment>();
+  /** One output line per replica that served the read. */
+  private readonly replicaLines: string[] = [];
+  private over = false;
+
+  constructor(
+    private readonly read: OperationEndEvent,
+    private readonly tickLength: TickLength,
+  ) {}
+
+  on(event: EventView): void {
+    const node = nodeName(event.node);
+    this.over ||= event.id > this.read.id;
+    if (event.kind === 'crashed' || event.kind === 'stopped') {
+      this.downs.set(node, { id: event.id, time: event.time });
+    } else if (!this.over) this.onKeyEvent(node, event, event.data as KeyEvent);
+  }
+
+  /** True once the replay has passed the end of the read. */
+  get isOver(): boolean {
+    return this.over;
+  }
+
+  lines(): string[] {
+    return this.replicaLines;
+  }
+
+  private onKeyEvent(node: string, { id, time }: EventView, data: KeyEvent): void {
+    if (!('key' in data) || data.key !== this.read.key) return;
+    const when = eventTimeOf({ id, time }, this.tickLength);
+    if (data.kind === 'recalled') {
+      const down = this.downs.get(node);
+      const after =
+        down === undefined ? '' : `, after going down at ${eventTimeOf(down, this.tickLength)}`;
+      this.origins.set(node, `recovered it from disk at ${when}${after}`);
+    } else if (data.kind === 'copied') {
+      this.origins.set(node, `received a copy from ${nodeName(data.from)} at ${when}`);
+    } else if (data.kind === 'served') {
+      if (data.operation !== 'read') this.origins.set(node, `stored it at ${when}`);
+      else if (data.client === this.read.client && data.request === this.read.request) {
+        this.replicaLines.push(`  ${node} ${this.origins.get(node) ?? 'had no value'}.`);
+      }
+    }
+  }
+}

@@ -1,0 +1,56 @@
+/** Selects the most relevant nodes and ticks of a space-time diagram to fit the available space. */
+
+import type { Drawing, DiagramMark } from '../types';
+
+/** Rows with only routine marks are added until the diagram has this many rows. */
+const ROUTINE_ROWS = 12;
+const NODES_MAX = 8;
+
+export interface CroppedDiagram {
+  /** Sorted by node number. */
+  readonly nodes: readonly string[];
+  /** All marks on these nodes, without duplicates. */
+  readonly marks: readonly DiagramMark[];
+  readonly ticks: readonly number[];
+}
+
+/** @param rowsFor returns the number of rows available for a diagram with the given marks */
+export function cropDiagram(
+  { nodes, marks }: Pick<Drawing, 'nodes' | 'marks'>,
+  rowsFor: (marks: readonly DiagramMark[]) => number,
+): CroppedDiagram {
+  const columns = [...new Set(nodes)].slice(0, NODES_MAX).sort(byNumber);
+  const shown = deduplicateMarks(marks.filter(({ node }) => columns.includes(node)));
+  return { nodes: columns, marks: shown, ticks: chosenTicks(shown, rowsFor(shown)) };
+}
+
+/** Removes duplicate marks, keeping the one with the highest weight. */
+function deduplicateMarks(marks: readonly DiagramMark[]): DiagramMark[] {
+  const once = new Map<string, DiagramMark>();
+  for (const mark of marks) {
+    const key = `${mark.time} ${mark.node} ${mark.text}`;
+    const known = once.get(key);
+    if (known === undefined || known.weight < mark.weight) once.set(key, mark);
+  }
+  return [...once.values()];
+}
+
+/** Selects the ticks with the highest weights, preferring later ticks on a tie. */
+function chosenTicks(marks: readonly DiagramMark[], rows: number): number[] {
+  const weights = new Map<number, number>();
+  for (const { time, weight } of marks) {
+    weights.set(time, Math.max(weights.get(time) ?? 0, weight));
+  }
+  const significantRows = [...weights.values()].filter((weight) => weight > 1).length;
+  // A few routine rows are enough to show the normal traffic pattern.
+  const shown = Math.min(rows, Math.max(significantRows, ROUTINE_ROWS));
+  return [...weights]
+    .sort(([time, weight], [otherTime, otherWeight]) => otherWeight - weight || otherTime - time)
+    .slice(0, shown)
+    .map(([time]) => time)
+    .sort((a, b) => a - b);
+}
+
+function byNumber(a: string, b: string): number {
+  return Number(a.slice(1)) - Number(b.slice(1));
+}

@@ -1,0 +1,61 @@
+/** Describes whether a node was up, down or paused, and which fault step caused that. */
+
+import type { EventKind, SimulationEvent } from '../../../history/event';
+import { parseAddress } from '../../../node/address';
+import type { DiagramMark, ExplainContext } from '../types';
+import { stepOf } from '../trace/fault-steps';
+import { timeOf } from './times';
+import { describeEventWithTime } from './describe-event';
+
+const UP: readonly EventKind[] = ['started', 'clientStarted'];
+const DOWN: readonly EventKind[] = ['crashed', 'stopped', 'clientCrashed'];
+
+/** Describes a node's lifecycle from tick `since` onward in one sentence. */
+export function describeNodeState(node: string, context: ExplainContext, since: number): string {
+  const lifecycle = lifecycleOf(node, context);
+  const recent = lifecycle.filter(({ time }) => time >= since);
+  const before = lifecycle.filter(({ time }) => time < since).at(-1);
+  const reported = [...(before === undefined || isUp(before) ? [] : [before]), ...recent];
+  if (reported.length === 0 && lifecycle.length === 0) return `${node} had not started.`;
+  if (reported.length === 0)
+    return `${node} had been up continuously since ${timeOf(since, context)}.`;
+  return `${reported.map((event) => describeEventWithTime(event, context)).join('; ')}.`;
+}
+
+/** Returns the diagram symbol for a node at a tick: `|` if up, `:` if paused, empty if down. */
+export function columnAt(node: string, context: ExplainContext, time: number): string {
+  const lifecycle = lifecycleOf(node, context);
+  const before = lifecycle.filter((event) => event.time <= time).at(-1)?.kind;
+  if (before !== undefined && DOWN.includes(before)) return '';
+  if (before === 'paused') return ':';
+  if (before !== undefined) return '|';
+  // Infer the state before the earliest retained lifecycle event from that event's kind.
+  const next = lifecycle[0]?.kind;
+  return next === undefined || UP.includes(next) ? '' : next === 'resumed' ? ':' : '|';
+}
+
+/** Marks a node's last lifecycle event if a fault step caused it. The mark is always shown. */
+export function lastLifecycleMark(node: string, context: ExplainContext): DiagramMark[] {
+  const event = lifecycleOf(node, context).at(-1);
+  if (event === undefined || stepOf(event, context) === undefined) return [];
+  return [{ time: event.time, node, text: LIFECYCLE_LABELS[event.kind] ?? '', weight: 4 }];
+}
+
+/** Diagram labels for node lifecycle events. */
+export const LIFECYCLE_LABELS: Readonly<Record<string, string>> = {
+  started: 'START',
+  clientStarted: 'START',
+  clientCrashed: 'CRASH',
+  crashed: 'CRASH',
+  stopped: 'LEFT',
+  paused: 'PAUSE',
+  resumed: 'RESUME',
+};
+
+export function lifecycleOf(node: string, { trace }: ExplainContext): readonly SimulationEvent[] {
+  return trace.lifecycleOf(parseAddress(node)!);
+}
+
+function isUp({ kind }: SimulationEvent): boolean {
+  return UP.includes(kind) || kind === 'resumed';
+}

@@ -1,0 +1,33 @@
+/** Formats simulated time for explanations: in seconds if ticks have a length, otherwise in ticks. */
+
+import type { RunRecord } from '../../../history/run';
+import { formatTime, formatDuration } from '../../../common/time-format';
+
+export interface TickLength {
+  /** Microseconds per tick. Undefined for `.conf` scenarios, whose ticks have no length. */
+  readonly tickMicros?: number | undefined;
+}
+
+/** The fault steps and the tick length of a run, which are needed to describe its events. */
+export interface TimedPlan extends TickLength, Pick<RunRecord['plan'], 'faults'> {}
+
+/** The id and tick of an event. */
+export interface Moment {
+  readonly id: number;
+  readonly time: number;
+}
+
+/** Formats a point in time: `10.072 s` or `tick 150`. */
+export function timeOf(tick: number, { tickMicros }: TickLength): string {
+  return formatTime(tick, tickMicros);
+}
+
+/** Formats the time and id of an event: `10.072 s (event 236)`. */
+export function eventTimeOf({ time, id }: Moment, tickLength: TickLength): string {
+  return `${timeOf(time, tickLength)} (event ${id})`;
+}
+
+/** Formats a duration: `300 ms` or `20 ticks`. */
+export function durationOf(ticks: number, { tickMicros }: TickLength): string {
+  return formatDuration(ticks, tickMicros);
+}

@@ -1,0 +1,59 @@
+/** Describes hinted handoff in text and in diagram marks. */
+
+import type { DiagramMark, Section, ExplainContext } from '../types';
+import type { HintEnd, TrackedHint } from './hint-tracker';
+import { eventTimeOf } from '../format/times';
+
+/**
+ * Builds the section that lists which nodes stored hints for a write and what happened to them.
+ * @param read the stale read being explained, if any; hints that ended after it are flagged
+ */
+export function hintsSection(
+  hints: readonly TrackedHint[],
+  context: ExplainContext,
+  read?: { readonly id: number },
+): Section {
+  const lines = hints.map((hint) => {
+    const { node, home } = hint;
+    const isLate = read !== undefined && (hint.end?.id ?? 0) > read.id;
+    const late = isLate ? ', after the read' : '';
+    const stored = `${node} stored a hint for ${home} at ${eventTimeOf(hint, context)}`;
+    return `${stored} and ${describeHintEnd(hint, context)}${late}.`;
+  });
+  return { title: 'Hinted handoff:', lines };
+}
+
+/** Describes how a hint ended as a verb phrase: `delivered it at 8.3 s (event 281)`. */
+export function describeHintEnd({ end }: TrackedHint, context: ExplainContext): string {
+  if (end === undefined) return 'had not delivered it by the end of the run';
+  return `${ENDS[end.how]} at ${eventTimeOf(end, context)}`;
+}
+
+const ENDS: Readonly<Record<HintEnd['how'], string>> = {
+  delivered: 'delivered it',
+  expired: 'discarded it undelivered',
+  replaced: 'replaced it with a newer hint',
+  lost: 'lost it by restarting with an empty disk',
+};
+
+/** Marks the hint events that occurred before the end of the pass. */
+export function marksOfHints(
+  hints: readonly TrackedHint[],
+  context: ExplainContext,
+): DiagramMark[] {
+  const marks = hints.flatMap(({ id, time, node, home, end }) => {
+    const text = hintLabel(home);
+    const kept = { id, time, node, text, weight: 3 as const };
+    // A lost hint needs no end mark, because the diagram already shows its holder's restart.
+    if (end === undefined || end.how === 'lost') return [kept];
+    return [kept, { ...kept, id: end.id, time: end.time, text: `${text} ${END_SIGNS[end.how]}` }];
+  });
+  return marks.filter(({ id }) => id <= context.trace.last);
+}
+
+/** Returns the diagram label of a hint: `~3` for a hint destined for n3. */
+export function hintLabel(home: string): string {
+  return `~${home.slice(1)}`;
+}
+
+const END_SIGNS = { delivered: 'delivered', expired: 'expired', replaced: 'replaced' };

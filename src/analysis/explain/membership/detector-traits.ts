@@ -1,0 +1,59 @@
+/** Describes how each membership protocol learns that a member is alive. */
+
+import type { MembershipOptions } from '../../../node/membership/parameters';
+import {
+  asHeartbeat,
+  type BuiltInMembershipOptions,
+  protocolOf,
+} from '../../../node/membership/protocols';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { durationOf } from '../format/times';
+
+export interface DetectorTraits {
+  /** Message types that can show that a member is alive. */
+  readonly carriers: readonly string[];
+  /** True if only the member's own messages count, and each of them proves that it is alive. */
+  readonly usesDirectHeartbeats: boolean;
+  /** True if a member must learn that it is suspected in order to refute the suspicion. */
+  readonly usesRefutation: boolean;
+  /** A sentence giving the protocol's timeouts, or empty if the causal chain shows them. */
+  readonly limits: string;
+}
+
+export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
+  const { membership } = scenario.cluster;
+  const heartbeat = asHeartbeat(membership);
+  if (heartbeat !== undefined) {
+    const { failTicks, removeTicks } = heartbeat;
+    return {
+      carriers: ['gossip', 'joinReply', 'joinRequest'],
+      usesDirectHeartbeats: false,
+      usesRefutation: false,
+      limits: `A member is suspected after ${durationOf(failTicks, scenario)} without a new heartbeat and removed after ${durationOf(removeTicks, scenario)}.`,
+    };
+  }
+  const known = membership as BuiltInMembershipOptions;
+  if (known.protocol === 'phi') {
+    const { threshold, removeTicks } = known;
+    return {
+      carriers: ['beat'],
+      usesDirectHeartbeats: true,
+      usesRefutation: false,
+      limits: `A member is suspected when its phi value reaches ${threshold} and removed ${durationOf(removeTicks, scenario)} later.`,
+    };
+  }
+  const carriers = protocolOf(membership)
+    .messages.kinds()
+    .map(({ name }) => name);
+  return {
+    carriers,
+    usesDirectHeartbeats: false,
+    usesRefutation: hasProbes(membership),
+    limits: '',
+  };
+}
+
+/** True for SWIM-style protocols, which probe members and let them refute suspicions. */
+export function hasProbes({ protocol }: MembershipOptions): boolean {
+  return protocol === 'swim' || protocol === 'lifeguard';
+}

@@ -1,0 +1,203 @@
+/**
+ * Explains why a heartbeat-based failure detector suspected or removed a member. With gossip, any
+ * message to the observer could have carried a newer heartbeat, so all of them are reported.
+ */
+
+import {
+  toSimulationEvent,
+  type MemberEvent,
+  type SimulationEvent,
+  type SuspicionEvent,
+  messageTypeOf,
+} from '../../../history/event';
+import { parseAddress } from '../../../node/address';
+import type { EventView } from '../../../node/events';
+import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../types';
+import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
+import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
+import type { DetectorTraits } from './detector-traits';
+import { lastLifecycleMark, describeNodeState } from '../format/node-state';
+import { timeOf } from '../format/times';
+import { describeEventWithTime } from '../format/describe-event';
+
+/** Diagram symbols for the changes in a member's status at the observer. */
+const STATUS_SYMBOLS: Readonly<Record<string, string>> = {
+  suspected: '?',
+  aliveAgain: '+',
+  joined: '+',
+  returned: '+',
+};
+/** With direct heartbeats, these events restart the silent period. */
+const JOIN_KINDS = ['joined', 'returned'];
+const STATUS_CHANGES_MAX = 3;
+
+/** Tracks the messages that could have shown an observer that a member was alive. */
+export class LivenessTracker {
+  /** The most recent changes in the member's status at the observer, oldest first. */
+  readonly statusChanges: SimulationEvent[] = [];
+  /** The tick at which the silent period began. */
+  since: number;
+  private messages = new MessageTracker();
+  private readonly observerAddress: number;
+  private readonly memberAddress: number;
+
+  /**
+   * @param from the start of the silent period; with direct heartbeats, each arrival moves it
+   * forward
+   */
+  constructor(
+    readonly observer: string,
+    readonly member: string,
+    from: number,
+    private readonly traits: DetectorTraits,
+  ) {
+    this.since = from;
+    this.observerAddress = parseAddress(observer)!;
+    this.memberAddress = parseAddress(member)!;
+  }
+
+  on(event: EventView, sendOrder: () => number): void {
+    const { kind, time, node } = event;
+    if (time < this.since) return;
+    if (kind === 'sent') {
+      if (this.isCarrier(event)) this.messages.track(event, sendOrder());
+    } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
+      const message = this.messages.recordFate(event);
+      if (this.traits.usesDirectHeartbeats && message?.fate === 'arrived') this.beginAt(time);
+    } else if (node === this.observerAddress && kind in STATUS_SYMBOLS) this.onStatusChange(event);
+  }
+
+  /** Reports what happened to the tracked messages. */
+  report(context: ExplainContext): Omit<EventAnalysis, 'why'> {
+    const { since, observer, member } = this;
+    const all = [...this.messages.all.values()];
+    const toObserver = all.filter(({ to }) => to === observer);
+    const ofMember = all.filter(({ from }) => from === member);
+    const toMember = all.filter(({ to }) => to === member);
+    const direct = toObserver.filter(({ from }) => from === member);
+    const span = `since ${timeOf(since, context)}`;
+    const summarize = (some: readonly TrackedMessage[], what: string) =>
+      formatMessageCount(some.length, what, summarizeFates(some, context));
+    const { usesDirectHeartbeats, usesRefutation, limits } = this.traits;
+    const statusChanges = this.statusChanges.map(
+      (event) => `${describeEventWithTime(event, context)}.`,
+    );
+    const lines = [
+      describeNodeState(member, context, since),
+      describeNodeState(observer, context, since),
+      ...(usesRefutation ? [`${summarize(toMember, `to ${member} ${span}`)}.`] : []),
+      ...(usesDirectHeartbeats
+        ? []
+        : [
+            `${summarize(toObserver, `to ${observer} ${span}`)}.${this.describeUnhelpfulArrivals(toObserver)}`,
+            `${summarize(ofMember, `by ${member} ${span}`)}.`,
+          ]),
+      `${summarize(direct, `directly from ${member} to ${observer}${usesDirectHeartbeats ? ` ${span}` : ''}`)}.`,
+      ...statusChanges,
+      ...(limits === '' ? [] : [limits]),
+      ...(this.messages.leftOut > 0
+        ? [`${this.messages.leftOut} further messages were not tracked.`]
+        : []),
+    ];
+    return {
+      parts: [{ title: 'Failure detection:', lines }],
+      marks: [
+        ...marksOfStatusChanges(this.statusChanges),
+        ...marksOfLiveness(all, direct, context),
+        ...[member, observer].flatMap((node) => lastLifecycleMark(node, context)),
+      ],
+      nodes: [observer, member, ...sendersOf(toObserver)],
+    };
+  }
+
+  private isCarrier(event: EventView): boolean {
+    const { a, node } = event;
+    const { observerAddress, memberAddress } = this;
+    const { carriers, usesDirectHeartbeats, usesRefutation } = this.traits;
+    if (!carriers.includes(messageTypeOf(event))) return false;
+    if (usesDirectHeartbeats) return a === observerAddress && node === memberAddress;
+    return (
+      a === observerAddress || node === memberAddress || (usesRefutation && a === memberAddress)
+    );
+  }
+
+  /** Restarts the silent period and discards the messages tracked so far. */
+  private beginAt(time: number): void {
+    this.since = time;
+    this.messages = new MessageTracker();
+  }
+
+  private describeUnhelpfulArrivals(messages: readonly TrackedMessage[]): string {
+    if (!messages.some(({ fate }) => fate === 'arrived')) return '';
+    return this.traits.usesRefutation
+      ? ' None carried a refutation.'
+      : ` None carried a newer heartbeat for ${this.member}.`;
+  }
+
+  private onStatusChange(event: EventView): void {
+    const { member } = event.data as { readonly member: number };
+    if (member !== this.memberAddress) return;
+    if (this.traits.usesDirectHeartbeats && JOIN_KINDS.includes(event.kind))
+      this.beginAt(event.time);
+    this.statusChanges.push(toSimulationEvent(event));
+    if (this.statusChanges.length > STATUS_CHANGES_MAX) this.statusChanges.shift();
+  }
+}
+
+export class HeartbeatTimeoutExplainer implements Explainer {
+  private readonly liveness: LivenessTracker;
+
+  /** @param since the tick at which the silent period began, at the earliest */
+  constructor(
+    private readonly event: SuspicionEvent | MemberEvent,
+    since: number,
+    traits: DetectorTraits,
+  ) {
+    this.liveness = new LivenessTracker(event.node, event.member, since, traits);
+  }
+
+  on(event: EventView, sendOrder: () => number): void {
+    if (event.id !== this.event.id) this.liveness.on(event, sendOrder);
+  }
+
+  analyze(context: ExplainContext): EventAnalysis {
+    const { since } = this.liveness;
+    const { node, member } = this.event;
+    const why = `${node} had seen no new heartbeat from ${member} since ${timeOf(since, context)}.`;
+    return { why, ...this.liveness.report(context) };
+  }
+}
+
+/** Marks messages, giving the most weight to undelivered ones from the member to the observer. */
+function marksOfLiveness(
+  all: readonly TrackedMessage[],
+  direct: readonly TrackedMessage[],
+  context: ExplainContext,
+): DiagramMark[] {
+  const others = all.filter((message) => !direct.includes(message));
+  return [
+    ...marksOf(others, { arrived: 1, failed: 2 }),
+    ...marksOf(direct, { arrived: 2, failed: 3 }),
+    ...faultMarksOf(direct, context).filter(({ text }) => text === 'CUT'),
+  ];
+}
+
+function marksOfStatusChanges(statusChanges: readonly SimulationEvent[]): DiagramMark[] {
+  return statusChanges.flatMap((event) => {
+    if (!('member' in event)) return [];
+    const text = `${STATUS_SYMBOLS[event.kind] ?? ''}${event.member.slice(1)}`;
+    return [{ time: event.time, node: event.node, text, weight: 3 }];
+  });
+}
+
+function formatMessageCount(count: number, what: string, fates: string): string {
+  if (count === 0) return `No messages were sent ${what}`;
+  return `${count} message${count === 1 ? ' was' : 's were'} sent ${what}: ${fates}`;
+}
+
+/** Returns the senders of these messages, most frequent first. */
+function sendersOf(messages: readonly TrackedMessage[]): string[] {
+  const counts = new Map<string, number>();
+  for (const { from } of messages) counts.set(from, (counts.get(from) ?? 0) + 1);
+  return [...counts].sort(([, a], [, b]) => b - a).map(([from]) => from);
+}

@@ -1,0 +1,116 @@
+/**
+ * Traces one SWIM probe: the direct ping and, if its ack is late, the indirect pings through helper
+ * nodes. Messages are matched to the probe by their causes alone.
+ */
+
+import { messageTypeOf } from '../../../history/event';
+import { type Address, nodeName } from '../../../node/address';
+import type { EventView } from '../../../node/events';
+import type { ExplainContext } from '../types';
+import { describeFate } from '../network/message-fates';
+import { joinWithAnd } from '../format/join-with-and';
+import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
+import { timeOf } from '../format/times';
+
+/** A sequence of messages, each sent in response to the previous one. */
+type Trail = TrackedMessage[];
+
+export class ProbeTrace {
+  /**
+   * The direct ping and ack first, then for each helper its request, ping, ack and forwarded ack.
+   */
+  private readonly trails: Trail[] = [];
+  /** True once a direct or forwarded ack has reached the observer. */
+  isAnswered = false;
+  private readonly messages = new MessageTracker();
+  /** Id of the timer event that starts the indirect pings. */
+  private helpId = 0;
+  /** The trail of each delivered message, by the id of its `delivered` event. */
+  private readonly arrivals = new Map<number, Trail>();
+
+  /**
+   * @param observer the probing node
+   * @param root id of the timer event that started the probe
+   */
+  constructor(
+    readonly observer: Address,
+    private readonly root: number,
+  ) {}
+
+  get all(): readonly TrackedMessage[] {
+    return this.trails.flat();
+  }
+
+  on(event: EventView, sendOrder: () => number): void {
+    const { kind, id, cause } = event;
+    if (kind === 'timer') {
+      if (event.data === 'help' && cause === this.root) this.helpId = id;
+    } else if (kind === 'sent') this.onSent(event, sendOrder);
+    else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
+      const message = this.messages.recordFate(event);
+      if (message?.fate !== 'arrived') return;
+      this.arrivals.set(
+        id,
+        this.trails.find((trail) => trail.includes(message))!,
+      );
+      this.isAnswered ||= message.type === 'ack' && message.to === nodeName(this.observer);
+    }
+  }
+
+  /** Describes the direct ping and each indirect ping on a line of its own. */
+  lines(member: string, context: ExplainContext): string[] {
+    const [direct = [], ...helped] = this.trails;
+    const [ping] = direct;
+    if (ping === undefined) return [];
+    const observer = nodeName(this.observer);
+    const pinged = `${observer} pinged ${member} at ${timeOf(ping.sentAt, context)}`;
+    const lines = [`${pinged} (event ${ping.id}): ${describeTrail(direct, member, context)}.`];
+    if (helped.length === 0)
+      return [...lines, `${observer} had no other nodes to use for indirect pings.`];
+    const requests = helped.map(([request]) => request!);
+    const names = joinWithAnd(requests.map(({ to }) => to));
+    return [
+      ...lines,
+      `At ${timeOf(requests[0]!.sentAt, context)}, ${observer} asked ${names} to ping ${member} on its behalf:`,
+      ...helped.map((trail) => `  ${trail[0]!.to}: ${describeTrail(trail, member, context)}.`),
+    ];
+  }
+
+  private onSent(event: EventView, sendOrder: () => number): void {
+    const trail = this.trailOf(event);
+    if (trail === undefined) return;
+    const message = this.messages.track(event, sendOrder());
+    if (message !== undefined) trail.push(message);
+  }
+
+  private trailOf(event: EventView): Trail | undefined {
+    const { cause, node } = event;
+    const type = messageTypeOf(event);
+    const isBegin =
+      type === 'pingRequest'
+        ? cause === this.helpId
+        : type === 'ping' && cause === this.root && node === this.observer;
+    if (isBegin) {
+      const trail: Trail = [];
+      this.trails.push(trail);
+      return trail;
+    }
+    return type === 'ping' || type === 'ack' ? this.arrivals.get(cause) : undefined;
+  }
+}
+
+/**
+ * Describes a trail: `the request arrived at 83 ms; its ping was lost at 83 ms (1% network loss)`.
+ */
+function describeTrail(trail: Trail, member: string, context: ExplainContext): string {
+  const hops = trail.map((message, i) => {
+    const { type, from } = message;
+    const whose = from === member ? `${member}'s ack` : 'the forwarded ack';
+    const ping = i === 0 ? 'the ping' : 'its ping';
+    const what = type === 'pingRequest' ? 'the request' : type === 'ping' ? ping : whose;
+    return `${what} ${describeFate(message, context)}`;
+  });
+  const last = trail.at(-1)!;
+  const isSilent = last.fate === 'arrived' && last.type !== 'ack';
+  return hops.join('; ') + (isSilent ? ' but was not answered' : '');
+}

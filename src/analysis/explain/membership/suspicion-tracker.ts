@@ -1,0 +1,120 @@
+/**
+ * Tracks how suspicions, removals and refutations of one member spread under a SWIM-style protocol.
+ * A node suspects a member either after its own probe fails or because of gossip.
+ */
+
+import {
+  toSimulationEvent,
+  type MemberEvent,
+  type SimulationEvent,
+  type SuspicionEvent,
+} from '../../../history/event';
+import { type Address, type NodeName, nodeName } from '../../../node/address';
+import type { EventView } from '../../../node/events';
+import { ProbeTrace } from './probe-trace';
+
+/** One node's suspicion of the member, and its source. */
+export interface SuspicionRecord {
+  readonly event: SuspicionEvent;
+  /** The node's own failed probe; undefined if the suspicion came from gossip. */
+  readonly probe: ProbeTrace | undefined;
+  /** The node that gossiped the suspicion, if any. */
+  readonly informant: NodeName | undefined;
+}
+
+const REFUTATIONS_KEPT = 3;
+
+export class SuspicionTracker {
+  /** The observer's current suspicion of the member, if any. */
+  own: SuspicionRecord | undefined;
+  /** The oldest probe-based suspicion at the time the observer began suspecting the member. */
+  first: SuspicionRecord | undefined;
+  /** The first few events since then in which other nodes learned that the member is alive. */
+  readonly refutations: SimulationEvent[] = [];
+  /** Probe-based suspicions, and removals after a suspicion timeout, by node and oldest first. */
+  private readonly accusers = new Map<Address, SuspicionRecord>();
+  private readonly removals = new Map<Address, MemberEvent>();
+  /** Unanswered probes of the member, by probing node. */
+  private readonly probes = new Map<Address, ProbeTrace>();
+  /** The timer or message currently being handled. */
+  private handled: { readonly id: number; readonly timer?: string; readonly from?: NodeName } = {
+    id: 0,
+  };
+
+  constructor(
+    private readonly observer: Address,
+    private readonly member: Address,
+  ) {}
+
+  /** The sender of the message being handled; undefined while a timer is being handled. */
+  get informant(): NodeName | undefined {
+    return this.handled.from;
+  }
+
+  /** The earliest removal by a node that has not readmitted the member. */
+  get firstRemoval(): MemberEvent | undefined {
+    return [...this.removals.values()][0];
+  }
+
+  /** The earliest probe-based suspicion that has not been cleared. */
+  get firstAccuser(): SuspicionRecord | undefined {
+    return [...this.accusers.values()][0];
+  }
+
+  on(event: EventView, sendOrder: () => number): void {
+    const { kind, id, node } = event;
+    if (kind === 'timer') this.handled = { id, timer: event.data as string };
+    else if (kind === 'delivered') this.handled = { id, from: nodeName(event.a) };
+    else if (kind === 'crashed' || kind === 'stopped') this.forget(node);
+    else if (kind === 'sent' && this.beginsProbe(event)) {
+      this.probes.delete(node);
+      if (event.a === this.member) this.probes.set(node, new ProbeTrace(node, event.cause));
+    } else if (STATUS_KINDS.includes(kind)) this.onStatusChange(event);
+    for (const probe of this.probes.values()) {
+      probe.on(event, sendOrder);
+      if (probe.isAnswered) this.probes.delete(probe.observer);
+    }
+  }
+
+  private beginsProbe({ cause }: EventView): boolean {
+    return cause === this.handled.id && this.handled.timer === 'probe';
+  }
+
+  private onStatusChange(event: EventView): void {
+    const { node, kind } = event;
+    if ((event.data as { readonly member: Address }).member !== this.member) return;
+    if (kind === 'suspected') this.onSuspected(event);
+    else if (kind === 'removed') {
+      if (this.informant === undefined)
+        this.removals.set(node, toSimulationEvent(event) as MemberEvent);
+    } else {
+      this.forget(node);
+      const isOther = this.own !== undefined && node !== this.observer;
+      if (isOther && this.refutations.length < REFUTATIONS_KEPT) {
+        this.refutations.push(toSimulationEvent(event));
+      }
+    }
+  }
+
+  private onSuspected(event: EventView): void {
+    const { node } = event;
+    const { informant } = this;
+    const probe = informant === undefined ? this.probes.get(node) : undefined;
+    const suspicion = { event: toSimulationEvent(event) as SuspicionEvent, probe, informant };
+    this.probes.delete(node);
+    if (informant === undefined) this.accusers.set(node, suspicion);
+    if (node !== this.observer) return;
+    this.own = suspicion;
+    this.first = this.firstAccuser;
+    this.refutations.length = 0;
+  }
+
+  /** Clears a node's suspicion and removal, because it saw the member alive or went down itself. */
+  private forget(node: Address): void {
+    this.accusers.delete(node);
+    this.removals.delete(node);
+    if (node === this.observer) this.own = undefined;
+  }
+}
+
+const STATUS_KINDS = ['suspected', 'aliveAgain', 'joined', 'returned', 'removed'];

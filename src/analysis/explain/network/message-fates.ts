@@ -1,0 +1,172 @@
+/** Describes what happened to messages and which fault step, network setting or limit caused it. */
+
+import { parseAddress } from '../../../node/address';
+import { formatPercent } from '../format/describe-fault';
+import type { DiagramMark, ExplainContext } from '../types';
+import { joinWithAnd } from '../format/join-with-and';
+import type { TrackedMessage } from '../trace/message-tracker';
+import { lastLifecycleMark, lifecycleOf, describeNodeState } from '../format/node-state';
+import { formatStepName } from '../trace/fault-steps';
+import { timeOf } from '../format/times';
+import { formatStepSuffix, describeEvent } from '../format/describe-event';
+
+/** Describes a message's fate as a verb phrase: `was lost at 8.3 s (1% network loss)`. */
+export function describeFate(message: TrackedMessage, context: ExplainContext): string {
+  const { fate, sentAt, fateAt, to } = message;
+  const why = describeFateCause(message, context);
+  const because = why === '' ? '' : ` (${why})`;
+  switch (fate) {
+    case 'arrived':
+      return `arrived at ${timeOf(fateAt, context)}`;
+    case 'under way':
+      return `was still in flight${because}`;
+    case 'lost':
+      return `was lost at ${timeOf(sentAt, context)}${because}`;
+    case 'cut':
+      return `was blocked at ${timeOf(sentAt, context)}${because}`;
+    case 'nobody there':
+      return `was dropped at ${timeOf(fateAt, context)} because ${describeNodeState(to, context, sentAt).slice(0, -1)}`;
+    default:
+      return `was dropped at ${timeOf(fateAt, context)} (${why})`;
+  }
+}
+
+/** Counts messages by fate, failures first: `1 lost (1% network loss) and 8 arrived`. */
+export function summarizeFates(
+  messages: readonly TrackedMessage[],
+  context: ExplainContext,
+): string {
+  const groups = new Map<string, { readonly isUneventful: boolean; count: number }>();
+  for (const message of messages) {
+    const { fate } = message;
+    const why = describeFateCause(message, context);
+    const words = `${FATE_LABELS[fate] ?? 'dropped'}${why === '' ? '' : ` (${why})`}`;
+    const group = groups.get(words) ?? { isUneventful: fate === 'arrived' || why === '', count: 0 };
+    group.count++;
+    groups.set(words, group);
+  }
+  const fates = [...groups].sort(
+    ([, a], [, b]) => Number(a.isUneventful) - Number(b.isUneventful) || b.count - a.count,
+  );
+  if (messages.length > 1 && fates.length === 1) return `all ${fates[0]![0]}`;
+  return joinWithAnd(fates.map(([words, { count }]) => `${count} ${words}`));
+}
+
+const FATE_LABELS: Readonly<Record<string, string>> = {
+  lost: 'lost',
+  cut: 'blocked',
+  arrived: 'arrived',
+  'under way': 'still in flight',
+};
+
+/**
+ * Names the step, network setting or limit that caused a message's fate. Empty if there is none.
+ */
+export function describeFateCause(message: TrackedMessage, context: ExplainContext): string {
+  const { changes, scenario } = context;
+  const deciding = (setting: 'cut' | 'loss' | 'capacity' | 'hold') => {
+    return changes.findLinkRule(setting, linkOf(message), message.id);
+  };
+  switch (message.fate) {
+    case 'arrived':
+      return '';
+    case 'under way': {
+      const holding = deciding('hold');
+      return holding?.rule.hold === true ? `held by ${formatStepName(holding.step)}` : '';
+    }
+    case 'lost':
+      return describeLossCause(message, context, deciding('loss'));
+    case 'cut': {
+      const cut = deciding('cut');
+      return cut === undefined ? '' : `link cut by ${formatStepName(cut.step)}`;
+    }
+    case 'link full': {
+      const room = deciding('capacity');
+      const at = room?.rule.capacity ?? scenario.network.linkCapacity ?? Infinity;
+      const by = room === undefined ? 'the network' : formatStepName(room.step);
+      return `link full: ${by} sets an in-flight limit of ${at} per link`;
+    }
+    case 'network full':
+      return `network full: the in-flight limit is ${scenario.network.maxInFlight}`;
+    case 'too large':
+      return `larger than the limit of ${scenario.network.maxMessageBytes} bytes`;
+    case 'mailbox full':
+      return `${message.to} was paused and its mailbox was full`;
+    case 'nobody there': {
+      const before = lifecycleOf(message.to, context).filter(({ time }) => time <= message.fateAt);
+      const end = before.at(-1);
+      if (end === undefined) return `${message.to} was not running`;
+      return `${describeEvent(end, context)}${formatStepSuffix(end, context)}`;
+    }
+    case 'unknown kind':
+      return `${message.to} does not support this message type`;
+  }
+}
+
+function describeLossCause(
+  { from, to, sentAt, order }: TrackedMessage,
+  { faults, scenario }: ExplainContext,
+  deciding: ReturnType<ExplainContext['changes']['findLinkRule']>,
+): string {
+  const isSameNode = (end: number, name: string) => end === parseAddress(name);
+  const step = faults.find((fault) => {
+    if (!('lose' in fault) || fault.at !== sentAt) return false;
+    const { lose } = fault;
+    return isSameNode(lose.from, from) && isSameNode(lose.to, to) && lose.order === order;
+  });
+  if (step !== undefined) return `targeted by ${formatStepName(step)}`;
+  const share = deciding?.rule.loss ?? scenario.network.loss?.probability ?? 0;
+  if (deciding === undefined) return `${formatPercent(share)} network loss`;
+  return `${formatPercent(share)} loss set by ${formatStepName(deciding.step)}`;
+}
+
+/** Diagram symbols for undelivered messages. Any other fate is a drop, shown as `!`. */
+const SIGNS: Readonly<Record<string, string>> = { 'under way': '>', lost: 'x', cut: '/' };
+
+/** Marks delivered messages at the receiver and undelivered messages at the sender. */
+export function marksOf(
+  messages: readonly TrackedMessage[],
+  weights: { readonly arrived: DiagramMark['weight']; readonly failed: DiagramMark['weight'] },
+): DiagramMark[] {
+  return messages.map((message) => {
+    const { from, to, fate, sentAt, fateAt } = message;
+    const weight = fate === 'arrived' ? weights.arrived : weights.failed;
+    const common = { weight, message };
+    if (fate === 'arrived')
+      return { time: fateAt, node: to, text: `<${nodeNumber(from)}`, ...common };
+    const sign = SIGNS[fate] ?? '!';
+    return { time: sentAt, node: from, text: `${sign}${nodeNumber(to)}`, ...common };
+  });
+}
+
+/**
+ * Marks the faults that stopped these messages: the most recent link cut, and the last lifecycle
+ * event of each receiver that was down. These marks are always shown.
+ */
+export function faultMarksOf(
+  messages: readonly TrackedMessage[],
+  context: ExplainContext,
+): DiagramMark[] {
+  const cut = messages.filter(({ fate }) => fate === 'cut').at(-1);
+  const absent = messages.filter(({ fate }) => fate === 'nobody there').map(({ to }) => to);
+  return [
+    ...(cut === undefined ? [] : cutMarks(cut, context)),
+    ...[...new Set(absent)].flatMap((node) => lastLifecycleMark(node, context)),
+  ];
+}
+
+function cutMarks(message: TrackedMessage, { changes }: ExplainContext): DiagramMark[] {
+  const { from, to, id } = message;
+  const step = changes.findLinkRule('cut', linkOf(message), id)?.step;
+  const change = step === undefined ? undefined : changes.changeOf(step);
+  if (change === undefined) return [];
+  return [from, to].map((node) => ({ time: change.time, node, text: 'CUT', weight: 4 }));
+}
+
+function linkOf({ from, to, type }: TrackedMessage) {
+  return { from: parseAddress(from)!, to: parseAddress(to)!, kind: type };
+}
+
+function nodeNumber(node: string): string {
+  return node.replace('n', '');
+}

@@ -1,0 +1,44 @@
+/** Counts sent messages by type and by sender, to explain a failed `messageLoad` check. */
+
+import { messageTypeOf } from '../../../history/event';
+import { nodeName } from '../../../node/address';
+import type { EventSink, EventView } from '../../../node/events';
+import { formatPercent } from '../format/describe-fault';
+import { joinWithAnd } from '../format/join-with-and';
+
+/** Maximum number of message types, and of senders, listed individually. */
+const NAMED_MAX = 5;
+
+export class MessageLoadCounter implements EventSink {
+  readonly kinds = ['sent'];
+  private count = 0;
+  private readonly byType = new Map<string, number>();
+  private readonly byNode = new Map<string, number>();
+
+  on(event: EventView): void {
+    this.count++;
+    addOne(this.byType, messageTypeOf(event));
+    addOne(this.byNode, nodeName(event.node));
+  }
+
+  lines(): string[] {
+    if (this.count === 0) return ['No messages were sent.'];
+    return [
+      `Messages sent: ${this.count}.`,
+      `By type: ${this.formatTopCounts(this.byType)}.`,
+      `By sender: ${this.formatTopCounts(this.byNode)}.`,
+    ];
+  }
+
+  private formatTopCounts(counts: ReadonlyMap<string, number>): string {
+    const sorted = [...counts].sort(([, a], [, b]) => b - a);
+    const first = sorted.slice(0, NAMED_MAX).map(([what, count]) => {
+      return `${what} ${count} (${formatPercent(Math.round((1000 * count) / this.count) / 1000)})`;
+    });
+    return joinWithAnd([...first, ...(sorted.length > NAMED_MAX ? ['others'] : [])]);
+  }
+}
+
+function addOne(counts: Map<string, number>, what: string): void {
+  counts.set(what, (counts.get(what) ?? 0) + 1);
+}

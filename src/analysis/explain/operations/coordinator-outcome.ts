@@ -1,0 +1,64 @@
+/**
+ * Explains the outcome of an operation at its coordinator from the replicas' requests and replies.
+ */
+
+import type { OutcomeEvent } from '../../../history/event';
+import type { EventView } from '../../../node/events';
+import {
+  summarizeAttempt,
+  marksOfOperation,
+  describeReplicaExchange,
+  explainAttemptOutcome,
+} from './describe-attempt';
+import type { EventAnalysis, Explainer, ExplainContext } from '../types';
+import { hintsSection } from '../hints/describe-hints';
+import type { HintTracker } from '../hints/hint-tracker';
+import { OperationTrace } from './operation-trace';
+
+export class CoordinatorOutcomeExplainer implements Explainer {
+  private readonly operationTrace: OperationTrace;
+
+  /**
+   * @param event a `completed` event
+   * @param hintTracker hints for the operation's key, if hinted handoff is enabled
+   */
+  constructor(
+    private readonly event: OutcomeEvent,
+    hintTracker: HintTracker | undefined,
+  ) {
+    this.operationTrace = new OperationTrace(event, hintTracker);
+  }
+
+  on(event: EventView, sendOrder: () => number): void {
+    this.operationTrace.on(event, sendOrder);
+  }
+
+  analyze(context: ExplainContext): EventAnalysis {
+    const { operationTrace, event } = this;
+    // The operation may have had several attempts; find the one that this event completed.
+    const attempt = operationTrace.attempts.findLast(({ end }) => end?.id === event.id);
+    const parts = attempt?.exchanges ?? [];
+    const others = operationTrace.attempts.filter((other) => other !== attempt);
+    return {
+      why:
+        attempt === undefined
+          ? ''
+          : explainAttemptOutcome(attempt, event.outcome, operationTrace, context),
+      parts: [
+        {
+          title: 'Replica responses:',
+          lines: parts.map((part) =>
+            describeReplicaExchange(part, attempt!, operationTrace, context),
+          ),
+        },
+        {
+          title: 'Other attempts:',
+          lines: others.map((other) => summarizeAttempt(other, context)),
+        },
+        hintsSection(operationTrace.hints(), context),
+      ],
+      marks: marksOfOperation(operationTrace, context),
+      nodes: [event.node, ...parts.map(({ request }) => request.to)],
+    };
+  }
+}

@@ -1,0 +1,203 @@
+/** Describes one attempt at an operation: its outcome, and each replica's request and reply. */
+
+import type { Outcome } from '../../../node/store/events';
+import type { DiagramMark, ExplainContext } from '../types';
+import { faultMarksOf, describeFate, summarizeFates, marksOf } from '../network/message-fates';
+import { joinWithAnd } from '../format/join-with-and';
+import { marksOfHints } from '../hints/describe-hints';
+import { describeUnpairedReplies, requiredQuorumOf } from './required-quorum';
+import { describeNodeState } from '../format/node-state';
+import {
+  type Attempt,
+  hasAnswered,
+  type OperationTrace,
+  type ReplicaExchange,
+  type ReplicaResult,
+} from './operation-trace';
+import { eventTimeOf, timeOf } from '../format/times';
+import { quoteValue } from '../format/describe-event';
+import type { OperationResultEvent } from './write-versions';
+
+/** Explains an attempt's outcome in complete sentences. */
+export function explainAttemptOutcome(
+  attempt: Attempt,
+  outcome: Outcome,
+  operationTrace: OperationTrace,
+  context: ExplainContext,
+): string {
+  const { scenario } = context;
+  const { exchanges, time } = attempt;
+  const needed = requiredQuorumOf(attempt, operationTrace, scenario);
+  const quorum = needed.count;
+  if (exchanges.length === 0)
+    return `The coordinator's ring had too few replicas for a quorum of ${quorum}.`;
+  const isRead = operationTrace.of.operation === 'read';
+  const served = (part: ReplicaExchange) => operationTrace.served.get(part.request.to);
+  const answered = exchanges.filter((part) => hasAnswered(part, attempt));
+  // A replica on a different ring epoch rejects the request without recording a `served` event.
+  const isEpochMismatch = (part: ReplicaExchange) =>
+    served(part) === undefined && attempt.end?.reason === 'wrong epoch';
+  const rejected = answered.filter((part) => {
+    return isEpochMismatch(part) || (!isRead && served(part)?.outcome === 'fail');
+  });
+  const isHinted = (part: ReplicaExchange) => !isRead && operationTrace.hintAt(part) !== undefined;
+  const { countTowardW = false } = scenario.cluster.store?.hints ?? {};
+  const uncounted = countTowardW ? [] : answered.filter(isHinted);
+  const good = answered.filter((part) => !rejected.includes(part) && !uncounted.includes(part));
+  const why = [...new Set(rejected.map((part) => describeRejection(served(part))))];
+  const name = (part: ReplicaExchange) => {
+    return isHinted(part) ? `${part.request.to} (as a hint)` : part.request.to;
+  };
+  const names = (some: readonly ReplicaExchange[]) => joinWithAnd(some.map(name));
+  if (outcome === 'ok') return `The quorum of ${quorum} was met by ${names(good)}.`;
+  if (outcome === 'fail') {
+    if (isRead) return `${names(good)} replied, and the key was not found.`;
+    const replicas = exchanges.length > 1 ? `All ${exchanges.length} replicas` : 'The replica';
+    return `${replicas} rejected it (${joinWithAnd(why)}).`;
+  }
+  const what = isRead ? ['reply', 'replies'] : ['acknowledgment', 'acknowledgments'];
+  const needs = `It needed ${quorum} ${what[quorum === 1 ? 0 : 1]!}${needed.remark}`;
+  const others =
+    rejected.length === 0 ? '' : `; ${rejected.length} rejected it (${joinWithAnd(why)})`;
+  const asHints =
+    uncounted.length === 0
+      ? ''
+      : `; ${uncounted.length} stored a hint, which does not count toward the quorum`;
+  const halves = describeUnpairedReplies(
+    needed,
+    good.map(({ request }) => request.to),
+  );
+  const contacted = `The coordinator contacted ${names(exchanges)} at ${timeOf(time, context)}`;
+  return `${needs} but received ${good.length}${halves}. ${contacted}${asHints}${others}.`;
+}
+
+/** Gives the reason why a replica rejected a request. */
+export function describeRejection(served: ReplicaResult | undefined): string {
+  switch (served?.reason) {
+    case undefined:
+      return 'ring epoch mismatch';
+    case 'full':
+      return 'disk full';
+    case 'out of memory':
+      return 'out of memory';
+    case 'stale':
+      return 'a newer version exists';
+    case 'clock ahead':
+      return "timestamp too far ahead of the replica's clock";
+    case 'exists':
+      return 'key already exists';
+    default:
+      return 'key not found';
+  }
+}
+
+/**
+ * Describes the request to one replica and its reply.
+ * @param note a remark to show in parentheses after the replica's name
+ */
+export function describeReplicaExchange(
+  part: ReplicaExchange,
+  attempt: Attempt,
+  operationTrace: OperationTrace,
+  context: ExplainContext,
+  note?: string,
+): string {
+  const { request, reply } = part;
+  const { to } = request;
+  const label = note === undefined ? to : `${to} (${note})`;
+  if (request.fate !== 'arrived') return `${label}: the request ${describeFate(request, context)}.`;
+  const received = `${label}: received the request at ${timeOf(request.fateAt, context)}`;
+  const served = operationTrace.served.get(to);
+  const hint = operationTrace.hintAt(part);
+  if (served === undefined && hint === undefined && reply === undefined) {
+    return `${received} but did not process it. ${describeNodeState(to, context, attempt.time)}`;
+  }
+  const hinted =
+    hint === undefined
+      ? ''
+      : ` and held a hint for ${hint.home} (stored at ${timeOf(hint.time, context)})`;
+  const result =
+    served === undefined
+      ? hinted
+      : ` and ${describeReplicaResult(request, served, operationTrace, context)}`;
+  if (reply === undefined)
+    return `${received}${result}; it sent no reply to ${attempt.coordinator}.`;
+  const isLate = reply.fate === 'arrived' && !hasAnswered(part, attempt);
+  const late = isLate ? ', after the attempt had ended' : '';
+  return `${received}${result}; its reply ${describeFate(reply, context)}${late}.`;
+}
+
+function describeReplicaResult(
+  request: ReplicaExchange['request'],
+  served: ReplicaResult,
+  operationTrace: OperationTrace,
+  context: ExplainContext,
+): string {
+  const { outcome, value, time } = served;
+  const when = time === request.fateAt ? '' : ` at ${timeOf(time, context)}`;
+  if (operationTrace.of.operation === 'read') {
+    return `found ${outcome === 'ok' ? quoteValue(value) : 'no value'}${when}`;
+  }
+  if (outcome !== 'ok') return `rejected it${when} (${describeRejection(served)})`;
+  const instead = operationTrace.supersedingWrite(request.to);
+  return instead === undefined
+    ? `applied it${when}`
+    : `ignored it${when} in favor of ${describeSupersedingWrite(instead)}`;
+}
+
+/**
+ * Describes the write that won under last-write-wins: `"first", which has a higher timestamp
+ * (26000)`.
+ */
+export function describeSupersedingWrite({
+  operation,
+  value,
+  version,
+  request,
+}: OperationResultEvent): string {
+  const what = operation === 'delete' ? `a delete (request ${request})` : quoteValue(value);
+  return `${what}, which has a higher timestamp (${version.timestamp})`;
+}
+
+/** Summarizes an attempt in one line: its start, its outcome and the fates of its messages. */
+export function summarizeAttempt(attempt: Attempt, context: ExplainContext): string {
+  const { coordinator, time, end, exchanges } = attempt;
+  const ended =
+    end === undefined
+      ? `never finished. ${describeNodeState(coordinator, context, time)}`
+      : `finished with outcome ${end.outcome} at ${eventTimeOf(end, context)}.`;
+  const replies = exchanges.flatMap(({ reply }) => reply ?? []);
+  const requests = exchanges.map(({ request }) => request);
+  const answered = replies.length === 0 ? '' : ` Replies: ${summarizeFates(replies, context)}.`;
+  const messages =
+    exchanges.length === 0
+      ? ''
+      : ` Replica requests: ${summarizeFates(requests, context)}.${answered}`;
+  return `${coordinator} began coordinating at ${eventTimeOf(attempt, context)} and ${ended}${messages}`;
+}
+
+/** Returns the diagram marks for an operation. */
+export function marksOfOperation(
+  operationTrace: OperationTrace,
+  context: ExplainContext,
+): DiagramMark[] {
+  const { attempts, served, messages } = operationTrace;
+  const all = [...messages.all.values()];
+  const [okLabel, failLabel] =
+    operationTrace.of.operation === 'read' ? ['found', 'not found'] : ['applied', 'rejected'];
+  return [
+    ...attempts.flatMap(({ coordinator: node, time, end }): DiagramMark[] => [
+      { time, node, text: 'request', weight: 3 },
+      ...(end === undefined
+        ? []
+        : [{ time: end.time, node, text: end.outcome, weight: 3 } as const]),
+    ]),
+    ...[...served].map(([node, { time, outcome }]): DiagramMark => {
+      const done = operationTrace.supersedingWrite(node) === undefined ? okLabel : 'kept newer';
+      return { time, node, text: outcome === 'ok' ? done : failLabel, weight: 2 };
+    }),
+    ...marksOfHints(operationTrace.hints(), context),
+    ...marksOf(all, { arrived: 2, failed: 2 }),
+    ...faultMarksOf(all, context),
+  ];
+}

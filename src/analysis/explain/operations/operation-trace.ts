@@ -1,0 +1,252 @@
+/**
+ * Traces one client operation: its attempts, the replica requests, their results and the replies.
+ */
+
+import { type EventView } from '../../../node/events';
+import { messageTypeOf } from '../../../history/event';
+import { nodeName } from '../../../node/address';
+import { CLIENT_RETRY } from '../../../node/client/store-client';
+import type {
+  StoreCompletedEvent,
+  StoreInvokedEvent,
+  Outcome,
+  StoreServedEvent,
+} from '../../../node/store/events';
+import type { OperationName, Reason, RequestId } from '../../../node/store/messages';
+import type { Version } from '../../../node/store/record';
+import type { TrackedHint, HintTracker } from '../hints/hint-tracker';
+import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
+import { RingHistory } from './ring-history';
+import { type OperationResultEvent, WriteVersions } from './write-versions';
+
+/** Identifies the operation to trace. */
+export interface OperationId extends RequestId {
+  readonly operation: OperationName;
+  readonly key: string;
+}
+
+/** The result of executing the operation on one replica, shared by all attempts. */
+export interface ReplicaResult {
+  readonly id: number;
+  readonly time: number;
+  readonly outcome: Outcome;
+  /** The value read or stored. */
+  readonly value: string;
+  /** The reason for a rejection. */
+  readonly reason: Reason;
+  /** The replica's version of the key at that time. */
+  readonly version: Version;
+}
+
+/** A client's request to a coordinator, and the response. */
+export interface ClientExchange {
+  readonly request: TrackedMessage;
+  answer: TrackedMessage | undefined;
+}
+
+/** A coordinator's request to one replica in one attempt, and the reply. */
+export interface ReplicaExchange {
+  readonly request: TrackedMessage;
+  reply: TrackedMessage | undefined;
+}
+
+export interface AttemptEnd {
+  readonly id: number;
+  readonly time: number;
+  readonly outcome: Outcome;
+  readonly reason: Reason;
+}
+
+/** One attempt by a coordinator to execute the operation. */
+export interface Attempt {
+  readonly coordinator: string;
+  /** Id of the `invoked` event. */
+  readonly id: number;
+  readonly time: number;
+  /** The quorum size requested by the client, if it overrode the default. */
+  readonly quorum: number | undefined;
+  /** Id of the event that the coordinator was handling when it sent the replica requests. */
+  readonly cause: number;
+  readonly exchanges: ReplicaExchange[];
+  /** Taken from the `completed` event; undefined until the attempt completes. */
+  end: AttemptEnd | undefined;
+}
+
+export class OperationTrace {
+  readonly attempts: Attempt[] = [];
+  /** Empty for scripted operations and for clients that act as their own coordinator. */
+  readonly clientExchanges: ClientExchange[] = [];
+  /** Results by replica name. */
+  readonly served = new Map<string, ReplicaResult>();
+  /** The event in which the client issued the operation. */
+  asked: { readonly id: number; readonly time: number; readonly node: string } | undefined;
+  readonly messages = new MessageTracker();
+  readonly rings = new RingHistory();
+  private readonly writes = new WriteVersions();
+  /**
+   * Maps a reply's message id to its request. If there are several replies, the first to arrive
+   * counts.
+   */
+  private readonly replies = new Map<number, ReplicaExchange>();
+  /** Ids of the events that can cause the client to send a request for this operation. */
+  private readonly requestCauses = new Set<number>();
+  /**
+   * Ids of the events that can cause a coordinator to respond: a completion or a repeated request.
+   */
+  private readonly ends = new Set<number>();
+  /** Ids of the events that can cause a replica to reply: a request's arrival or its execution. */
+  private readonly causes = new Set<number>();
+
+  /** @param hintTracker hints for the operation's key, if hinted handoff is enabled */
+  constructor(
+    readonly of: OperationId,
+    private readonly hintTracker: HintTracker | undefined,
+  ) {}
+
+  /**
+   * Returns the hints that coordinators and contacted nodes stored for this write during the whole
+   * run.
+   */
+  hints(): TrackedHint[] {
+    const { attempts, hintTracker, of } = this;
+    if (of.operation === 'read') return [];
+    const holders = attempts.flatMap(({ coordinator, exchanges }) => {
+      return [coordinator, ...exchanges.map(({ request }) => request.to)];
+    });
+    const all = hintTracker?.all ?? [];
+    return all.filter((hint) => holders.includes(hint.node) && hintTracker!.mayBelongTo(hint, of));
+  }
+
+  /**
+   * Returns the hint held by a fallback node that received this request in place of a replica. For
+   * a read, this is the hint that the node could have returned.
+   */
+  hintAt({ request: { to, fate, fateId } }: ReplicaExchange): TrackedHint | undefined {
+    if (fate !== 'arrived' || this.served.has(to)) return undefined;
+    if (this.of.operation === 'read') return this.hintTracker?.heldAt(to, fateId);
+    return this.hints().find(({ node, end }) => node === to && (end?.id ?? Infinity) > fateId);
+  }
+
+  /**
+   * Returns the newer write that a replica kept instead of this one, or undefined if it applied
+   * this one.
+   */
+  supersedingWrite(node: string): OperationResultEvent | undefined {
+    const { of, served, writes } = this;
+    const replicaResult = served.get(node);
+    if (replicaResult?.outcome !== 'ok' || of.operation === 'read') return undefined;
+    const write = writes.of(replicaResult.version)?.result;
+    const isOwn = write?.client === of.client && write.request === of.request;
+    return isOwn ? undefined : write;
+  }
+
+  on(event: EventView, sendOrder: () => number): void {
+    this.rings.on(event);
+    switch (event.kind) {
+      case 'timer':
+        // The client's retry timer fired.
+        if (event.data === CLIENT_RETRY.name && event.a === this.of.request)
+          this.onClientRetry(event);
+        return;
+      case 'sent':
+        if (this.asked !== undefined || this.attempts.length > 0) this.onSent(event, sendOrder);
+        return;
+      case 'delivered':
+      case 'lost':
+      case 'dropped':
+        this.onMessageFate(event);
+        return;
+      case 'hinted': {
+        const hint = this.hintTracker?.of(event.id);
+        if (hint !== undefined && this.hintTracker!.mayBelongTo(hint, this.of))
+          this.causes.add(event.cause);
+        return;
+      }
+      case 'served':
+      case 'completed': {
+        const result = event.data as OperationResultEvent;
+        if (result.key === this.of.key) this.writes.on(event.id, result);
+        if (this.isTracedOperation(event)) this.onOperationEvent(event);
+        return;
+      }
+      case 'asked':
+      case 'invoked':
+        if (this.isTracedOperation(event)) this.onOperationEvent(event);
+    }
+  }
+
+  private isTracedOperation({ data }: EventView): boolean {
+    const { client, request } = data as RequestId;
+    return client === this.of.client && request === this.of.request;
+  }
+
+  private onOperationEvent({ kind, id, time, cause, node: address, data }: EventView): void {
+    const node = nodeName(address);
+    if (kind === 'asked') {
+      this.asked = { id, time, node };
+      this.requestCauses.add(cause);
+    } else if (kind === 'invoked') {
+      const { quorum = 0 } = (data as StoreInvokedEvent).options ?? {};
+      const asked = quorum === 0 ? undefined : quorum;
+      const attempt = { coordinator: node, id, time, quorum: asked, cause };
+      this.attempts.push({ ...attempt, exchanges: [], end: undefined });
+    } else if (kind === 'served') {
+      const { outcome, value, reason, version } = data as StoreServedEvent;
+      this.served.set(node, { id, time, outcome, value, reason, version });
+      this.causes.add(cause);
+    } else {
+      const attempt = this.latestOf(node);
+      this.ends.add(cause);
+      const { outcome, reason } = data as StoreCompletedEvent;
+      if (attempt !== undefined) attempt.end ??= { id, time, outcome, reason };
+    }
+  }
+
+  private onClientRetry({ id, node }: EventView): void {
+    if (nodeName(node) === this.asked?.node) this.requestCauses.add(id);
+  }
+
+  private onMessageFate(event: EventView): void {
+    const message = this.messages.recordFate(event);
+    if (message === undefined) return;
+    if (message.type === 'operation') this.ends.add(event.id);
+    else this.causes.add(event.id);
+    const part = this.replies.get(message.id);
+    if (part !== undefined && part.reply?.fate !== 'arrived') part.reply = message;
+  }
+
+  private onSent(event: EventView, sendOrder: () => number): void {
+    const node = nodeName(event.node);
+    const type = messageTypeOf(event);
+    if (type === 'operation' && this.requestCauses.has(event.cause)) {
+      const request = this.messages.track(event, sendOrder());
+      if (request !== undefined) this.clientExchanges.push({ request, answer: undefined });
+    } else if (type === 'answer' && this.ends.has(event.cause)) {
+      const exchange = this.clientExchanges.findLast(({ request }) => request.to === node);
+      if (exchange === undefined || exchange.answer?.fate === 'arrived') return;
+      exchange.answer = this.messages.track(event, sendOrder());
+    } else if (type === 'replicaRequest') {
+      const attempt = this.latestOf(node);
+      if (attempt?.cause !== event.cause) return;
+      const request = this.messages.track(event, sendOrder());
+      if (request !== undefined) attempt.exchanges.push({ request, reply: undefined });
+    } else if (type === 'replicaReply' && this.causes.has(event.cause)) {
+      const part = this.latestOf(nodeName(event.a))?.exchanges.find(({ request }) => {
+        return request.to === node;
+      });
+      if (part === undefined || part.reply?.fate === 'arrived') return;
+      part.reply = this.messages.track(event, sendOrder());
+      this.replies.set(event.id, part);
+    }
+  }
+
+  private latestOf(coordinator: string): Attempt | undefined {
+    return this.attempts.findLast((attempt) => attempt.coordinator === coordinator);
+  }
+}
+
+/** True if the replica's reply arrived before the attempt completed. */
+export function hasAnswered({ reply }: ReplicaExchange, { end }: Attempt): boolean {
+  if (reply?.fate !== 'arrived') return false;
+  return end === undefined || reply.fateId < end.id;
+}

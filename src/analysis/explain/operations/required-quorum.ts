@@ -1,0 +1,48 @@
+/**
+ * Computes the quorum that an attempt needed, allowing for pending replicas during a ring change.
+ */
+
+import type { Scenario } from '../../../scenario/model/scenario';
+import { joinWithAnd } from '../format/join-with-and';
+import type { Attempt, OperationTrace } from './operation-trace';
+import type { PendingReplica } from './ring-history';
+
+export interface RequiredQuorum {
+  readonly count: number;
+  /** A remark explaining why `count` exceeds R or W; empty if it does not. */
+  readonly remark: string;
+  /**
+   * Pairs of a pending replica and the replica it replaces. Both must reply to count as one vote.
+   */
+  readonly slots: readonly PendingReplica[];
+}
+
+export function requiredQuorumOf(
+  { quorum, coordinator, id }: Attempt,
+  { of, rings }: OperationTrace,
+  scenario: Scenario,
+): RequiredQuorum {
+  const { store, ring } = scenario.cluster;
+  const { readQuorum = 0, writeQuorum = 0 } = store ?? {};
+  const own = quorum ?? (of.operation === 'read' ? readQuorum : writeQuorum);
+  const pending = rings.pendingAt(coordinator, id, of.key, scenario);
+  if (ring.pending === 'slot') return { count: own, remark: '', slots: pending };
+  if (ring.pending === 'none' || pending.length === 0) return { count: own, remark: '', slots: [] };
+  const pendingNames = joinWithAnd(pending.map((each) => each.pending));
+  const remark = ` (${own}, plus 1 for each pending replica: ${pendingNames})`;
+  return { count: own + pending.length, remark, slots: [] };
+}
+
+/** Describes replies that did not count because the other replica of their pair had not replied. */
+export function describeUnpairedReplies(
+  { slots }: RequiredQuorum,
+  answered: readonly string[],
+): string {
+  const unpaired = slots.flatMap(({ pending, replaced }) => {
+    if (answered.includes(pending) === answered.includes(replaced)) return [];
+    return answered.includes(replaced)
+      ? [`${replaced} counts only together with ${pending}, its pending replacement`]
+      : [`${pending} counts only together with ${replaced}, which it is replacing`];
+  });
+  return unpaired.length === 0 ? '' : `, of which ${joinWithAnd(unpaired)}`;
+}

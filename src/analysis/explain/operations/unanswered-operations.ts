@@ -1,0 +1,51 @@
+/** Collects the unanswered operations behind a failed `availability` check. */
+
+import { type AnsweredEvent, toSimulationEvent, type OutcomeEvent } from '../../../history/event';
+import type { EventView } from '../../../node/events';
+import type { CheckOptions } from '../../../scenario/generated/validators';
+import { AvailabilityCheck } from '../../checks/store/availability';
+import { joinWithAnd } from '../format/join-with-and';
+import { type TickLength, timeOf } from '../format/times';
+import { describeOperation } from '../format/describe-event';
+
+/** Maximum number of operations, and of nodes, listed individually. */
+const NAMED_MAX = 4;
+
+export class UnansweredOperations {
+  /** The sink to attach to the replay. */
+  readonly sink: AvailabilityCheck;
+  /** The earliest unanswered operations. */
+  readonly first: (AnsweredEvent | OutcomeEvent)[] = [];
+  private count = 0;
+  private readonly byNode = new Map<string, number>();
+
+  constructor(options: CheckOptions['availability']) {
+    this.sink = new AvailabilityCheck(options, (view) => {
+      this.add(view);
+    });
+  }
+
+  /**
+   * Reports the count per node, then lists the earliest operations except the first, which the
+   * caller explains in full.
+   */
+  lines(tickLength: TickLength): string[] {
+    const where = [...this.byNode].sort(([, a], [, b]) => b - a);
+    const nodes = where.slice(0, NAMED_MAX).map(([node, count]) => `${count} at ${node}`);
+    const more = where.length > NAMED_MAX ? ['the rest at other nodes'] : [];
+    const next = this.first.slice(1).map((event) => {
+      return `  client ${event.client}'s ${describeOperation(event)} at ${timeOf(event.time, tickLength)}: --event ${event.id}`;
+    });
+    return [
+      `${this.count} operation${this.count === 1 ? ' was' : 's were'} not answered: ${joinWithAnd([...nodes, ...more])}.`,
+      ...(next.length === 0 ? [] : ['Next unanswered operations:', ...next]),
+    ];
+  }
+
+  private add(view: EventView): void {
+    const event = toSimulationEvent(view) as AnsweredEvent | OutcomeEvent;
+    this.count++;
+    this.byNode.set(event.node, (this.byNode.get(event.node) ?? 0) + 1);
+    if (this.first.length < NAMED_MAX) this.first.push(event);
+  }
+}

@@ -1,0 +1,78 @@
+/** Selects the explainer for each kind of event. */
+
+import { asHeartbeat } from '../../node/membership/protocols';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { Ancestry } from './trace/ancestry';
+import { ClientOutcomeExplainer } from './operations/client-outcome';
+import { HintExplainer } from './hints/hint-explainer';
+import { MessageLossExplainer } from './network/message-loss';
+import { HeartbeatTimeoutExplainer } from './membership/heartbeat-timeout';
+import { CoordinatorOutcomeExplainer } from './operations/coordinator-outcome';
+import { SwimSuspicionExplainer } from './membership/swim-suspicion';
+import type { EventAnalysis, Explainer } from './types';
+import type { HintTracker } from './hints/hint-tracker';
+import { hasProbes, detectorTraitsOf } from './membership/detector-traits';
+
+const ROUNDS_MAX = 10_000;
+const NOTHING: EventAnalysis = { why: '', parts: [], marks: [], nodes: [] };
+
+/** Used for events whose causal chain is the whole explanation. */
+export const NO_EXPLAINER: Explainer = { on: () => undefined, analyze: () => NOTHING };
+
+/** Returns the number of silent gossip rounds after which a member is suspected and removed. */
+function roundsOf({ membership }: Scenario['cluster']): { suspect: number; remove: number } {
+  const heartbeat = asHeartbeat(membership);
+  // Only heartbeat gossip measures its timeouts in rounds.
+  if (heartbeat === undefined) return { suspect: 0, remove: 0 };
+  const { failTicks, removeTicks, periodTicks } = heartbeat;
+  const rounds = (ticks: number) => Math.min(ROUNDS_MAX, Math.ceil(ticks / periodTicks));
+  return { suspect: rounds(failTicks), remove: rounds(removeTicks) };
+}
+
+/** Returns how many gossip rounds per node the first pass must retain. */
+export function roundsToKeep({ cluster }: Scenario): number {
+  return roundsOf(cluster).remove;
+}
+
+/**
+ * @param ancestry the result of a first pass that found the event
+ * @param hintTracker hints for the event's key, if hinted handoff is enabled
+ */
+export function explainerFor(
+  scenario: Scenario,
+  ancestry: Ancestry,
+  hintTracker: HintTracker | undefined,
+): Explainer {
+  const { cluster } = scenario;
+  const event = ancestry.event!;
+  switch (event.kind) {
+    case 'removed':
+    case 'suspected': {
+      const { membership } = cluster;
+      const traits = detectorTraitsOf(scenario);
+      if (hasProbes(membership)) return new SwimSuspicionExplainer(event, traits);
+      if (traits.usesDirectHeartbeats) return new HeartbeatTimeoutExplainer(event, 0, traits);
+      if (asHeartbeat(membership) === undefined) return NO_EXPLAINER;
+      const { suspect, remove } = roundsOf(cluster);
+      const rounds = event.kind === 'removed' ? remove : suspect;
+      return new HeartbeatTimeoutExplainer(event, ancestry.roundBefore(rounds), traits);
+    }
+    case 'answered':
+      return new ClientOutcomeExplainer(event, hintTracker);
+    case 'completed':
+      return new CoordinatorOutcomeExplainer(event, hintTracker);
+    case 'hinted':
+    case 'hintDelivered':
+    case 'hintExpired': {
+      const hint = hintTracker?.of(event.id);
+      return hint === undefined
+        ? NO_EXPLAINER
+        : new HintExplainer(event, hint, hintTracker!.writeOf(hint));
+    }
+    case 'lost':
+    case 'dropped':
+      return new MessageLossExplainer(event);
+    default:
+      return NO_EXPLAINER;
+  }
+}

@@ -1,0 +1,123 @@
+/** Determines which link, clock and disk faults were active at a given event. */
+
+import type { RunRecord } from '../../../history/run';
+import type { ResolvedFault } from '../../../scenario/model/fault-plan';
+import { cutBetween, type LinkRule, type LinkSettings } from '../../../simulation/network/links';
+import {
+  type FilteredMessage,
+  filterOf,
+  matchesFilter,
+} from '../../../simulation/network/message-filter';
+import { nodesIn } from './fault-steps';
+
+/** The `changed` event with which a fault step took effect. */
+export interface FaultStart {
+  readonly id: number;
+  readonly time: number;
+}
+
+/** An active step and its link rules, which are empty unless it is a network fault. */
+interface ActiveStep {
+  readonly step: ResolvedFault;
+  readonly rules: readonly LinkRule[];
+}
+
+export class ActiveFaults {
+  /** @param changes when each step took effect, by step id */
+  constructor(
+    private readonly plan: Pick<RunRecord['plan'], 'faults'>,
+    private readonly changes: ReadonlyMap<string, FaultStart>,
+  ) {}
+
+  /** Returns when a step took effect, or undefined if it had not by the end of the pass. */
+  changeOf(step: ResolvedFault): FaultStart | undefined {
+    return this.changes.get(step.id);
+  }
+
+  /** Returns the steps that were active just before an event, in plan order. */
+  before(event: number): ResolvedFault[] {
+    return this.activeAt(event).map(({ step }) => step);
+  }
+
+  /**
+   * Returns the active steps that affect the given nodes. A link fault must have both ends among
+   * them, unless there is only one node.
+   */
+  affecting(event: number, nodes: readonly number[]): ResolvedFault[] {
+    const isAmong = (address: number) => nodes.includes(address);
+    const isEnd = (end: LinkRule['from']) => end === 'all' || end.some(isAmong);
+    const isTouched = ({ from, to }: LinkRule) =>
+      nodes.length === 1 ? isEnd(from) || isEnd(to) : isEnd(from) && isEnd(to);
+    return this.activeAt(event)
+      .filter(({ step, rules }) => rules.some(isTouched) || machinesOf(step).some(isAmong))
+      .map(({ step }) => step);
+  }
+
+  /** Returns the step that determined a link setting for a message. The last matching step wins. */
+  findLinkRule(
+    setting: keyof LinkSettings,
+    link: { readonly from: number; readonly to: number } & Partial<FilteredMessage>,
+    message: number,
+  ): { readonly step: ResolvedFault; readonly rule: LinkRule } | undefined {
+    const has = (end: LinkRule['from'], node: number) => end === 'all' || end.includes(node);
+    const deciding = this.activeAt(message).flatMap(({ step, rules }) =>
+      rules
+        .filter((rule) => rule[setting] !== undefined)
+        .filter(({ from, to }) => has(from, link.from) && has(to, link.to))
+        .filter((rule) => matchesFilter(link, rule))
+        .map((rule) => ({ step, rule })),
+    );
+    return deciding.at(-1);
+  }
+
+  /** Returns when a network fault was healed, or undefined if it never was. */
+  healOf(step: ResolvedFault): FaultStart | undefined {
+    const heal = this.plan.faults.find((later) => 'heal' in later && isEndedBy(step, later));
+    return heal && this.changeOf(heal);
+  }
+
+  private activeAt(event: number): ActiveStep[] {
+    let active: ActiveStep[] = [];
+    for (const step of this.plan.faults) {
+      const change = this.changes.get(step.id);
+      if (change === undefined || change.id >= event) continue;
+      active = active.filter((earlier) => !isEndedBy(earlier.step, step));
+      if (!('heal' in step) && !isHealthyDisk(step)) active.push({ step, rules: rulesOf(step) });
+    }
+    return active;
+  }
+}
+
+function rulesOf(step: ResolvedFault): LinkRule[] {
+  if ('partition' in step) {
+    return cutBetween(step.partition.map(nodesIn), step.oneWay === true);
+  }
+  if (!('link' in step)) return [];
+  const end = (target: typeof step.from) => (target === undefined ? 'all' : nodesIn(target));
+  return [{ ...step.link, from: end(step.from), to: end(step.to), ...filterOf(step) }];
+}
+
+/** Returns the nodes whose clock or disk a step changed. */
+function machinesOf(step: ResolvedFault): readonly number[] {
+  if ('clock' in step) return nodesIn(step.clock);
+  return 'disk' in step ? nodesIn(step.disk) : [];
+}
+
+/** Disk settings that persist until a later step overrides them. */
+const DISK_SETTINGS = ['slowTicks', 'slowSyncTicks', 'fails', 'full'] as const;
+
+function isEndedBy(earlier: ResolvedFault, step: ResolvedFault): boolean {
+  if ('heal' in step) return earlier.id === step.heal || earlier.id.startsWith(`${step.heal} #`);
+  // A disk fault ends when a later step overrides all of its settings on all of its nodes.
+  if (!('disk' in step) || !('disk' in earlier)) return false;
+  const isOverridden =
+    DISK_SETTINGS.every((name) => earlier[name] === undefined || step[name] !== undefined) &&
+    earlier.rot === undefined;
+  return isOverridden && nodesIn(earlier.disk).every((node) => nodesIn(step.disk).includes(node));
+}
+
+function isHealthyDisk(step: ResolvedFault): boolean {
+  if (!('disk' in step) || step.rot !== undefined) return false;
+  const { slowTicks = 0, slowSyncTicks = 0, fails = [], full = false } = step;
+  return slowTicks === 0 && slowSyncTicks === 0 && fails.length === 0 && !full;
+}

@@ -1,0 +1,89 @@
+/**
+ * The sink for the second pass. It collects the causal chain, node lifecycle events and fault
+ * times, and forwards events to the explainer.
+ */
+
+import { type EventKind, toSimulationEvent, type SimulationEvent } from '../../../history/event';
+import { EVENT_LEVELS } from '../../../history/history';
+import type { Address } from '../../../node/address';
+import type { EventSink, EventView } from '../../../node/events';
+import { SendOrder } from '../../../simulation/network/send-order';
+import type { FaultStart } from './active-faults';
+
+/** Receives every event of the second pass. */
+export interface TraceObserver {
+  /**
+   * @param sendOrder for a `sent` event, returns the message's 0-based index on its link in that
+   * tick
+   */
+  on(event: EventView, sendOrder: () => number): void;
+}
+
+/** Number of causes retained from the latest and the earliest end of a long chain. */
+const LATEST_RETAINED = 400;
+const EARLIEST_RETAINED = 20;
+const LIFECYCLE_EVENTS_MAX = 4;
+const LIFECYCLE_KINDS: readonly EventKind[] = [
+  'started',
+  'crashed',
+  'stopped',
+  'paused',
+  'resumed',
+  'clientStarted',
+  'clientCrashed',
+];
+
+export class EventTrace implements EventSink {
+  readonly kinds = EVENT_LEVELS.messages;
+  /** Events of the causal chain by id, omitting the middle of a long chain. */
+  readonly causes = new Map<number, SimulationEvent>();
+  /** When each link, clock or disk fault took effect, by step id. */
+  readonly changes = new Map<string, FaultStart>();
+  private readonly lifecycles = new Map<Address, SimulationEvent[]>();
+  private readonly wanted: ReadonlySet<number>;
+  private readonly order = new SendOrder();
+  private readonly sendOrder = () => this.order.ofLast();
+
+  /**
+   * @param chain ids of the event and its causes, latest first
+   * @param last id of the event that ends the pass: the event being explained, or a later one
+   */
+  constructor(
+    readonly chain: readonly number[],
+    private readonly watcher: TraceObserver,
+    readonly last = chain[0]!,
+  ) {
+    const kept =
+      chain.length <= LATEST_RETAINED + EARLIEST_RETAINED
+        ? chain
+        : [...chain.slice(0, LATEST_RETAINED), ...chain.slice(-EARLIEST_RETAINED)];
+    this.wanted = new Set(kept);
+  }
+
+  /** True once the pass has reached event `last`. */
+  isComplete = false;
+
+  on(event: EventView): void {
+    if (this.isComplete) return;
+    const { id, kind, node, time } = event;
+    if (this.wanted.has(id)) this.causes.set(id, toSimulationEvent(event));
+    if (kind === 'sent') this.order.add(node, event.a, time);
+    else if ((LIFECYCLE_KINDS as readonly string[]).includes(kind)) {
+      const lifecycles = this.lifecycles.get(node) ?? [];
+      lifecycles.push(toSimulationEvent(event));
+      if (lifecycles.length > LIFECYCLE_EVENTS_MAX) lifecycles.shift();
+      this.lifecycles.set(node, lifecycles);
+    } else if (kind === 'changed') {
+      const { step } = event.data as { readonly step: string };
+      // A step that affects several nodes records one event per node; keep the first.
+      if (!this.changes.has(step)) this.changes.set(step, { id, time });
+    }
+    this.watcher.on(event, this.sendOrder);
+    this.isComplete = id === this.last;
+  }
+
+  /** Returns a node's most recent lifecycle events, oldest first. */
+  lifecycleOf(node: Address): readonly SimulationEvent[] {
+    return this.lifecycles.get(node) ?? [];
+  }
+}

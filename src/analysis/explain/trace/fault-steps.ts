@@ -1,0 +1,38 @@
+/** Finds the fault step that caused a node lifecycle event. */
+
+import type { RunRecord } from '../../../history/run';
+import type { ResolvedFault, Target } from '../../../scenario/model/fault-plan';
+import type { EventKind, SimulationEvent } from '../../../history/event';
+import { parseAddress } from '../../../node/address';
+
+const ACTION_OF: Readonly<Partial<Record<EventKind, string>>> = {
+  crashed: 'crash',
+  stopped: 'leave',
+  started: 'start',
+  paused: 'pause',
+  resumed: 'resume',
+};
+
+/** Returns undefined if no step caused the event, as for a node's initial start. */
+export function stepOf(
+  { kind, time, node }: SimulationEvent,
+  { faults }: Pick<RunRecord['plan'], 'faults'>,
+): ResolvedFault | undefined {
+  const action = ACTION_OF[kind];
+  if (action === undefined) return undefined;
+  const address = parseAddress(node ?? '')!;
+  return faults.find((fault) => {
+    const target = (fault as unknown as Readonly<Record<string, Target | undefined>>)[action];
+    return fault.at === time && target !== undefined && nodesIn(target).includes(address);
+  });
+}
+
+/** Returns the addresses of a resolved target, which always lists its nodes explicitly. */
+export function nodesIn(target: Target): readonly number[] {
+  return 'nodes' in target ? target.nodes : [];
+}
+
+/** Formats a reference to a step: `step "crash at 12s"`. */
+export function formatStepName({ id }: { readonly id: string }): string {
+  return `step ${JSON.stringify(id)}`;
+}

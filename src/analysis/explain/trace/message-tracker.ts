@@ -1,0 +1,64 @@
+/** Tracks selected messages from sending to delivery, loss or drop. */
+
+import { messageTypeOf } from '../../../history/event';
+import type { NodeName } from '../../../node/address';
+import { nodeName } from '../../../node/address';
+import { DROP_REASONS, type DropReason, type EventView } from '../../../node/events';
+
+/** A tracked message and its state at the current point of the replay. */
+export interface TrackedMessage {
+  /** Id of the `sent` event. */
+  readonly id: number;
+  readonly from: NodeName;
+  readonly to: NodeName;
+  readonly type: string;
+  readonly sentAt: number;
+  /** 0-based index among the messages sent on the same link in the same tick. */
+  readonly order: number;
+  fate: 'under way' | 'arrived' | 'lost' | DropReason;
+  /** Tick and id of the event that determined `fate`. */
+  fateAt: number;
+  fateId: number;
+}
+
+/** Maximum number of messages tracked. Further messages are only counted. */
+const TRACKED_MAX = 20_000;
+
+export class MessageTracker {
+  readonly all = new Map<number, TrackedMessage>();
+  leftOut = 0;
+
+  /** Starts tracking the message of a `sent` event. Returns undefined if the limit is reached. */
+  track(event: EventView, order: number): TrackedMessage | undefined {
+    const { id, node, a, time } = event;
+    if (this.all.size >= TRACKED_MAX) {
+      this.leftOut++;
+      return undefined;
+    }
+    const message: TrackedMessage = {
+      id,
+      from: nodeName(node),
+      to: nodeName(a),
+      type: messageTypeOf(event),
+      order,
+      sentAt: time,
+      fate: 'under way',
+      fateAt: time,
+      fateId: id,
+    };
+    this.all.set(id, message);
+    return message;
+  }
+
+  /** Records a `delivered`, `lost` or `dropped` event. Returns the message if it was updated. */
+  recordFate({ kind, id, cause, b, time }: EventView): TrackedMessage | undefined {
+    const message = this.all.get(cause);
+    // Ignore duplicates of a message that has already arrived.
+    if (message === undefined || message.fate === 'arrived') return undefined;
+    message.fate =
+      kind === 'delivered' ? 'arrived' : kind === 'lost' ? 'lost' : (DROP_REASONS[b] ?? 'lost');
+    message.fateAt = time;
+    message.fateId = id;
+    return message;
+  }
+}

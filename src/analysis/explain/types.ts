@@ -1,0 +1,75 @@
+/** Types shared by the explainers and the code that renders their output. */
+
+import type { Scenario } from '../../scenario/model/scenario';
+import type { EventTrace, TraceObserver } from './trace/event-trace';
+import type { ActiveFaults } from './trace/active-faults';
+import type { TrackedMessage } from './trace/message-tracker';
+import type { TickLength, TimedPlan } from './format/times';
+
+/** One entry in a space-time diagram. */
+export interface DiagramMark {
+  readonly time: number;
+  /** Node name, such as `n5`. */
+  readonly node: string;
+  /** Short label, such as `x5`. */
+  readonly text: string;
+  /**
+   * Priority when the diagram is cropped: 4 always shown, 3 key event, 2 contributing, 1 routine.
+   */
+  readonly weight: 1 | 2 | 3 | 4;
+  /** The message that this mark represents, if any. */
+  readonly message?: Pick<TrackedMessage, 'id' | 'from' | 'to' | 'sentAt' | 'fate' | 'fateAt'>;
+}
+
+/** The input for rendering a space-time diagram. */
+export interface Drawing extends TickLength {
+  /** Node names, most relevant first. */
+  readonly nodes: readonly string[];
+  readonly marks: readonly DiagramMark[];
+  /** The symbol for an idle node at a given tick: `|` if up, `:` if paused, empty if down. */
+  readonly stateAt: (node: string, time: number) => string;
+}
+
+/** A titled section of an explanation. Sections without lines are not printed. */
+export interface Section {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
+/** The rendered explanation of an event. */
+export interface RenderedExplanation {
+  /** The text and the diagram, wrapped to 80 columns. */
+  readonly lines: readonly string[];
+  /** Undefined if the explanation involves no nodes. */
+  readonly picture?: Picture;
+}
+
+/** The content of the SVG version of an explanation. */
+export interface Picture extends Drawing {
+  /** The headline: what happened and why. */
+  readonly title: string;
+  readonly parts: readonly Section[];
+}
+
+/** An explainer's analysis of an event. */
+export interface EventAnalysis {
+  /** The root cause as one or more complete sentences, or empty if it is unknown. */
+  readonly why: string;
+  /** Sections that give the supporting evidence. */
+  readonly parts: readonly Section[];
+  readonly marks: readonly DiagramMark[];
+  /** The nodes involved, most relevant first. */
+  readonly nodes: readonly string[];
+}
+
+/** The facts about a run that explainers need to format their findings. */
+export interface ExplainContext extends TimedPlan {
+  readonly scenario: Scenario;
+  readonly trace: EventTrace;
+  readonly changes: ActiveFaults;
+}
+
+/** Observes a replay of the run, then reports why one particular event happened. */
+export interface Explainer extends TraceObserver {
+  analyze(context: ExplainContext): EventAnalysis;
+}

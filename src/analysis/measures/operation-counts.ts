@@ -1,0 +1,125 @@
+/**
+ * Counts operations by outcome and measures their latency. A scripted operation counts as its
+ * coordinator saw it. A client operation counts once, as the client saw it, including any retries.
+ */
+
+import type { Address } from '../../node/address';
+import type { StoreCompletedEvent, Outcome } from '../../node/store/events';
+import type { Reason } from '../../node/store/messages';
+import type { EventSink, EventView } from '../../node/events';
+
+/** Latency percentiles in ticks, by the nearest-rank method. */
+export interface Latency {
+  readonly p50: number;
+  readonly p95: number;
+  readonly p99: number;
+}
+
+export interface OutcomeCounts {
+  readonly count: number;
+  /** Undefined if none of the operations completed. */
+  readonly latencyTicks: Latency | undefined;
+}
+
+/** `notFound` and `alreadyExists` are normal responses of a healthy cluster; `other` is an error. */
+type FailureKind = 'notFound' | 'alreadyExists' | 'other';
+
+export interface OperationCounts {
+  readonly ok: OutcomeCounts;
+  /** All failed operations. `byReason` splits them into three disjoint groups. */
+  readonly fail: OutcomeCounts & { readonly byReason: Record<FailureKind, OutcomeCounts> };
+  /** Includes the operations that never completed. */
+  readonly unknown: OutcomeCounts;
+}
+
+interface InFlightOperation {
+  readonly since: number;
+  /** The node whose crash abandons the operation. Undefined for a client, which retries. */
+  readonly coordinator: Address | undefined;
+}
+
+export class OperationCounter implements EventSink {
+  readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped'];
+  /** Keyed by client and request number. */
+  private readonly inFlight = new Map<string, InFlightOperation>();
+  /** Number of operations whose coordinator went down before it reported an outcome. */
+  private abandoned = 0;
+  /** Maps latency to count. Even a long run has few distinct latencies, so these stay small. */
+  private readonly histograms = new Map<Outcome | FailureKind, Map<number, number>>();
+
+  on({ kind, node, time, data }: EventView): void {
+    if (kind === 'crashed' || kind === 'stopped') {
+      this.abandon(node);
+      return;
+    }
+    const payload = data as StoreCompletedEvent;
+    const isClientEvent = kind === 'asked' || kind === 'answered';
+    // A client operation is invoked once per attempt. Count only what the client saw.
+    if (isClientEvent !== payload.client > 0) return;
+    const id = `${payload.client} ${payload.request}`;
+    if (kind === 'asked') this.inFlight.set(id, { since: time, coordinator: undefined });
+    else if (kind === 'invoked') this.inFlight.set(id, { since: time, coordinator: node });
+    else this.end(id, payload, time);
+  }
+
+  finish(): OperationCounts {
+    const byReason = {
+      notFound: this.summarize('notFound'),
+      alreadyExists: this.summarize('alreadyExists'),
+      other: this.summarize('other'),
+    };
+    const unknown = this.summarize('unknown');
+    return {
+      ok: this.summarize('ok'),
+      fail: { ...this.summarize('fail'), byReason },
+      unknown: { ...unknown, count: unknown.count + this.abandoned + this.inFlight.size },
+    };
+  }
+
+  private summarize(group: Outcome | FailureKind): OutcomeCounts {
+    const histogram = [...(this.histograms.get(group) ?? [])].sort(([a], [b]) => a - b);
+    const count = histogram.reduce((sum, [, times]) => sum + times, 0);
+    return { count, latencyTicks: percentiles(histogram, count) };
+  }
+
+  private end(id: string, { outcome, reason }: StoreCompletedEvent, time: number): void {
+    const operation = this.inFlight.get(id);
+    if (operation === undefined) return;
+    this.inFlight.delete(id);
+    const ticks = time - operation.since;
+    this.record(outcome, ticks);
+    if (outcome === 'fail') this.record(classifyFailure(reason), ticks);
+  }
+
+  private record(group: Outcome | FailureKind, ticks: number): void {
+    const histogram = this.histograms.get(group) ?? new Map<number, number>();
+    histogram.set(ticks, (histogram.get(ticks) ?? 0) + 1);
+    this.histograms.set(group, histogram);
+  }
+
+  private abandon(node: Address): void {
+    for (const [id, { coordinator }] of this.inFlight) {
+      if (coordinator !== node) continue;
+      this.inFlight.delete(id);
+      this.abandoned++;
+    }
+  }
+}
+
+function classifyFailure(reason: Reason): FailureKind {
+  if (reason === 'no such key') return 'notFound';
+  return reason === 'exists' ? 'alreadyExists' : 'other';
+}
+
+/** @param histogram `[latency, count]` pairs in ascending order, whose counts add up to `total` */
+function percentiles(
+  histogram: readonly (readonly [number, number])[],
+  total: number,
+): Latency | undefined {
+  if (total === 0) return undefined;
+  const rank = (percent: number) => {
+    let left = Math.ceil((percent * total) / 100);
+    return histogram.find(([, times]) => (left -= times) <= 0)![0];
+  };
+  return { p50: rank(50), p95: rank(95), p99: rank(99) };
+}

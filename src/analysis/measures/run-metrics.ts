@@ -1,0 +1,62 @@
+/** Reduces a run's measurements to single numbers, for tables that compare many runs. */
+
+import type { Measures } from './measures';
+import type { MeasuredFailure } from './detection';
+import { medianOf } from './confidence-intervals';
+
+export type MetricUnit = 'ticks' | 'times' | 'a node and second' | '% of operations';
+
+interface RunMetric {
+  readonly name: string;
+  readonly unit: MetricUnit;
+  /** Returns undefined if there was nothing to measure, or Infinity if the event never happened. */
+  readonly of: (measures: Measures) => number | undefined;
+}
+
+/** All metrics, in display order. */
+export const RUN_METRICS = [
+  failureMetric('first suspicion', ({ suspected }) => suspected.first),
+  failureMetric('all suspect', ({ suspected }) => suspected.all),
+  failureMetric('first removal', ({ removed }) => removed.first),
+  failureMetric('all removed', ({ removed }) => removed.all),
+  failureMetric('dissemination', disseminationTicks),
+  { name: 'false suspicions', unit: 'times', of: (measures) => measures.falseSuspicions },
+  { name: 'false removals', unit: 'times', of: (measures) => measures.falseRemovals },
+  {
+    name: 'messages',
+    unit: 'a node and second',
+    of: ({ load }) => load.perNodeSecond.messages,
+  },
+  {
+    name: 'bytes',
+    unit: 'a node and second',
+    of: ({ load }) => load.perNodeSecond.bytes,
+  },
+] as const satisfies readonly RunMetric[];
+
+export type RunMetricName = (typeof RUN_METRICS)[number]['name'];
+
+/** Ticks from the first to the last removal of a failed node; undefined until all have happened. */
+export function disseminationTicks({ removed }: MeasuredFailure): number | undefined {
+  const { first, all } = removed;
+  return first === undefined || all === undefined ? undefined : all - first;
+}
+
+/**
+ * Defines a metric as the median over a run's failures, skipping nodes that restarted before they
+ * were detected.
+ */
+function failureMetric<const Name extends string>(
+  name: Name,
+  ticksOf: (failure: MeasuredFailure) => number | undefined,
+) {
+  const of = ({ failures }: Measures): number | undefined => {
+    const measurable = failures.filter(
+      (failure) => ticksOf(failure) !== undefined || failure.returnedAt === undefined,
+    );
+    if (measurable.length === 0) return undefined;
+    const ticks = measurable.map((failure) => ticksOf(failure) ?? Infinity);
+    return medianOf(ticks.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0)));
+  };
+  return { name, unit: 'ticks', of } as const;
+}

@@ -1,0 +1,72 @@
+/** Collects disk errors, storage corruption and replica rebuilds. */
+
+import type { Address } from '../../node/address';
+import type { DiskOperation } from '../../node/host';
+import type { LogFile } from '../../node/storage/file-names';
+import type { StorageEvent } from '../../node/storage/storage-events';
+import type { EventSink, EventView } from '../../node/events';
+
+/** A disk error that stopped a node. */
+export interface FailedDisk {
+  readonly node: Address;
+  readonly at: number;
+  /** The disk operation that failed. */
+  readonly operation: DiskOperation['kind'];
+}
+
+/** A corrupt file, which made its node quarantine all of its stored data. */
+export interface DamagedFile {
+  readonly node: Address;
+  /** The tick at which recovery found the corruption. */
+  readonly at: number;
+  readonly file: LogFile;
+}
+
+/** An incomplete entry at the end of a WAL, which recovery truncated. */
+export interface TornTail {
+  readonly node: Address;
+  /** The tick at which recovery found the entry. */
+  readonly at: number;
+  /** Number of bytes truncated, at least 1. */
+  readonly bytes: number;
+}
+
+/** A replica that lost its data to corruption or a wipe and restored it from other replicas. */
+export interface RebuiltReplica {
+  readonly node: Address;
+  /** The tick at which the rebuild finished. */
+  readonly at: number;
+}
+
+/** The storage problems of a run. Each list is in chronological order. */
+export interface Damage {
+  readonly failedDisks: readonly FailedDisk[];
+  readonly damagedFiles: readonly DamagedFile[];
+  readonly tornTails: readonly TornTail[];
+  readonly rebuilt: readonly RebuiltReplica[];
+}
+
+type DamagePayload = StorageEvent | { readonly kind: 'rebuilt' };
+
+export class DamageCollector implements EventSink {
+  readonly kinds = ['diskFailed', 'storageDamaged', 'tornTail', 'rebuilt'];
+  private readonly failedDisks: FailedDisk[] = [];
+  private readonly damagedFiles: DamagedFile[] = [];
+  private readonly tornTails: TornTail[] = [];
+  private readonly rebuilt: RebuiltReplica[] = [];
+
+  on({ node, time: at, data }: EventView): void {
+    const payload = data as DamagePayload;
+    if (payload.kind === 'diskFailed') {
+      this.failedDisks.push({ node, at, operation: payload.operation });
+    } else if (payload.kind === 'storageDamaged')
+      this.damagedFiles.push({ node, at, file: payload.file });
+    else if (payload.kind === 'tornTail') this.tornTails.push({ node, at, bytes: payload.bytes });
+    else this.rebuilt.push({ node, at });
+  }
+
+  finish(): Damage {
+    const { failedDisks, damagedFiles, tornTails, rebuilt } = this;
+    return { failedDisks, damagedFiles, tornTails, rebuilt };
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * Renders the explanation of an event as SVG: a headline, a space-time diagram and the causal
+ * chain.
+ */
+
+import type { Picture } from '../../analysis/explain/types';
+import { escapeControlCharacters } from '../../common/input-error';
+import { element, type Markup } from './markup';
+import { ARROW_ENDS } from './message-arrows';
+import { DIAGRAM_STYLE, messageDiagram } from './message-diagram';
+import { wrapText } from './text-wrap';
+
+const WIDTH = 800;
+const MARGIN = 24;
+
+/** Vertical space between sections, in pixels. */
+const GAP = 14;
+/** Indent of an event's description, which leaves room for its time and id. */
+const DESCRIPTION_INDENT = 196;
+
+/** Maximum character width and line height of each text style, in pixels. */
+const TEXT_STYLES = {
+  title: { character: 9.8, line: 22 },
+  muted: { character: 7.8, line: 20 },
+  plain: { character: 7.8, line: 20 },
+} as const;
+
+const STYLE = `
+text { fill: var(--ink); font: 13px system-ui, sans-serif; }
+.title { font-size: 15px; font-weight: 600; }
+.muted { fill: var(--muted); font-variant-numeric: tabular-nums; }
+.paper { fill: var(--paper); stroke: var(--line); }
+`;
+
+/**
+ * @param about a one-line description of the run
+ * @param colors the CSS that defines the theme's color variables
+ */
+export function renderExplanationSvg(picture: Picture, about: string, colors: string): string {
+  const { title, parts } = picture;
+  const text = new TextFlow(MARGIN);
+  const head = [text.add(about, 'muted'), text.add(title, 'title')];
+  const corner = { left: MARGIN, top: text.bottom + 40, right: WIDTH - MARGIN };
+  const diagram = messageDiagram(picture, corner);
+  text.bottom = diagram.bottom;
+  const body = parts
+    .filter(({ lines }) => lines.length > 0)
+    .map(({ title: name, lines }) => {
+      text.bottom += GAP;
+      return [text.add(name, 'muted'), lines.map((line) => text.addEventLine(line))];
+    });
+  const height = text.bottom + MARGIN;
+  const size = { width: WIDTH, height, viewBox: `0 0 ${WIDTH} ${height}` };
+  const box = { x: 0.5, y: 0.5, width: WIDTH - 1, height: height - 1, rx: 8 };
+  const svg = element(
+    'svg',
+    { xmlns: 'http://www.w3.org/2000/svg', ...size, role: 'img' },
+    element('title', {}, escapeControlCharacters(title)),
+    element('style', {}, colors + STYLE + DIAGRAM_STYLE),
+    ARROW_ENDS,
+    element('rect', { ...box, class: 'paper' }),
+    head,
+    diagram.markup,
+    body,
+  );
+  return `${svg.source}\n`;
+}
+
+/** Lays out wrapped paragraphs from top to bottom. */
+class TextFlow {
+  constructor(public bottom: number) {}
+
+  add(text: string, look: keyof typeof TEXT_STYLES, x = MARGIN): Markup[] {
+    const { character, line } = TEXT_STYLES[look];
+    const columns = Math.floor((WIDTH - MARGIN - x) / character);
+    return wrapText(escapeControlCharacters(text), columns).map((part) => {
+      this.bottom += line;
+      return element('text', { x, y: this.bottom - 6, class: look }, part);
+    });
+  }
+
+  /** Adds a line. If it starts with a time and an event id, these go in a separate column. */
+  addEventLine(line: string): Markup[] {
+    const [, tick, event, body] = /^(tick \d+|[\d.]+ [mu]?s) +(event \d+) +(.*)$/.exec(line) ?? [];
+    if (body === undefined) return this.add(line, 'plain');
+    const { bottom } = this;
+    const when = this.add(`${tick!}, ${event!}`, 'muted');
+    this.bottom = bottom;
+    return [...when, ...this.add(body, 'plain', MARGIN + DESCRIPTION_INDENT)];
+  }
+}

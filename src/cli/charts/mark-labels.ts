@@ -1,0 +1,58 @@
+/** Expands the short marks of the text diagram, such as `-3`, into labels for the SVG diagram. */
+
+import type { DiagramMark } from '../../analysis/explain/types';
+
+/** Labels for the signs that are followed by a node number. */
+const NODE_SIGN_LABELS: Readonly<Record<string, string>> = {
+  '<': 'from',
+  '>': 'to',
+  x: 'lost message to',
+  '/': 'blocked message to',
+  '!': 'dropped message to',
+  '-': 'removed',
+  '?': 'suspects',
+  '+': 'added',
+  '~': 'hint for',
+};
+const FAULTS: Readonly<Record<string, string>> = {
+  CUT: 'partitioned',
+  CRASH: 'crashes',
+  PAUSE: 'pauses',
+  CHANGED: 'fault step',
+};
+const OTHERS: Readonly<Record<string, string>> = {
+  RESUME: 'resumes',
+  START: 'starts',
+  LEFT: 'leaves',
+};
+const TIMER = '*';
+
+export interface MarkLabel {
+  readonly text: string;
+  readonly look: 'fault' | 'told' | 'plain';
+}
+
+/**
+ * Combines a host's marks at one tick into a label, most important first. The text may be empty.
+ */
+export function labelMarks(marks: readonly DiagramMark[]): MarkLabel {
+  const texts = [...marks].sort((a, b) => b.weight - a.weight).map(({ text }) => text);
+  // Drop redundant marks: the timer, and an outcome that also appears as the client's result.
+  const significant = texts.filter((text) => text !== TIMER && !texts.includes(`=${text}`));
+  const shown =
+    significant.length === 0 && texts.includes(TIMER) ? ['timer'] : significant.map(expandMark);
+  const isClientResult = significant.some((text) => text.startsWith('='));
+  return {
+    text: [...new Set(shown)].join(', '),
+    look: significant.some((text) => text in FAULTS) ? 'fault' : isClientResult ? 'told' : 'plain',
+  };
+}
+
+/** Expands one mark: `-3` becomes `removed n3`. */
+function expandMark(text: string): string {
+  if (text.startsWith('=')) return `client received ${text.slice(1)}`;
+  const [, sign = '', node = '', rest = ''] = /^(\D)(c?\d+)(.*)$/.exec(text) ?? [];
+  const words = NODE_SIGN_LABELS[sign];
+  if (words === undefined) return FAULTS[text] ?? OTHERS[text] ?? text;
+  return `${words} ${node.startsWith('c') ? '' : 'n'}${node}${rest}`;
+}

@@ -1,0 +1,77 @@
+/** Draws the messages of a space-time diagram as SVG arrows between host lines. */
+
+import type { DiagramMark } from '../../analysis/explain/types';
+import { element, type Markup } from './markup';
+
+export type DiagramMessage = NonNullable<DiagramMark['message']>;
+
+/** Maps hosts to x coordinates and ticks to y coordinates. */
+export interface DiagramLayout {
+  readonly bottom: number;
+  readonly x: (node: string) => number;
+  readonly y: (tick: number) => number;
+}
+
+/** Size in pixels of the short arrow that represents a lost message. */
+const LOST = { across: 40, down: 11 };
+/**
+ * An in-flight message that was sent this many pixels above the bottom is drawn halfway to its
+ * target. Earlier messages get closer.
+ */
+const HALF_WAY = 96;
+
+export const ARROW_STYLE = `
+.message { stroke: var(--accent); stroke-width: 1.5; }
+.late { stroke: var(--open); stroke-dasharray: 6 5; }
+.lost { stroke: var(--bad); }
+.end-arrived { fill: var(--accent); }
+.end-late { fill: var(--open); }
+.end-lost { fill: none; stroke: var(--bad); stroke-width: 1.5; }
+`;
+
+const HEAD = 'M1 1l8 4l-8 4z';
+
+/** Arrowhead definitions. Include them once per SVG document. */
+export const ARROW_ENDS = element(
+  'defs',
+  {},
+  endOf('arrived', HEAD, 9),
+  endOf('late', HEAD, 9),
+  endOf('lost', 'M1 1l8 8m0 -8l-8 8', 5),
+);
+
+function endOf(id: string, d: string, refX: number): Markup {
+  const size = { viewBox: '0 0 10 10', refX, refY: 5, markerWidth: 7, markerHeight: 7 };
+  const path = element('path', { d, class: `end-${id}` });
+  return element('marker', { id, ...size, orient: 'auto' }, path);
+}
+
+/** Draws a message. A lost or dropped one is labeled with its destination and the reason. */
+export function drawArrow(
+  { from, to, fate, sentAt, fateAt }: DiagramMessage,
+  layout: DiagramLayout,
+): Markup[] {
+  const start = { x1: layout.x(from), y1: layout.y(sentAt) };
+  const way = layout.x(to) - start.x1;
+  const side = Math.sign(way);
+  if (fate === 'arrived') {
+    const end = { x2: layout.x(to) - side * 4, y2: layout.y(fateAt) };
+    return [lineOf('arrived', { ...start, ...end })];
+  }
+  if (fate === 'under way') {
+    const down = layout.bottom - start.y1;
+    const end = { x2: start.x1 + (way * down) / (down + HALF_WAY), y2: layout.bottom };
+    return [lineOf('late', { ...start, ...end })];
+  }
+  const end = { x2: start.x1 + side * LOST.across, y2: start.y1 + LOST.down };
+  const beside = { x: end.x2 + side * 8, y: end.y2 + 4, 'text-anchor': side > 0 ? 'start' : 'end' };
+  const why = fate === 'lost' ? 'lost' : fate === 'cut' ? 'blocked' : 'dropped';
+  return [
+    lineOf('lost', { ...start, ...end }),
+    element('text', { ...beside, class: 'label fault' }, `to ${to}: ${why}`),
+  ];
+}
+
+function lineOf(end: string, ends: Readonly<Record<string, number>>): Markup {
+  return element('line', { ...ends, class: `message ${end}`, 'marker-end': `url(#${end})` });
+}

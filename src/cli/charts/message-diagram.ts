@@ -1,0 +1,166 @@
+/**
+ * Draws a space-time diagram as SVG: a vertical line per host, an arrow per message and a row per
+ * relevant tick.
+ */
+
+import { scaleBand, scaleLinear } from 'd3-scale';
+import { cropDiagram } from '../../analysis/explain/format/crop-diagram';
+import type { Drawing, DiagramMark } from '../../analysis/explain/types';
+import { escapeControlCharacters } from '../../common/input-error';
+import { formatTime } from '../../common/time-format';
+import { labelMarks } from './mark-labels';
+import { element, type Markup } from './markup';
+import { ARROW_STYLE, drawArrow, type DiagramMessage, type DiagramLayout } from './message-arrows';
+import { truncateText } from './text-wrap';
+
+/** The x coordinate of the first host's line. The time labels are to its left. */
+const FIRST_HOST = 104;
+const ROW = 32;
+const ROWS_MAX = 25;
+/** Upper bound on the width of a label character, in pixels. */
+const CHAR_WIDTH = 7.8;
+/** Distance from a host's line to its label, which leaves room for an arrowhead. */
+const LABEL_OFFSET = 15;
+
+export const DIAGRAM_STYLE = `
+.tick { fill: var(--muted); font-variant-numeric: tabular-nums; }
+.host { font-weight: 600; text-anchor: middle; }
+.label { paint-order: stroke; stroke: var(--paper); stroke-width: 6px; stroke-linejoin: round; }
+.fault { fill: var(--bad); }
+.told { fill: var(--accent); font-weight: 600; }
+.life { stroke: var(--muted); stroke-width: 1.5; }
+.paused { stroke-dasharray: 2 5; }
+.event { fill: var(--ink); }
+${ARROW_STYLE}`;
+
+/** The bounds of the diagram. Its height depends on the number of rows. */
+interface Frame {
+  readonly left: number;
+  readonly top: number;
+  readonly right: number;
+}
+
+export function messageDiagram(
+  drawing: Drawing,
+  frame: Frame,
+): { readonly markup: readonly Markup[]; readonly bottom: number } {
+  const { nodes, ticks, marks } = cropDiagram(drawing, () => ROWS_MAX);
+  const { tickMicros } = drawing;
+  const timeOf = (tick: number) =>
+    tickMicros === undefined ? String(tick) : formatTime(tick, tickMicros);
+  const layout = new Grid(nodes, ticks, frame);
+  const shown = marks.filter(({ time }) => ticks.includes(time));
+  const ids = new Set(shown.map(({ message }) => message?.id));
+  // Search all marks, because a visible message may end in a row that is omitted.
+  const messages = messagesIn(marks, nodes).filter(({ id }) => ids.has(id));
+  const omitted = new Set(marks.map(({ time }) => time)).size - ticks.length;
+  const notes = [
+    ...(messages.some(({ fate }) => fate === 'under way')
+      ? ['Dashed messages are still in flight.']
+      : []),
+    ...(omitted > 0 ? [`${omitted} ${omitted === 1 ? 'row' : 'rows'} omitted.`] : []),
+  ];
+  const tickAt = (y: number, text: string) => {
+    return element('text', { x: frame.left, y, class: 'tick' }, text);
+  };
+  return {
+    markup: [
+      ...nodes.flatMap((node) => drawLifeline(node, ticks, drawing, layout)),
+      ...messages.flatMap((message) => drawArrow(message, layout)),
+      tickAt(frame.top - 8, tickMicros === undefined ? 'tick' : 'time'),
+      ...ticks.flatMap((tick) => [
+        tickAt(layout.y(tick) + 4, timeOf(tick)),
+        ...drawLabels(tick, shown, layout),
+      ]),
+      ...(notes.length > 0 ? [tickAt(layout.bottom + 22, notes.join(' '))] : []),
+    ],
+    bottom: layout.bottom + (notes.length > 0 ? 26 : 0),
+  };
+}
+
+class Grid implements DiagramLayout {
+  readonly bottom: number;
+  readonly x: (node: string) => number;
+  /** A tick without a row of its own is interpolated between the adjacent rows. */
+  readonly y: (tick: number) => number;
+
+  constructor(
+    readonly nodes: readonly string[],
+    ticks: readonly number[],
+    readonly frame: Frame,
+  ) {
+    const { top, right } = frame;
+    this.bottom = top + (ticks.length + 1) * ROW;
+    const columns = scaleBand(nodes, [FIRST_HOST, right]);
+    this.x = (node) => columns(node)!;
+    const rows = ticks.map((_, i) => top + (i + 1) * ROW);
+    this.y = scaleLinear(
+      [ticks[0]! - 1, ...ticks, ticks.at(-1)! + 1],
+      [top + ROW / 2, ...rows, this.bottom],
+    ).clamp(true);
+  }
+}
+
+/** Draws a host's line: solid while it is up, dotted while paused and absent while down. */
+function drawLifeline(
+  node: string,
+  ticks: readonly number[],
+  { stateAt }: Drawing,
+  layout: Grid,
+): Markup[] {
+  const x = layout.x(node);
+  const { top } = layout.frame;
+  const ends = [top, ...ticks.map((tick) => layout.y(tick)), layout.bottom];
+  const states = [ticks[0]! - 1, ...ticks].map((tick) => stateAt(node, tick));
+  const lines = states.flatMap((state, i) => {
+    if (state === '') return [];
+    const line = { x1: x, y1: ends[i]!, x2: x, y2: ends[i + 1]! };
+    return [element('line', { ...line, class: state === '|' ? 'life' : 'life paused' })];
+  });
+  return [element('text', { x, y: top - 8, class: 'host' }, node), ...lines];
+}
+
+/**
+ * Returns each message between two visible hosts once, preferring the mark that has its final
+ * status.
+ */
+function messagesIn(marks: readonly DiagramMark[], nodes: readonly string[]): DiagramMessage[] {
+  const messages = new Map<number, DiagramMessage>();
+  for (const { message } of marks) {
+    if (message === undefined || !isArrow(message, nodes)) continue;
+    const known = messages.get(message.id);
+    if (known === undefined || known.fate === 'under way') messages.set(message.id, message);
+  }
+  return [...messages.values()];
+}
+
+function isArrow({ from, to }: DiagramMessage, nodes: readonly string[]): boolean {
+  return from !== to && nodes.includes(from) && nodes.includes(to);
+}
+
+/** Draws the labels of one row. Each label is truncated before the next labeled host. */
+function drawLabels(tick: number, marks: readonly DiagramMark[], layout: Grid): Markup[] {
+  const { nodes, frame } = layout;
+  const y = layout.y(tick);
+  const labels: Markup[] = [];
+  let end = frame.right;
+  for (const node of [...nodes].reverse()) {
+    const here = marks.filter((mark) => mark.time === tick && mark.node === node);
+    if (here.length === 0) continue;
+    const x = layout.x(node);
+    labels.push(element('circle', { cx: x, cy: y, r: 3.5, class: 'event' }));
+    // Omit labels for messages that are drawn as arrows or that a host sent to itself.
+    const labeled = here.filter(({ message }) => {
+      return message === undefined || (message.from !== message.to && !isArrow(message, nodes));
+    });
+    const { text, look } = labelMarks(labeled);
+    if (text === '') continue;
+    const words = truncateText(
+      escapeControlCharacters(text),
+      Math.floor((end - x - LABEL_OFFSET) / CHAR_WIDTH),
+    );
+    labels.push(element('text', { x: x + LABEL_OFFSET, y: y - 7, class: `label ${look}` }, words));
+    end = x - LABEL_OFFSET;
+  }
+  return labels;
+}

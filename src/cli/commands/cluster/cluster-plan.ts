@@ -1,0 +1,44 @@
+/**
+ * Chooses the ID, port and directory of each node of `cluster`, reusing the data of earlier runs.
+ */
+
+import { join } from 'node:path';
+import { InputError } from '../../../common/input-error';
+
+export const HOST = 'localhost';
+/** Kept low because each node is a separate process. */
+export const NODES_MAX = 20;
+
+export interface PlannedNode {
+  readonly id: string;
+  readonly port: number;
+  readonly directory: string;
+  /** Ports of all nodes. */
+  readonly join: readonly number[];
+}
+
+/**
+ * @param first port of the first node; later nodes use consecutive ports
+ * @throws InputError if the directory holds data for more than `count` nodes
+ */
+export async function planNodes(
+  dataDir: string,
+  count: number,
+  first: number,
+): Promise<PlannedNode[]> {
+  const { readIdentity } = await import('../../../server/host/identity-file.js');
+  const directories = Array.from({ length: NODES_MAX }, (_, i) => join(dataDir, String(i + 1)));
+  const stored = directories.map(readIdentity);
+  const known = stored.findLastIndex((identity) => identity !== undefined) + 1;
+  if (count < known) {
+    const why = `${dataDir} holds replicated data for ${known} nodes`;
+    throw new InputError('cluster', `${why}; start at least ${known} nodes, not ${count}`);
+  }
+  const ports = Array.from({ length: count }, (_, i) => first + i);
+  return ports.map((port, i) => ({
+    id: stored[i]?.id ?? `node${i + 1}`,
+    port,
+    directory: directories[i]!,
+    join: ports,
+  }));
+}

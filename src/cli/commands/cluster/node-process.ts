@@ -1,0 +1,80 @@
+/** A child process that runs `serve` for one node. */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { setTimeout as pause } from 'node:timers/promises';
+import { ConnectionError, RespClient } from '../../../server/client/resp-client';
+import { HOST, type PlannedNode } from './cluster-plan';
+import { describeSystemError } from '../../../io/system-error';
+import { PROGRAM } from '../../process/program-name';
+import { quoteShellArg } from '../../../io/shell-quote';
+import { detectShell } from '../../../io/detect-shell';
+
+/** Interval between readiness probes. */
+const POLL_MS = 50;
+
+export class NodeProcess {
+  /** Resolves with the cause of the exit, such as `exit code 1` or a signal name. */
+  readonly exited: Promise<string>;
+  private readonly args: readonly string[];
+  private readonly child: ChildProcess;
+  isRunning = true;
+
+  /** @param onLine receives each line of the child's stdout and stderr */
+  constructor(
+    readonly planned: PlannedNode,
+    onLine: (line: string) => void,
+  ) {
+    const { id, port, directory, join } = planned;
+    const contacts = join.map((contact) => `${HOST}:${contact}`).join(',');
+    const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${directory}`];
+    this.args = ['serve', ...own, `--bootstrap-expect=${join.length}`, `--join=${contacts}`];
+    this.child = spawn(process.execPath, [process.argv[1]!, ...this.args], {
+      // Detached, so that Ctrl-C reaches only the parent, which then stops the nodes. If the parent
+      // is killed, the nodes detect that through the IPC channel.
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+    });
+    for (const output of [this.child.stdout!, this.child.stderr!]) {
+      createInterface({ input: output }).on('line', onLine);
+    }
+    this.exited = this.waitForExit();
+  }
+
+  /** The shell command that starts this node on its own. */
+  get command(): string {
+    const shell = detectShell();
+    return [PROGRAM, ...this.args.map((word) => quoteShellArg(word, shell))].join(' ');
+  }
+
+  /** Resolves once the node serves clients or has exited. */
+  async waitUntilReady(): Promise<void> {
+    while (this.isRunning) {
+      try {
+        const client = await RespClient.connect({ host: HOST, port: this.planned.port });
+        client.close();
+        return;
+      } catch (error) {
+        if (!(error instanceof ConnectionError)) throw error;
+        await pause(POLL_MS);
+      }
+    }
+  }
+
+  private async waitForExit(): Promise<string> {
+    try {
+      const [code, signal] = (await once(this.child, 'close')) as [number | null, string | null];
+      return signal ?? `exit code ${code}`;
+    } catch (error) {
+      return describeSystemError(error);
+    } finally {
+      this.isRunning = false;
+    }
+  }
+
+  /** Requests a graceful shutdown. */
+  stop(): void {
+    this.child.kill('SIGTERM');
+  }
+}

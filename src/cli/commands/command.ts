@@ -1,0 +1,103 @@
+/** Defines a CLI command, and the arguments that several commands share. */
+
+import type { ArgumentsCamelCase, Argv } from 'yargs';
+import { PARTS } from '../../scenario/formats/conf/read';
+import { InputError } from '../../common/input-error';
+import { PROGRAM } from '../process/program-name';
+
+interface CommandDefinition<Flags> {
+  readonly name: string;
+  /** The positional arguments in yargs syntax, such as `[files..]`. */
+  readonly words: string;
+  readonly describe: string;
+  /** Declares the positional arguments, the flags and at least two examples. */
+  readonly flags: (flags: Argv) => Argv<Flags>;
+  /** Returns the exit code. */
+  readonly run: (flags: ArgumentsCamelCase<Flags>) => number | Promise<number>;
+}
+
+/** A command with the type of its flags erased, so that all commands fit in one list. */
+export interface Command {
+  readonly name: string;
+  readonly words: string;
+  readonly describe: string;
+  readonly flags: (flags: Argv) => unknown;
+  /** Registers the command under `names`. `onEnd` receives its exit code. */
+  readonly addTo: (parser: Argv, names: string[], onEnd: (exitCode: number) => void) => void;
+}
+
+export function command<Flags>(definition: CommandDefinition<Flags>): Command {
+  const { describe, flags, run, words } = definition;
+  return {
+    ...definition,
+    addTo: (parser, names, onEnd) => {
+      const spellings = names.map((name) => `${name} ${words}`.trim());
+      parser.command(spellings, describe, flags, async (found) => {
+        onEnd(await run(found));
+      });
+    },
+  };
+}
+
+/** Returns the positional arguments before and after `--`. */
+export function collectPositionals(
+  words: readonly string[] = [],
+  rest: readonly (string | number)[],
+  name: string,
+): readonly string[] {
+  // yargs puts the command name in `rest`, followed by the arguments after `--`.
+  return [...words, ...rest.map(String).filter((word, i) => i > 0 || word !== name)];
+}
+
+/**
+ * Checked here rather than by yargs, so that a misspelled flag is reported before a missing file.
+ */
+export function requirePositionals(
+  words: readonly string[],
+  what: string,
+  example: string,
+): readonly string[] {
+  if (words.length > 0) return words;
+  throw new InputError(PROGRAM, `no ${what} given; see --help, or try ${example}`);
+}
+
+/** @throws InputError if the command was given a positional argument */
+export function requireNoPositionals(rest: readonly (string | number)[], name: string): void {
+  const [word] = collectPositionals([], rest, name);
+  if (word === undefined) return;
+  throw new InputError(
+    word,
+    `${name} takes no positional arguments; see ${PROGRAM} ${name} --help`,
+  );
+}
+
+/** Declares the arguments shared by commands that run scenarios. */
+export function withScenarioFlags(flags: Argv) {
+  return flags
+    .positional('files', {
+      type: 'string',
+      array: true,
+      describe: 'Scenario files to run',
+    } as const)
+    .option('part', {
+      choices: PARTS,
+      requiresArg: true,
+      describe: 'Part of the course to run a .conf file as; by default, inferred from its keys',
+    } as const)
+    .option('json', {
+      type: 'boolean',
+      default: false,
+      describe: 'Print the result as one JSON document',
+    } as const);
+}
+
+export function requireScenarioFiles(
+  {
+    files,
+    _: rest,
+  }: { readonly files?: string[] | undefined; readonly _: readonly (string | number)[] },
+  name: string,
+): readonly string[] {
+  const example = `${PROGRAM} ${name} testcases/create.conf`;
+  return requirePositionals(collectPositionals(files, rest, name), 'scenario', example);
+}

@@ -1,0 +1,168 @@
+/** Aggregates the runs of `compare` into one row per metric and combination of settings. */
+
+import { RUN_METRICS, type MetricUnit } from '../../../analysis/measures/run-metrics';
+import { medianInterval, wilsonInterval } from '../../../analysis/measures/confidence-intervals';
+import { type Predictions, predictMetrics } from '../../../analysis/measures/predicted-metrics';
+import type { Latency } from '../../../analysis/measures/operation-counts';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { ComparedRun } from './compared-run';
+
+/** Runs that differ only in their seed. */
+export interface ComparedRuns {
+  /** The value of each varied setting. */
+  readonly values: readonly string[];
+  /** The scenario of the first seed. */
+  readonly scenario: Scenario;
+  readonly runs: readonly ComparedRun[];
+}
+
+/**
+ * One metric over runs that differ only in their seed. Infinity means that the measured event never
+ * happened.
+ */
+export interface CompareRow {
+  readonly figure: string;
+  /** For example `s`, `ticks` or `times`. */
+  readonly unit: string;
+  readonly values: readonly string[];
+  /** Number of runs that measured this metric. */
+  readonly runs: number;
+  /** The value in each run; empty if the metric is a percentage of runs. */
+  readonly sample: readonly number[];
+  readonly median: number;
+  /** 95% confidence interval of the median; undefined if there are too few runs. */
+  readonly interval: readonly [low: number, high: number] | undefined;
+  /** Undefined if any value is infinite. */
+  readonly mean: number | undefined;
+  /** The range that theory predicts for the median. */
+  readonly predicted: readonly [low: number, high: number] | undefined;
+}
+
+interface Column {
+  readonly figure: string;
+  readonly unit: MetricUnit;
+  readonly of: (run: ComparedRun) => number | undefined;
+  readonly predictedBy: (predictions: Predictions) => Predictions[keyof Predictions];
+}
+
+/** Rows are ordered by metric, so that the settings being compared are adjacent. */
+export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
+  const columns = [...figureColumns(), ...OPERATIONS, ...kindColumns(compared)];
+  const known = compared.map((each) => ({ ...each, predictions: predictMetrics(each.scenario) }));
+  const rows = columns.flatMap((column) =>
+    known.flatMap((each) => buildRow(column, each, each.predictions)),
+  );
+  const met = buildShareRows('as expected', ({ result }) => result === 'good', compared);
+  const checks = [...new Set(compared.flatMap(({ runs }) => runs.flatMap(({ unmet }) => unmet)))];
+  const ofChecks = checks.flatMap((check) => {
+    return buildShareRows(`${check} as expected`, ({ unmet }) => !unmet.includes(check), compared);
+  });
+  return [...rows, ...met, ...ofChecks];
+}
+
+function figureColumns(): Column[] {
+  return RUN_METRICS.map(({ name, unit }, i) => ({
+    figure: name,
+    unit,
+    of: ({ figures }) => figures[i],
+    predictedBy: (predictions) => predictions[name],
+  }));
+}
+
+/** Metrics of client operations; they produce no rows if the scenario has no operations. */
+const OPERATIONS: readonly Column[] = [
+  latencyColumn('p50'),
+  latencyColumn('p99'),
+  {
+    figure: 'availability',
+    unit: '% of operations',
+    of: ({ availability }) => availability && 100 * availability,
+    predictedBy: () => undefined,
+  },
+];
+
+function latencyColumn(percentile: keyof Latency): Column {
+  return {
+    figure: `latency ${percentile}`,
+    unit: 'ticks',
+    of: ({ latencyTicks }) => latencyTicks?.[percentile],
+    predictedBy: () => undefined,
+  };
+}
+
+/** Message and byte rates for every message kind that occurs in any run. */
+function kindColumns(compared: readonly ComparedRuns[]): Column[] {
+  const loads = compared.flatMap(({ runs }) => runs.flatMap(({ load }) => Object.keys(load)));
+  return [...new Set(loads)].flatMap((kind) =>
+    (['messages', 'bytes'] as const).map((what) => ({
+      figure: `${what} of ${kind}`,
+      unit: 'a node and second' as const,
+      of: ({ load }: ComparedRun) => load[kind]?.[what] ?? 0,
+      predictedBy: () => undefined,
+    })),
+  );
+}
+
+function buildRow(
+  { figure, unit, of, predictedBy }: Column,
+  { values, scenario, runs }: ComparedRuns,
+  predictions: Predictions,
+): CompareRow[] {
+  const sample = runs.map(of).filter((value) => value !== undefined);
+  if (sample.length === 0) return [];
+  const [shown, scale] = displayUnit(unit, scenario);
+  const { median, interval } = medianInterval(sample);
+  const sum = sample.reduce((all, value) => all + value, 0);
+  const prediction = predictedBy(predictions);
+  const scaled = ([low, high]: readonly [number, number]) => [scale(low), scale(high)] as const;
+  return [
+    {
+      figure,
+      unit: shown,
+      values,
+      runs: sample.length,
+      sample: sample.map(scale),
+      median: scale(median),
+      interval: interval && scaled(interval),
+      mean: sum === Infinity ? undefined : scale(sum / sample.length),
+      predicted: prediction && scaled([prediction.low, prediction.high]),
+    },
+  ];
+}
+
+/** Converts ticks to seconds if the scenario defines a tick length. */
+function displayUnit(
+  unit: MetricUnit,
+  { tickMicros }: Scenario,
+): [shown: string, scale: (value: number) => number] {
+  if (unit !== 'ticks' || tickMicros === undefined) return [unit, (value) => value];
+  return ['s', (ticks) => (ticks * tickMicros) / 1_000_000];
+}
+
+/** Percentage of runs that satisfy the predicate, among the runs that have expectations. */
+function buildShareRows(
+  figure: string,
+  predicate: (run: ComparedRun) => boolean,
+  compared: readonly ComparedRuns[],
+): CompareRow[] {
+  return compared.flatMap(({ values, runs }): CompareRow[] => {
+    const withExpectations = runs.filter(({ result }) => result !== undefined);
+    if (withExpectations.length === 0) return [];
+    const count = withExpectations.filter(predicate).length;
+    const [low, high] = wilsonInterval(count, withExpectations.length);
+    const share = (100 * count) / withExpectations.length;
+    return [
+      {
+        figure,
+        unit: '% of runs',
+        values,
+        runs: withExpectations.length,
+        sample: [],
+        median: share,
+        interval: [100 * low, 100 * high],
+        mean: share,
+        predicted: undefined,
+      },
+    ];
+  });
+}

@@ -1,0 +1,294 @@
+/** `compare`: runs one scenario with different settings over many seeds. */
+
+import type { ArgumentsCamelCase, Argv } from 'yargs';
+import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
+import { parsePath } from '../../../scenario/formats/yaml/parse-path';
+import type { ScenarioFile } from '../../../scenario/formats/yaml/read';
+import { command, requirePositionals, collectPositionals } from '../command';
+import type { ComparedRun } from './compared-run';
+import { type ComparedRuns, compareRows } from './compare-rows';
+import { type Combination, executeComparison } from './comparison-runs';
+import { csvRows, toJsonDocument, formatComparisonTable } from './compare-output';
+import { formatCsv } from '../../terminal/csv';
+import { requireMemory } from '../../process/memory-check';
+import { formatJson } from '../../terminal/json';
+import {
+  exitCodeOf,
+  type RunEvaluation,
+  describeFailedRuns,
+} from '../../../experiment/run-evaluator';
+import { readYamlBytes, loadYamlReader } from '../../../io/load-scenario';
+import { SingleOutputFile } from '../../files/single-output-file';
+import { readViewerAsset } from '../../../io/viewer-html';
+import { renderComparisonReport } from '../../charts/comparison-report';
+import { PROGRAM } from '../../process/program-name';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../../flags/protocol-module';
+import { formatCommand, formatFlag } from '../../files/scenario-file';
+import { parseSeeds } from '../../flags/seeds';
+import { loadColors, printLine, warn } from '../../terminal/terminal';
+import { chooseThreadCount } from '../../workers/worker-pool';
+
+export const compare = command({
+  name: 'compare',
+  words: '[files..]',
+  describe: 'Compare metrics of a scenario under different settings',
+  flags: compareFlags,
+  run: compareCommand,
+});
+
+const SEEDS = '20';
+const WORKERS_MAX = 256;
+const RUNS_MAX = 1_000_000;
+/** Maximum number of setting combinations in the HTML page. */
+const SHOWN_MAX = 100;
+
+function compareFlags(flags: Argv) {
+  return withProtocolFlag(flags)
+    .positional('files', {
+      type: 'string',
+      array: true,
+      describe: 'YAML scenario file',
+    } as const)
+    .option('vary', {
+      type: 'string',
+      array: true,
+      requiresArg: true,
+      nargs: 1,
+      describe:
+        'Setting to vary and its values, as PATH=VALUE,VALUE; every combination of values is run',
+    } as const)
+    .option('seeds', {
+      type: 'string',
+      requiresArg: true,
+      default: SEEDS,
+      describe: 'Seeds to run for each combination: a count such as 50, or a range such as 1..50',
+    } as const)
+    .option('workers', {
+      type: 'string',
+      requiresArg: true,
+      alias: 'jobs',
+      describe: 'Number of worker threads (default: one per CPU)',
+    } as const)
+    .option('page', {
+      type: 'string',
+      requiresArg: true,
+      alias: 'html',
+      describe: 'Also write charts of the results to this HTML file',
+    } as const)
+    .option('csv', {
+      type: 'boolean',
+      conflicts: 'json',
+      describe: 'Print the results as CSV',
+    } as const)
+    .option('json', {
+      type: 'boolean',
+      describe: 'Print the results as one JSON document',
+    } as const)
+    .example('$0 compare x.yaml --vary network.loss=1%,5%', 'Compare two message loss rates')
+    .example(
+      '$0 compare x.yaml --vary cluster.membership.fail=3s,5s',
+      'Compare two failure detection timeouts',
+    )
+    .example(
+      '$0 compare x.yaml --vary cluster.nodes=5,10 --seeds 50',
+      'Compare two cluster sizes with 50 seeds each',
+    );
+}
+
+type Flags = ReturnType<typeof compareFlags> extends Argv<infer F> ? F : never;
+
+async function compareCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
+  const file = requireOneFile(flags);
+  const page =
+    flags.page === undefined ? undefined : new SingleOutputFile('--page', flags.page, [file]);
+  try {
+    return await runComparison(file, flags, page);
+  } finally {
+    page?.discard();
+  }
+}
+
+async function runComparison(
+  file: string,
+  flags: ArgumentsCamelCase<Flags>,
+  page: SingleOutputFile | undefined,
+): Promise<number> {
+  const varied = (flags.vary ?? []).map(parseVaryFlag);
+  const combinations = combineSettings(varied);
+  const seeds = parseSeeds(flags.seeds);
+  const count = combinations.length * seeds.length;
+  if (count > RUNS_MAX) {
+    throw new InputError(
+      '--seeds',
+      `more than ${RUNS_MAX} runs in total: use fewer seeds or values`,
+    );
+  }
+  if (page !== undefined && combinations.length > SHOWN_MAX) {
+    throw new InputError(
+      '--page',
+      `can show at most ${SHOWN_MAX} combinations of settings, but there are ${combinations.length}`,
+    );
+  }
+  const threads = chooseThreadCount(count, parseWorkers(flags.workers));
+  const bytes = readYamlBytes(file);
+  const names = varied.map(({ name }) => name);
+  const { protocol } = flags;
+  const protocols = await loadProtocols(protocol);
+  const read = (settings?: Combination) =>
+    loadYamlReader().readYaml(file, bytes, settings, protocols);
+  const readings = readAll(read, names, combinations);
+  const scenarios = readings.map(({ scenarioFor }) => scenarioFor(seeds[0]!));
+  for (const scenario of scenarios) requireMemory(scenario, threads);
+  const runs = await executeComparison({ file, bytes, combinations, seeds, protocol }, threads);
+  const rows = compareRows(
+    combinations.map((combination, i): ComparedRuns => ({
+      values: combination.map(({ text }) => text),
+      scenario: scenarios[i]!,
+      runs: runs.slice(i * seeds.length, (i + 1) * seeds.length),
+    })),
+  );
+  const span = `${seeds.length} seed${seeds.length === 1 ? '' : 's'}, ${seeds[0]} to ${seeds.at(-1)}`;
+  const facts = `${combinations.length} settings, each with ${span}`;
+  const title = scenarios[0]!.name;
+  const verdict = summarizeRuns(runs, (index) => {
+    const settings = combinations[Math.floor(index / seeds.length)]!;
+    const varied = settings.map(({ text }, i) => formatFlag('vary', `${names[i]!}=${text}`));
+    const seed = seeds[index % seeds.length]!;
+    const words = [
+      formatCommand('compare', file),
+      ...varied,
+      formatFlag('seeds', `${seed}..${seed}`),
+    ];
+    return words.join(' ') + formatProtocolFlag(protocol);
+  });
+  page?.write(
+    renderComparisonReport(
+      { title, facts, verdict: `${verdict.text}${verdict.next}`, names, rows },
+      readViewerAsset('page.css'),
+    ),
+  );
+  if (flags.json === true) printLine(formatJson(toJsonDocument(file, names, seeds, rows)));
+  else if (flags.csv === true) process.stdout.write(formatCsv(csvRows(names, rows)));
+  else {
+    const color = await loadColors();
+    printLine(escapeControlCharacters(`${title}: ${facts}`));
+    printLine(formatComparisonTable(names, rows));
+    if (page !== undefined) printLine(escapeControlCharacters(`Wrote the charts to ${page.path}.`));
+    printLine((verdict.isGood ? color.green : color.red)(verdict.text) + verdict.next);
+  }
+  return exitCodeOf(runs.map(({ result }) => result ?? 'good'));
+}
+
+function requireOneFile({ files, _: rest }: ArgumentsCamelCase<Flags>): string {
+  const example = `${PROGRAM} compare testcases/detectors.yaml --vary network.loss=1%,5%`;
+  const [file, ...more] = requirePositionals(
+    collectPositionals(files, rest, 'compare'),
+    'scenario',
+    example,
+  );
+  if (more.length === 0) return file!;
+  throw new InputError(PROGRAM, `compare takes one scenario; unexpected argument ${more[0]!}`);
+}
+
+/** One `--vary` flag: a setting and the values to try. */
+interface VariedSetting {
+  readonly name: string;
+  readonly settings: Combination;
+}
+
+function parseVaryFlag(given: string): VariedSetting {
+  const [, name, values] = /^([^=]*)=(.+)$/s.exec(given) ?? [];
+  if (name === undefined || values === undefined) {
+    const example = 'PATH=VALUE,VALUE, such as cluster.membership.fail=3s,5s';
+    throw new InputError('--vary', `invalid value ${JSON.stringify(given)}: expected ${example}`);
+  }
+  const texts = values.split(',').map((text) => text.trim());
+  const isEmptyOrDuplicate = (text: string, i: number) => text === '' || texts.indexOf(text) < i;
+  const bad = texts.find(isEmptyOrDuplicate);
+  if (bad !== undefined) {
+    const what = bad === '' ? 'a value is empty' : `${bad} is given twice`;
+    throw new InputError(`--vary ${name}`, what);
+  }
+  const path = parsePath(name);
+  return { name, settings: texts.map((text) => ({ path, text })) };
+}
+
+/** Returns the Cartesian product of the settings' values. */
+function combineSettings(varied: readonly VariedSetting[]): Combination[] {
+  if (varied.length === 0) {
+    const example = '--vary cluster.membership.fail=3s,5s';
+    throw new InputError(
+      PROGRAM,
+      `compare needs a setting to vary, such as ${example}; see --help`,
+    );
+  }
+  const names = varied.map(({ name }) => name);
+  const duplicate = names.find((name, i) => names.indexOf(name) < i);
+  if (duplicate !== undefined) throw new InputError(`--vary ${duplicate}`, 'given more than once');
+  return varied.reduce<Combination[]>(
+    (made, { settings }) => made.flatMap((some) => settings.map((setting) => [...some, setting])),
+    [[]],
+  );
+}
+
+function parseWorkers(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  const workers = /^[0-9]{1,9}$/.test(text) ? Number(text) : 0;
+  if (workers >= 1 && workers <= WORKERS_MAX) return workers;
+  const allowed = `a number of threads from 1 to ${WORKERS_MAX}`;
+  throw new InputError('--workers', `invalid value ${JSON.stringify(text)}: expected ${allowed}`);
+}
+
+/**
+ * Parses the file with every combination before anything runs. Warnings go to stderr.
+ * @throws InputErrors listing the errors in the file or, if it is valid, in the combinations
+ */
+function readAll(
+  read: (settings?: Combination) => ScenarioFile,
+  names: readonly string[],
+  combinations: readonly Combination[],
+): ScenarioFile[] {
+  read();
+  const readings: ScenarioFile[] = [];
+  const problems = new Set<string>();
+  for (const settings of combinations) {
+    try {
+      readings.push(read(settings));
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      const given = settings.map(({ text }, i) => `${names[i]!}=${text}`).join(', ');
+      for (const line of error.message.split('\n')) {
+        // The file is valid on its own, so name the overrides that caused the error.
+        problems.add(line.startsWith('--vary') ? line : `${line} (with ${given})`);
+      }
+    }
+  }
+  if (problems.size > 0) throw new InputErrors([...problems]);
+  const warnings = new Set(readings.flatMap((reading) => reading.warnings));
+  for (const line of warnings) warn(`warning: ${line}`);
+  return readings;
+}
+
+interface Verdict {
+  readonly isGood: boolean;
+  readonly text: string;
+  /** A hint for reproducing the first failure, with a leading space. Empty if all runs passed. */
+  readonly next: string;
+}
+
+/** @param again returns the command that repeats only the run with the given index */
+function summarizeRuns(runs: readonly ComparedRun[], again: (index: number) => string): Verdict {
+  const results = runs.map(({ result }) => result);
+  const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;
+  const [short, unknown] = [countOf('short'), countOf('unknown')];
+  if (short + unknown === 0) {
+    const isExpected = runs.some(({ result }) => result !== undefined);
+    const all = isExpected
+      ? 'met their expectations'
+      : 'completed; the scenario has no expectations';
+    return { isGood: true, text: `All ${runs.length} runs ${all}.`, next: '' };
+  }
+  const first = results.indexOf(short > 0 ? 'short' : 'unknown');
+  const text = describeFailedRuns(short, unknown, runs.length);
+  return { isGood: false, text, next: ` Replay the first: ${again(first)}` };
+}

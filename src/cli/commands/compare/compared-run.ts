@@ -1,0 +1,59 @@
+/** Executes one run of a comparison and collects its metrics and check results. */
+
+import { AvailabilityCheck } from '../../../analysis/checks/store/availability';
+import { Expectations } from '../../../analysis/checks/expectations';
+import { type Latency, OperationCounter } from '../../../analysis/measures/operation-counts';
+import { RUN_METRICS } from '../../../analysis/measures/run-metrics';
+import { MeasureCollector } from '../../../analysis/measures/measures';
+import type { PerNodeSecond } from '../../../analysis/measures/message-load';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { advance } from '../../workers/advance';
+import { startRun } from '../../workers/start-run';
+import type { RunEvaluation } from '../../../experiment/run-evaluator';
+
+/** Plain data, so that it can be sent between threads. */
+export interface ComparedRun {
+  /** One for each of FIGURES. */
+  readonly figures: readonly (number | undefined)[];
+  /** Send rate per node and second, by message kind. */
+  readonly load: Readonly<Record<string, PerNodeSecond>>;
+  /** Latency of successful operations; undefined if none succeeded. */
+  readonly latencyTicks: Latency | undefined;
+  /** Fraction of operations that got a response, from 0 to 1; undefined if none completed. */
+  readonly availability: number | undefined;
+  /** Undefined if the scenario has no expectations. */
+  readonly result: RunEvaluation['result'] | undefined;
+  /** Names of the checks whose result was not the expected one. */
+  readonly unmet: readonly string[];
+}
+
+export async function measureRun(scenario: Scenario, seed: string): Promise<ComparedRun> {
+  const measuring = new MeasureCollector(scenario);
+  const expectations = new Expectations(scenario);
+  const operations = new OperationCounter();
+  const availability = new AvailabilityCheck({ atLeast: 0 });
+  const sinks = [...measuring.sinks, ...expectations.sinks, operations, availability];
+  const application = await startRun(scenario, seed, sinks);
+  await advance(application);
+  const measures = measuring.finish(application.sentByKind());
+  const expected = expectations.finish(application.run());
+  const results = expected.map(({ result }) => result);
+  const unmet = expected.filter(({ result }) => result !== 'pass');
+  return {
+    figures: RUN_METRICS.map(({ of }) => of(measures)),
+    load: Object.fromEntries(
+      measures.load.kinds.map(({ kind, perNodeSecond }) => [kind, perNodeSecond]),
+    ),
+    latencyTicks: operations.finish().ok.latencyTicks,
+    availability: availability.share(),
+    result: results.length === 0 ? undefined : combineResults(results),
+    unmet: [...new Set(unmet.map(({ verdict }) => verdict.check))],
+  };
+}
+
+function combineResults(
+  results: readonly ('pass' | 'fail' | 'unknown')[],
+): RunEvaluation['result'] {
+  if (results.includes('fail')) return 'short';
+  return results.includes('unknown') ? 'unknown' : 'good';
+}

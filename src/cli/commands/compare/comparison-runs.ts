@@ -1,0 +1,96 @@
+/** Executes a comparison: every combination of settings with every seed, in that order. */
+
+import type { Protocols } from '../../../node/membership/protocols';
+import { InputError, InputErrors } from '../../../common/input-error';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { Override } from '../../../scenario/formats/yaml/overrides';
+import { type ComparedRun, measureRun } from './compared-run';
+import { loadYamlReader } from '../../../io/load-scenario';
+import { loadProtocols } from '../../flags/protocol-module';
+import { Progress } from '../../terminal/terminal';
+import { runTasks, type WorkerJob } from '../../workers/worker-pool';
+
+/** One value for each varied setting. */
+export type Combination = readonly Override[];
+
+/** Describes a comparison as plain data, so that it can be sent to worker threads. */
+export interface Comparison {
+  readonly file: string;
+  /** The file's content, read once so that later edits do not affect the comparison. */
+  readonly bytes: Uint8Array;
+  readonly combinations: readonly Combination[];
+  readonly seeds: readonly string[];
+  /** Path of the module given to `--protocol`. */
+  readonly protocol: string | undefined;
+}
+
+/** A worker's result: the run's metrics, or the input error that prevented the run. */
+type RunResult = { readonly run: ComparedRun } | { readonly problem: string };
+
+/** Executes the runs of a comparison by index, parsing each combination only once. */
+class Runner {
+  private readonly readings = new Map<number, (seed: string) => Scenario>();
+
+  constructor(
+    private readonly comparison: Comparison,
+    private readonly protocols: Protocols,
+  ) {}
+
+  async execute(index: number): Promise<RunResult> {
+    const { seeds } = this.comparison;
+    const combination = Math.floor(index / seeds.length);
+    const seed = seeds[index % seeds.length]!;
+    try {
+      return { run: await measureRun(this.scenarioFor(combination)(seed), seed) };
+    } catch (error) {
+      if (error instanceof InputError) return { problem: error.message };
+      throw error;
+    }
+  }
+
+  private scenarioFor(combination: number): (seed: string) => Scenario {
+    const known = this.readings.get(combination);
+    if (known !== undefined) return known;
+    const { file, bytes, combinations } = this.comparison;
+    const { scenarioFor } = loadYamlReader().readYaml(
+      file,
+      bytes,
+      combinations[combination],
+      this.protocols,
+    );
+    this.readings.set(combination, scenarioFor);
+    return scenarioFor;
+  }
+}
+
+export const compareJob: WorkerJob<Comparison, RunResult> = {
+  name: 'compare',
+  begin: async (comparison) => {
+    const runner = new Runner(comparison, await loadProtocols(comparison.protocol));
+    return (index) => runner.execute(index);
+  },
+};
+
+/**
+ * Executes all runs. The results do not depend on the number of threads.
+ * @throws InputErrors if a seed picks an invalid combination of values from the file's ranges
+ */
+export async function executeComparison(
+  comparison: Comparison,
+  threads: number,
+): Promise<ComparedRun[]> {
+  const { combinations, seeds } = comparison;
+  const count = combinations.length * seeds.length;
+  const progress = new Progress(count, 'runs', true);
+  const runs: ComparedRun[] = [];
+  try {
+    for await (const answer of runTasks(compareJob, comparison, count, threads)) {
+      if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
+      runs.push(answer.run);
+      await progress.update(runs.length);
+    }
+    return runs;
+  } finally {
+    progress.stop();
+  }
+}

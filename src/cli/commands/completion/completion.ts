@@ -1,0 +1,42 @@
+/** `completion`: prints a shell completion script. */
+
+import type { Argv } from 'yargs';
+import { type Command, command, requirePositionals, collectPositionals } from '../command';
+import { COMPLETION_SHELLS, completionScript } from './completion-script';
+import { InputError } from '../../../common/input-error';
+import { PROGRAM } from '../../process/program-name';
+
+/** @param commands returns all commands, including this one, with the default command first */
+export function createCompletionCommand(commands: () => readonly Command[]): Command {
+  return command({
+    name: 'completion',
+    words: '[shell]',
+    describe: 'Print a completion script for bash or zsh',
+    flags: completionFlags,
+    run: ({ shell, _: rest }) => {
+      const given = shell === undefined ? [] : [shell];
+      const example = `${PROGRAM} completion bash`;
+      const [name, ...more] = requirePositionals(
+        collectPositionals(given, rest, 'completion'),
+        'shell',
+        example,
+      );
+      const known = COMPLETION_SHELLS.find((each) => each === name);
+      if (known === undefined || more.length > 0) {
+        throw new InputError(PROGRAM, `completion takes one shell, bash or zsh: ${example}`);
+      }
+      process.stdout.write(completionScript(known, commands()));
+      return 0;
+    },
+  });
+}
+
+function completionFlags(flags: Argv) {
+  return flags
+    .positional('shell', {
+      choices: COMPLETION_SHELLS,
+      describe: 'Shell to generate the script for',
+    } as const)
+    .example('source <($0 completion bash)', 'Enable completion in the current bash session')
+    .example('$0 completion zsh >> ~/.zshrc', 'Enable completion in all future zsh sessions');
+}

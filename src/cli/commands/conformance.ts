@@ -1,0 +1,217 @@
+/** `conformance`: runs the conformance suite on a membership protocol. */
+
+import type { ArgumentsCamelCase, Argv } from 'yargs';
+import type { Verdict } from '../../history/verdict';
+import type { ConformanceCase } from '../../experiment/conformance/case';
+import { CASES } from '../../experiment/conformance/cases';
+import type { CaseResult } from '../../experiment/conformance/conformance';
+import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import { InputError, escapeControlCharacters } from '../../common/input-error';
+import { suggestName } from '../../common/nearest-word';
+import { advance } from '../workers/advance';
+import { startRun } from '../workers/start-run';
+import { command, collectPositionals } from './command';
+import { formatJson } from '../terminal/json';
+import { exitCodeOf } from '../../experiment/run-evaluator';
+import { PROGRAM } from '../process/program-name';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../flags/protocol-module';
+import { formatFlag } from '../files/scenario-file';
+import { parseSeeds } from '../flags/seeds';
+import { yieldToEventLoop, loadColors, printLine, Progress } from '../terminal/terminal';
+import { RESULT_LABELS } from '../terminal/verdict-line';
+
+export const conformance = command({
+  name: 'conformance',
+  words: '[name]',
+  describe: 'Run the conformance suite on a membership protocol',
+  flags: conformanceFlags,
+  run: conformanceCommand,
+});
+
+const SEEDS = '5';
+
+function conformanceFlags(flags: Argv) {
+  return withProtocolFlag(flags)
+    .positional('name', {
+      type: 'string',
+      describe: 'Name of the protocol to test (default: the one exported by --protocol)',
+    } as const)
+    .option('seeds', {
+      type: 'string',
+      requiresArg: true,
+      default: SEEDS,
+      describe: 'Seeds to run for each test case: a count such as 50, or a range such as 1..50',
+    } as const)
+    .option('case', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Name of the only test case to run (default: all cases)',
+    } as const)
+    .option('json', {
+      type: 'boolean',
+      default: false,
+      describe: 'Print the results as one JSON document',
+    } as const)
+    .example('$0 conformance swim', 'Test the built-in SWIM protocol')
+    .example(
+      '$0 conformance --protocol ./mine.js --seeds 20',
+      'Test your own protocol with 20 seeds per case',
+    );
+}
+
+type Flags = ReturnType<typeof conformanceFlags> extends Argv<infer F> ? F : never;
+
+/** The result of one test case over all seeds. */
+interface CaseSummary {
+  readonly name: string;
+  readonly what: string;
+  readonly result: CaseResult['result'];
+  readonly runs: number;
+  readonly failing: readonly FailingRun[];
+}
+
+interface FailingRun {
+  readonly seed: string;
+  readonly result: CaseResult['result'];
+  readonly unmet: readonly Verdict[];
+  readonly replay: string;
+}
+
+const RUN_RESULTS = { pass: 'good', fail: 'short', unknown: 'unknown' } as const;
+
+async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
+  const seeds = parseSeeds(flags.seeds);
+  const cases = selectCases(flags.case);
+  const protocols = await loadProtocols(flags.protocol);
+  const name = selectProtocol(flags, protocols);
+  const isShown = !flags.json;
+  const span = `${seeds.length} seed${seeds.length === 1 ? '' : 's'}`;
+  if (isShown) printLine(`Conformance of ${name}: ${count(cases.length)}, ${span} each`);
+  const summaries: CaseSummary[] = [];
+  const progress = new Progress(cases.length * seeds.length, 'runs', isShown);
+  const named = flags.name === undefined ? '' : ` ${flags.name}`;
+  const suite = `${PROGRAM} conformance${named}${formatProtocolFlag(flags.protocol)}`;
+  try {
+    for (const each of cases) {
+      const replay = (seed: string) =>
+        `${suite} ${formatFlag('case', each.name)} --seeds ${seed}..${seed}`;
+      const failing: FailingRun[] = [];
+      for (const [i, seed] of seeds.entries()) {
+        const found = await runCase(each, name, protocols, seed);
+        if (found.result !== 'pass') failing.push({ seed, ...found, replay: replay(seed) });
+        await progress.update(summaries.length * seeds.length + i + 1);
+        await yieldToEventLoop();
+      }
+      summaries.push(summarizeCase(each, seeds.length, failing));
+      if (isShown) printCase(summaries.at(-1)!);
+    }
+  } finally {
+    progress.stop();
+  }
+  if (flags.json) printLine(formatJson({ protocol: name, seeds: seeds.length, cases: summaries }));
+  else {
+    const chosen = flags.case === undefined ? '' : ` ${formatFlag('case', flags.case)}`;
+    await printVerdict(name, summaries, `${suite}${chosen} --seeds ${flags.seeds}`);
+  }
+  return exitCodeOf(summaries.map(({ result }) => RUN_RESULTS[result]));
+}
+
+function selectCases(name: string | undefined): readonly ConformanceCase[] {
+  if (name === undefined) return CASES;
+  const found = CASES.filter((each) => each.name === name);
+  if (found.length > 0) return found;
+  const hint = suggestName(
+    name,
+    CASES.map((each) => each.name),
+  );
+  throw new InputError('--case', `unknown case ${JSON.stringify(name)}, ${hint}`);
+}
+
+/** Returns the protocol named on the command line or, by default, the one from `--protocol`. */
+function selectProtocol(
+  { name, protocol, _: rest }: ArgumentsCamelCase<Flags>,
+  protocols: Protocols,
+): string {
+  const [given, ...more] = collectPositionals(
+    name === undefined ? [] : [name],
+    rest,
+    'conformance',
+  );
+  if (more.length > 0) throw new InputError(PROGRAM, 'conformance takes one protocol at a time');
+  const names = [...protocols.keys()];
+  if (given === undefined && protocol !== undefined) return names.at(-1)!;
+  if (given !== undefined && protocols.has(given)) return given;
+  const example = `${PROGRAM} conformance swim`;
+  if (given === undefined)
+    throw new InputError(PROGRAM, `no protocol given; see --help, or try ${example}`);
+  throw new InputError(given, `unknown protocol: ${suggestName(given, names)}`);
+}
+
+/**
+ * Runs one case with one seed. A custom protocol that violates the protocol contract fails the
+ * case.
+ */
+async function runCase(
+  each: ConformanceCase,
+  name: string,
+  protocols: Protocols,
+  seed: string,
+): Promise<CaseResult> {
+  // Imported lazily because it loads the YAML parser.
+  const { CaseChecker, scenarioOfCase } =
+    await import('../../experiment/conformance/conformance.js');
+  const scenario = scenarioOfCase(each, name, protocols, seed);
+  const judge = new CaseChecker(each, scenario);
+  const application = await startRun(scenario, seed, judge.sinks);
+  try {
+    await advance(application);
+  } catch (error) {
+    if (!(error instanceof InputError) || protocols === PROTOCOLS) throw error;
+    const reason = error.message;
+    const broken = { check: 'contract', verdict: 'fail', reason, evidence: [] } as const;
+    return { result: 'fail', unmet: [broken] };
+  }
+  return judge.finish(application.run());
+}
+
+function summarizeCase(
+  { name, what }: ConformanceCase,
+  runs: number,
+  failing: readonly FailingRun[],
+): CaseSummary {
+  const [first] = failing;
+  const worst = failing.some(({ result }) => result === 'fail') ? 'fail' : first?.result;
+  return { name, what, result: worst ?? 'pass', runs, failing };
+}
+
+function printCase({ name, what, result, runs, failing }: CaseSummary): void {
+  const [first] = failing;
+  const head = `${RESULT_LABELS[result].padEnd(9)} ${name}: ${what}`;
+  if (first === undefined) {
+    printLine(escapeControlCharacters(head));
+    return;
+  }
+  const reasons = first.unmet.map(({ check, reason }) => `${check}: ${reason}`).join('; ');
+  const share = `${failing.length} of ${runs} runs`;
+  printLine(escapeControlCharacters(`${head} (${share}). ${reasons}. Replay: ${first.replay}`));
+}
+
+async function printVerdict(
+  name: string,
+  summaries: readonly CaseSummary[],
+  again: string,
+): Promise<void> {
+  const color = await loadColors();
+  const wrong = summaries.filter(({ result }) => result !== 'pass');
+  if (wrong.length === 0) {
+    const all = summaries.length === 1 ? 'the case' : `all ${count(summaries.length)}`;
+    printLine(`${color.green(`${name} passes ${all}.`)} Rerun: ${again}`);
+    return;
+  }
+  const words = `${name} fails ${wrong.length} of ${count(summaries.length)}.`;
+  printLine(`${color.red(words)} Replay the first: ${wrong[0]!.failing[0]!.replay}`);
+}
+
+function count(cases: number): string {
+  return `${cases} case${cases === 1 ? '' : 's'}`;
+}

@@ -1,0 +1,131 @@
+/** `diff`: shows where two saved runs diverge, the cause, and the consequences. */
+
+import type { Argv } from 'yargs';
+import type { RunRecord } from '../../history/run';
+import { RunChecks } from '../../analysis/checks/run-checks';
+import { Ancestry } from '../../analysis/explain/trace/ancestry';
+import { formatCausalChain } from '../../analysis/explain/format/causal-chain';
+import { findCheckpointDivergence } from '../../history/checkpoints';
+import { EventTrace } from '../../analysis/explain/trace/event-trace';
+import { formatRunDiff, type DivergencePoint } from '../../analysis/explain/diff/run-diff';
+import { OutcomeDiff, type Side } from '../../analysis/explain/diff/outcome-diff';
+import { differingVerdicts } from '../../analysis/explain/diff/verdict-diff';
+import { FingerprintTrail } from '../../analysis/explain/diff/fingerprint-trail';
+import { replayScenario } from '../../history/replay-scenario';
+import { formatTitle } from '../../analysis/summary/run-summary';
+import { InputError, escapeControlCharacters } from '../../common/input-error';
+import { formatTime } from '../../common/time-format';
+import { command, requirePositionals, collectPositionals } from './command';
+import { driveRun, type SeededScenario } from '../workers/drive-run';
+import { PROGRAM } from '../process/program-name';
+import { readSavedRunFile } from '../files/saved-run-file';
+import { formatCommand } from '../files/scenario-file';
+import { printLine, printProse } from '../terminal/terminal';
+
+export const diff = command({
+  name: 'diff',
+  words: '[runs..]',
+  describe: 'Show where and why two saved runs diverge',
+  flags: (flags: Argv) =>
+    flags
+      .positional('runs', {
+        type: 'string',
+        array: true,
+        describe: 'Two directories written by run --save',
+      } as const)
+      .example('$0 diff saved edited', 'Show the effect of editing the fault plan of a saved run')
+      .example('$0 diff seed-1 seed-2', 'Show where runs with two different seeds diverge'),
+  run: ({ runs: words, _: rest }) => {
+    const example = `${PROGRAM} diff one other`;
+    const [a, b, ...more] = requirePositionals(
+      collectPositionals(words, rest, 'diff'),
+      'run',
+      example,
+    );
+    if (b === undefined || more.length > 0) {
+      throw new InputError(PROGRAM, `diff compares two saved runs: ${example}`);
+    }
+    return diffCommand(a!, b);
+  },
+});
+
+function loadSavedScenario(given: string): SeededScenario {
+  const { saved } = readSavedRunFile(given);
+  return { scenario: replayScenario(saved), seed: saved.seed };
+}
+
+/** Returns exit code 0 whether or not the runs differ. */
+async function diffCommand(a: string, b: string): Promise<number> {
+  const scenarios = { a: loadSavedScenario(a), b: loadSavedScenario(b) };
+  const name = (given: string, { scenario, seed }: SeededScenario) =>
+    `${given} (${formatTitle(scenario)}, seed ${seed})`;
+  const title = `Comparing A = ${name(a, scenarios.a)} with B = ${name(b, scenarios.b)}`;
+  const judged = { a: await runWithChecks(scenarios.a), b: await runWithChecks(scenarios.b) };
+  const runs = { a: judged.a.run, b: judged.b.run };
+  const again = `Rerun: ${formatCommand('diff', a, b)}`;
+  if (runs.a.fingerprint === runs.b.fingerprint) {
+    printProse(escapeControlCharacters(title));
+    printLine(`The runs are identical: ${runs.a.counts.events} events. ${again}`);
+    return 0;
+  }
+  const id = await findFirstDifference(scenarios, runs);
+  const consequences = new OutcomeDiff();
+  const sides = {
+    a: await inspectDivergence('a', scenarios.a, id, consequences),
+    b: await inspectDivergence('b', scenarios.b, id, consequences),
+  };
+  const checks = differingVerdicts(judged.a.finished, judged.b.finished);
+  for (const line of formatRunDiff(title, id, sides, consequences, checks)) printLine(line);
+  const side = sides.a.event === undefined ? 'b' : 'a';
+  const time = formatTime(sides[side].event?.time ?? 0, scenarios[side].scenario.tickMicros);
+  printLine(`The runs diverge at event ${id} (${time}). ${again}`);
+  return 0;
+}
+
+async function runWithChecks(seeded: SeededScenario) {
+  const checks = new RunChecks(seeded.scenario);
+  const run = await driveRun(seeded, checks.sinks);
+  return { run, finished: checks.finish(run) };
+}
+
+type Both<T> = Readonly<Record<Side, T>>;
+
+/**
+ * Finds the first differing event by repeating both runs from their last common checkpoint to the
+ * next.
+ */
+async function findFirstDifference(
+  scenarios: Both<SeededScenario>,
+  runs: Both<RunRecord>,
+): Promise<number> {
+  const { same, differs } = findCheckpointDivergence(runs.a.checkPoints, runs.b.checkPoints);
+  const after = same?.events ?? 0;
+  const upTo = differs?.events ?? Math.max(runs.a.counts.events, runs.b.counts.events);
+  const follow = async (seeded: SeededScenario): Promise<FingerprintTrail> => {
+    let trail: FingerprintTrail | undefined;
+    await driveRun(
+      seeded,
+      ({ simulation }) => [(trail = new FingerprintTrail(simulation.log.fingerprint, after, upTo))],
+      () => (trail?.count ?? 0) >= upTo,
+    );
+    return trail!;
+  };
+  return (await follow(scenarios.a)).firstDifference(await follow(scenarios.b));
+}
+
+async function inspectDivergence(
+  side: Side,
+  seeded: SeededScenario,
+  id: number,
+  consequences: OutcomeDiff,
+): Promise<DivergencePoint> {
+  const ancestry = new Ancestry(id, 0);
+  const run = await driveRun(seeded, [ancestry, consequences.sinkFor(side, id)]);
+  const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
+  const { event } = ancestry;
+  if (event === undefined) return { event, chain: [], plan };
+  const trace = new EventTrace(ancestry.chain(), { on: () => undefined });
+  await driveRun(seeded, [trace], () => trace.isComplete);
+  const chain = formatCausalChain(trace.chain, trace.causes, plan).slice(1);
+  return { event, chain, plan };
+}

@@ -1,0 +1,77 @@
+/**
+ * Explains a saved run from its saved events, for runs that this version of ringsim cannot
+ * reproduce.
+ */
+
+import { join } from 'node:path';
+import {
+  explainSavedEvent,
+  type SavedHistory,
+} from '../../../analysis/explain/explain-saved-event';
+import type { SimulationEvent } from '../../../history/event';
+import { readEventLine, readHeader } from '../../../history/event-log';
+import { replayScenario } from '../../../history/replay-scenario';
+import { detectEdits, type SavedRun } from '../../../history/saved-run';
+import { InputError } from '../../../common/input-error';
+import { suggestName } from '../../../common/nearest-word';
+import { driveRun } from '../../workers/drive-run';
+import { VERSION } from '../../process/program-name';
+import { EVENTS_FILE, type SavedRunFile, FileLineReader } from '../../files/saved-run-file';
+import { formatVerdictLine } from '../../terminal/verdict-line';
+
+/**
+ * True if the run can be explained by rerunning it. An edited run always can: it is meant to
+ * differ.
+ */
+export async function isReproducible(saved: SavedRun): Promise<boolean> {
+  const edits = detectEdits(saved);
+  if (saved.ringsim === VERSION || edits.world || edits.plan) return true;
+  const run = await driveRun({ scenario: replayScenario(saved), seed: saved.seed }, []);
+  return run.fingerprint === saved.fingerprint;
+}
+
+/** @throws InputError if the saved events cannot be read */
+export function describeSavedEvent({ folder, saved }: SavedRunFile, id: number): string[] {
+  const file = join(folder, EVENTS_FILE);
+  const lines = new FileLineReader(file);
+  try {
+    const { level } = readHeader(`${file}:1`, lines.next() ?? '');
+    const { plan, scenario } = saved;
+    const history: SavedHistory = {
+      events: readEvents(lines, file),
+      level,
+      plan,
+      tickMicros: scenario.tickMicros,
+    };
+    return explainSavedEvent(history, id);
+  } finally {
+    lines.close();
+  }
+}
+
+function* readEvents(lines: FileLineReader, file: string): Generator<SimulationEvent> {
+  for (let line = lines.next(); line !== undefined; line = lines.next()) {
+    const event = readEventLine(`${file}:${lines.line}`, line);
+    if (event !== undefined) yield event;
+  }
+}
+
+/**
+ * Returns the saved result of a check and an explanation of its first evidence event.
+ * @throws InputError if the saved run has no such check
+ */
+export function describeSavedCheck(kept: SavedRunFile, name: string): string[] {
+  const { verdicts, expected } = kept.saved;
+  const all = [...expected.map(({ verdict }) => verdict), ...verdicts];
+  const found = all.find(({ check }) => check === name);
+  if (found === undefined) {
+    const names = [...new Set(all.map(({ check }) => check))];
+    throw new InputError(
+      '--check',
+      `unknown check ${JSON.stringify(name)}, ${suggestName(name, names)}`,
+    );
+  }
+  const [first] = found.evidence;
+  const shown = first === undefined ? [] : ['', ...describeSavedEvent(kept, first)];
+  return [`${formatVerdictLine(found, kept.saved.scenario)}.`, ...shown];
+}

@@ -1,0 +1,218 @@
+/** `explain`: shows the causes of an event or of a check's result. */
+
+import { join } from 'node:path';
+import type { Argv } from 'yargs';
+import { EXPLAINED_MAX } from '../../../analysis/explain/trace/ancestry';
+import { explainCheck } from '../../../analysis/explain/explain-check';
+import type { RenderedExplanation } from '../../../analysis/explain/types';
+import { explainEvent } from '../../../analysis/explain/explain-event';
+import { replayScenario } from '../../../history/replay-scenario';
+import { formatTitle } from '../../../analysis/summary/run-summary';
+import type { Protocols } from '../../../node/membership/protocols';
+import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { suggestName } from '../../../common/nearest-word';
+import { command, requirePositionals, collectPositionals } from '../command';
+import { runPasses, type SeededScenario } from '../../workers/drive-run';
+import { PROGRAM, VERSION } from '../../process/program-name';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../../flags/protocol-module';
+import { isReproducible, describeSavedCheck, describeSavedEvent } from './explain-saved';
+import { SingleOutputFile } from '../../files/single-output-file';
+import { readViewerAsset } from '../../../io/viewer-html';
+import { renderExplanationSvg } from '../../charts/explanation-svg';
+import {
+  EVENTS_FILE,
+  isSavedRunPath,
+  type SavedRunFile,
+  readSavedRunFile,
+} from '../../files/saved-run-file';
+import { formatCommand, formatFlag, readScenarios } from '../../files/scenario-file';
+import { DEFAULT_SEED } from '../../../io/default-seed';
+import { parseSeed } from '../../flags/seeds';
+import { printLine, printProse } from '../../terminal/terminal';
+import { formatVerdictLine } from '../../terminal/verdict-line';
+
+export const explain = command({
+  name: 'explain',
+  words: '[run]',
+  describe: 'Explain the cause of an event or a failed check',
+  flags: (flags: Argv) =>
+    withProtocolFlag(flags)
+      .positional('run', {
+        type: 'string',
+        describe: 'Directory written by run --save, or a scenario file',
+      } as const)
+      .option('event', {
+        type: 'string',
+        requiresArg: true,
+        conflicts: 'check',
+        describe: 'ID of the event to explain',
+      } as const)
+      .option('check', {
+        type: 'string',
+        requiresArg: true,
+        describe: 'Name of the check to explain',
+      } as const)
+      .option('seed', {
+        type: 'string',
+        requiresArg: true,
+        describe: `Random seed to run a scenario file with (default: ${DEFAULT_SEED})`,
+      } as const)
+      .option('svg', {
+        type: 'string',
+        requiresArg: true,
+        describe: 'Also write a diagram of the explanation to this SVG file',
+      } as const)
+      .example('$0 explain saved --event 4396', 'Explain an event of a saved run')
+      .example(
+        '$0 explain testcases/read.conf --check viewsAgree',
+        'Run a scenario and explain the result of a check',
+      ),
+  run: async ({ run: word, _: rest, event, check, seed, protocol, svg }) => {
+    const given = collectPositionals(word === undefined ? [] : [word], rest, 'explain');
+    const example = `${PROGRAM} explain saved --event 4396`;
+    const [file, ...more] = requirePositionals(given, 'run', example);
+    if (more.length > 0) throw new InputError(PROGRAM, 'explain takes one run at a time');
+    const protocols = await loadProtocols(protocol);
+    const flags = seed === undefined ? '' : ` ${formatFlag('seed', seed)}`;
+    const again = `${formatCommand('explain', file!)}${flags}${formatProtocolFlag(protocol)}`;
+    const kept = isSavedRunPath(file!) ? readSavedRunFile(file!, protocols) : undefined;
+    if (kept !== undefined && seed !== undefined) {
+      throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
+    }
+    if (kept !== undefined && !(await isReproducible(kept.saved))) {
+      if (svg !== undefined) {
+        throw new InputError(
+          '--svg',
+          'needs a saved run that this version of ringsim can reproduce',
+        );
+      }
+      explainFromSavedEvents(kept, file!, { event, check }, again);
+      return 0;
+    }
+    const seeded =
+      kept === undefined ? loadScenarioFile(file!, seed, protocols) : toSeededScenario(kept);
+    const inputs = kept === undefined ? [file!] : [kept.file, join(kept.folder, EVENTS_FILE)];
+    const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
+    const request = { seeded, file: file!, again, picture };
+    try {
+      if (event !== undefined) await printEvent(request, parseEventId(event));
+      else if (check !== undefined) await printCheck(request, check);
+      else throw new InputError(PROGRAM, `explain needs --event or --check: ${example}`);
+      return 0;
+    } finally {
+      picture?.discard();
+    }
+  },
+});
+
+interface ExplainRequest {
+  readonly seeded: SeededScenario;
+  readonly file: string;
+  /** The command to rerun, without `--event` or `--check`. */
+  readonly again: string;
+  /** The `--svg` file, if requested. */
+  readonly picture: SingleOutputFile | undefined;
+}
+
+function writeDiagram(
+  { picture, seeded }: ExplainRequest,
+  told: RenderedExplanation | undefined,
+  what: string,
+): void {
+  if (picture === undefined) return;
+  if (told?.picture === undefined)
+    throw new InputError('--svg', `no diagram is available for ${what}`);
+  const about = `${formatTitle(seeded.scenario)}, seed ${seeded.seed}`;
+  picture.write(renderExplanationSvg(told.picture, about, readViewerAsset('colours.css')));
+  printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));
+  printLine('');
+}
+
+function loadScenarioFile(
+  file: string,
+  seed: string | undefined,
+  protocols: Protocols,
+): SeededScenario {
+  const [named] = readScenarios([file], undefined, protocols);
+  const given = seed === undefined ? DEFAULT_SEED : parseSeed(seed);
+  return { scenario: named!.scenarioFor(given), seed: given };
+}
+
+function toSeededScenario({ saved }: SavedRunFile): SeededScenario {
+  return { scenario: replayScenario(saved), seed: saved.seed };
+}
+
+/** Explains a saved run that this version cannot reproduce, using only its saved events. */
+function explainFromSavedEvents(
+  kept: SavedRunFile,
+  file: string,
+  { event, check }: { readonly event: string | undefined; readonly check: string | undefined },
+  again: string,
+): void {
+  const what = event === undefined ? check : `event ${event}`;
+  if (what === undefined) throw new InputError(PROGRAM, 'explain needs --event or --check');
+  printTitle(what, file, toSeededScenario(kept));
+  const then = `This run was saved by ringsim ${kept.saved.ringsim} and diverges in ${VERSION}`;
+  printProse(escapeControlCharacters(`${then}, so the explanation uses only the saved events.`));
+  const lines =
+    event === undefined
+      ? describeSavedCheck(kept, check!)
+      : describeSavedEvent(kept, parseEventId(event));
+  printLine('');
+  for (const line of lines) printProse(escapeControlCharacters(line));
+  printLine('');
+  const flag = event === undefined ? formatFlag('check', check!) : `--event ${event}`;
+  printLine(`Rerun: ${again} ${flag}`);
+}
+
+function parseEventId(text: string): number {
+  const id = /^[0-9]{1,9}$/.test(text) ? Number(text) : 0;
+  if (id >= 1 && id <= EXPLAINED_MAX) return id;
+  const allowed = `an event ID from 1 to ${EXPLAINED_MAX}`;
+  throw new InputError('--event', `invalid value ${JSON.stringify(text)}: expected ${allowed}`);
+}
+
+async function printEvent(request: ExplainRequest, id: number): Promise<void> {
+  const { seeded, file, again } = request;
+  const found = await runPasses(seeded, explainEvent(seeded.scenario, id));
+  if (!('lines' in found)) {
+    throw new InputError('--event', `there is no event ${id}: the run has ${found.events} events`);
+  }
+  printTitle(`event ${id}`, file, seeded);
+  printAll(['', ...found.lines, '']);
+  writeDiagram(request, found, `event ${id}`);
+  printLine(`Explained event ${id}. Rerun: ${again} --event ${id}`);
+}
+
+async function printCheck(request: ExplainRequest, name: string): Promise<void> {
+  const { seeded, file, again } = request;
+  const found = await runPasses(seeded, explainCheck(seeded.scenario, name));
+  if ('names' in found) {
+    const hint = suggestName(name, found.names);
+    throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
+  }
+  printTitle(name, file, seeded);
+  for (const [i, { verdict, lines }] of found.entries()) {
+    if (lines.length > 0) printAll(['', ...lines, '']);
+    const said = formatVerdictLine(verdict, seeded.scenario);
+    if (i < found.length - 1) {
+      printProse(escapeControlCharacters(`${said}.`));
+      continue;
+    }
+    writeDiagram(
+      request,
+      found.find(({ picture }) => picture !== undefined),
+      said,
+    );
+    printProse(escapeControlCharacters(`${said}. Rerun:`), `${again} ${formatFlag('check', name)}`);
+  }
+}
+
+function printTitle(what: string, file: string, { scenario, seed }: SeededScenario): void {
+  const title = `Explaining ${what} of ${file}: ${formatTitle(scenario)}, seed ${seed}`;
+  printProse(escapeControlCharacters(title));
+}
+
+function printAll(lines: readonly string[]): void {
+  for (const line of lines) printLine(line);
+}

@@ -1,0 +1,92 @@
+/** `fork`: turns a backup of a data directory into a node of a separate cluster. */
+
+import { forked, type Identity } from '../../node/cluster/identity';
+import { type DiskTask, inOrder, SYNC_DIRECTORY } from '../../node/storage/disk-task';
+import { InputError, InputErrors } from '../../common/input-error';
+import { command, requireNoPositionals } from './command';
+import { confirm, YES_FLAG } from '../terminal/confirm';
+import { PROGRAM } from '../process/program-name';
+import { runDiskTask } from '../files/run-disk-task';
+import { withStoppedNode } from '../files/stopped-node';
+import { printProse } from '../terminal/terminal';
+
+const CLUSTER_NAME = /^[\w.-]{1,63}$/;
+
+export const fork = command({
+  name: 'fork',
+  words: '',
+  describe: 'Turn a backup into a separate cluster',
+  flags: (flags) =>
+    flags
+      .option('data-dir', {
+        type: 'string',
+        demandOption: true,
+        requiresArg: true,
+        describe: "Copy of a node's data directory",
+      } as const)
+      .option('cluster-name', {
+        type: 'string',
+        demandOption: true,
+        requiresArg: true,
+        describe: 'Name of the new cluster; use the same name for every copy',
+      } as const)
+      .option('yes', YES_FLAG)
+      .example('$0 fork --data-dir drill/1 --cluster-name drill', 'Fork after confirmation')
+      .example('$0 fork --data-dir drill/2 --cluster-name drill --yes', 'Fork without a prompt'),
+  run: async ({ dataDir, clusterName, yes, _: rest }) => {
+    requireNoPositionals(rest, 'fork');
+    if (!CLUSTER_NAME.test(clusterName)) {
+      throw new InputError(
+        '--cluster-name',
+        'use up to 63 letters, digits, dots, dashes or underscores',
+      );
+    }
+    await withStoppedNode(dataDir, (identity) => forkNode(dataDir, identity, clusterName, yes));
+    return 0;
+  },
+});
+
+async function forkNode(
+  directory: string,
+  identity: Identity,
+  name: string,
+  yes: boolean,
+): Promise<void> {
+  const { id, peers } = identity;
+  const next = forked(identity, name);
+  // This may be a backup of a running fork, so reporting success would be unsafe.
+  if (next.cluster === identity.cluster) {
+    throw new InputErrors([
+      `${directory}: already belongs to the cluster "${name}"; nothing was changed.`,
+      'To separate it from that cluster, use a different --cluster-name.',
+    ]);
+  }
+  const original = `node.json.before-fork-${next.restores}`;
+  printProse(`Forking ${id} in ${directory} into the separate cluster "${name}"`);
+  await confirm(
+    [
+      'The original cluster will reject this directory, so make sure it is a copy.',
+      'The fork will lack writes made after the backup, and writes stored only on',
+      'nodes that you do not fork. Deleted keys may return.',
+      `The original node.json will be kept as ${original}.`,
+    ],
+    yes,
+  );
+  await runDiskTask(directory, copyDurably('node.json', original));
+  const { writeIdentity } = await import('../../server/host/identity-file.js');
+  await writeIdentity(directory, next);
+  printProse(`Forked. Start ${id} on an address that the original cluster does not use.`);
+  if (peers.every(({ hasLeft }) => hasLeft === true)) return;
+  printProse('Fork the other copies under the same name, and connect them with --join.');
+  printProse(`Remove owners that have no copy: see ${PROGRAM} owners --help (force-remove).`);
+}
+
+function* copyDurably(from: string, file: string): DiskTask<void> {
+  const read = yield { kind: 'readFile', file: from };
+  if (!read.ok) return;
+  yield* inOrder([
+    { kind: 'writeFile', file, bytes: read.bytes! },
+    { kind: 'fsync', file },
+    SYNC_DIRECTORY,
+  ]);
+}

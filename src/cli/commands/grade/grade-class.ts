@@ -1,0 +1,134 @@
+/** `grade --log DIR`: grades the logs of a class, with one subdirectory per student. */
+
+import { relative } from 'node:path';
+import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { formatCsv } from '../../terminal/csv';
+import { gradeLog } from './log-grader';
+import { formatJson } from '../../terminal/json';
+import type { NamedScenario } from '../../files/scenario-file';
+import { findStudents, type FoundLog, type Student } from './student-directory';
+import { type LogReport, buildStudentReport, type StudentReport } from './student-report';
+import { type Cell, type Column, formatTable } from '../../terminal/table';
+import { yieldToEventLoop, loadColors, printLine, Progress } from '../../terminal/terminal';
+
+/**
+ * Returns the exit code: 0 if every log earned full points, otherwise 1.
+ * @param given the scenario of all logs; undefined to detect it from each log
+ * @param again returns the command that regrades a path
+ */
+export async function gradeClass(
+  folder: string,
+  given: NamedScenario | undefined,
+  format: 'text' | 'json' | 'csv',
+  again: (path: string) => string,
+): Promise<number> {
+  const found = findStudents(folder);
+  const count = found.reduce((sum, { logs }) => sum + logs.length, 0);
+  const what = `${counted(count, 'log')} from ${counted(found.length, 'student')}`;
+  if (format === 'text') printLine(escapeControlCharacters(`Grading ${folder}: ${what}`));
+  const students = await gradeStudents(found, count, given);
+  const bad = students.flatMap(({ logs }) => logs).filter((log) => !hasFullPoints(log));
+  const rows = buildRows(students, folder);
+  if (format === 'json') {
+    const verdict = { logs: count, passed: count - bad.length, again: again(folder) };
+    printLine(formatJson({ folder, students, ...verdict }));
+  } else if (format === 'csv') {
+    process.stdout.write(formatCsv([COLUMNS.map(({ head }) => head), ...rows]));
+  } else {
+    printLine(formatTable(COLUMNS, rows));
+    const color = await loadColors();
+    const verdict =
+      bad.length === 0
+        ? color.green(`All ${what} earned every point.`)
+        : color.red(`${bad.length} of ${what} did not earn every point.`);
+    printLine('');
+    const lacking = bad.find((log) => 'grade' in log);
+    if (lacking !== undefined)
+      printLine(`Details of the first log that lost points: ${again(lacking.log)}`);
+    printLine(`${verdict} Rerun: ${again(folder)}`);
+  }
+  return bad.length === 0 ? 0 : 1;
+}
+
+async function gradeStudents(
+  students: readonly Student[],
+  count: number,
+  given: NamedScenario | undefined,
+): Promise<StudentReport[]> {
+  const progress = new Progress(count, 'logs', true);
+  let done = 0;
+  try {
+    const reports: StudentReport[] = [];
+    for (const { name, logs } of students) {
+      const graded: LogReport[] = [];
+      for (const log of logs) {
+        graded.push(await gradeFoundLog(log, given));
+        await progress.update(++done);
+      }
+      // With --scenario, the logs do not form a whole assignment, so assignment totals are omitted.
+      reports.push(buildStudentReport(name, graded, given === undefined));
+    }
+    return reports;
+  } finally {
+    progress.stop();
+  }
+}
+
+/** Reports an unreadable log as a problem, so that the remaining logs are still graded. */
+async function gradeFoundLog(
+  { path: log, problem }: FoundLog,
+  given: NamedScenario | undefined,
+): Promise<LogReport> {
+  if (problem !== undefined) return { log, problem };
+  try {
+    return await gradeLog(log, given, yieldToEventLoop);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return { log, problem: error.message.slice(escapeControlCharacters(`${log}: `).length) };
+  }
+}
+
+const COLUMNS: readonly Column[] = [
+  { head: 'student', align: 'left' },
+  { head: 'scenario', align: 'left' },
+  { head: 'points', align: 'right' },
+  { head: 'of', align: 'right' },
+  { head: 'log', align: 'left' },
+  { head: 'note', align: 'left' },
+];
+
+/** Returns, for each student, one row per log, one per assignment and one with the total. */
+function buildRows(students: readonly StudentReport[], folder: string): Cell[][] {
+  return students.flatMap(({ student, points, of, severalLogsOf, assignments, logs }) => {
+    const several = severalLogsOf.join(', ');
+    const note = several === '' ? '' : `multiple logs for ${several}: the lowest score counts`;
+    return [
+      ...logs.map((report) => [student, ...buildCells(report, relative(folder, report.log))]),
+      ...assignments.map(({ assignment, noLogOf, ...sum }) => {
+        const missing = noLogOf.length === 0 ? '' : `no graded log for ${noLogOf.join(', ')}`;
+        return [student, assignment, sum.points, sum.of, '', missing];
+      }),
+      [student, 'total', points, of, '', note],
+    ].map((cells) => cells.map(printable));
+  });
+}
+
+function buildCells(report: LogReport, log: string): Cell[] {
+  if ('problem' in report) return ['', '', '', log, report.problem];
+  const { scenario, grade } = report;
+  const lost = grade.rows.filter(({ points, of }) => points < of).map(({ test }) => test);
+  const note = lost.length === 0 ? '' : `lost: ${lost.join(', ')}`;
+  return [scenario, grade.points, grade.of, log, note];
+}
+
+function hasFullPoints(report: LogReport): boolean {
+  return 'grade' in report && report.grade.points === report.grade.of;
+}
+
+function printable(cell: Cell): Cell {
+  return typeof cell === 'number' ? cell : escapeControlCharacters(cell);
+}
+
+function counted(count: number, what: string): string {
+  return `${count} ${what}${count === 1 ? '' : 's'}`;
+}

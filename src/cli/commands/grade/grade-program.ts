@@ -1,0 +1,103 @@
+/** `grade --program`: runs a student's program repeatedly and shows how its score varies. */
+
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { ASSIGNMENTS, type CourseName } from '../../../course/grade/detect-scenario';
+import { type Part, PARTS } from '../../../scenario/formats/conf/read';
+import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { StudentProgram, RUN_LIMITS } from './student-program';
+import { formatJson } from '../../terminal/json';
+import { readCourseFile } from '../../../io/load-scenario';
+import type { ProcessLimits } from '../../process/process-group';
+import { printProgramReport, buildProgramReport } from './program-report';
+import { runRoundRobin, ScenarioRuns } from './program-runs';
+import { formatCommand, formatFlag, type NamedScenario } from '../../files/scenario-file';
+import { printLine } from '../../terminal/terminal';
+
+export interface GradeProgramFlags {
+  /** The directory that contains the program's Makefile. */
+  readonly program: string;
+  readonly runs: string | undefined;
+  /** Selects the assignment if the program has the scenarios of both. */
+  readonly part: Part | undefined;
+  readonly json: boolean;
+}
+
+const RUNS = '20';
+const RUNS_MAX = 1000;
+
+/** Returns the exit code: 0 if every run earned full points, otherwise 1. */
+export async function gradeProgramCommand(
+  { program: folder, runs = RUNS, part: given, json }: GradeProgramFlags,
+  limits: ProcessLimits = RUN_LIMITS,
+): Promise<number> {
+  const count = parseRunCount(runs);
+  const { part, confs } = findScenarios(folder, given);
+  const names = confs.map(({ name }) => name).join(', ');
+  if (!json)
+    printLine(
+      escapeControlCharacters(
+        `Building a copy of ${folder} for ${count} runs of ${names} (about 1 s per run)`,
+      ),
+    );
+  const program = new StudentProgram(folder);
+  try {
+    await program.build();
+    const logs = join(program.folder, 'logs');
+    const scenarios = confs.map(({ name, conf }) => new ScenarioRuns(name, conf, logs));
+    await runRoundRobin(program, scenarios, count, limits);
+    const report = buildProgramReport(scenarios, logs);
+    const which = given === undefined ? '' : ` --part ${given}`;
+    const flags = `${formatFlag('program', folder)} ${formatFlag('runs', runs)}${which}`;
+    const again = `${formatCommand('grade')} ${flags}`;
+    const { runs: done, passed } = report.total;
+    if (json) printLine(formatJson({ program: folder, part, ...report, again }));
+    else {
+      if (done < count)
+        printLine(`Stopped after ${done} of ${count} runs because of repeated timeouts.`);
+      await printProgramReport(report, part, again);
+    }
+    return passed === done ? 0 : 1;
+  } finally {
+    program.remove();
+  }
+}
+
+function parseRunCount(runs: string): number {
+  const count = /^[0-9]{1,9}$/.test(runs) ? Number(runs) : NaN;
+  if (count >= 1 && count <= RUNS_MAX) return count;
+  throw new InputError(
+    '--runs',
+    `invalid value ${JSON.stringify(runs)}: expected a number from 1 to ${RUNS_MAX}`,
+  );
+}
+
+interface ProgramScenarios {
+  readonly part: Part;
+  readonly confs: readonly { readonly name: CourseName; readonly conf: NamedScenario }[];
+}
+
+/**
+ * Finds the course's scenarios in a program's `testcases` directory. If it has those of both
+ * assignments, the presence of MP2Node.cpp selects the store assignment.
+ */
+function findScenarios(folder: string, given: Part | undefined): ProgramScenarios {
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
+    throw new InputError(folder, 'not a directory: pass the directory that contains the Makefile');
+  }
+  const fileOf = (name: CourseName) => join(folder, 'testcases', `${name}.conf`);
+  const namesOf = (part: Part) => ASSIGNMENTS[part].filter((name) => existsSync(fileOf(name)));
+  const isStore = existsSync(join(folder, 'MP2Node.cpp')) || namesOf('membership').length === 0;
+  const part = given ?? (isStore && namesOf('store').length > 0 ? 'store' : 'membership');
+  const confs = namesOf(part).map((name) => {
+    const file = fileOf(name);
+    return { name, conf: { file, scenario: readCourseFile(file, part).scenario } };
+  });
+  if (confs.length > 0) return { part, confs };
+  const wanted = (given === undefined ? PARTS : [given]).flatMap((each) => ASSIGNMENTS[each]);
+  const files = wanted.map((name) => `${name}.conf`).join(', ');
+  throw new InputError(
+    join(folder, 'testcases'),
+    `contains none of the course's scenarios: ${files}`,
+  );
+}

@@ -1,0 +1,266 @@
+/** `grade`: grades scenarios by the course's rubric over many seeds. */
+
+import type { Argv } from 'yargs';
+import type { LogLines } from '../../../course/grade/line-sample';
+import type { Part } from '../../../scenario/formats/conf/read';
+import { InputError } from '../../../common/input-error';
+import { command, requireScenarioFiles, withScenarioFlags, collectPositionals } from '../command';
+import { gradeLogCommand } from './grade-log';
+import { gradeProgramCommand } from './grade-program';
+import { formatJson } from '../../terminal/json';
+import { formatLostPoints } from './lost-points';
+import { formatSeedRangeCommand, readCourseScenarios } from '../../files/scenario-file';
+import { parseSeeds } from '../../flags/seeds';
+import { type CheckedRun, runAndCheckAll } from '../../workers/checked-runs';
+import { formatAllRuns, REPORTED_MAX } from '../run/sweep';
+import { type Column, formatTable } from '../../terminal/table';
+import { loadColors, printLine } from '../../terminal/terminal';
+
+export const grade = command({
+  name: 'grade',
+  words: '[files..]',
+  describe: "Grade scenarios, logs or a program by the course's rubric",
+  flags: gradeFlags,
+  run: (flags) => {
+    const { log, program, runs, scenario, part, json, csv } = flags;
+    if (program !== undefined) {
+      rejectFlagsWithProgram(flags);
+      return gradeProgramCommand({ program, runs, part, json });
+    }
+    if (runs !== undefined) throw new InputError('--runs', 'can be used only with --program');
+    if (log !== undefined) {
+      rejectFlagsWithLog(flags);
+      const format = json ? 'json' : csv ? 'csv' : 'text';
+      return gradeLogCommand({ log, scenario, part, format });
+    }
+    if (scenario !== undefined) throw new InputError('--scenario', 'can be used only with --log');
+    if (csv) throw new InputError('--csv', 'can be used only with --log; use --json instead');
+    return gradeCommand({
+      files: requireScenarioFiles(flags, 'grade'),
+      seeds: parseSeeds(flags.seeds ?? DEFAULT_SEEDS),
+      part,
+      json,
+    });
+  },
+});
+
+function gradeFlags(flags: Argv) {
+  return withScenarioFlags(flags)
+    .option('seeds', {
+      type: 'string',
+      requiresArg: true,
+      describe: `Seeds to grade: a count such as 50, or a range such as 1..50 (default: ${DEFAULT_SEEDS})`,
+    } as const)
+    .option('log', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        'Grade an existing dbg.log, or a directory with one subdirectory of logs per student',
+    } as const)
+    .option('scenario', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        'Scenario file that produced the logs given to --log (default: detected from each log)',
+    } as const)
+    .option('program', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Build, run and grade the course submission whose Makefile is in this directory',
+    } as const)
+    .option('runs', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Number of times that --program runs each scenario (default: 20)',
+    } as const)
+    .option('csv', {
+      type: 'boolean',
+      default: false,
+      describe: 'Print the grades from --log as CSV',
+    } as const)
+    .example('$0 grade testcases/*.conf', 'Grade all course scenarios with 100 seeds each')
+    .example('$0 grade testcases/read.conf --seeds 5..9', 'Grade one scenario with seeds 5 to 9')
+    .example('$0 grade --log dbg.log', 'Grade a log written by any implementation')
+    .example('$0 grade --log class --csv', 'Grade the logs of a whole class and print CSV')
+    .example('$0 grade --program mp1', 'Build the program in mp1 and grade 20 runs of it');
+}
+
+const DEFAULT_SEEDS = '100';
+
+interface GradeModeFlags {
+  readonly files?: string[] | undefined;
+  readonly _: readonly (string | number)[];
+  readonly seeds: string | undefined;
+  readonly scenario: string | undefined;
+  readonly part: Part | undefined;
+  readonly json: boolean;
+  readonly csv: boolean;
+}
+
+function rejectFlagsWithProgram({
+  files,
+  _: rest,
+  ...flags
+}: GradeModeFlags & { log?: unknown }): void {
+  const [word] = collectPositionals(files, rest, 'grade');
+  if (word !== undefined) {
+    throw new InputError(
+      word,
+      'cannot be combined with --program, which runs the scenarios in its own testcases directory',
+    );
+  }
+  for (const name of ['log', 'seeds', 'scenario'] as const) {
+    if (flags[name] === undefined) continue;
+    throw new InputError(`--${name}`, 'cannot be combined with --program');
+  }
+  if (flags.csv) throw new InputError('--csv', 'can be used only with --log; use --json instead');
+}
+
+function rejectFlagsWithLog({
+  files,
+  _: rest,
+  seeds,
+  scenario,
+  part,
+  json,
+  csv,
+}: GradeModeFlags): void {
+  if (seeds !== undefined) {
+    throw new InputError('--seeds', 'cannot be combined with --log, which grades an existing log');
+  }
+  const [word] = collectPositionals(files, rest, 'grade');
+  if (word !== undefined) {
+    throw new InputError(
+      word,
+      "cannot be combined with --log: use --scenario to name the log's scenario",
+    );
+  }
+  if (part !== undefined && scenario === undefined) {
+    throw new InputError('--part', 'needs --scenario when used with --log');
+  }
+  if (json && csv) throw new InputError('--csv', 'cannot be combined with --json');
+}
+
+export interface GradeFlags {
+  readonly files: readonly string[];
+  readonly seeds: readonly string[];
+  readonly part: Part | undefined;
+  readonly json: boolean;
+}
+
+/** One test of one scenario over all seeds. */
+interface TestTotals {
+  readonly file: string;
+  readonly scenario: string;
+  readonly test: string;
+  points: number;
+  of: number;
+  /** Number of runs that earned full points. */
+  passed: number;
+  runs: number;
+}
+
+/** A test that lost points in one run. */
+interface LostPoints {
+  readonly file: string;
+  readonly scenario: string;
+  readonly test: string;
+  readonly seed: string;
+  readonly lost: number;
+  readonly expected: string;
+  readonly found: string;
+  readonly missing: LogLines;
+  readonly instead: LogLines;
+  readonly replay: string;
+}
+
+/** Returns the exit code: 0 if every run earned full points, otherwise 1. */
+export async function gradeCommand(flags: GradeFlags): Promise<number> {
+  const scenarios = readCourseScenarios(flags.files, flags.part).map(({ file, scenario }) => ({
+    file,
+    scenarioFor: () => scenario,
+  }));
+  const { seeds } = flags;
+  const count = `${scenarios.length} scenario${scenarios.length === 1 ? '' : 's'}`;
+  if (!flags.json) printLine(`Grading ${count}, seeds ${seeds[0]} to ${seeds.at(-1)}`);
+  const totals = new Map<string, TestTotals>();
+  const lost: LostPoints[] = [];
+  let runs = 0;
+  let passed = 0;
+  for await (const run of runAndCheckAll(scenarios, seeds, flags.part)) {
+    runs++;
+    if (run.judgement.result === 'good') passed++;
+    addRun(run, totals, lost);
+  }
+  const tests = [...totals.values()];
+  if (flags.json) printLine(formatJson({ runs, passed, tests, lost }));
+  else {
+    const again = formatSeedRangeCommand('grade', flags.files, seeds, flags.part);
+    await printGrades(tests, lost, runs, passed, again);
+  }
+  return passed === runs ? 0 : 1;
+}
+
+function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoints[]): void {
+  const { file, name: scenario, seed, replay } = run;
+  for (const { test, points, of, ...reasons } of run.judgement.grade?.rows ?? []) {
+    const key = `${file} ${test}`;
+    const total = totals.get(key) ?? {
+      file,
+      scenario,
+      test,
+      points: 0,
+      of: 0,
+      passed: 0,
+      runs: 0,
+    };
+    totals.set(key, total);
+    total.points += points;
+    total.of += of;
+    total.runs++;
+    if (points === of) total.passed++;
+    else if (lost.length < REPORTED_MAX) {
+      lost.push({ file, scenario, test, seed, lost: of - points, ...reasons, replay });
+    }
+  }
+}
+
+const COLUMNS: readonly Column[] = [
+  { head: 'scenario', align: 'left' },
+  { head: 'test', align: 'left' },
+  { head: 'points', align: 'right' },
+  { head: 'of', align: 'right' },
+  { head: 'pass rate', align: 'right' },
+];
+
+async function printGrades(
+  tests: readonly TestTotals[],
+  lost: readonly LostPoints[],
+  runs: number,
+  passed: number,
+  again: string,
+): Promise<void> {
+  const rows = tests.map(({ scenario, test, points, of, passed: full, runs: all }) => [
+    scenario,
+    test,
+    points,
+    of,
+    `${((100 * full) / all).toFixed(1)} %`,
+  ]);
+  printLine(formatTable(COLUMNS, rows));
+  for (const { scenario, test, seed, lost: points, replay, ...reasons } of lost) {
+    printLine(`\n${scenario}, ${test}, seed ${seed}: ${points} points lost`);
+    for (const line of formatLostPoints(reasons)) printLine(line);
+    printLine(`  replay   ${replay}`);
+  }
+  const failed = tests.reduce((sum, total) => sum + total.runs - total.passed, 0);
+  if (failed > lost.length) printLine(`\n${failed - lost.length} more are not shown`);
+  const color = await loadColors();
+  printLine('');
+  if (passed === runs) {
+    printLine(`${color.green(`${formatAllRuns(runs)} earned every point.`)} Rerun: ${again}`);
+  } else {
+    const verdict = color.red(`${runs - passed} of ${runs} runs lost points.`);
+    printLine(`${verdict} Replay the first: ${lost[0]?.replay ?? ''}`);
+  }
+}

@@ -1,0 +1,135 @@
+/** Grades a dbg.log file, whose content is untrusted. */
+
+import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import { type Grade, type GradedScenario, Grader } from '../../../course/grade/grade';
+import {
+  COURSE_NODES,
+  COURSE_RUBRICS,
+  scenarioInFileName,
+  submissionIndex,
+  ScenarioDetector,
+} from '../../../course/grade/detect-scenario';
+import type { LogEntry } from '../../../course/dbg-log';
+import { DbgLogReader, type LineCount } from '../../../course/dbg-log-reader';
+import { InputError } from '../../../common/input-error';
+import { describeSystemError } from '../../../io/system-error';
+import type { NamedScenario } from '../../files/scenario-file';
+
+const LOG_BYTES_MAX = 2 ** 32;
+const CHUNK_BYTES = 1 << 18;
+/** Prevents `open` from blocking on a FIFO. Windows has neither the flag nor FIFOs. */
+const NONBLOCKING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
+
+export interface GradedLog {
+  readonly log: string;
+  readonly scenario: string;
+  /** How the scenario was determined. */
+  readonly why: string;
+  readonly nodes: number;
+  readonly grade: Grade;
+  readonly outOfForm: LineCount;
+  readonly tooLong: LineCount;
+}
+
+/** Called after each chunk with the number of bytes read. */
+type OnRead = (bytes: number) => Promise<void>;
+
+/**
+ * @param given the log's scenario; undefined to detect it from the log
+ * @throws InputError if the log cannot be read or its scenario cannot be detected
+ */
+export async function gradeLog(
+  log: string,
+  given: NamedScenario | undefined,
+  onRead: OnRead,
+): Promise<GradedLog> {
+  const descriptor = openLog(log);
+  try {
+    const chosen =
+      given === undefined
+        ? await detectScenario(log, descriptor, onRead)
+        : { ...given.scenario, why: given.file };
+    const { name: scenario, why, rubric, cluster } = chosen;
+    const grader = new Grader({ rubric, cluster });
+    const { malformed, tooLong } = await readLog(descriptor, onRead, (entry) => {
+      grader.add(entry);
+    });
+    const grade = grader.grade();
+    return { log, scenario, why, nodes: cluster.nodes, grade, outOfForm: malformed, tooLong };
+  } catch (error) {
+    throw error instanceof InputError ? error : unreadable(log, error);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Detects the scenario in a first pass over the log; grading then reads the log again. */
+async function detectScenario(
+  log: string,
+  descriptor: number,
+  onRead: OnRead,
+): Promise<GradedScenario & { readonly name: string; readonly why: string }> {
+  const detector = new ScenarioDetector();
+  const { entries } = await readLog(descriptor, onRead, (entry) => {
+    detector.add(entry);
+  });
+  const path = resolve(log);
+  const named = scenarioInFileName(basename(path)) ?? scenarioInFileName(basename(dirname(path)));
+  const found = detector.scenario(named, submissionIndex(basename(path)));
+  if (found === undefined) {
+    const problem =
+      entries === 0
+        ? 'not a dbg.log: it has no line such as " 1.0.0.0:0 [0] APP"'
+        : 'cannot detect the scenario from the file name or the logged operations and failures';
+    throw new InputError(log, `${problem}; to grade it anyway, add --scenario FILE.conf`);
+  }
+  // Use the course's node count, not the log's: points are easier to earn with fewer nodes.
+  return { ...found, rubric: COURSE_RUBRICS[found.name], cluster: { nodes: COURSE_NODES } };
+}
+
+/** Opens a log without blocking and checks its file type and size. */
+function openLog(log: string): number {
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(log, constants.O_RDONLY | NONBLOCKING);
+    const stats = fstatSync(descriptor);
+    if (!stats.isFile()) throw new InputError(log, 'not a regular file');
+    if (stats.size > LOG_BYTES_MAX) {
+      throw new InputError(
+        log,
+        `larger than ${LOG_BYTES_MAX} bytes; a typical log has tens of kilobytes`,
+      );
+    }
+    return descriptor;
+  } catch (error) {
+    if (descriptor !== undefined) closeSync(descriptor);
+    throw error instanceof InputError ? error : unreadable(log, error);
+  }
+}
+
+/**
+ * Reads only up to the file's initial size, so that reading ends even if the file keeps growing.
+ */
+async function readLog(
+  descriptor: number,
+  onRead: OnRead,
+  onEntry: (entry: LogEntry) => void,
+): Promise<DbgLogReader> {
+  const reader = new DbgLogReader(onEntry);
+  const chunk = new Uint8Array(CHUNK_BYTES);
+  const { size } = fstatSync(descriptor);
+  for (let position = 0; position < size;) {
+    const length = readSync(descriptor, chunk, 0, Math.min(size - position, CHUNK_BYTES), position);
+    if (length === 0) break;
+    reader.add(chunk.subarray(0, length));
+    position += length;
+    await onRead(length);
+  }
+  reader.finish();
+  return reader;
+}
+
+function unreadable(log: string, error: unknown): InputError {
+  return new InputError(log, `cannot be read: ${describeSystemError(error)}`);
+}

@@ -1,0 +1,32 @@
+/** Formats the reasons why a test lost points. */
+
+import type { LogLines } from '../../../course/grade/line-sample';
+import type { RubricRow } from '../../../course/grade/rubric-row';
+
+/** Explains the placeholders that stand for run-specific values in missing lines. */
+export const PLACEHOLDER_LEGEND =
+  'In missing lines, A is any node, t any tick, n any transID, k a key and v a value.';
+
+/** Returns indented lines to print below the name of the test. */
+export function formatLostPoints({
+  expected,
+  found,
+  missing,
+  instead,
+}: Pick<RubricRow, 'expected' | 'found' | 'missing' | 'instead'>): string[] {
+  return [
+    `  expected ${expected}`,
+    `  found    ${found}`,
+    ...formatSample('missing', missing),
+    ...formatSample('instead', instead),
+  ];
+}
+
+function formatSample(name: string, { count, first }: LogLines): string[] {
+  const lines = first.map(({ text, line }, i) => {
+    const place = line === undefined ? '' : `line ${line}: `;
+    return `  ${(i === 0 ? name : '').padEnd(8)} ${place}${text.trimStart()}`;
+  });
+  const rest = count - first.length;
+  return rest === 0 ? lines : [...lines, `  ${''.padEnd(8)} and ${rest} more`];
+}

@@ -1,0 +1,118 @@
+/** Finds the logs of a class: one directory per student, each with any number of logs. */
+
+import { type Dirent, opendirSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { scenarioInFileName } from '../../../course/grade/detect-scenario';
+import { InputError } from '../../../common/input-error';
+import { describeSystemError } from '../../../io/system-error';
+
+/** Maximum number of students in a class, and of directory entries per student. */
+const ENTRIES_MAX = 10_000;
+/** Maximum depth searched below a student's directory. */
+const DEPTH_MAX = 3;
+const LINK = 'symbolic links are not followed';
+
+export interface FoundLog {
+  readonly path: string;
+  /** Why the log cannot be graded, if that is known before reading it. */
+  readonly problem?: string;
+}
+
+export interface Student {
+  readonly name: string;
+  readonly logs: readonly FoundLog[];
+}
+
+/**
+ * Returns the students and their logs, sorted by name. A directory that directly contains logs, or
+ * subdirectories named after scenarios, is treated as a single student.
+ * @throws InputError if the directory cannot be read, has too many entries or contains no logs
+ */
+export function findStudents(folder: string): Student[] {
+  const students = listStudents(folder);
+  if (students.some(({ logs }) => logs.some(({ path }) => isLog(path)))) return students;
+  const wanted = 'dbg.log files, or with one subdirectory of logs per student';
+  throw new InputError(folder, `contains no logs: pass a directory with ${wanted}`);
+}
+
+function listStudents(folder: string): Student[] {
+  let entries;
+  try {
+    entries = new DirectoryLister().list(folder).filter((entry) => !isOtherFile(entry));
+  } catch (error) {
+    throw new InputError(folder, `cannot be read: ${describeSystemError(error, folder)}`);
+  }
+  const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  // A name that only contains a scenario name, such as `team-update`, may belong to a student.
+  const isOne =
+    entries.some((entry) => !entry.isDirectory() && isLog(entry.name)) ||
+    folders.some((name) => scenarioInFileName(name) === name.toLowerCase()) ||
+    (folders.length > 0 && folders.every((name) => scenarioInFileName(name) !== undefined));
+  if (isOne) return [{ name: basename(resolve(folder)), logs: findLogs(folder) }];
+  return entries.map((entry) => {
+    const path = join(folder, entry.name);
+    const logs = entry.isDirectory() ? findLogs(path) : [{ path, problem: LINK }];
+    const none = { path, problem: 'contains no .log file' };
+    return { name: entry.name, logs: logs.length === 0 ? [none] : logs };
+  });
+}
+
+/**
+ * True for a file that is neither a log nor a possible student directory, such as a class roster.
+ */
+function isOtherFile(entry: Dirent): boolean {
+  return !entry.isDirectory() && !entry.isSymbolicLink() && !isLog(entry.name);
+}
+
+/** Excludes the course's stats.log and msgcount.log. */
+function isLog(name: string): boolean {
+  return /\.log$/i.test(name) && !/(^|[^a-z])(stats|msgcount)([^a-z]|$)/i.test(name);
+}
+
+/**
+ * Finds all logs of a student. An unreadable directory is reported without hiding the other logs.
+ */
+function findLogs(folder: string): FoundLog[] {
+  const search = new DirectoryLister();
+  const logs: FoundLog[] = [];
+  const visit = (path: string, depth: number): void => {
+    let entries: Dirent[] = [];
+    try {
+      entries = search.list(path);
+    } catch (error) {
+      logs.push({ path, problem: describeSystemError(error, path) });
+    }
+    for (const entry of entries) {
+      const inside = join(path, entry.name);
+      if (entry.isDirectory()) {
+        if (depth < DEPTH_MAX) visit(inside, depth + 1);
+      } else if (isLog(entry.name)) {
+        logs.push({ path: inside, ...(entry.isSymbolicLink() ? { problem: LINK } : {}) });
+      }
+    }
+  };
+  visit(folder, 0);
+  return logs;
+}
+
+class DirectoryLister {
+  private left = ENTRIES_MAX;
+
+  /**
+   * Lists a directory without hidden entries, sorted by code unit so that the order is
+   * locale-independent.
+   */
+  list(folder: string): Dirent[] {
+    const entries: Dirent[] = [];
+    const open = opendirSync(folder);
+    try {
+      for (let entry = open.readSync(); entry !== null; entry = open.readSync()) {
+        if (--this.left < 0) throw new Error(`contains more than ${ENTRIES_MAX} files`);
+        if (!entry.name.startsWith('.')) entries.push(entry);
+      }
+    } finally {
+      open.closeSync();
+    }
+    return entries.sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+}

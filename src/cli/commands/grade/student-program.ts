@@ -1,0 +1,160 @@
+/** Builds and runs a temporary copy of a student's program, as the course's graders do. */
+
+import { closeSync, existsSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { InputError, InputErrors } from '../../../common/input-error';
+import { copyDirectory } from '../../files/copy-directory';
+import { onExit } from '../../process/exit-hooks';
+import { describeSystemError } from '../../../io/system-error';
+import {
+  type ProcessExit,
+  type ProcessLimits,
+  runInProcessGroup,
+} from '../../process/process-group';
+
+/** Generous limits: a typical run takes 0.1 s and logs at most 1 MB. */
+export const RUN_LIMITS: ProcessLimits = { seconds: 30, megabytes: 256 };
+const BUILD_LIMITS: ProcessLimits = { seconds: 600, megabytes: 256 };
+const ERRORS_SHOWN = 5;
+/** Number of bytes read from the start or the end of the captured stderr. */
+const ERROR_BYTES = 1 << 16;
+/** Exit codes of sh for a program that is not executable or not found. */
+const [NOT_EXECUTABLE, NOT_FOUND] = [126, 127];
+/** A shell reports death by signal as an exit code above this value. */
+const CODE_MAX = 128;
+
+/** Temporary directories to remove on exit. */
+const folders = new Set<string>();
+
+function removeDirectories(): void {
+  // Retry, because a process that was just killed may still have created a file.
+  for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  folders.clear();
+}
+
+export interface ProgramRun {
+  /** Path of the dbg.log, if the program wrote one. */
+  readonly log: string | undefined;
+  /** If set, the reason why the run earns no points regardless of its log. */
+  readonly failure: string | undefined;
+  readonly isTimedOut: boolean;
+  /** The last line of stderr if the program exited abnormally, otherwise empty. */
+  readonly lastError: string;
+}
+
+export class StudentProgram {
+  /** Temporary directory for the copy and everything it produces. */
+  readonly folder: string;
+  private readonly copy: string;
+  private readonly errors: string;
+  /** The wall-clock second in which the previous run ended. */
+  private lastSecond = NaN;
+
+  /** @param original the directory that contains the program's Makefile */
+  constructor(private readonly original: string) {
+    onExit(removeDirectories);
+    try {
+      this.folder = mkdtempSync(join(tmpdir(), 'ringsim-'));
+    } catch (error) {
+      throw new InputError(tmpdir(), `cannot be written: ${describeSystemError(error)}`);
+    }
+    folders.add(this.folder);
+    this.copy = join(this.folder, 'program');
+    this.errors = join(this.folder, 'errors.txt');
+  }
+
+  /** @throws InputError if the directory cannot be copied or the build fails */
+  async build(): Promise<void> {
+    const { original, copy, errors } = this;
+    try {
+      copyDirectory(original, copy);
+    } catch (error) {
+      throw new InputError(original, `cannot be copied: ${describeSystemError(error)}`);
+    }
+    // Do not inherit the flags of a parent make. LC_ALL=C keeps compiler errors in English for
+    // matching.
+    const own = Object.entries(process.env).filter(([name]) => !/^(MAKE|MFLAGS)/.test(name));
+    const env = { ...Object.fromEntries(own), LC_ALL: 'C' };
+    // Like the course's graders, ignore a failing `make clean`.
+    await runInProcessGroup(['make', 'clean'], copy, errors, env, BUILD_LIMITS);
+    const ended = await runInProcessGroup(['make'], copy, errors, env, BUILD_LIMITS);
+    if (ended.code === NOT_FOUND) throw new InputError('make', 'is not installed');
+    if (ended.code !== 0) {
+      const why = describeFailure(ended, BUILD_LIMITS) ?? `make exited with code ${ended.code}`;
+      throw new InputErrors([`${original}: build failed: ${why}`, ...this.firstErrors()]);
+    }
+    if (existsSync(join(copy, 'Application'))) return;
+    throw new InputError(original, 'make did not produce a program named Application');
+  }
+
+  /**
+   * Runs the program once. Course programs seed their random generator with the current second, so
+   * each run waits for a later second than the one in which the previous run ended.
+   * @param scenario the name of a file in `testcases`, without its extension
+   */
+  async run(scenario: string, limits: ProcessLimits): Promise<ProgramRun> {
+    const log = join(this.copy, 'dbg.log');
+    rmSync(log, { recursive: true, force: true });
+    while (secondNow() === this.lastSecond) await pause(1000 - (Date.now() % 1000));
+    const command = ['./Application', `./testcases/${scenario}.conf`];
+    const ended = await runInProcessGroup(command, this.copy, this.errors, process.env, limits);
+    this.lastSecond = secondNow();
+    if (ended.code === NOT_EXECUTABLE) {
+      const help = 'make it executable, or set TMPDIR to a directory that allows execution';
+      throw new InputError(this.original, `cannot execute Application: ${help}`);
+    }
+    const hasLog = existsSync(log);
+    const failure = describeFailure(ended, limits) ?? (hasLog ? undefined : 'wrote no dbg.log');
+    const lastError = ended.code === 0 ? '' : (readLines(this.errors, 'end').at(-1) ?? '');
+    return { log: hasLog ? log : undefined, failure, isTimedOut: ended.isTimedOut, lastError };
+  }
+
+  /** Removes the temporary directories. */
+  remove(): void {
+    removeDirectories();
+  }
+
+  /**
+   * Returns the first compiler and linker errors or, if there are none, the last lines of stderr.
+   */
+  private firstErrors(): string[] {
+    // The linker prints absolute paths; strip the temporary directory, which means nothing to the
+    // user.
+    const lines = readLines(this.errors, 'start').map((line) =>
+      line.replaceAll(`${this.copy}/`, ''),
+    );
+    const errors = lines.filter((line) => /\berror:|undefined (reference|symbol)/i.test(line));
+    return errors.length > 0 ? errors.slice(0, ERRORS_SHOWN) : lines.slice(-ERRORS_SHOWN);
+  }
+}
+
+function describeFailure(
+  { code, signal, isTimedOut }: ProcessExit,
+  limits: ProcessLimits,
+): string | undefined {
+  if (isTimedOut) return `timed out after ${limits.seconds} s`;
+  if (signal === 'SIGXFSZ') return `wrote a file larger than ${limits.megabytes} MB`;
+  if (signal !== null) return `crashed (${signal})`;
+  return code !== null && code > CODE_MAX ? `crashed (exit code ${code})` : undefined;
+}
+
+/** Returns the non-empty lines at the start or the end of a file. */
+function readLines(file: string, which: 'start' | 'end'): string[] {
+  const descriptor = openSync(file, 'r');
+  try {
+    const { size } = fstatSync(descriptor);
+    const buffer = Buffer.alloc(Math.min(size, ERROR_BYTES));
+    const from = which === 'start' ? 0 : size - buffer.length;
+    const length = readSync(descriptor, buffer, 0, buffer.length, from);
+    const lines = buffer.toString('utf8', 0, length).split('\n');
+    return lines.map((line) => line.trim()).filter((line) => line !== '');
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+function secondNow(): number {
+  return Math.floor(Date.now() / 1000);
+}

@@ -1,0 +1,165 @@
+/** Parses and executes the commands of `kv`. */
+
+import { escapeControlCharacters, quoteInput } from '../../../common/input-error';
+import { toByteString } from '../../../server/resp/reply';
+import {
+  type ClientCredentials,
+  ConnectionError,
+  RespClient,
+} from '../../../server/client/resp-client';
+import type { Contact } from '../../../node/cluster/identity';
+
+export interface KvResult {
+  readonly text: string;
+  /** The exit code that `kv` would return for this command alone. */
+  readonly exitCode: number;
+}
+
+const FAILED = 1;
+const BAD_INPUT = 2;
+
+/** Sends a request. Resolves with the reply, or undefined for a null reply. */
+type SendRequest = (...words: readonly string[]) => Promise<string | undefined>;
+
+interface KvCommand {
+  readonly usage: string;
+  readonly describe: string;
+  /** Matches the text after the command name, with one capture group per argument. */
+  readonly argsPattern: RegExp;
+  /** Resolves with the output, or undefined to end the session. */
+  readonly run: (
+    send: SendRequest,
+    ...argsPattern: readonly string[]
+  ) => Promise<string | undefined>;
+}
+
+const NOT_FOUND = '  NOT FOUND';
+const ONE_KEY = /^([^ \t]+)[ \t]*$/;
+const NO_ARGUMENTS = /^$/;
+
+const COMMANDS: Readonly<Record<string, KvCommand>> = {
+  put: {
+    usage: 'put KEY VALUE',
+    describe: 'store a value; VALUE is the rest of the line',
+    argsPattern: /^([^ \t]+)[ \t](.*)$/s,
+    run: async (send, key = '', value = '') => {
+      await send('SET', key, value);
+      return '  OK';
+    },
+  },
+  get: {
+    usage: 'get KEY',
+    describe: 'show the value of a key',
+    argsPattern: ONE_KEY,
+    run: async (send, key = '') => {
+      const value = await send('GET', key);
+      return value === undefined ? NOT_FOUND : `  VALUE: ${escapeControlCharacters(value)}`;
+    },
+  },
+  delete: {
+    usage: 'delete KEY',
+    describe: 'delete a key',
+    argsPattern: ONE_KEY,
+    run: async (send, key = '') =>
+      (await send('DEL', key)) === '0' ? NOT_FOUND : '  OK (deleted)',
+  },
+  info: {
+    usage: 'info',
+    describe: 'show the nodes of the cluster',
+    argsPattern: NO_ARGUMENTS,
+    run: async (send) => formatMembers((await send('INFO', 'cluster')) ?? ''),
+  },
+  help: {
+    usage: 'help',
+    describe: 'show these commands',
+    argsPattern: NO_ARGUMENTS,
+    run: () => Promise.resolve(HELP),
+  },
+  exit: {
+    usage: 'exit',
+    describe: 'quit (or press Ctrl-D)',
+    argsPattern: NO_ARGUMENTS,
+    run: () => Promise.resolve(undefined),
+  },
+};
+
+const HELP = Object.values(COMMANDS)
+  .map(({ usage, describe }) => `  ${usage.padEnd(15)}${describe}`)
+  .join('\n');
+
+/** Lists the members that are up, followed by the ring owners that are down. */
+function formatMembers(info: string): string {
+  const namesOf = (field: string) =>
+    new RegExp(`^${field}:(.*)\r$`, 'm').exec(info)?.[1]!.split(' ').filter(Boolean) ?? [];
+  const members = namesOf('members');
+  const missing = namesOf('owners').filter((owner) => !members.includes(owner));
+  return [
+    `  ── Cluster Members (${members.length + missing.length}) ──`,
+    ...members.map((name) => `    [ALIVE] ${name}`),
+    ...missing.map((name) => `    [DOWN]  ${name}`),
+  ].join('\n');
+}
+
+/** The request failed, or its outcome is unknown. */
+class RequestError extends Error {}
+
+export class KvSession {
+  private constructor(
+    private readonly server: Contact,
+    private readonly access: ClientCredentials,
+    private client: RespClient,
+  ) {}
+
+  /** Rejects with ConnectionError if the node is unreachable. */
+  static async connect(server: Contact, access: ClientCredentials = {}): Promise<KvSession> {
+    return new KvSession(server, access, await RespClient.connect(server, access));
+  }
+
+  /** Executes one input line. Resolves with undefined if the line ends the session. */
+  async execute(line: string): Promise<KvResult | undefined> {
+    const [, name = '', rest = ''] = /^[ \t]*([^ \t]*)[ \t]*(.*)$/s.exec(line)!;
+    if (name === '') return { text: '', exitCode: 0 };
+    const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
+    if (command === undefined) {
+      const known = Object.keys(COMMANDS).join(', ');
+      return {
+        text: `  ERROR: unknown command ${quoteInput(name)}; use one of ${known}`,
+        exitCode: BAD_INPUT,
+      };
+    }
+    const words = command.argsPattern.exec(rest);
+    if (words === null) return { text: `  ERROR: usage: ${command.usage}`, exitCode: BAD_INPUT };
+    try {
+      const send: SendRequest = (...request) => this.send(request);
+      const text = await command.run(send, ...words.slice(1));
+      return text === undefined ? undefined : { text, exitCode: 0 };
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      return { text: `  ERROR: ${escapeControlCharacters(error.message)}`, exitCode: FAILED };
+    }
+  }
+
+  close(): void {
+    this.client.close();
+  }
+
+  private async send(words: readonly string[]): Promise<string | undefined> {
+    let isSent = false;
+    try {
+      if (!this.client.isConnected)
+        this.client = await RespClient.connect(this.server, this.access);
+      isSent = true;
+      const { isError, bytes } = await this.client.send(...words.map(toByteString));
+      // Strip the error prefix, such as ERR, which is meant for programs.
+      if (isError) throw new RequestError(String(bytes).replace(/^[A-Z]+ /, ''));
+      return bytes?.toString();
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+      const isUnknown = isSent && ['SET', 'DEL'].includes(words[0]!);
+      const outcome = isUnknown
+        ? 'the command may or may not have taken effect'
+        : 'the command had no effect';
+      throw new RequestError(`${error.message}; ${outcome}. The next command will reconnect.`);
+    }
+  }
+}

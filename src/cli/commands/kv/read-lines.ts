@@ -1,0 +1,28 @@
+import { isUtf8 } from 'node:buffer';
+import { InputError } from '../../../common/input-error';
+import { InputBuffer } from '../../../server/resp/input-buffer';
+
+/** Large enough for any command with a maximum-size key and value. */
+const LINE_BYTES_MAX = 2_097_152;
+
+/**
+ * Yields the lines of a stream, buffering only about one line at a time.
+ * @throws InputError if a line is too long or is not valid UTF-8
+ */
+export async function* readLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  const incoming = new InputBuffer();
+  let line = 0;
+  const textOf = (bytes: Buffer) => {
+    line++;
+    if (isUtf8(bytes)) return bytes.toString();
+    throw new InputError(`line ${line}`, 'is not valid UTF-8');
+  };
+  for await (const chunk of chunks) {
+    incoming.push(chunk);
+    for (let bytes; (bytes = incoming.takeLine()) !== undefined;) yield textOf(bytes);
+    if (incoming.length > LINE_BYTES_MAX) {
+      throw new InputError(`line ${line + 1}`, `exceeds the limit of ${LINE_BYTES_MAX} bytes`);
+    }
+  }
+  if (incoming.length > 0) yield textOf(incoming.take(incoming.length)!);
+}

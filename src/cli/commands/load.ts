@@ -1,0 +1,167 @@
+/** `load`: benchmarks a real cluster. */
+
+import type { Argv } from 'yargs';
+import { InputError, escapeControlCharacters, quoteInput } from '../../common/input-error';
+import {
+  type Latencies,
+  generateLoad as generate,
+  type LoadOptions,
+  type LoadResult,
+} from '../../server/client/load-generator';
+import { command, requireNoPositionals } from './command';
+import {
+  readClientCredentials,
+  withConnectionHint,
+  withCredentialFlags,
+  withHostFlag,
+} from '../flags/connection-flags';
+import { DEFAULT_SEED } from '../../io/default-seed';
+import { parseSeed } from '../flags/seeds';
+import { type Column, formatTable } from '../terminal/table';
+import { printLine, Progress } from '../terminal/terminal';
+import { parseIntegerFlag } from '../flags/integer-flag';
+
+const CLIENTS_MAX = 1000;
+const OPERATIONS_MAX = 1_000_000_000;
+const KEYS_MAX = 1_000_000_000;
+const VALUE_BYTES_MAX = 1_048_576;
+const PROGRESS_MS = 200;
+
+export const load = command({
+  name: 'load',
+  words: '',
+  describe: 'Benchmark a real cluster',
+  flags: loadFlags,
+  run: async (flags) => {
+    requireNoPositionals(flags._, 'load');
+    const { host, port } = flags;
+    const credentials = readClientCredentials(flags);
+    const servers = port.map((each) => ({
+      host,
+      port: parseIntegerFlag('--port', each, 1, 65_535),
+    }));
+    const clients = parseIntegerFlag('--clients', flags.clients, 1, CLIENTS_MAX);
+    const operations = parseIntegerFlag('--ops', flags.ops, 1, OPERATIONS_MAX);
+    const readRatio = parseReadRatio(flags.readRatio);
+    const keys = parseIntegerFlag('--keys', flags.keys, 1, KEYS_MAX);
+    const valueBytes = parseIntegerFlag('--value-size', flags.valueSize, 1, VALUE_BYTES_MAX);
+    const seed = parseSeed(flags.seed);
+    printLine(
+      `${clients} clients, ${operations} operations on ${keys} keys, ${valueBytes}-byte values`,
+    );
+    return printReport(
+      await runWithProgress({
+        servers,
+        credentials,
+        clients,
+        operations,
+        readRatio,
+        keys,
+        valueBytes,
+        seed,
+      }),
+    );
+  },
+});
+
+async function runWithProgress(options: Omit<LoadOptions, 'onProgress'>): Promise<LoadResult> {
+  const progress = new Progress(options.operations, 'operations', true);
+  let done = 0;
+  const onProgress = (ended: number) => (done = ended);
+  const clock = setInterval(() => void progress.update(done), PROGRESS_MS);
+  try {
+    return await withConnectionHint(generate({ ...options, onProgress }));
+  } finally {
+    clearInterval(clock);
+    progress.stop();
+  }
+}
+
+function parseReadRatio(word: string): number {
+  const share = /^[0-9.]+$/.test(word) ? Number(word) : NaN;
+  if (share >= 0 && share <= 1) return share;
+  throw new InputError('--read-ratio', `must be a number from 0 to 1, got ${quoteInput(word)}`);
+}
+
+const COLUMNS: readonly Column[] = [
+  { head: '', align: 'left' },
+  { head: 'operations', align: 'right' },
+  { head: 'ops/s', align: 'right' },
+  { head: 'p50 (ms)', align: 'right' },
+  { head: 'p95 (ms)', align: 'right' },
+  { head: 'p99 (ms)', align: 'right' },
+];
+
+function printReport(result: LoadResult): number {
+  const { reads, writes, all, seconds, missing, failures, skipped } = result;
+  const rowOf = (name: string, { count, p50, p95, p99 }: Latencies) => {
+    const latencies = [p50, p95, p99].map((each) => (count === 0 ? '-' : each.toFixed(2)));
+    return [name, count, (count / seconds).toFixed(0), ...latencies];
+  };
+  const rows = [rowOf('reads', reads), rowOf('writes', writes), rowOf('all', all)];
+  printLine(formatTable(COLUMNS, rows));
+  if (missing > 0)
+    printLine(`${missing} reads found no value, because the key had not been written yet.`);
+  for (const [reason, count] of failures)
+    printLine(`${count} failed: ${escapeControlCharacters(reason)}`);
+  if (skipped > 0) printLine(`${skipped} operations were skipped, because no node was reachable.`);
+  const throughput = `${(all.count / seconds).toFixed(0)} ops/s over ${seconds.toFixed(1)} s`;
+  const isGood = failures.size === 0 && skipped === 0;
+  printLine(
+    isGood
+      ? `All operations succeeded: ${throughput}.`
+      : `Some operations did not succeed: ${throughput}.`,
+  );
+  return isGood ? 0 : 1;
+}
+
+function loadFlags(flags: Argv) {
+  return withCredentialFlags(withHostFlag(flags))
+    .option('port', {
+      type: 'string',
+      array: true,
+      default: ['7001'],
+      requiresArg: true,
+      describe: 'Port of a node; repeat the flag to spread the clients over several nodes',
+    } as const)
+    .option('clients', {
+      alias: 'threads',
+      type: 'string',
+      default: '8',
+      requiresArg: true,
+      describe: 'Number of concurrent clients, each with its own connection',
+    } as const)
+    .option('ops', {
+      type: 'string',
+      default: '10000',
+      requiresArg: true,
+      describe: 'Total number of operations across all clients',
+    } as const)
+    .option('read-ratio', {
+      alias: 'ratio',
+      type: 'string',
+      default: '0.5',
+      requiresArg: true,
+      describe: 'Fraction of operations that are reads, from 0 to 1',
+    } as const)
+    .option('keys', {
+      type: 'string',
+      default: '10000',
+      requiresArg: true,
+      describe: 'Number of distinct keys',
+    } as const)
+    .option('value-size', {
+      type: 'string',
+      default: '100',
+      requiresArg: true,
+      describe: 'Size of each value in bytes',
+    } as const)
+    .option('seed', {
+      type: 'string',
+      default: DEFAULT_SEED,
+      requiresArg: true,
+      describe: 'Random seed; the same seed repeats the same operations',
+    } as const)
+    .example('$0 load --clients 32 --read-ratio 0.9', 'Run 32 clients with 90% reads')
+    .example('$0 load --port 7001 --port 7002', 'Spread the load over two nodes');
+}

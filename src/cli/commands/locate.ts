@@ -1,0 +1,127 @@
+/** `locate`: shows which nodes store a key. */
+
+import type { Argv } from 'yargs';
+import { ringOf } from '../../node/ring/placement/initial-ring';
+import { COURSE_RING } from '../../node/ring/ring-settings';
+import { createTokenSpace } from '../../node/ring/placement/token-space';
+import type { TokenRing } from '../../node/ring/placement/token-ring';
+import { KEY_BYTES_MAX } from '../../node/store/record';
+import { utf8Length } from '../../node/utf8';
+import { type Placement, placements } from '../../analysis/summary/placement';
+import { InputError, escapeControlCharacters } from '../../common/input-error';
+import { defaultReplicas } from '../../scenario/parts/ring-options';
+import { allNodes, ringPlan } from '../../scenario/model/scenario';
+import { command, requirePositionals, collectPositionals } from './command';
+import { formatJson } from '../terminal/json';
+import { PROGRAM } from '../process/program-name';
+import { readScenarios } from '../files/scenario-file';
+import { DEFAULT_SEED } from '../../io/default-seed';
+import { type Column, formatTable } from '../terminal/table';
+import { printLine } from '../terminal/terminal';
+
+export const locate = command({
+  name: 'locate',
+  words: '[keys..]',
+  describe: 'Show which nodes store a key',
+  flags: locateFlags,
+  run: ({ keys: words, _: rest, scenario, json }) => {
+    const example = `${PROGRAM} locate user:7`;
+    const keys = requirePositionals(collectPositionals(words, rest, 'locate'), 'key', example);
+    keys.forEach(requireKey);
+    const cluster = loadCluster(scenario);
+    const found = placements(keys, cluster.ring, cluster.replicas);
+    if (json) printLine(formatJson(found));
+    else printPlacements(found, cluster);
+    return 0;
+  },
+});
+
+function locateFlags(flags: Argv) {
+  return flags
+    .positional('keys', { type: 'string', array: true, describe: 'Keys to look up' } as const)
+    .option('scenario', {
+      type: 'string',
+      requiresArg: true,
+      describe: "Scenario file that defines the cluster (default: the course's ten-node cluster)",
+    } as const)
+    .option('json', {
+      type: 'boolean',
+      default: false,
+      describe: 'Print the results as a JSON array',
+    } as const)
+    .example('$0 locate user:7 007', 'Show the replicas of two keys')
+    .example(
+      '$0 locate x --scenario testcases/read.conf',
+      'Look up a key in the cluster of a scenario',
+    )
+    .example('$0 locate -- -x', 'Look up a key that starts with a dash');
+}
+
+interface Cluster {
+  readonly ring: TokenRing;
+  /** The replication factor, N. */
+  readonly replicas: number;
+  readonly description: string;
+}
+
+function loadCluster(file: string | undefined): Cluster {
+  if (file === undefined) {
+    const ring = ringOf(createTokenSpace(COURSE_RING), allNodes(10));
+    return { ring, replicas: defaultReplicas(undefined), description: "the course's placement" };
+  }
+  const [named] = readScenarios([file], undefined);
+  const { cluster, name } = named!.scenarioFor(DEFAULT_SEED);
+  const { space, owners = allNodes(cluster.nodes) } = ringPlan(cluster);
+  return {
+    ring: ringOf(space, owners),
+    replicas: cluster.store?.replicas ?? defaultReplicas(cluster.ring.preset),
+    description: `the placement of ${escapeControlCharacters(name)}`,
+  };
+}
+
+/** Maximum number of characters of a key shown in an error message. */
+const SHOWN_MAX = 40;
+
+function requireKey(key: string): void {
+  const bytes = utf8Length(key);
+  if (bytes >= 1 && bytes <= KEY_BYTES_MAX) return;
+  const short = key.length > SHOWN_MAX ? `${key.slice(0, SHOWN_MAX)}...` : key;
+  const problem = `is ${bytes} bytes long; keys must be 1 to ${KEY_BYTES_MAX} bytes`;
+  throw new InputError(`key ${JSON.stringify(short)}`, problem);
+}
+
+/** The table has columns only for the primary, secondary and tertiary replicas. */
+const SHOWN_REPLICAS = 3;
+const COLUMNS: readonly Column[] = [
+  { head: 'key', align: 'left' },
+  { head: 'position', align: 'right' },
+  { head: 'primary', align: 'left' },
+  { head: 'secondary', align: 'left' },
+  { head: 'tertiary', align: 'left' },
+];
+
+function printPlacements(
+  found: readonly Placement[],
+  { ring, replicas, description }: Cluster,
+): void {
+  const nodes = ring.owners.length;
+  printLine(`${count(nodes, 'node')} on a ring of ${ring.space.size} positions: ${description}`);
+  const rows = found.map(({ key, position, primary, secondary, tertiary }) => [
+    escapeControlCharacters(key),
+    position,
+    primary ?? '-',
+    secondary ?? '-',
+    tertiary ?? '-',
+  ]);
+  printLine(formatTable(COLUMNS, rows));
+  const copies = count(replicas, 'replica');
+  const kept = nodes < replicas ? `${nodes} of ${copies} (one per node)` : `${copies} each`;
+  const shown = Math.min(nodes, replicas) > SHOWN_REPLICAS ? ' (first three shown)' : '';
+  printLine(
+    `${count(found.length, 'key')} with ${kept}${shown}. Placement does not depend on the seed.`,
+  );
+}
+
+function count(number: number, what: string): string {
+  return `${number} ${what}${number === 1 ? '' : 's'}`;
+}

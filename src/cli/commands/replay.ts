@@ -1,0 +1,233 @@
+/** `replay`: reruns a saved run and reports whether it is identical. */
+
+import { join } from 'node:path';
+import type { Argv } from 'yargs';
+import type { RunRecord } from '../../history/run';
+import type { ExpectationResult } from '../../history/verdict';
+import { RunChecks } from '../../analysis/checks/run-checks';
+import type { Verdict } from '../../history/verdict';
+import { canonicalJson } from '../../history/canonical-json';
+import { findCheckpointDivergence } from '../../history/checkpoints';
+import { readEventLine, readHeader } from '../../history/event-log';
+import { type EventLogEnd, EventLogComparer } from '../../history/event-log-comparer';
+import { replayScenario } from '../../history/replay-scenario';
+import { differingSteps, detectEdits, type SavedRun } from '../../history/saved-run';
+import { describeEventWithTime } from '../../analysis/explain/format/describe-event';
+import type { EventLevel } from '../../history/history';
+import { formatTitle } from '../../analysis/summary/run-summary';
+import { formatTime } from '../../common/time-format';
+import { InputError, escapeControlCharacters } from '../../common/input-error';
+import type { FingerprintCheckpoint } from '../../node/fingerprint';
+import { command, requirePositionals, collectPositionals } from './command';
+import { driveRun } from '../workers/drive-run';
+import { PROGRAM, VERSION } from '../process/program-name';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../flags/protocol-module';
+import {
+  EVENTS_FILE,
+  type SavedRunFile,
+  FileLineReader,
+  readSavedRunFile,
+} from '../files/saved-run-file';
+import { formatCommand } from '../files/scenario-file';
+import { loadColors, printLine } from '../terminal/terminal';
+import { formatCheckResult } from '../terminal/verdict-line';
+
+const NOT_DETERMINISTIC = 4;
+/** Maximum number of edited steps or changed check results to list. */
+const NAMED_MAX = 5;
+
+export const replay = command({
+  name: 'replay',
+  words: '[run]',
+  describe: 'Rerun a saved run and verify that it is identical',
+  flags: (flags: Argv) =>
+    withProtocolFlag(flags)
+      .positional('run', {
+        type: 'string',
+        describe: 'Directory written by run --save, or the run.json in it',
+      } as const)
+      .example('$0 replay saved', 'Replay a saved run; exits with code 4 if it diverges')
+      .example(
+        '$0 replay saved/run.json',
+        'Replay after editing the fault plan in run.json, to see which check results change',
+      ),
+  run: async ({ run: word, _: rest, protocol }) => {
+    const given = collectPositionals(word === undefined ? [] : [word], rest, 'replay');
+    const [kept, ...more] = requirePositionals(given, 'run', `${PROGRAM} replay saved`);
+    if (more.length > 0) throw new InputError(PROGRAM, 'replay runs one saved run at a time');
+    return replayCommand(readSavedRunFile(kept!, await loadProtocols(protocol)), protocol);
+  },
+});
+
+/** Returns the exit code. */
+async function replayCommand(kept: SavedRunFile, protocol: string | undefined): Promise<number> {
+  const { saved, folder } = kept;
+  const { scenario, seed } = saved;
+  printLine(
+    escapeControlCharacters(`Replaying ${kept.file}: ${formatTitle(scenario)}, seed ${seed}`),
+  );
+  const color = await loadColors();
+  const checks = new RunChecks(scenario);
+  const run = await driveRun({ scenario: replayScenario(saved), seed }, checks.sinks);
+  const again = formatCommand('replay', folder) + formatProtocolFlag(protocol);
+  if (run.fingerprint === saved.fingerprint) {
+    printLine(`${run.counts.events} events, fingerprint ${run.fingerprint}`);
+    printLine(`${color.green('The replay is identical to the saved run.')} Rerun: ${again}`);
+    return 0;
+  }
+  const edits = detectEdits(saved);
+  if (edits.world || edits.plan) {
+    await printEdits(saved, edits);
+    printChangedVerdicts(saved, checks.finish(run));
+    const instead = `fingerprint ${run.fingerprint} instead of ${saved.fingerprint}`;
+    printLine(`The saved run was edited: ${instead}. Rerun: ${again}`);
+    return 0;
+  }
+  await printDifference(kept, run);
+  if (saved.ringsim !== VERSION) {
+    printLine(`The run diverges in ringsim ${VERSION}. Rerun: ${again}`);
+    return NOT_DETERMINISTIC;
+  }
+  printLine(
+    `${color.red('The replay diverged from the saved run: this is a bug.')} Rerun: ${again}`,
+  );
+  return NOT_DETERMINISTIC;
+}
+
+async function printEdits(saved: SavedRun, edits: ReturnType<typeof detectEdits>): Promise<void> {
+  if (edits.world) {
+    printLine('The seed or the scenario was edited after the run was saved.');
+    return;
+  }
+  // Recover the original plan by running the unedited scenario with the same seed.
+  const original = await driveRun(saved, []);
+  const steps = differingSteps(original.plan, saved.plan);
+  const named = steps.slice(0, NAMED_MAX).join('; ');
+  const more = steps.length > NAMED_MAX ? `; and ${steps.length - NAMED_MAX} more` : '';
+  printLine(
+    escapeControlCharacters(
+      `The fault plan was edited in ${countOf(steps.length, 'step')}: ${named}${more}.`,
+    ),
+  );
+}
+
+interface CheckResults {
+  readonly verdicts: readonly Verdict[];
+  readonly expected: readonly ExpectationResult[];
+}
+
+/**
+ * Keys verdicts by expectation, or by check name for default checks that the scenario does not
+ * list.
+ */
+function indexVerdicts({ verdicts, expected }: CheckResults): Map<string, Verdict> {
+  const named = new Set(expected.map(({ verdict }) => verdict.check));
+  const common = verdicts.filter(({ check }) => !named.has(check));
+  return new Map([
+    ...common.map((verdict) => [verdict.check, verdict] as const),
+    ...expected.map(({ expectation, verdict }) => [canonicalJson(expectation), verdict] as const),
+  ]);
+}
+
+function printChangedVerdicts(before: SavedRun, now: CheckResults): void {
+  const old = indexVerdicts(before);
+  const changed = [...indexVerdicts(now)].flatMap(([asked, verdict]) => {
+    const was = old.get(asked);
+    if (was === undefined || was.verdict === verdict.verdict) return [];
+    const label = (each: Verdict) => formatCheckResult(each, before.scenario);
+    return [`${verdict.check}: ${label(verdict)} (previously ${label(was)}): ${verdict.reason}`];
+  });
+  for (const line of changed.slice(0, NAMED_MAX)) printLine(escapeControlCharacters(line));
+  if (changed.length === 0) printLine('Every check has the same result as before.');
+}
+
+async function printDifference({ saved, folder }: SavedRunFile, run: RunRecord): Promise<void> {
+  if (saved.ringsim !== VERSION) {
+    printLine(
+      escapeControlCharacters(
+        `The run was saved by ringsim ${saved.ringsim}; this is ringsim ${VERSION}.`,
+      ),
+    );
+  }
+  printLine(describeDivergence(saved, run));
+  for (const line of await describeFirstDifference(join(folder, EVENTS_FILE), saved)) {
+    printLine(escapeControlCharacters(line));
+  }
+}
+
+function describeDivergence({ checkPoints, scenario }: SavedRun, run: RunRecord): string {
+  const { same, differs } = findCheckpointDivergence(checkPoints, run.checkPoints);
+  const formatCheckpoint = ({ events, time }: FingerprintCheckpoint) =>
+    `event ${events} (${formatTime(time, scenario.tickMicros)})`;
+  const last = same === undefined ? 'none' : formatCheckpoint(same);
+  return differs === undefined
+    ? `All checkpoints match (last checkpoint: ${last}), but the runs end differently.`
+    : `First differing checkpoint: ${formatCheckpoint(differs)}. Last matching checkpoint: ${last}.`;
+}
+
+/** Uses the saved events to describe the first difference between the saved run and the replay. */
+async function describeFirstDifference(file: string, saved: SavedRun): Promise<string[]> {
+  try {
+    const { level, difference, end } = await compareWithSavedEvents(file, saved);
+    if (difference === undefined) return [explainNoDifference(end, level, saved)];
+    return [
+      `First differing event at level ${level}:`,
+      `  before: ${formatEventLine(difference.before, saved)}`,
+      `  now:    ${formatEventLine(difference.now, saved)}`,
+    ];
+  } catch (error) {
+    // The divergence is already established, so an unreadable events file is not fatal.
+    if (!(error instanceof InputError)) throw error;
+    return [`Cannot find the first event that differs: ${error.message}`];
+  }
+}
+
+function explainNoDifference(
+  end: EventLogEnd | undefined,
+  level: EventLevel,
+  saved: SavedRun,
+): string {
+  if (typeof end === 'object') {
+    return `${EVENTS_FILE} is damaged, and all events before the damage match: ${end.damage}`;
+  }
+  if (end === 'cut off') return `${EVENTS_FILE} is truncated, and all events in it match.`;
+  const none = `All events in ${EVENTS_FILE} match`;
+  const { leftOut } = saved.events;
+  if (leftOut > 0) return `${none}, but ${leftOut} were omitted because of --max-log.`;
+  return level === 'messages' ? `${none}.` : `${none}: save more detail with --level messages.`;
+}
+
+interface EventComparison extends Pick<EventLogComparer, 'difference' | 'end'> {
+  readonly level: EventLevel;
+}
+
+/**
+ * Repeats the run and compares each event with the saved events.
+ * @throws InputError if the saved events cannot be read
+ */
+async function compareWithSavedEvents(file: string, saved: SavedRun): Promise<EventComparison> {
+  const lines = new FileLineReader(file);
+  try {
+    const header = readHeader(`${file}:1`, lines.next() ?? '');
+    const recorded = new EventLogComparer(header, () => {
+      const line = lines.next();
+      return line === undefined ? undefined : { place: `${file}:${lines.line}`, line };
+    });
+    const seeded = { scenario: replayScenario(saved), seed: saved.seed };
+    await driveRun(seeded, [recorded], () => recorded.isDone);
+    recorded.finish();
+    return { level: header.level, difference: recorded.difference, end: recorded.end };
+  } finally {
+    lines.close();
+  }
+}
+
+function formatEventLine(line: string | undefined, { plan, scenario }: SavedRun): string {
+  const event = line === undefined ? undefined : readEventLine(EVENTS_FILE, line);
+  const timedPlan = { faults: plan.faults, tickMicros: scenario.tickMicros };
+  return event === undefined ? 'no more events' : describeEventWithTime(event, timedPlan);
+}
+
+function countOf(count: number, thing: string): string {
+  return `${count} ${thing}${count === 1 ? '' : 's'}`;
+}

@@ -1,0 +1,178 @@
+/** Formats the output of `ring`. The HTML page reuses some of this text. */
+
+import {
+  tokenRangeShares,
+  ownersOf,
+  type TokenRangeShare,
+  type NodeLoad,
+  type RingLoad,
+  type RingMove,
+} from '../../../analysis/summary/ring-load';
+import type { TokenRing } from '../../../node/ring/placement/token-ring';
+import { escapeControlCharacters } from '../../../common/input-error';
+import { formatTable } from '../../terminal/table';
+
+/** Maximum number of rows in a printed table. */
+const SHOWN_MAX = 16;
+/** Maximum number of replicas shown per token range, starting with the primary. */
+const REPLICAS_SHOWN = 5;
+/** Maximum number of replicas, summed over all token ranges, that `--json` lists. */
+export const LISTED_REPLICAS_MAX = 4_000_000;
+
+export interface ScenarioRing {
+  readonly name: string;
+  readonly ring: TokenRing;
+  readonly hash: string;
+  readonly tokens: number;
+  readonly replicas: number;
+  /** The ring cannot shrink below this number of owners. */
+  readonly minOwners: number;
+}
+
+/** Counts the replicas of all token ranges, which determines the size of the JSON output. */
+export function countListedReplicas({ ring: of, tokens, replicas }: ScenarioRing): number {
+  const nodes = of.owners.length;
+  return nodes * tokens * Math.min(replicas, nodes);
+}
+
+/** Returns the full text output. Each table is one multi-line entry. */
+export function ringLines(
+  found: ScenarioRing,
+  load: RingLoad,
+  moves: readonly RingMove[],
+): string[] {
+  return [
+    `${escapeControlCharacters(found.name)}: ${describeRing(found)}`,
+    '',
+    ...tokenRangeLines(found),
+    '',
+    ...loadLines(load, found),
+    ...theoryLines(load, found),
+    ...moves.flatMap((move) => ['', `${describeChange(move)}:`, ...moveLines(move)]),
+  ];
+}
+
+export function describeRing({ ring: of, hash, tokens }: ScenarioRing): string {
+  const placed = tokens === 1 ? '' : ` with ${tokens} tokens each`;
+  return `${count(of.owners.length, 'node')}${placed} on a ring of ${of.space.size} positions (hash function: ${hash})`;
+}
+
+function tokenRangeLines(found: ScenarioRing): string[] {
+  const { ring: of, replicas } = found;
+  const arcs = tokenRangeShares(of);
+  const isFolded = arcs.length > SHOWN_MAX;
+  const shown = isFolded ? [...arcs].sort((a, b) => b.share - a.share).slice(0, SHOWN_MAX) : arcs;
+  const held = Math.min(replicas, REPLICAS_SHOWN);
+  const rows = shown.map((arc: TokenRangeShare) => {
+    const { first, last, share } = arc;
+    return [first, last, percent(share), ownersOf(of, arc, held).join(' ')];
+  });
+  const columns = ['from', 'to', 'share'].map((head) => ({ head, align: 'right' }) as const);
+  const areAll = replicas <= REPLICAS_SHOWN;
+  const head = areAll ? 'replicas' : `the first ${REPLICAS_SHOWN} of ${replicas} replicas`;
+  return [
+    formatTable([...columns, { head, align: 'left' }], rows),
+    ...(isFolded
+      ? [`Showing the ${SHOWN_MAX} largest of ${arcs.length} token ranges${jsonHint(found)}.`]
+      : []),
+  ];
+}
+
+/** Column headings of the load table, after the node name. */
+export const LOAD_HEADS = ['primary share', 'x mean', 'replica share', 'x mean'];
+
+/** @param nodes the number of nodes on the ring */
+export function loadCells(
+  { primary, copies }: NodeLoad,
+  nodes: number,
+  replicas: number,
+): string[] {
+  const held = Math.min(replicas, nodes);
+  return [
+    percent(primary),
+    times(nodes * primary),
+    percent(copies),
+    times((nodes * copies) / held),
+  ];
+}
+
+function loadLines({ loads }: RingLoad, found: ScenarioRing): string[] {
+  const nodes = loads.length;
+  const isFolded = nodes > SHOWN_MAX;
+  const order = [...loads].sort((a, b) => b.primary - a.primary);
+  const shown = isFolded
+    ? [...order.slice(0, SHOWN_MAX / 2), ...order.slice(-SHOWN_MAX / 2)]
+    : loads;
+  const rows = shown.map((load) => [load.node, ...loadCells(load, nodes, found.replicas)]);
+  const columns = LOAD_HEADS.map((head) => ({ head, align: 'right' }) as const);
+  return [
+    formatTable([{ head: 'node', align: 'left' }, ...columns], rows),
+    ...(isFolded ? [`Showing the most and least loaded of ${nodes} nodes${jsonHint(found)}.`] : []),
+  ];
+}
+
+/** Compares the ring's load with the expected load of a random ring of the same size. */
+export function theoryLines(load: RingLoad, found: ScenarioRing): string[] {
+  const { loads, peakToMean, deviation, copiesPeakToMean, theory } = load;
+  const nodes = loads.length;
+  const [low, high] = theory.ofNode;
+  const within = loads.filter(({ primary }) => nodes * primary >= low && nodes * primary <= high);
+  const normal = `the expected 90 % range (${band(theory.ofNode)} times the mean)`;
+  const expected = theory.meanOfLargest === null ? '' : `expected ${times(theory.meanOfLargest)}, `;
+  const held = Math.min(found.replicas, nodes);
+  return [
+    `${within.length} of ${count(nodes, 'node')} ${within.length === 1 ? 'is' : 'are'} within ${normal}.`,
+    '',
+    'Compared with random rings of this size:',
+    `  largest share       ${times(peakToMean)} x mean; ${expected}90 % within ${band(theory.ofLargest)}`,
+    `  standard deviation  ${times(deviation)} x mean; expected ${times(theory.deviation)}`,
+    `  largest load        ${times(copiesPeakToMean)} x mean, over ${count(held, 'replica')}`,
+  ];
+}
+
+/** Formats a heading such as `When n3 joins`. */
+export function describeChange({ node, change }: RingMove): string {
+  return `When ${node} ${change}`;
+}
+
+export function moveLines({
+  node,
+  change,
+  moved,
+  copied,
+  expected,
+  keys,
+  movedElsewhere,
+  copies,
+}: RingMove): string[] {
+  const to = change === 'joins' ? `to ${node}` : `from ${node}`;
+  const others = movedElsewhere === 0 ? '' : `, ${movedElsewhere} of them not ${to}`;
+  const partOf = (share: number, mean: number, moving: number) =>
+    `${percent(share)} of the ring (${percent(mean)} expected), ${moving} of ${keys.all} keys`;
+  const none = `none: each key is left with ${count(copies, 'replica')}`;
+  return [
+    `  new primary  ${partOf(moved, expected.moved, keys.moved)}${others}`,
+    `  new replica  ${copied === 0 ? none : partOf(copied, expected.copied, keys.copied)}`,
+  ];
+}
+
+/** Points to `--json` for the omitted rows, unless the ring is too large for it. */
+function jsonHint(found: ScenarioRing): string {
+  return countListedReplicas(found) <= LISTED_REPLICAS_MAX ? '; --json lists all' : '';
+}
+
+function percent(share: number): string {
+  return `${(100 * share).toFixed(1)} %`;
+}
+
+function times(ratio: number): string {
+  return ratio.toFixed(2);
+}
+
+function band([low, high]: readonly [number, number]): string {
+  return `${times(low)} to ${times(high)}`;
+}
+
+function count(number: number, one: string, many = `${one}s`): string {
+  return `${number} ${number === 1 ? one : many}`;
+}

@@ -1,0 +1,176 @@
+/** `ring`: shows a ring's token ranges and load, and how much data a join or a leave would move. */
+
+import type { Argv } from 'yargs';
+import { type Address, parseAddress } from '../../../node/address';
+import { ringOf } from '../../../node/ring/placement/initial-ring';
+import {
+  ownersOf,
+  tokenRangeShares,
+  type RingChange,
+  ringLoad,
+  ringMove,
+} from '../../../analysis/summary/ring-load';
+import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { defaultReplicas } from '../../../scenario/parts/ring-options';
+import { allNodes, ringPlan } from '../../../scenario/model/scenario';
+import { command, requirePositionals } from '../command';
+import { formatJson } from '../../terminal/json';
+import { SingleOutputFile } from '../../files/single-output-file';
+import { readViewerAsset } from '../../../io/viewer-html';
+import { renderRingReport } from '../../charts/ring-report';
+import { PROGRAM } from '../../process/program-name';
+import {
+  type ScenarioRing,
+  LISTED_REPLICAS_MAX,
+  countListedReplicas,
+  ringLines,
+} from './ring-output';
+import { readScenarios } from '../../files/scenario-file';
+import { DEFAULT_SEED } from '../../../io/default-seed';
+import { printLine } from '../../terminal/terminal';
+import { parseIntegerFlag } from '../../flags/integer-flag';
+
+const KEYS_MAX = 10_000_000;
+/** Maximum number of tokens that the HTML page can draw. */
+const DRAWN_TOKENS_MAX = 10_000;
+
+export const ring = command({
+  name: 'ring',
+  words: '[scenario]',
+  describe: 'Show token ranges, load and the effect of a join or leave',
+  flags: ringFlags,
+  run: ({ scenario, join, leave, keys, json, page }) => {
+    const [file] = requirePositionals(
+      scenario === undefined ? [] : [scenario],
+      'scenario',
+      `${PROGRAM} ring testcases/create.conf`,
+    );
+    const found = loadRing(file!);
+    const changes = parseChanges(found, join, leave);
+    const { ring: of, replicas, tokens } = found;
+    const counted = parseIntegerFlag('--keys', keys, 1, KEYS_MAX);
+    if (json) requireListable(found);
+    if (page !== undefined) requireDrawable(found);
+    const picture = page === undefined ? undefined : new SingleOutputFile('--page', page, [file!]);
+    const load = ringLoad(of, tokens, replicas);
+    const moves = changes.map((change) => ringMove(of, change, replicas, counted));
+    if (json)
+      printLine(
+        formatJson({ ...summarizeRing(found), arcs: listTokenRanges(found), ...load, moves }),
+      );
+    else for (const line of ringLines(found, load, moves)) printLine(line);
+    if (picture === undefined) return 0;
+    const told = changes.map((change, i) => ({ change, move: moves[i]! }));
+    picture.write(renderRingReport(found, load, told, readViewerAsset('page.css')));
+    if (!json) printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));
+    return 0;
+  },
+});
+
+function ringFlags(flags: Argv) {
+  return flags
+    .positional('scenario', {
+      type: 'string',
+      describe: 'Scenario file that defines the ring',
+    } as const)
+    .option('join', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        'Show how much data moves when this node joins (default: the next unused node, unless --leave is given)',
+    } as const)
+    .option('leave', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Show how much data moves when this node leaves',
+    } as const)
+    .option('keys', {
+      type: 'string',
+      default: '10000',
+      requiresArg: true,
+      describe: 'Number of sample keys used to count how many keys move',
+    } as const)
+    .option('page', {
+      type: 'string',
+      requiresArg: true,
+      alias: 'html',
+      describe: 'Also write a diagram of the ring to this HTML file',
+    } as const)
+    .option('json', {
+      type: 'boolean',
+      default: false,
+      describe: 'Print the result as one JSON document',
+    } as const)
+    .example('$0 ring testcases/create.conf', "Show the ring of the course's ten-node cluster")
+    .example(
+      '$0 ring testcases/minority.yaml --leave n2',
+      'Show how much data moves when n2 leaves',
+    );
+}
+
+function loadRing(file: string): ScenarioRing {
+  const [named] = readScenarios([file], undefined);
+  const { cluster, name } = named!.scenarioFor(DEFAULT_SEED);
+  const { space, owners = allNodes(cluster.nodes) } = ringPlan(cluster);
+  const { hash, tokens } = cluster.ring;
+  const replicas = cluster.store?.replicas ?? defaultReplicas(cluster.ring.preset);
+  const isKept = cluster.ring.policy === 'operator' && cluster.store !== undefined;
+  const minOwners = isKept ? replicas : 1;
+  return { name, ring: ringOf(space, owners), hash, tokens, replicas, minOwners };
+}
+
+function summarizeRing({ name, ring: of, hash, tokens, replicas }: ScenarioRing): object {
+  return { name, nodes: of.owners.length, tokens, hash, positions: of.space.size, replicas };
+}
+
+/** Lists every token range with all of its replicas. */
+function listTokenRanges({ ring: of, replicas }: ScenarioRing): object[] {
+  return tokenRangeShares(of).map((arc) => ({ ...arc, replicas: ownersOf(of, arc, replicas) }));
+}
+
+function requireListable(found: ScenarioRing): void {
+  const names = countListedReplicas(found);
+  if (names <= LISTED_REPLICAS_MAX) return;
+  const why = `its token ranges have ${names} replicas in total, and the limit is ${LISTED_REPLICAS_MAX}`;
+  throw new InputError('--json', `the ring is too large to list: ${why}`);
+}
+
+function requireDrawable({ ring: of }: ScenarioRing): void {
+  if (of.tokenCount <= DRAWN_TOKENS_MAX) return;
+  const why = `it has ${of.tokenCount} tokens, and the limit is ${DRAWN_TOKENS_MAX}`;
+  throw new InputError('--page', `the ring is too large to draw: ${why}`);
+}
+
+function parseChanges(
+  { ring: of, minOwners }: ScenarioRing,
+  join?: string,
+  leave?: string,
+): RingChange[] {
+  const owners = of.owners.map(({ address }) => address);
+  const changes: RingChange[] = [];
+  if (join !== undefined || leave === undefined) {
+    const joins = join === undefined ? Math.max(...owners) + 1 : parseNode('--join', join);
+    if (owners.includes(joins)) throw new InputError('--join', `${join!} is already on the ring`);
+    changes.push({ joins });
+  }
+  if (leave !== undefined) {
+    const leaves = parseNode('--leave', leave);
+    if (!owners.includes(leaves)) throw new InputError('--leave', `${leave} is not on the ring`);
+    if (owners.length === 1) throw new InputError('--leave', `${leave} is the only node`);
+    if (owners.length <= minOwners) {
+      const why = `an operator-managed ring needs at least one owner per replica (${minOwners})`;
+      throw new InputError('--leave', `${leave} cannot leave: ${why}`);
+    }
+    changes.push({ leaves });
+  }
+  return changes;
+}
+
+function parseNode(flag: string, word: string): Address {
+  const address = parseAddress(word);
+  if (address !== undefined) return address;
+  throw new InputError(
+    flag,
+    `invalid value ${JSON.stringify(word.slice(0, 40))}: expected a node such as n3`,
+  );
+}

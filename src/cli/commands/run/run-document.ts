@@ -1,0 +1,36 @@
+/** The output format of `run --json`. */
+
+import type { RunRecord } from '../../../history/run';
+import type { ExpectationResult } from '../../../history/verdict';
+import type { IdleStep } from '../../../experiment/faults/idle-steps';
+import type { Grade } from '../../../course/grade/grade';
+import type { Measures } from '../../../analysis/measures/measures';
+import type { OperationCounts } from '../../../analysis/measures/operation-counts';
+
+/** The result of running one scenario file. */
+export interface RunDocument {
+  /** The path of the scenario file, as given on the command line. */
+  readonly file: string;
+  /** The values that the seed picked once per run from the file's ranges, keyed by field path. */
+  readonly drawn: Readonly<Record<string, string>>;
+  /** The run's `scenario`, `seed`, `plan`, `counts`, `fingerprint` and `checkPoints`. */
+  readonly run: RunRecord;
+  /** Count and latency of the operations for each outcome: `ok`, `fail` or `unknown`. */
+  readonly operations: OperationCounts;
+  /** Failure detection times, false positives and message load. */
+  readonly measures: Measures;
+  /** The steps of the fault plan that had no effect, each with the reason. */
+  readonly idleSteps: readonly IdleStep[];
+  /** The wall-clock duration of the run, in seconds. */
+  readonly wallSeconds: number;
+  /** The command that repeats the run. */
+  readonly replay: string;
+  /** The command that explains the first failed or undecided check, if there is one. */
+  readonly explain?: string | undefined;
+  /** The points earned. Present only for course scenarios. */
+  readonly grade?: Grade | undefined;
+  /** The expectations and their results. Absent for course scenarios. */
+  readonly expected?: readonly ExpectationResult[] | undefined;
+  /** The directory of the log files, if any were written. */
+  readonly logs?: string | undefined;
+}

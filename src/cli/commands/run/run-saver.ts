@@ -1,0 +1,141 @@
+/** Writes the optional outputs of `run`: the events file, run.json and the HTML viewer. */
+
+import { basename, dirname } from 'node:path';
+import type { RunRecord } from '../../../history/run';
+import { RunChecks } from '../../../analysis/checks/run-checks';
+import { EventLogWriter } from '../../../history/event-log';
+import { RUN_BYTES_MAX, createSavedRun } from '../../../history/saved-run';
+import type { EventLevel } from '../../../history/history';
+import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import type { EventSink } from '../../../node/events';
+import type { SeededScenario } from '../../workers/drive-run';
+import { formatJson } from '../../terminal/json';
+import { OutputFiles } from '../../files/output-files';
+import { renderViewerHtml } from '../../../io/viewer-html';
+import { VERSION } from '../../process/program-name';
+import { EVENTS_FILE, RUN_FILE } from '../../files/saved-run-file';
+
+export interface SaveOptions {
+  /** The file given to `--events`. */
+  readonly events: string | undefined;
+  /** The directory given to `--save`, which also receives the logs. */
+  readonly save: string | undefined;
+  /** The HTML file given to `--page`. */
+  readonly page: string | undefined;
+  readonly level: EventLevel;
+  /** Maximum number of events to write; further events are only counted. */
+  readonly maxLog: number;
+}
+
+/** One file within a set of output files. */
+interface Target {
+  readonly files: OutputFiles;
+  readonly name: string;
+}
+
+const DIVERGED_MESSAGE =
+  'The run in the browser diverged from the command-line run: this is a bug.';
+
+export class RunSaver {
+  readonly sinks: readonly EventSink[];
+  private readonly checks: RunChecks | undefined;
+  private readonly lines: EventLogWriter | undefined;
+  private readonly eventsFile: OutputFiles | undefined;
+  private readonly pageFile: OutputFiles | undefined;
+  private readonly targets: readonly Target[];
+  private buffered = '';
+
+  /**
+   * @param folder the files in the run's output directory
+   * @param inputs input files, which must not be overwritten
+   */
+  constructor(
+    private readonly seeded: SeededScenario,
+    private readonly options: SaveOptions,
+    private readonly folder: OutputFiles,
+    inputs: readonly string[],
+  ) {
+    const { events, page, save, level, maxLog } = options;
+    this.eventsFile = this.openFlagFile('--events', events, inputs);
+    this.pageFile = this.openFlagFile('--page', page, inputs);
+    this.targets = [
+      ...(save === undefined ? [] : [{ files: folder, name: EVENTS_FILE }]),
+      ...(this.eventsFile === undefined || events === undefined
+        ? []
+        : [{ files: this.eventsFile, name: basename(events) }]),
+    ];
+    if (save !== undefined) this.checks = new RunChecks(seeded.scenario);
+    if (this.targets.length > 0) {
+      const header = { scenario: seeded.scenario.name, seed: seeded.seed, level };
+      this.lines = new EventLogWriter(header, maxLog, (line) => (this.buffered += `${line}\n`));
+    }
+    const lines = this.lines === undefined ? [] : [this.lines];
+    this.sinks = [...lines, ...(this.checks?.sinks ?? [])];
+  }
+
+  /** Writes the buffered events. */
+  flush(): void {
+    for (const { files, name } of this.targets) files.write(name, this.buffered);
+    this.buffered = '';
+  }
+
+  /** Writes the outputs that need the completed run. */
+  finish(run: RunRecord): void {
+    const { lines, checks } = this;
+    if (this.pageFile !== undefined) {
+      const before = { fingerprint: run.fingerprint, ifOther: DIVERGED_MESSAGE };
+      this.pageFile.write(
+        basename(this.options.page!),
+        renderViewerHtml({ ...this.seeded, before }),
+      );
+    }
+    lines?.finish();
+    this.flush();
+    if (lines === undefined || checks === undefined) return;
+    const { level } = this.options;
+    const events = { level, kept: lines.kept, leftOut: lines.leftOut };
+    const text = `${formatJson(createSavedRun(run, { ...checks.finish(run), events }, VERSION))}\n`;
+    if (Buffer.byteLength(text) > RUN_BYTES_MAX) {
+      const why = `its fault plan would make ${RUN_FILE} larger than ${RUN_BYTES_MAX} bytes`;
+      throw new InputError(`--save ${this.options.save}`, `cannot save this run: ${why}`);
+    }
+    this.folder.write(RUN_FILE, text);
+  }
+
+  /** Returns summary lines that describe the written files. */
+  summaryLines(): string[] {
+    const { page, level } = this.options;
+    const line = (name: string, text: string) =>
+      escapeControlCharacters(`${name.padEnd(13)} ${text}`);
+    const pages = page === undefined ? [] : [line('page', `${page}: open it in a browser`)];
+    if (this.lines === undefined) return pages;
+    const { kept, leftOut } = this.lines;
+    const out = leftOut === 0 ? '' : `, ${leftOut} omitted (--max-log)`;
+    return [line('written', `${kept} events at level ${level}${out}`), ...pages];
+  }
+
+  /** Commits the events file and the page. The caller commits the run's output directory. */
+  commit(): void {
+    this.eventsFile?.commit();
+    this.pageFile?.commit();
+  }
+
+  discard(): void {
+    this.eventsFile?.discard();
+    this.pageFile?.discard();
+  }
+
+  /** Opens the file given to `--events` or `--page`. */
+  private openFlagFile(
+    flag: string,
+    path: string | undefined,
+    inputs: readonly string[],
+  ): OutputFiles | undefined {
+    if (path === undefined) return undefined;
+    const given = `${flag} ${path}`;
+    if (this.folder.has(path) || this.eventsFile?.has(path) === true) {
+      throw new InputError(given, 'conflicts with another output file of this run');
+    }
+    return new OutputFiles(dirname(path), [basename(path)], given, inputs);
+  }
+}

@@ -1,0 +1,369 @@
+/** `run`: runs scenarios, writes the course's logs and prints a summary. */
+
+import { join } from 'node:path';
+import type { Argv } from 'yargs';
+import { OperationCounter } from '../../../analysis/measures/operation-counts';
+import { MAX_LOG } from '../../../history/event-log';
+import { MeasureCollector } from '../../../analysis/measures/measures';
+import { EVENT_LEVELS, type EventLevel } from '../../../history/history';
+import { CourseOutput } from '../../../course/course-output';
+import { DBG_LOG_HEAD, dbgLogLine, isStatistic } from '../../../course/dbg-log';
+import { MessageCounts } from '../../../course/message-counts';
+import {
+  randomValueLines,
+  ineffectiveStepLines,
+  summaryLines,
+  formatTitle,
+} from '../../../analysis/summary/run-summary';
+import type { Part } from '../../../scenario/formats/conf/read';
+import type { Protocols } from '../../../node/membership/protocols';
+import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { advance } from '../../workers/advance';
+import { startRun } from '../../workers/start-run';
+import { command, requireScenarioFiles, withScenarioFlags } from '../command';
+import { RunProgress, SLICE_EVENTS } from '../../workers/drive-run';
+import { formatJson } from '../../terminal/json';
+import {
+  exitCodeOf,
+  RunEvaluator,
+  type RunEvaluation,
+  pickCheckToExplain,
+} from '../../../experiment/run-evaluator';
+import type { OutputFiles } from '../../files/output-files';
+import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../../flags/protocol-module';
+import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';
+import type { RunDocument } from './run-document';
+import { whyNotShown } from '../../../io/viewer-html';
+import { type SaveOptions, RunSaver } from './run-saver';
+import {
+  explainCommand,
+  readScenarios,
+  replayCommand,
+  type ScenarioFile,
+  viewCommand,
+} from '../../files/scenario-file';
+import { DEFAULT_SEED } from '../../../io/default-seed';
+import { parseSeed, parseSeeds } from '../../flags/seeds';
+import { sweep } from './sweep';
+import {
+  yieldToEventLoop,
+  loadColors,
+  wrapToTerminal,
+  print,
+  printLine,
+} from '../../terminal/terminal';
+
+export const run = command({
+  name: 'run',
+  words: '[files..]',
+  describe: 'Run scenarios and write their logs',
+  flags: runFlags,
+  run: async (flags) =>
+    runCommand({
+      files: requireScenarioFiles(flags, 'run'),
+      seed: flags.seed === undefined ? DEFAULT_SEED : parseSeed(flags.seed),
+      seeds: flags.seeds === undefined ? undefined : parseSeeds(flags.seeds),
+      part: flags.part,
+      out: flags.noLogs === true ? undefined : (flags.save ?? flags.out ?? '.'),
+      quiet: flags.quiet,
+      json: flags.json,
+      protocol: flags.protocol,
+      protocols: await loadProtocols(flags.protocol),
+      saveOptions: parseSaveOptions(flags),
+    }),
+});
+
+/** Save options for a run that writes nothing but its logs. */
+export const SAVE_NOTHING: SaveOptions = {
+  events: undefined,
+  save: undefined,
+  page: undefined,
+  level: 'outcomes',
+  maxLog: MAX_LOG,
+};
+
+function runFlags(flags: Argv) {
+  return withProtocolFlag(withScenarioFlags(flags))
+    .option('seed', {
+      type: 'string',
+      requiresArg: true,
+      conflicts: 'seeds',
+      describe: `Random seed, which can be any text; the same seed repeats the same run (default: ${DEFAULT_SEED})`,
+    } as const)
+    .option('seeds', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Run every seed in a range, such as 1..200, and print totals; no logs are written',
+    } as const)
+    .option('out', {
+      type: 'string',
+      requiresArg: true,
+      conflicts: 'seeds',
+      describe: 'Directory for the log files (default: the current directory)',
+    } as const)
+    .option('save', {
+      type: 'string',
+      requiresArg: true,
+      conflicts: ['seeds', 'out'],
+      describe:
+        'Save the run in this directory, for use with replay, explain, diff, shrink and view',
+    } as const)
+    .option('no-logs', {
+      type: 'boolean',
+      conflicts: ['out', 'save'],
+      describe: 'Do not write log files',
+    } as const)
+    .option('events', {
+      type: 'string',
+      requiresArg: true,
+      conflicts: 'seeds',
+      describe: 'Write the events to this file, one JSON object per line',
+    } as const)
+    .option('level', {
+      choices: LEVELS,
+      requiresArg: true,
+      describe: 'Level of detail of the events written by --events or --save; outcomes by default',
+    } as const)
+    .option('max-log', {
+      type: 'string',
+      requiresArg: true,
+      alias: 'max-events',
+      describe: `Maximum number of events written by --events or --save (default: ${MAX_LOG})`,
+    } as const)
+    .option('page', {
+      type: 'string',
+      requiresArg: true,
+      alias: 'html',
+      describe: 'Write an interactive viewer of the run to this HTML file',
+    } as const)
+    .option('quiet', { type: 'boolean', default: false, describe: 'Print only the verdict' })
+    .example('$0 testcases/create.conf', 'Run a scenario')
+    .example('$0 run testcases/read.conf --seed 7', 'Run a scenario with a different seed')
+    .example('$0 testcases/*.conf --seeds 1..200', 'Run several scenarios with 200 seeds each')
+    .example('$0 testcases/read.conf --save saved', 'Save the run, to explain or replay it later');
+}
+
+interface SaveFlags {
+  readonly events?: string | undefined;
+  readonly save?: string | undefined;
+  readonly page?: string | undefined;
+  readonly level?: EventLevel | undefined;
+  readonly maxLog?: string | undefined;
+}
+
+function parseSaveOptions({ events, save, page, level, maxLog }: SaveFlags): SaveOptions {
+  if (events === undefined && save === undefined && (level ?? maxLog) !== undefined) {
+    throw new InputError(
+      '--level and --max-log',
+      'can be used only with --events FILE or --save DIR',
+    );
+  }
+  if (maxLog !== undefined && !/^[0-9]{1,9}$/.test(maxLog)) {
+    const allowed = 'a number of events, such as 1000';
+    throw new InputError(
+      '--max-log',
+      `invalid value ${JSON.stringify(maxLog)}: expected ${allowed}`,
+    );
+  }
+  return { events, save, page, level: level ?? 'outcomes', maxLog: Number(maxLog ?? MAX_LOG) };
+}
+
+export interface RunFlags {
+  readonly files: readonly string[];
+  readonly seed: string;
+  readonly seeds: readonly string[] | undefined;
+  readonly part: Part | undefined;
+  /** The directory for the logs and the saved run; undefined with `--no-logs`. */
+  readonly out: string | undefined;
+  readonly quiet: boolean;
+  readonly json: boolean;
+  /** Path of the module given to `--protocol`. */
+  readonly protocol: string | undefined;
+  readonly protocols: Protocols;
+  readonly saveOptions: SaveOptions;
+}
+
+const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
+
+/** Returns the exit code: 0 if every scenario earned full points or met its expectations. */
+export async function runCommand(flags: RunFlags): Promise<number> {
+  const scenarios = readScenarios(flags.files, flags.part, flags.protocols);
+  if (flags.saveOptions.page !== undefined && (flags.seeds !== undefined || scenarios.length > 1)) {
+    throw new InputError('--page', 'needs a single run: pass one scenario and omit --seeds');
+  }
+  if (flags.seeds !== undefined) return sweep(scenarios, flags.seeds, flags);
+  if (flags.saveOptions.events !== undefined && scenarios.length > 1) {
+    throw new InputError('--events', 'needs a single scenario; use --save for several');
+  }
+  const { out, saveOptions } = flags;
+  const folders = out === undefined ? [] : outputDirectories(scenarios, out);
+  const reports = [];
+  for (const [index, named] of scenarios.entries()) {
+    const path = folders[index];
+    const folder =
+      path === undefined ? undefined : { path, isSaved: saveOptions.save !== undefined };
+    reports.push(await runOne(named, folder, flags));
+  }
+  if (flags.json)
+    printLine(
+      formatJson(scenarios.length === 1 ? reports[0]!.json : reports.map(({ json }) => json)),
+    );
+  return exitCodeOf(reports.map(({ result }) => result));
+}
+
+/** With several scenarios, each one gets a subdirectory named after it. */
+function outputDirectories(scenarios: readonly ScenarioFile[], out: string): string[] {
+  if (scenarios.length === 1) return [out];
+  const taken = new Set<string>();
+  for (const file of scenarios) {
+    // A file named `...conf` has the base name `..`, which would escape the output directory.
+    const name = /^\.*$/.test(file.name) ? 'scenario' : file.name;
+    let folder = name;
+    for (let copy = 2; taken.has(folder); copy++) folder = `${name}-${copy}`;
+    taken.add(folder);
+  }
+  return [...taken].map((folder) => join(out, folder));
+}
+
+interface RunResults extends Pick<
+  RunDocument,
+  'run' | 'operations' | 'measures' | 'idleSteps' | 'wallSeconds'
+> {
+  readonly judgement: RunEvaluation;
+}
+
+type Report = RunResults & Pick<RunDocument, 'file' | 'drawn' | 'replay' | 'explain'>;
+
+interface RunOutput {
+  readonly json: RunDocument;
+  readonly result: RunEvaluation['result'];
+}
+
+async function runOne(
+  named: ScenarioFile,
+  folder: RunDirectory | undefined,
+  flags: RunFlags,
+): Promise<RunOutput> {
+  const scenario = named.scenarioFor(flags.seed);
+  const isShown = !flags.quiet && !flags.json;
+  const { saveOptions, part, protocol, seed } = flags;
+  const whyNoPage = whyNotShown(scenario);
+  if (saveOptions.page !== undefined && whyNoPage !== undefined) {
+    throw new InputError(named.file, whyNoPage);
+  }
+  const files = openRunDirectory(folder, scenario, flags.files);
+  let saver: RunSaver | undefined;
+  try {
+    saver = new RunSaver({ scenario, seed }, saveOptions, files, flags.files);
+    if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
+    const recorded = await record(scenario, seed, files, saver, isShown);
+    const { file } = named;
+    const own = formatProtocolFlag(protocol);
+    const check = pickCheckToExplain(recorded.judgement);
+    const report = {
+      file,
+      drawn: named.drawnFor(seed),
+      ...recorded,
+      replay: replayCommand(file, seed, part) + own + formatOutputFlag(folder),
+      explain: check && explainCommand(file, seed, check.name, own),
+    };
+    files.commit();
+    saver.commit();
+    if (!flags.json) await printReport(report, scenario, flags, saver.summaryLines());
+    const { judgement, ...told } = report;
+    const { grade, expected, result } = judgement;
+    const came = grade === undefined ? { expected } : { grade };
+    return { json: { ...told, ...came, logs: folder?.path }, result };
+  } finally {
+    files.discard();
+    saver?.discard();
+  }
+}
+
+/** Runs a scenario in slices, writing its logs after each slice. */
+async function record(
+  scenario: Scenario,
+  seed: string,
+  files: OutputFiles,
+  saver: RunSaver,
+  isShown: boolean,
+): Promise<RunResults> {
+  const startedAt = performance.now();
+  const operations = new OperationCounter();
+  const measuring = new MeasureCollector(scenario);
+  const counts = scenario.rubric === undefined ? undefined : new MessageCounts(scenario);
+  let written = DBG_LOG_HEAD;
+  let statistics = '';
+  let printed = '';
+  const judge = new RunEvaluator(scenario, (entry) => {
+    if (isStatistic(entry)) statistics += dbgLogLine(entry);
+    else written += dbgLogLine(entry);
+  });
+  const output = new CourseOutput(
+    scenario,
+    (line) =>
+      (printed += `${wrapToTerminal(escapeControlCharacters(line))}
+`),
+  );
+  const counted = counts === undefined ? [] : [counts];
+  const folds = [operations, ...measuring.sinks, ...counted];
+  const sinks = [...judge.sinks, ...folds, output, ...saver.sinks];
+  const application = await startRun(scenario, seed, sinks);
+  const progress = new RunProgress(scenario, isShown);
+  try {
+    for (let isDone = false; !isDone;) {
+      isDone = await advance(application, SLICE_EVENTS);
+      files.write('dbg.log', written);
+      files.write('stats.log', statistics);
+      saver.flush();
+      if (isShown) print(printed);
+      written = statistics = printed = '';
+      await progress.update(application.now);
+      if (!isDone) await yieldToEventLoop();
+    }
+  } finally {
+    progress.stop();
+  }
+  for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
+  const run = application.run();
+  saver.finish(run);
+  return {
+    run,
+    operations: operations.finish(),
+    measures: measuring.finish(application.sentByKind()),
+    idleSteps: application.idleSteps(),
+    judgement: judge.finish(run),
+    wallSeconds: (performance.now() - startedAt) / 1000,
+  };
+}
+
+async function printReport(
+  report: Report,
+  scenario: Scenario,
+  flags: RunFlags,
+  written: readonly string[],
+): Promise<void> {
+  const color = await loadColors();
+  const { result, summary, unmet } = report.judgement;
+  if (!flags.quiet) {
+    printLine('');
+    const { run, operations, wallSeconds, measures } = report;
+    const figures = summaryLines(run, operations, wallSeconds, measures);
+    for (const line of [...figures, ...randomValueLines(report.drawn), ...written]) printLine(line);
+  }
+  for (const line of ineffectiveStepLines(report.idleSteps))
+    printLine(escapeControlCharacters(line));
+  // With --quiet, list only undecided checks; the verdict line already reports failures.
+  const told = flags.quiet ? unmet.filter(({ isUndecided }) => isUndecided) : unmet;
+  for (const { line } of told) printLine(line);
+  const { saveOptions, part, seed } = flags;
+  const view = viewCommand(report.file, scenario, seed, part);
+  if (result === 'short' && view !== undefined && saveOptions.page === undefined && !flags.quiet) {
+    printLine(`To view the run: ${view}`);
+  }
+  if (report.explain !== undefined && !flags.quiet) printLine(`To see why: ${report.explain}`);
+  const words = `${escapeControlCharacters(scenario.name)} ${summary}.`;
+  const verdict = result === 'good' ? color.green(words) : color.red(words);
+  printLine(`${verdict} Replay: ${report.replay}`);
+}

@@ -1,0 +1,87 @@
+/** Aggregates many runs into a few lines per failed or undecided check. */
+
+import { describeIdleReason, ineffectiveStepLines } from '../../../analysis/summary/run-summary';
+import type { IdleStep } from '../../../experiment/faults/idle-steps';
+import { escapeControlCharacters } from '../../../common/input-error';
+import type { UnmetExpectation } from '../../../experiment/run-evaluator';
+import type { CheckedRun } from '../../workers/checked-runs';
+
+/** Maximum number of checks to print; the rest are only counted. */
+const PRINTED_MAX = 20;
+
+/** One failed or undecided check of a scenario, and the number of runs it occurred in. */
+interface CheckTally {
+  readonly first: CheckedRun;
+  readonly shortfall: UnmetExpectation;
+  runs: number;
+}
+
+/** A fault step of a scenario, and the number of runs in which it had no effect. */
+interface IdleStepTally extends IdleStep {
+  readonly file: string;
+  runs: number;
+}
+
+export class SeedTally {
+  /** Keyed by file, index of the check, and whether the check is undecided. */
+  private readonly shortfalls = new Map<string, CheckTally>();
+  private readonly idle = new Map<string, IdleStepTally>();
+  /** Number of runs per file. */
+  private readonly runs = new Map<string, number>();
+
+  add(run: CheckedRun): void {
+    const { file, judgement, idleSteps } = run;
+    this.runs.set(file, (this.runs.get(file) ?? 0) + 1);
+    for (const shortfall of judgement.unmet) {
+      const key = JSON.stringify([file, shortfall.index, shortfall.isUndecided]);
+      const known = this.shortfalls.get(key);
+      if (known === undefined) this.shortfalls.set(key, { first: run, shortfall, runs: 1 });
+      else known.runs++;
+    }
+    for (const { id, why } of idleSteps) {
+      const key = JSON.stringify([file, id, why]);
+      const known = this.idle.get(key);
+      if (known === undefined) this.idle.set(key, { file, id, why, runs: 1 });
+      else known.runs++;
+    }
+  }
+
+  /** Returns the fault steps that had no effect, each with its number of runs. */
+  idleSteps(): readonly IdleStepTally[] {
+    return [...this.idle.values()];
+  }
+
+  /** @param isBrief omit the commands and list only undecided checks, as `--quiet` does */
+  lines(isBrief: boolean): string[] {
+    const all = [...this.shortfalls.values()];
+    const open = all.filter(({ shortfall }) => shortfall.isUndecided);
+    const printed = isBrief ? open : [...all.filter((one) => !open.includes(one)), ...open];
+    const more = printed.length - PRINTED_MAX;
+    return [
+      ...printed.slice(0, PRINTED_MAX).flatMap((tallied) => this.formatTally(tallied, isBrief)),
+      ...(more > 0 ? [`... and ${more} more: --json lists all`] : []),
+      ...this.idleLines(),
+    ];
+  }
+
+  private formatTally({ first, shortfall, runs }: CheckTally, isBrief: boolean): string[] {
+    const { name, verb, reason } = shortfall;
+    const where = `${runs} of ${this.runs.get(first.file)} runs of ${first.name}`;
+    const line = escapeControlCharacters(
+      `${name} ${verb} in ${where}, first with seed ${first.seed}: ${reason}`,
+    );
+    const explain = first.explain(shortfall);
+    const why = explain === undefined ? [] : [`  To see why: ${explain}`];
+    return isBrief ? [line] : [line, `  Replay: ${first.replay}`, ...why];
+  }
+
+  private idleLines(): string[] {
+    const steps = this.idleSteps().map(({ file, id, why, runs }) => {
+      const all = this.runs.get(file)!;
+      const where = this.runs.size > 1 ? ` of ${file}` : '';
+      const share = runs === all ? '' : `, in ${runs} of ${all} runs`;
+      return { id: `${id}${where}`, why: `${describeIdleReason(why)}${share}` };
+    });
+    return ineffectiveStepLines(steps).map(escapeControlCharacters);
+  }
+}

@@ -1,0 +1,86 @@
+/** `run --seeds`: runs many seeds, then prints the failures grouped by check and the totals. */
+
+import type { Part } from '../../../scenario/formats/conf/read';
+import { formatJson } from '../../terminal/json';
+import {
+  exitCodeOf,
+  type RunEvaluation,
+  describeFailedRuns,
+} from '../../../experiment/run-evaluator';
+import { runAndCheckAll } from '../../workers/checked-runs';
+import { formatProtocolFlag } from '../../flags/protocol-module';
+import { formatSeedRangeCommand, type ScenarioFile } from '../../files/scenario-file';
+import { SeedTally } from './seed-tally';
+import { loadColors, printLine } from '../../terminal/terminal';
+
+/** Maximum number of failing runs or lost-point entries to report; the rest are only counted. */
+export const REPORTED_MAX = 10_000;
+
+interface SweepFlags {
+  readonly part: Part | undefined;
+  readonly protocol: string | undefined;
+  readonly quiet: boolean;
+  readonly json: boolean;
+}
+
+/** Returns the exit code. */
+export async function sweep(
+  scenarios: readonly ScenarioFile[],
+  seeds: readonly string[],
+  flags: SweepFlags,
+): Promise<number> {
+  const color = await loadColors();
+  const span = `${seeds.length} seed${seeds.length === 1 ? '' : 's'}, ${seeds[0]} to ${seeds.at(-1)}`;
+  const names = scenarios.map(({ name }) => name).join(', ');
+  if (!flags.quiet && !flags.json) printLine(`${names}: ${span}; no logs are written`);
+  const failing: object[] = [];
+  const results: RunEvaluation['result'][] = [];
+  const firstReplay = { short: '', unknown: '' };
+  let firstView: string | undefined;
+  let isGraded = true;
+  const tally = new SeedTally();
+  for await (const judged of runAndCheckAll(scenarios, seeds, flags.part, flags.protocol)) {
+    tally.add(judged);
+    const { judgement, explain: _, idleSteps: __, view, ...run } = judged;
+    const { grade, expected, result } = judgement;
+    results.push(result);
+    isGraded &&= grade !== undefined;
+    if (result === 'good') continue;
+    if (result === 'short' && firstReplay.short === '') firstView = view;
+    firstReplay[result] ||= run.replay;
+    if (failing.length < REPORTED_MAX)
+      failing.push({ ...run, ...(grade ? { grade } : { expected }) });
+  }
+  const runs = results.length;
+  const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;
+  const [passed, short, unknown] = [countOf('good'), countOf('short'), countOf('unknown')];
+  const all = isGraded ? 'earned every point' : 'met the expectations';
+  if (!flags.json) for (const line of tally.lines(flags.quiet)) printLine(line);
+  if (flags.json) {
+    printLine(formatJson({ runs, passed, unknown, failing, idleSteps: tally.idleSteps() }));
+  } else if (passed === runs) {
+    printLine(
+      `${color.green(`${formatAllRuns(runs)} ${all}.`)} Rerun: ${rerunCommand(scenarios, seeds, flags)}`,
+    );
+  } else {
+    if (firstView !== undefined && !flags.quiet)
+      printLine(`To view the first failure: ${firstView}`);
+    const verdict = color.red(describeFailedRuns(short, unknown, runs));
+    printLine(`${verdict} Replay the first: ${firstReplay.short || firstReplay.unknown}`);
+  }
+  return exitCodeOf(results);
+}
+
+/** Returns the subject of a sentence: `The run` or `All 5 runs`. */
+export function formatAllRuns(runs: number): string {
+  return runs === 1 ? 'The run' : `All ${runs} runs`;
+}
+
+function rerunCommand(
+  scenarios: readonly ScenarioFile[],
+  seeds: readonly string[],
+  { part, protocol }: SweepFlags,
+): string {
+  const files = scenarios.map(({ file }) => file);
+  return `${formatSeedRangeCommand('run', files, seeds, part)}${formatProtocolFlag(protocol)}`;
+}

@@ -1,0 +1,79 @@
+/** `salvage`: recovers the readable data of a damaged node that has no peers. */
+
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Identity } from '../../node/cluster/identity';
+import { applySalvage, diagnose } from '../../node/storage/salvage';
+import type { FileReport } from '../../node/storage/salvage-reader';
+import { InputError, InputErrors } from '../../common/input-error';
+import { command, requireNoPositionals } from './command';
+import { confirm, YES_FLAG } from '../terminal/confirm';
+import { PROGRAM } from '../process/program-name';
+import { runDiskTask } from '../files/run-disk-task';
+import { withStoppedNode } from '../files/stopped-node';
+import { printLine, printProse } from '../terminal/terminal';
+
+export const salvage = command({
+  name: 'salvage',
+  words: '',
+  describe: 'Recover the data of a damaged single-node cluster',
+  flags: (flags) =>
+    flags
+      .option('data-dir', {
+        type: 'string',
+        demandOption: true,
+        requiresArg: true,
+        describe: 'Data directory of the stopped node',
+      } as const)
+      .option('yes', YES_FLAG)
+      .example('$0 salvage --data-dir data/1', 'Report the damage, then recover after confirmation')
+      .example('$0 salvage --data-dir data/1 --yes', 'Recover without a prompt'),
+  run: async ({ dataDir, yes, _: rest }) => {
+    requireNoPositionals(rest, 'salvage');
+    await withStoppedNode(dataDir, (identity) => salvageNode(dataDir, identity, yes));
+    return 0;
+  },
+});
+
+async function salvageNode(directory: string, identity: Identity, yes: boolean): Promise<void> {
+  requireNoPeers(directory, identity);
+  printLine(`Checking the data of ${identity.id} in ${directory}`);
+  const plan = await runDiskTask(directory, diagnose(readdirSync(directory)));
+  if (plan.kind === 'intact') {
+    printLine('The node can start without salvage. Nothing was changed.');
+    return;
+  }
+  if (plan.kind === 'newer') {
+    throw new InputError(join(directory, plan.file), 'has a newer format; upgrade ringsim');
+  }
+  for (const report of plan.reports) printProse(`  ${describe(report)}`);
+  await confirm(
+    [
+      `Keys that can be recovered: ${plan.keys}`,
+      'Acknowledged writes in damaged or missing parts of the files will be lost:',
+      'keys may be missing or have older values, and deleted keys may return.',
+      'The original files will be kept as *.damaged-*.',
+    ],
+    yes,
+  );
+  printLine('Writing a new snapshot');
+  await runDiskTask(directory, applySalvage(plan));
+  printProse(`Salvaged. Start ${identity.id} with its usual serve command.`);
+}
+
+/** A salvaged replica would count toward read quorums although it has lost acknowledged writes. */
+function requireNoPeers(directory: string, { id, peers }: Identity): void {
+  // Forking clears the addresses of the peers, which leaves their ports at 0.
+  if (peers.every(({ hasLeft, port }) => hasLeft === true || port === 0)) return;
+  throw new InputErrors([
+    `${directory}: ${id} has peers, and salvage is only for a single node.`,
+    'Start it with its usual serve command: it will rebuild from the other replicas.',
+    `If they are all lost, first detach it from them: see ${PROGRAM} fork --help`,
+  ]);
+}
+
+function describe({ file, readable, lost, unreadableBytes, isEndDamaged }: FileReport): string {
+  const total = `${isEndDamaged ? 'at least ' : ''}${readable + lost}`;
+  const bytes = unreadableBytes === 0 ? '' : `, ${unreadableBytes} bytes damaged`;
+  return `${file}: ${readable} of ${total} records readable${bytes}`;
+}

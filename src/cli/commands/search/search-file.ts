@@ -1,0 +1,51 @@
+/** Reads the result files of `search` and verifies that their scenario is unchanged. */
+
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { digestOf } from '../../../history/canonical-json';
+import { InputError } from '../../../common/input-error';
+import { decodeText } from '../../../common/text-encoding';
+import { readSearch, type SavedSearch, type Search } from '../../../search/saved-search';
+import { readLimited, readYamlBytes } from '../../../io/load-scenario';
+
+const SEARCH_FILE = 'search.json';
+const BYTES_MAX = 64 << 20;
+
+/** @param path a result file, or the directory that contains it */
+export function resolveSearchFile(path: string): string {
+  return path.endsWith('.json') ? path : join(path, SEARCH_FILE);
+}
+
+/** @throws InputError if the file is missing or is not a search result */
+export function readSearchFile(path: string): SavedSearch {
+  const file =
+    statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
+      ? resolveSearchFile(path)
+      : path;
+  const bytes = readLimited(file, BYTES_MAX, 'a search result file');
+  if (bytes.length > BYTES_MAX) {
+    throw new InputError(
+      file,
+      `larger than ${BYTES_MAX} bytes, the limit for a search result file`,
+    );
+  }
+  return readSearch(file, decodeText(file, bytes));
+}
+
+/** Returns a digest for detecting whether a scenario file has changed. */
+export function digestOfFile(file: string, bytes: Uint8Array): string {
+  return digestOf(decodeText(file, bytes));
+}
+
+/**
+ * Reads the scenario file of a saved search.
+ * @throws InputError if the file has changed since the search started
+ */
+export function readUnchangedScenario({ file, digest }: Search): Uint8Array {
+  const bytes = readYamlBytes(file);
+  if (digestOfFile(file, bytes) === digest) return bytes;
+  throw new InputError(
+    file,
+    'has changed since the search started: restore it or start a new search',
+  );
+}

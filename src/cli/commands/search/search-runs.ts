@@ -1,0 +1,92 @@
+/** Executes the runs of a search, one per seed, on worker threads. */
+
+import { customProtocolOf } from '../../../node/membership/protocols';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { InputError } from '../../../common/input-error';
+import { generateScenario } from '../../../search/generate/generate-scenario';
+import { crashSignature } from '../../../search/failure-signature';
+import { type SeedResult, seedResultOf } from '../../../search/results';
+import { runUntilQuiescent } from '../../../search/quiescence';
+import type { FaultMode } from '../../../search/saved-search';
+import { runAndCheckSeed } from '../../workers/checked-runs';
+import { loadYamlReader } from '../../../io/load-scenario';
+import { loadProtocols } from '../../flags/protocol-module';
+import type { WorkerJob } from '../../workers/worker-pool';
+import { SuspendedError } from '../../workers/time-limit';
+
+/** Describes a search as plain data, so that it can be sent to worker threads. */
+export interface SearchJobData {
+  readonly file: string;
+  /** The file's content, read once so that later edits do not affect the search. */
+  readonly bytes: Uint8Array;
+  /** Path of the module given to `--protocol`. */
+  readonly protocol: string | undefined;
+  readonly faults: FaultMode;
+  readonly firstSeed: number;
+}
+
+/** A worker's result: the outcome of a seed, or the input error that prevented its run. */
+type SeedResponse = SeedResult | { readonly problem: string };
+
+export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
+  name: 'search',
+  begin: async (searched) => {
+    const scenarioFor = await loadBaseScenarios(searched);
+    return async (piece) => {
+      const seed = String(searched.firstSeed + piece);
+      let written: Scenario;
+      let scenario: Scenario;
+      try {
+        written = scenarioFor(seed);
+        scenario = withFaults(written, seed, searched.faults);
+      } catch (error) {
+        if (error instanceof InputError) return { problem: error.message };
+        throw error;
+      }
+      return runSeed(scenario, seed, written);
+    };
+  },
+};
+
+/**
+ * Returns a function that builds the scenario for a seed, including its generated faults.
+ * @throws InputError if the file is not a valid scenario
+ */
+export async function createScenarioFactory(
+  searched: Omit<SearchJobData, 'firstSeed'>,
+): Promise<(seed: string) => Scenario> {
+  const scenarioFor = await loadBaseScenarios(searched);
+  return (seed) => withFaults(scenarioFor(seed), seed, searched.faults);
+}
+
+async function loadBaseScenarios({ file, bytes, protocol }: Omit<SearchJobData, 'firstSeed'>) {
+  const protocols = await loadProtocols(protocol);
+  return loadYamlReader().readYaml(file, bytes, [], protocols).scenarioFor;
+}
+
+function withFaults(scenario: Scenario, seed: string, faults: FaultMode): Scenario {
+  if (faults === 'none') return scenario;
+  return generateScenario(scenario, seed, { beyond: faults === 'beyond' });
+}
+
+/**
+ * @param written the scenario without generated faults; the same object as `scenario` if there are
+ * none
+ */
+async function runSeed(scenario: Scenario, seed: string, written: Scenario): Promise<SeedResult> {
+  try {
+    const hasGeneratedFaults = scenario !== written;
+    // A custom protocol must run under the watchdog, so it cannot stop early at quiescence.
+    const isWhole =
+      !hasGeneratedFaults || customProtocolOf(scenario.cluster.membership) !== undefined;
+    const judgement = isWhole
+      ? (await runAndCheckSeed(scenario, seed, { hasFingerprint: false })).judgement
+      : runUntilQuiescent(scenario, seed, written.durationTicks);
+    // Checks added by the fault generator may have nothing to verify, so only the file's own can be
+    // undecided.
+    return seedResultOf(judgement, hasGeneratedFaults ? written.expect : undefined);
+  } catch (error) {
+    if (error instanceof SuspendedError) throw error;
+    return { failure: crashSignature(error), isUnknown: false, goals: [] };
+  }
+}

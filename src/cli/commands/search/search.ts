@@ -1,0 +1,282 @@
+/** `search`: runs many seeds of a scenario in parallel and groups the failures. */
+
+import { availableParallelism } from 'node:os';
+import type { ArgumentsCamelCase, Argv } from 'yargs';
+import {
+  InputError,
+  InputErrors,
+  escapeControlCharacters,
+  quoteInput,
+} from '../../../common/input-error';
+import { ResultAccumulator, type SearchResults, NO_RESULTS } from '../../../search/results';
+import {
+  countOf,
+  mergeShards,
+  type SavedSearch,
+  searchFile,
+  type SeedRange,
+} from '../../../search/saved-search';
+import { command, requirePositionals, collectPositionals } from '../command';
+import { interceptNextSignal } from '../../process/exit-hooks';
+import { maxConcurrentRuns } from '../../process/memory-check';
+import { formatJson } from '../../terminal/json';
+import { readLimited, isYaml, readYamlBytes } from '../../../io/load-scenario';
+import { SingleOutputFile } from '../../files/single-output-file';
+import { PROGRAM, VERSION } from '../../process/program-name';
+import { withProtocolFlag } from '../../flags/protocol-module';
+import { formatCommand, formatFlag } from '../../files/scenario-file';
+import {
+  digestOfFile,
+  readSearchFile,
+  readUnchangedScenario,
+  resolveSearchFile,
+} from './search-file';
+import { printSearch, formatSeedRange, formatSearchCommand } from './search-report';
+import { createScenarioFactory, type SearchJobData, searchJob } from './search-runs';
+import { parseSeeds } from '../../flags/seeds';
+import { printLine, Progress } from '../../terminal/terminal';
+import { runTasks, chooseThreadCount } from '../../workers/worker-pool';
+import { parseIntegerFlag } from '../../flags/integer-flag';
+
+export const search = command({
+  name: 'search',
+  words: '[files..]',
+  describe: 'Run many seeds to find failures',
+  flags: searchFlags,
+  run: searchCommand,
+});
+
+/** Flags whose values are stored in a search's result file. */
+const STORED_FLAGS = ['seeds', 'faults', 'beyond', 'protocol'];
+const SEEDS = '1000';
+const JOBS_MAX = 256;
+
+function searchFlags(flags: Argv) {
+  return withProtocolFlag(flags)
+    .positional('files', {
+      type: 'string',
+      array: true,
+      describe: 'YAML scenario file or, with --merge, the result files of the shards',
+    } as const)
+    .option('seeds', {
+      type: 'string',
+      requiresArg: true,
+      describe: `Seeds to run: a count such as 10000, or a range such as 1..10000 (default: ${SEEDS})`,
+    } as const)
+    .option('jobs', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Number of runs to execute in parallel (default: one per CPU)',
+    } as const)
+    .option('faults', {
+      type: 'boolean',
+      describe:
+        "Add generated faults to each run, limited to those that the cluster's settings should tolerate",
+    } as const)
+    .option('beyond', {
+      type: 'boolean',
+      describe:
+        "Like --faults, but also generate faults that the cluster's settings cannot tolerate",
+    } as const)
+    .option('shard', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Run only one shard of the seeds; 3/10 is the third of ten shards',
+    } as const)
+    .option('out', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        'Save the results to this .json file, or to this directory along with a shrunk scenario for each failure',
+    } as const)
+    .option('resume', {
+      type: 'string',
+      requiresArg: true,
+      conflicts: [...STORED_FLAGS, 'shard', 'out', 'merge'],
+      describe: 'Resume an interrupted search from the file or directory written by --out',
+    } as const)
+    .option('merge', {
+      type: 'boolean',
+      conflicts: [...STORED_FLAGS, 'shard', 'out', 'jobs'],
+      describe: 'Combine the result files of several shards into one report',
+    } as const)
+    .option('json', {
+      type: 'boolean',
+      default: false,
+      describe: 'Print the results as one JSON document',
+    } as const)
+    .example('$0 search testcases/loss.yaml --seeds 10000', 'Search 10,000 seeds for failures')
+    .example(
+      '$0 search x.yaml --shard 3/10 --out 3.json',
+      'Run the third of ten shards and save its results',
+    )
+    .example('$0 search --merge *.json', 'Report the combined results of all shards');
+}
+
+type Flags = ReturnType<typeof searchFlags> extends Argv<infer F> ? F : never;
+
+async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
+  const { resume, out, json } = flags;
+  const words = collectPositionals(flags.files, flags._, 'search');
+  if (flags.merge === true) return mergeCommand(words, json);
+  const begun = resume === undefined ? createSearch(words, flags) : resumeSearch(words, resume);
+  const { file } = begun.search;
+  const path = resume ?? out;
+  // Shrunk scenarios are written only if the output is a directory.
+  const folder = path?.endsWith('.json') === false ? path : undefined;
+  const kept =
+    path === undefined
+      ? undefined
+      : new SingleOutputFile(resume === undefined ? '--out' : '--resume', resolveSearchFile(path), [
+          file,
+        ]);
+  try {
+    return await searchSeeds(begun, { jobs: parseJobs(flags.jobs), isJson: json, kept, folder });
+  } finally {
+    kept?.discard();
+  }
+}
+
+/** Creates a search with no completed runs. */
+function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>): SavedSearch {
+  const { protocol } = flags;
+  const file = requireYamlScenario(words);
+  const all = parseSeeds(flags.seeds ?? SEEDS);
+  const seeds = { first: Number(all[0]), last: Number(all.at(-1)) };
+  const part = flags.shard === undefined ? seeds : selectShard(seeds, flags.shard);
+  const digest = digestOfFile(file, readYamlBytes(file));
+  const faults = flags.beyond === true ? 'beyond' : flags.faults === true ? 'survivable' : 'none';
+  const search = { ringsim: VERSION, file, digest, protocol, faults, seeds } as const;
+  return { search, part, found: NO_RESULTS };
+}
+
+function requireYamlScenario(words: readonly string[]): string {
+  const example = `${PROGRAM} search testcases/minority.yaml`;
+  const [file = '', ...more] = requirePositionals(words, 'scenario', example);
+  if (more.length > 0) throw new InputError(more[0]!, 'search takes one scenario at a time');
+  if (isYaml(file)) return file;
+  // Report a missing file before complaining about its extension.
+  readLimited(file, 0);
+  throw new InputError(file, 'search takes .yaml scenarios: use grade --seeds for .conf files');
+}
+
+/** @param shard for example `3/10`, the third of ten shards */
+function selectShard({ first, last }: SeedRange, shard: string): SeedRange {
+  const [, number, of] = /^([0-9]{1,6})\/([0-9]{1,6})$/.exec(shard) ?? [];
+  const [k, n] = [Number(number), Number(of)];
+  const count = last - first + 1;
+  if (!(k >= 1 && k <= n && n <= count)) {
+    const allowed = `a shard such as 3/10, with no more shards than seeds (${count})`;
+    throw new InputError('--shard', `invalid value ${quoteInput(shard)}: expected ${allowed}`);
+  }
+  const startOf = (part: number) => first + Math.floor((count * part) / n);
+  return { first: startOf(k - 1), last: startOf(k) - 1 };
+}
+
+function parseJobs(text: string | undefined): number {
+  return text === undefined
+    ? availableParallelism()
+    : parseIntegerFlag('--jobs', text, 1, JOBS_MAX);
+}
+
+function resumeSearch(words: readonly string[], path: string): SavedSearch {
+  if (words.length > 0)
+    throw new InputError(
+      words[0]!,
+      'cannot be combined with --resume, which uses the scenario of the saved search',
+    );
+  const saved = readSearchFile(path);
+  // Version 0.2.0 generates the same faults for every scenario that it can read.
+  if ([VERSION, '0.2.0'].includes(saved.search.ringsim)) return saved;
+  const { ringsim } = saved.search;
+  throw new InputError(
+    path,
+    `cannot resume a search started by ringsim ${ringsim}, whose runs may differ from this version's`,
+  );
+}
+
+async function mergeCommand(files: readonly string[], isJson: boolean): Promise<number> {
+  const example = `${PROGRAM} search --merge 1.json 2.json`;
+  const given = requirePositionals(files, 'search result file', example);
+  const whole = mergeShards(new Map(given.map((file) => [file, readSearchFile(file)])));
+  const { file, protocol, faults, seeds } = whole.search;
+  const bytes = readUnchangedScenario(whole.search);
+  const scenarioFor = await createScenarioFactory({ file, bytes, protocol, faults });
+  if (!isJson)
+    printLine(
+      escapeControlCharacters(
+        `${scenarioFor(String(seeds.first)).name}: ${formatSeedRange(seeds)}`,
+      ),
+    );
+  return printSearch({ ...whole, scenarioFor }, isJson);
+}
+
+interface SearchRunOptions {
+  readonly jobs: number;
+  readonly isJson: boolean;
+  /** The result file. */
+  readonly kept: SingleOutputFile | undefined;
+  /** The directory in which each failure gets a subdirectory with its shrunk scenario. */
+  readonly folder: string | undefined;
+}
+
+async function searchSeeds(
+  begun: SavedSearch,
+  { jobs, isJson, kept, folder }: SearchRunOptions,
+): Promise<number> {
+  const { search, part } = begun;
+  const { file, protocol, faults } = search;
+  const firstSeed = part.first + begun.found.runs;
+  const searched = { file, bytes: readUnchangedScenario(search), protocol, faults, firstSeed };
+  const scenarioFor = await createScenarioFactory(searched);
+  const scenario = scenarioFor(String(firstSeed));
+  const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
+  if (!isJson)
+    printLine(escapeControlCharacters(`${scenario.name}: ${formatSeedRange(part)}${shard}`));
+  const left = countOf(part) - begun.found.runs;
+  const threads = chooseThreadCount(left, Math.min(jobs, maxConcurrentRuns(scenario)));
+  const signal = interceptNextSignal();
+  const found = await collectFindings(searched, begun.found, left, threads, signal);
+  kept?.write(`${formatJson(searchFile({ ...begun, found }))}\n`);
+  const isCutShort = signal.aborted && found.runs < countOf(part);
+  const next = isCutShort ? formatResumeHint(begun, found, kept) : undefined;
+  const shrunk = folder === undefined ? undefined : { folder, signal };
+  const report = { search, found, missing: [], scenarioFor, shrunk };
+  const code = await printSearch(report, isJson, next);
+  return signal.aborted ? (signal.reason as number) : code;
+}
+
+async function collectFindings(
+  searched: SearchJobData,
+  before: SearchResults,
+  left: number,
+  threads: number,
+  signal: AbortSignal,
+): Promise<SearchResults> {
+  const finding = new ResultAccumulator(before);
+  const progress = new Progress(left, 'runs', true);
+  let done = 0;
+  try {
+    for await (const answer of runTasks(searchJob, searched, left, threads, signal)) {
+      if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
+      finding.add(searched.firstSeed + done++, answer);
+      await progress.update(done);
+    }
+  } finally {
+    progress.stop();
+  }
+  return finding.results();
+}
+
+function formatResumeHint(
+  { search, part }: SavedSearch,
+  found: SearchResults,
+  kept: SingleOutputFile | undefined,
+): string {
+  const first = part.first + found.runs;
+  const next =
+    kept === undefined
+      ? formatSearchCommand(search, { first, last: part.last })
+      : `${formatCommand('search')} ${formatFlag('resume', kept.path)}`;
+  return `Interrupted with ${countOf(part) - found.runs} seeds left. To resume: ${next}`;
+}

@@ -1,0 +1,102 @@
+/** The log of `serve`: one line of text or JSON per event. */
+
+import type { StartupEvent } from '../../../node/cluster/cluster-events';
+import type { RecordedEvent } from '../../../node/message';
+import { nodeEvents } from '../../../node/node';
+import type { RingStatus } from '../../../node/ring/ring-status';
+import { escapeControlCharacters } from '../../../common/input-error';
+import type { WithIds } from '../../../server/admin/node-ids';
+import { describeRingRejection } from '../../../server/admin/ring-advice';
+import { print, printLine } from '../../terminal/terminal';
+
+/** `words` is the former name of `text`. */
+export const LOG_FORMATS = ['text', 'json', 'words'] as const;
+
+/** Rate limit for the "disk is full" message, which every rejected write would otherwise repeat. */
+const DISK_FULL_INTERVAL_MS = 60_000;
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export class ServeLog {
+  private diskFullLoggedAt = -Infinity;
+
+  constructor(
+    private readonly node: string,
+    private readonly format: (typeof LOG_FORMATS)[number],
+  ) {}
+
+  /** @param event machine-readable event name, included only in the JSON format */
+  write(event: string, text: string, fields: Fields = {}): void {
+    const now = new Date();
+    if (this.format === 'json') {
+      const { node } = this;
+      print(`${JSON.stringify({ time: now.toISOString(), node, event, fields, text })}\n`);
+    } else printLine(`${now.toTimeString().slice(0, 8)} ${escapeControlCharacters(text)}`);
+  }
+
+  /** Logs a recorded event if it is relevant to operators. */
+  writeEvent(
+    event: RecordedEvent,
+    withIds: <T>(value: T) => WithIds<T>,
+    ring: () => RingStatus | undefined,
+  ): void {
+    const { kind } = event;
+    if (kind === 'diskFull') this.writeDiskFull(nodeEvents.plain(event));
+    if (kind === 'startup') {
+      const { step, text } = event as StartupEvent;
+      // The command reports a halt when the node has stopped.
+      if (step !== 'halted') this.write(kind, text, { step });
+    }
+    const formatter = FORMATTERS.get(kind);
+    // Most events concern a single operation and are not logged.
+    if (formatter === undefined) return;
+    const fields = withIds(nodeEvents.plain(event));
+    const status = ring();
+    const text = formatter(fields, status && withIds(status));
+    if (text !== undefined) this.write(kind, text, fields);
+  }
+
+  private writeDiskFull(fields: Fields): void {
+    const now = performance.now();
+    if (now - this.diskFullLoggedAt < DISK_FULL_INTERVAL_MS) return;
+    this.diskFullLoggedAt = now;
+    this.write('diskFull', `the disk is full: ${formatDiskError(fields)}; free some space`, fields);
+  }
+}
+
+type EventFormatter = (fields: Fields, ring: WithIds<RingStatus> | undefined) => string | undefined;
+
+const formatDown: EventFormatter = ({ member }) => `${String(member)} is down`;
+
+/** Message formatters by event kind. */
+const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
+  Object.entries<EventFormatter>({
+    joined: ({ member }) => `${String(member)} is up`,
+    removed: formatDown,
+    left: formatDown,
+    ringChanged: (_, ring) => ring && formatRing(ring),
+    moveRefused: ({ member, reason }) =>
+      `ring change for ${String(member)} rejected: ${describeRingRejection(String(reason))}`,
+    recovered: ({ records }) => `loaded ${String(records)} records from disk`,
+    clockSkewed: ({ direction, ticks }) =>
+      `clock is ${(Number(ticks) / 1000).toFixed(1)} s ${String(direction)}: rejecting writes until it is corrected`,
+    clockRecovered: () => 'clock agrees with the cluster again: accepting writes',
+    memoryFull: () => 'memory limit reached: rejecting writes; delete keys or raise the limit',
+    rebuilt: () => 'rebuild from peers finished',
+    tornTail: ({ bytes }) =>
+      `discarded an incomplete write (${String(bytes)} bytes) at the end of the WAL`,
+    storageDamaged: ({ file }) => `${String(file)} is damaged and was set aside`,
+    storageNewer: ({ file }) => `${String(file)} was written by a newer version of ringsim`,
+    diskFailed: (fields) => `the disk failed: ${formatDiskError(fields)}`,
+  }),
+);
+
+function formatDiskError({ operation, file, code }: Fields): string {
+  return `${String(operation)} ${String(file)} (${String(code)})`;
+}
+
+function formatRing({ owners, movement }: WithIds<RingStatus>): string {
+  const verb = movement?.change === 'comes' ? 'joining' : 'leaving';
+  const change = movement === undefined ? '' : `; ${movement.member} is ${verb}`;
+  return `ring owners: ${owners.join(' ')}${change}`;
+}

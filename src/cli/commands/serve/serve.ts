@@ -1,0 +1,168 @@
+/** `serve`: runs one node of a real cluster. */
+
+import type { Contact } from '../../../node/cluster/identity';
+import { InputError } from '../../../common/input-error';
+import type { RunningNode as Running, ServeOptions } from '../../../server/running-node';
+import { command } from '../command';
+import { readLimited, loadYamlReader } from '../../../io/load-scenario';
+import { parseHostPort, parsePort } from '../../flags/host-port';
+import { PROGRAM, VERSION } from '../../process/program-name';
+import { readServerCredentials } from '../../flags/credentials';
+import { serveFlags } from './serve-flags';
+import { ServeLog } from './serve-log';
+import { quoteShellArg } from '../../../io/shell-quote';
+import { detectShell } from '../../../io/detect-shell';
+
+/** Wildcard listen addresses, which other nodes cannot connect to. */
+const WILDCARD_HOSTS = ['0.0.0.0', '::'];
+
+export const serve = command({
+  name: 'serve',
+  words: '',
+  describe: 'Run a node of a real cluster',
+  flags: serveFlags,
+  run: async ({ nodeId, port: portText, host, dataDir, join = [], seed = [], ...flags }) => {
+    const port = parsePort('--port', portText);
+    const contacts = [...join, ...seed]
+      .flatMap((list) => list.split(','))
+      .map((text) => parseHostPort('--join', text));
+    if (flags.spare && contacts.length === 0) {
+      throw new InputError(
+        '--spare',
+        'requires --join, because the first node of a cluster must be an owner',
+      );
+    }
+    const advertise = parseAdvertiseAddress(host, flags.advertise);
+    const access = readServerCredentials({ host, ...flags });
+    requireNodeId(nodeId);
+    const bootstrapExpect = parseBootstrapExpect(flags.bootstrapExpect, contacts, flags.spare);
+    const { RunningNode } = await import('../../../server/running-node.js');
+    const settings = await loadSettings(flags.config);
+    const log = new ServeLog(nodeId, flags.log);
+    const joining = contacts.length === 0 ? '' : `, joining ${[...join, ...seed].join(' ')}`;
+    log.write('starting', `starting ${nodeId} on ${host}:${port}, data in ${dataDir}${joining}`);
+    const createMetrics = flags.metricsAddr === undefined ? undefined : await loadMetrics();
+    let running: Running | undefined;
+    const metricsServer = await startMetricsServer(flags.metricsAddr, () => running);
+    return new Promise<number>((resolve, reject) => {
+      const options: ServeOptions = {
+        id: nodeId,
+        host,
+        port,
+        advertise,
+        directory: dataDir,
+        join: contacts,
+        bootstrapExpect,
+        settings,
+        isSpare: flags.spare,
+        ...access,
+        version: VERSION,
+        createMetrics,
+        log: (event, named) => {
+          log.writeEvent(event, named, () => running?.active?.status().ring);
+        },
+        onPeerFailure: (node, refusal) => {
+          if (refusal === undefined)
+            log.write('unanswered', `${node} is not responding; retrying`, { node });
+          else log.write('refused', `handshake with ${node} failed: ${refusal}`, { node, refusal });
+        },
+        onExit: (
+          reason = `${nodeId} stopped because its disk failed. Repair the disk and restart.`,
+        ) => {
+          log.write('ended', reason);
+          resolve(1);
+        },
+      };
+      const node = new RunningNode(options);
+      running = node;
+      const stop = () => {
+        void node.stop().then(() => {
+          log.write('stopped', `${nodeId} stopped. Run the same command to start it again.`);
+          resolve(0);
+        });
+      };
+      process.once('SIGINT', stop);
+      process.once('SIGTERM', stop);
+      node.started.then(() => {
+        const tls = access.certificates === undefined ? '' : ' --tls';
+        const password = access.password === undefined ? '' : ' --askpass';
+        const client = `redis-cli -p ${port}${tls}${password}`;
+        log.write('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
+        if (node.status().store!.isRebuilding && node.active!.keeper.peers.present.length === 0) {
+          const salvage = `${PROGRAM} salvage --data-dir ${quoteShellArg(dataDir, detectShell())}`;
+          log.write(
+            'salvageNeeded',
+            `${nodeId} has damaged or missing data and no peer to rebuild from. Stop it and run: ${salvage}`,
+          );
+        }
+      }, reject);
+    }).finally(() => {
+      metricsServer?.closeAllConnections();
+      metricsServer?.close();
+    });
+  },
+});
+
+/** For backward compatibility, an ID that ends in a number may contain any character. */
+function requireNodeId(id: string): void {
+  if (id.length <= 253 && /^[^\s\p{C}]+$|[1-9][0-9]*$/u.test(id)) return;
+  throw new InputError(
+    '--node-id',
+    'must be 1 to 253 characters without spaces, such as a hostname',
+  );
+}
+
+function parseBootstrapExpect(
+  text: string | undefined,
+  join: readonly Contact[],
+  isSpare: boolean,
+): number | undefined {
+  if (text === undefined) return undefined;
+  const flag = '--bootstrap-expect';
+  if (!/^[1-9][0-9]{0,2}$/.test(text))
+    throw new InputError(flag, 'must be a number of nodes from 1 to 999');
+  if (isSpare)
+    throw new InputError(
+      flag,
+      'cannot be combined with --spare, because founding nodes are owners',
+    );
+  if (text !== '1' && join.length === 0)
+    throw new InputError(flag, 'requires --join with the address of every founding node');
+  return Number(text);
+}
+
+function parseAdvertiseAddress(host: string, text: string | undefined): Contact | undefined {
+  if (text !== undefined) return parseHostPort('--advertise', text);
+  if (!WILDCARD_HOSTS.includes(host)) return undefined;
+  throw new InputError(
+    `--host ${host}`,
+    'is a wildcard address; add --advertise host:port so that other nodes can reach this node',
+  );
+}
+
+async function loadMetrics(): Promise<ServeOptions['createMetrics']> {
+  const { Metrics } = await import('../../../server/metrics/metrics.js');
+  return () => new Metrics();
+}
+
+/** Starts before the node does, so that /healthz can report startup progress. */
+async function startMetricsServer(text: string | undefined, node: () => Running | undefined) {
+  if (text === undefined) return undefined;
+  const { startHttpServer } = await import('../../../server/metrics/http-server.js');
+  const address = text.includes(':')
+    ? parseHostPort('--metrics-addr', text)
+    : { host: 'localhost', port: parsePort('--metrics-addr', text) };
+  return startHttpServer(address, {
+    healthProblem: () => {
+      const running = node();
+      return running === undefined ? 'starting' : running.healthProblem();
+    },
+    metrics: () => node()?.metrics(),
+  });
+}
+
+async function loadSettings(file: string | undefined) {
+  const { defaultSettings, readSettings } = await import('../../../server/config/settings.js');
+  if (file === undefined) return defaultSettings();
+  return readSettings(file, readLimited(file, loadYamlReader().YAML_BYTES_MAX, 'a config file'));
+}

@@ -1,0 +1,118 @@
+/**
+ * Writes the output of `shrink`: the scenario, an explanation, a viewer page and a regression test.
+ */
+
+import { join } from 'node:path';
+import { explainCheck } from '../../../analysis/explain/explain-check';
+import { wrapLine } from '../../../analysis/explain/format/wrap-line';
+import { formatTitle } from '../../../analysis/summary/run-summary';
+import { escapeControlCharacters } from '../../../common/input-error';
+import type { FailureSignature } from '../../../search/failure-signature';
+import { runPasses, type SeededScenario } from '../../workers/drive-run';
+import { OutputFiles } from '../../files/output-files';
+import { readViewerAsset, renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
+import { renderExplanationSvg } from '../../charts/explanation-svg';
+import { formatProtocolFlag } from '../../flags/protocol-module';
+import { NO_LOGS } from '../../files/run-directory';
+import { replayCommand } from '../../files/scenario-file';
+import { formatVerdictLine } from '../../terminal/verdict-line';
+
+const SCENARIO = 'shrunk.yaml';
+const EXPLANATION = 'shrunk.txt';
+const PICTURE = 'shrunk.svg';
+const PAGE = 'shrunk.html';
+const TEST = 'shrunk.test.js';
+
+const ALL = [SCENARIO, EXPLANATION, PICTURE, PAGE, TEST];
+
+export class ShrinkDirectory {
+  /**
+   * Creates the directory immediately, so that a bad path is reported before anything runs.
+   * @param inputs input files, which must not be overwritten
+   * @param protocol path of a custom protocol's module; if set, no test is written, because the
+   * test could not load it
+   * @throws InputError if the files cannot be written
+   */
+  constructor(
+    private readonly path: string,
+    inputs: readonly string[],
+    private readonly protocol: string | undefined,
+  ) {
+    this.open(ALL, inputs).discard();
+  }
+
+  /**
+   * @param seeded the shrunk scenario, which expects the failure, and the seed that triggers it
+   * @param text the scenario as YAML
+   * @returns the command that runs the scenario
+   */
+  async write(seeded: SeededScenario, failure: FailureSignature, text: string): Promise<string> {
+    const replay = replayCommand(join(this.path, SCENARIO), seeded.seed, undefined);
+    const again = replay + formatProtocolFlag(this.protocol) + NO_LOGS;
+    const about = escapeControlCharacters(`${failure.check} fails with --seed ${seeded.seed}`);
+    const texts = new Map([
+      [SCENARIO, `# ${about}\n${text}`],
+      ...(this.protocol === undefined ? [[TEST, generateTest(seeded)] as const] : []),
+      ...(await explainFailure(seeded, failure)),
+      ...(whyNotShown(seeded.scenario) === undefined
+        ? [[PAGE, renderViewerHtml(seeded)] as const]
+        : []),
+    ]);
+    const files = this.open([...texts.keys()]);
+    for (const [name, content] of texts) files.write(name, content);
+    files.commit();
+    return again;
+  }
+
+  private open(names: readonly string[], inputs: readonly string[] = []): OutputFiles {
+    const others = ALL.filter((name) => !names.includes(name));
+    return new OutputFiles(this.path, names, `--out ${this.path}`, inputs, others);
+  }
+}
+
+/** Explains the failure as text and, if a diagram is available, as SVG. */
+async function explainFailure(
+  seeded: SeededScenario,
+  { check, reason }: FailureSignature,
+): Promise<(readonly [name: string, content: string])[]> {
+  const title = escapeControlCharacters(`${formatTitle(seeded.scenario)}, seed ${seeded.seed}`);
+  if (check === 'crash')
+    return [[EXPLANATION, wrapText([title, '', `The run crashed: ${reason}`])]];
+  const found = await runPasses(seeded, explainCheck(seeded.scenario, check));
+  if ('names' in found) return [];
+  const told = found.flatMap(({ verdict, lines }) => {
+    const said = escapeControlCharacters(`${formatVerdictLine(verdict, seeded.scenario)}.`);
+    return ['', ...lines, ...(lines.length > 0 ? [''] : []), said];
+  });
+  const picture = found.map((each) => each.picture).find((each) => each !== undefined);
+  return [
+    [EXPLANATION, wrapText([title, ...told])],
+    ...(picture === undefined
+      ? []
+      : [[PICTURE, renderExplanationSvg(picture, title, readViewerAsset('colours.css'))] as const]),
+  ];
+}
+
+function wrapText(lines: readonly string[]): string {
+  return `${lines.flatMap(wrapLine).join('\n')}\n`;
+}
+
+/** Generates a Jest test that passes as long as the run fails. */
+function generateTest({ scenario: { expectFailure }, seed }: SeededScenario): string {
+  const run = `runScenario(scenario, { seed: ${JSON.stringify(seed)} })`;
+  const [expected] = expectFailure;
+  // A scenario without an expected failure reproduces a crash.
+  const { check, ...options } = expected ?? { check: undefined };
+  const given = Object.keys(options).length === 0 ? '' : JSON.stringify(options);
+  return `const { join } = require('node:path');
+const { test } = require('ringsim/jest');
+const { loadScenario, runScenario } = require('ringsim');
+
+const scenario = loadScenario(join(__dirname, '${SCENARIO}'));
+
+// This test passes as long as the run fails. Remove \`.failing\` once the bug is fixed.
+test.failing('${check ?? 'runs without crashing'}', () => {
+  ${check === undefined ? run : `expect(${run}).${check}(${given})`};
+});
+`;
+}

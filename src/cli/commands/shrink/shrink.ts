@@ -1,0 +1,228 @@
+/** `shrink`: reduces a failing run to a minimal scenario that fails in the same way. */
+
+import { join } from 'node:path';
+import type { Argv } from 'yargs';
+import { formatTitle } from '../../../analysis/summary/run-summary';
+import { type Protocols, customProtocolOf } from '../../../node/membership/protocols';
+import { expectedOperationCount } from '../../../scenario/parts/clients';
+import { replayScenario } from '../../../history/replay-scenario';
+import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { Script } from '../../../scenario/parts/workload';
+import type { FailureSignature } from '../../../search/failure-signature';
+import { command, requirePositionals, collectPositionals } from '../command';
+import type { SeededScenario } from '../../workers/drive-run';
+import { interceptNextSignal } from '../../process/exit-hooks';
+import { isYaml } from '../../../io/load-scenario';
+import { PROGRAM } from '../../process/program-name';
+import { loadProtocols, withProtocolFlag } from '../../flags/protocol-module';
+import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../../files/saved-run-file';
+import { readScenarios } from '../../files/scenario-file';
+import { DEFAULT_SEED } from '../../../io/default-seed';
+import { parseSeed } from '../../flags/seeds';
+import { ShrinkDirectory } from './shrink-directory';
+import { yieldToEventLoop, print, printLine, printProse, Progress } from '../../terminal/terminal';
+import { flushSignals, TimeLimitError, withTimeLimit } from '../../workers/time-limit';
+
+const DEFAULT_OUT = 'shrunk';
+/** A shrunk scenario with more lines than this is not printed. */
+const SHOWN_MAX = 60;
+/** A run of a custom protocol that takes longer is assumed to be in an infinite loop. */
+const RUN_MAX_MS = 30_000;
+
+export const shrink = command({
+  name: 'shrink',
+  words: '[run]',
+  describe: 'Reduce a failing run to a minimal scenario',
+  flags: (flags: Argv) =>
+    withProtocolFlag(flags)
+      .positional('run', {
+        type: 'string',
+        describe: 'Directory written by run --save, or a YAML scenario file',
+      } as const)
+      .option('seed', {
+        type: 'string',
+        requiresArg: true,
+        describe: `Random seed to run a scenario file with (default: ${DEFAULT_SEED})`,
+      } as const)
+      .option('out', {
+        type: 'string',
+        requiresArg: true,
+        default: DEFAULT_OUT,
+        describe: 'Directory for the shrunk scenario, its explanation and a regression test',
+      } as const)
+      .example('$0 shrink saved', 'Shrink a saved run')
+      .example(
+        '$0 shrink testcases/twins/minority.yaml --seed 7',
+        'Shrink a scenario that fails with seed 7',
+      ),
+  run: async ({ run: word, _: rest, seed, out, protocol }) => {
+    const words = collectPositionals(word === undefined ? [] : [word], rest, 'shrink');
+    const [file, ...more] = requirePositionals(words, 'run', `${PROGRAM} shrink saved`);
+    if (more.length > 0) throw new InputError(PROGRAM, 'shrink takes one run at a time');
+    const protocols = await loadProtocols(protocol);
+    const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
+    const { seeded, inputs } = given(file!, seed, protocols);
+    const folder = new ShrinkDirectory(out, inputs, protocol);
+    return shrinkAndReport(seeded, file!, folder);
+  },
+});
+
+interface ShrinkInput {
+  readonly seeded: SeededScenario;
+  readonly inputs: readonly string[];
+}
+
+function loadScenarioInput(
+  file: string,
+  given: string | undefined,
+  protocols: Protocols,
+): ShrinkInput {
+  const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
+  // Report a missing file before complaining about its extension.
+  const [named] = readScenarios([file], undefined, protocols);
+  if (!isYaml(file)) {
+    throw new InputError(file, 'shrink takes .yaml scenarios; .conf files are not supported');
+  }
+  return { seeded: { scenario: named!.scenarioFor(seed), seed }, inputs: [file] };
+}
+
+function loadSavedInput(
+  given: string,
+  seed: string | undefined,
+  protocols: Protocols,
+): ShrinkInput {
+  if (seed !== undefined)
+    throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
+  const { file, folder, saved } = readSavedRunFile(given, protocols);
+  const seeded = { scenario: replayScenario(saved), seed: saved.seed };
+  return { seeded, inputs: [file, join(folder, EVENTS_FILE)] };
+}
+
+async function shrinkAndReport(
+  seeded: SeededScenario,
+  file: string,
+  folder: ShrinkDirectory,
+): Promise<number> {
+  const { scenario, seed } = seeded;
+  printLine(escapeControlCharacters(`Shrinking ${formatTitle(scenario)}, seed ${seed}`));
+  const failure = await findFailure(seeded);
+  if (failure === undefined) {
+    throw new InputError(
+      file,
+      `does not fail with seed ${seed}: use search to find a failing seed`,
+    );
+  }
+  const signal = interceptNextSignal();
+  const { smallest, text, again } = await shrinkAndWrite(seeded, failure, folder, signal);
+  if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
+  const end = signal.aborted ? 'Interrupted' : 'Done';
+  const became = `${end}: reduced ${describeSize(scenario)} to ${describeSize(smallest)}.`;
+  printProse(escapeControlCharacters(became), `Rerun: ${again}`);
+  return signal.aborted ? (signal.reason as number) : 0;
+}
+
+/** Executes a run and returns its failure, or undefined if it does not fail. */
+export async function findFailure({
+  scenario,
+  seed,
+}: SeededScenario): Promise<FailureSignature | undefined> {
+  const { failureIn } = await import('../../../search/shrink/trials.js');
+  return withProtocolTimeLimit(scenario, () => failureIn(scenario, seed));
+}
+
+/**
+ * Calls `work`, which executes at most one run, with a time limit if the protocol is a custom one.
+ */
+async function withProtocolTimeLimit<T>({ cluster }: Scenario, work: () => T): Promise<T> {
+  const users = customProtocolOf(cluster.membership);
+  if (users === undefined) return work();
+  await flushSignals();
+  try {
+    return withTimeLimit(work, RUN_MAX_MS);
+  } catch (error) {
+    if (!(error instanceof TimeLimitError)) throw error;
+    throw new InputError(
+      users.origin!,
+      `${error.message}: use the run command to find the handler that hangs`,
+    );
+  }
+}
+
+interface ShrinkOutput {
+  readonly smallest: Scenario;
+  /** The shrunk scenario as YAML. */
+  readonly text: string;
+  /** The command that runs the shrunk scenario. */
+  readonly again: string;
+}
+
+/**
+ * Shrinks a failing run and writes the result. If `signal` aborts, writes the smallest scenario so
+ * far.
+ */
+export async function shrinkAndWrite(
+  seeded: SeededScenario,
+  failure: FailureSignature,
+  folder: ShrinkDirectory,
+  signal: AbortSignal,
+): Promise<ShrinkOutput> {
+  const { minimalYaml } = await import('../../../search/shrink/default-settings.js');
+  const smallest = await findSmallest(seeded, failure, signal);
+  const text = minimalYaml(smallest);
+  const again = await folder.write({ scenario: smallest, seed: seeded.seed }, failure, text);
+  return { smallest, text, again };
+}
+
+/** Returns the smallest failing scenario found before shrinking finishes or `signal` aborts. */
+async function findSmallest(
+  { scenario, seed }: SeededScenario,
+  failure: FailureSignature,
+  signal: AbortSignal,
+): Promise<Scenario> {
+  const search = await import('../../../search/shrink/shrink.js');
+  const size = sizeOf(scenario);
+  const progress = new Progress(size, 'steps, operations and nodes removed', true);
+  let smallest = scenario;
+  try {
+    const smaller = search.shrink(scenario, seed, failure);
+    for (;;) {
+      const next = await withProtocolTimeLimit(scenario, () => smaller.next());
+      if (next.done === true) break;
+      smallest = next.value;
+      await progress.update(Math.max(0, size - sizeOf(smallest)));
+      await yieldToEventLoop();
+      if (signal.aborted) break;
+    }
+  } finally {
+    progress.stop();
+  }
+  return smallest;
+}
+
+interface Counts {
+  readonly steps: number;
+  readonly operations: number;
+  readonly nodes: number;
+}
+
+function countsOf({ faults, workload, cluster }: Scenario): Counts {
+  const { operations = [], clients }: Partial<Script> = 'course' in workload ? {} : workload;
+  const asked = clients === undefined ? 0 : Math.round(expectedOperationCount(clients));
+  return { steps: faults.length, operations: operations.length + asked, nodes: cluster.nodes };
+}
+
+function sizeOf(scenario: Scenario): number {
+  const { steps, operations, nodes } = countsOf(scenario);
+  return steps + operations + nodes;
+}
+
+/** Formats a size such as `3 steps, about 8250 operations and 5 nodes`. */
+function describeSize(scenario: Scenario): string {
+  const { steps, operations, nodes } = countsOf(scenario);
+  const { workload } = scenario;
+  const hasClients = !('course' in workload) && workload.clients !== undefined;
+  const about = hasClients ? 'about ' : '';
+  const counted = (count: number, what: string) => `${count} ${what}${count === 1 ? '' : 's'}`;
+  return `${counted(steps, 'step')}, ${about}${counted(operations, 'operation')} and ${counted(nodes, 'node')}`;
+}

@@ -1,0 +1,145 @@
+/** `view`: writes the HTML viewer for a run and opens it in a browser. */
+
+import { basename, join, resolve } from 'node:path';
+import type { Argv } from 'yargs';
+import { formatTitle } from '../../analysis/summary/run-summary';
+import { replayScenario } from '../../history/replay-scenario';
+import { detectEdits, type SavedRun } from '../../history/saved-run';
+import type { ViewerRun } from '../../page/worker/protocol';
+import { InputError, escapeControlCharacters } from '../../common/input-error';
+import { command, collectPositionals } from './command';
+import { SingleOutputFile } from '../files/single-output-file';
+import { openInBrowser } from '../process/open-in-browser';
+import { renderViewerHtml, renderPlaygroundHtml, whyNotShown } from '../../io/viewer-html';
+import { PROGRAM, VERSION } from '../process/program-name';
+import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../files/saved-run-file';
+import { readScenarios } from '../files/scenario-file';
+import { DEFAULT_SEED } from '../../io/default-seed';
+import { parseSeed } from '../flags/seeds';
+import { printLine, printProse } from '../terminal/terminal';
+
+export const view = command({
+  name: 'view',
+  words: '[runs..]',
+  describe: 'Open a run or the scenario editor in a browser',
+  flags: viewFlags,
+  run: ({ runs, _: rest, seed, out, noOpen }) => {
+    const given = collectPositionals(runs, rest, 'view');
+    if (given.length > 2) throw new InputError(PROGRAM, 'view shows one run, or two side by side');
+    if (given.length > 0) return viewCommand(given, seed, out, !noOpen);
+    if (seed !== undefined) throw new InputError('--seed', 'needs a scenario');
+    return viewPlayground(out, !noOpen);
+  },
+});
+
+function viewFlags(flags: Argv) {
+  return flags
+    .positional('runs', {
+      type: 'string',
+      array: true,
+      describe:
+        'One or two scenario files or directories written by run --save; omit to open the scenario editor',
+    } as const)
+    .option('seed', {
+      type: 'string',
+      requiresArg: true,
+      describe: `Random seed to run a scenario file with (default: ${DEFAULT_SEED})`,
+    } as const)
+    .option('out', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'HTML file to write (default: NAME.run.html, or playground.html for the editor)',
+    } as const)
+    .option('no-open', {
+      type: 'boolean',
+      default: false,
+      describe: 'Write the HTML file without opening a browser',
+    } as const)
+    .example('$0 view testcases/minority.yaml', 'Open a run of a scenario in the viewer')
+    .example('$0 view testcases/read.conf --seed 7', 'View a run with a different seed')
+    .example('$0 view saved', 'View a saved run')
+    .example('$0 view saved other', 'View two runs side by side, from where they diverge')
+    .example('$0 view', 'Open the playground to write and run scenarios');
+}
+
+interface GivenRun {
+  /** Base name of the HTML file. */
+  readonly name: string;
+  /** The run's input files, which must not be overwritten. */
+  readonly files: readonly string[];
+  readonly run: ViewerRun;
+}
+
+function viewCommand(
+  given: readonly string[],
+  seed: string | undefined,
+  out: string | undefined,
+  shouldOpen: boolean,
+): number {
+  if (seed !== undefined && given.every(isSavedRunPath)) {
+    throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
+  }
+  const found = given.map((each) =>
+    isSavedRunPath(each) ? loadSavedRun(each) : loadScenarioRun(each, seed),
+  );
+  const runs = found.map(({ run }, i) => {
+    return found.length === 1 ? run : { ...run, given: given[i]! };
+  });
+  for (const [i, { scenario }] of runs.entries()) {
+    const why = whyNotShown(scenario);
+    if (why !== undefined) throw new InputError(given[i]!, why);
+  }
+  const path = out ?? `${found.map(({ name }) => name).join('-')}.run.html`;
+  const title = runs.map((run) => `${formatTitle(run.scenario)}, seed ${run.seed}`).join(' vs. ');
+  const inputs = found.flatMap(({ files }) => files);
+  return writePage({ path, inputs, title, text: renderViewerHtml(...runs), shouldOpen });
+}
+
+/** Writes the playground, an editor that is preloaded with the bundled scenarios. */
+function viewPlayground(out: string | undefined, shouldOpen: boolean): number {
+  const title = 'Playground: edit scenarios and watch them run';
+  const path = out ?? 'playground.html';
+  return writePage({ path, inputs: [], title, text: renderPlaygroundHtml(), shouldOpen });
+}
+
+interface Page {
+  readonly path: string;
+  /** Input files, which must not be overwritten. */
+  readonly inputs: readonly string[];
+  /** Printed before the page is written. */
+  readonly title: string;
+  readonly text: string;
+  readonly shouldOpen: boolean;
+}
+
+function writePage({ path, inputs, title, text, shouldOpen }: Page): number {
+  const page = new SingleOutputFile('--out', path, inputs);
+  printProse(escapeControlCharacters(title));
+  page.write(text);
+  const isOpened = shouldOpen && openInBrowser(path);
+  const what = isOpened ? 'Opening it' : 'Open it';
+  printLine(escapeControlCharacters(`Wrote ${path}. ${what} in a browser to run the scenario.`));
+  return 0;
+}
+
+function loadScenarioRun(file: string, given: string | undefined): GivenRun {
+  const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
+  const [named] = readScenarios([file], undefined);
+  return { name: named!.name, files: [file], run: { scenario: named!.scenarioFor(seed), seed } };
+}
+
+function loadSavedRun(given: string): GivenRun {
+  const { file, folder, saved } = readSavedRunFile(given);
+  const before = { fingerprint: saved.fingerprint, ifOther: describeDivergence(saved) };
+  const run = { scenario: replayScenario(saved), seed: saved.seed, before };
+  return { name: basename(resolve(folder)), files: [file, join(folder, EVENTS_FILE)], run };
+}
+
+/** Returns the message that the viewer shows if its run diverges from the saved run. */
+function describeDivergence(saved: SavedRun): string {
+  const { world, plan } = detectEdits(saved);
+  if (world || plan)
+    return 'This run was edited after it was saved, so it differs from the original.';
+  if (saved.ringsim === VERSION) return 'The replay diverged from the saved run: this is a bug.';
+  return `This run was saved by ringsim ${saved.ringsim} and diverges in ${VERSION}.`;
+}

@@ -1,0 +1,190 @@
+/**
+ * Writes a set of output files through temporary files, which are renamed into place together on
+ * commit. If the run fails or is interrupted, existing files are left unchanged.
+ */
+
+import {
+  accessSync,
+  closeSync,
+  constants,
+  mkdirSync,
+  openSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeSync,
+} from 'node:fs';
+import { basename, dirname, join, normalize, resolve } from 'node:path';
+import { InputError } from '../../common/input-error';
+import { onExit } from '../process/exit-hooks';
+import { describeSystemError, requireUtf8Name } from '../../io/system-error';
+import { removeLeftovers, temporaryPath } from './temporary-files';
+
+/** Characters buffered per file before a write. */
+const CHUNK = 1 << 16;
+
+/** Instances that have been neither committed nor discarded. */
+const unfinished = new Set<OutputFiles>();
+
+function discardUnfinished(): void {
+  for (const files of unfinished) files.discard();
+}
+
+interface OutputFile {
+  readonly path: string;
+  readonly temporary: string;
+  readonly descriptor: number;
+  buffered: string;
+}
+
+export class OutputFiles {
+  private readonly files = new Map<string, OutputFile>();
+  /**
+   * Paths of files from an earlier run that this run does not write. They are deleted on commit.
+   */
+  private readonly stale: readonly string[];
+
+  /**
+   * Opens the named files in a directory, creating the directory if needed.
+   * @param flag the flag that named the directory, for error messages
+   * @param inputs input files, which must not be overwritten
+   * @param stale names of stale files to delete on commit
+   * @throws InputError if the files cannot be written
+   */
+  constructor(
+    folder: string,
+    names: readonly string[],
+    private readonly flag = `--out ${folder}`,
+    inputs: readonly string[] = [],
+    stale: readonly string[] = [],
+  ) {
+    this.stale = stale.map((name) => join(folder, name));
+    onExit(discardUnfinished);
+    unfinished.add(this);
+    this.attempt(() => {
+      makeDirectory(normalize(folder));
+      // Check up front, so that a commit does not fail after replacing only some of the files.
+      for (const name of [...names, ...stale]) requireReplaceable(name, join(folder, name));
+      this.requireNoInput(
+        names.map((name) => join(folder, name)),
+        inputs,
+      );
+      removeLeftovers(folder, [...names, ...stale]);
+      for (const name of names) {
+        const temporary = temporaryPath(folder, name);
+        const descriptor = openSync(temporary, 'w');
+        this.files.set(name, { path: join(folder, name), temporary, descriptor, buffered: '' });
+      }
+    });
+  }
+
+  /** True if `path` resolves to one of these files. */
+  has(path: string): boolean {
+    return [...this.files.values()].some(
+      (file) => resolveRealPath(file.path) === resolveRealPath(path),
+    );
+  }
+
+  /** Appends to the named file. Does nothing if that file was not opened. */
+  write(name: string, text: string): void {
+    const file = this.files.get(name);
+    if (file === undefined) return;
+    file.buffered += text;
+    if (file.buffered.length >= CHUNK) this.flush(file);
+  }
+
+  /** Renames all temporary files into place. */
+  commit(): void {
+    this.attempt(() => {
+      for (const file of this.files.values()) this.close(file);
+      for (const path of this.stale) rmSync(path, { force: true });
+      for (const { path, temporary } of this.files.values()) renameSync(temporary, path);
+      unfinished.delete(this);
+    });
+  }
+
+  /** Removes the temporary files. Does nothing after `commit`. */
+  discard(): void {
+    if (!unfinished.delete(this)) return;
+    for (const { temporary } of this.files.values()) rmSync(temporary, { force: true });
+  }
+
+  private requireNoInput(paths: readonly string[], inputs: readonly string[]): void {
+    const read = new Set(inputs.map(resolveRealPath));
+    const found = paths.find((path) => read.has(resolveRealPath(path)));
+    if (found === undefined) return;
+    throw new InputError(this.flag, `would overwrite the input file ${found}`);
+  }
+
+  private close(file: OutputFile): void {
+    this.flush(file);
+    closeSync(file.descriptor);
+  }
+
+  private flush(file: OutputFile): void {
+    const text = Buffer.from(file.buffered);
+    file.buffered = '';
+    this.attempt(() => {
+      for (let done = 0; done < text.length;) done += writeSync(file.descriptor, text, done);
+    });
+  }
+
+  private attempt(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.discard();
+      if (error instanceof InputError) throw error;
+      throw new InputError(this.flag, `cannot be written: ${describeSystemError(error)}`);
+    }
+  }
+}
+
+/** Resolves symlinks in a path, even if the file does not exist yet. */
+function resolveRealPath(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch {
+    const folder = dirname(resolve(path));
+    return folder === resolve(path) ? folder : join(resolveRealPath(folder), basename(path));
+  }
+}
+
+function directoryExists(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+/** Renaming over a directory would fail, and renaming over a device file would destroy it. */
+function requireReplaceable(name: string, path: string): void {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) {
+    requireUtf8Name(name);
+    return;
+  }
+  if (stats.isDirectory()) throw new Error(`${name} is a directory`);
+  if (!stats.isFile()) throw new Error(`${name} is not a regular file`);
+  if (!isWritable(path, stats.mode)) throw new Error(`${name} is read-only`);
+}
+
+const WRITE_BITS = 0o222;
+
+/** Also checks the mode bits, because `access` reports every file as writable for root. */
+function isWritable(path: string, mode: number): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return (mode & WRITE_BITS) !== 0;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Node's recursive mkdir loops forever if mkdir keeps failing with ENOENT, as it does under /proc.
+ */
+function makeDirectory(folder: string): void {
+  if (directoryExists(folder)) return;
+  if (dirname(folder) !== folder) makeDirectory(dirname(folder));
+  requireUtf8Name(basename(folder));
+  mkdirSync(folder);
+}

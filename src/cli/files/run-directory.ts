@@ -1,0 +1,68 @@
+/** The output directory of a run. It never mixes files from different runs. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { estimatedLogBytes } from '../../course/log-size';
+import { InputError } from '../../common/input-error';
+import type { Scenario } from '../../scenario/model/scenario';
+import { formatGigabytes } from '../process/memory-check';
+import { OutputFiles } from './output-files';
+import { EVENTS_FILE, RUN_FILE } from './saved-run-file';
+import { formatFlag } from './scenario-file';
+import { warn } from '../terminal/terminal';
+
+export interface RunDirectory {
+  readonly path: string;
+  /** True if the whole run is saved (`--save`), not just its logs. */
+  readonly isSaved: boolean;
+}
+
+const LOGS = ['dbg.log', 'stats.log'];
+/** Has an entry per node and tick, so it is written only for the course's short scenarios. */
+const COURSE_LOG = 'msgcount.log';
+
+/**
+ * Opens the output files of a run.
+ * @param folder undefined to write no files
+ * @param inputs input files, which must not be overwritten
+ * @throws InputError if the files cannot be written, or if logs would overwrite part of a saved run
+ */
+export function openRunDirectory(
+  folder: RunDirectory | undefined,
+  scenario: Scenario,
+  inputs: readonly string[],
+): OutputFiles {
+  if (folder === undefined) return new OutputFiles('.', []);
+  const { path, isSaved } = folder;
+  const { rubric } = scenario;
+  const flag = `${isSaved ? '--save' : '--out'} ${path}`;
+  const kept = [EVENTS_FILE, RUN_FILE];
+  if (!isSaved && kept.every((name) => existsSync(join(path, name)))) {
+    throw new InputError(flag, 'contains a saved run: choose a different directory');
+  }
+  warnIfLogIsLarge(scenario);
+  const names = [...LOGS, ...(rubric === undefined ? [] : [COURSE_LOG]), ...(isSaved ? kept : [])];
+  const outdated = rubric === undefined ? [COURSE_LOG] : [];
+  return new OutputFiles(path, names, flag, inputs, outdated);
+}
+
+/** Estimated log size above which a warning is printed. */
+const LARGE_BYTES = 1e9;
+
+function warnIfLogIsLarge(scenario: Scenario): void {
+  const bytes = estimatedLogBytes(scenario);
+  if (bytes < LARGE_BYTES) return;
+  warn(
+    `warning: dbg.log may grow to about ${formatGigabytes(bytes)}; use${NO_LOGS} to skip writing it`,
+  );
+}
+
+/** Formats the flag that makes a replay write to the same directory, with a leading space. */
+export function formatOutputFlag(folder: RunDirectory | undefined): string {
+  if (folder === undefined) return NO_LOGS;
+  const { path, isSaved } = folder;
+  if (isSaved) return ` ${formatFlag('save', path)}`;
+  return path === '.' ? '' : ` ${formatFlag('out', path)}`;
+}
+
+export const NO_LOGS = ' --no-logs';

@@ -1,0 +1,67 @@
+/** Runs a disk task on a real directory, without a node. */
+
+import { join } from 'node:path';
+import type { DiskResult } from '../../node/host';
+import { type DiskTask, RESUME } from '../../node/storage/disk-task';
+import { InputError } from '../../common/input-error';
+import { FileDisk } from '../../server/host/file-disk';
+import { Progress } from '../terminal/terminal';
+
+const MIB = 1024 * 1024;
+
+/**
+ * Shows progress while it reads a large file.
+ * @throws InputError for any disk error; on a full disk, after the task has cleaned up
+ */
+export async function runDiskTask<T>(directory: string, task: DiskTask<T>): Promise<T> {
+  let onResult: (result: DiskResult) => void;
+  const disk = new FileDisk(directory, (_, result) => {
+    onResult(result);
+  });
+  const progress = new ReadProgress();
+  let error: InputError | undefined;
+  try {
+    let result = RESUME;
+    let step = task.next(result);
+    for (; step.done !== true; step = task.next(result)) {
+      const operation = step.value;
+      if (operation === 'pause') continue;
+      result = await new Promise<DiskResult>((resolve) => {
+        onResult = resolve;
+        disk.submit(operation);
+      });
+      if (!result.ok) {
+        const path = 'file' in operation ? join(directory, operation.file) : directory;
+        const fix = result.reason === 'full' ? 'free some space' : 'fix the cause';
+        error ??= new InputError(
+          path,
+          `${operation.kind} failed with ${String(result.code)}; ${fix} and try again`,
+        );
+        if (result.reason === 'failed') throw error;
+      } else if (operation.kind === 'readFile') {
+        await progress.update(operation.file, operation.range?.offset, result.size);
+      }
+    }
+    if (error !== undefined) throw error;
+    return step.value;
+  } finally {
+    progress.stop();
+    await disk.close();
+  }
+}
+
+class ReadProgress {
+  private current: { readonly file: string; readonly bar: Progress } | undefined;
+
+  update(file: string, offset = 0, size = 0): Promise<void> {
+    if (this.current?.file !== file || offset === 0) {
+      this.stop();
+      this.current = { file, bar: new Progress(Math.ceil(size / MIB), 'MiB read', true) };
+    }
+    return this.current.bar.update(Math.floor(offset / MIB));
+  }
+
+  stop(): void {
+    this.current?.bar.stop();
+  }
+}

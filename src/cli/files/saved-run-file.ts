@@ -1,0 +1,162 @@
+/** Reads saved runs from disk: run.json in one piece, and the events line by line. */
+
+import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { readSavedRun, RUN_BYTES_MAX, type SavedRun } from '../../history/saved-run';
+import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import { InputError } from '../../common/input-error';
+import { decodeText, Utf8Converter } from '../../common/text-encoding';
+import { describeSystemError } from '../../io/system-error';
+
+export const RUN_FILE = 'run.json';
+export const EVENTS_FILE = 'events.ndjson';
+
+/** A saved run and its location. */
+export interface SavedRunFile {
+  /** Path of the run.json. */
+  readonly file: string;
+  readonly folder: string;
+  readonly saved: SavedRun;
+}
+
+/**
+ * @param given a directory written by `--save`, or the run.json in it
+ * @param protocols the protocols that the run's scenario may use
+ * @throws InputError if the path does not exist or is not a valid saved run
+ */
+export function readSavedRunFile(given: string, protocols: Protocols = PROTOCOLS): SavedRunFile {
+  const stats = statSync(given, { throwIfNoEntry: false });
+  const file = stats?.isDirectory() === true ? join(given, RUN_FILE) : given;
+  if (stats?.isFile() === true && !isSavedRunPath(given)) {
+    throw new InputError(
+      given,
+      `not a saved run: pass a directory written by run --save, or its ${RUN_FILE}`,
+    );
+  }
+  return {
+    file,
+    folder: dirname(file),
+    saved: readSavedRun(file, decodeText(file, readBytes(file)), protocols),
+  };
+}
+
+function readBytes(file: string): Uint8Array {
+  return withFile(file, (descriptor) => {
+    const { size } = fstatSync(descriptor);
+    if (size > RUN_BYTES_MAX) throw new InputError(file, `larger than ${RUN_BYTES_MAX} bytes`);
+    const buffer = Buffer.alloc(size);
+    let length = 0;
+    for (let read = -1; read !== 0 && length < size; length += read) {
+      read = readSync(descriptor, buffer, length, size - length, null);
+    }
+    return buffer.subarray(0, length);
+  });
+}
+
+const CHUNK_BYTES = 1 << 16;
+/** Larger than any event, because key and value sizes are limited. */
+const LINE_BYTES_MAX = 1 << 20;
+const LINE_FEED = 10;
+
+/** Reads a file of any size line by line. */
+export class FileLineReader {
+  /** The 1-based number of the line returned last. */
+  line = 0;
+  private readonly descriptor: number;
+  private readonly buffer = Buffer.alloc(CHUNK_BYTES);
+  private readonly converter = new Utf8Converter();
+  private readonly decoder = new TextDecoder('utf-8', { fatal: true });
+  /** Bytes that were read and converted to UTF-8 but not yet returned. */
+  private rest: Uint8Array = new Uint8Array();
+  private isAtEnd = false;
+
+  /** @throws InputError if the file cannot be opened */
+  constructor(private readonly file: string) {
+    this.descriptor = openRegularFile(file);
+  }
+
+  /**
+   * Returns the next line, or undefined at the end of the file.
+   * @throws InputError if the line exceeds 1 MiB or is not valid text, or if reading fails
+   */
+  next(): string | undefined {
+    const parts: Uint8Array[] = [];
+    let length = 0;
+    while (this.rest.length > 0 || this.fill()) {
+      const { rest } = this;
+      const found = rest.indexOf(LINE_FEED);
+      const end = found < 0 ? rest.length : found;
+      parts.push(Buffer.from(rest.subarray(0, end)));
+      length += end;
+      this.rest = rest.subarray(found < 0 ? end : found + 1);
+      if (length > LINE_BYTES_MAX) {
+        throw new InputError(
+          `${this.file}:${this.line + 1}`,
+          `longer than ${LINE_BYTES_MAX} bytes`,
+        );
+      }
+      if (found >= 0) return this.decodeLine(parts);
+    }
+    return parts.length === 0 ? undefined : this.decodeLine(parts);
+  }
+
+  close(): void {
+    closeSync(this.descriptor);
+  }
+
+  private decodeLine(parts: readonly Uint8Array[]): string {
+    this.line++;
+    try {
+      return this.decoder.decode(Buffer.concat(parts)).replace(/\r$/, '');
+    } catch {
+      throw new InputError(`${this.file}:${this.line}`, 'not UTF-8 text');
+    }
+  }
+
+  /** Refills the buffer. Returns false at the end of the file. */
+  private fill(): boolean {
+    try {
+      while (this.rest.length === 0 && !this.isAtEnd) {
+        const length = readSync(this.descriptor, this.buffer, 0, CHUNK_BYTES, null);
+        this.isAtEnd = length === 0;
+        this.rest = this.isAtEnd
+          ? this.converter.finish()
+          : this.converter.add(this.buffer.subarray(0, length));
+      }
+      return this.rest.length > 0;
+    } catch (error) {
+      throw unreadable(this.file, error);
+    }
+  }
+}
+
+function withFile<T>(file: string, use: (descriptor: number) => T): T {
+  const descriptor = openRegularFile(file);
+  try {
+    return use(descriptor);
+  } catch (error) {
+    throw error instanceof InputError ? error : unreadable(file, error);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Opens only regular files, because reading a device or a pipe could block forever. */
+function openRegularFile(file: string): number {
+  try {
+    if (!statSync(file).isFile()) throw new InputError(file, 'not a file');
+    return openSync(file, 'r');
+  } catch (error) {
+    throw error instanceof InputError ? error : unreadable(file, error);
+  }
+}
+
+function unreadable(file: string, error: unknown): InputError {
+  return new InputError(file, `cannot be read: ${describeSystemError(error)}`);
+}
+
+/** True if the path looks like a saved run: a directory or a `.json` file. */
+export function isSavedRunPath(given: string): boolean {
+  const isFolder = statSync(given, { throwIfNoEntry: false })?.isDirectory() === true;
+  return isFolder || given.endsWith('.json');
+}

@@ -1,0 +1,128 @@
+/** Loads the scenario files given on the command line, and formats commands that rerun them. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import { quoteShellArg } from '../../io/shell-quote';
+import type { Part } from '../../scenario/formats/conf/read';
+import { InputError, escapeControlCharacters } from '../../common/input-error';
+import type { CourseScenario, Scenario } from '../../scenario/model/scenario';
+import { requireMemory } from '../process/memory-check';
+import { readCourseFile, type ParsedScenarioFile, readScenarioFile } from '../../io/load-scenario';
+import { whyNotShown } from '../../io/viewer-html';
+import { PROGRAM } from '../process/program-name';
+import { RUN_FILE } from './saved-run-file';
+import { warn } from '../terminal/terminal';
+import { detectShell } from '../../io/detect-shell';
+
+/** A course scenario and the file it was read from. */
+export interface NamedScenario {
+  readonly file: string;
+  readonly scenario: CourseScenario;
+}
+
+export interface ScenarioFile extends Omit<ParsedScenarioFile, 'warnings'> {
+  readonly file: string;
+  /** The file name without its extension. */
+  readonly name: string;
+}
+
+/** Reads all files before anything runs; warnings go to stderr. */
+export function readScenarios(
+  files: readonly string[],
+  part: Part | undefined,
+  protocols: Protocols = PROTOCOLS,
+): ScenarioFile[] {
+  return files.map((file) => {
+    rejectSavedRun(file);
+    const { scenarioFor, drawnFor, warnings } = readScenarioFile(file, part, protocols);
+    printWarnings(warnings);
+    const name = escapeControlCharacters(
+      file.replace(/^.*[\\/]/, '').replace(/\.(conf|ya?ml)$/i, ''),
+    );
+    const checkedFor = (seed: string) => {
+      const scenario = scenarioFor(seed);
+      requireMemory(scenario);
+      return scenario;
+    };
+    return { file, name, scenarioFor: checkedFor, drawnFor };
+  });
+}
+
+/** Catches a directory written by `--save` being passed instead of a scenario. */
+function rejectSavedRun(file: string): void {
+  if (!existsSync(join(file, RUN_FILE))) return;
+  throw new InputError(file, 'a saved run, not a scenario: use replay or explain');
+}
+
+/** Like `readScenarios`, for `.conf` files that will be graded. */
+export function readCourseScenarios(
+  files: readonly string[],
+  part: Part | undefined,
+): NamedScenario[] {
+  return files.map((file) => {
+    const { scenario, warnings } = readCourseFile(file, part);
+    printWarnings(warnings);
+    return { file, scenario };
+  });
+}
+
+function printWarnings(warnings: readonly string[]): void {
+  for (const line of warnings) warn(`warning: ${line}`);
+}
+
+export function replayCommand(file: string, seed: string, part: Part | undefined): string {
+  return `${formatCommand('run', file)} ${formatFlag('seed', seed)}${partFlag(part)}`;
+}
+
+/** @param more extra flags, each preceded by a space */
+export function explainCommand(file: string, seed: string, check: string, more: string): string {
+  return `${formatCommand('explain', file)} ${formatFlag('seed', seed)}${more} ${formatFlag('check', check)}`;
+}
+
+/**
+ * Returns undefined if the viewer cannot show the run. It supports neither `--part` nor
+ * `--protocol`.
+ */
+export function viewCommand(
+  file: string,
+  scenario: Scenario,
+  seed: string,
+  part: Part | undefined,
+): string | undefined {
+  if (part !== undefined || whyNotShown(scenario) !== undefined) return undefined;
+  return `${formatCommand('view', file)} ${formatFlag('seed', seed)}`;
+}
+
+/** Formats a command that runs `files` with `seeds`, which must be consecutive. */
+export function formatSeedRangeCommand(
+  name: string,
+  files: readonly string[],
+  seeds: readonly string[],
+  part: Part | undefined,
+): string {
+  const range = `${seeds[0]}..${seeds.at(-1)}`;
+  return `${formatCommand(name, ...files)} ${formatFlag('seeds', range)}${partFlag(part)}`;
+}
+
+function partFlag(part: Part | undefined): string {
+  return part === undefined ? '' : ` --part ${part}`;
+}
+
+/** Formats a ringsim command with file arguments, quoted for the user's shell. */
+export function formatCommand(name: string, ...files: readonly string[]): string {
+  const shell = detectShell();
+  // A path that starts with a dash would be parsed as a flag.
+  const paths = files.map((file) =>
+    quoteShellArg(file.startsWith('-') ? `./${file}` : file, shell),
+  );
+  return [PROGRAM, name, ...paths].join(' ');
+}
+
+/** Formats a flag and its value, quoted for the user's shell. */
+export function formatFlag(name: string, value: string): string {
+  const shell = detectShell();
+  return value.startsWith('-')
+    ? quoteShellArg(`--${name}=${value}`, shell)
+    : `--${name} ${quoteShellArg(value, shell)}`;
+}

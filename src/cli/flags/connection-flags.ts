@@ -1,0 +1,61 @@
+/** Flags and error handling shared by the commands that connect to a running node. */
+
+import type { Argv } from 'yargs';
+import { InputError } from '../../common/input-error';
+import {
+  type ClientCredentials,
+  ConnectionError,
+  CONNECTION_REFUSED,
+} from '../../server/client/resp-client';
+import { PROGRAM } from '../process/program-name';
+import { readPassword, readPem } from './credentials';
+
+export function withHostFlag(flags: Argv) {
+  return flags.option('host', {
+    type: 'string',
+    default: 'localhost',
+    requiresArg: true,
+    describe: 'Hostname or IP address to connect to',
+  } as const);
+}
+
+export function withCredentialFlags<Flags>(flags: Argv<Flags>) {
+  return flags
+    .option('password-file', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        'File containing the client password; by default, the password is read from RINGSIM_PASSWORD',
+    } as const)
+    .option('tls-ca', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'PEM file containing the CA certificate used to verify the node; enables TLS',
+    } as const);
+}
+
+export function readClientCredentials({
+  passwordFile,
+  tlsCa,
+}: {
+  readonly passwordFile?: string | undefined;
+  readonly tlsCa?: string | undefined;
+}): ClientCredentials {
+  return {
+    password: readPassword(passwordFile),
+    ca: tlsCa === undefined ? undefined : readPem(tlsCa),
+  };
+}
+
+/** Adds a hint on starting a cluster to a "connection refused" error. */
+export async function withConnectionHint<T>(connecting: Promise<T>): Promise<T> {
+  try {
+    return await connecting;
+  } catch (error) {
+    if (!(error instanceof ConnectionError) || error.problem !== CONNECTION_REFUSED) throw error;
+    throw new InputError(
+      error.place,
+      `${CONNECTION_REFUSED}; to start a local cluster, run: ${PROGRAM} cluster`,
+    );
+  }
+}

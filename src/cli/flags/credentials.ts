@@ -1,0 +1,101 @@
+/**
+ * Reads credentials from files or environment variables. They are never passed as arguments,
+ * because `ps` would show them.
+ */
+
+import { createSecureContext } from 'node:tls';
+import { InputError } from '../../common/input-error';
+import type { Certificates } from '../../server/net/tls';
+import { readLimited } from '../../io/load-scenario';
+
+const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
+
+const LINE_BYTES_MAX = 4096;
+const PEM_BYTES_MAX = 1_048_576;
+/** An eavesdropper on a handshake could brute-force a shorter secret offline. */
+const SECRET_LENGTH_MIN = 16;
+
+export interface CredentialFlags {
+  readonly host: string;
+  readonly passwordFile?: string | undefined;
+  readonly secretFile?: string | undefined;
+  readonly tlsCert?: string | undefined;
+  readonly tlsKey?: string | undefined;
+  readonly tlsCa?: string | undefined;
+}
+
+export interface ServerCredentials {
+  readonly password: string | undefined;
+  readonly secret: string | undefined;
+  readonly certificates: Certificates | undefined;
+}
+
+/** @throws InputError if a file is unreadable, or a non-loopback host lacks a password or secret */
+export function readServerCredentials(flags: CredentialFlags): ServerCredentials {
+  const { host, passwordFile, secretFile } = flags;
+  const password = readPassword(passwordFile);
+  const secret = readSingleLine('--secret-file', secretFile, 'RINGSIM_SECRET');
+  if (secret !== undefined && secret.length < SECRET_LENGTH_MIN) {
+    throw new InputError(
+      'cluster secret',
+      `must have at least ${SECRET_LENGTH_MIN} characters; generate one with: openssl rand -hex 32`,
+    );
+  }
+  if (!LOOPBACK.includes(host) && (password === undefined || secret === undefined)) {
+    const needed = '--password-file (for clients) and --secret-file (for nodes)';
+    throw new InputError(`--host ${host}`, `accepts remote connections, so it requires ${needed}`);
+  }
+  return { password, secret, certificates: readCertificates(flags) };
+}
+
+/** Reads the password that clients send with AUTH. */
+export function readPassword(file: string | undefined): string | undefined {
+  return readSingleLine('--password-file', file, 'RINGSIM_PASSWORD');
+}
+
+/**
+ * Reads a single-line value from the file or, if there is no file, from the environment variable.
+ */
+function readSingleLine(
+  flag: string,
+  file: string | undefined,
+  variable: string,
+): string | undefined {
+  const text =
+    file === undefined
+      ? process.env[variable]
+      : Buffer.from(readLimited(file, LINE_BYTES_MAX, 'a file')).toString('utf8');
+  if (text === undefined) return undefined;
+  const source = file === undefined ? variable : `${flag} ${file}`;
+  const value = text.replace(/\r?\n$/, '');
+  if (value === '') throw new InputError(source, 'is empty');
+  if (value.includes('\n')) throw new InputError(source, 'must contain only one line');
+  if (text.length > LINE_BYTES_MAX)
+    throw new InputError(source, `is too long; the limit is ${LINE_BYTES_MAX} bytes`);
+  return value;
+}
+
+function readCertificates({ tlsCert, tlsKey, tlsCa }: CredentialFlags): Certificates | undefined {
+  if (tlsCert === undefined && tlsKey === undefined && tlsCa === undefined) return undefined;
+  if (tlsCert === undefined || tlsKey === undefined) {
+    throw new InputError('TLS', 'requires both --tls-cert and --tls-key');
+  }
+  const cert = readPem(tlsCert);
+  const key = readPem(tlsKey);
+  const ca = tlsCa === undefined ? undefined : readPem(tlsCa);
+  try {
+    createSecureContext({ cert, key, ca });
+  } catch (error) {
+    throw new InputError(
+      `--tls-cert ${tlsCert}, --tls-key ${tlsKey}`,
+      `cannot be used: ${(error as Error).message}`,
+    );
+  }
+  return { cert, key, ca };
+}
+
+export function readPem(file: string): Buffer {
+  const bytes = Buffer.from(readLimited(file, PEM_BYTES_MAX, 'a file'));
+  if (bytes.includes('-----BEGIN ')) return bytes;
+  throw new InputError(file, 'does not contain a PEM-encoded certificate or key');
+}

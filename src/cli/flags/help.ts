@@ -1,0 +1,132 @@
+/**
+ * Formats `--help` from the commands' declarations. yargs' own formatter cannot group commands, and
+ * it wraps examples so that they can no longer be pasted into a shell.
+ */
+
+import type { Command } from '../commands/command';
+import { type Declarations, readDeclarations, type DeclaredOption } from './declared-flags';
+import { wrapTerminalLine } from '../terminal/word-wrap';
+import { PROGRAM } from '../process/program-name';
+import { stdoutColumns } from '../terminal/terminal';
+
+/** Commands that the top-level help lists under one heading. */
+export interface CommandGroup {
+  readonly title: string;
+  readonly commands: readonly Command[];
+}
+
+type Row = readonly [term: string, description: string];
+
+const WIDTH_MAX = 80;
+const INDENT = '  ';
+const GAP = '  ';
+
+const ABOUT =
+  'ringsim simulates a Dynamo-style cluster deterministically, and runs the same node code as a real server.';
+
+/** The top-level help: all commands by group, then the flags of the default command. */
+export function formatProgramHelp(
+  groups: readonly CommandGroup[],
+  defaultCommand: Command,
+): string {
+  const rowsOf = ({ commands }: CommandGroup) =>
+    commands.map((command): Row => [formatUsage(command), command.describe]);
+  const column = descriptionColumn(groups.flatMap(rowsOf));
+  const { name } = defaultCommand;
+  return joinSections([
+    wrapWords(ABOUT, helpWidth()),
+    ...groups.map((group) => formatSection(group.title, rowsOf(group), column)),
+    wrapWords(
+      `Add --help to any command to list its options. The default command is ${name}, which takes the following arguments and options.`,
+      helpWidth(),
+    ),
+    ...formatDeclarations(readDeclarations(defaultCommand)),
+  ]);
+}
+
+export function formatCommandHelp(command: Command): string {
+  return joinSections([
+    [formatUsage(command)],
+    wrapWords(command.describe, helpWidth()),
+    ...formatDeclarations(readDeclarations(command)),
+  ]);
+}
+
+function helpWidth(): number {
+  return Math.min(WIDTH_MAX, stdoutColumns());
+}
+
+function joinSections(sections: readonly (readonly string[])[]): string {
+  const filled = sections.filter((lines) => lines.length > 0);
+  return `${filled.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+}
+
+function formatUsage({ name, words }: Command): string {
+  return `${PROGRAM} ${name} ${words}`.trimEnd();
+}
+
+function formatDeclarations({ positionals, flags, examples }: Declarations): string[][] {
+  const wordRows = positionals.map((word): Row => [word.name, describeOption(word)]);
+  const flagRows = flags.flatMap((flag): Row[] => {
+    const term = (name: string) => `--${name}${flag.takesValue ? ' <value>' : ''}`;
+    const repeatable = flag.isRepeatable ? ' (repeatable)' : '';
+    return [
+      [term(flag.name), describeOption(flag) + repeatable],
+      ...flag.aliases.map((alias): Row => [term(alias), `Alias of --${flag.name}`]),
+    ];
+  });
+  return [
+    formatSection('Arguments', wordRows),
+    formatSection('Options', flagRows),
+    ['Examples:', ...examples.flatMap((example) => formatExample(...example))],
+  ];
+}
+
+function describeOption({ describe, choices, defaultValue, isRequired }: DeclaredOption): string {
+  const notes = [
+    ...(choices.length > 0 ? [`choices: ${choices.join(', ')}`] : []),
+    ...(defaultValue === '' ? [] : [`default: ${defaultValue}`]),
+    ...(isRequired ? ['required'] : []),
+  ];
+  return notes.length === 0 ? describe : `${describe} (${notes.join('; ')})`;
+}
+
+/** A shell comment followed by the command, so that both can be pasted. */
+function formatExample(command: string, description: string): string[] {
+  const prefix = `${INDENT}# `;
+  const line = INDENT + command.replaceAll('$0', () => PROGRAM);
+  return [
+    ...wrapWords(description, helpWidth() - prefix.length).map((text) => prefix + text),
+    ...wrapTerminalLine(line, helpWidth(), ({ length }) => length),
+  ];
+}
+
+/** The column at which descriptions start. They get at least half of the width. */
+function descriptionColumn(rows: readonly Row[]): number {
+  const longest = Math.max(...rows.map(([term]) => (INDENT + term + GAP).length));
+  return Math.min(longest, Math.floor(helpWidth() / 2));
+}
+
+/** A two-column list. A term that is too long for its column gets a line of its own. */
+function formatSection(
+  title: string,
+  rows: readonly Row[],
+  column = descriptionColumn(rows),
+): string[] {
+  if (rows.length === 0) return [];
+  const lines = rows.flatMap(([term, description]) => {
+    const head = INDENT + term;
+    const fits = (head + GAP).length <= column;
+    const body = wrapWords(description, helpWidth() - column).map(
+      (text, i) => (fits && i === 0 ? head : '').padEnd(column) + text,
+    );
+    return fits ? body : [head, ...body];
+  });
+  return [`${title}:`, ...lines];
+}
+
+/** Wraps at spaces. A word longer than `width` is left whole. */
+function wrapWords(text: string, width: number): string[] {
+  const line = new RegExp(`\\S.{0,${Math.max(0, width - 1)}}(?= |$)|\\S+`, 'gm');
+  return text.match(line) ?? [''];
+}

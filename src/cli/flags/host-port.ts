@@ -1,0 +1,23 @@
+/** Parses port and `host:port` flag values. */
+
+import { InputError } from '../../common/input-error';
+
+export interface HostPort {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** @throws InputError if the text is not a valid port */
+export function parsePort(flag: string, text: string): number {
+  const port = /^[0-9]{1,5}$/.test(text) ? Number(text) : 0;
+  if (port >= 1 && port <= 65_535) return port;
+  throw new InputError(flag, `must be a port from 1 to 65535, got ${JSON.stringify(text)}`);
+}
+
+/** Parses `host:port`. An IPv6 address must be in brackets, as in `[::1]:7001`. */
+export function parseHostPort(flag: string, text: string): HostPort {
+  const [, inBrackets, plain, port] = /^(?:\[([^\]]+)\]|([^:]+)):([0-9]+)$/.exec(text) ?? [];
+  const host = inBrackets ?? plain;
+  if (host !== undefined && port !== undefined) return { host, port: parsePort(flag, port) };
+  throw new InputError(flag, `must be host:port, got ${JSON.stringify(text)}`);
+}

@@ -1,0 +1,28 @@
+/**
+ * Parses `--seed` and `--seeds`. A seed is a string, so `007`, `7` and `0x7` are different seeds.
+ */
+
+import { InputError } from '../../common/input-error';
+
+const SEEDS_MAX = 1_000_000;
+const SEED_LENGTH_MAX = 200;
+
+export function parseSeed(text: string): string {
+  // eslint-disable-next-line no-control-regex -- a seed must be printable on one line
+  const printable = text.length > 0 && !/[\u0000-\u001f\u007f]/.test(text);
+  if (printable && text.length <= SEED_LENGTH_MAX) return text;
+  throw new InputError('--seed', `must be 1 to ${SEED_LENGTH_MAX} printable characters`);
+}
+
+/** Parses an inclusive range such as `1..200`. A count such as `200` means `1..200`. */
+export function parseSeeds(text: string): string[] {
+  const match = /^(?:([0-9]{1,15})\.\.)?([0-9]{1,15})$/.exec(text);
+  const first = Number(match?.[1] ?? 1);
+  const last = Number(match?.[2]);
+  const count = last - first + 1;
+  if (match === null || !(count >= 1 && count <= SEEDS_MAX)) {
+    const allowed = `a count such as 200 or a range such as 1..200, with 1 to ${SEEDS_MAX} seeds`;
+    throw new InputError('--seeds', `invalid value ${JSON.stringify(text)}: expected ${allowed}`);
+  }
+  return Array.from({ length: count }, (_, i) => String(first + i));
+}

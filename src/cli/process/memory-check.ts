@@ -1,0 +1,69 @@
+/** Checks that the machine has enough memory for a run. */
+
+import { totalmem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
+import { InputError } from '../../common/input-error';
+import { estimatedMemory } from '../../scenario/model/memory-estimate';
+import type { Scenario } from '../../scenario/model/scenario';
+
+/** Memory limits in bytes. */
+export interface MemoryLimits {
+  /** Physical memory. */
+  readonly all: number;
+  /** The V8 heap limit. */
+  readonly objects: number;
+}
+
+/**
+ * @param concurrentRuns number of concurrent runs, each on its own thread
+ * @throws InputError with the estimate and a suggested fix, if there are too many nodes or keys
+ */
+export function requireMemory(
+  scenario: Scenario,
+  concurrentRuns = 1,
+  memory: MemoryLimits = machineMemory(),
+): void {
+  const { nodes, membership } = scenario.cluster;
+  const wanted = estimatedMemory(scenario);
+  const [place, what] =
+    wanted.keyBytes > wanted.objects / 2
+      ? ['workload: keys', `${wanted.keys} workload keys`]
+      : ['nodes', `${nodes} nodes running ${membership.protocol}`];
+  const refuse = (bytes: number, why: string) => {
+    throw new InputError(place, `${what} need about ${formatGigabytes(bytes)}${why}`);
+  };
+  const has = `this machine has ${formatGigabytes(memory.all)}`;
+  if (wanted.total > memory.all) refuse(wanted.total, `; ${has}`);
+  if (wanted.objects > memory.objects) {
+    const limit = `more than the Node.js heap limit (${formatGigabytes(memory.objects)})`;
+    const megabytes = Math.ceil(wanted.objects / 1e6);
+    const help = `set NODE_OPTIONS=--max-old-space-size=${megabytes}`;
+    refuse(wanted.objects, `, ${limit}: ${help}`);
+  }
+  if (wanted.total * concurrentRuns > memory.all) {
+    const fewer = Math.floor(memory.all / wanted.total);
+    refuse(
+      wanted.total,
+      ` per run, with ${concurrentRuns} runs in parallel; ${has}: use --workers ${fewer}`,
+    );
+  }
+}
+
+/** Returns how many runs fit in memory at once. Throws if not even one fits. */
+export function maxConcurrentRuns(
+  scenario: Scenario,
+  memory: MemoryLimits = machineMemory(),
+): number {
+  requireMemory(scenario, 1, memory);
+  return Math.floor(memory.all / estimatedMemory(scenario).total);
+}
+
+function machineMemory(): MemoryLimits {
+  return { all: totalmem(), objects: getHeapStatistics().heap_size_limit };
+}
+
+/** Formats a size such as `18 GB` or `0.50 GB`. */
+export function formatGigabytes(bytes: number): string {
+  const count = bytes / 1e9;
+  return `${count < 10 ? count.toPrecision(2) : count.toFixed(0)} GB`;
+}

@@ -1,0 +1,63 @@
+/** The program's version, and the name by which printed commands invoke it. */
+
+import { posix, win32 } from 'node:path';
+import { type Shell, quoteShellArg } from '../../io/shell-quote';
+import { detectShell } from '../../io/detect-shell';
+
+declare const RINGSIM_VERSION: string | undefined;
+
+/** The package version, or `0.0.0` when running from source. */
+export const VERSION = typeof RINGSIM_VERSION === 'string' ? RINGSIM_VERSION : '0.0.0';
+
+/** How the program was started. */
+export interface Invocation {
+  /** The script path that was passed to node. */
+  readonly script: string;
+  /** The working directory. */
+  readonly here: string;
+  /** The value of the PATH environment variable. */
+  readonly path: string;
+  readonly platform: NodeJS.Platform;
+  readonly shell: Shell;
+}
+
+export const PROGRAM = programName({
+  script: process.argv[1] ?? '',
+  here: workingDirectory(),
+  path: process.env['PATH'] ?? '',
+  platform: process.platform,
+  shell: detectShell(),
+});
+
+/** Returns an empty string if the working directory has been deleted. */
+function workingDirectory(): string {
+  try {
+    return process.cwd();
+  } catch {
+    return '';
+  }
+}
+
+/**
+ * Returns the name the user invoked: `ringsim`, `npx ringsim`, `./Application` or `node
+ * dist/ringsim.js`.
+ */
+export function programName({ script, here, path, platform, shell }: Invocation): string {
+  const paths = platform === 'win32' ? win32 : posix;
+  const { delimiter, sep } = paths;
+  const isOnPath = (folder: string) => path.split(delimiter).includes(folder);
+  const [project = '', installed] = script.split(`${sep}node_modules${sep}`);
+  if (installed !== undefined) {
+    // On Windows, a global install is launched by a shim next to `node_modules`.
+    if (platform === 'win32' && isOnPath(project)) return 'ringsim';
+    const isHere = `${here}${sep}`.startsWith(`${project}${sep}`);
+    // npx installs fetched packages in a separate `_npx` project.
+    if (isHere || project.includes('_npx')) return 'npx ringsim';
+  }
+  if (script.endsWith(`${sep}ringsim`) && isOnPath(paths.dirname(script))) return 'ringsim';
+  const near = paths.relative(here, script);
+  const shown = near.length < script.length ? near : script;
+  if (platform === 'win32' || script.endsWith('.js')) return `node ${quoteShellArg(shown, shell)}`;
+  // Without a directory part, the shell would search PATH for the script.
+  return quoteShellArg(shown.includes(sep) ? shown : `./${shown}`, shell);
+}

@@ -1,0 +1,38 @@
+/** Confirmation for commands that can lose data. */
+
+import { createInterface } from 'node:readline';
+import { InputError } from '../../common/input-error';
+import { printProse } from './terminal';
+
+/** Declare it with `.option('yes', YES_FLAG)`. */
+export const YES_FLAG = {
+  type: 'boolean',
+  default: false,
+  describe: 'Skip the confirmation prompt',
+} as const;
+
+/**
+ * Prints what may be lost, then requires `--yes` or a typed "yes" on a terminal. Call it before changing anything.
+ * @param warnings paragraphs, wrapped to the output width
+ * @throws InputError (exit code 2) unless the operator confirms
+ */
+export async function confirm(warnings: readonly string[], hasYesFlag: boolean): Promise<void> {
+  for (const warning of warnings) printProse(warning);
+  if (hasYesFlag) return;
+  // With stdout redirected, the operator has not seen the warnings.
+  const isInteractive = process.stdout.isTTY && process.stdin.isTTY;
+  if (isInteractive && (await prompt('Type "yes" to proceed: ')) === 'yes') return;
+  throw new InputError('not confirmed', 'nothing was changed; to proceed, run again with --yes');
+}
+
+/** Resolves to undefined at the end of input. */
+async function prompt(question: string): Promise<string | undefined> {
+  process.stdout.write(question);
+  const lines = createInterface({ input: process.stdin });
+  try {
+    for await (const line of lines) return line.trim();
+    return undefined;
+  } finally {
+    lines.close();
+  }
+}

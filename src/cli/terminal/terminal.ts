@@ -1,0 +1,215 @@
+/**
+ * Terminal output. Colors and progress bars appear only on a TTY, and a closed pipe is not an
+ * error.
+ */
+
+import { wrapLine } from '../../analysis/explain/format/wrap-line';
+import { wrapTerminalLine } from './word-wrap';
+import { describeSystemError } from '../../io/system-error';
+import { formatRoughDuration, TimeLeft } from './time-left';
+
+/** Colors for success and failure. */
+export interface Colors {
+  readonly green: (text: string) => string;
+  readonly red: (text: string) => string;
+}
+
+const PLAIN: Colors = { green: (text) => text, red: (text) => text };
+
+/** Returns colors for stdout, or plain text if stdout is not a terminal or NO_COLOR is set. */
+export async function loadColors(): Promise<Colors> {
+  return (await loadChalk()) ?? PLAIN;
+}
+
+/** Enough colors to tell the course's ten nodes apart. */
+const NODE_COLORS = [
+  'cyan',
+  'yellow',
+  'green',
+  'magenta',
+  'blue',
+  'red',
+  'cyanBright',
+  'yellowBright',
+  'greenBright',
+  'magentaBright',
+  'blueBright',
+  'redBright',
+] as const;
+
+/** Returns a function that colors text by node. A node always gets the same color. */
+export async function loadNodeColors(): Promise<(node: number, text: string) => string> {
+  const chalk = await loadChalk();
+  if (chalk === undefined) return (_, text) => text;
+  return (node, text) => chalk[NODE_COLORS[node % NODE_COLORS.length]!](text);
+}
+
+async function loadChalk(): Promise<import('chalk').Chalk | undefined> {
+  if (!process.stdout.isTTY || (process.env['NO_COLOR'] ?? '') !== '') return undefined;
+  return (await import('chalk')).default;
+}
+
+/** Tracked here because `process.stdout` resets its error state after a failed write. */
+let isStdoutWritable = true;
+
+const BAD_INPUT = 2;
+
+/**
+ * Ignores EPIPE, as caused by `| head`, and lets the run finish. Any other write error, such as a
+ * full disk, exits with a message.
+ */
+export function handleWriteErrors(): void {
+  for (const stream of [process.stdout, process.stderr]) {
+    stream.on('error', (error: NodeJS.ErrnoException) => {
+      if (stream === process.stdout) isStdoutWritable = false;
+      if (error.code === 'EPIPE') return;
+      if (stream === process.stdout)
+        warn(`stdout: cannot be written: ${describeSystemError(error)}`);
+      process.exit(BAD_INPUT);
+    });
+  }
+}
+
+/**
+ * False once stdout has been closed by its reader, so that commands that only print can stop early.
+ */
+export function isStdoutOpen(): boolean {
+  return isStdoutWritable;
+}
+
+/** @param text complete lines, including their line breaks */
+export function print(text: string): void {
+  writeAboveBar(process.stdout, text);
+}
+
+export function printLine(line: string): void {
+  print(`${wrapToTerminal(line)}\n`);
+}
+
+/**
+ * Prints prose wrapped to the terminal width, or to 80 columns if stdout is not a terminal.
+ * @param command appended to the last line; wrapped only on a terminal
+ */
+export function printProse(prose: string, command = ''): void {
+  const lines = process.stdout.isTTY ? [prose] : wrapLine(prose);
+  const last = lines.pop() ?? '';
+  for (const line of lines) printLine(line);
+  printLine(command === '' ? last : `${last} ${command}`);
+}
+
+export function warn(line: string): void {
+  writeAboveBar(process.stderr, `${wrapToTerminal(line, process.stderr)}\n`);
+}
+
+/** Assumed width of a terminal that does not report one. */
+const COLUMNS = 80;
+
+/** Returns the terminal width, or Infinity if stdout is not a terminal. */
+export function stdoutColumns(): number {
+  const { isTTY, columns } = process.stdout;
+  if (!isTTY) return Infinity;
+  return columns > 0 ? columns : COLUMNS;
+}
+
+/**
+ * Wraps a line to the terminal width. Multi-line text and output to a pipe or file are left
+ * unchanged.
+ */
+export function wrapToTerminal(
+  line: string,
+  { isTTY, columns }: NodeJS.WriteStream = process.stdout,
+): string {
+  if (!isTTY || line.includes('\n')) return line;
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- needed only on a terminal
+  const widthOf = require('string-width') as typeof import('string-width');
+  return wrapTerminalLine(line, columns > 0 ? columns : COLUMNS, widthOf).join('\n');
+}
+
+/** True while a progress bar is on the terminal. */
+let isBarShown = false;
+const ERASE_LINE = '\r\u001b[K';
+/** Saves the cursor position, which cli-progress restores when it clears the bar. */
+const SAVE_CURSOR = '\u001b7';
+
+/** Erases the progress bar before writing; the bar is then redrawn below the new text. */
+function writeAboveBar(stream: NodeJS.WriteStream, text: string): void {
+  if (isBarShown && text !== '') process.stderr.write(ERASE_LINE);
+  stream.write(text);
+  if (isBarShown && text !== '') process.stderr.write(SAVE_CURSOR);
+}
+
+/**
+ * Yields to the event loop so that signals are handled, and waits for stdout to drain if it is
+ * full.
+ */
+export function yieldToEventLoop(): Promise<void> {
+  return new Promise((resolve) => {
+    const isFull = process.stdout.writableNeedDrain && !process.stdout.destroyed;
+    if (!isFull) {
+      setImmediate(resolve);
+      return;
+    }
+    const resume = () => {
+      process.stdout.off('drain', resume).off('close', resume);
+      resolve();
+    };
+    process.stdout.on('drain', resume).on('close', resume);
+  });
+}
+
+const PROGRESS_AFTER_MS = 1000;
+const BAR_COLUMNS = 30;
+/** Columns reserved for the text next to the bar. */
+const TEXT_COLUMNS = 45;
+
+/**
+ * A progress bar on stderr that appears after one second and is erased when stopped. Always call
+ * `stop`, even after an error, because the bar's timer keeps the process alive.
+ */
+export class Progress {
+  private readonly startedAt = performance.now();
+  private bar: import('cli-progress').SingleBar | undefined;
+  private readonly timeLeft: TimeLeft;
+
+  constructor(
+    private readonly total: number,
+    private readonly unit: string,
+    private readonly isEnabled: boolean,
+  ) {
+    this.timeLeft = new TimeLeft(total);
+  }
+
+  async update(done: number): Promise<void> {
+    if (!this.isEnabled || !process.stderr.isTTY) return;
+    const passed = performance.now() - this.startedAt;
+    const left = this.timeLeft.estimate(done, passed / 1000);
+    const toGo = left === undefined ? '' : `, about ${formatRoughDuration(left)} left`;
+    if (this.bar === undefined && passed > PROGRESS_AFTER_MS) {
+      const { SingleBar, Presets } = await import('cli-progress');
+      this.bar = new SingleBar(this.barOptions(), Presets.rect);
+      this.bar.start(this.total, done, { toGo });
+      isBarShown = true;
+    }
+    this.bar?.update(done, { toGo });
+  }
+
+  stop(): void {
+    this.bar?.stop();
+    isBarShown = false;
+  }
+
+  private barOptions(): import('cli-progress').Options {
+    const { columns } = process.stderr;
+    const room = (columns > 0 ? columns : COLUMNS) - TEXT_COLUMNS;
+    return {
+      format: `{bar} {value} of {total} ${this.unit}{toGo}`,
+      stream: process.stderr,
+      barsize: Math.max(0, Math.min(BAR_COLUMNS, room)),
+      clearOnComplete: true,
+      // Let Ctrl-C exit the program rather than just stop the bar, and leave the terminal modes
+      // alone.
+      gracefulExit: false,
+      linewrap: true,
+    };
+  }
+}

@@ -1,0 +1,85 @@
+/** Wraps lines to the terminal width. */
+
+import { PROGRAM } from '../process/program-name';
+import { detectShell } from '../../io/detect-shell';
+
+/** A line's prefix: its indentation and, in an aligned list, the label of the row. */
+const LABEL = /^ *(?:\S+(?: \S+)* {2,})?/;
+const LABEL_MAX = 20;
+/** Indentation of continuation lines when there is no label. */
+const INDENT = 2;
+
+/**
+ * One argument as `quoteShellArg` writes it for a POSIX shell, including quotes and quoted spaces.
+ */
+const WORD = /(?:"\$\(printf '[^']*'\)"|'[^']*'|\\.|[^\s'"\\])+/g;
+const CONTINUATION = ' \\';
+
+/**
+ * Wraps a line at spaces. A ringsim command at the end of the line moves to a new line if it does
+ * not fit, and is wrapped with shell line continuations so that it can still be pasted.
+ * @param widthOf returns the display width of a string
+ */
+export function wrapTerminalLine(
+  line: string,
+  columns: number,
+  widthOf: (text: string) => number,
+): string[] {
+  if (widthOf(line) <= columns) return [line];
+  const [{ length }] = LABEL.exec(line)!;
+  const label = length <= LABEL_MAX ? length : 0;
+  const indent = ' '.repeat(label || INDENT);
+  const blank = line.indexOf(` ${PROGRAM} `, Math.max(0, label - 1));
+  const command = blank < 0 ? undefined : line.slice(blank + 1);
+  const prose = blank < 0 ? line.slice(label) : line.slice(label, Math.max(label, blank));
+  const parts = [
+    ...(prose === '' ? [] : prose.split(' ')),
+    ...(command === undefined ? [] : [command]),
+  ];
+  const lines: string[] = [];
+  let last = line.slice(0, label);
+  let remaining = columns - widthOf(last);
+  for (const [i, part] of parts.entries()) {
+    const width = widthOf(part);
+    if (width >= remaining && i > 0) {
+      lines.push(last);
+      last = indent;
+      remaining = columns - indent.length;
+    } else if (i > 0) {
+      last += ' ';
+      remaining--;
+    }
+    last += part;
+    remaining -= width;
+  }
+  if (command === undefined) return [...lines, last];
+  const before = last.slice(0, last.length - command.length);
+  return [...lines, ...wrapCommand(before, command, columns, widthOf)];
+}
+
+/** Wraps a command that follows the prefix `before`, using POSIX line continuations. */
+function wrapCommand(
+  before: string,
+  command: string,
+  columns: number,
+  widthOf: (text: string) => number,
+): string[] {
+  const words = command.match(WORD) ?? [];
+  // Other shells have different quoting rules, so their commands are not wrapped.
+  const isKnown = detectShell() === 'posix' && words.join(' ') === command;
+  if (!isKnown || widthOf(before + command) <= columns) return [before + command];
+  const indent = ' '.repeat(widthOf(before) + INDENT);
+  const lines: string[] = [];
+  let last = before;
+  for (const [i, word] of words.entries()) {
+    const isLast = i === words.length - 1;
+    const longer = i === 0 ? last + word : `${last} ${word}`;
+    if (i === 0 || widthOf(longer) + (isLast ? 0 : CONTINUATION.length) <= columns) {
+      last = longer;
+    } else {
+      lines.push(last + CONTINUATION);
+      last = indent + word;
+    }
+  }
+  return [...lines, last];
+}

@@ -1,0 +1,85 @@
+/** Runs and checks scenarios over many seeds in memory, without writing logs. */
+
+import type { ApplicationOptions } from '../../experiment/application';
+import type { IdleStep } from '../../experiment/faults/idle-steps';
+import type { Part } from '../../scenario/formats/conf/read';
+import type { Scenario } from '../../scenario/model/scenario';
+import { advance } from './advance';
+import { startRun } from './start-run';
+import {
+  RunEvaluator,
+  type RunEvaluation,
+  type UnmetExpectation,
+} from '../../experiment/run-evaluator';
+import { formatProtocolFlag } from '../flags/protocol-module';
+import { NO_LOGS } from '../files/run-directory';
+import {
+  explainCommand,
+  replayCommand,
+  type ScenarioFile,
+  viewCommand,
+} from '../files/scenario-file';
+import { yieldToEventLoop, Progress } from '../terminal/terminal';
+
+export interface CheckedRun {
+  readonly file: string;
+  readonly name: string;
+  readonly seed: string;
+  readonly fingerprint: string;
+  readonly judgement: RunEvaluation;
+  readonly idleSteps: readonly IdleStep[];
+  readonly replay: string;
+  /** The command that opens the run in the viewer, if the viewer supports it. */
+  readonly view: string | undefined;
+  /** Returns the command that explains a failed or undecided check, if `explain` supports it. */
+  readonly explain: (shortfall: UnmetExpectation) => string | undefined;
+}
+
+/** Runs and checks every scenario with every seed, in that order. */
+export async function* runAndCheckAll(
+  scenarios: readonly Pick<ScenarioFile, 'file' | 'scenarioFor'>[],
+  seeds: readonly string[],
+  part: Part | undefined,
+  protocol?: string,
+): AsyncGenerator<CheckedRun> {
+  const progress = new Progress(scenarios.length * seeds.length, 'runs', true);
+  let done = 0;
+  try {
+    for (const { file, scenarioFor } of scenarios) {
+      for (const seed of seeds) {
+        const flags = formatProtocolFlag(protocol);
+        // This run writes no logs, so its replay must not overwrite existing ones either.
+        const replay = replayCommand(file, seed, part) + flags + NO_LOGS;
+        const explain = ({ name, isExplainable }: UnmetExpectation) =>
+          isExplainable ? explainCommand(file, seed, name, flags) : undefined;
+        const scenario = scenarioFor(seed);
+        yield {
+          file,
+          name: scenario.name,
+          seed,
+          replay,
+          view: viewCommand(file, scenario, seed, part),
+          explain,
+          ...(await runAndCheckSeed(scenario, seed)),
+        };
+        await progress.update(++done);
+        await yieldToEventLoop();
+      }
+    }
+  } finally {
+    progress.stop();
+  }
+}
+
+export async function runAndCheckSeed(
+  scenario: Scenario,
+  seed: string,
+  options: ApplicationOptions = {},
+): Promise<Pick<CheckedRun, 'fingerprint' | 'judgement' | 'idleSteps'>> {
+  const judge = new RunEvaluator(scenario);
+  const application = await startRun(scenario, seed, judge.sinks, options);
+  await advance(application);
+  const run = application.run();
+  const { fingerprint } = run;
+  return { fingerprint, judgement: judge.finish(run), idleSteps: application.idleSteps() };
+}

@@ -1,0 +1,72 @@
+/** Runs a scenario in slices, yielding between them for signals, output and the progress bar. */
+
+import type { Passes } from '../../analysis/explain/explain-event';
+import type { Application } from '../../experiment/application';
+import type { RunRecord } from '../../history/run';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { EventSink } from '../../node/events';
+import { advance } from './advance';
+import { startRun } from './start-run';
+import { yieldToEventLoop, Progress } from '../terminal/terminal';
+
+/** Events per slice, which is a few tens of milliseconds of work. */
+export const SLICE_EVENTS = 100_000;
+
+/** A scenario and a seed, which together determine a run. */
+export interface SeededScenario {
+  readonly scenario: Scenario;
+  readonly seed: string;
+}
+
+/** A progress bar for one run. Shows simulated milliseconds, or ticks if ticks have no length. */
+export class RunProgress extends Progress {
+  private readonly unitsPerTick: number;
+
+  constructor({ durationTicks, tickMicros }: Scenario, isEnabled: boolean) {
+    const unitsPerTick = tickMicros === undefined ? 1 : tickMicros / 1000;
+    super(
+      Math.ceil(durationTicks * unitsPerTick),
+      tickMicros === undefined ? 'ticks' : 'ms',
+      isEnabled,
+    );
+    this.unitsPerTick = unitsPerTick;
+  }
+
+  override update(tick: number): Promise<void> {
+    return super.update(Math.floor(tick * this.unitsPerTick));
+  }
+}
+
+/**
+ * Runs a scenario to its end, or until `shouldStop` returns true after a slice.
+ * @param sinks the event sinks, or a function that creates them from the application
+ */
+export async function driveRun(
+  { scenario, seed }: SeededScenario,
+  sinks: readonly EventSink[] | ((application: Application) => readonly EventSink[]),
+  shouldStop: () => boolean = () => false,
+): Promise<RunRecord> {
+  const application = await startRun(scenario, seed);
+  const watching = typeof sinks === 'function' ? sinks(application) : sinks;
+  for (const sink of watching) application.simulation.subscribe(sink);
+  const progress = new RunProgress(scenario, true);
+  try {
+    while (!(await advance(application, SLICE_EVENTS)) && !shouldStop()) {
+      await progress.update(application.now);
+      await yieldToEventLoop();
+    }
+  } finally {
+    progress.stop();
+  }
+  return application.run();
+}
+
+/** Repeats a run once for each pass of an explanation. */
+export async function runPasses<T>(seeded: SeededScenario, passes: Passes<T>): Promise<T> {
+  let pass = passes.next();
+  while (pass.done !== true) {
+    const { sinks, isEnough } = pass.value;
+    pass = passes.next(await driveRun(seeded, sinks, isEnough));
+  }
+  return pass.value;
+}

@@ -1,0 +1,202 @@
+/**
+ * Aborts synchronous work that runs too long, such as an infinite loop in a custom protocol. The
+ * limit is on CPU time, because wall-clock time also passes while the process is suspended
+ * (Ctrl-Z).
+ */
+
+import { createContext, type RunningScriptOptions, Script } from 'node:vm';
+import { isMainThread, Worker } from 'node:worker_threads';
+import { yieldToEventLoop } from '../terminal/terminal';
+
+/** Work that runs longer than this is assumed to be in an infinite loop. */
+export const LIMIT_MS = 5000;
+
+/** Thrown when work exceeds its time limit. The aborted work may have left inconsistent state. */
+export class TimeLimitError extends Error {
+  override readonly name = 'TooLong';
+
+  constructor(limitMs: number) {
+    super(`timed out after ${limitMs / 1000} s`);
+  }
+}
+
+/**
+ * Thrown on a worker thread when work timed out but used little CPU time. The work can be retried.
+ */
+export class SuspendedError extends Error {
+  override readonly name = 'WasStopped';
+}
+
+// Only the main thread receives signals. Windows has no such signals, and no Ctrl-Z either.
+const CAN_BE_INTERRUPTED = isMainThread && process.platform !== 'win32';
+
+/**
+ * Calls `work` with a time limit and returns its result. Await `flushSignals` immediately before.
+ * @throws TimeLimitError if the limit is exceeded; `catch` and `finally` blocks in `work` do not run
+ */
+export function withTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): T {
+  return CAN_BE_INTERRUPTED ? withWatchdog(work, limitMs) : withWallClockLimit(work, limitMs);
+}
+
+/** Milliseconds of sliced work after which control returns to the event loop. */
+const TURN_MS = 200;
+
+/**
+ * Calls `piece` until it returns a value. Returns undefined if the caller should yield to the event
+ * loop and call again. Await `flushSignals` immediately before.
+ * @throws TimeLimitError if a single call of `piece` exceeds the limit
+ */
+export function runSlicesWithTimeLimit<T>(
+  piece: () => T | undefined,
+  limitMs = LIMIT_MS,
+): T | undefined {
+  if (!CAN_BE_INTERRUPTED) return withWallClockLimit(piece, limitMs);
+  const endMs = cpuMs() + TURN_MS;
+  return withWatchdog((beginNext) => {
+    for (;;) {
+      const result = piece();
+      if (result !== undefined || cpuMs() >= endMs) return result;
+      beginNext();
+    }
+  }, limitMs);
+}
+
+/**
+ * Handles pending signals, which would be lost once time-limited work starts. Yields twice, because
+ * the event loop is guaranteed to poll for signals only between two immediates.
+ */
+export async function flushSignals(): Promise<void> {
+  if (CAN_BE_INTERRUPTED) shared ??= startWatchdog();
+  context ??= createContext(scope);
+  await yieldToEventLoop();
+  await yieldToEventLoop();
+}
+
+const CALL = new Script('call()');
+const scope: { call?: () => void } = {};
+let context: ReturnType<typeof createContext> | undefined;
+
+/**
+ * Runs `work` inside a vm script, because only a script's execution can be aborted from outside.
+ */
+function callInScript<T>(work: () => T, options: RunningScriptOptions): T {
+  let result: { readonly value: T } | undefined;
+  scope.call = () => {
+    result = { value: work() };
+  };
+  CALL.runInContext((context ??= createContext(scope)), options);
+  return result!.value;
+}
+
+function codeOf(error: unknown): string | undefined {
+  return (error as NodeJS.ErrnoException | undefined)?.code;
+}
+
+/** Captured at load time, because the leak guard blocks `process.cpuUsage` during a run. */
+const cpuUsage = process.cpuUsage.bind(process);
+
+/** Returns the CPU time used by this process, in milliseconds. */
+function cpuMs(before?: NodeJS.CpuUsage): number {
+  const { user, system } = cpuUsage(before);
+  return (user + system) / 1000;
+}
+
+/** Multiplier for the wall-clock timeout. Doubles after each false alarm. */
+let timeoutFactor = 1;
+
+function withWallClockLimit<T>(work: () => T, limitMs: number): T {
+  const before = cpuUsage();
+  try {
+    return callInScript(work, { timeout: limitMs * timeoutFactor });
+  } catch (error) {
+    if (codeOf(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    // Half of the limit in CPU time counts as a real timeout, to allow for a busy machine.
+    if (isMainThread || cpuMs(before) >= limitMs / 2) throw new TimeLimitError(limitMs);
+    timeoutFactor *= 2;
+    throw new SuspendedError('the process was suspended during the run');
+  }
+}
+
+/** Two integers shared by the main thread and its watchdog, and their indexes in the array. */
+interface WatchdogState {
+  readonly numbers: Int32Array;
+  /** Index of the sequence number, which is odd while work is running and even while idle. */
+  readonly PIECE: 0;
+  readonly LIMIT_MS: 1;
+}
+
+/**
+ * Increments of the sequence number: the work finished, the next slice started, or the watchdog
+ * aborted it.
+ */
+const DONE = 1;
+const NEXT = 2;
+const ENDED = 3;
+
+/** The exit code after Ctrl-C. */
+const INTERRUPTED = 130;
+
+let shared: WatchdogState | undefined;
+
+/** @param work receives a callback that restarts the time limit; call it between slices */
+function withWatchdog<T>(work: (beginNext: () => void) => T, limitMs: number): T {
+  const { numbers, PIECE, LIMIT_MS } = (shared ??= startWatchdog());
+  Atomics.store(numbers, LIMIT_MS, limitMs);
+  let piece = Atomics.add(numbers, PIECE, 1) + 1;
+  const goTo = (next: number) => {
+    // If the watchdog has fired, spin until its SIGINT arrives. Outside the script, it would kill
+    // the process.
+    while (Atomics.compareExchange(numbers, PIECE, piece, next) !== piece);
+    piece = next;
+  };
+  const watchedWork = () => {
+    try {
+      return work(() => {
+        goTo(piece + NEXT);
+      });
+    } finally {
+      goTo(piece + DONE);
+    }
+  };
+  try {
+    return callInScript(watchedWork, { breakOnSigint: true });
+  } catch (error) {
+    if (codeOf(error) !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw error;
+    if (Atomics.load(numbers, PIECE) === piece + ENDED) throw new TimeLimitError(limitMs);
+    process.exit(INTERRUPTED);
+  }
+}
+
+/**
+ * Starts a thread that interrupts the main thread when one slice of work uses too much CPU time.
+ */
+function startWatchdog(): WatchdogState {
+  const numbers = new Int32Array(new SharedArrayBuffer(8));
+  const workerData: WatchdogState = { numbers, PIECE: 0, LIMIT_MS: 1 };
+  const code = `(${runWatchdog.toString()})(require('node:worker_threads').workerData, ${ENDED})`;
+  new Worker(code, { eval: true, workerData }).unref();
+  return workerData;
+}
+
+/**
+ * Runs on the watchdog thread from its source text, so it must not refer to anything else in this
+ * file.
+ */
+function runWatchdog({ numbers, PIECE, LIMIT_MS }: WatchdogState, ended: number): void {
+  const POLL_MS = 50;
+  let last = 0;
+  let since = 0;
+  setInterval(() => {
+    const piece = Atomics.load(numbers, PIECE);
+    const { user, system } = process.cpuUsage();
+    const cpuMs = (user + system) / 1000;
+    if (piece !== last) {
+      last = piece;
+      since = cpuMs;
+    }
+    const isTooLong = piece % 2 !== 0 && cpuMs - since >= Atomics.load(numbers, LIMIT_MS);
+    if (isTooLong && Atomics.compareExchange(numbers, PIECE, piece, piece + ended) === piece) {
+      process.kill(process.pid, 'SIGINT');
+    }
+  }, POLL_MS);
+}

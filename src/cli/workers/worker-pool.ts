@@ -1,0 +1,153 @@
+/** Runs numbered tasks on a pool of worker threads and yields the results in task order. */
+
+import { availableParallelism } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
+import { parentPort, Worker, workerData } from 'node:worker_threads';
+import { IS_BUNDLE } from '../../io/bundle';
+import { yieldToEventLoop } from '../terminal/terminal';
+import { SuspendedError } from './time-limit';
+
+/**
+ * From this many tasks on, even a single worker beats the main thread, thanks to the GC tuning in
+ * `startThread`.
+ */
+const MANY_TASKS = 100;
+
+/** Runs one task. The result must depend only on the task number, not on the thread. */
+export type TaskRunner<Result> = (task: number) => Promise<Result>;
+
+/** A kind of work that can be split into numbered tasks. */
+export interface WorkerJob<Data, Result> {
+  /** Identifies this kind of work to a worker thread. */
+  readonly name: string;
+  /** @param data must be plain data, because each thread receives a copy */
+  readonly begin: (data: Data) => Promise<TaskRunner<Result>>;
+}
+
+interface WorkerData {
+  readonly name: string;
+  readonly data: unknown;
+}
+
+/** Returns how many threads to use for the given number of tasks. */
+export function chooseThreadCount(taskCount: number, threads = availableParallelism()): number {
+  // Workers load the bundle, so they are unavailable when running from source.
+  return IS_BUNDLE ? Math.min(threads, taskCount) : 1;
+}
+
+/**
+ * Yields the result of each task in order, starting at task 0. The caller may stop iterating early.
+ * @param threads number of tasks to run concurrently
+ * @param signal stops the iteration early
+ */
+export async function* runTasks<Data, Result>(
+  work: WorkerJob<Data, Result>,
+  data: Data,
+  taskCount: number,
+  threads: number,
+  signal?: AbortSignal,
+): AsyncGenerator<Result> {
+  if (threads > 1 || (IS_BUNDLE && taskCount >= MANY_TASKS)) {
+    yield* new WorkerPool<Result>({ name: work.name, data }, taskCount, threads, signal).runTasks();
+    return;
+  }
+  const runTask = await work.begin(data);
+  for (let task = 0; task < taskCount && signal?.aborted !== true; task++) {
+    yield await runTask(task);
+    await yieldToEventLoop();
+  }
+}
+
+/**
+ * Everything that a run allocates is garbage when it ends. With a large young generation and
+ * pretenuring disabled, the garbage collector has almost nothing to copy.
+ */
+function startThread(workerData: WorkerData): Worker {
+  setFlagsFromString('--no-allocation-site-pretenuring');
+  return new Worker(__filename, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 192 } });
+}
+
+/** A pool of worker threads. Each worker gets the next task as soon as it finishes one. */
+class WorkerPool<Result> {
+  private readonly done = new Map<number, Result>();
+  private readonly workers: readonly Worker[];
+  private next = 0;
+  private thrown: { readonly error: unknown } | undefined;
+  /** Wakes the consumer that is waiting for the next result. */
+  private wake: (() => void) | undefined;
+
+  constructor(
+    workerData: WorkerData,
+    private readonly taskCount: number,
+    threads: number,
+    private readonly signal: AbortSignal | undefined,
+  ) {
+    this.workers = Array.from({ length: threads }, () => startThread(workerData));
+    signal?.addEventListener('abort', () => {
+      this.wake?.();
+    });
+    for (const worker of this.workers) this.assignTasks(worker);
+  }
+
+  async *runTasks(): AsyncGenerator<Result> {
+    try {
+      for (let task = 0; task < this.taskCount; task++) {
+        while (!this.done.has(task) && !this.isStopped()) {
+          await new Promise<void>((resolve) => {
+            this.wake = resolve;
+          });
+        }
+        if (this.thrown !== undefined) throw this.thrown.error;
+        if (this.isStopped()) return;
+        yield this.done.get(task)!;
+        this.done.delete(task);
+      }
+    } finally {
+      await Promise.all(this.workers.map((worker) => worker.terminate()));
+    }
+  }
+
+  private isStopped(): boolean {
+    return this.thrown !== undefined || this.signal?.aborted === true;
+  }
+
+  private assignTasks(worker: Worker): void {
+    let task = 0;
+    const sendNextTask = () => {
+      if (this.next >= this.taskCount) return;
+      task = this.next++;
+      worker.postMessage(task);
+    };
+    worker.on('message', (answer: Result) => {
+      this.done.set(task, answer);
+      this.wake?.();
+      sendNextTask();
+    });
+    worker.on('error', (error) => {
+      this.thrown ??= { error };
+      this.wake?.();
+    });
+    sendNextTask();
+  }
+}
+
+/** The main loop of a worker thread: runs the tasks it receives until it is terminated. */
+export function serveTasks(kinds: readonly WorkerJob<never, unknown>[]): void {
+  const { name, data } = workerData as WorkerData;
+  const runner = kinds.find((kind) => kind.name === name)!.begin(data as never);
+  const answer = async (task: number): Promise<unknown> => {
+    const runTask = await runner;
+    for (;;) {
+      try {
+        return await runTask(task);
+      } catch (error) {
+        if (!(error instanceof SuspendedError)) throw error;
+      }
+    }
+  };
+  parentPort?.on('message', (task: number) => {
+    void answer(task).then((answered) => {
+      parentPort?.postMessage(answered);
+    });
+  });
+}

@@ -1,0 +1,80 @@
+/** Membership checks that only the conformance suite uses. */
+
+import { reportProblems, pass, type Verdict } from '../../history/verdict';
+import type { ViewTracker } from '../../analysis/checks/membership/view-tracker';
+import { nodeName } from '../../node/address';
+import type { EventSink, EventView } from '../../node/events';
+
+interface MemberData {
+  readonly member: number;
+  readonly incarnation: number;
+}
+
+/** A node may re-add a member only with a higher incarnation than it last knew. */
+export class NewerIncarnations implements EventSink {
+  readonly kinds = ['started', 'joined', 'returned'];
+  /** By observer and member. */
+  private readonly known = new Map<number, Map<number, number>>();
+  private readonly problems: string[] = [];
+  private readonly evidence: number[] = [];
+
+  on({ kind, id, node, data }: EventView): void {
+    if (kind === 'started') {
+      this.known.set(node, new Map());
+      return;
+    }
+    const { member, incarnation } = data as MemberData;
+    const known = this.known.get(node)!;
+    const before = known.get(member);
+    known.set(member, incarnation);
+    if (before === undefined || incarnation > before) return;
+    const what = `${nodeName(member)} again at incarnation ${incarnation}, although it had already seen incarnation ${before}`;
+    this.problems.push(`${nodeName(node)} added ${what}`);
+    this.evidence.push(id);
+  }
+
+  verdict(): Verdict {
+    if (this.problems.length > 0) {
+      return reportProblems('newerIncarnations', 'fail', this.problems, this.evidence);
+    }
+    return pass('newerIncarnations', 'every node that returned had a newer incarnation');
+  }
+}
+
+/** Checks that a given node is never suspected. */
+export class Unsuspected implements EventSink {
+  readonly kinds = ['suspected'];
+  private readonly evidence: number[] = [];
+
+  constructor(private readonly subject: number) {}
+
+  on({ id, data }: EventView): void {
+    if ((data as MemberData).member === this.subject) this.evidence.push(id);
+  }
+
+  verdict(): Verdict {
+    const who = nodeName(this.subject);
+    const count = this.evidence.length;
+    if (count === 0) return pass('unsuspected', `no node suspected ${who}`);
+    const often = count === 1 ? 'once' : `${count} times`;
+    return reportProblems('unsuspected', 'fail', [`${who} was suspected ${often}`], this.evidence);
+  }
+}
+
+/** Checks that every live node ends up knowing the current boot of each restarted member. */
+export function checkRestartsKnown(views: ViewTracker): Verdict {
+  const problems: string[] = [];
+  const evidence: number[] = [];
+  for (const observer of views.up()) {
+    const { view, startedAt } = views.boots.get(observer)!;
+    for (const [member, since] of view) {
+      const life = views.boots.get(member);
+      if (life === undefined || life.failedAt !== undefined) continue;
+      if (since >= life.startedAt || startedAt >= life.startedAt) continue;
+      problems.push(`${nodeName(observer)} never learned that ${nodeName(member)} restarted`);
+      evidence.push(life.changedBy);
+    }
+  }
+  if (problems.length > 0) return reportProblems('presentLives', 'fail', problems, evidence);
+  return pass('presentLives', 'every node learned of every restart');
+}

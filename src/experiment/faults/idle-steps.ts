@@ -1,0 +1,55 @@
+/** Determines why a plan step had no effect. */
+
+import type { Action, Target } from '../../scenario/model/fault-plan';
+
+/** The reason why a step had no effect. */
+export type IdleReason =
+  | 'it never came to it'
+  | 'no node to act on'
+  | 'no such message'
+  | 'nothing to heal'
+  | 'no message was sent over its links'
+  | 'nothing was due meanwhile'
+  | 'no disk operation followed';
+
+/** A plan step that had no effect in a run. */
+export interface IdleStep {
+  readonly id: string;
+  readonly why: IdleReason;
+}
+
+/**
+ * Returns undefined if the action had an effect.
+ * @param action the resolved action; undefined for a heal with nothing to heal
+ */
+export function idleReasonOf(action: Action | undefined): IdleReason | undefined {
+  if (action === undefined) return 'nothing to heal';
+  const isMove = 'addOwner' in action || 'removeOwner' in action || 'forceRemove' in action;
+  if (isMove && action.by === undefined) return 'no node to act on';
+  return hasTargets(action) ? undefined : 'no node to act on';
+}
+
+/**
+ * The reason to report if nothing encounters a temporary change. Undefined for an action with an
+ * immediate effect.
+ */
+export function unencounteredReasonOf(action: Action): IdleReason | undefined {
+  if ('partition' in action || 'link' in action) return 'no message was sent over its links';
+  if ('pause' in action) return 'nothing was due meanwhile';
+  return 'disk' in action && action.rot === undefined ? 'no disk operation followed' : undefined;
+}
+
+function hasTargets(action: Action): boolean {
+  if ('partition' in action) {
+    const [first, ...others] = action.partition.map((group) => !isEmptyTarget(group));
+    const sides = others.filter((isSide) => isSide).length;
+    return action.oneWay === true ? first === true && sides > 0 : sides > (first === true ? 0 : 1);
+  }
+  return !Object.values(action).some(isEmptyTarget);
+}
+
+/** Whether the field is a target that resolved to no nodes. */
+function isEmptyTarget(field: unknown): boolean {
+  const { nodes } = Object(field) as Partial<Extract<Target, { readonly nodes: unknown }>>;
+  return nodes?.length === 0;
+}

@@ -1,0 +1,91 @@
+/** Runs scripted operations. */
+
+import type { Address } from '../../node/address';
+import { operationOptions } from '../../node/store/operation-options';
+import { compareTimes, NO_VERSION, type HybridTime } from '../../node/store/record';
+import type { StoreCompletedEvent } from '../../node/store/events';
+import type { Operation } from '../../node/store/messages';
+import type { Kernel } from '../../simulation/kernel';
+import type { OperationStep, ResolvedOperation, Script } from '../../scenario/parts/workload';
+
+/**
+ * The client number of scripted operations. They reach their coordinator directly, not over the
+ * network.
+ */
+const CLIENT = 0;
+
+export interface ScriptOptions {
+  /** Coordinator for operations that name none. By default, each picks a random live node. */
+  readonly coordinator?: Address | undefined;
+  /** Whether requests carry the latest timestamp seen, so that a hybrid clock stamps above it. */
+  readonly sendsSeenTime: boolean;
+}
+
+export class ScriptRunner {
+  readonly resolved: ResolvedOperation[] = [];
+  /** The newest timestamp in any completed operation. */
+  private seen: HybridTime = NO_VERSION;
+
+  constructor(
+    private readonly simulation: Kernel,
+    { announcements, operations }: Script,
+    private readonly options: ScriptOptions = { sendsSeenTime: false },
+  ) {
+    for (const { at, lines } of announcements) {
+      simulation.at(at, 'application', () => {
+        for (const line of lines) simulation.note(0, line);
+      });
+    }
+    if (options.sendsSeenTime) {
+      simulation.subscribe({
+        kinds: ['completed'],
+        on: ({ data }) => {
+          this.see(data as StoreCompletedEvent);
+        },
+      });
+    }
+    for (const step of operations) this.add(step);
+  }
+
+  /** Schedules another step, for the current tick or later. */
+  add(step: OperationStep): void {
+    this.simulation.at(step.at, 'application', () => {
+      this.run(step);
+    });
+  }
+
+  private run(step: OperationStep): void {
+    const { simulation } = this;
+    const coordinator = this.coordinatorOf(step);
+    const request = this.resolved.length + 1;
+    const asked = step.coordinator === undefined ? {} : { asked: step.coordinator };
+    this.resolved.push({ ...step, coordinator, ...asked, request });
+    for (const line of step.announce ?? []) simulation.note(0, line);
+    if (coordinator === undefined) return;
+    const { operation, key, value } = step;
+    const options = operationOptions({ ...step, seen: this.seen });
+    const command: Operation = {
+      kind: 'operation',
+      client: CLIENT,
+      request,
+      operation,
+      key,
+      value,
+      options,
+    };
+    simulation.command(coordinator, command);
+  }
+
+  private see({ client, version }: StoreCompletedEvent): void {
+    if (client === CLIENT && compareTimes(version, this.seen) > 0) this.seen = version;
+  }
+
+  private coordinatorOf(step: OperationStep): Address | undefined {
+    const { simulation } = this;
+    const { id, coordinator = this.options.coordinator } = step;
+    if (coordinator !== undefined) return simulation.isUp(coordinator) ? coordinator : undefined;
+    const up = simulation.upNodes();
+    const stream = simulation.random.stream(`coordinator ${id}`);
+    return up.length === 0 ? undefined : up[stream.below(up.length)]!;
+  }
+}

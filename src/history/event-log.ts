@@ -1,0 +1,149 @@
+/** The NDJSON event log format: a header, one event per line, and a footer with event counts. */
+
+import { toSimulationEvent, type NodeReplacement, type SimulationEvent } from './event';
+import { EVENT_LEVELS, type EventLevel } from './history';
+import type { Version } from '../node/store/record';
+import type { OperationOptions } from '../node/store/messages';
+import { InputError, escapeControlCharacters } from '../common/input-error';
+import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/events';
+import { requireFormat } from './file-format';
+
+/** The format version. Increase it with every change that affects readers. */
+export const EVENTS_VERSION = 4;
+/** The first version in which `sent` events include the message. */
+const WITH_MESSAGES = 4;
+const OLDEST_VERSION = 3;
+export const EVENTS_FORMAT = 'ringsim events';
+/** Default limit on the number of events written. */
+export const MAX_LOG = 1_000_000;
+
+/** Default values, by event kind, for fields that logs from older releases lack. */
+const LEGACY_DEFAULTS: Readonly<Record<string, object>> = {
+  ringChanged: { places: [], replacing: [] },
+};
+
+/** The first line of an event log. */
+export interface EventsHeader {
+  readonly format: typeof EVENTS_FORMAT;
+  readonly version: number;
+  readonly scenario: string;
+  readonly seed: string;
+  readonly level: EventLevel;
+}
+
+export class EventLogWriter implements EventSink {
+  readonly kinds: readonly string[];
+  /** Number of events written. */
+  kept = 0;
+  /** Number of events omitted after the limit was reached. */
+  leftOut = 0;
+  private readonly hasMessages: boolean;
+
+  /**
+   * @param of the header fields; set `version` to write an older format
+   * @param maxLog maximum number of events to write; the rest are only counted
+   * @param onLine receives each line, without a line terminator
+   */
+  constructor(
+    of: Pick<EventsHeader, 'scenario' | 'seed' | 'level'> & { readonly version?: number },
+    private readonly maxLog: number,
+    private readonly onLine: (line: string) => void,
+  ) {
+    const { scenario, seed, level, version = EVENTS_VERSION } = of;
+    this.kinds = EVENT_LEVELS[level];
+    this.hasMessages = version >= WITH_MESSAGES;
+    const named = { format: EVENTS_FORMAT, version } as const;
+    const header: EventsHeader = { ...named, scenario, seed, level };
+    onLine(jsonLine(header));
+  }
+
+  on(event: EventView): void {
+    if (this.kept >= this.maxLog) {
+      this.leftOut++;
+      return;
+    }
+    this.kept++;
+    this.onLine(jsonLine(toSimulationEvent(this.hasMessages ? event : withoutMessage(event))));
+  }
+
+  /** Writes the footer. */
+  finish(): void {
+    const { kept, leftOut } = this;
+    this.onLine(jsonLine({ kept, leftOut }));
+  }
+}
+
+/** @throws InputError if the line is not a valid header or has an unsupported version */
+export function readHeader(location: string, line: string): EventsHeader {
+  const value = parseLine(location, line);
+  requireFormat(location, value, EVENTS_FORMAT, EVENTS_VERSION, OLDEST_VERSION);
+  const { level, scenario, seed } = value as Readonly<Record<keyof EventsHeader, unknown>>;
+  const isNamed = typeof scenario === 'string' && typeof seed === 'string';
+  if (!isNamed) throw new InputError(location, '"scenario" and "seed" must be strings');
+  if (typeof level === 'string' && Object.hasOwn(EVENT_LEVELS, level)) {
+    return value as EventsHeader;
+  }
+  throw new InputError(location, `"level" must be one of ${Object.keys(EVENT_LEVELS).join(', ')}`);
+}
+
+/**
+ * Parses an event, or returns undefined for the footer.
+ * @throws InputError if the line is neither an event nor the footer
+ */
+export function readEventLine(location: string, line: string): SimulationEvent | undefined {
+  const value = parseLine(location, line) as Readonly<Record<string, unknown>> | null;
+  if (typeof value?.['kept'] === 'number' && typeof value['leftOut'] === 'number') return undefined;
+  const named = value?.['kind'] as string;
+  const kind = RENAMED_EVENTS[named] ?? named;
+  const kinds = EVENT_LEVELS.messages;
+  const isEvent =
+    kinds.includes(kind) &&
+    [value?.['id'], value?.['time'], value?.['cause']].every(Number.isSafeInteger) &&
+    Object.entries(value ?? {}).every(([name, field]) => isField(name, field));
+  if (isEvent) return { ...LEGACY_DEFAULTS[kind], ...value, kind } as unknown as SimulationEvent;
+  throw new InputError(location, 'expected an event or the footer with the event counts');
+}
+
+function withoutMessage(event: EventView): EventView {
+  return event.kind === 'sent' ? { ...event, data: undefined } : event;
+}
+
+function isField(name: string, field: unknown): boolean {
+  // In `storageNewer` events, `version` is a file format number.
+  if (name === 'version') return isVersion(field) || Number.isInteger(field);
+  if (name === 'options') return isOptions(field);
+  if (name === 'message') return typeof field === 'object' && field !== null;
+  if (name === 'places' || name === 'replacing')
+    return Array.isArray(field) && field.every(isReplacement);
+  if (Array.isArray(field)) return field.every((each) => typeof each === 'string');
+  return ['string', 'number'].includes(typeof field);
+}
+
+function isReplacement(field: unknown): boolean {
+  const { node, of } = (field ?? {}) as Partial<NodeReplacement>;
+  return typeof node === 'string' && typeof of === 'string';
+}
+
+function isOptions(field: unknown): boolean {
+  const options = (field ?? {}) as Partial<OperationOptions>;
+  const { quorum, ttlTicks, seen, seenLogical = 0, version } = options;
+  return isVersion(version) && [quorum, ttlTicks, seen, seenLogical].every(Number.isSafeInteger);
+}
+
+function isVersion(field: unknown): boolean {
+  const { timestamp, logical = 0, storageId, counter } = (field ?? {}) as Partial<Version>;
+  return [timestamp, logical, storageId, counter].every(Number.isSafeInteger);
+}
+
+function parseLine(location: string, line: string): unknown {
+  try {
+    return JSON.parse(line) as unknown;
+  } catch {
+    throw new InputError(location, 'invalid JSON');
+  }
+}
+
+/** Serializes a value as one line of JSON, with control characters escaped. */
+function jsonLine(value: unknown): string {
+  return escapeControlCharacters(JSON.stringify(value));
+}

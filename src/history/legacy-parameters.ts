@@ -1,0 +1,38 @@
+/**
+ * Backward compatibility for membership parameters that were added after the saved run format.
+ * Older saved runs lack them, so they are loaded with the legacy values. Digests ignore a parameter
+ * that has its legacy value.
+ */
+
+import type { MembershipOptions, Parameter, ParameterValue } from '../node/membership/parameters';
+import { PROTOCOLS, type Protocols, customProtocolOf } from '../node/membership/protocols';
+import type { Scenario } from '../scenario/model/scenario';
+
+/** The legacy value of each added parameter, as `[name, value]` pairs. */
+function legacyValues(
+  membership: MembershipOptions,
+  protocols: Protocols,
+): [string, ParameterValue][] {
+  const protocol = customProtocolOf(membership) ?? protocols.get(membership.protocol);
+  const all = Object.entries<Parameter>(protocol?.parameters ?? {});
+  return all.flatMap(([name, parameter]) => {
+    return parameter.before === undefined ? [] : [[name, parameter.before]];
+  });
+}
+
+export function withLegacyDefaults(scenario: Scenario, protocols: Protocols): Scenario {
+  const { cluster } = scenario;
+  const missing = Object.fromEntries(legacyValues(cluster.membership, protocols));
+  const membership = { ...missing, ...cluster.membership };
+  return { ...scenario, cluster: { ...cluster, membership } };
+}
+
+export function withoutLegacyDefaults(scenario: Scenario): Scenario {
+  const { cluster } = scenario;
+  const old = new Map(legacyValues(cluster.membership, PROTOCOLS));
+  const kept = Object.entries(cluster.membership).filter(
+    ([name, value]) => old.get(name) !== value,
+  );
+  const membership = Object.fromEntries(kept) as unknown as MembershipOptions;
+  return { ...scenario, cluster: { ...cluster, membership } };
+}

@@ -1,0 +1,19 @@
+/** Detects the user's shell, so that printed commands can be quoted for it. */
+
+import type { Shell } from './shell-quote';
+
+/**
+ * Windows puts one or two entries in PSModulePath; PowerShell prepends the user's module directory.
+ */
+const POWERSHELL_PATHS_MIN = 3;
+
+export function detectShell(
+  platform: NodeJS.Platform = process.platform,
+  env: NodeJS.ProcessEnv = process.env,
+): Shell {
+  if (platform !== 'win32') return 'posix';
+  // Git Bash, MSYS2, Cygwin.
+  if (env['SHELL'] !== undefined || env['MSYSTEM'] !== undefined) return 'posix';
+  const modulePaths = (env['PSModulePath'] ?? '').split(';').filter((path) => path !== '');
+  return modulePaths.length >= POWERSHELL_PATHS_MIN ? 'powershell' : 'cmd';
+}

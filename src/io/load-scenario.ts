@@ -1,0 +1,162 @@
+/** Reads scenario files from disk. */
+
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { PROTOCOLS, type Protocols } from '../node/membership/protocols';
+import {
+  CONF_BYTES_MAX,
+  type Part,
+  readConf,
+  type ReadScenario,
+} from '../scenario/formats/conf/read';
+import { InputError } from '../common/input-error';
+import { nearestWord } from '../common/nearest-word';
+import type { CourseScenario, Scenario } from '../scenario/model/scenario';
+import { protocolsWith, type CustomProtocol } from '../scenario/builder/custom-protocol';
+import { describeSystemError } from './system-error';
+import { DEFAULT_SEED } from './default-seed';
+import { resolveScenarioPath } from './bundled-scenarios';
+
+/** Prevents `open` from blocking on a FIFO. Windows has neither the flag nor FIFOs. */
+const NONBLOCKING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
+
+/** Options for {@link loadScenario}. */
+export interface LoadOptions {
+  /**
+   * The part of the course to run a `.conf` file as. By default it is inferred from the file's
+   * keys.
+   */
+  readonly part?: Part;
+  /**
+   * The seed used to pick values from ranges in a YAML file. Pass the run's seed. Defaults to
+   * `'1'`.
+   */
+  readonly seed?: string;
+  /** Custom membership protocols that a YAML file can refer to by name. */
+  readonly protocols?: readonly CustomProtocol<never>[];
+}
+
+/** A parsed scenario file. */
+export interface ParsedScenarioFile {
+  /** Builds the scenario for a seed. */
+  readonly scenarioFor: (seed: string) => Scenario;
+  /**
+   * Returns the values that a seed picks once per run from the file's ranges, keyed by field path.
+   */
+  readonly drawnFor: (seed: string) => Readonly<Record<string, string>>;
+  /** Non-fatal problems in the file, one line each. */
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Loads a scenario from a `.conf` or YAML file. Non-fatal problems are reported with
+ * `process.emitWarning`.
+ * @throws InputError if the file cannot be read or is not a valid scenario
+ */
+export function loadScenario(file: `${string}.conf`, options?: LoadOptions): CourseScenario;
+export function loadScenario(file: string, options?: LoadOptions): Scenario;
+export function loadScenario(file: string, options: LoadOptions = {}): Scenario {
+  const { part, seed, protocols } = options;
+  const { scenarioFor, warnings } = readScenarioFile(file, part, protocolsWith(protocols));
+  for (const line of warnings) process.emitWarning(line, 'RingsimWarning');
+  return scenarioFor(seed ?? DEFAULT_SEED);
+}
+
+/** @throws InputError if the file cannot be read or is not a valid scenario */
+export function readScenarioFile(
+  file: string,
+  part: Part | undefined,
+  protocols: Protocols = PROTOCOLS,
+): ParsedScenarioFile {
+  if (isYaml(file)) {
+    if (part !== undefined)
+      throw new InputError('--part', `applies only to .conf files, not to ${file}`);
+    const { readYaml, YAML_BYTES_MAX } = loadYamlReader();
+    return readYaml(file, readLimited(file, YAML_BYTES_MAX), [], protocols);
+  }
+  const { scenario, warnings } = readCourseFile(file, part);
+  return { scenarioFor: () => scenario, drawnFor: () => ({}), warnings };
+}
+
+/** @throws InputError if the file cannot be read or is not a YAML file */
+export function readYamlBytes(file: string): Uint8Array {
+  if (!isYaml(file)) throw new InputError(file, 'settings can be varied only in .yaml scenarios');
+  return readLimited(file, loadYamlReader().YAML_BYTES_MAX);
+}
+
+/** Loads the YAML reader lazily, so that `.conf` runs do not pay for loading its libraries. */
+export function loadYamlReader(): typeof import('../scenario/formats/yaml/read') {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
+  return require('../scenario/formats/yaml/read') as typeof import('../scenario/formats/yaml/read');
+}
+
+/** @throws InputError if the file cannot be read or is not a `.conf` file */
+export function readCourseFile(file: string, part: Part | undefined): ReadScenario {
+  if (isYaml(file))
+    throw new InputError(file, 'only .conf scenarios can be graded: use the run command for YAML');
+  return readConf(file, readLimited(file, CONF_BYTES_MAX), part);
+}
+
+export function isYaml(file: string): boolean {
+  return /\.ya?ml$/i.test(file);
+}
+
+/**
+ * Reads up to `bytesMax + 1` bytes, so that the caller can detect an oversized file.
+ * @param wanted describes the expected file, for the error message if `file` is a directory
+ * @throws InputError if the file cannot be read
+ */
+export function readLimited(
+  file: string,
+  bytesMax: number,
+  wanted = 'a scenario: pass the files in it',
+): Uint8Array {
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(resolveScenarioPath(file), constants.O_RDONLY | NONBLOCKING);
+    const stats = fstatSync(descriptor);
+    if (stats.isDirectory()) {
+      throw new InputError(`${file}:1:1`, `is a directory, not ${wanted}`);
+    }
+    if (!stats.isFile()) throw new InputError(`${file}:1:1`, 'not a regular file');
+    const buffer = Buffer.alloc(bytesMax + 1);
+    let length = 0;
+    for (let read = -1; read !== 0 && length < buffer.length; length += read) {
+      read = readSync(descriptor, buffer, length, buffer.length - length, null);
+    }
+    return buffer.subarray(0, length);
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    throw new InputError(
+      `${file}:1:1`,
+      `cannot be read: ${describeSystemError(error)}${suggestSimilarFile(file)}`,
+    );
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
+}
+
+/** Suggests a similarly named file if `file` does not exist. */
+function suggestSimilarFile(file: string): string {
+  const place = resolveScenarioPath(file);
+  let names: readonly string[] = [];
+  try {
+    if (!existsSync(place)) names = readdirSync(dirname(place));
+  } catch {
+    // The directory is missing or unreadable, so there is nothing to suggest.
+  }
+  // A dangling symlink appears in the listing; do not suggest the same name.
+  const meant = nearestWord(
+    basename(place),
+    names.filter((name) => name !== basename(place)),
+  );
+  return meant === undefined ? '' : `; did you mean ${join(dirname(file), meant)}?`;
+}

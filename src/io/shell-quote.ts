@@ -1,0 +1,109 @@
+/** Quotes printed commands so that they can be pasted into the user's shell. */
+
+import { utf8Bytes } from '../node/utf8';
+import { escapeControlCharacters } from '../common/input-error';
+
+export type Shell = 'posix' | 'cmd' | 'powershell';
+
+/**
+ * Arguments that need no quoting. cmd treats `=` as a separator, and zsh expands a leading `=` to a
+ * path.
+ */
+const PLAIN: Readonly<Record<Shell, RegExp>> = {
+  posix: /^[A-Za-z0-9_./:@%+,-][A-Za-z0-9_./:@%+,=-]*$/,
+  cmd: /^[A-Za-z0-9_./\\:@+-]+$/,
+  powershell: /^[A-Za-z0-9_./\\:][A-Za-z0-9_./\\:@+=-]*$/,
+};
+
+/** Characters that are invisible, or that a terminal may interpret instead of displaying. */
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|[^\P{Z} ]/gu;
+
+/**
+ * Quotes an argument for a shell. Two cases do not round-trip: cmd cannot represent control
+ * characters, so they are replaced with escape sequences, and PowerShell before 7.3 drops double
+ * quotes when it passes arguments to a program.
+ */
+export function quoteShellArg(text: string, shell: Shell): string {
+  if (PLAIN[shell].test(text)) return text;
+  switch (shell) {
+    case 'posix':
+      return quotePosix(text);
+    case 'cmd':
+      return quoteCmd(escapeControlCharacters(text));
+    case 'powershell':
+      return quotePowershell(text);
+  }
+}
+
+/**
+ * Prefixes a command with environment variable assignments. In cmd and PowerShell, the variables
+ * stay set after the command.
+ * @param variables values by name; names may contain only letters, digits and underscores
+ * @param command already quoted for the shell
+ */
+export function withEnvironment(
+  variables: Readonly<Record<string, string>>,
+  command: string,
+  shell: Shell,
+): string {
+  const settings = Object.entries(variables).map(([name, value]) => {
+    switch (shell) {
+      case 'posix':
+        return `${name}=${quoteShellArg(value, shell)} `;
+      case 'cmd':
+        return formatCmdAssignment(name, value);
+      case 'powershell':
+        return `$env:${name}=${quotePowershell(value)}; `;
+    }
+  });
+  return settings.join('') + command;
+}
+
+/**
+ * Uses single quotes or, if the text has invisible characters, `$(printf ...)` with octal escapes.
+ */
+function quotePosix(text: string): string {
+  if (text.search(INVISIBLE) < 0) return `'${text.replaceAll("'", `'\\''`)}'`;
+  const octal = (part: string) =>
+    [...utf8Bytes(part)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
+  // Command substitution strips trailing newlines, so they are appended separately.
+  const [breaks = ''] = /\n*$/.exec(text) ?? [];
+  const format = text
+    .slice(0, text.length - breaks.length)
+    .replace(/^-|[\\'!]/g, octal)
+    .replaceAll('%', '%%')
+    .replace(INVISIBLE, octal);
+  return `"$(printf '${format}')"${breaks === '' ? '' : `$'${'\\n'.repeat(breaks.length)}'`}`;
+}
+
+/**
+ * cmd expands %NAME% even inside quotes. A caret prevents that, but only outside quotes. Quotes are
+ * doubled, which keeps both cmd and the program's argument parser in quoted mode. That parser also
+ * requires backslashes before a quote to be doubled.
+ */
+function quoteCmd(text: string): string {
+  const quoted = (part: string) => `"${part.replace(/(\\*)("|$)/g, '$1$1$2$2')}"`;
+  if (!text.includes('%')) return quoted(text);
+  const parts = text.split('%');
+  return parts.map((part) => (part === '' ? '' : quoted(part))).join('^%');
+}
+
+/** The quoted form of `set` cannot protect `"` or `%`, so such values are escaped with carets. */
+function formatCmdAssignment(name: string, value: string): string {
+  if (!/[%"]/.test(value)) return `set "${name}=${value}" && `;
+  // Without quotes, a space before `&&` would become part of the value.
+  return `set ${name}=${value.replace(/[()%!^"<>&|]/g, '^$&')}&& `;
+}
+
+/**
+ * PowerShell also treats typographic quotes as quotes. Invisible characters are written as
+ * `[char]0x...`.
+ */
+function quotePowershell(text: string): string {
+  const quoted = `'${text.replace(/['\u2018-\u201b]/g, '$&$&')}'`;
+  const added = quoted.replace(INVISIBLE, (character) => {
+    const units = character.split('').map((unit) => `[char]0x${unit.charCodeAt(0).toString(16)}`);
+    return `'+${units.join('+')}+'`;
+  });
+  return added === quoted ? quoted : `(${added})`;
+}

@@ -1,0 +1,83 @@
+/** Assembles a self-contained HTML file from the built viewer, a scenario and a seed. */
+
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ViewerRun } from '../page/worker/protocol';
+import { InputError } from '../common/input-error';
+import { PACKAGE_ROOT, readBundledScenarios } from './bundled-scenarios';
+
+export { findViewerLimit as whyNotShown } from '../page/viewer-limits';
+
+/**
+ * Reads a file that `make` built from `src/page`.
+ * @throws InputError if the viewer has not been built
+ */
+export function readViewerAsset(name: string): string {
+  const folder = join(PACKAGE_ROOT, 'dist', 'page');
+  if (!existsSync(folder)) throw new InputError(folder, 'not built yet: run make');
+  return readFileSync(join(folder, name), 'utf8');
+}
+
+/**
+ * Returns the viewer's HTML for one run, or for two runs side by side.
+ * @throws InputError if the viewer has not been built
+ */
+export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
+  return renderPage('page', { run: runs }, '');
+}
+
+/**
+ * Returns the HTML of the playground, a scenario editor next to the viewer.
+ * @param home URL of the "About ringsim" link, for a playground that is part of a website
+ * @throws InputError if the viewer has not been built
+ */
+export function renderPlaygroundHtml(home?: string): string {
+  const homeLink = home === undefined ? '' : `<a class="home" href="${home}">About ringsim</a>`;
+  const reader = embedText('reader', readViewerAsset('reader.js'));
+  const editor = [homeLink, readViewerAsset('playground.html'), reader].join('\n');
+  return renderPage('playground', { scenarios: readBundledScenarios() }, editor);
+}
+
+/** @param data values to embed as JSON, keyed by element ID */
+function renderPage(name: string, data: Readonly<Record<string, unknown>>, editor: string): string {
+  const [style, script] = [readViewerAsset(`${name}.css`), readViewerAsset(`${name}.js`)];
+  const parts: Readonly<Record<string, string>> = {
+    policy: `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy(style, script)}" />`,
+    style: `<style>${style}</style>`,
+    editor,
+    simulator: embedText('simulator', readViewerAsset('simulator.js')),
+    data: Object.entries(data)
+      .map(([id, value]) => embedText(id, scriptSafeJson(value)))
+      .join('\n'),
+    page: `<script>${script}</script>`,
+    licences: embedText(
+      'licences',
+      readFileSync(join(PACKAGE_ROOT, 'dist', 'licences.txt'), 'utf8'),
+    ),
+  };
+  return readViewerAsset('page.html').replace(/<!-- (\w+) -->/g, (_, part: string) => parts[part]!);
+}
+
+/** Embeds text in an inert script element, for the page's script to read. */
+function embedText(id: string, text: string): string {
+  return `<script id="${id}" type="text/plain">${text}</script>`;
+}
+
+/** A Content Security Policy that blocks injected scripts and all network requests. */
+function contentSecurityPolicy(style: string, page: string): string {
+  const hashOf = (text: string) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+  return [
+    `default-src 'none'`,
+    // The playground's editor injects style elements with this nonce.
+    `style-src ${hashOf(style)} 'nonce-editor'`,
+    // The simulator generates code for message fields at run time, which needs 'unsafe-eval'.
+    `script-src ${hashOf(page)} blob: 'unsafe-eval'`,
+    `worker-src blob:`,
+  ].join('; ');
+}
+
+/** Escapes `<` so that the JSON cannot close its script element or open an HTML comment. */
+function scriptSafeJson(value: unknown): string {
+  return JSON.stringify(value).replaceAll('<', '\\u003c');
+}

@@ -1,0 +1,61 @@
+/**
+ * The last part of a matcher's failure message: an explanation, or the command that produces one.
+ */
+
+import { writeFileSync } from 'node:fs';
+import { renderViewerHtml, whyNotShown } from '../io/viewer-html';
+import { type CheckToExplain, explainRun } from '../experiment/explain-run';
+import { replayScenario } from '../history/replay-scenario';
+import type { ObservedRun } from './observation';
+import { seedVariable } from './seeds';
+import { type RunningTest, testCommand } from './test-command';
+
+/**
+ * The environment variable that requests an explanation. Its value is `yes`, an event id, or the
+ * name of an `.html` file to write the viewer to.
+ */
+const VARIABLE = 'RINGSIM_EXPLAIN';
+const PAGE = 'run.html';
+
+/** @param what the event id or the check to explain, or undefined if there is nothing to explain */
+export function explanationLines(
+  running: RunningTest,
+  run: ObservedRun,
+  what: number | CheckToExplain | undefined,
+): readonly string[] {
+  const setting = process.env[VARIABLE] ?? '';
+  if (setting === '') return commandsFor(running, run, what !== undefined);
+  if (setting.endsWith('.html')) return [writePage(setting, run)];
+  const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
+  // Explanations mention the CLI's `--event` flag. In a test, the variable serves that purpose.
+  const replaceEventFlag = (line: string) =>
+    line.replace(/--event (?=[0-9])/, `${VARIABLE}=`).replace('--event', VARIABLE);
+  const explained = id ?? what;
+  return explained === undefined
+    ? []
+    : explainRun(run.record(), run.now, explained).map(replaceEventFlag);
+}
+
+function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolean): string[] {
+  const commandWith = (value: string) =>
+    testCommand({ [VARIABLE]: value, ...seedVariable(run.seed, running) }, running);
+  const isShown = whyNotShown(run.scenario) === undefined;
+  if (!isExplained) return isShown ? [`View in a browser: ${commandWith(PAGE)}`] : [];
+  const page = `View in a browser: run the same command with ${VARIABLE}=${PAGE}`;
+  return [`Explain: ${commandWith('yes')}`, ...(isShown ? [page] : [])];
+}
+
+/** Writes the viewer for a run and returns a line that reports success or failure. */
+function writePage(file: string, run: ObservedRun): string {
+  const why = whyNotShown(run.scenario);
+  if (why !== undefined) return `Cannot write ${file}: ${run.scenario.name} ${why}`;
+  // Show an unfinished run only up to its current time.
+  const scenario = { ...replayScenario(run.record()), durationTicks: Math.max(1, run.now) };
+  try {
+    writeFileSync(file, renderViewerHtml({ scenario, seed: run.seed }));
+  } catch (error) {
+    // Do not throw, which would hide the matcher's own message.
+    return `Cannot write ${file}: ${(error as Error).message}`;
+  }
+  return `Wrote ${file}. Open it in a browser to view the run.`;
+}

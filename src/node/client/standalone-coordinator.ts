@@ -1,0 +1,102 @@
+/**
+ * A coordinator outside the cluster: either part of a smart client, or a proxy that all clients
+ * use. It is not a member, owns no ranges and stores nothing. It uses the initial operator-managed
+ * ring until a replica rejects a request with `wrong epoch`. The two then exchange ring versions,
+ * and the client's retry uses the newer one.
+ */
+
+import type { Address } from '../address';
+import type { Host, Program, TimerKind } from '../host';
+import type { Message } from '../message';
+import { type OperatorOptions, OperatorRing } from '../ring/operator-ring';
+import { RING_CHANGE, type RingOptions } from '../ring/ring-policy';
+import { Coordinator } from '../store/coordinator/coordinator';
+import type { StoreOptions } from '../store/store';
+import type { OperationResponse, Operation, StoreMessage } from '../store/messages';
+import { VersionClock } from '../store/hybrid-clock';
+
+export interface StandaloneCoordinatorOptions {
+  readonly store: StoreOptions;
+  readonly ring: RingOptions;
+}
+
+export class StandaloneCoordinator implements Program {
+  private readonly ring: OperatorRing;
+  private readonly coordinator: Coordinator;
+
+  /**
+   * @param onLocalResponse receives the responses for the smart client that embeds this coordinator
+   */
+  constructor(
+    host: Host,
+    { store, ring: { settings, initial } }: StandaloneCoordinatorOptions,
+    onLocalResponse?: (answer: OperationResponse) => void,
+  ) {
+    const { pending, epochCheck } = settings;
+    const { replicas, offerRetryTicks: retryTicks } = store;
+    const members = () => this.ring.current.owners.map(({ address }) => address);
+    // This coordinator has no disk and never restarts, so ring state need not be persisted.
+    const persist: OperatorOptions['persist'] = (_, then) => {
+      then(true);
+    };
+    // It has no failure detector, so it assumes that all nodes are up.
+    const isUp = () => true;
+    const options = { initial, pending, replicas, retryTicks, members, isUp, persist };
+    this.ring = new OperatorRing(host, options, () => undefined);
+    this.ring.recovered(undefined, false);
+    const clock = new VersionClock(host, store);
+    const rules = { pending, epochCheck, countHints: false };
+    this.coordinator = new Coordinator(host, store, rules, clock, {
+      ring: () => this.ring.current,
+      isUp,
+      // Hints are disabled because there is no disk to store them on.
+      hint: undefined,
+      onRingMismatch: (node) => {
+        this.ring.syncWith(node);
+      },
+      respond: (to, answer) => {
+        if (to === host.self) onLocalResponse?.(answer);
+        else host.send(to, answer);
+      },
+    });
+  }
+
+  start(): void {
+    return;
+  }
+
+  leave(): void {
+    return;
+  }
+
+  onMessage(from: Address, received: Message): boolean {
+    const message = received as StoreMessage;
+    if (message.kind === 'replicaReply') this.coordinator.onReply(from, message);
+    else if (message.kind === 'operation') this.onOperation(message, from);
+    else if (message.kind === 'held') this.coordinator.onHeld(from, message.entries);
+    else return this.ring.onMessage(from, received);
+    return true;
+  }
+
+  /** @param requester the recipient of the response */
+  onOperation(operation: Operation, requester: Address): void {
+    this.coordinator.onOperation(operation, requester);
+  }
+
+  onTimer(kind: TimerKind, data: number): void {
+    if (kind === RING_CHANGE) this.ring.onRingChange();
+    else if (!this.coordinator.onTimer(kind, data)) this.ring.onTimer(kind);
+  }
+
+  onDisk(): void {
+    return;
+  }
+
+  onCommand(command: Message): void {
+    if (command.kind === 'operation') this.coordinator.onOperation(command as Operation);
+  }
+
+  inspect(): unknown {
+    return { ring: this.ring.current.inspect(), operations: this.coordinator.inspect() };
+  }
+}

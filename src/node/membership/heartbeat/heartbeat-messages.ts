@@ -1,0 +1,128 @@
+/** Messages of the gossiped heartbeat protocol. The phi protocol reuses all but `gossip`. */
+
+import { ADDRESS_MAX, nodeName } from '../../address';
+import { type Field, unsigned } from '../../fields';
+import { Catalog } from '../../message';
+
+/**
+ * Consecutive [address, incarnation, heartbeat] rows, stored in `words` from `start` to `end`.
+ * Several messages may share the array, so words must not be modified once written.
+ */
+export interface Rows {
+  readonly words: Int32Array;
+  readonly start: number;
+  readonly end: number;
+}
+export const ROW_WORDS = 3;
+
+export type HeartbeatMessage =
+  /** Asks an introducer to add the sender. Retried until a reply arrives. */
+  | { readonly kind: 'joinRequest'; readonly incarnation: number; readonly heartbeat: number }
+  /** One chunk of the introducer's member table. */
+  | { readonly kind: 'joinReply'; readonly rows: Rows }
+  /** One chunk of the sender's member table. The first row describes the sender. */
+  | { readonly kind: 'gossip'; readonly rows: Rows }
+  /** The receiver was removed and must rejoin with an incarnation higher than this one. */
+  | { readonly kind: 'removalNotice'; readonly incarnation: number }
+  /** Sent once to every member on a graceful leave. Members that miss it time the sender out. */
+  | { readonly kind: 'leaving'; readonly incarnation: number };
+
+/**
+ * Matches the course's row size: id (4), port (2) and heartbeat (8, here shared with the
+ * incarnation).
+ */
+const ROW_BYTES = 14;
+/** The message kind (1 byte) and the row count (2 bytes). */
+const HEADER_BYTES = 3;
+const MAX_ROWS = 0xffff;
+const INT31_MAX = 0x7fffffff;
+
+export function rowsThatFit(maxMessageBytes: number): number {
+  return Math.min(MAX_ROWS, Math.floor((maxMessageBytes - HEADER_BYTES) / ROW_BYTES));
+}
+
+/** Size in bytes of a message with the given number of rows. */
+export function bytesForRows(rows: number): number {
+  return HEADER_BYTES + rows * ROW_BYTES;
+}
+
+/** Many messages share one page, because allocating small typed arrays is expensive. */
+const PAGE_WORDS = 4096;
+
+/** Writes the rows of consecutive messages into shared pages. */
+export class RowWriter {
+  private words = new Int32Array(0);
+  private start = 0;
+  private end = 0;
+
+  /** Starts a message and reserves space for up to `rows` rows. */
+  begin(rows: number): void {
+    const words = rows * ROW_WORDS;
+    if (this.end + words > this.words.length) {
+      this.words = new Int32Array(Math.max(PAGE_WORDS, words));
+      this.end = 0;
+    }
+    this.start = this.end;
+  }
+
+  add(address: number, incarnation: number, heartbeat: number): void {
+    const { words, end } = this;
+    words[end] = address;
+    words[end + 1] = incarnation;
+    words[end + 2] = heartbeat;
+    this.end = end + ROW_WORDS;
+  }
+
+  /** The rows added since `begin`. */
+  finish(): Rows {
+    return { words: this.words, start: this.start, end: this.end };
+  }
+}
+
+const rowsField: Field<Rows> = {
+  size: ({ start, end }) => 2 + ((end - start) / ROW_WORDS) * ROW_BYTES,
+  digest: ({ words, start, end }, digest) => {
+    digest.addWords(words, start, end);
+  },
+  write: ({ words, start, end }, writer) => {
+    writer.u16((end - start) / ROW_WORDS);
+    for (let i = start; i < end; i += ROW_WORDS) {
+      writer.u32(words[i]!);
+      writer.u16(0);
+      writer.u32(words[i + 1]!);
+      writer.u32(words[i + 2]!);
+    }
+  },
+  read: (reader) => {
+    const announced = reader.u16();
+    const enough = announced * ROW_BYTES <= reader.remaining();
+    if (!enough) reader.refuse();
+    const words = new Int32Array(enough ? announced * ROW_WORDS : 0);
+    for (let i = 0; i < words.length; i += ROW_WORDS) {
+      const id = reader.u32();
+      const port = reader.u16();
+      words[i] = id;
+      words[i + 1] = reader.u32();
+      words[i + 2] = reader.u32();
+      const inRange = words[i]! > 0 && words[i + 1]! >= 0 && words[i + 2]! >= 0;
+      if (port !== 0 || id > ADDRESS_MAX || !inRange) reader.refuse();
+    }
+    return { words, start: 0, end: words.length };
+  },
+  plain: ({ words, start, end }) =>
+    Array.from({ length: (end - start) / ROW_WORDS }, (_, i) => {
+      const at = start + i * ROW_WORDS;
+      return { member: nodeName(words[at]!), incarnation: words[at + 1], heartbeat: words[at + 2] };
+    }),
+};
+
+export const heartbeatMessages = Catalog.of<HeartbeatMessage>({
+  joinRequest: {
+    number: 1,
+    fields: { incarnation: unsigned(INT31_MAX), heartbeat: unsigned(INT31_MAX) },
+  },
+  joinReply: { number: 2, fields: { rows: rowsField } },
+  gossip: { number: 3, fields: { rows: rowsField } },
+  removalNotice: { number: 4, fields: { incarnation: unsigned(INT31_MAX) } },
+  leaving: { number: 5, fields: { incarnation: unsigned(INT31_MAX) } },
+});

@@ -1,0 +1,400 @@
+/**
+ * Membership by gossiped heartbeats (van Renesse, Minsky and Hayden, 1998; the course's MP1).
+ *
+ * Each period, a node increments its heartbeat and sends its member table to a few random members,
+ * which keep the higher heartbeat of each row. A member whose heartbeat has not advanced for
+ * `failTicks` is suspected and left out of gossip, so that stale rows stop spreading. Each period
+ * the node also sends its own row to one suspect, which heals partitions. After `removeTicks` the
+ * member is removed, but its row remains so that old gossip cannot bring it back. A node that
+ * learns of its own removal rejoins with a higher incarnation.
+ */
+
+import type { Address } from '../../address';
+import type { Host, TimerKind } from '../../host';
+import { invariant } from '../../invariant';
+import type { Message } from '../../message';
+import { CONTACT } from './introducers';
+import { fanOutFor } from './fan-out';
+import { HeartbeatBase, PERIOD } from './heartbeat-base';
+import {
+  bytesForRows,
+  type HeartbeatMessage,
+  ROW_WORDS,
+  type Rows,
+  rowsThatFit,
+  RowWriter,
+} from './heartbeat-messages';
+import { firstIncarnationOfBoot } from '../incarnations';
+import { ALIVE, MemberTable, OWN_ROW, REMOVED, SUSPECTED } from './member-table';
+import type { MembershipListener, MemberState } from '../membership';
+
+/** Parameters of the gossiped heartbeat protocol. */
+export interface HeartbeatOptions {
+  /** Seed nodes to join through. A node that is in this list starts a group on its own. */
+  readonly introducers: readonly Address[];
+  /** Ticks between gossip rounds; at least 1. */
+  readonly periodTicks: number;
+  /** Ticks without a new heartbeat before a member is suspected (the course's TFAIL). */
+  readonly failTicks: number;
+  /** Ticks without a new heartbeat before a member is removed (the course's TREMOVE). */
+  readonly removeTicks: number;
+  /** Ticks between join requests until the node receives a reply. */
+  readonly joinRetryTicks: number;
+  /**
+   * Gossip targets per round: `auto` picks the fewest random members that keep false removals rare,
+   * and `all` sends to every member.
+   */
+  readonly fanOut: 'auto' | 'all';
+  /**
+   * How a restarted node chooses its incarnation. `kept` derives it from the persisted boot count,
+   * and `clock` from the wall clock. `learned` starts at 0 and raises it when a peer reports a
+   * removal. `forgotten` always uses 0.
+   */
+  readonly incarnations: 'kept' | 'clock' | 'learned' | 'forgotten';
+}
+
+/** A message must fit the sender's own row plus one other. */
+export const MIN_MESSAGE_BYTES = bytesForRows(2);
+
+export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
+  private readonly table = new MemberTable();
+  /** The first `peerCount` entries are the rows of the live peers, as of the last timeout check. */
+  private peers = new Int32Array(0);
+  private peerCount = 0;
+  /** A copy of `peers` that is shuffled in place to pick gossip targets. */
+  private targets = new Int32Array(0);
+  /** Rows of the suspected members, as of the last timeout check. */
+  private suspects: number[] = [];
+  private readonly writer = new RowWriter();
+  /** Cached fan-out, valid while the view size equals `cachedViewSize`. */
+  private cachedFanOut = 0;
+  private cachedViewSize = 0;
+  /** `failTicks` and `removeTicks`, converted to periods. */
+  private readonly failPeriods: number;
+  private readonly removePeriods: number;
+
+  constructor(host: Host, options: HeartbeatOptions, listener: MembershipListener) {
+    super(host, options, listener);
+    if (host.maxMessageBytes < MIN_MESSAGE_BYTES) {
+      throw new RangeError(
+        `the message size limit of ${host.maxMessageBytes} bytes is too small: the heartbeat protocol needs at least ${MIN_MESSAGE_BYTES}`,
+      );
+    }
+    const row = this.table.add(host.self);
+    this.table.incarnation[row] = this.firstIncarnation(firstIncarnationOfBoot(host.boot));
+    this.table.setState(row, ALIVE);
+    this.failPeriods = options.failTicks / options.periodTicks;
+    this.removePeriods = options.removeTicks / options.periodTicks;
+  }
+
+  protected get incarnation(): number {
+    return this.table.incarnation[OWN_ROW]!;
+  }
+
+  protected set incarnation(incarnation: number) {
+    this.table.incarnation[OWN_ROW] = incarnation;
+  }
+
+  protected get heartbeat(): number {
+    return this.table.heartbeat[OWN_ROW]!;
+  }
+
+  stateOf(member: Address): MemberState | undefined {
+    const row = this.table.find(member);
+    if (row < 0) return undefined;
+    const state = this.table.stateOf(row);
+    return state === ALIVE ? 'alive' : state === SUSPECTED ? 'suspected' : 'removed';
+  }
+
+  *members(): Iterable<Address> {
+    for (let row = 0; row < this.table.size; row++) {
+      if (this.table.stateOf(row) !== REMOVED) yield this.table.address[row]!;
+    }
+  }
+
+  override onMessage(from: Address, received: Message): boolean {
+    const message = received as HeartbeatMessage;
+    switch (message.kind) {
+      case 'gossip':
+        this.merge(message.rows);
+        return true;
+      case 'joinReply':
+        this.introducers.inGroup = true;
+        this.merge(message.rows);
+        return true;
+      default:
+        return super.onMessage(from, received);
+    }
+  }
+
+  onTimer(kind: TimerKind): void {
+    if (kind === CONTACT) this.contactIntroducers();
+    else this.onPeriod();
+  }
+
+  inspect(): unknown {
+    const { table } = this;
+    return Array.from({ length: table.size }, (_, row) => ({
+      member: table.address[row],
+      state: this.stateOf(table.address[row]!),
+      incarnation: table.incarnation[row],
+      heartbeat: table.heartbeat[row],
+      heardAt: table.heardAt[row],
+    }));
+  }
+
+  private onPeriod(): void {
+    this.host.setTimer(this.options.periodTicks, PERIOD);
+    this.checkTimeouts();
+    this.table.heartbeat[OWN_ROW]!++;
+    if (this.peerCount > 0) this.gossip();
+    if (this.suspects.length > 0) this.gossipToSuspect();
+  }
+
+  /** Suspects or removes members that have timed out, and rebuilds `peers` and `suspects`. */
+  private checkTimeouts(): void {
+    const { table, failPeriods, removePeriods } = this;
+    const { heartbeat, heardAt, size } = table;
+    const now = heartbeat[OWN_ROW]!;
+    if (this.peers.length < size) {
+      this.peers = new Int32Array(2 * size);
+      this.targets = new Int32Array(2 * size);
+    }
+    this.peerCount = 0;
+    this.suspects = [];
+    for (let row = 1; row < size; row++) {
+      if (table.stateOf(row) === REMOVED) continue;
+      const silence = now - heardAt[row]!;
+      if (silence >= removePeriods) this.removeNode(row);
+      else if (silence < failPeriods) this.peers[this.peerCount++] = row;
+      else {
+        this.suspects.push(row);
+        if (table.stateOf(row) === ALIVE) this.suspectNode(row);
+      }
+    }
+  }
+
+  /** Sends each chunk of the table to `fanOut` random members, chosen separately for each chunk. */
+  private gossip(): void {
+    const fanOut = this.fanOut();
+    const { targets, peerCount } = this;
+    targets.set(this.peers);
+    this.forEachChunk((rows) => {
+      const message: HeartbeatMessage = { kind: 'gossip', rows };
+      for (let sent = 0; sent < fanOut && sent < peerCount; sent++) {
+        const pick = sent + this.host.random.below(peerCount - sent);
+        const target = targets[pick]!;
+        targets[pick] = targets[sent]!;
+        targets[sent] = target;
+        this.host.send(this.table.address[target]!, message);
+      }
+    });
+  }
+
+  /**
+   * Sends this node's own row to one suspect. Without this, two nodes that suspect each other after
+   * a partition would exchange no messages until each had removed the other.
+   */
+  private gossipToSuspect(): void {
+    const row = this.suspects[this.host.random.below(this.suspects.length)]!;
+    this.sendTo(this.table.address[row]!, { kind: 'gossip', rows: this.encodeRows(0, 0) });
+  }
+
+  private fanOut(): number {
+    if (this.options.fanOut === 'all') return this.viewSize;
+    if (this.cachedViewSize !== this.viewSize) {
+      this.cachedViewSize = this.viewSize;
+      this.cachedFanOut = fanOutFor(this.viewSize, this.failPeriods, this.removePeriods);
+    }
+    return this.cachedFanOut;
+  }
+
+  /**
+   * Splits the table evenly over as few messages as possible. Each includes this node's own row.
+   */
+  private forEachChunk(use: (rows: Rows) => void): void {
+    const capacity = rowsThatFit(this.host.maxMessageBytes) - 1;
+    const count = Math.max(1, Math.ceil(this.peerCount / capacity));
+    const length = Math.ceil(this.peerCount / count);
+    for (let part = 0; part < count; part++) use(this.encodeRows(part * length, length));
+  }
+
+  private encodeRows(first: number, length: number): Rows {
+    const { writer } = this;
+    const { address, incarnation, heartbeat } = this.table;
+    const end = Math.min(first + length, this.peerCount);
+    writer.begin(1 + end - first);
+    writer.add(this.host.self, incarnation[OWN_ROW]!, heartbeat[OWN_ROW]!);
+    for (let peer = first; peer < end; peer++) {
+      const row = this.peers[peer]!;
+      writer.add(address[row]!, incarnation[row]!, heartbeat[row]!);
+    }
+    return writer.finish();
+  }
+
+  /** Applies every received row that is newer than the local one. */
+  private merge({ words, start, end }: Rows): void {
+    for (let i = start; i < end; i += ROW_WORDS) {
+      i = this.mergeHeartbeats(words, i, end);
+      if (i < end) this.mergeChange(words[i]!, words[i + 1]!, words[i + 2]!);
+    }
+  }
+
+  /**
+   * Fast path for rows that can only advance a live member's heartbeat. Returns the offset of the
+   * first row that needs `mergeChange`, or `end`.
+   */
+  private mergeHeartbeats(words: Int32Array, start: number, end: number): number {
+    const { table } = this;
+    const { address, liveIncarnation, heartbeat, heardAt } = table;
+    const now = heartbeat[OWN_ROW]!;
+    let row = OWN_ROW;
+    for (let i = start; i < end; i += ROW_WORDS) {
+      row++; // Senders list their members in much the same order.
+      if (address[row] !== words[i]) row = table.find(words[i]!);
+      if (row < 0 || liveIncarnation[row] !== words[i + 1]) return i;
+      const known = heartbeat[row]!;
+      const reported = words[i + 2]!;
+      // The mask is all ones if the received heartbeat is newer, and 0 otherwise. This is the
+      // hottest loop in a large cluster, and a branch here would be mispredicted half the time.
+      const newerMask = (known - reported) >> 31;
+      heartbeat[row] = known ^ ((known ^ reported) & newerMask);
+      heardAt[row]! ^= (heardAt[row]! ^ now) & newerMask;
+    }
+    return end;
+  }
+
+  /**
+   * Slow path for a row about a new, suspected or removed member, a different incarnation, or this
+   * node.
+   */
+  private mergeChange(member: Address, incarnation: number, heartbeat: number): void {
+    const { table } = this;
+    const row = table.find(member);
+    if (row < 0) {
+      this.addNode(table.add(member), incarnation, heartbeat);
+      return;
+    }
+    const known = table.incarnation[row]!;
+    const isNewer = incarnation === known && heartbeat > table.heartbeat[row]!;
+    if (row === OWN_ROW) {
+      if (incarnation > known) this.refute(incarnation);
+    } else if (isNewer) this.onNewerHeartbeat(row, heartbeat);
+    else if (incarnation > known) {
+      if (table.stateOf(row) === REMOVED) this.addNode(row, incarnation, heartbeat);
+      else this.restartNode(row, incarnation, heartbeat);
+    }
+  }
+
+  private addNode(row: number, incarnation: number, heartbeat: number): void {
+    const { table } = this;
+    const member = table.address[row]!;
+    this.markAlive(row, incarnation, heartbeat);
+    this.viewSize++;
+    this.record({ kind: 'joined', member, incarnation });
+    this.listener.joined(member, incarnation);
+  }
+
+  private restartNode(row: number, incarnation: number, heartbeat: number): void {
+    const { table } = this;
+    const member = table.address[row]!;
+    invariant(incarnation > table.incarnation[row]!, 'a member returns with a higher incarnation');
+    const wasSuspected = table.stateOf(row) === SUSPECTED;
+    this.markAlive(row, incarnation, heartbeat);
+    if (wasSuspected) this.notifyAliveAgain(member);
+    this.record({ kind: 'returned', member, incarnation });
+    this.listener.returned(member, incarnation);
+  }
+
+  private markAlive(row: number, incarnation: number, heartbeat: number): void {
+    const { table } = this;
+    table.incarnation[row] = incarnation;
+    table.heartbeat[row] = heartbeat;
+    table.heardAt[row] = table.heartbeat[OWN_ROW]!;
+    table.setState(row, ALIVE);
+  }
+
+  /**
+   * A newer heartbeat clears a suspicion. A removed member gets a removal notice and must rejoin.
+   */
+  private onNewerHeartbeat(row: number, heartbeat: number): void {
+    const { table } = this;
+    const member = table.address[row]!;
+    const incarnation = table.incarnation[row]!;
+    if (table.stateOf(row) === REMOVED) {
+      table.heartbeat[row] = heartbeat;
+      this.notifyOfRemoval(member, incarnation);
+      return;
+    }
+    this.markAlive(row, incarnation, heartbeat);
+    this.notifyAliveAgain(member);
+  }
+
+  private notifyAliveAgain(member: Address): void {
+    this.record({ kind: 'aliveAgain', member });
+    this.listener.aliveAgain(member);
+  }
+
+  private suspectNode(row: number): void {
+    const member = this.table.address[row]!;
+    this.table.setState(row, SUSPECTED);
+    this.record({ kind: 'suspected', member });
+    this.listener.suspected(member);
+  }
+
+  private removeNode(row: number): void {
+    const member = this.table.address[row]!;
+    invariant(this.viewSize > 1, 'the view always contains this node');
+    this.table.setState(row, REMOVED);
+    this.viewSize--;
+    this.record({ kind: 'removed', member, incarnation: this.table.incarnation[row]! });
+    this.listener.removed(member);
+  }
+
+  /** Removes a member that is leaving. Later gossip about the same incarnation cannot re-add it. */
+  protected handleLeave(member: Address, incarnation: number): void {
+    const { table } = this;
+    const row = table.find(member);
+    if (row <= OWN_ROW || table.incarnation[row]! > incarnation) return;
+    if (table.stateOf(row) === REMOVED) return;
+    table.incarnation[row] = incarnation;
+    table.setState(row, REMOVED);
+    this.viewSize--;
+    this.record({ kind: 'left', member, incarnation });
+    this.listener.left(member);
+  }
+
+  /** @param fromBootCount the incarnation derived from the persisted boot count */
+  private firstIncarnation(fromBootCount: number): number {
+    const { host, options } = this;
+    switch (options.incarnations) {
+      case 'kept':
+        return fromBootCount;
+      case 'clock':
+        return Math.max(0, host.wallNow());
+      default:
+        return 0;
+    }
+  }
+
+  protected override refute(incarnation: number): boolean {
+    return this.options.incarnations !== 'forgotten' && super.refute(incarnation);
+  }
+
+  protected handleJoin(from: Address, incarnation: number, heartbeat: number): void {
+    const row = this.table.find(from);
+    if (row > OWN_ROW) this.notifyIfRemoved(from, row, incarnation);
+    this.mergeChange(from, incarnation, heartbeat);
+    this.checkTimeouts();
+    this.forEachChunk((rows) => {
+      this.sendTo(from, { kind: 'joinReply', rows });
+    });
+  }
+
+  /** Sends a removal notice if a removed member tries to join without a higher incarnation. */
+  private notifyIfRemoved(member: Address, row: number, incarnation: number): void {
+    const known = this.table.incarnation[row]!;
+    const isRemoved = this.table.stateOf(row) === REMOVED && incarnation <= known;
+    if (isRemoved) this.notifyOfRemoval(member, known);
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * Tracks a node's contact with its introducers (seed nodes). The node never stops sending join
+ * requests to introducers that are missing from its view, which re-adds them and heals partitions.
+ */
+
+import type { Address } from '../../address';
+import type { Host, TimerKind } from '../../host';
+import type { View } from '../membership';
+import type { MembershipEvent } from '../membership-events';
+
+export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
+
+export interface IntroducerOptions {
+  readonly introducers: readonly Address[];
+  /**
+   * Ticks between join requests until the node is in a group. After that, `removeTicks` applies.
+   */
+  readonly joinRetryTicks: number;
+  readonly removeTicks: number;
+}
+
+export class Introducers {
+  /** True once this node has started a group or received a join reply. */
+  inGroup: boolean;
+
+  constructor(
+    private readonly host: Host,
+    private readonly options: IntroducerOptions,
+  ) {
+    this.inGroup = options.introducers.includes(host.self);
+  }
+
+  /** Records whether this node starts a group or tries to join one. */
+  recordStart(): void {
+    const { host, options } = this;
+    const first = options.introducers.find((introducer) => introducer !== host.self);
+    if (this.inGroup) this.record({ kind: 'groupStarted' });
+    else if (first !== undefined) this.record({ kind: 'joinTried', introducer: first });
+  }
+
+  /** The introducers that are not in the view. */
+  missingFrom(view: View): Address[] {
+    return this.options.introducers.filter((introducer) => {
+      const state = view.stateOf(introducer);
+      return state === undefined || state === 'removed';
+    });
+  }
+
+  scheduleRetry(): void {
+    const { joinRetryTicks, removeTicks } = this.options;
+    this.host.setTimer(this.inGroup ? removeTicks : joinRetryTicks, CONTACT);
+  }
+
+  private record(event: MembershipEvent): void {
+    this.host.record(event);
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * The `auto` ring policy, used by the course: every member in the view immediately owns part of the
+ * ring. All view changes in one tick are batched into one ring version.
+ */
+
+import { type Address, nodeName } from '../address';
+import type { Host } from '../host';
+import { RING_CHANGE, type RingPolicy } from './ring-policy';
+import type { RingStatus } from './ring-status';
+import { RingVersion } from './ring-version';
+import type { Owner, TokenRing } from './placement/token-ring';
+
+export class AutoRing implements RingPolicy {
+  /** Always true, because this policy does not use consensus. */
+  readonly hasVotes = true;
+  private version: RingVersion;
+  /**
+   * View changes since `version`: each member's new incarnation, or undefined if it was removed.
+   */
+  private readonly changes = new Map<Address, number | undefined>();
+
+  /** @param empty a ring with no owners */
+  constructor(
+    private readonly host: Host,
+    empty: TokenRing,
+    private readonly onVersion: (version: RingVersion) => void,
+  ) {
+    this.version = new RingVersion(0, empty);
+  }
+
+  get current(): RingVersion {
+    return this.version;
+  }
+
+  status(): RingStatus {
+    const { epoch, owners } = this.version;
+    return { epoch, owners: owners.map(({ address }) => nodeName(address)), next: [] };
+  }
+
+  joined(member: Address, incarnation: number): void {
+    this.change(member, incarnation);
+  }
+
+  removed(member: Address): void {
+    this.change(member, undefined);
+  }
+
+  /** Versions from earlier boots cannot be reconstructed under this policy. */
+  versionNamed(): undefined {
+    return undefined;
+  }
+
+  /** This policy persists nothing, so there is nothing to recover. */
+  recovered(): void {
+    return;
+  }
+
+  onRingChange(): void {
+    const joined: Owner[] = [];
+    const left: Address[] = [];
+    for (const [address, incarnation] of this.changes) {
+      if (incarnation === undefined) left.push(address);
+      else joined.push({ address, incarnation });
+    }
+    this.changes.clear();
+    const { epoch, current } = this.version;
+    this.version = new RingVersion(epoch + 1, current.withChanges({ joined, left }));
+    this.onVersion(this.version);
+  }
+
+  /** This policy has no movements that wait for streaming. */
+  onStreamingDone(): void {
+    return;
+  }
+
+  syncWith(): void {
+    return;
+  }
+
+  onMessage(): boolean {
+    return false;
+  }
+
+  onTimer(): boolean {
+    return false;
+  }
+
+  onCommand(): boolean {
+    return false;
+  }
+
+  private change(member: Address, incarnation: number | undefined): void {
+    if (this.changes.size === 0) this.host.setTimer(0, RING_CHANGE);
+    this.changes.set(member, incarnation);
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * Drives an operator's request for a forced ring change, and guards against removing live nodes.
+ */
+
+import type { Address } from '../../address';
+import type { Host } from '../../host';
+import { forcedState, validateForcedChange, isForcedSince } from './forced-change';
+import type { RejectedChange } from './change-queue';
+import type { RingConsensus } from './ring-consensus';
+import type { RingEvent } from '../ring-events';
+import type { ForcePrepare, RingMessage } from '../ring-messages';
+import { participantsOf } from './ring-state';
+
+/**
+ * Retry periods spent probing the nodes to remove, because a node that has just started considers
+ * all peers down.
+ */
+const PROBE_PERIODS = 2;
+/** Retry periods until a request is abandoned, so that it cannot take effect long after it was confirmed. */
+const TIMEOUT_PERIODS = 10;
+
+interface ForceOptions {
+  readonly replicas: number;
+  readonly isUp: (node: Address) => boolean;
+}
+
+interface ForceRequest {
+  readonly members: readonly Address[];
+  /** The newest epoch when the request was made. */
+  readonly epoch: number;
+  /** Retry periods since the request was made. */
+  age: number;
+}
+
+export class ForceRequests {
+  private request: ForceRequest | undefined;
+
+  constructor(
+    private readonly host: Host,
+    private readonly consensus: RingConsensus,
+    private readonly options: ForceOptions,
+  ) {}
+
+  /** Replaces any earlier request. */
+  begin(members: readonly Address[]): void {
+    this.end();
+    this.request = { members, epoch: this.consensus.newest.epoch, age: 0 };
+    this.probe();
+  }
+
+  /** Proposes the request once probing is over, and again whenever another state is decided first. */
+  propose(): void {
+    const { request, consensus, host } = this;
+    if (request === undefined || consensus.isForcing) return;
+    const { members, epoch, age } = request;
+    const { newest } = consensus;
+    if (isForcedSince(newest, epoch, members)) {
+      this.end();
+      return;
+    }
+    // A state decided since the request may have removed a named node already.
+    const remaining = participantsOf(newest).filter((node) => members.includes(node));
+    const refused = validateForcedChange(
+      newest,
+      newest.epoch === epoch ? members : remaining,
+      this.options.isUp,
+    );
+    if (refused !== undefined) this.abandon(refused);
+    else if (members.length === 0 || age >= PROBE_PERIODS) {
+      const state = forcedState(newest, members, this.options.replicas);
+      consensus.force({ ...state, coordinator: host.self, boot: host.boot }, members);
+    }
+  }
+
+  onRetry(): void {
+    if (this.request === undefined) return;
+    const member = this.consensus.awaited[0] ?? this.host.self;
+    if (++this.request.age < TIMEOUT_PERIODS) this.probe();
+    else this.abandon({ member, reason: 'it did not agree in time' });
+  }
+
+  /**
+   * Each survivor checks its own view, because the proposer may be the only node that cannot reach
+   * a named node.
+   */
+  onPrepare(from: Address, prepare: ForcePrepare): void {
+    const member = prepare.members.find(this.options.isUp);
+    if (member === undefined) this.consensus.onMessage(from, prepare);
+    else {
+      const veto: RingMessage = { kind: 'ringForceVeto', member };
+      this.host.send(from, veto);
+    }
+  }
+
+  onSeenUp(member: Address): void {
+    if (this.request?.members.includes(member) === true)
+      this.abandon({ member, reason: 'it is up' });
+  }
+
+  private probe(): void {
+    for (const member of this.request!.members) this.consensus.probe(member);
+  }
+
+  private abandon(refused: RejectedChange): void {
+    // A survivor may have accepted the state, so reporting a rejection could be false.
+    if (this.consensus.isForcing && this.consensus.hasSentAccept) return;
+    this.end();
+    const event: RingEvent = { kind: 'moveRefused', ...refused };
+    this.host.record(event);
+  }
+
+  private end(): void {
+    this.request = undefined;
+    if (this.consensus.isForcing) this.consensus.withdraw();
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Forced ring changes: recovery after a majority of the owners has died or lost its votes.
+ *
+ * A forced state is decided by the ordinary Paxos instance with a different quorum: every remaining
+ * participant must accept it. That quorum intersects every majority that has a live member, so no
+ * decision known to a survivor is undone. The dead owners stay in the current ring while the
+ * survivors merge their copies by streaming. A token range that lost its quorum therefore stays
+ * unavailable until every surviving write is on a new quorum.
+ */
+
+import type { Address } from '../../address';
+import type { RejectedChange } from './change-queue';
+import {
+  forcedLeavers,
+  isForceRemoved,
+  joiningNode,
+  countOwners,
+  participantsOf,
+  type RingState,
+  stateAfterMovement,
+  votersOf,
+} from './ring-state';
+
+/** A forced state skips this many epochs, so it supersedes anything that the removed owners decided on their own. */
+const SKIPPED_EPOCHS = 1_000_000;
+/** Limits how many earlier force-removed nodes a state remembers. */
+const REMEMBERED_MAX = 100;
+
+/** The Paxos instance that decides a state: its predecessor's epoch plus one. */
+export function instanceOf({ epoch, forced }: RingState): number {
+  return forced?.epoch === epoch ? epoch - SKIPPED_EPOCHS : epoch;
+}
+
+/**
+ * The successor of a state in which `members` are force-removed. With no members, only the votes are reset.
+ * Queued movements are canceled. The active one continues if it can, because its pending replicas
+ * may hold the last copy of a key.
+ */
+export function forcedState(
+  state: RingState,
+  members: readonly Address[],
+  replicas: number,
+): RingState {
+  const epoch = state.epoch + 1 + SKIPPED_EPOCHS;
+  const earlier = (state.forced?.removed ?? []).slice(-REMEMBERED_MAX);
+  const removed = [...new Set([...earlier, ...forcedLeavers(state), ...members])];
+  const reset = { ...state, epoch, forced: { epoch, removed } };
+  if (members.length === 0) return reset;
+  const moving = state.moving.slice(0, 1).filter((node) => !members.includes(node));
+  const replacing = state.replacing.filter(({ node }) => moving.includes(node));
+  const next = { ...reset, since: epoch, moving, replacing };
+  const canContinue =
+    joiningNode(next) !== undefined || countOwners(stateAfterMovement(next)) >= replicas;
+  return canContinue ? next : { ...next, moving: [] };
+}
+
+/** Whether a change forced after `epoch`, by any node, has removed all of `members`. */
+export function isForcedSince(
+  state: RingState,
+  epoch: number,
+  members: readonly Address[],
+): boolean {
+  return (state.forced?.epoch ?? 0) > epoch && members.every((node) => isForceRemoved(state, node));
+}
+
+/** Why `members` cannot be force-removed now; undefined if they can. */
+export function validateForcedChange(
+  state: RingState,
+  members: readonly Address[],
+  isUp: (node: Address) => boolean,
+): RejectedChange | undefined {
+  const participants = participantsOf(state);
+  for (const member of members) {
+    if (isUp(member)) return { member, reason: 'it is up' };
+    if (!participants.includes(member) && !isForceRemoved(state, member)) {
+      return { member, reason: 'it is not on the ring' };
+    }
+  }
+  if (votersOf(state).every((voter) => members.includes(voter))) {
+    return { member: members[0]!, reason: 'too few owners would be left' };
+  }
+  const member = participants.find((node) => !members.includes(node) && !isUp(node));
+  return member === undefined ? undefined : { member, reason: 'it is down and was not named' };
+}

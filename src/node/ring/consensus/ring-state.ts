@@ -1,0 +1,203 @@
+/**
+ * The state that nodes agree on under the `operator` policy: the ring's owners and the queue of
+ * changes. Each epoch has exactly one state, and states are immutable.
+ */
+
+import type { Address } from '../../address';
+import {
+  type TokenRange,
+  rangesContain,
+  subtractRange,
+  mergeRanges,
+  countPositions,
+} from '../placement/token-range';
+import type { Owner, TokenRing } from '../placement/token-ring';
+
+/** Identifies a state, because a node proposes at most one state per epoch and boot. */
+export interface RingStateId {
+  readonly epoch: number;
+  /** The node that proposed the state. */
+  readonly coordinator: Address;
+  /** The proposer's boot number. */
+  readonly boot: number;
+}
+
+/** Gives `node` the tokens of node `of` instead of its own, as happens in a replacement. */
+export interface TokenAssignment {
+  readonly node: Address;
+  readonly of: Address;
+}
+
+export interface Owners {
+  /** The owners' addresses, as sorted, disjoint ranges. */
+  readonly owners: readonly TokenRange[];
+  /** One entry for each owner that uses another node's tokens. */
+  readonly places: readonly TokenAssignment[];
+}
+
+export interface RingState extends RingStateId, Owners {
+  /**
+   * The epoch in which the current and next rings last changed; never greater than `epoch`. Queuing
+   * a change behind the active movement advances `epoch` but not `since`.
+   */
+  readonly since: number;
+  /**
+   * The queue of changes, without duplicates. A listed owner is leaving, and any other listed node
+   * is joining. Only the first entry is active.
+   */
+  readonly moving: readonly Address[];
+  /** For each joining node in `moving` that is a replacement, the owner that it replaces. */
+  readonly replacing: readonly TokenAssignment[];
+  /** Undefined until an operator first forces a change. */
+  readonly forced?: ForcedChange | undefined;
+}
+
+export interface ForcedChange {
+  /** The epoch of the latest forced state. */
+  readonly epoch: number;
+  /** Force-removed nodes that were not added again. Those still in `owners` leave when the active movement ends. */
+  readonly removed: readonly Address[];
+}
+
+/** The difference between a ring and the initial ring, which every node knows. */
+export interface RingDifference {
+  /** Owners that are not in the initial ring, sorted by address. */
+  readonly added: readonly Address[];
+  /** Initial owners that have since left the ring, sorted by address. */
+  readonly taken: readonly Address[];
+  readonly places: readonly TokenAssignment[];
+}
+
+/** The state of epoch 1, which is configured rather than decided. */
+export function firstState(initial: TokenRing): RingState {
+  const name = { epoch: 1, coordinator: 1, boot: 0 };
+  return { ...name, since: 1, owners: initial.addresses, places: [], moving: [], replacing: [] };
+}
+
+export function isOwner({ owners }: Owners, node: Address): boolean {
+  return rangesContain(owners, node);
+}
+
+export function countOwners({ owners }: Owners): number {
+  return countPositions(owners);
+}
+
+export function isForceRemoved({ forced }: RingState, node: Address): boolean {
+  return forced?.removed.includes(node) === true;
+}
+
+/** Force-removed owners whose token ranges are still being restored. */
+export function forcedLeavers(state: RingState): Address[] {
+  return state.forced?.removed.filter((node) => isOwner(state, node)) ?? [];
+}
+
+export function isMoving(state: RingState): boolean {
+  return state.moving.length > 0 || forcedLeavers(state).length > 0;
+}
+
+/** The owners that decide the next state. */
+export function votersOf(state: RingState): Address[] {
+  return [...addressesIn(state.owners)].filter((owner) => !isForceRemoved(state, owner));
+}
+
+/** The node that the active movement adds, if any. */
+export function joiningNode(state: RingState): Address | undefined {
+  const [member] = state.moving;
+  return member === undefined || isOwner(state, member) ? undefined : member;
+}
+
+/** The nodes that hold replicas: the voters and the joining node. */
+export function participantsOf(state: RingState): Address[] {
+  const joining = joiningNode(state);
+  return joining === undefined ? votersOf(state) : [...votersOf(state), joining];
+}
+
+/** Whether two states have the same owners and queued changes. No-op states only restore votes. */
+export function isSameRing(a: RingState, b: RingState): boolean {
+  return (
+    a.since === b.since &&
+    a.forced?.epoch === b.forced?.epoch &&
+    a.moving.join() === b.moving.join()
+  );
+}
+
+/** Yields each address in the ranges, in ascending order. */
+export function* addressesIn(ranges: readonly TokenRange[]): Generator<Address> {
+  for (const { first, last } of ranges) {
+    for (let address = first; address <= last; address++) yield address;
+  }
+}
+
+/** Returns the state after the active movement completes and the next queued one becomes active. */
+export function stateAfterMovement(state: RingState): RingState {
+  const moved = afterFirstMove(state);
+  return forcedLeavers(moved).reduce(
+    (rest, node) => ({ ...rest, ...withoutOwner(rest, node) }),
+    moved,
+  );
+}
+
+function afterFirstMove(state: RingState): RingState {
+  const [member, ...moving] = state.moving;
+  if (member === undefined) return state;
+  const replacing = state.replacing.filter(({ node }) => node !== member);
+  return { ...state, ...ownersAfter(state, member), moving, replacing };
+}
+
+function ownersAfter(state: RingState, member: Address): Owners {
+  if (isOwner(state, member)) return withoutOwner(state, member);
+  const replaced = state.replacing.find(({ node }) => node === member)?.of;
+  if (replaced === undefined) return withOwner(state, member, findFreeTokens(state, member));
+  const place = state.places.find(({ node }) => node === replaced)?.of ?? replaced;
+  return withOwner(withoutOwner(state, replaced), member, place);
+}
+
+function withoutOwner({ owners, places }: Owners, member: Address): Owners {
+  return {
+    owners: subtractRange(owners, { first: member, last: member }),
+    places: places.filter(({ node }) => node !== member),
+  };
+}
+
+function withOwner({ owners, places }: Owners, node: Address, of: Address): Owners {
+  return {
+    owners: mergeRanges([...owners, { first: node, last: node }]),
+    places: of === node ? places : [...places, { node, of }],
+  };
+}
+
+/**
+ * Picks a joining node's tokens: its own or, if a replacement holds those, that node's unused ones.
+ */
+function findFreeTokens(state: Owners, of: Address): Address {
+  const holder = state.places.find((place) => place.of === of);
+  return holder === undefined ? of : findFreeTokens(state, holder.node);
+}
+
+export function differenceFrom(initial: TokenRing, { owners, places }: Owners): RingDifference {
+  const added = initial.addresses.reduce<readonly TokenRange[]>(subtractRange, owners);
+  const taken = owners.reduce<readonly TokenRange[]>(subtractRange, initial.addresses);
+  return { added: [...addressesIn(added)], taken: [...addressesIn(taken)], places };
+}
+
+/** Reconstructs the owners from their difference to the initial ring. */
+export function ownersOf(initial: TokenRing, { added, taken, places }: RingDifference): Owners {
+  const rangeOf = (address: Address) => ({ first: address, last: address });
+  const left = taken.map(rangeOf).reduce<readonly TokenRange[]>(subtractRange, initial.addresses);
+  return { owners: mergeRanges([...left, ...added.map(rangeOf)]), places };
+}
+
+/** Builds the ring of these owners, all at incarnation 0. */
+export function ringOfOwners(initial: TokenRing, owners: Owners): TokenRing {
+  const { added, taken, places } = differenceFrom(initial, owners);
+  const placed = places.map(({ node: address, of }): Owner => ({
+    address,
+    incarnation: 0,
+    place: of,
+  }));
+  const moved = new Set(placed.map(({ address }) => address));
+  const own = added.filter((address) => !moved.has(address));
+  const joined = [...own.map((address): Owner => ({ address, incarnation: 0 })), ...placed];
+  const first = [...moved].filter((address) => initial.ownerOf(address) !== undefined);
+  return initial.withChanges({ joined, left: [...taken, ...first] });
+}

@@ -1,0 +1,35 @@
+/**
+ * Makes a recovered WAL durable. After a failed fsync, the page cache still returns bytes that may never reach the
+ * disk, whatever later fsyncs report. Only writing them again makes them safe.
+ */
+
+import type { FileOperation } from '../host';
+import { CHUNK_BYTES, type ChunkedFile } from './chunked-file';
+import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
+import { NEW_WAL } from './file-names';
+
+/** Rewrites the first `size` bytes and drops the rest: through a copy or, on a full disk, in place. */
+export function* rewriteWal(log: ChunkedFile, size: number): DiskTask<void> {
+  const isCopied = yield* writeChunks(log, size, (bytes, offset) => {
+    return { kind: offset === 0 ? 'writeFile' : 'append', file: NEW_WAL, bytes };
+  });
+  const file = log.name;
+  const rename: FileOperation = { kind: 'rename', file: NEW_WAL, to: file };
+  if (isCopied && (yield* inOrder([{ kind: 'fsync', file: NEW_WAL }, rename, SYNC_DIRECTORY])))
+    return;
+  yield { kind: 'unlink', file: NEW_WAL };
+  yield* writeChunks(log, size, (bytes, offset) => ({ kind: 'writeAgain', file, bytes, offset }));
+  yield* inOrder([{ kind: 'truncate', file, size }, { kind: 'fsync', file }, SYNC_DIRECTORY]);
+}
+
+function* writeChunks(
+  source: ChunkedFile,
+  size: number,
+  write: (bytes: Uint8Array, offset: number) => FileOperation,
+): DiskTask<boolean> {
+  for (let offset = 0; offset === 0 || offset < size; offset += CHUNK_BYTES) {
+    const bytes = yield* source.read(offset, Math.min(CHUNK_BYTES, size - offset));
+    if (!(yield write(bytes, offset)).ok) return false;
+  }
+  return true;
+}

@@ -1,0 +1,379 @@
+/**
+ * Storage based on a write-ahead log (WAL). Each change is appended to the WAL and acknowledged
+ * once it is as durable as the fsync setting requires. Only one append is in flight at a time;
+ * changes that arrive meanwhile form the next group commit. Compaction periodically starts a new
+ * WAL and replaces the old one with a snapshot of all records.
+ */
+
+import type { DiskResult, DiskToken, FileOperation, Host, TimerId, TimerKind } from '../host';
+import { HashTrie } from '../hash-trie';
+import { invariant } from '../invariant';
+import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
+import { COMMIT_BYTES, DiskBudget } from './disk-budget';
+import { DiskTaskRunner } from './disk-task-runner';
+import { SYNC_DIRECTORY } from './disk-task';
+import { encodeHeader } from './file-header';
+import { DAMAGED, OLD_WAL, RECORD_FILES } from './file-names';
+import { encodeEntries, entrySize, concatBytes, type WalEntry } from './wal-format';
+import { rewriteWal } from './wal-rewrite';
+import {
+  apply,
+  type FileDamage,
+  ENTRIES_PER_BATCH,
+  type RecoveredState,
+  findNewerFormat,
+  openFiles,
+  Recovery,
+  type StoredFiles,
+} from './recovery';
+import { compact } from './compaction';
+import type { Storage, StorageListener, StorageToken } from './storage';
+import type { StorageEvent } from './storage-events';
+import type { LogOptions } from './storage-options';
+
+/** A change that has not been written to the WAL yet. */
+interface Change {
+  readonly token: StorageToken;
+  readonly key: string;
+  readonly record: StoredRecord | undefined;
+  /** The size of its WAL entry. */
+  readonly bytes: number;
+}
+
+const BATCH: TimerKind = { name: 'batch', layer: 'store' };
+/** Retries removals that failed because the disk was full. */
+const RETRY_REMOVALS: TimerKind = { name: 'freed', layer: 'store' };
+/** Continues passing recovered records to the listener. */
+const LOAD_NEXT_BATCH: TimerKind = { name: 'recall', layer: 'store' };
+const BACKOFF_MAX_TICKS = 0x4000_0000;
+/** Limits a group commit, because all of its acknowledgments are processed in one event. */
+const CHANGES_PER_COMMIT = 250;
+
+const SYNC_WAL: FileOperation = { kind: 'fsync', file: 'log' };
+
+export class WalStorage implements Storage {
+  private readonly disk: DiskTaskRunner;
+  private readonly budget = new DiskBudget();
+  /** The result of replaying the snapshot and the WAL. Excludes uncommitted changes. */
+  private records = new HashTrie<StoredRecord>();
+  /**
+   * The sequence number of the last committed change. The next WAL entry has this number plus 1.
+   */
+  private lastSequenceNumber = 0;
+  /** The number of changes committed since the last compaction started. */
+  private changes = 0;
+  /**
+   * The committed length of the current WAL: 0, or the header plus complete entries. A failed
+   * append is truncated back to this offset.
+   */
+  private logBytes = 0;
+  /**
+   * Whether the current WAL's directory entry exists. If not, the next commit syncs the directory.
+   */
+  private hasDirectoryEntry = false;
+  /**
+   * Whether `log.old` exists. There is at most one old WAL: the current one is not rotated again
+   * until a snapshot has replaced it.
+   */
+  private hasOldLog = false;
+  /** Queued changes, in submission order. */
+  private waiting: Change[] = [];
+  /**
+   * Removals that failed on a full disk. They are retried with the next commit, or after a backoff.
+   */
+  private failedRemovals: readonly Change[] = [];
+  /** The backoff for failed removals; doubles after each failure. */
+  private backoffTicks = 1;
+  private removalRetry: TimerId | undefined;
+  /**
+   * True during recovery, a commit or a WAL rotation. Nothing else may write to the WAL meanwhile.
+   */
+  private isBusy = true;
+  private batch: TimerId | undefined;
+  private tokens = 0;
+  /** Recovered records that have not been passed to the listener yet. */
+  private unloaded: Iterator<readonly [string, StoredRecord], void> | undefined;
+
+  constructor(
+    private readonly host: Host,
+    private readonly options: LogOptions,
+    private readonly listener: StorageListener,
+  ) {
+    this.disk = new DiskTaskRunner(host);
+  }
+
+  recover(): void {
+    this.disk.start(openFiles(), (files) => {
+      this.onOpened(files);
+    });
+  }
+
+  put(key: string, record: StoredRecord): StorageToken {
+    return this.change(key, record);
+  }
+
+  remove(key: string): StorageToken {
+    if (!key.startsWith(INTERNAL_KEY_PREFIX)) this.record({ kind: 'removing', key });
+    return this.change(key, undefined);
+  }
+
+  onDisk(token: DiskToken, result: DiskResult): void {
+    this.disk.onDisk(token, result);
+  }
+
+  onTimer(kind: TimerKind): boolean {
+    switch (kind) {
+      case BATCH:
+        this.batch = undefined;
+        this.flush();
+        return true;
+      case RETRY_REMOVALS:
+        this.removalRetry = undefined;
+        this.flush();
+        return true;
+      case LOAD_NEXT_BATCH:
+        this.loadNextBatch();
+        return true;
+      default:
+        return this.disk.onTimer(kind);
+    }
+  }
+
+  private onOpened(files: StoredFiles): void {
+    const newer = findNewerFormat(files);
+    if (newer !== undefined) {
+      this.record({ kind: 'storageNewer', ...newer });
+      this.host.abort();
+    }
+    this.disk.start(new Recovery(files, this.options.checksum).run(), (found) => {
+      if ('file' in found) this.setAside(found);
+      else this.onReplayed(found, files);
+    });
+  }
+
+  /** Renames damaged files and starts empty. The files are kept so that they can be salvaged. */
+  private setAside(damage: FileDamage): void {
+    this.record({ kind: 'storageDamaged', ...damage });
+    const { boot } = this.host;
+    const renames = RECORD_FILES.map((file): FileOperation => {
+      return { kind: 'rename', file, to: `${file}${DAMAGED}${boot}` };
+    });
+    this.disk.run([...renames, SYNC_DIRECTORY], (ok) => {
+      // The damaged WAL may still be in place, and must not be appended to.
+      if (!ok) this.host.abort();
+      this.begin({ records: new HashTrie(), keys: 0, number: 0, changes: 0, logBytes: 0 });
+    });
+  }
+
+  /** Writes that a crashed process left unsynced must be durable before they are served. */
+  private onReplayed(found: RecoveredState, { snapshot, oldLog, log }: StoredFiles): void {
+    const { end, tornBytes, logBytes } = found;
+    if (tornBytes > 0) this.record({ kind: 'tornTail', offset: end, bytes: tornBytes });
+    this.hasDirectoryEntry = log.exists;
+    this.hasOldLog = oldLog.exists;
+    this.budget.sealedBytes = snapshot.size + oldLog.size;
+    const begin = () => {
+      this.begin(found);
+    };
+    if (!this.hasDirectoryEntry)
+      this.run(this.hasOldLog || found.number > 0 ? [SYNC_DIRECTORY] : [], begin);
+    else if (this.options.fsync === 'never') this.run([this.truncateTo(logBytes)], begin);
+    else this.disk.start(rewriteWal(log, logBytes), begin);
+  }
+
+  private begin(found: Omit<RecoveredState, 'end' | 'tornBytes'>): void {
+    const { records, keys, number, changes, logBytes } = found;
+    this.records = records;
+    this.lastSequenceNumber = number;
+    this.changes = changes;
+    this.logBytes = logBytes;
+    this.record({ kind: 'recovered', records: keys });
+    this.unloaded = records[Symbol.iterator]();
+    this.loadNextBatch();
+  }
+
+  /**
+   * Passes recovered records to the listener in batches. Changes are queued until the last batch.
+   */
+  private loadNextBatch(): void {
+    const part: (readonly [string, StoredRecord])[] = [];
+    while (part.length < ENTRIES_PER_BATCH) {
+      const next = this.unloaded!.next();
+      if (next.done === true) break;
+      const [key, record] = next.value;
+      const { version } = record;
+      this.budget.liveBytes += entrySize({ key, record });
+      if (!key.startsWith(INTERNAL_KEY_PREFIX)) this.record({ kind: 'recalled', key, version });
+      part.push(next.value);
+    }
+    this.listener.loaded(part);
+    if (part.length === ENTRIES_PER_BATCH) {
+      this.host.setTimer(0, LOAD_NEXT_BATCH);
+      return;
+    }
+    this.unloaded = undefined;
+    this.isBusy = false;
+    this.listener.recovered();
+    this.flush();
+  }
+
+  private change(key: string, record: StoredRecord | undefined): StorageToken {
+    const token = ++this.tokens;
+    this.waiting.push({ token, key, record, bytes: entrySize({ key, record }) });
+    if (this.options.fsync === 'batch' && this.waiting.length === 1) {
+      this.batch = this.host.setTimer(this.options.batchTicks, BATCH);
+    }
+    this.flush();
+    return token;
+  }
+
+  /** Starts a compaction or a group commit, if one is due. */
+  private flush(): void {
+    if (this.isBusy || this.budget.isThrottled(this.logBytes)) return;
+    if (this.budget.isCompactionDue(this.logBytes, this.hasOldLog)) {
+      this.startCompaction();
+      return;
+    }
+    const isGathering = this.batch !== undefined && this.waiting.length < this.options.batchRecords;
+    const isRetry = this.failedRemovals.length > 0 && this.removalRetry === undefined;
+    if (isGathering || (this.waiting.length === 0 && !isRetry)) return;
+    if (this.batch !== undefined) this.host.cancel(this.batch);
+    this.batch = undefined;
+    const changes = [...this.failedRemovals, ...this.takeGroup()];
+    this.isBusy = true;
+    const entries = changes.map(({ key, record }, i) => ({
+      number: this.lastSequenceNumber + i + 1,
+      key,
+      record,
+    }));
+    const added = encodeEntries(entries, this.options.checksum);
+    const bytes = this.logBytes === 0 ? concatBytes([encodeHeader(), added]) : added;
+    const names = this.hasDirectoryEntry ? [] : [SYNC_DIRECTORY];
+    this.run([{ kind: 'append', file: 'log', bytes }, SYNC_WAL, ...names], (ok) => {
+      if (ok) this.onCommitted(changes, entries, bytes.length);
+      else this.onDiskFull(changes);
+    });
+  }
+
+  /** Removes the changes of the next group commit from the queue. */
+  private takeGroup(): Change[] {
+    const countMax = Math.min(this.waiting.length, CHANGES_PER_COMMIT);
+    let count = 0;
+    let bytes = 0;
+    while (count < countMax && bytes < COMMIT_BYTES) bytes += this.waiting[count++]!.bytes;
+    return this.waiting.splice(0, count);
+  }
+
+  private apply(change: Change): void {
+    const { key, record, bytes } = change;
+    const replaced = this.records.get(key);
+    if (replaced !== undefined) this.budget.liveBytes -= entrySize({ key, record: replaced });
+    if (record !== undefined) this.budget.liveBytes += bytes;
+    apply(this.records, change);
+  }
+
+  private onCommitted(
+    changes: readonly Change[],
+    entries: readonly WalEntry[],
+    bytes: number,
+  ): void {
+    invariant(
+      entries[0]?.number === this.lastSequenceNumber + 1,
+      'WAL sequence numbers have no gaps',
+    );
+    for (const change of changes) this.apply(change);
+    invariant(this.budget.liveBytes >= 0, 'the size of the live records is not negative');
+    this.lastSequenceNumber += entries.length;
+    this.changes += entries.length;
+    this.logBytes += bytes;
+    this.hasDirectoryEntry = true;
+    this.failedRemovals = [];
+    if (this.removalRetry !== undefined) this.host.cancel(this.removalRetry);
+    this.removalRetry = undefined;
+    this.backoffTicks = 1;
+    for (const { token } of changes) this.listener.done(token, true);
+    if (this.isSnapshotDue && !this.budget.isCompacting) this.startCompaction();
+    else this.resumeCommits();
+  }
+
+  /**
+   * The cost of a snapshot grows with the data, so the interval is at least half the record count.
+   */
+  private get isSnapshotDue(): boolean {
+    return this.changes >= Math.max(this.options.snapshotEvery, this.records.size / 2);
+  }
+
+  /** Handles a full disk: truncates the partial append, fails the puts and retries the removals. */
+  private onDiskFull(changes: readonly Change[]): void {
+    this.run([this.truncateTo(this.logBytes), SYNC_WAL], () => {
+      this.failedRemovals = changes.filter(({ record }) => record === undefined);
+      if (this.failedRemovals.length > 0 && this.removalRetry === undefined) {
+        this.removalRetry = this.host.setTimer(this.backoffTicks, RETRY_REMOVALS);
+        this.backoffTicks = Math.min(2 * this.backoffTicks, BACKOFF_MAX_TICKS);
+      }
+      for (const { token, record } of changes) {
+        if (record !== undefined) this.listener.done(token, false);
+      }
+      this.resumeCommits();
+    });
+  }
+
+  /** Rotates the WAL, then writes a snapshot to replace the old WAL. */
+  private startCompaction(): void {
+    invariant(!this.budget.isCompacting, 'only one compaction runs at a time');
+    this.record({ kind: 'snapshotBegun', records: this.records.size });
+    this.isBusy = true;
+    this.budget.snapshotProgress = 0;
+    this.changes = 0;
+    // If the previous compaction did not finish, its old WAL still exists, so skip the rotation.
+    const rename: FileOperation = { kind: 'rename', file: 'log', to: OLD_WAL };
+    // Sync even with `fsync: 'never'`, because the new WAL is unusable without all earlier entries.
+    this.disk.run(this.hasOldLog ? [SYNC_WAL] : [SYNC_WAL, rename], (ok) => {
+      if (ok) this.onLogSealed();
+      else this.budget.onCompactionEnded(false, this.logBytes);
+      this.resumeCommits();
+    });
+  }
+
+  private onLogSealed(): void {
+    const { records, lastSequenceNumber, budget } = this;
+    if (!this.hasOldLog) {
+      budget.sealedBytes += this.logBytes;
+      this.logBytes = 0;
+      this.hasDirectoryEntry = false;
+      this.hasOldLog = true;
+    }
+    const compaction = compact({ records, number: lastSequenceNumber }, this.options, (bytes) => {
+      budget.snapshotProgress = bytes;
+      this.flush();
+    });
+    this.disk.start(compaction, (ok) => {
+      budget.onCompactionEnded(ok, this.logBytes);
+      if (ok) {
+        this.hasOldLog = false;
+        this.record({ kind: 'snapshotTaken', records: records.size });
+      }
+      this.flush();
+    });
+  }
+
+  private resumeCommits(): void {
+    this.isBusy = false;
+    this.flush();
+  }
+
+  private truncateTo(size: number): FileOperation {
+    return { kind: 'truncate', file: 'log', size };
+  }
+
+  /** Performs disk operations in order, skipping fsyncs if the setting is `never`. */
+  private run(operations: readonly FileOperation[], then: (ok: boolean) => void): void {
+    const isSynced = this.options.fsync !== 'never';
+    const isSync = ({ kind }: FileOperation) => kind === 'fsync' || kind === 'fsyncNames';
+    this.disk.run(isSynced ? operations : operations.filter((each) => !isSync(each)), then);
+  }
+
+  private record(event: StorageEvent): void {
+    this.host.record(event);
+  }
+}

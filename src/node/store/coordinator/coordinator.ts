@@ -1,0 +1,644 @@
+/**
+ * Coordinates client operations; any node can be a coordinator. It sends an operation to the key's
+ * replicas in its current ring version, and completes it when a quorum has responded or the timeout
+ * expires. Unlike Dynamo's coordinator (2007, section 5), it never resends a request: clients
+ * retry, through another node if necessary.
+ */
+
+import type { Address } from '../../address';
+import type { Host, TimerId, TimerKind } from '../../host';
+import { invariant } from '../../invariant';
+import type { RingVersion } from '../../ring/ring-version';
+import { RequestMap } from '../request-map';
+import { FullReplicas } from './full-replicas';
+import { allowance, type MemoryLimitOptions, recordBytes } from '../replica/memory-budget';
+import {
+  isReplica,
+  type Quorum,
+  quorumOf,
+  type QuorumOptions,
+  type QuorumRules,
+  type QuorumTarget,
+  targetsOf,
+} from './quorum';
+import { type ReceivedReply, newestFound, findStaleNodes } from './read-repair';
+import { compareVersions, isAlive, newest, NO_VERSION } from '../record';
+import type { StoredRecord, Version } from '../record';
+import { recordOf } from '../replica/replica';
+import type { Outcome, StoreEvent } from '../events';
+import { ReplyCache } from '../replica/reply-cache';
+import { isFinal, isTransient, seenTime } from '../messages';
+import type {
+  OperationResponse,
+  KeyVersion,
+  Operation,
+  Reason,
+  ReplicaReply,
+  ReplicaRequest,
+  StabilizationMessage,
+} from '../messages';
+import type { ClockOptions, VersionClock } from '../hybrid-clock';
+
+export interface CoordinatorOptions extends QuorumOptions, ClockOptions, MemoryLimitOptions {
+  /**
+   * How a read repairs replicas that returned stale data. `none` (the default) does not repair
+   * them. `async` sends them the newest record after the read completes. `blocking` sends it first,
+   * so that a later read cannot return older data if read quorums intersect (2R > N), like
+   * Cassandra's monotonic quorum reads.
+   */
+  readonly readRepair?: 'none' | 'async' | 'blocking';
+  /**
+   * Which replicas a read is sent to first: `all` (the default), or only a `quorum`, which reduces
+   * load. If that quorum is slow or rejects the read, the remaining replicas are queried, like
+   * Cassandra's speculative retry.
+   */
+  readonly readFrom?: 'all' | 'quorum';
+}
+
+/** The coordinator's dependencies on its node. */
+export interface CoordinatorView {
+  /** The ring version that this node currently uses. */
+  ring(): RingVersion;
+  /** Whether the failure detector considers the node up. */
+  isUp(node: Address): boolean;
+  /** Stores a hint for a replica that missed a write; undefined if hints are disabled. */
+  readonly hint: ((home: Address, key: string, record: StoredRecord) => void) | undefined;
+  /** Called when a replica rejects a request because it uses a different ring version. */
+  onRingMismatch(node: Address): void;
+  /** Sends the result of an operation to its client. */
+  respond(to: Address, response: OperationResponse): void;
+}
+
+export interface CoordinatorRules extends QuorumRules {
+  /** Whether requests carry their ring version, so that replicas can reject a mismatch. */
+  readonly epochCheck: boolean;
+}
+
+const DEADLINE: TimerKind = { name: 'deadline', layer: 'store' };
+/** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
+const SPECULATIVE_RETRY: TimerKind = { name: 'askOthers', layer: 'store' };
+const SPECULATIVE_RETRY_TICKS = 20;
+/** The request, its quorum, its replies and its timer. */
+const OPERATION_OVERHEAD_BYTES = 1_500;
+
+interface OperationInProgress {
+  readonly operation: Operation;
+  /** The recipient of the response; undefined if the operation was submitted on this node. */
+  readonly requester: Address | undefined;
+  readonly request: ReplicaRequest;
+  readonly quorum: Quorum;
+  /** The targets that have been sent the request: a subset of `quorum.targets`. */
+  contacted: readonly QuorumTarget[];
+  /** Undefined for writes, and for reads that were sent to all targets at once. */
+  readonly speculativeRetry: TimerId | undefined;
+  /**
+   * The first reply from each target, so at most one per target. An array is fastest for so few.
+   */
+  readonly replies: ReceivedReply[];
+  /**
+   * The targets that acknowledged the write or served the read. Each has an entry in `replies`, and
+   * there are at least `quorum.required` if the outcome is `ok`.
+   */
+  readonly acknowledged: Address[];
+  /** Blocking read repair: the newest record, and the replicas that have not acknowledged it. */
+  repair: { readonly record: StoredRecord; readonly lacking: Set<Address> } | undefined;
+  /**
+   * Set exactly once, when the client's response is sent. The operation may then remain in progress
+   * to store hints or run read repair.
+   */
+  outcome: Outcome | undefined;
+  /** Identifies the operation in timer callbacks. */
+  readonly number: number;
+  readonly deadline: TimerId;
+  /** The deadline on the monotonic clock. */
+  readonly endsAt: number;
+  /** Estimated memory use, including the values in its replies. */
+  bytes: number;
+}
+
+interface Completion {
+  readonly value: string;
+  readonly outcome: Outcome;
+  readonly reason: Reason;
+  readonly version: Version;
+  readonly replaced?: readonly string[] | undefined;
+  readonly expiresAt?: number | undefined;
+  /** The version that made a write stale. */
+  readonly conflict?: Version | undefined;
+}
+
+export class Coordinator {
+  private readonly inProgress = new RequestMap<OperationInProgress>();
+  /** Exactly the operations in `inProgress`, by number and in start order. */
+  private readonly byNumber = new Map<number, OperationInProgress>();
+  /** Reads that have started a blocking read repair: a subset of `inProgress`. */
+  private readonly repairs = new Set<OperationInProgress>();
+  /** Final responses, cached to answer duplicate requests. */
+  private readonly responses: ReplyCache<OperationResponse>;
+  private readonly fullReplicas: FullReplicas;
+  /** The sum of `bytes` over the operations in progress, so 0 when there are none. */
+  private bytes = 0;
+  private started = 0;
+  private readonly readRules: QuorumRules;
+
+  constructor(
+    private readonly host: Host,
+    private readonly options: CoordinatorOptions,
+    private readonly rules: CoordinatorRules,
+    private readonly clock: VersionClock,
+    private readonly view: CoordinatorView,
+  ) {
+    // A fallback node holds the writes that its home replica missed, so it always counts for reads.
+    this.readRules = { ...rules, countHints: true };
+    this.responses = new ReplyCache(({ value }) => value.length, allowance(options, 'replyCache'));
+    this.fullReplicas = new FullReplicas(host, options.operationTimeoutTicks);
+  }
+
+  /**
+   * Starts an operation. A duplicate of an operation in progress is ignored, and a duplicate of one
+   * with a final response gets the cached response.
+   * @param requester the recipient of the response; undefined if submitted on this node
+   */
+  onOperation(operation: Operation, requester?: Address): void {
+    if (this.inProgress.has(operation)) return;
+    const known = this.responses.get(operation);
+    if (requester !== undefined && known !== undefined) {
+      this.view.respond(requester, known);
+      return;
+    }
+    const { client, request, key, value, options } = operation;
+    const name = operation.operation;
+    this.record({ kind: 'invoked', client, request, operation: name, key, value, options });
+    if (!isRead(operation) && !isStamped(operation) && !this.clock.wall.isTrusted()) {
+      const end: Completion = { value, outcome: 'fail', reason: 'clock skew', version: NO_VERSION };
+      this.complete(operation, requester, end);
+      return;
+    }
+    const quorum = this.quorumFor(operation);
+    if (quorum.targets.length < quorum.required) {
+      // A write certainly had no effect, but a read cannot tell whether the key exists.
+      const outcome = isRead(operation) ? 'unknown' : 'fail';
+      const end: Completion = { value, outcome, reason: 'no quorum', version: NO_VERSION };
+      this.complete(operation, requester, end);
+      return;
+    }
+    const number = ++this.started;
+    const { operationTimeoutTicks } = this.options;
+    const deadline = this.host.setTimer(operationTimeoutTicks, DEADLINE, number);
+    const first = this.initialTargets(operation, quorum);
+    const speculativeRetry =
+      first === quorum.targets || !isRead(operation)
+        ? undefined
+        : this.host.setTimer(SPECULATIVE_RETRY_TICKS, SPECULATIVE_RETRY, number);
+    const progress: OperationInProgress = {
+      operation,
+      requester,
+      request: this.requestFor(operation, quorum.targets),
+      quorum,
+      contacted: first,
+      speculativeRetry,
+      replies: [],
+      acknowledged: [],
+      repair: undefined,
+      outcome: undefined,
+      bytes: 0,
+      number,
+      deadline,
+      endsAt: this.host.monotonicNow() + operationTimeoutTicks,
+    };
+    this.inProgress.set(operation, progress);
+    this.byNumber.set(number, progress);
+    this.retain(progress, OPERATION_OVERHEAD_BYTES + recordBytes(key, operation));
+    this.sendRequest(progress, first);
+  }
+
+  onReply(from: Address, reply: ReplicaReply): void {
+    const progress = this.inProgress.get(reply);
+    if (progress === undefined || progress.replies.some((known) => known.from === from)) return;
+    const { operation, quorum, acknowledged } = progress;
+    if (!quorum.targets.some(({ address }) => address === from)) return;
+    // After a process pause, replies can be delivered before the deadline timer. Ignore them,
+    // because the sender may have lost its disk in the meantime.
+    if (this.host.monotonicNow() > progress.endsAt) return;
+    progress.replies.push({ from, reply });
+    invariant(progress.replies.length <= quorum.targets.length, 'each target counts at most once');
+    this.retain(progress, reply.found[0]?.value.length ?? 0);
+    for (const { version } of reply.found) this.clock.observe(version);
+    const counts = isRead(operation) ? reply.reason !== 'wrong epoch' : reply.ok;
+    if (counts) acknowledged.push(from);
+    if (reply.reason === 'wrong epoch') this.view.onRingMismatch(from);
+    if (reply.reason === 'out of memory') this.fullReplicas.add(from);
+    else if (!isRead(operation)) this.sendToRemaining(progress);
+    const { outcome, repair } = progress;
+    if (outcome === undefined && repair === undefined) this.decide(progress);
+    else if (outcome === undefined) this.endIfRepaired(progress);
+    if (progress.outcome !== undefined && haveAllReplied(progress)) this.release(progress);
+  }
+
+  /**
+   * Handles a replica's acknowledgment of stored versions, which blocking read repair waits for.
+   */
+  onHeld(from: Address, entries: readonly KeyVersion[]): void {
+    for (const progress of this.repairs) {
+      const { record, lacking } = progress.repair!;
+      const held = entries.find(({ key }) => key === progress.operation.key);
+      if (held === undefined || compareVersions(held.version, record.version) < 0) continue;
+      if (!lacking.delete(from)) continue;
+      markRepaired(progress, from, record);
+      this.endIfRepaired(progress);
+    }
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind, number: number): boolean {
+    if (kind !== DEADLINE && kind !== SPECULATIVE_RETRY) return false;
+    const progress = this.byNumber.get(number);
+    if (progress === undefined) return true;
+    if (kind === SPECULATIVE_RETRY) {
+      if (progress.outcome === undefined) this.sendToRemaining(progress);
+      return true;
+    }
+    // A write that timed out may still take effect, and a read that timed out has no result.
+    if (progress.outcome === undefined) this.end(progress, 'unknown');
+    this.release(progress);
+    return true;
+  }
+
+  /** The number of operations in progress. */
+  get inFlightCount(): number {
+    return this.byNumber.size;
+  }
+
+  inspect(): unknown {
+    return [...this.byNumber.values()].map(({ operation, replies }) => ({
+      operation,
+      answers: Object.fromEntries(replies.map(({ from, reply }) => [from, reply.ok])),
+    }));
+  }
+
+  /**
+   * The targets to contact first. With `readFrom: 'quorum'`, a read prefers this node, then
+   * replicas that are up.
+   */
+  private initialTargets(operation: Operation, quorum: Quorum): readonly QuorumTarget[] {
+    if (storesValue(operation)) return this.fullReplicas.initialTargets(quorum);
+    const { targets, required } = quorum;
+    const { readFrom = 'all' } = this.options;
+    // During a range movement, an arbitrary set of R targets may not be a joint quorum.
+    const isMoving = this.view.ring().next !== undefined;
+    if (!isRead(operation) || readFrom === 'all' || isMoving) return targets;
+    if (targets.length <= required) return targets;
+    const rank = ({ address }: QuorumTarget) =>
+      address === this.host.self ? 0 : this.view.isUp(address) ? 1 : 2;
+    return [...targets].sort((a, b) => rank(a) - rank(b)).slice(0, required);
+  }
+
+  private retain(progress: OperationInProgress, bytes: number): void {
+    progress.bytes += bytes;
+    this.bytes += bytes;
+  }
+
+  private sendRequest({ request }: OperationInProgress, targets: readonly QuorumTarget[]): void {
+    for (const target of targets) this.host.send(target.address, requestTo(target, request));
+  }
+
+  /** Sends the request to the targets not yet contacted. Returns false if there are none. */
+  private sendToRemaining(progress: OperationInProgress): boolean {
+    const { contacted, quorum } = progress;
+    if (contacted.length === quorum.targets.length) return false;
+    progress.contacted = quorum.targets;
+    this.sendRequest(
+      progress,
+      quorum.targets.filter((target) => !contacted.includes(target)),
+    );
+    return true;
+  }
+
+  /** Completes the operation if the replies so far determine its outcome. */
+  private decide(progress: OperationInProgress): void {
+    const { operation, quorum, replies, acknowledged } = progress;
+    if (!quorum.isMetBy(acknowledged)) {
+      if (!haveAllReplied(progress) || (isRead(operation) && this.sendToRemaining(progress)))
+        return;
+      this.end(progress, isRead(operation) || mayBeApplied(progress) ? 'unknown' : 'fail');
+    } else if (!isRead(operation)) this.end(progress, 'ok');
+    else if (this.options.readRepair === 'blocking') this.startBlockingRepair(progress);
+    else this.endRead(progress, newestFound(replies));
+  }
+
+  private endRead(progress: OperationInProgress, found: StoredRecord | undefined): void {
+    const { wall } = this.clock;
+    if (found?.expiresAt !== undefined && !wall.isKnown())
+      this.end(progress, 'unknown', 'clock skew');
+    else this.end(progress, isAlive(found, wall.now()) ? 'ok' : 'fail');
+  }
+
+  /**
+   * Completes a blocking read repair once a quorum has the record, since no later read can then
+   * return older data. It does not wait for the other replicas, which may be unable to store the
+   * record (for example, if their disks are full).
+   */
+  private endIfRepaired(progress: OperationInProgress): void {
+    const { replies, acknowledged, quorum, repair } = progress;
+    const { record, lacking } = repair!;
+    const stale = findStaleNodes(replies, record);
+    if (lacking.size > 0 && !quorum.isMetBy(acknowledged.filter((node) => !stale.includes(node))))
+      return;
+    for (const node of lacking) markRepaired(progress, node, record);
+    lacking.clear();
+    this.endRead(progress, record);
+  }
+
+  /** Sends the newest record to stale replicas, or completes the read if there are none. */
+  private startBlockingRepair(progress: OperationInProgress): void {
+    const record = newestFound(progress.replies);
+    const stale = this.staleReplicas(progress, record);
+    if (record === undefined || stale.length === 0) {
+      this.endRead(progress, record);
+      return;
+    }
+    progress.repair = { record, lacking: new Set(stale) };
+    this.repairs.add(progress);
+    this.sendNewest(progress.operation.key, record, stale);
+  }
+
+  private sendNewest(key: string, record: StoredRecord, stale: readonly Address[]): void {
+    const copy: StabilizationMessage = { kind: 'copy', key, record };
+    for (const to of stale) {
+      this.record({ kind: 'repairing', key, to, version: record.version });
+      this.host.send(to, copy);
+    }
+  }
+
+  /** The replicas that returned data older than `record`, excluding fallback nodes. */
+  private staleReplicas(
+    { replies, quorum }: OperationInProgress,
+    record: StoredRecord | undefined,
+  ): Address[] {
+    if (record === undefined) return [];
+    const replicas = quorum.targets.filter(isReplica);
+    const stale = findStaleNodes(replies, record);
+    return stale.filter((node) => replicas.some(({ address }) => address === node));
+  }
+
+  /** Responds to the client, but keeps collecting replies if hints or read repair need them. */
+  private end(
+    progress: OperationInProgress,
+    outcome: Outcome,
+    reason = reasonOf(progress, outcome),
+  ): void {
+    const { operation, requester, replies, repair } = progress;
+    invariant(progress.outcome === undefined, 'an operation completes only once');
+    invariant(
+      outcome !== 'ok' || progress.acknowledged.length >= progress.quorum.required,
+      'a successful operation has a quorum',
+    );
+    progress.outcome = outcome;
+    const found = isRead(operation)
+      ? (repair?.record ?? newestFound(replies))
+      : oldestWritten(replies);
+    const isPut = outcome === 'ok' && operation.operation === 'put';
+    // An expired value may still be stored, but must not be returned.
+    const read = outcome === 'fail' ? '' : (found?.value ?? '');
+    const hasConflict = reason === 'stale' && this.options.clockGuard === true;
+    this.complete(operation, requester, {
+      value: isRead(operation) ? read : operation.value,
+      outcome,
+      reason,
+      version: found?.version ?? NO_VERSION,
+      replaced: isPut ? replacedBy(progress) : undefined,
+      expiresAt: isRead(operation) && outcome === 'ok' ? found?.expiresAt : undefined,
+      conflict: hasConflict ? newestFound(replies)?.version : undefined,
+    });
+    // Waiting for a dead replica retains every value until its deadline.
+    const isOverBudget = this.bytes > allowance(this.options, 'operations');
+    if (haveAllReplied(progress) || !this.isRepairEnabled(progress) || isOverBudget)
+      this.release(progress);
+  }
+
+  /** Whether read repair (for a read) or hinted handoff (for a write) is enabled. */
+  private isRepairEnabled({ operation }: OperationInProgress): boolean {
+    const { readRepair = 'none' } = this.options;
+    return isRead(operation) ? readRepair !== 'none' : this.view.hint !== undefined;
+  }
+
+  /** Releases the operation's state, then stores hints or sends read repairs. */
+  private release(progress: OperationInProgress): void {
+    const { operation, number, deadline, speculativeRetry, replies } = progress;
+    if (!this.inProgress.delete(operation)) return;
+    this.host.cancel(deadline);
+    if (speculativeRetry !== undefined) this.host.cancel(speculativeRetry);
+    this.byNumber.delete(number);
+    this.bytes -= progress.bytes;
+    invariant(this.byNumber.size > 0 || this.bytes === 0, 'an idle coordinator retains no bytes');
+    if (progress.repair !== undefined) this.repairs.delete(progress);
+    if (!this.isRepairEnabled(progress)) return;
+    const record = newestFound(replies);
+    if (!isRead(operation)) this.storeHints(progress);
+    else if (record !== undefined) {
+      this.sendNewest(operation.key, record, this.staleReplicas(progress, record));
+    }
+  }
+
+  /**
+   * Stores hints for replicas that missed a write. A hint bypasses the replica's checks, so none is
+   * stored if no replica applied the write. A replica that rejected the write gets a hint only if
+   * the write reached its quorum and the replica is not out of memory.
+   */
+  private storeHints({
+    request,
+    quorum,
+    replies,
+    acknowledged,
+    outcome,
+  }: OperationInProgress): void {
+    if (acknowledged.length === 0) return;
+    const record = recordOf(request);
+    for (const target of quorum.targets) {
+      const { address } = target.home ?? target;
+      const reply = replies.find(({ from }) => from === target.address)?.reply;
+      const isRefused =
+        reply !== undefined && (outcome !== 'ok' || reply.reason === 'out of memory');
+      if (acknowledged.includes(target.address) || isRefused || address === this.host.self)
+        continue;
+      this.view.hint?.(address, request.key, record);
+    }
+  }
+
+  private complete(of: Operation, requester: Address | undefined, end: Completion): void {
+    const { client, request, operation, key } = of;
+    const { value, outcome, reason, version, replaced, expiresAt } = end;
+    this.record({
+      kind: 'completed',
+      client,
+      request,
+      operation,
+      key,
+      value,
+      outcome,
+      reason,
+      version,
+      replaced,
+    });
+    if (requester === undefined) return;
+    const answer: OperationResponse = {
+      kind: 'answer',
+      client,
+      request,
+      outcome,
+      reason,
+      value,
+      version: end.conflict ?? version,
+      expiresAt,
+    };
+    if (isFinal(answer)) this.responses.add(answer);
+    this.view.respond(requester, answer);
+  }
+
+  private quorumFor(operation: Operation): Quorum {
+    const { key, options } = operation;
+    const ring = this.view.ring();
+    const { replicas } = this.options;
+    const targets = targetsOf(ring, key, this.options, (node) => this.view.isUp(node));
+    const given = options?.quorum ?? 0;
+    const { readQuorum, writeQuorum, startsSmall = false } = this.options;
+    const wanted = given || (isRead(operation) ? readQuorum : writeQuorum);
+    const required = startsSmall ? Math.min(wanted, ring.owners.length) : wanted;
+    const rules = isRead(operation) ? this.readRules : this.rules;
+    return quorumOf(ring, key, replicas, targets, required, rules);
+  }
+
+  private requestFor(of: Operation, targets: readonly QuorumTarget[]): ReplicaRequest {
+    const { client, request, operation, key, value, options } = of;
+    const stores = storesValue(of);
+    const carried = stores ? value : '';
+    const version = this.versionFor(of);
+    const replicas = targets.every(isReplica)
+      ? targets
+      : targets.map((target) => target.home ?? target);
+    const ttlTicks = stores ? (options?.ttlTicks ?? 0) : 0;
+    const expiresAt = ttlTicks === 0 ? 0 : (options?.expiresAt ?? version.timestamp + ttlTicks);
+    const ring = this.rules.epochCheck ? this.view.ring().requestTag : 0;
+    const isPlain = expiresAt === 0 && ring === 0;
+    return {
+      kind: 'replicaRequest',
+      client,
+      request,
+      operation,
+      key,
+      value: carried,
+      version,
+      replicas,
+      options: isPlain ? undefined : { expiresAt, home: 0, ring },
+    };
+  }
+
+  private versionFor(operation: Operation): Version {
+    const { options } = operation;
+    if (options === undefined) return this.clock.stamp();
+    this.clock.observe(seenTime(options));
+    return isStamped(operation) ? options.version : this.clock.stamp();
+  }
+
+  private record(event: StoreEvent): void {
+    this.host.record(event);
+  }
+}
+
+/** Adds the home replica's address to a request for a fallback node. */
+function requestTo({ home }: QuorumTarget, request: ReplicaRequest): ReplicaRequest {
+  if (home === undefined) return request;
+  const { expiresAt, ring } = request.options ?? { expiresAt: 0, ring: 0 };
+  return { ...request, options: { expiresAt, ring, home: home.address } };
+}
+
+/**
+ * Retries of a write can create different versions on different replicas. Returns the oldest,
+ * because every replica that acknowledged has at least that version.
+ */
+function oldestWritten(answers: readonly ReceivedReply[]): StoredRecord | undefined {
+  let oldest: StoredRecord | undefined;
+  for (const { reply } of answers) {
+    const made = reply.ok ? reply.found[0] : undefined;
+    if (made === undefined) continue;
+    if (oldest === undefined || compareVersions(made.version, oldest.version) < 0) oldest = made;
+  }
+  return oldest;
+}
+
+/**
+ * The value that a put replaced, or an empty list if there was none. Undefined if less than a
+ * quorum can report it: the others already had a newer record, or had an earlier attempt of this
+ * put (from a repair or from before a restart).
+ */
+function replacedBy({ quorum, replies }: OperationInProgress): string[] | undefined {
+  const made = oldestWritten(replies)?.version ?? NO_VERSION;
+  const reporting: Address[] = [];
+  let before: StoredRecord | undefined;
+  for (const { from, reply } of replies) {
+    const { replaced } = reply;
+    if (replaced?.every(({ version }) => compareVersions(version, made) < 0) !== true) continue;
+    reporting.push(from);
+    // If one replica reports a tombstone and another an older value, the tombstone wins.
+    before = newest(before, replaced[0]);
+  }
+  if (!quorum.isMetBy(reporting)) return undefined;
+  // Evaluate expiry at the write's timestamp, so that all retries get the same result.
+  return isAlive(before, made.timestamp) ? [before.value] : [];
+}
+
+/**
+ * The reason for an unsuccessful outcome. For a failed write, it is based on the majority of
+ * replies.
+ */
+function reasonOf({ operation, quorum, replies }: OperationInProgress, outcome: Outcome): Reason {
+  if (outcome === 'ok') return '';
+  const replyMessages = replies.map(({ reply }) => reply);
+  // Report transient reasons first, because a retry may succeed.
+  const transient = replyMessages.find(({ reason }) => isTransient(reason));
+  if (transient !== undefined) return transient.reason;
+  if (replyMessages.some(({ reason }) => reason === 'out of memory')) return 'out of memory';
+  if (outcome === 'unknown') {
+    // A duplicate create may have reached a replica that missed the first one, and then wins with
+    // its newer version.
+    const refusals = replyMessages.filter(({ reason }) => reason === 'exists');
+    return 2 * refusals.length > quorum.targets.length ? 'exists' : 'no quorum';
+  }
+  // Any value that a replica returned has expired or is superseded by a tombstone.
+  if (isRead(operation)) return 'no such key';
+  const full = replyMessages.filter(({ reason }) => reason === 'full');
+  const byState = replyMessages.find(({ reason }) => reason !== 'full');
+  return byState === undefined || 2 * full.length >= replyMessages.length ? 'full' : byState.reason;
+}
+
+/**
+ * Whether a write was applied on some replica or may still be. A request rejected for its ring
+ * version or timestamp can be delivered again after the replica's ring or clock has caught up.
+ */
+function mayBeApplied({ acknowledged, replies }: OperationInProgress): boolean {
+  const mayBeAcceptedLater = (reason: Reason) =>
+    reason === 'wrong epoch' || reason === 'clock ahead';
+  return acknowledged.length > 0 || replies.some(({ reply }) => mayBeAcceptedLater(reply.reason));
+}
+
+function haveAllReplied({ replies, contacted }: OperationInProgress): boolean {
+  return replies.length === contacted.length;
+}
+
+/** Updates a replica's reply to the record it was sent, so that it is not repaired twice. */
+function markRepaired({ replies }: OperationInProgress, node: Address, record: StoredRecord): void {
+  const index = replies.findIndex(({ from }) => from === node);
+  replies[index] = { from: node, reply: { ...replies[index]!.reply, found: [record] } };
+}
+
+function storesValue({ operation }: Operation): boolean {
+  return operation === 'create' || operation === 'update' || operation === 'put';
+}
+
+function isStamped({ options }: Operation): boolean {
+  return options !== undefined && compareVersions(options.version, NO_VERSION) > 0;
+}
+
+function isRead(operation: Operation): boolean {
+  return operation.operation === 'read';
+}

@@ -1,0 +1,31 @@
+/** Finds the newest record among the replies to a read, and the replicas that need read repair. */
+
+import type { Address } from '../../address';
+import { compareRecords, compareVersions, newest, type StoredRecord } from '../record';
+import type { ReplicaReply } from '../messages';
+
+/** A target's first reply to a request. */
+export interface ReceivedReply {
+  readonly from: Address;
+  readonly reply: ReplicaReply;
+}
+
+export function newestFound(replies: readonly ReceivedReply[]): StoredRecord | undefined {
+  let found: StoredRecord | undefined;
+  for (const { reply } of replies) found = newest(found, reply.found[0]);
+  return found;
+}
+
+/**
+ * The nodes that returned an older record, or none. A node that has purged a tombstone at least as
+ * new as `record` is not stale.
+ */
+export function findStaleNodes(replies: readonly ReceivedReply[], record: StoredRecord): Address[] {
+  const stale = replies.filter(({ reply: { reason, found, replaced } }) => {
+    if (reason === 'wrong epoch') return false;
+    if (found[0] !== undefined) return compareRecords(found[0], record) < 0;
+    const forgotten = replaced?.[0];
+    return forgotten === undefined || compareVersions(forgotten.version, record.version) < 0;
+  });
+  return stale.map(({ from }) => from);
+}

@@ -1,0 +1,163 @@
+/** Events that the store records in a run's history. */
+
+import { address, counter, listOf, optional, unsigned } from '../fields';
+import { Catalog } from '../message';
+import { keyField, valueField, type Version, versionField } from './record';
+import {
+  clientField,
+  operationField,
+  operationOptionsField,
+  type Outcome,
+  outcomeField,
+  type OperationName,
+  type OperationOptions,
+  type Reason,
+  reasonField,
+  type RequestId,
+} from './messages';
+
+export type { Outcome };
+
+interface OperationFields extends RequestId {
+  readonly operation: OperationName;
+  readonly key: string;
+  readonly value: string;
+}
+
+/** A client began an operation. */
+export interface StoreAskedEvent extends OperationFields {
+  readonly kind: 'asked';
+  readonly options?: OperationOptions | undefined;
+}
+
+/** An operation ended at the client. `value` is the value written or read. */
+export interface StoreAnsweredEvent extends OperationFields {
+  readonly kind: 'answered';
+  readonly options?: OperationOptions | undefined;
+  readonly outcome: Outcome;
+  /** Why the operation did not succeed, if a response said so. */
+  readonly reason: Reason;
+}
+
+/** A coordinator accepted an operation. */
+export interface StoreInvokedEvent extends OperationFields {
+  readonly kind: 'invoked';
+  readonly options?: OperationOptions | undefined;
+}
+
+/** A replica executed or rejected a request. Not recorded for replies from the reply cache. */
+export interface StoreServedEvent extends OperationFields {
+  readonly kind: 'served';
+  readonly outcome: Outcome;
+  readonly reason: Reason;
+  /** The replica's version of the key afterward, which may be newer than the write's. */
+  readonly version: Version;
+}
+
+/** A coordinator completed an operation. `value` is the value written or read. */
+export interface StoreCompletedEvent extends OperationFields {
+  readonly kind: 'completed';
+  readonly outcome: Outcome;
+  readonly reason: Reason;
+  /**
+   * The version read or written. Every replica that acknowledged has this version or a newer one.
+   * If replicas had already applied an earlier attempt, it is that attempt's version.
+   */
+  readonly version: Version;
+  /**
+   * For a successful put, the previous value, or an empty list if there was none. Undefined if an
+   * earlier attempt was applied and too few replicas still know what it replaced.
+   */
+  readonly replaced?: readonly string[] | undefined;
+}
+
+interface HintFields {
+  readonly key: string;
+  /** The replica that the hint is for. */
+  readonly home: number;
+}
+
+export type StoreEvent =
+  | StoreAskedEvent
+  | StoreAnsweredEvent
+  | StoreInvokedEvent
+  | StoreServedEvent
+  | StoreCompletedEvent
+  /** The replica stored a copy of a record from another node. */
+  | {
+      readonly kind: 'copied';
+      readonly key: string;
+      readonly from: number;
+      readonly version: Version;
+    }
+  /** The node removed a key that it no longer owns from its storage. */
+  | { readonly kind: 'handedOff'; readonly key: string }
+  /** A reply was evicted from the reply cache, so a duplicate request would be executed again. */
+  | ({ readonly kind: 'replyForgotten' } & RequestId)
+  /** The node stored a hint for a replica that missed a write. */
+  | (HintFields & { readonly kind: 'hinted'; readonly version: Version })
+  /** The replica acknowledged the hinted version or a newer one. */
+  | (HintFields & { readonly kind: 'hintDelivered' })
+  /**
+   * A hint was dropped because it outlived the tombstone grace period or its replica left the ring.
+   */
+  | (HintFields & { readonly kind: 'hintExpired' })
+  /** Read repair: a coordinator sent the newest record to a stale replica. */
+  | {
+      readonly kind: 'repairing';
+      readonly key: string;
+      readonly to: number;
+      readonly version: Version;
+    }
+  /** A replica that lost its storage has restored its data and its ring votes from other nodes. */
+  | { readonly kind: 'rebuilt' }
+  /** The replica has started to reject writes or copies at its memory limit. */
+  | { readonly kind: 'memoryFull' }
+  /** A tombstone was removed from storage after its grace period. */
+  | { readonly kind: 'purged'; readonly key: string; readonly version: Version }
+  /** Anti-entropy compared key lists with another replica and found `differing` mismatched keys. */
+  | { readonly kind: 'synced'; readonly with: number; readonly differing: number };
+
+const operationFields = {
+  client: clientField,
+  request: counter,
+  operation: operationField,
+  key: keyField,
+  value: valueField,
+};
+const hintFields = { key: keyField, home: address };
+const outcomeFields = {
+  outcome: outcomeField,
+  reason: reasonField,
+  version: versionField,
+};
+
+export const storeEvents = Catalog.of<StoreEvent>({
+  asked: { number: 80, fields: { ...operationFields, options: operationOptionsField } },
+  answered: {
+    number: 81,
+    fields: {
+      ...operationFields,
+      options: operationOptionsField,
+      outcome: outcomeField,
+      reason: reasonField,
+    },
+  },
+  invoked: { number: 64, fields: { ...operationFields, options: operationOptionsField } },
+  served: { number: 65, fields: { ...operationFields, ...outcomeFields } },
+  completed: {
+    number: 66,
+    fields: { ...operationFields, ...outcomeFields, replaced: optional(listOf(valueField, 1)) },
+  },
+  copied: { number: 67, fields: { key: keyField, from: address, version: versionField } },
+  handedOff: { number: 68, fields: { key: keyField } },
+  replyForgotten: { number: 69, fields: { client: clientField, request: counter } },
+  hinted: { number: 70, fields: { ...hintFields, version: versionField } },
+  hintDelivered: { number: 71, fields: hintFields },
+  hintExpired: { number: 72, fields: hintFields },
+  repairing: { number: 73, fields: { key: keyField, to: address, version: versionField } },
+  rebuilt: { number: 75, fields: {} },
+  memoryFull: { number: 202, fields: {} },
+  purged: { number: 74, fields: { key: keyField, version: versionField } },
+  synced: { number: 79, fields: { with: address, differing: unsigned(0xffff_ffff) } },
+});

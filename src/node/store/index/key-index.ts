@@ -1,0 +1,129 @@
+/**
+ * Indexes a replica's keys by token, so that a range can be listed without scanning all keys. A
+ * small ring, such as the course's, has many keys at each position. The index therefore extends a
+ * key's ring position to a 32-bit token by appending bits of a second hash. Tokens sort in the same
+ * order as positions, so a range of positions maps to one range of tokens.
+ */
+
+import { Digest } from '../../fields';
+import { HashTrie } from '../../hash-trie';
+import type { TokenRange } from '../../ring/placement/token-range';
+import type { TokenSpace } from '../../ring/placement/token-space';
+import { type MerkleItem, TOKEN_COUNT, MerkleTree, type HashSums } from './merkle-tree';
+
+interface Entry extends MerkleItem {
+  readonly key: string;
+  /** Increases with each key added. */
+  readonly order: number;
+}
+
+export class KeyIndex {
+  private readonly entries = new HashTrie<Entry>();
+  private readonly tree = new MerkleTree<Entry>();
+  private readonly tokensPerPosition: number;
+  private readonly digest = new Digest();
+  private added = 0;
+
+  constructor(private readonly space: Pick<TokenSpace, 'size' | 'positionOf'>) {
+    this.tokensPerPosition = TOKEN_COUNT / space.size;
+  }
+
+  get size(): number {
+    return this.entries.size;
+  }
+
+  /** Does nothing if the key is already indexed. */
+  add(key: string): void {
+    if (this.entries.has(key)) return;
+    const entry = { key, point: this.computeToken(key), order: ++this.added, low: 0, high: 0 };
+    this.entries.set(key, entry);
+    this.tree.add(entry);
+  }
+
+  /** Does nothing if the key is not indexed. */
+  remove(key: string): void {
+    const entry = this.entries.get(key);
+    if (entry === undefined) return;
+    this.entries.delete(key);
+    this.tree.remove(entry);
+  }
+
+  /** Sets the 64-bit hash of an indexed key, which is initially 0. */
+  setHash(key: string, low: number, high: number): void {
+    this.tree.setHash(this.entries.get(key)!, low, high);
+  }
+
+  /** The number of keys in a token range, and the sums of their hashes. */
+  sumsOf(range: TokenRange): HashSums {
+    return this.tree.sumsOf(range);
+  }
+
+  /** The keys in disjoint token ranges, in insertion order. */
+  keysIn(arcs: readonly TokenRange[]): string[] {
+    const found: Entry[] = [];
+    for (const range of arcs) {
+      this.tree.visit(range, (entries) => {
+        for (const entry of entries) found.push(entry);
+        return true;
+      });
+    }
+    return found.sort((a, b) => a.order - b.order).map(({ key }) => key);
+  }
+
+  /**
+   * Splits token ranges in two. `first` covers `keys` keys, rounded up to the end of a tree leaf,
+   * or all keys if there are fewer.
+   * @param keys at least 1
+   */
+  splitRanges(
+    arcs: readonly TokenRange[],
+    keys: number,
+  ): { first: TokenRange[]; rest: TokenRange[] } {
+    const first: TokenRange[] = [];
+    const rest: TokenRange[] = [];
+    let left = keys;
+    for (const arc of arcs) {
+      let end = arc.first - 1;
+      if (left > 0) {
+        this.tree.visit(arc, (entries, last) => {
+          left -= entries.length;
+          end = last;
+          return left > 0;
+        });
+        first.push({ first: arc.first, last: end });
+      }
+      if (end < arc.last) rest.push({ first: end + 1, last: arc.last });
+    }
+    return { first, rest };
+  }
+
+  /** Calls the visitor with each key in a token range and its token, in no particular order. */
+  visit(range: TokenRange, visitor: (key: string, point: number) => void): void {
+    this.tree.visit(range, (entries) => {
+      for (const { key, point } of entries) visitor(key, point);
+      return true;
+    });
+  }
+
+  /** Converts a range of ring positions to a token range. */
+  toTokenRange({ first, last }: TokenRange): TokenRange {
+    const { tokensPerPosition } = this;
+    return { first: first * tokensPerPosition, last: (last + 1) * tokensPerPosition - 1 };
+  }
+
+  /** The token of any key. Tokens of indexed keys are cached. */
+  tokenOf(key: string): number {
+    return this.entries.get(key)?.point ?? this.computeToken(key);
+  }
+
+  private computeToken(key: string): number {
+    const { space, tokensPerPosition, digest } = this;
+    const position = space.positionOf(key);
+    if (tokensPerPosition === 1) return position;
+    digest.reset();
+    digest.addText(key);
+    // Use the high bits, because they depend on every character of the key.
+    const rest = Math.floor((digest.low >>> 0) / space.size);
+    return position * tokensPerPosition + rest;
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * Merkle digests of token ranges. A range's digest is the sum of its records' hashes, so it does
+ * not depend on insertion order (incremental hashing; Bellare and Micciancio, 1997). The key index
+ * maintains the sums.
+ *
+ * Only the key and version are hashed, since a version identifies one write. An expired value and
+ * its tombstone hash the same, which is safe because each replica expires values on its own.
+ *
+ * Two different ranges with equal counts collide with probability 2^-64. The difference then goes
+ * undetected until a record in the range changes or a different range is compared. Additive hashes
+ * do not resist an attacker who chooses colliding keys.
+ */
+
+import { Digest } from '../../fields';
+import type { TokenRange } from '../../ring/placement/token-range';
+import { fmix32 } from '../../ring/placement/murmur3';
+import type { KeyIndex } from './key-index';
+import type { HashSums } from './merkle-tree';
+import { type Version, versionField } from '../record';
+
+/** The number of records in a range, and two sums of their hashes modulo 2^32. */
+export type RangeDigest = Readonly<HashSums>;
+
+export class RangeDigests {
+  private readonly digest = new Digest();
+
+  /** @param index must contain exactly the keys passed to `set` and not removed since */
+  constructor(private readonly index: KeyIndex) {}
+
+  /** Updates the hash of an indexed key to reflect its current version. */
+  set(key: string, version: Version): void {
+    const { digest } = this;
+    digest.reset();
+    digest.addText(key);
+    versionField.digest(version, digest);
+    // Apply the finalizer, because poorly mixed hashes could cancel out in a sum.
+    this.index.setHash(key, fmix32(digest.low), fmix32(digest.high));
+  }
+
+  /** The digest of a token range, in O(log n) time. */
+  of(points: TokenRange): RangeDigest {
+    const { count, low, high } = this.index.sumsOf(points);
+    return { count, low: low >>> 0, high: high >>> 0 };
+  }
+}

@@ -1,0 +1,406 @@
+/** The store's client and peer messages, and their wire formats. */
+
+import type { Address } from '../address';
+import { address, counter, listOf, oneOf, optional, struct, unsigned } from '../fields';
+import type { Field } from '../fields';
+import { Catalog } from '../message';
+import type { TokenRange } from '../ring/placement/token-range';
+import type { RangeDigest } from './index/range-digests';
+import {
+  keyField,
+  recordField,
+  type HybridTime,
+  type StoredRecord,
+  valueField,
+  type Version,
+  versionField,
+} from './record';
+
+export const OPERATIONS = ['create', 'read', 'update', 'delete', 'put'] as const;
+/**
+ * An operation type. `put` writes whether or not the key exists. `create` is rejected by each
+ * replica that has a value, but is not a lock: a replica that missed the first of two creates
+ * accepts the second. The second is newer and eventually wins on all replicas, although its client
+ * received the outcome `unknown`.
+ */
+export type OperationName = (typeof OPERATIONS)[number];
+
+/** Identifies a client operation. Retries use the same id. */
+export interface RequestId {
+  readonly client: number;
+  readonly request: number;
+}
+
+/** A client's request to a coordinator. */
+export interface Operation extends RequestId {
+  readonly kind: 'operation';
+  readonly operation: OperationName;
+  readonly key: string;
+  /**
+   * The value to write. For a read or delete, the value that the client expects, if any; the store
+   * ignores it.
+   */
+  readonly value: string;
+  readonly options?: OperationOptions | undefined;
+}
+
+/** Per-operation options that a client sends to the coordinator. */
+export interface OperationOptions {
+  /** Overrides R or W for this operation; 0 uses the store's setting. */
+  readonly quorum: number;
+  /** The value's time to live in ticks; 0 means that it never expires. */
+  readonly ttlTicks: number;
+  /** The newest timestamp that the client has seen, or 0. A hybrid clock assigns a later one. */
+  readonly seen: number;
+  /** The logical counter of `seen`, if it has one. */
+  readonly seenLogical?: number | undefined;
+  /**
+   * The write's version, if the client assigns it. If all its fields are 0, the coordinator does.
+   */
+  readonly version: Version;
+  /** Absolute expiry, if the version is too far ahead for `ttlTicks`. Requires `seenLogical`. */
+  readonly expiresAt?: number | undefined;
+}
+
+/** The newest timestamp that the client has seen. */
+export function seenTime({ seen, seenLogical }: OperationOptions): HybridTime {
+  return { timestamp: seen, logical: seenLogical };
+}
+
+/** A replica's address and incarnation, as known to the coordinator. */
+export interface ReplicaIdentity {
+  readonly address: Address;
+  readonly incarnation: number;
+}
+
+/** A coordinator's request to a replica to execute an operation. */
+export interface ReplicaRequest extends RequestId {
+  readonly kind: 'replicaRequest';
+  readonly operation: OperationName;
+  readonly key: string;
+  /** Empty for read and delete. */
+  readonly value: string;
+  /** The version assigned to a write. */
+  readonly version: Version;
+  /** All replicas that the coordinator selected for this operation. */
+  readonly replicas: readonly ReplicaIdentity[];
+  readonly options?: RequestOptions | undefined;
+}
+
+/** Request fields that are sent only with a TTL, a sloppy quorum or epoch checks. */
+export interface RequestOptions {
+  /** The expiry time on the wall clock; 0 means that the value never expires. */
+  readonly expiresAt: number;
+  /** The replica for which the recipient is the fallback node; 0 if the recipient is a replica. */
+  readonly home: Address;
+  /** The coordinator's ring version (`RingVersion.agreed`); 0 disables the epoch check. */
+  readonly ring: number;
+}
+
+/**
+ * Why an operation did not succeed; empty if it did.
+ *
+ * - `no such key`, `exists`: the operation requires the key to exist, or not to exist.
+ * - `full`: a replica's disk is full.
+ * - `no quorum`: too few replicas responded successfully in time.
+ * - `wrong epoch`: a replica uses a different ring version than the coordinator.
+ * - `stale`: a replica has a newer version than the write's.
+ * - `clock ahead`: the write's timestamp is too far ahead of a replica's clock.
+ * - `clock skew`: the node that handles the request does not trust its own clock.
+ * - `out of memory`: replicas are at their memory limit.
+ */
+export type Reason =
+  | ''
+  | 'no such key'
+  | 'exists'
+  | 'full'
+  | 'no quorum'
+  | 'wrong epoch'
+  | 'stale'
+  | 'clock ahead'
+  | 'clock skew'
+  | 'out of memory';
+
+/** Whether a retry of the same request may succeed. */
+export function isTransient(reason: Reason): boolean {
+  return reason === 'wrong epoch' || reason === 'stale' || reason === 'clock ahead';
+}
+
+/**
+ * The result of an operation. `ok` and `fail` are definite; `unknown` means that the operation may
+ * have taken effect, or may still.
+ */
+export type Outcome = 'ok' | 'fail' | 'unknown';
+
+/** A coordinator's response to a client. */
+export interface OperationResponse extends RequestId {
+  readonly kind: 'answer';
+  readonly outcome: Outcome;
+  readonly reason: Reason;
+  /** The value written or read. */
+  readonly value: string;
+  /** The value's version. For a `stale` write under the clock guard, the version to supersede. */
+  readonly version: Version;
+  /** For a read, the value's expiry time on the wall clock; undefined if it has no TTL. */
+  readonly expiresAt?: number | undefined;
+}
+
+/** Whether a response is final. Clients retry otherwise. */
+export function isFinal({
+  outcome,
+  reason,
+}: Pick<OperationResponse, 'outcome' | 'reason'>): boolean {
+  return outcome !== 'unknown' && reason !== 'wrong epoch';
+}
+
+/** A replica's response to a coordinator. A write succeeds only after storage acknowledges it. */
+export interface ReplicaReply extends RequestId {
+  readonly kind: 'replicaReply';
+  /** Whether the write was stored, or the read found a value. */
+  readonly ok: boolean;
+  /** Empty if `ok` is true. */
+  readonly reason: Reason;
+  /**
+   * At most one record. For a read, the stored record, which may be a tombstone. For a successful
+   * write, the written record without its value; the replica has that version or a newer one.
+   */
+  readonly found: readonly StoredRecord[];
+  /**
+   * At most one record. For a successful put, the previous record, which may be a tombstone. For a
+   * read that found nothing, the key's purged tombstone, if its version is still known.
+   */
+  readonly replaced?: readonly StoredRecord[] | undefined;
+}
+
+export interface KeyVersion {
+  readonly key: string;
+  readonly version: Version;
+}
+
+export type StabilizationMessage =
+  /** Advertises versions that the sender has. The recipient responds with `want` or `held`. */
+  | { readonly kind: 'offer'; readonly entries: readonly KeyVersion[] }
+  /** Requests copies of keys that are missing or stale on the sender. */
+  | { readonly kind: 'want'; readonly keys: readonly string[] }
+  | { readonly kind: 'copy'; readonly key: string; readonly record: StoredRecord }
+  /** Acknowledges that the sender has stored these versions, or newer ones. */
+  | { readonly kind: 'held'; readonly entries: readonly KeyVersion[] };
+
+export type TombstoneMessage =
+  /** Phase 1 of tombstone GC: the recipient must store these tombstones and respond with `held`. */
+  | { readonly kind: 'tombstones'; readonly entries: readonly KeyVersion[] }
+  /** Phase 2: all replicas have stored these tombstones, so the recipient must purge them. */
+  | { readonly kind: 'forget'; readonly entries: readonly KeyVersion[] }
+  /** Acknowledges `forget`. */
+  | { readonly kind: 'forgotten'; readonly entries: readonly KeyVersion[] };
+
+/** Messages with which two replicas compare the token ranges that they share. */
+export type AntiEntropyMessage =
+  /** The sender's digests of subranges. The recipient descends into those that differ. */
+  | { readonly kind: 'syncDigests'; readonly ranges: readonly SubrangeDigests[] }
+  /** All of the sender's keys and versions in some ranges, for a key-by-key comparison. */
+  | { readonly kind: 'syncKeys'; readonly lists: readonly KeyList[] };
+
+/** The digests of a token range's subranges, in order. All but the last have the same width. */
+export interface SubrangeDigests extends TokenRange {
+  readonly parts: readonly RangeDigest[];
+}
+
+/** The keys and versions in a token range. */
+export interface KeyList extends TokenRange {
+  readonly entries: readonly KeyVersion[];
+}
+
+/** A pending or rebuilding replica's request for the key lists of token ranges. */
+export interface StreamRequest {
+  readonly kind: 'streamRequest';
+  /** The ring epoch that the source must have reached before it responds. */
+  readonly epoch: number;
+  /** The requester's session number. */
+  readonly stream: number;
+  /** Whether the requester accepts data from a source that is itself rebuilding. */
+  readonly partial: boolean;
+  readonly arcs: readonly TokenRange[];
+}
+
+/** A source's key lists for some of the requested ranges. */
+export interface StreamKeys {
+  readonly kind: 'streamKeys';
+  /** The sender's ring epoch. */
+  readonly epoch: number;
+  readonly stream: number;
+  /** False if the sender is rebuilding any of the requested ranges, and so may lack writes. */
+  readonly whole: boolean;
+  readonly lists: readonly StreamList[];
+}
+
+/** The keys in a token range. If they do not fit in one message, several lists share the range. */
+export interface StreamList extends KeyList {
+  /** The checksum of all keys in the range, by which the recipient knows that it has every list. */
+  readonly sum: number;
+}
+
+export type StoreMessage =
+  | Operation
+  | OperationResponse
+  | ReplicaRequest
+  | ReplicaReply
+  | StabilizationMessage
+  | TombstoneMessage
+  | AntiEntropyMessage
+  | StreamRequest
+  | StreamKeys;
+
+/** The maximum number of subranges per range in `syncDigests`. */
+export const SUBRANGES_MAX = 16;
+/** The maximum number of entries in a list. `maxMessageBytes` may allow fewer. */
+export const LIST_MAX = 4096;
+
+const boolean: Field<boolean> = {
+  size: () => 1,
+  digest: (value, digest) => {
+    digest.add(value ? 1 : 0);
+  },
+  write: (value, writer) => {
+    writer.u8(value ? 1 : 0);
+  },
+  read: (reader) => {
+    const value = reader.u8();
+    if (value > 1) reader.refuse();
+    return value === 1;
+  },
+};
+
+export const operationField = oneOf<OperationName>(...OPERATIONS);
+export const reasonField = oneOf<Reason>(
+  '',
+  'no such key',
+  'exists',
+  'full',
+  'no quorum',
+  'wrong epoch',
+  'stale',
+  'clock ahead',
+  'clock skew',
+  'out of memory',
+);
+export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');
+export const clientField = unsigned(0xffff_ffff);
+
+export const operationOptionsField = optional(
+  struct<OperationOptions>({
+    quorum: unsigned(0xffff),
+    ttlTicks: counter,
+    seen: counter,
+    version: versionField,
+    seenLogical: optional(unsigned(0xffff_ffff)),
+    expiresAt: optional(counter),
+  }),
+);
+const requestOptionsField = optional(
+  struct<RequestOptions>({ expiresAt: counter, home: address, ring: unsigned(0xffff_ffff) }),
+);
+
+const requestId = { client: clientField, request: counter };
+const keyVersions = listOf(struct<KeyVersion>({ key: keyField, version: versionField }), LIST_MAX);
+
+/** Bytes of a list message before its first entry. */
+export const LIST_HEADER_BYTES = 3;
+/** Encoded sizes of a stream message's header, of one range, and of a key list's header. */
+export const STREAM_HEADER_BYTES = 16;
+export const STREAM_ARC_BYTES = 8;
+export const STREAM_LIST_BYTES = 14;
+/** Encoded sizes of a range's header in anti-entropy messages, and of one digest. */
+export const ARC_HEADER_BYTES = 10;
+export const DIGEST_BYTES = 12;
+
+const word = unsigned(0xffff_ffff);
+const rangeParts = struct<SubrangeDigests>({
+  first: word,
+  last: word,
+  parts: listOf(struct<RangeDigest>({ count: word, low: word, high: word }), SUBRANGES_MAX),
+});
+const keyList = struct<KeyList>({ first: word, last: word, entries: keyVersions });
+const streamList = struct<StreamList>({
+  first: word,
+  last: word,
+  sum: word,
+  entries: keyVersions,
+});
+
+export const storeMessages = Catalog.of<StoreMessage>({
+  operation: {
+    number: 16,
+    isDivisible: true,
+    fields: {
+      ...requestId,
+      operation: operationField,
+      key: keyField,
+      value: valueField,
+      options: operationOptionsField,
+    },
+  },
+  answer: {
+    number: 28,
+    isDivisible: true,
+    fields: {
+      ...requestId,
+      outcome: outcomeField,
+      reason: reasonField,
+      value: valueField,
+      version: versionField,
+      expiresAt: optional(counter),
+    },
+  },
+  replicaRequest: {
+    number: 17,
+    isDivisible: true,
+    fields: {
+      ...requestId,
+      operation: operationField,
+      key: keyField,
+      value: valueField,
+      version: versionField,
+      replicas: listOf(struct<ReplicaIdentity>({ address, incarnation: counter }), 255),
+      options: requestOptionsField,
+    },
+  },
+  replicaReply: {
+    number: 18,
+    isDivisible: true,
+    fields: {
+      ...requestId,
+      ok: boolean,
+      reason: reasonField,
+      found: listOf(recordField, 1),
+      replaced: optional(listOf(recordField, 1)),
+    },
+  },
+  offer: { number: 19, fields: { entries: keyVersions } },
+  want: { number: 20, fields: { keys: listOf(keyField, LIST_MAX) } },
+  copy: { number: 21, isDivisible: true, fields: { key: keyField, record: recordField } },
+  held: { number: 22, fields: { entries: keyVersions } },
+  tombstones: { number: 29, fields: { entries: keyVersions } },
+  forget: { number: 30, fields: { entries: keyVersions } },
+  forgotten: { number: 31, fields: { entries: keyVersions } },
+  syncDigests: { number: 24, fields: { ranges: listOf(rangeParts, LIST_MAX) } },
+  syncKeys: { number: 25, fields: { lists: listOf(keyList, LIST_MAX) } },
+  streamRequest: {
+    number: 26,
+    fields: {
+      epoch: counter,
+      stream: word,
+      partial: boolean,
+      arcs: listOf(struct<TokenRange>({ first: word, last: word }), LIST_MAX),
+    },
+  },
+  streamKeys: {
+    number: 27,
+    fields: {
+      epoch: counter,
+      stream: word,
+      whole: boolean,
+      lists: listOf(streamList, LIST_MAX),
+    },
+  },
+});

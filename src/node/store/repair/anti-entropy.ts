@@ -1,0 +1,289 @@
+/**
+ * Anti-entropy (Demers et al., 1987; Dynamo, 2007, section 4.7). Each node periodically compares
+ * its data with one peer that shares token ranges with it, which eventually fixes whatever other
+ * repairs missed. `full` sends all keys and versions. `merkle` sends range digests, subdivides the
+ * ranges that differ, and lists keys only for small ones, so traffic depends on the differences
+ * instead of the data size. The recipient of a key list requests the keys that are newer on the
+ * peer and offers those that the peer lacks, using the stabilization messages.
+ *
+ * Each message is self-contained, so there is no session state. If a message is lost, the next
+ * round finds the same differences.
+ */
+
+import type { Address } from '../../address';
+import type { Host, TimerKind } from '../../host';
+import { type TokenRange, intersectRanges } from '../../ring/placement/token-range';
+import type { Owner, RingVersion } from '../../ring/ring-version';
+import { bytesOfEntries, entriesIn, listRange, type KeyListDependencies } from './key-lists';
+import type { RangeDigest, RangeDigests } from '../index/range-digests';
+import { compareVersions } from '../record';
+import type { StoreEvent } from '../events';
+import {
+  type AntiEntropyMessage,
+  ARC_HEADER_BYTES,
+  DIGEST_BYTES,
+  type KeyList,
+  type KeyVersion,
+  LIST_HEADER_BYTES,
+  SUBRANGES_MAX,
+  type SubrangeDigests,
+} from '../messages';
+
+/** Settings for the periodic comparison of replicas. */
+export interface AntiEntropyOptions {
+  /**
+   * `full` exchanges all keys and versions. `merkle` exchanges digests, then only the keys of
+   * ranges that differ.
+   */
+  readonly kind: 'full' | 'merkle';
+  /** Ticks between the rounds that a node starts. At least 1. */
+  readonly everyTicks: number;
+}
+
+export interface AntiEntropyDependencies extends KeyListDependencies {
+  /** Defined only for `merkle`. */
+  readonly digests: RangeDigests | undefined;
+  readonly ring: () => RingVersion;
+  /** Whether the failure detector considers the node up. */
+  readonly isUp: (node: Address) => boolean;
+  /** False while this node is recovering or rebuilding. */
+  readonly isWhole: () => boolean;
+}
+
+export interface ComparisonOptions extends AntiEntropyOptions {
+  /** The replication factor, N. */
+  readonly replicas: number;
+  /** Ticks of inactivity after which an exchange counts as finished. Should exceed a round trip. */
+  readonly offerRetryTicks: number;
+}
+
+const SYNC: TimerKind = { name: 'antiEntropy', layer: 'store' };
+/** A differing range with at most this many local keys is listed instead of subdivided. */
+const LIST_THRESHOLD_KEYS = 16;
+/** A range in which the peer has more keys is subdivided, or the peer would offer all at once. */
+const OFFERED_MAX = 1_000;
+/** Limits the digests per message, because each may make the peer list a range. */
+const DIGESTS_PER_MESSAGE = 64;
+
+export class AntiEntropy {
+  private partners: readonly Owner[] = [];
+  /** The ring version for which `partners` and `shared` were computed. */
+  private partnersRing: RingVersion | undefined;
+  /** Caches the token ranges shared with each partner. */
+  private readonly shared = new Map<Address, readonly TokenRange[]>();
+  private turn = 0;
+  /** When the last message was sent to each partner, on the monotonic clock. */
+  private readonly sentAt = new Map<Address, number>();
+
+  constructor(
+    private readonly host: Host,
+    private readonly options: ComparisonOptions,
+    private readonly state: AntiEntropyDependencies,
+  ) {}
+
+  /**
+   * Randomizes the first round's time and partner, so that nodes started together are staggered.
+   */
+  start(): void {
+    const { random } = this.host;
+    this.turn = random.below(0x1_0000);
+    this.host.setTimer(1 + random.below(this.options.everyTicks), SYNC);
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind): boolean {
+    if (kind !== SYNC) return false;
+    this.host.setTimer(this.options.everyTicks, SYNC);
+    this.state.exchange.pruneTimedOut();
+    const partner = this.nextPartner();
+    if (partner !== undefined) this.syncIfIdle(partner.address);
+    return true;
+  }
+
+  /**
+   * Syncs with all partners after recovery, to fetch the writes missed while this node was down.
+   */
+  onRecovered(): void {
+    for (const { address } of this.currentPartners()) this.syncIfIdle(address);
+  }
+
+  /**
+   * Syncs with a partner that is up again. Both nodes notice, so only the higher address starts.
+   */
+  onUp(node: Address): void {
+    const isPartner = this.currentPartners().some(({ address }) => address === node);
+    if (isPartner && this.host.self > node) this.syncIfIdle(node);
+  }
+
+  /**
+   * Compares a partner's digests with local ones, and subdivides or lists the ranges that differ.
+   */
+  onDigests(from: Address, ranges: readonly SubrangeDigests[]): void {
+    const { digests, isWhole } = this.state;
+    if (digests === undefined || !isWhole()) return;
+    const large: TokenRange[] = [];
+    const small: TokenRange[] = [];
+    for (const range of ranges) {
+      for (const [i, part] of splitRange(range, range.parts.length).entries()) {
+        const here = digests.of(part);
+        const there = range.parts[i]!;
+        if (isSame(here, there)) continue;
+        const isFew = here.count <= LIST_THRESHOLD_KEYS && there.count <= OFFERED_MAX;
+        const isSmall = isFew || part.first === part.last;
+        (isSmall ? small : large).push(part);
+      }
+    }
+    this.sendKeys(from, small);
+    this.sendDigests(from, large, this.fanOut);
+  }
+
+  /** Compares a partner's key lists with local data, and repairs in both directions. */
+  onKeys(from: Address, lists: readonly KeyList[]): void {
+    const { replica, exchange, isWhole } = this.state;
+    if (!isWhole()) return;
+    const wanted: string[] = [];
+    const offered: KeyVersion[] = [];
+    for (const list of lists) {
+      for (const { key, version } of list.entries) {
+        const stored = replica.get(key);
+        const order = stored === undefined ? -1 : compareVersions(stored.version, version);
+        if (order < 0 && this.isOwnedHere(key)) wanted.push(key);
+        else if (order > 0) offered.push({ key, version: stored!.version });
+      }
+      for (const entry of this.unlistedEntries(list)) offered.push(entry);
+    }
+    exchange.sendWant(from, wanted);
+    exchange.sendOffer(from, offered);
+    const differing = wanted.length + offered.length;
+    if (differing > 0) this.record({ kind: 'synced', with: from, differing });
+  }
+
+  /** Cycles round-robin through the nodes that share token ranges with this one. */
+  private nextPartner(): Owner | undefined {
+    const partners = this.currentPartners();
+    return partners.length === 0 ? undefined : partners[this.turn++ % partners.length];
+  }
+
+  private currentPartners(): readonly Owner[] {
+    const { ring, isWhole } = this.state;
+    if (!isWhole()) return [];
+    const now = ring();
+    if (now !== this.partnersRing) {
+      this.partnersRing = now;
+      this.partners = now.current.partnersOf(this.host.self, this.options.replicas);
+      this.sentAt.clear();
+      this.shared.clear();
+    }
+    return this.partners;
+  }
+
+  /** Starts an exchange, unless the partner is down or an exchange with it is in progress. */
+  private syncIfIdle(partner: Address): void {
+    if (this.state.isUp(partner) && !this.isBusy(partner)) this.begin(partner);
+  }
+
+  /** Whether an exchange with the partner, started by either side, may still be in progress. */
+  private isBusy(partner: Address): boolean {
+    const sent = this.sentAt.get(partner);
+    return sent !== undefined && this.host.monotonicNow() - sent < this.options.offerRetryTicks;
+  }
+
+  private begin(partner: Address): void {
+    const arcs = this.shared.get(partner) ?? this.sharedWith(partner);
+    this.shared.set(partner, arcs);
+    if (this.options.kind === 'full') this.sendKeys(partner, arcs);
+    else this.sendDigests(partner, arcs, 1);
+  }
+
+  private sharedWith(partner: Address): readonly TokenRange[] {
+    const { index, ring } = this.state;
+    const { current } = ring();
+    const { replicas } = this.options;
+    const mine = current.rangesOf(this.host.self, replicas);
+    const shared = intersectRanges(mine, current.rangesOf(partner, replicas));
+    return shared.map((arc) => index.toTokenRange(arc));
+  }
+
+  /** Splits each range into `parts` subranges and sends their digests. */
+  private sendDigests(to: Address, arcs: readonly TokenRange[], parts: number): void {
+    const { digests, exchange } = this.state;
+    const ranges = arcs.map((arc) => {
+      return {
+        first: arc.first,
+        last: arc.last,
+        parts: splitRange(arc, parts).map((part) => digests!.of(part)),
+      };
+    });
+    const bytes = ARC_HEADER_BYTES + parts * DIGEST_BYTES;
+    const rangesPerMessage = Math.ceil(DIGESTS_PER_MESSAGE / parts);
+    for (let i = 0; i < ranges.length; i += rangesPerMessage) {
+      for (const some of exchange.splitIntoMessages(
+        ranges.slice(i, i + rangesPerMessage),
+        () => bytes,
+      )) {
+        this.send(to, { kind: 'syncDigests', ranges: some });
+      }
+    }
+  }
+
+  private sendKeys(to: Address, arcs: readonly TokenRange[]): void {
+    const lists = arcs.flatMap((arc) => this.listsOf(arc));
+    const bytesOf = ({ entries }: KeyList) => ARC_HEADER_BYTES + bytesOfEntries(entries);
+    for (const some of this.state.exchange.splitIntoMessages(lists, bytesOf)) {
+      this.send(to, { kind: 'syncKeys', lists: some });
+    }
+  }
+
+  /**
+   * Splits a range's keys into lists that each fit in a message. If the keys of a single token need
+   * several lists, each list is incomplete. The peer then offers keys that this node already has,
+   * which is harmless.
+   */
+  private listsOf(arc: TokenRange): KeyList[] {
+    const listed = listRange(this.state, arc, LIST_HEADER_BYTES + ARC_HEADER_BYTES);
+    return listed.flatMap(({ first, last, lists }) => {
+      return lists.map((entries) => ({ first, last, entries }));
+    });
+  }
+
+  /** The local keys in the list's range that the list does not contain. */
+  private unlistedEntries({ first, last, entries }: KeyList): KeyVersion[] {
+    const listed = new Set(entries.map(({ key }) => key));
+    const here = entriesIn(this.state, { first, last }).map(({ entry }) => entry);
+    return here.filter(({ key }) => !listed.has(key));
+  }
+
+  /** The number of subranges per range: as many as fit in a message, from 2 to `SUBRANGES_MAX`. */
+  private get fanOut(): number {
+    const room = this.host.maxMessageBytes - LIST_HEADER_BYTES - ARC_HEADER_BYTES;
+    return Math.min(SUBRANGES_MAX, Math.max(2, Math.floor(room / DIGEST_BYTES)));
+  }
+
+  private isOwnedHere(key: string): boolean {
+    const owners = this.state.ring().preferenceList(key, this.options.replicas);
+    return owners.some(({ address }) => address === this.host.self);
+  }
+
+  private send(to: Address, message: AntiEntropyMessage): void {
+    this.sentAt.set(to, this.host.monotonicNow());
+    this.host.send(to, message);
+  }
+
+  private record(event: StoreEvent): void {
+    this.host.record(event);
+  }
+}
+
+/** Splits a range into at most `count` subranges. All but the last have the same width. */
+function splitRange({ first, last }: TokenRange, count: number): TokenRange[] {
+  const width = Math.ceil((last - first + 1) / count);
+  const parts: TokenRange[] = [];
+  for (let start = first; start <= last; start += width) {
+    parts.push({ first: start, last: Math.min(last, start + width - 1) });
+  }
+  return parts;
+}
+
+function isSame(a: RangeDigest, b: RangeDigest): boolean {
+  return a.count === b.count && a.low === b.low && a.high === b.high;
+}

@@ -1,0 +1,364 @@
+/**
+ * Hinted handoff (Dynamo, 2007, section 4.6; Cassandra's hints). When a replica misses a write, the
+ * coordinator or a sloppy quorum's fallback node stores it as a hint and delivers it when the
+ * replica is up again. Hints are as durable as records but are best effort: anti-entropy repairs
+ * whatever they miss.
+ *
+ * As in Cassandra, a coordinator stops storing hints for a replica that has been down longer than
+ * the hint window, and drops those for nodes that leave the ring. A hint expires after the
+ * tombstone grace period, because it could then resurrect a key whose tombstone was purged.
+ */
+
+import type { Address } from '../../address';
+import { HashTrie } from '../../hash-trie';
+import type { Host, TimerId, TimerKind } from '../../host';
+import { invariant } from '../../invariant';
+import { BURST_BYTES } from './record-exchange';
+import { isPastGrace, type TombstoneGraceOptions } from '../replica/expiry';
+import { allowance, type MemoryLimitOptions, recordBytes } from '../replica/memory-budget';
+import {
+  compareRecords,
+  compareVersions,
+  isAlive,
+  INTERNAL_KEY_PREFIX,
+  type StoredRecord,
+} from '../record';
+import { recordOf } from '../replica/replica';
+import type { SystemRecords, StoredCallback } from '../system-records';
+import { type StoreClock, unguardedClock } from '../wall-clock';
+import type { StoreEvent } from '../events';
+import type {
+  KeyVersion,
+  Reason,
+  ReplicaReply,
+  ReplicaRequest,
+  StabilizationMessage,
+} from '../messages';
+
+/** Hinted handoff settings. */
+export interface HintOptions {
+  /**
+   * Coordinators stop storing hints for a replica that has been down for more than this many ticks.
+   * At least 1.
+   */
+  readonly windowTicks: number;
+  /**
+   * Whether a fallback node's hint counts toward W. If so, a read can miss an acknowledged write.
+   */
+  readonly countTowardW: boolean;
+}
+
+export interface HintsView {
+  /** Whether the failure detector considers the node up. */
+  isUp(node: Address): boolean;
+  /** Whether the node is a current or pending ring owner. */
+  isOwner(node: Address): boolean;
+}
+
+/** Resends unacknowledged hints. */
+const HAND_OFF: TimerKind = { name: 'handOff', layer: 'store' };
+/** Starts a scan for expired hints. */
+const EXPIRE: TimerKind = { name: 'giveUp', layer: 'store' };
+/** Continues the scan with the next batch. */
+const EXPIRE_NEXT_BATCH: TimerKind = { name: 'giveUpOn', layer: 'store' };
+/**
+ * Hints are delivered and scanned in batches, because there may be millions. The next batch is
+ * delivered when the previous one is acknowledged or the retry timer fires.
+ */
+const HINTS_PER_BATCH = 1_000;
+/** The prefix of the storage keys of hints. */
+const PREFIX = `${INTERNAL_KEY_PREFIX}hint `;
+
+/** The hints for one replica: only the newest record of each key. */
+class ReplicaHints {
+  readonly records = new HashTrie<StoredRecord>();
+  /** The hints not yet sent in the current delivery pass; undefined between passes. */
+  unsent: Iterator<readonly [string, StoredRecord], void> | undefined;
+  /**
+   * The batch size minus the acknowledgments since. Late ones from earlier batches can make it
+   * negative.
+   */
+  inFlight = 0;
+}
+
+export class HintedHandoff {
+  /** The number of hints that were not stored for lack of memory. */
+  dropped = 0;
+  private readonly hints = new Map<Address, ReplicaHints>();
+  /** The position of the expiry scan; undefined if no scan is running. */
+  private expiryScan: Iterator<readonly [Address, string, StoredRecord], void> | undefined;
+  /** When each node was marked down, on this node's monotonic clock. */
+  private readonly downSince = new Map<Address, number>();
+  private readonly startedAt: number;
+  /** Estimated memory use: the sum of `recordBytes` over all hints, so 0 when there are none. */
+  private bytes = 0;
+  private handOffTimer: TimerId | undefined;
+  private expiryTimer: TimerId | undefined;
+
+  /** @param retryTicks the interval between delivery attempts to replicas that are up */
+  constructor(
+    private readonly host: Host,
+    private readonly options: HintOptions & TombstoneGraceOptions & MemoryLimitOptions,
+    private readonly retryTicks: number,
+    private readonly systemRecords: SystemRecords,
+    private readonly view: HintsView,
+    private readonly clock: StoreClock = unguardedClock(host),
+  ) {
+    this.startedAt = host.monotonicNow();
+  }
+
+  /** Serves a request as the fallback node for a replica that is down. */
+  onRequest(from: Address, request: ReplicaRequest): void {
+    const { key, operation } = request;
+    const home = request.options!.home;
+    if (operation === 'read') {
+      const hint = this.hints.get(home)?.records.get(key);
+      const isFound = isAlive(hint, this.clock.now());
+      this.reply(from, request, isFound ? '' : 'no such key', hint);
+      return;
+    }
+    const record = recordOf(request);
+    if (!this.hasRoomFor(home, key, record)) {
+      this.reply(from, request, 'out of memory');
+      return;
+    }
+    this.storeHint(home, key, record, (ok) => {
+      this.reply(from, request, ok ? '' : 'full', { ...record, value: '' });
+    });
+  }
+
+  /** Called when a replica has missed a write that this node coordinates. */
+  onMissed(home: Address, key: string, record: StoredRecord): void {
+    if (this.isPastHintWindow(home) || !this.view.isOwner(home)) return;
+    if (this.hasRoomFor(home, key, record)) this.storeHint(home, key, record, () => undefined);
+    else this.dropped++;
+  }
+
+  private hasRoomFor(home: Address, key: string, record: StoredRecord): boolean {
+    const growth = this.growth(home, key, record);
+    return growth <= 0 || this.bytes + growth <= allowance(this.options, 'hints');
+  }
+
+  private growth(home: Address, key: string, record: StoredRecord | undefined): number {
+    return recordBytes(key, record) - recordBytes(key, this.hints.get(home)?.records.get(key));
+  }
+
+  /** Stores a hint, unless there is already a newer one for the same replica and key. */
+  private storeHint(home: Address, key: string, record: StoredRecord, then: StoredCallback): void {
+    const { records } = this.hintsFor(home);
+    const kept = records.get(key);
+    const hint = kept === undefined || compareRecords(record, kept) > 0 ? record : kept;
+    this.set(home, key, hint);
+    this.systemRecords.put(hintKey(home, key), hint, (ok) => {
+      if (!ok) this.rollBack(home, key, hint, kept);
+      // It may have been delivered before it was stored.
+      else if (this.hints.get(home)?.records.has(key) === true) {
+        this.record({ kind: 'hinted', key, home, version: hint.version });
+      }
+      then(ok);
+    });
+    this.scheduleTimers();
+  }
+
+  /** Deletes the hints that a replica has acknowledged. */
+  onHeld(home: Address, entries: readonly KeyVersion[]): void {
+    const replicaHints = this.hints.get(home);
+    if (replicaHints === undefined) return;
+    for (const { key, version } of entries) {
+      const hint = replicaHints.records.get(key);
+      if (hint === undefined || compareVersions(version, hint.version) < 0) continue;
+      this.deleteHint(home, key);
+      this.record({ kind: 'hintDelivered', key, home });
+      replicaHints.inFlight--;
+    }
+    if (replicaHints.unsent !== undefined && replicaHints.inFlight <= 0)
+      this.handOff(home, replicaHints);
+  }
+
+  onUp(home: Address): void {
+    this.downSince.delete(home);
+    const replicaHints = this.hints.get(home);
+    if (replicaHints === undefined) return;
+    replicaHints.unsent = undefined;
+    this.handOff(home, replicaHints);
+    this.scheduleTimers();
+  }
+
+  onDown(home: Address): void {
+    // Called on suspicion and again on removal; the hint window starts at the first call.
+    if (!this.downSince.has(home)) this.downSince.set(home, this.host.monotonicNow());
+  }
+
+  /** Drops the hints for nodes that have left the ring. */
+  onRing(): void {
+    if ([...this.hints.keys()].some((home) => !this.view.isOwner(home))) this.startExpiryScan();
+  }
+
+  /** Returns false if the record is not a hint. */
+  onRecovered(name: string, record: StoredRecord): boolean {
+    if (!name.startsWith(PREFIX)) return false;
+    const [home] = name.slice(PREFIX.length).split(' ', 1);
+    const key = name.slice(PREFIX.length + home!.length + 1);
+    const { records } = this.hintsFor(Number(home));
+    const kept = records.get(key);
+    if (kept === undefined || compareRecords(record, kept) > 0) this.set(Number(home), key, record);
+    this.scheduleTimers();
+    return true;
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind): boolean {
+    if (kind === EXPIRE) {
+      this.expiryTimer = undefined;
+      this.startExpiryScan();
+    } else if (kind === EXPIRE_NEXT_BATCH) this.expireNextBatch();
+    else if (kind === HAND_OFF) {
+      this.handOffTimer = undefined;
+      for (const [home, replicaHints] of this.hints) {
+        if (this.view.isUp(home)) this.handOff(home, replicaHints);
+      }
+    } else return false;
+    this.scheduleTimers();
+    return true;
+  }
+
+  inspect(): unknown {
+    return [...this.hints].map(([home, { records }]) => ({ home, keys: [...records.keys()] }));
+  }
+
+  private hintsFor(home: Address): ReplicaHints {
+    const kept = this.hints.get(home) ?? new ReplicaHints();
+    this.hints.set(home, kept);
+    return kept;
+  }
+
+  /** Sends a replica its next batch of hints, starting a new pass if the last one is complete. */
+  private handOff(home: Address, replicaHints: ReplicaHints): void {
+    // A hint of unknown age could resurrect a key whose tombstone has been purged.
+    if (!this.clock.isKnown()) return;
+    replicaHints.unsent ??= replicaHints.records[Symbol.iterator]();
+    replicaHints.inFlight = 0;
+    let bytes = 0;
+    for (let count = 0; count < HINTS_PER_BATCH && bytes < BURST_BYTES; count++) {
+      const next = replicaHints.unsent.next();
+      if (next.done === true) {
+        replicaHints.unsent = undefined;
+        return;
+      }
+      const [key, record] = next.value;
+      if (this.isTooOld(record)) continue;
+      const copy: StabilizationMessage = { kind: 'copy', key, record };
+      this.host.send(home, copy);
+      replicaHints.inFlight++;
+      bytes += record.value.length;
+    }
+  }
+
+  /** Starts a scan that deletes expired hints, and hints for nodes that have left the ring. */
+  private startExpiryScan(): void {
+    const isScanning = this.expiryScan !== undefined;
+    this.expiryScan = this.all();
+    if (!isScanning) this.expireNextBatch();
+  }
+
+  private expireNextBatch(): void {
+    for (let count = 0; count < HINTS_PER_BATCH; count++) {
+      const next = this.expiryScan!.next();
+      if (next.done === true) {
+        this.expiryScan = undefined;
+        return;
+      }
+      const [home, key, record] = next.value;
+      if (this.view.isOwner(home) && !this.isTooOld(record)) continue;
+      this.deleteHint(home, key);
+      this.record({ kind: 'hintExpired', key, home });
+    }
+    this.host.setTimer(0, EXPIRE_NEXT_BATCH);
+  }
+
+  private *all(): Generator<readonly [Address, string, StoredRecord], void> {
+    for (const [home, { records }] of this.hints) {
+      for (const [key, record] of records) yield [home, key, record];
+    }
+  }
+
+  /** Whether the hint is older than the tombstone grace period. */
+  private isTooOld({ version }: StoredRecord): boolean {
+    return this.clock.isKnown() && isPastGrace(version, this.options, this.clock.now());
+  }
+
+  /**
+   * Whether a node has been down longer than the hint window. If it was never seen up, the window
+   * starts at this node's boot.
+   */
+  private isPastHintWindow(node: Address): boolean {
+    if (this.view.isUp(node)) return false;
+    const since = this.downSince.get(node) ?? this.startedAt;
+    return this.host.monotonicNow() - since > this.options.windowTicks;
+  }
+
+  /** Restores the previous hint in memory after a failed write to storage. */
+  private rollBack(
+    home: Address,
+    key: string,
+    hint: StoredRecord,
+    before: StoredRecord | undefined,
+  ): void {
+    const records = this.hints.get(home)?.records;
+    if (records?.get(key) !== hint || hint === before) return;
+    if (before !== undefined) this.set(home, key, before);
+    else this.drop(home, key);
+  }
+
+  private deleteHint(home: Address, key: string): void {
+    this.drop(home, key);
+    this.systemRecords.remove(hintKey(home, key));
+  }
+
+  private set(home: Address, key: string, record: StoredRecord): void {
+    this.bytes += this.growth(home, key, record);
+    this.hintsFor(home).records.set(key, record);
+  }
+
+  private drop(home: Address, key: string): void {
+    this.bytes += this.growth(home, key, undefined);
+    const { records } = this.hints.get(home)!;
+    records.delete(key);
+    if (records.size === 0) this.hints.delete(home);
+    invariant(this.hints.size > 0 || this.bytes === 0, 'an empty hint store uses no bytes');
+  }
+
+  private scheduleTimers(): void {
+    const { host, hints, options, retryTicks, view } = this;
+    if (hints.size === 0) return;
+    // Replicas that are down need no retry timer, because `onUp` resumes delivery.
+    if ([...hints.keys()].some((home) => view.isUp(home))) {
+      this.handOffTimer ??= host.setTimer(retryTicks, HAND_OFF);
+    }
+    const { graceTicks } = options;
+    if (graceTicks !== undefined) this.expiryTimer ??= host.setTimer(graceTicks, EXPIRE);
+  }
+
+  private reply(to: Address, request: ReplicaRequest, reason: Reason, record?: StoredRecord): void {
+    const { client, request: number } = request;
+    const found = record === undefined ? [] : [record];
+    const ok = reason === '';
+    const reply: ReplicaReply = {
+      kind: 'replicaReply',
+      client,
+      request: number,
+      ok,
+      reason,
+      found,
+    };
+    this.host.send(to, reply);
+  }
+
+  private record(event: StoreEvent): void {
+    this.host.record(event);
+  }
+}
+
+function hintKey(home: Address, key: string): string {
+  return `${PREFIX}${home} ${key}`;
+}

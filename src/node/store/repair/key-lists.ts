@@ -1,0 +1,100 @@
+/** Lists a replica's keys and versions by token range, in lists that each fit in a message. */
+
+import { Digest } from '../../fields';
+import type { TokenRange } from '../../ring/placement/token-range';
+import { fmix32 } from '../../ring/placement/murmur3';
+import { bytesOfEntry, type RecordExchange } from './record-exchange';
+import type { KeyIndex } from '../index/key-index';
+import type { Replica } from '../replica/replica';
+import type { KeyVersion } from '../messages';
+
+export interface KeyListDependencies {
+  readonly replica: Replica;
+  readonly index: KeyIndex;
+  readonly exchange: RecordExchange;
+}
+
+interface TokenEntry {
+  readonly point: number;
+  readonly entry: KeyVersion;
+}
+
+/** A token range and its keys. There are several lists only if the keys exceed one message. */
+export interface RangeListing extends TokenRange {
+  readonly lists: readonly (readonly KeyVersion[])[];
+}
+
+/** The keys in a token range, with their versions and tokens, in no particular order. */
+export function entriesIn(
+  { index, replica }: KeyListDependencies,
+  range: TokenRange,
+): TokenEntry[] {
+  const entries: TokenEntry[] = [];
+  index.visit(range, (key, point) => {
+    const record = replica.get(key);
+    if (record !== undefined) entries.push({ point, entry: { key, version: record.version } });
+  });
+  return entries;
+}
+
+/**
+ * Splits a token range into subranges whose keys each fit in a message. Keys with the same token
+ * cannot be separated by range, so they span several lists if they exceed one message.
+ * @param headerBytes the size of a message before the first entry of its first list
+ */
+export function listRange(
+  state: KeyListDependencies,
+  arc: TokenRange,
+  headerBytes: number,
+): RangeListing[] {
+  const { exchange } = state;
+  const groups = exchange.splitIntoMessages(groupsIn(state, arc), bytesOfGroup, headerBytes);
+  if (groups.length === 0) return [{ ...arc, lists: [[]] }];
+  let { first } = arc;
+  return groups.map((group, i) => {
+    const placed = group.flat();
+    const last = i === groups.length - 1 ? arc.last : placed.at(-1)!.point;
+    const entries = placed.map(({ entry }) => entry);
+    const listed = {
+      first,
+      last,
+      lists: exchange.splitIntoMessages(entries, bytesOfEntry, headerBytes),
+    };
+    first = last + 1;
+    return listed;
+  });
+}
+
+/** The encoded size of the entries. */
+export function bytesOfEntries(entries: readonly KeyVersion[]): number {
+  return entries.reduce((sum, entry) => sum + bytesOfEntry(entry), 0);
+}
+
+/**
+ * An order-independent 32-bit checksum of a set of keys. A proper subset has the same checksum with
+ * probability 2^-32.
+ */
+export function checksumKeys(keys: Iterable<string>): number {
+  const digest = new Digest();
+  let sum = 0;
+  for (const key of keys) {
+    digest.reset();
+    digest.addText(key);
+    sum = (sum + fmix32(digest.low)) >>> 0;
+  }
+  return sum;
+}
+
+/** The keys in a range, grouped by token in ascending order. */
+function groupsIn(state: KeyListDependencies, arc: TokenRange): TokenEntry[][] {
+  const groups: TokenEntry[][] = [];
+  for (const placed of entriesIn(state, arc).sort((a, b) => a.point - b.point)) {
+    if (groups.at(-1)?.[0]!.point === placed.point) groups.at(-1)!.push(placed);
+    else groups.push([placed]);
+  }
+  return groups;
+}
+
+function bytesOfGroup(group: readonly TokenEntry[]): number {
+  return bytesOfEntries(group.map(({ entry }) => entry));
+}

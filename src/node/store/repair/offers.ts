@@ -1,0 +1,131 @@
+/**
+ * Tracks which replicas may lack which local keys, and resends offers until they are acknowledged.
+ * There may be millions of keys, so offers are sent in batches, with a limit on the number
+ * outstanding. Nodes that are down receive no offers.
+ */
+
+import type { Address } from '../../address';
+import { HashTrie } from '../../hash-trie';
+import type { Host, TimerId, TimerKind } from '../../host';
+import type { RecordExchange } from './record-exchange';
+import type { Replica } from '../replica/replica';
+import type { KeyVersion } from '../messages';
+
+const OFFER: TimerKind = { name: 'offer', layer: 'store' };
+/** Continues with the next batch of keys. */
+const OFFER_NEXT_BATCH: TimerKind = { name: 'offerOn', layer: 'store' };
+/** Keys offered per batch: a few milliseconds of work. */
+const KEYS_PER_BATCH = 1_000;
+/** With more offers outstanding, the next batch waits for acknowledgments or the retry timer. */
+const UNANSWERED_MAX = 4_000;
+
+export class Offers {
+  /** For each key, the owners that have not acknowledged the local version. */
+  private readonly unacknowledged = new HashTrie<readonly Address[]>();
+  /** The keys not yet offered in the current pass; undefined between passes. */
+  private offering: Iterator<string, void> | undefined;
+  private unanswered = 0;
+  private retry: TimerId | undefined;
+  private next: TimerId | undefined;
+
+  /**
+   * @param retryTicks the delay before unacknowledged offers are resent
+   * @param isUp whether the failure detector considers a node up
+   */
+  constructor(
+    private readonly host: Host,
+    private readonly retryTicks: number,
+    private readonly replica: Replica,
+    private readonly exchange: RecordExchange,
+    private readonly isUp: (node: Address) => boolean,
+  ) {}
+
+  /** The owners that have not acknowledged a key; undefined if the key is not tracked. */
+  awaitedOwners(key: string): readonly Address[] | undefined {
+    return this.unacknowledged.get(key);
+  }
+
+  /** Replaces the list of owners that may lack a key. */
+  set(key: string, owners: readonly Address[]): void {
+    this.unacknowledged.set(key, owners);
+  }
+
+  untrack(key: string): void {
+    this.unacknowledged.delete(key);
+  }
+
+  /** Starts a new pass over all tracked keys. */
+  offerAll(): void {
+    this.offering = this.unacknowledged.keys();
+    this.offerNextBatch();
+  }
+
+  /** Offers keys to the owners that may lack them, and schedules a retry. */
+  offer(keys: readonly string[]): void {
+    const offers = new Map<Address, KeyVersion[]>();
+    for (const key of keys) {
+      const stored = this.replica.get(key);
+      if (stored === undefined) continue;
+      for (const owner of this.unacknowledged.get(key) ?? []) {
+        if (!this.isUp(owner)) continue;
+        const entries = offers.get(owner) ?? [];
+        entries.push({ key, version: stored.version });
+        offers.set(owner, entries);
+      }
+    }
+    for (const [owner, entries] of offers) {
+      this.exchange.sendOffer(owner, entries);
+      this.unanswered += entries.length;
+    }
+    if (offers.size > 0) this.retryLater();
+  }
+
+  /** @param count the number of keys that a peer acknowledged */
+  onAnswered(count: number): void {
+    this.unanswered = Math.max(0, this.unanswered - count);
+    this.scheduleNextBatch();
+  }
+
+  /** Schedules the offers that were withheld while a node was down. */
+  onUp(): void {
+    if (this.unacknowledged.size > 0) this.retryLater();
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind): boolean {
+    if (kind === OFFER_NEXT_BATCH) {
+      this.next = undefined;
+      this.offerNextBatch();
+    } else if (kind === OFFER) {
+      this.retry = undefined;
+      this.unanswered = 0;
+      this.offering ??= this.unacknowledged.keys();
+      this.offerNextBatch();
+    } else return false;
+    return true;
+  }
+
+  inspect(): unknown {
+    return Array.from(this.unacknowledged, ([key, owners]) => ({ key, owners }));
+  }
+
+  private offerNextBatch(): void {
+    const keys: string[] = [];
+    while (this.offering !== undefined && keys.length < KEYS_PER_BATCH) {
+      const next = this.offering.next();
+      if (next.done === true) this.offering = undefined;
+      else keys.push(next.value);
+    }
+    this.offer(keys);
+    this.scheduleNextBatch();
+  }
+
+  private scheduleNextBatch(): void {
+    if (this.offering === undefined || this.unanswered > UNANSWERED_MAX) return;
+    this.next ??= this.host.setTimer(0, OFFER_NEXT_BATCH);
+  }
+
+  private retryLater(): void {
+    this.retry ??= this.host.setTimer(this.retryTicks, OFFER);
+  }
+}

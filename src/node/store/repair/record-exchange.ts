@@ -1,0 +1,131 @@
+/**
+ * Sends the `offer`, `want`, `copy` and `held` messages that all repair mechanisms share. Splits
+ * lists to fit the message size, and requests each key from only one peer at a time.
+ */
+
+import type { Address } from '../../address';
+import type { Host } from '../../host';
+import { utf8Length } from '../../utf8';
+import { keyField, versionField } from '../record';
+import type { Replica } from '../replica/replica';
+import {
+  type KeyVersion,
+  LIST_HEADER_BYTES,
+  LIST_MAX,
+  type StabilizationMessage,
+} from '../messages';
+
+export interface ExchangeOptions {
+  /** Ticks after which a requested copy that has not arrived may be requested again. */
+  readonly offerRetryTicks: number;
+}
+
+/** Limits the values that one event sends to a peer, since all of them are buffered at once. */
+export const BURST_BYTES = 48 * 1024 * 1024;
+
+export class RecordExchange {
+  /**
+   * When each key was requested, on the monotonic clock. It is not requested again until the
+   * timeout.
+   */
+  private readonly requestedAt = new Map<string, number>();
+
+  constructor(
+    private readonly host: Host,
+    private readonly options: ExchangeOptions,
+    private readonly replica: Replica,
+  ) {}
+
+  sendOffer(to: Address, entries: readonly KeyVersion[]): void {
+    for (const part of this.splitIntoMessages(entries, bytesOfEntry)) {
+      this.send(to, { kind: 'offer', entries: part });
+    }
+  }
+
+  sendHeld(to: Address, entries: readonly KeyVersion[]): void {
+    for (const part of this.splitIntoMessages(entries, bytesOfEntry)) {
+      this.send(to, { kind: 'held', entries: part });
+    }
+  }
+
+  /** Requests copies of the keys, skipping those that already have a request in flight. */
+  sendWant(to: Address, keys: readonly string[]): void {
+    // A newer version of a stored key may be a delete, so a full replica still requests those.
+    const { isExhausted } = this.replica.memory;
+    const mayFit = (key: string) => !isExhausted || this.replica.get(key) !== undefined;
+    const wanted = keys.filter((key) => mayFit(key) && this.markRequested(key));
+    for (const part of this.splitIntoMessages(wanted, bytesOfKey))
+      this.send(to, { kind: 'want', keys: part });
+  }
+
+  /** Sends up to `BURST_BYTES`; the peer requests the remaining keys again. */
+  sendCopies(to: Address, keys: readonly string[]): void {
+    let bytes = 0;
+    for (const key of keys) {
+      const record = this.replica.get(key);
+      if (record === undefined) continue;
+      this.send(to, { kind: 'copy', key, record });
+      bytes += record.value.length;
+      if (bytes >= BURST_BYTES) return;
+    }
+  }
+
+  onCopy(key: string): void {
+    this.requestedAt.delete(key);
+  }
+
+  /** Removes timed-out requests, so that copies that never arrive do not leak memory. */
+  pruneTimedOut(): void {
+    for (const [key, asked] of this.requestedAt) {
+      if (this.hasTimedOut(asked)) this.requestedAt.delete(key);
+    }
+  }
+
+  /**
+   * Splits a list into consecutive batches that each fit in a message.
+   * @param headerBytes the size of a message before its first item
+   */
+  splitIntoMessages<T>(
+    items: readonly T[],
+    bytesOf: (item: T) => number,
+    headerBytes = LIST_HEADER_BYTES,
+  ): T[][] {
+    const parts: T[][] = [];
+    let room = 0;
+    for (const item of items) {
+      const bytes = bytesOf(item);
+      if (parts.length === 0 || bytes > room || parts.at(-1)!.length === LIST_MAX) {
+        parts.push([]);
+        room = this.host.maxMessageBytes - headerBytes;
+      }
+      parts.at(-1)!.push(item);
+      room -= bytes;
+    }
+    return parts;
+  }
+
+  /** Marks the key as requested. Returns false if a request for it is already in flight. */
+  private markRequested(key: string): boolean {
+    const asked = this.requestedAt.get(key);
+    if (asked !== undefined && !this.hasTimedOut(asked)) return false;
+    this.requestedAt.set(key, this.host.monotonicNow());
+    return true;
+  }
+
+  private hasTimedOut(asked: number): boolean {
+    return this.host.monotonicNow() - asked >= this.options.offerRetryTicks;
+  }
+
+  private send(to: Address, message: StabilizationMessage): void {
+    this.host.send(to, message);
+  }
+}
+
+/** The encoded size of a key and its version. */
+export function bytesOfEntry({ key, version }: KeyVersion): number {
+  return keyField.size(key) + versionField.size(version);
+}
+
+function bytesOfKey(key: string): number {
+  return 2 + utf8Length(key);
+}

@@ -1,0 +1,298 @@
+/**
+ * Stabilization restores replication after a ring change. Each holder of a key offers it to the
+ * replicas not known to have it, sends copies to those that request them, and retries until all
+ * have acknowledged. Only then does a holder that no longer owns the key drop it. Retries resend
+ * offers, not copies, and duplicates are harmless because the newest record wins.
+ */
+
+import type { Address } from '../../address';
+import type { Host, TimerId, TimerKind } from '../../host';
+import { type TokenRange, subtractRange, mergeRanges } from '../../ring/placement/token-range';
+import { NO_RING, type Owner, type RingVersion } from '../../ring/ring-version';
+import type { ExchangeOptions } from './record-exchange';
+import type { KeyListDependencies } from './key-lists';
+import type { Offers } from './offers';
+import { compareVersions } from '../record';
+import type { ReplicaIdentity, KeyVersion } from '../messages';
+
+/** Settings for re-replicating keys after a ring change. */
+export interface StabilizerOptions extends ExchangeOptions {
+  /** The replication factor, N. */
+  readonly replicas: number;
+  /**
+   * Ticks after which an unacknowledged offer is resent. Should exceed the duration of an exchange.
+   */
+  readonly offerRetryTicks: number;
+  /**
+   * Whether keys move when the ring changes; true by default. False is unsafe, and meant for
+   * demonstrations.
+   */
+  readonly rebalance?: boolean;
+}
+
+export interface StabilizerDependencies extends KeyListDependencies {
+  readonly offers: Offers;
+}
+
+/** Guarantees of the ring configuration that let the stabilizer skip work. */
+export interface StabilizerRules {
+  /**
+   * Whether a restarted owner keeps its data and catches up through anti-entropy, so that it need
+   * not be offered all its keys.
+   */
+  readonly syncsOnReturn: boolean;
+  /**
+   * Whether a replica gives up a range only after the new replicas have streamed all of its data.
+   */
+  readonly isStreamed: boolean;
+}
+
+/** Continues the review with the next batch of keys. */
+const REVIEW: TimerKind = { name: 'review', layer: 'store' };
+/** Keys reviewed per batch: a few milliseconds of work. */
+const KEYS_PER_BATCH = 1_000;
+
+export class Stabilizer {
+  private ring = NO_RING;
+  /** Token ranges whose owners changed and whose keys are not yet reviewed; sorted and disjoint. */
+  private changed: readonly TokenRange[] = [];
+  /**
+   * The ring versions replaced since `changed` was last empty. Each may have had different owners.
+   */
+  private before: readonly RingVersion[] = [];
+  private next: TimerId | undefined;
+  /** Keys that all owners have acknowledged, and that `dropAcknowledged` has yet to process. */
+  private readonly acknowledged = new Set<string>();
+
+  constructor(
+    private readonly host: Host,
+    private readonly options: StabilizerOptions,
+    private readonly state: StabilizerDependencies,
+    private readonly rules: StabilizerRules,
+  ) {}
+
+  /** Reviews the keys whose owners changed, and resends outstanding offers. */
+  onRing(ring: RingVersion): void {
+    const before = this.ring;
+    this.ring = ring;
+    this.state.exchange.pruneTimedOut();
+    // During recovery, the review is left to `onRecovered`.
+    if (this.options.rebalance === false || this.state.replica.recovering) return;
+    if (this.rules.isStreamed && before !== NO_RING && before.name !== ring.name) {
+      this.dropLeftovers(ring);
+    }
+    this.review(before);
+  }
+
+  /** Reviews all recovered keys, since any owner may lack them. */
+  onRecovered(): void {
+    // Without a ring, the first call to `onRing` does the review.
+    if (this.ring !== NO_RING) this.review(NO_RING);
+  }
+
+  /**
+   * Forwards a written key. If this node does not own the key, offers it to all owners. Otherwise
+   * offers it to the owners that the coordinator omitted, as its ring may be out of date.
+   */
+  onWritten(key: string, asked: readonly ReplicaIdentity[]): void {
+    const owners = this.owners(key);
+    const isOwned = this.isOwnedHere(key, owners);
+    // Fast path: nodes that use the same ring object share its preference lists.
+    if (isOwned && asked === owners) return;
+    const isAsked = (owner: Owner) => asked.some((one) => sameOwner(one, owner));
+    const known = isOwned ? owners.filter(isAsked) : [];
+    if (known.length === owners.length) return;
+    this.reviewKey(key, known);
+    this.dropAcknowledged();
+    this.state.offers.offer([key]);
+  }
+
+  /** Retries drops that were blocked by a write in flight, whether or not the write succeeded. */
+  onWriteEnded(): void {
+    this.dropAcknowledged();
+  }
+
+  onOffer(from: Address, entries: readonly KeyVersion[]): void {
+    const { replica, exchange } = this.state;
+    if (replica.recovering) return;
+    const held: KeyVersion[] = [];
+    const wanted: string[] = [];
+    for (const { key, version } of entries) {
+      const stored = replica.get(key);
+      if (stored === undefined || compareVersions(stored.version, version) < 0) wanted.push(key);
+      else held.push({ key, version: stored.version });
+    }
+    exchange.sendHeld(from, held);
+    exchange.sendWant(from, wanted);
+  }
+
+  onWant(from: Address, keys: readonly string[]): void {
+    this.state.exchange.sendCopies(from, keys);
+  }
+
+  /** Acknowledges a stored copy to its sender. */
+  onCopyStored(key: string, from: Address): void {
+    const { replica, exchange } = this.state;
+    exchange.onCopy(key);
+    const stored = replica.get(key);
+    if (stored !== undefined) exchange.sendHeld(from, [{ key, version: stored.version }]);
+    // Forward a copy that arrived at a node that does not own the key.
+    if (!this.isOwnedHere(key)) this.onWritten(key, []);
+  }
+
+  onHeld(from: Address, entries: readonly KeyVersion[]): void {
+    const { replica, exchange, offers } = this.state;
+    const wanted: string[] = [];
+    for (const { key, version } of entries) {
+      const stored = replica.get(key);
+      if (stored === undefined) continue;
+      const order = compareVersions(version, stored.version);
+      // The peer has a newer version, so fetch it. The offer stays open until the copy arrives.
+      if (order > 0 && this.isOwnedHere(key)) wanted.push(key);
+      else if (order >= 0) this.onAcknowledged(key, from);
+    }
+    exchange.sendWant(from, wanted);
+    this.dropAcknowledged();
+    offers.onAnswered(entries.length);
+  }
+
+  /** Stops tracking a key that is fully replicated or no longer stored here. */
+  untrack(key: string): void {
+    this.state.offers.untrack(key);
+    this.acknowledged.delete(key);
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind): boolean {
+    if (kind !== REVIEW) return false;
+    this.next = undefined;
+    this.reviewNextBatch();
+    return true;
+  }
+
+  /**
+   * Drops local keys in the ranges that this node gains in a new movement. They are left over from
+   * earlier ownership and may have been deleted since, so they must not be mistaken for streamed
+   * data. Returns whether there were any.
+   */
+  dropLeftovers({ current, next = current, isForcedMovement }: RingVersion): boolean {
+    // Data streamed here by an interrupted movement may be the last copy.
+    if (isForcedMovement) return false;
+    const { self } = this.host;
+    const { replicas } = this.options;
+    const gained = current
+      .rangesOf(self, replicas)
+      .reduce(subtractRange, next.rangesOf(self, replicas));
+    const { index, replica } = this.state;
+    const points = gained.map((arc) => index.toTokenRange(arc));
+    const keys = index.keysIn(points);
+    for (const key of keys) replica.drop(key);
+    return keys.length > 0;
+  }
+
+  /** Queues the keys whose owners differ from `before`, then resends outstanding offers. */
+  private review(before: RingVersion): void {
+    const points = this.changedArcs(before).map((arc) => this.state.index.toTokenRange(arc));
+    this.before = this.changed.length === 0 ? [before] : [...this.before, before];
+    this.changed = mergeRanges([...this.changed, ...points]);
+    this.reviewNextBatch();
+  }
+
+  /** The ranges of ring positions whose keys may need to be offered. */
+  private changedArcs(before: RingVersion): readonly TokenRange[] {
+    const { ring, options } = this;
+    // Ownership is unchanged, so an owner has only restarted, and anti-entropy will repair it.
+    if (this.rules.syncsOnReturn && ring.checksum === before.checksum) return [];
+    const arcs = ring.changedRanges(before, options.replicas);
+    if (!this.rules.syncsOnReturn) return arcs;
+    // After this node restarts, anti-entropy covers the ranges that it owns.
+    return before === NO_RING ? this.ownedArcs().reduce(subtractRange, arcs) : arcs;
+  }
+
+  /** The ranges of ring positions for which this node is a current or pending replica. */
+  private ownedArcs(): TokenRange[] {
+    const { current, next = current } = this.ring;
+    const { self } = this.host;
+    return [current, next].flatMap((ring) => ring.rangesOf(self, this.options.replicas));
+  }
+
+  private reviewNextBatch(): void {
+    const { index, offers } = this.state;
+    const { first, rest } = index.splitRanges(this.changed, KEYS_PER_BATCH);
+    this.changed = rest;
+    for (const key of index.keysIn(first)) this.reviewKey(key, this.ownersBefore(key));
+    this.dropAcknowledged();
+    if (rest.length === 0) offers.offerAll();
+    else this.next ??= this.host.setTimer(0, REVIEW);
+  }
+
+  /** The nodes that owned the key in every ring version in `before`. */
+  private ownersBefore(key: string): readonly Owner[] {
+    const lists = this.before.map((ring) => ring.preferenceList(key, this.options.replicas));
+    return lists.reduce((owners, list) => {
+      return owners.filter((owner) => list.some((other) => this.hasKeptData(other, owner)));
+    });
+  }
+
+  /** Records which owners may lack the key: new ones, and those that have not acknowledged it. */
+  private reviewKey(key: string, before: readonly ReplicaIdentity[]): void {
+    const { offers } = this.state;
+    const owners = this.owners(key);
+    const owned = this.isOwnedHere(key, owners);
+    const waiting = offers.awaitedOwners(key);
+    const lacking = owners.filter((owner) => {
+      // If this node no longer owns the key, the new owners have already streamed it.
+      if (owner.address === this.host.self || (this.rules.isStreamed && !owned)) return false;
+      const known = owned && before.some((old) => this.hasKeptData(old, owner));
+      return !known || waiting?.includes(owner.address) === true;
+    });
+    this.acknowledged.delete(key);
+    if (lacking.length === 0 && owned) {
+      offers.untrack(key);
+      return;
+    }
+    offers.set(
+      key,
+      lacking.map(({ address }) => address),
+    );
+    if (lacking.length === 0) this.acknowledged.add(key);
+  }
+
+  private onAcknowledged(key: string, owner: Address): void {
+    const { offers } = this.state;
+    const lacking = offers.awaitedOwners(key);
+    if (lacking?.includes(owner) !== true) return;
+    const others = lacking.filter((other) => other !== owner);
+    offers.set(key, others);
+    if (others.length === 0) this.acknowledged.add(key);
+  }
+
+  /** Stops tracking keys that all owners have acknowledged, and drops those not owned here. */
+  private dropAcknowledged(): void {
+    if (this.acknowledged.size === 0) return;
+    if (this.ring.mayHoldLastCopies(this.host.self)) return;
+    for (const key of this.acknowledged) {
+      if (this.isOwnedHere(key) || this.state.replica.drop(key)) this.untrack(key);
+    }
+  }
+
+  /** Whether `owner` is the same node as `before` and can be assumed to have kept its data. */
+  private hasKeptData(before: ReplicaIdentity, owner: Owner): boolean {
+    return this.rules.syncsOnReturn ? before.address === owner.address : sameOwner(before, owner);
+  }
+
+  /** Whether this node is a current or pending replica of the key. */
+  private isOwnedHere(key: string, owners = this.owners(key)): boolean {
+    const isSelf = ({ address }: Owner) => address === this.host.self;
+    const { replicas } = this.options;
+    return owners.some(isSelf) || this.ring.pendingList(key, replicas).some(isSelf);
+  }
+
+  private owners(key: string): readonly Owner[] {
+    return this.ring.preferenceList(key, this.options.replicas);
+  }
+}
+
+function sameOwner(a: ReplicaIdentity, b: ReplicaIdentity): boolean {
+  return a.address === b.address && a.incarnation === b.incarnation;
+}

@@ -1,0 +1,202 @@
+/**
+ * Schedules TTL expiry and the end of the tombstone grace period (Cassandra's gc_grace_seconds).
+ * The grace period starts at the write's timestamp, not at its arrival, so it ends at about the
+ * same time on all replicas. This also applies to expired values, because replicas have had since
+ * the write to receive the value and its TTL.
+ */
+
+import { HashTrie } from '../../hash-trie';
+import type { Host, TimerId, TimerKind } from '../../host';
+import { isExpired, type StoredRecord, type Version } from '../record';
+import type { StoreClock } from '../wall-clock';
+
+export interface TombstoneGraceOptions {
+  /**
+   * The minimum number of ticks for which tombstones are kept; at least 1. By default they are
+   * never purged.
+   */
+  readonly graceTicks?: number;
+}
+
+/** The scheduler's interface to the replica. */
+export interface ExpiryListener {
+  get(key: string): StoredRecord | undefined;
+  /** The number of expiries that storage has not acknowledged yet. */
+  backlog(): number;
+  /** Called when a value's TTL has elapsed. */
+  expire(key: string, record: StoredRecord): void;
+  /** Called when the grace period of a tombstone or expired value has ended. */
+  graceEnded(key: string): void;
+}
+
+const SLOT_DUE: TimerKind = { name: 'lifetime', layer: 'store' };
+/** Continues with the keys that are due. */
+const SWEEP: TimerKind = { name: 'sweep', layer: 'store' };
+
+/**
+ * Up to this many keys have exact timers. Further keys share one timer per `SLOT_TICKS`, which
+ * delays only the cleanup: reads compare a value's expiry with the clock.
+ */
+const EXACT_KEYS_MAX = 1_000;
+const SLOT_TICKS = 1_000;
+const SLOTS_PER_WIDTH = 256;
+/** Limits the keys per sweep, and the expiries that a client's write can queue behind. */
+const SWEEP_KEYS = 250;
+
+/** Keys that share a timer. */
+interface Slot {
+  readonly number: number;
+  /** On the wall clock. */
+  readonly end: number;
+  readonly keys: Set<string>;
+  /** Undefined once the slot is due. */
+  timer: TimerId | undefined;
+}
+
+export class ExpiryScheduler {
+  private readonly slotOfKey = new HashTrie<Slot>();
+  /** By the number that the timer carries. */
+  private readonly pending = new Map<number, Slot>();
+  /** The pending slots that accept more keys, by their end. */
+  private readonly shared = new Map<number, Slot>();
+  private readonly due = new Set<Slot>();
+  private sweepTimer: TimerId | undefined;
+  private count = 0;
+
+  constructor(
+    private readonly host: Host,
+    private readonly options: TombstoneGraceOptions,
+    private readonly clock: StoreClock,
+    private readonly listener: ExpiryListener,
+  ) {}
+
+  /** Schedules a newly stored record, replacing the key's previous schedule. */
+  onStored(key: string, record: StoredRecord): void {
+    this.onRemoved(key);
+    const end = this.deadlineOf(record);
+    if (end === undefined) return;
+    const slot = this.slotOfKey.size < EXACT_KEYS_MAX ? this.openSlot(end) : this.sharedSlot(end);
+    slot.keys.add(key);
+    this.slotOfKey.set(key, slot);
+  }
+
+  onRemoved(key: string): void {
+    const slot = this.slotOfKey.get(key);
+    if (slot === undefined) return;
+    this.slotOfKey.delete(key);
+    slot.keys.delete(key);
+    if (slot.keys.size > 0) return;
+    if (slot.timer !== undefined) this.host.cancel(slot.timer);
+    this.closeSlot(slot);
+    this.due.delete(slot);
+  }
+
+  /** Resumes expiry, and resets the timers, which may have been set by a wrong clock. */
+  onClockTrusted(): void {
+    for (const slot of this.pending.values()) {
+      this.host.cancel(slot.timer!);
+      slot.timer = this.setTimer(slot.end, slot.number);
+    }
+    this.sweepLater();
+  }
+
+  /** Whether a record is a tombstone or an expired value whose grace period has ended. */
+  isPurgeable(record: StoredRecord): boolean {
+    const isGone = record.deleted || isExpired(record, this.clock.now());
+    return isGone && this.isOlderThanGrace(record.version);
+  }
+
+  /** Whether a version is so old that a tombstone superseding it may already have been purged. */
+  isOlderThanGrace(version: Version): boolean {
+    return isPastGrace(version, this.options, this.clock.now());
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind, number: number): boolean {
+    if (kind === SWEEP) this.sweepTimer = undefined;
+    else if (kind === SLOT_DUE) {
+      const slot = this.pending.get(number);
+      if (slot === undefined) return true;
+      this.closeSlot(slot);
+      this.due.add(slot);
+    } else return false;
+    if (this.sweepTimer === undefined && this.clock.isTrusted()) this.sweep();
+    return true;
+  }
+
+  private sweep(): void {
+    let left = SWEEP_KEYS - this.listener.backlog();
+    for (const { keys } of this.due) {
+      for (const key of keys) {
+        if (left-- <= 0) {
+          this.sweepLater();
+          return;
+        }
+        this.onDue(key);
+      }
+    }
+  }
+
+  private sweepLater(): void {
+    if (this.due.size > 0) this.sweepTimer ??= this.host.setTimer(1, SWEEP);
+  }
+
+  private onDue(key: string): void {
+    this.onRemoved(key);
+    const record = this.listener.get(key);
+    if (record === undefined) return;
+    if (this.isPurgeable(record)) this.listener.graceEnded(key);
+    else if (!record.deleted && isExpired(record, this.clock.now())) {
+      this.listener.expire(key, record);
+    } else this.onStored(key, record);
+  }
+
+  private sharedSlot(exactEnd: number): Slot {
+    const now = this.clock.now();
+    // Distant slots are wider, which bounds the number of timers. They end early, and their keys
+    // then move to narrower ones.
+    let width = SLOT_TICKS;
+    while (width * SLOTS_PER_WIDTH < exactEnd - now) width *= SLOTS_PER_WIDTH;
+    const index = Math.max(exactEnd, now) / width;
+    const end = width * (width === SLOT_TICKS ? Math.ceil(index) : Math.floor(index));
+    const slot = this.shared.get(end) ?? this.openSlot(end);
+    this.shared.set(end, slot);
+    return slot;
+  }
+
+  private openSlot(end: number): Slot {
+    const number = ++this.count;
+    const slot = { number, end, keys: new Set<string>(), timer: this.setTimer(end, number) };
+    this.pending.set(number, slot);
+    return slot;
+  }
+
+  private closeSlot(slot: Slot): void {
+    slot.timer = undefined;
+    this.pending.delete(slot.number);
+    if (this.shared.get(slot.end) === slot) this.shared.delete(slot.end);
+  }
+
+  private setTimer(end: number, number: number): TimerId {
+    return this.host.setTimer(Math.max(0, end - this.clock.now()), SLOT_DUE, number);
+  }
+
+  /**
+   * The wall-clock time at which a value expires or a tombstone's grace period ends; undefined if
+   * never.
+   */
+  private deadlineOf(record: StoredRecord): number | undefined {
+    const { graceTicks } = this.options;
+    if (!record.deleted) return record.expiresAt;
+    return graceTicks === undefined ? undefined : record.version.timestamp + graceTicks;
+  }
+}
+
+/** Whether a version is older than the tombstone grace period. */
+export function isPastGrace(
+  { timestamp }: Version,
+  { graceTicks = Infinity }: TombstoneGraceOptions,
+  now: number,
+): boolean {
+  return timestamp + graceTicks <= now;
+}

@@ -1,0 +1,576 @@
+/**
+ * A replica stores records and executes coordinators' requests. It replies to a write once storage
+ * has acknowledged it, and caches the reply so that duplicates have no effect. Conflicts are
+ * resolved by last write wins, regardless of arrival order.
+ *
+ * A dropped key is hidden immediately, although it remains in storage until the removal completes.
+ * The exception is a tombstone that is being purged, which reads still return.
+ */
+
+import type { Address } from '../../address';
+import type { Host, TimerKind } from '../../host';
+import { HashTrie } from '../../hash-trie';
+import { invariant } from '../../invariant';
+import type { Storage, StorageToken } from '../../storage/storage';
+import { RequestMap } from '../request-map';
+import { type TombstoneGraceOptions, ExpiryScheduler } from './expiry';
+import { allowance, MemoryBudget, type MemoryLimitOptions, recordBytes } from './memory-budget';
+import { compareRecords, compareVersions, isAlive, NO_VERSION, tombstone } from '../record';
+import type { StoredRecord, Version } from '../record';
+import { type ClockOptions, isTooFarAhead } from '../hybrid-clock';
+import { PurgedVersions } from './purged-versions';
+import { ReplyCache } from './reply-cache';
+import { type StoreClock, unguardedClock } from '../wall-clock';
+import type { StoreEvent } from '../events';
+import { isTransient } from '../messages';
+import type {
+  ReplicaIdentity,
+  OperationName,
+  Reason,
+  ReplicaReply,
+  ReplicaRequest,
+  RequestId,
+} from '../messages';
+
+/** Settings for a replica's conflict resolution, deduplication and tombstone purging. */
+export interface ReplicaOptions extends TombstoneGraceOptions, ClockOptions, MemoryLimitOptions {
+  /**
+   * How to break a tie between writes with the same timestamp. `actor` (the default) compares their
+   * writers, so all replicas agree. `arrival` keeps the write that arrives last, which is unsafe
+   * because replicas can diverge.
+   */
+  readonly ties?: 'actor' | 'arrival';
+  /**
+   * Whether duplicate requests are detected; true by default. False is unsafe, and meant for
+   * demonstrations.
+   */
+  readonly dedupe?: boolean;
+  /**
+   * Purges a tombstone as soon as its grace period ends, even if a replica has not received it.
+   * This can resurrect deleted keys, and is meant for demonstrations.
+   */
+  readonly forgetUnheard?: boolean;
+}
+
+/** Options set by the runtime (simulator or server), not by a scenario. */
+export interface ReplicaRuntimeOptions {
+  /** Whether replies to puts include the replaced value; true by default. Only checks need it. */
+  readonly tellsReplaced?: boolean;
+}
+
+/** The origin of a write in progress. */
+type WriteOrigin =
+  | {
+      readonly kind: 'request';
+      readonly request: ReplicaRequest;
+      /** The record that the request writes. */
+      readonly made: StoredRecord;
+      readonly before: StoredRecord | undefined;
+    }
+  | { readonly kind: 'copy'; readonly from: Address }
+  | { readonly kind: 'expiry' };
+
+/** The minimal data needed to send a reply again. */
+interface CachedReply extends RequestId {
+  readonly operation: OperationName;
+  readonly reason: Reason;
+  /** The record that was read or written. */
+  readonly record: StoredRecord | undefined;
+  /** The replaced record (empty if there was none); undefined if it is not reported. */
+  readonly replaced: readonly StoredRecord[] | undefined;
+}
+
+interface WriteInProgress {
+  readonly key: string;
+  readonly record: StoredRecord;
+  readonly purpose: WriteOrigin;
+  /** Continuations that depend on this write's result, in arrival order. */
+  readonly then: ((stored: boolean) => void)[];
+}
+
+/** The removal of a key: a handoff, or a tombstone purge if `purged` is set. */
+interface Removal {
+  readonly key: string;
+  readonly purged: Version | undefined;
+}
+
+/** Receives notifications of changes to a replica's records. */
+export interface ReplicaListener {
+  /** A client write was stored. `replicas` are the nodes that the coordinator sent it to. */
+  written(key: string, replicas: readonly ReplicaIdentity[]): void;
+  /** A copy from another replica was stored, or the local record was already at least as new. */
+  copyStored(key: string, from: Address): void;
+  /** A write succeeded or failed. Its key can now be dropped, unless another write is in flight. */
+  writeEnded(): void;
+  /** Recovery from storage has finished. */
+  recovered(): void;
+  /** The grace period of the key's tombstone or expired value has ended. */
+  graceEnded(key: string): void;
+  /** The record that `get` returns for the key has changed; undefined if the key was removed. */
+  changed(key: string, record: StoredRecord | undefined): void;
+}
+
+export class Replica {
+  readonly memory: MemoryBudget;
+  /** Only records that storage has acknowledged. Modified only by `setRecord`. */
+  private readonly records = new HashTrie<StoredRecord>();
+  /** The last submitted write of each key, until storage completes it. Each is also in `writes`. */
+  private readonly accepted = new Map<string, WriteInProgress>();
+  private readonly writes = new Map<StorageToken, WriteInProgress>();
+  /**
+   * Keys whose removal is in flight. They are still in `records`, but `get` and `keys` hide them.
+   */
+  private readonly removing = new Map<string, Removal>();
+  private readonly removals = new Map<StorageToken, Removal>();
+  /** The coordinators awaiting the reply to each request in flight. No list is empty. */
+  private readonly waiting = new RequestMap<Address[]>();
+  private readonly replies: ReplyCache<CachedReply>;
+  private readonly purged = new PurgedVersions();
+  private readonly expiryScheduler: ExpiryScheduler;
+  private isRecovering = true;
+  /** The number of entries in `records` that have a TTL; never negative. */
+  private expiringKeys = 0;
+  private expiriesInFlight = 0;
+
+  /** @param storage shared with other components, so `onDone` may receive their tokens */
+  constructor(
+    private readonly host: Host,
+    private readonly options: ReplicaOptions & ReplicaRuntimeOptions,
+    private readonly storage: Storage,
+    private readonly listener: ReplicaListener,
+    private readonly clock: StoreClock = unguardedClock(host),
+  ) {
+    this.memory = new MemoryBudget(host, options);
+    this.replies = new ReplyCache(
+      ({ record, replaced }) => (record?.value.length ?? 0) + (replaced?.[0]?.value.length ?? 0),
+      allowance(options, 'replyCache'),
+    );
+    this.expiryScheduler = new ExpiryScheduler(host, options, clock, {
+      get: (key) => this.get(key),
+      backlog: () => this.expiriesInFlight,
+      expire: (key, { version }) => {
+        this.expiriesInFlight++;
+        this.write(key, tombstone(version), { kind: 'expiry' });
+      },
+      graceEnded: (key) => {
+        if (options.forgetUnheard === true) this.remove({ key, purged: this.get(key)!.version });
+        else this.listener.graceEnded(key);
+      },
+    });
+  }
+
+  /** True until recovery from storage has finished. Requests are ignored until then. */
+  get recovering(): boolean {
+    return this.isRecovering;
+  }
+
+  /** The number of stored values that have a TTL. */
+  get expiring(): number {
+    return this.expiringKeys;
+  }
+
+  onClockTrusted(): void {
+    this.expiryScheduler.onClockTrusted();
+  }
+
+  /** The stored keys, except those being removed. */
+  *keys(): Generator<string> {
+    for (const key of this.records.keys()) if (!this.removing.has(key)) yield key;
+  }
+
+  /**
+   * The key's stored record, which may be a tombstone; undefined while the key is being removed.
+   */
+  get(key: string): StoredRecord | undefined {
+    return this.removing.has(key) ? undefined : this.records.get(key);
+  }
+
+  onRequest(from: Address, request: ReplicaRequest): void {
+    if (this.isRecovering) return;
+    if (request.operation === 'read') {
+      this.execute([from], request);
+      return;
+    }
+    const reply = this.replies.get(request);
+    const waiting = this.waiting.get(request);
+    if (waiting !== undefined) addOnce(waiting, from);
+    else if (reply !== undefined && this.isReplyStillValid(reply, request)) {
+      this.host.send(from, replyOf(reply));
+    } else if (reply !== undefined) this.storeAgain(from, request, reply);
+    else this.execute([from], request);
+  }
+
+  /** Merges a copy from another replica. */
+  onCopy(from: Address, key: string, record: StoredRecord): void {
+    if (this.isRecovering) return;
+    // Under the clock guard a future version was stamped while most clocks were ahead, and may be
+    // acknowledged. Without the guard it is offered again until the clocks have caught up.
+    const isGuarded = this.options.clockGuard === true;
+    if (!isGuarded && isTooFarAhead(record.version, this.options, this.clock.now())) return;
+    const stored = this.get(key);
+    const isSuperseded = stored === undefined && this.purged.supersedes(key, record.version);
+    // Accept a purged tombstone again, because its sender waits for an acknowledgment.
+    if (isSuperseded && !record.deleted) return;
+    if (stored === undefined || this.wins(record, stored)) {
+      if (!this.hasRoomForCopy(key, record)) return;
+      // Store it with the purged version: an older tombstone would admit writes between the two.
+      const taken = isSuperseded ? tombstone(this.purged.get(key)!) : record;
+      this.write(key, taken, { kind: 'copy', from });
+    } else this.listener.copyStored(key, from);
+  }
+
+  /**
+   * Removes a stored key without leaving a tombstone. Returns false if a write to it is in flight.
+   */
+  drop(key: string): boolean {
+    return this.remove({ key, purged: undefined });
+  }
+
+  /**
+   * Purges a tombstone that all replicas have stored. Returns false if a write to the key is in
+   * flight.
+   */
+  purge(key: string): boolean {
+    const { version } = this.get(key)!;
+    const isPurged = this.remove({ key, purged: version });
+    if (isPurged) this.purged.add(key, version);
+    return isPurged;
+  }
+
+  /** Calls `then` once all writes currently in flight have succeeded or failed. */
+  afterWrites(then: () => void): void {
+    let left = this.writes.size + 1;
+    const onEnd = () => {
+      if (--left === 0) then();
+    };
+    for (const write of this.writes.values()) this.afterWrite(write, onEnd);
+    // The count starts one too high, so this calls `then` immediately if no write is in flight.
+    onEnd();
+  }
+
+  /** Loads a record that recovery read from storage. */
+  loadRecord(key: string, record: StoredRecord): void {
+    this.setRecord(key, record);
+    this.expiryScheduler.onStored(key, record);
+    this.listener.changed(key, record);
+  }
+
+  onRecovered(): void {
+    this.isRecovering = false;
+    this.listener.recovered();
+  }
+
+  /** Returns false for another component's token. */
+  onDone(token: StorageToken, ok: boolean): boolean {
+    const write = this.writes.get(token);
+    const removed = this.removals.get(token);
+    if (write !== undefined) {
+      this.writes.delete(token);
+      this.finishWrite(write, ok);
+    } else if (removed !== undefined) {
+      this.removals.delete(token);
+      this.finishRemoval(removed);
+    }
+    return write !== undefined || removed !== undefined;
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind, data: number): boolean {
+    return this.expiryScheduler.onTimer(kind, data);
+  }
+
+  inspect(): unknown {
+    return Object.fromEntries(this.records);
+  }
+
+  /** @param coordinators the nodes to reply to */
+  private execute(coordinators: Address[], request: ReplicaRequest): void {
+    const { operation, key, version } = request;
+    const now = this.clock.now();
+    if (operation === 'read') {
+      const isPurged = this.removing.get(key)?.purged !== undefined;
+      const stored = isPurged ? this.records.get(key) : this.get(key);
+      const purgedVersion = stored === undefined ? this.purged.get(key) : undefined;
+      const reason = isAlive(stored, now) ? '' : 'no such key';
+      this.reply(coordinators, request, reason, stored, purgedVersion && tombstone(purgedVersion));
+      return;
+    }
+    const latest = this.latest(key);
+    const exists = isAlive(latest, now);
+    const order = latest === undefined ? 1 : compareVersions(version, latest.version);
+    // This write is already stored (by repair or before a restart) and must not conflict with
+    // itself.
+    const isDone = order === 0;
+    const isLate = latest === undefined && this.expiryScheduler.isOlderThanGrace(version);
+    // A key that already has a future version can only be overwritten with another one.
+    const floor = this.options.clockGuard === true ? (latest?.version.timestamp ?? now) : now;
+    if (isTooFarAhead(version, this.options, Math.max(now, floor)))
+      this.reply(coordinators, request, 'clock ahead');
+    else if (!isDone && operation !== 'put' && exists === (operation === 'create')) {
+      this.rejectPrecondition(coordinators, request, exists ? 'exists' : 'no such key');
+    } else if (this.options.clock === 'hybrid' && (order < 0 || isLate)) {
+      this.reply(coordinators, request, 'stale', latest);
+    } else if (!isDone && !this.hasRoomFor(request)) {
+      this.reply(coordinators, request, 'out of memory');
+    } else {
+      this.waiting.set(request, coordinators);
+      const made = recordOf(request);
+      this.write(key, made, { kind: 'request', request, made, before: latest });
+    }
+  }
+
+  private hasRoomFor(request: ReplicaRequest): boolean {
+    const { operation, key } = request;
+    return operation === 'delete' || this.memory.admitsWrite(this.growth(key, request));
+  }
+
+  private hasRoomForCopy(key: string, record: StoredRecord): boolean {
+    // No replica can purge a tombstone, and so free its memory, until all have stored it.
+    const isBeingPurged = record.deleted && this.expiryScheduler.isPurgeable(record);
+    return isBeingPurged || this.memory.admitsCopy(this.growth(key, record));
+  }
+
+  private growth(key: string, record: Pick<StoredRecord, 'value'>): number {
+    return recordBytes(key, record) - recordBytes(key, this.latest(key));
+  }
+
+  /**
+   * Whether a cached reply can be sent again. Since acknowledging the write, this replica may have
+   * left the ring, dropped the key, and rejoined while no other node had the write.
+   */
+  private isReplyStillValid({ reason, record }: CachedReply, { key }: ReplicaRequest): boolean {
+    if (reason !== '') return true;
+    const { version } = record!;
+    const here = this.get(key);
+    const isHere = here !== undefined && compareVersions(here.version, version) >= 0;
+    return isHere || this.purged.supersedes(key, version);
+  }
+
+  private storeAgain(
+    from: Address,
+    request: ReplicaRequest,
+    { record, replaced }: CachedReply,
+  ): void {
+    // Other replicas may have deleted the key and purged the tombstone, so this could resurrect it.
+    if (this.expiryScheduler.isOlderThanGrace(record!.version)) return;
+    this.waiting.set(request, [from]);
+    const purpose = { kind: 'request', request, made: record!, before: replaced?.[0] } as const;
+    this.write(request.key, record!, purpose);
+  }
+
+  /**
+   * Rejects a request because the key exists or is missing. If a write to the key is in flight,
+   * waits for it first: it is not yet readable, and may fail on a full disk.
+   */
+  private rejectPrecondition(
+    coordinators: Address[],
+    request: ReplicaRequest,
+    reason: Reason,
+  ): void {
+    const coming = this.accepted.get(request.key);
+    if (coming === undefined) this.reply(coordinators, request, reason);
+    else {
+      this.waiting.set(request, coordinators);
+      coming.then.push((stored) => {
+        if (stored) this.reply(this.takeWaiting(request), request, reason);
+        else this.execute(this.takeWaiting(request), request);
+      });
+    }
+  }
+
+  /**
+   * Submits the newer of the stored record and `record`. If a newer write is in flight, waits for
+   * its result instead. Resubmitting that write could store it after its failure has been reported.
+   */
+  private write(key: string, record: StoredRecord, purpose: WriteOrigin): void {
+    const coming = this.accepted.get(key);
+    if (coming !== undefined && !this.wins(record, coming.record)) {
+      coming.then.push((stored) => {
+        if (stored) this.endWrite(key, purpose, true);
+        else if (purpose.kind !== 'request') this.write(key, record, purpose);
+        else this.execute(this.takeWaiting(purpose.request), purpose.request);
+      });
+      return;
+    }
+    const winner = this.winner(this.latest(key), record);
+    const write = { key, record: winner, purpose, then: [] };
+    this.memory.add(recordBytes(key, winner));
+    this.accepted.set(key, write);
+    this.writes.set(this.storage.put(key, winner), write);
+  }
+
+  private afterWrite({ key, then }: WriteInProgress, onEnd: () => void): void {
+    then.push((stored) => {
+      // If the write failed, an older write that was waiting for it has now been submitted.
+      const next = stored ? undefined : this.accepted.get(key);
+      if (next === undefined) onEnd();
+      else this.afterWrite(next, onEnd);
+    });
+  }
+
+  /** Removes and returns the coordinators that are waiting for a request. */
+  private takeWaiting(request: ReplicaRequest): Address[] {
+    const coordinators = this.waiting.get(request);
+    invariant(coordinators !== undefined, 'a write in flight has a waiting coordinator');
+    this.waiting.delete(request);
+    return coordinators;
+  }
+
+  /** The key's record in flight, or else its stored record. */
+  private latest(key: string): StoredRecord | undefined {
+    return this.accepted.get(key)?.record ?? this.get(key);
+  }
+
+  private winner(present: StoredRecord | undefined, coming: StoredRecord): StoredRecord {
+    return present === undefined || this.wins(coming, present) ? coming : present;
+  }
+
+  /** Whether an incoming record supersedes the current one. */
+  private wins(coming: StoredRecord, present: StoredRecord): boolean {
+    if (this.options.ties !== 'arrival') return compareRecords(coming, present) > 0;
+    return coming.version.timestamp >= present.version.timestamp;
+  }
+
+  private finishWrite(write: WriteInProgress, stored: boolean): void {
+    const { key, record, purpose, then } = write;
+    this.memory.add(-recordBytes(key, record));
+    if (this.accepted.get(key) === write) this.accepted.delete(key);
+    if (stored) this.store(key, this.winner(this.records.get(key), record));
+    this.endWrite(key, purpose, stored);
+    for (const continuation of then) continuation(stored);
+    this.listener.writeEnded();
+  }
+
+  private endWrite(key: string, purpose: WriteOrigin, stored: boolean): void {
+    if (purpose.kind === 'request') {
+      const { request, made, before } = purpose;
+      const waiting = this.takeWaiting(request);
+      if (stored) this.reply(waiting, request, '', made, before);
+      else this.reply(waiting, request, 'full');
+      if (stored) this.listener.written(key, request.replicas);
+    } else if (purpose.kind === 'expiry') this.expiriesInFlight--;
+    else if (stored) {
+      const { version } = this.records.get(key)!;
+      this.record({ kind: 'copied', key, from: purpose.from, version });
+      this.listener.copyStored(key, purpose.from);
+    }
+  }
+
+  private store(key: string, record: StoredRecord): void {
+    this.setRecord(key, record);
+    if (this.removing.has(key)) return;
+    this.expiryScheduler.onStored(key, record);
+    this.listener.changed(key, record);
+  }
+
+  /** Every change to `records` goes through here, which keeps the totals exact. */
+  private setRecord(key: string, record: StoredRecord | undefined): void {
+    const before = this.records.get(key);
+    this.memory.add(recordBytes(key, record) - recordBytes(key, before));
+    if (before?.expiresAt !== undefined) this.expiringKeys--;
+    if (record?.expiresAt !== undefined) this.expiringKeys++;
+    invariant(this.expiringKeys >= 0, 'the count of keys with a TTL is not negative');
+    if (record === undefined) this.records.delete(key);
+    else this.records.set(key, record);
+  }
+
+  private remove(removal: Removal): boolean {
+    const { key } = removal;
+    if (this.accepted.has(key)) return false;
+    this.removing.set(key, removal);
+    this.removals.set(this.storage.remove(key), removal);
+    this.expiryScheduler.onRemoved(key);
+    this.listener.changed(key, undefined);
+    return true;
+  }
+
+  private finishRemoval({ key, purged }: Removal): void {
+    this.removing.delete(key);
+    this.setRecord(key, undefined);
+    if (purged === undefined) this.record({ kind: 'handedOff', key });
+    else this.record({ kind: 'purged', key, version: purged });
+  }
+
+  /** @param waiting the coordinators to reply to */
+  private reply(
+    waiting: readonly Address[],
+    request: ReplicaRequest,
+    reason: Reason,
+    record?: StoredRecord,
+    before?: StoredRecord,
+  ): void {
+    const { client, request: number, operation, key, value } = request;
+    const ok = reason === '';
+    this.record({
+      kind: 'served',
+      client,
+      request: number,
+      operation,
+      key,
+      value: operation !== 'read' ? value : ok ? record!.value : '',
+      outcome: ok ? 'ok' : 'fail',
+      reason,
+      version: this.get(key)?.version ?? NO_VERSION,
+    });
+    const reportsReplaced =
+      operation === 'read'
+        ? before !== undefined
+        : ok && operation === 'put' && this.options.tellsReplaced !== false;
+    const replaced = !reportsReplaced ? undefined : before === undefined ? [] : [before];
+    const carried = { client, request: number, operation, reason, record, replaced };
+    // Reads are not cached: a retry may belong to another ring version's quorum and needs current
+    // data.
+    if (operation !== 'read') this.cacheReply(carried);
+    const reply = replyOf(carried);
+    for (const coordinator of waiting) this.host.send(coordinator, reply);
+  }
+
+  private cacheReply(reply: CachedReply): void {
+    // Transient rejections are not cached, because the write may be retried with a new version.
+    if (this.options.dedupe === false || isTransient(reply.reason)) return;
+    for (const { client, request } of this.replies.add(reply) ?? []) {
+      this.record({ kind: 'replyForgotten', client, request });
+    }
+  }
+
+  private record(event: StoreEvent): void {
+    this.host.record(event);
+  }
+}
+
+function replyOf({
+  client,
+  request,
+  operation,
+  reason,
+  record,
+  replaced,
+}: CachedReply): ReplicaReply {
+  const ok = reason === '';
+  const reported = operation === 'read' ? record : record && withoutValue(record);
+  return {
+    kind: 'replicaReply',
+    client,
+    request,
+    ok,
+    reason,
+    found: reported === undefined ? [] : [reported],
+    replaced,
+  };
+}
+
+/** Replies to writes omit the value, because the coordinator already has it. */
+function withoutValue({ version, deleted, expiresAt }: StoredRecord): StoredRecord {
+  return { version, deleted, value: '', expiresAt };
+}
+
+function addOnce(addresses: Address[], address: Address): void {
+  if (!addresses.includes(address)) addresses.push(address);
+}
+
+/** The record that a write request stores. */
+export function recordOf({ operation, version, value, options }: ReplicaRequest): StoredRecord {
+  if (operation === 'delete') return tombstone(version);
+  const expiresAt = options?.expiresAt ?? 0;
+  return { version, deleted: false, value, expiresAt: expiresAt === 0 ? undefined : expiresAt };
+}

@@ -1,0 +1,223 @@
+/**
+ * Tombstone garbage collection. A tombstone of any age is needed until every replica has stored it,
+ * or repair would resurrect the deleted value. After the grace period, the key's primary replica
+ * runs two phases. It sends the tombstone until all replicas acknowledge it, and waits one retry
+ * interval for older copies in flight to arrive. It then tells the other replicas to purge the
+ * tombstone. The primary purges its own last, so it can restart GC after a crash.
+ */
+
+import type { Address } from '../../address';
+import type { Host, TimerId, TimerKind } from '../../host';
+import { bytesOfEntry, type RecordExchange } from '../repair/record-exchange';
+import { compareRecords, compareVersions, type StoredRecord, tombstone } from '../record';
+import type { Replica } from './replica';
+import type { KeyVersion, TombstoneMessage } from '../messages';
+
+export interface TombstoneGcView {
+  /** The key's current and pending replicas, with the primary first. */
+  replicasOf(key: string): readonly Address[];
+  /** Whether the failure detector considers the node up. */
+  isUp(node: Address): boolean;
+}
+
+/** A tombstone's current GC phase, and the replicas that have not acknowledged it. */
+interface GcPhase {
+  readonly kind: 'tombstones' | 'forget';
+  readonly left: Set<Address>;
+}
+
+/** The maximum number of keys sent to a replica in one batch. */
+const KEYS_PER_BATCH = 1000;
+/** The pause between full batches, which paces a large purge. */
+const BATCH_TICKS = 100;
+
+const NEXT_BATCH: TimerKind = { name: 'forget', layer: 'store' };
+/** Sends the tombstones whose grace period ended in this tick. */
+const SEND_ELIGIBLE: TimerKind = { name: 'tellOfTombstones', layer: 'store' };
+
+export class TombstoneGc {
+  /** The keys of all local tombstones. */
+  private readonly all = new Set<string>();
+  /** The keys whose grace period has ended. */
+  private readonly eligible = new Set<string>();
+  /** Keys that became eligible in this tick and will be sent in one batch. */
+  private readonly unsent = new Set<string>();
+  /** The phases in progress, for eligible keys of which this node is the primary. */
+  private readonly steps = new Map<string, GcPhase>();
+  /**
+   * For keys between the two phases, when the first one finished, on the monotonic clock. Oldest
+   * first; disjoint from `steps`.
+   */
+  private readonly replicatedAt = new Map<string, number>();
+  /** For each replica, the keys that await its acknowledgment. Each key has an entry in `steps`. */
+  private readonly outstanding = new Map<Address, Set<string>>();
+  private timer: TimerId | undefined;
+  /** Acknowledgments received and purges started since the timer was last set. */
+  private progress = 0;
+
+  /** @param retryTicks the retry interval, which should exceed the duration of an exchange */
+  constructor(
+    private readonly host: Host,
+    private readonly retryTicks: number,
+    private readonly replica: Replica,
+    private readonly exchange: RecordExchange,
+    private readonly view: TombstoneGcView,
+  ) {}
+
+  /** Starts GC for a tombstone whose grace period has ended. */
+  onGraceEnded(key: string): void {
+    this.eligible.add(key);
+    this.startPhase(key, 'tombstones');
+    if (this.unsent.size === 0) this.host.setTimer(0, SEND_ELIGIBLE);
+    this.unsent.add(key);
+  }
+
+  /** The number of local tombstones. */
+  get count(): number {
+    return this.all.size;
+  }
+
+  /** Cancels GC for a key that was overwritten or removed. */
+  onChanged(key: string, record: StoredRecord | undefined): void {
+    if (record?.deleted === true) this.all.add(key);
+    else this.all.delete(key);
+    if (this.eligible.delete(key)) this.cancelPhase(key);
+  }
+
+  /** Restarts GC for all eligible keys, because their replicas may have changed. */
+  onRing(): void {
+    if (this.eligible.size === 0) return;
+    for (const key of this.eligible) {
+      this.cancelPhase(key);
+      this.startPhase(key, 'tombstones');
+    }
+    this.sendBatches();
+  }
+
+  /** Phase 1: stores and acknowledges the tombstones that a primary has sent. */
+  onTombstones(from: Address, entries: readonly KeyVersion[]): void {
+    const held: KeyVersion[] = [];
+    for (const { key, version } of entries) {
+      const record = tombstone(version);
+      const stored = this.replica.get(key);
+      // A tombstone passed to `onCopy` is acknowledged once it is stored.
+      if (stored !== undefined && compareRecords(stored, record) >= 0) {
+        held.push({ key, version: stored.version });
+      } else this.replica.onCopy(from, key, record);
+    }
+    this.exchange.sendHeld(from, held);
+  }
+
+  /** Phase 2: purges tombstones that all replicas have stored. */
+  onForget(from: Address, entries: readonly KeyVersion[]): void {
+    for (const { key, version } of entries) {
+      const stored = this.replica.get(key);
+      const isSameTombstone =
+        stored?.deleted === true && compareVersions(stored.version, version) === 0;
+      if (isSameTombstone) this.replica.purge(key);
+    }
+    this.send(from, 'forgotten', entries);
+  }
+
+  /** Handles a replica's acknowledgment of phase 1. */
+  onHeld(from: Address, entries: readonly KeyVersion[]): void {
+    for (const { key, version } of entries) {
+      if (!this.steps.has(key)) continue;
+      const { version: localVersion } = this.replica.get(key)!;
+      if (compareVersions(version, localVersion) >= 0) this.onAcknowledged(from, key, 'tombstones');
+    }
+  }
+
+  onForgotten(from: Address, entries: readonly KeyVersion[]): void {
+    for (const { key } of entries) this.onAcknowledged(from, key, 'forget');
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind): boolean {
+    if (kind === SEND_ELIGIBLE) {
+      this.sendBatches((keys) => [...this.unsent].filter((key) => keys.has(key)));
+      this.unsent.clear();
+      return true;
+    }
+    if (kind !== NEXT_BATCH) return false;
+    this.timer = undefined;
+    const due = this.host.monotonicNow() - this.retryTicks;
+    let left = KEYS_PER_BATCH;
+    for (const [key, at] of this.replicatedAt) {
+      if (at > due || left-- === 0) break;
+      this.progress++;
+      this.replicatedAt.delete(key);
+      this.startPhase(key, 'forget');
+    }
+    this.sendBatches();
+    return true;
+  }
+
+  /** Starts a phase if this node is the key's primary replica. */
+  private startPhase(key: string, kind: GcPhase['kind']): void {
+    const [first, ...others] = this.view.replicasOf(key);
+    if (first !== this.host.self) return;
+    this.steps.set(key, { kind, left: new Set(others) });
+    for (const node of others) this.outstanding.set(node, this.keysOf(node).add(key));
+    if (others.length === 0) this.finishPhase(key, kind);
+  }
+
+  private cancelPhase(key: string): void {
+    for (const node of this.steps.get(key)?.left ?? []) this.keysOf(node).delete(key);
+    this.steps.delete(key);
+    this.replicatedAt.delete(key);
+  }
+
+  private onAcknowledged(node: Address, key: string, kind: GcPhase['kind']): void {
+    const step = this.steps.get(key);
+    if (step?.kind !== kind || !step.left.delete(node)) return;
+    this.progress++;
+    this.keysOf(node).delete(key);
+    if (step.left.size === 0) this.finishPhase(key, kind);
+  }
+
+  private finishPhase(key: string, kind: GcPhase['kind']): void {
+    this.steps.delete(key);
+    // If a write in flight blocks the purge, phase 2 is repeated later.
+    if (kind === 'forget' && this.replica.purge(key)) return;
+    this.replicatedAt.set(key, this.host.monotonicNow());
+  }
+
+  private keysOf(node: Address): Set<string> {
+    return this.outstanding.get(node) ?? new Set();
+  }
+
+  /**
+   * Sends a batch to each replica that is up, and schedules a retry.
+   * @param chosen selects which of a replica's outstanding keys to send; all by default
+   */
+  private sendBatches(chosen = (keys: ReadonlySet<string>): Iterable<string> => keys): void {
+    for (const [node, keys] of this.outstanding) {
+      if (keys.size === 0) this.outstanding.delete(node);
+      else if (this.view.isUp(node)) this.sendBatch(node, chosen(keys));
+    }
+    if (this.timer !== undefined || (this.outstanding.size === 0 && this.replicatedAt.size === 0))
+      return;
+    const pause = this.progress >= KEYS_PER_BATCH ? BATCH_TICKS : Infinity;
+    this.timer = this.host.setTimer(Math.min(pause, this.retryTicks), NEXT_BATCH);
+    this.progress = 0;
+  }
+
+  private sendBatch(node: Address, keys: Iterable<string>): void {
+    const entries: Record<GcPhase['kind'], KeyVersion[]> = { tombstones: [], forget: [] };
+    let left = KEYS_PER_BATCH;
+    for (const key of keys) {
+      if (left-- === 0) break;
+      entries[this.steps.get(key)!.kind].push({ key, version: this.replica.get(key)!.version });
+    }
+    this.send(node, 'tombstones', entries.tombstones);
+    this.send(node, 'forget', entries.forget);
+  }
+
+  private send(to: Address, kind: TombstoneMessage['kind'], entries: readonly KeyVersion[]): void {
+    for (const part of this.exchange.splitIntoMessages(entries, bytesOfEntry)) {
+      const message: TombstoneMessage = { kind, entries: part };
+      this.host.send(to, message);
+    }
+  }
+}

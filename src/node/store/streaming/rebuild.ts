@@ -1,0 +1,158 @@
+/**
+ * Rebuilds a replica that has lost its storage. Its empty replies could hide acknowledged writes
+ * from a read quorum, so it ignores requests until it has streamed its ranges from enough other
+ * replicas. Each write was acknowledged by W replicas, so any N - W + 1 of the others include one
+ * that has it. If fewer than that have intact data, the node streams from all of them as a best
+ * effort.
+ *
+ * The node may start with an outdated ring, so on each new ring version it also rebuilds any ranges
+ * that it owns there and lacks. During a range movement it streams from enough replicas of both
+ * rings. Otherwise, having forgotten that the version was superseded, it could complete a joint
+ * quorum for that version.
+ */
+
+import type { Address } from '../../address';
+import {
+  type TokenRange,
+  subtractRange,
+  intersectRanges,
+  mergeRanges,
+} from '../../ring/placement/token-range';
+import type { RingVersion } from '../../ring/ring-version';
+import { splitRanges, type TokenRing } from '../../ring/placement/token-ring';
+import { groupBySource, type StreamGroup, startStreamGroup } from './stream-group';
+import type { StreamSession, StreamSessions } from './sessions';
+
+export interface RebuildOptions {
+  /** The replication factor, N. */
+  readonly replicas: number;
+  /** The number of acknowledgments that a write needs, W. */
+  readonly writeQuorum: number;
+  /** Whether the cluster has grown from one node. */
+  readonly startsSmall?: boolean;
+}
+
+export interface RebuildListener {
+  /** Data in these ranges of ring positions is missing, so requests for them must be ignored. */
+  onRangesMissing(arcs: readonly TokenRange[]): void;
+  /** The node now has all ranges that it owns in the named ring version. */
+  onRebuilt(version: string): void;
+}
+
+export class Rebuild {
+  /** The name of the last ring version processed. */
+  private version: string | undefined;
+  private sessions: StreamSession[] = [];
+  /** The owned ranges that are fully rebuilt; undefined if this node has never lost its storage. */
+  private rebuiltRanges: readonly TokenRange[] | undefined;
+
+  constructor(
+    private readonly self: Address,
+    private readonly options: RebuildOptions,
+    private readonly streams: StreamSessions,
+    private readonly listener: RebuildListener,
+  ) {}
+
+  /** Starts rebuilding with no data. */
+  begin(version: RingVersion): void {
+    this.rebuiltRanges = [];
+    this.onRing(version);
+  }
+
+  /**
+   * Continues from a rebuild that finished in an earlier boot.
+   * @param rebuiltFor the ring version for which that rebuild finished
+   */
+  resume(rebuiltFor: RingVersion, version: RingVersion): void {
+    this.version = rebuiltFor.name;
+    this.rebuiltRanges = this.owned(rebuiltFor);
+    this.onRing(version);
+  }
+
+  onRing(version: RingVersion): void {
+    const { name } = version;
+    if (this.rebuiltRanges === undefined || name === this.version) return;
+    this.version = name;
+    this.streams.cancel(this.sessions);
+    this.sessions = [];
+    if (
+      this.rebuiltRanges.length === 0 &&
+      ringsOf(version).every((ring) => !this.isOwnershipKnown(version, ring))
+    ) {
+      // The node owns nothing, or does not yet know what it owns.
+      this.listener.onRangesMissing([{ first: 0, last: version.current.space.size - 1 }]);
+      return;
+    }
+    const owned = this.owned(version);
+    const lacking = this.rebuiltRanges.reduce<readonly TokenRange[]>(subtractRange, owned);
+    this.rebuiltRanges = lacking.reduce<readonly TokenRange[]>(subtractRange, owned);
+    if (lacking.length === 0) this.listener.onRebuilt(name);
+    else this.rebuild(version, owned, lacking);
+  }
+
+  private rebuild(
+    version: RingVersion,
+    owned: readonly TokenRange[],
+    lacking: readonly TokenRange[],
+  ): void {
+    this.listener.onRangesMissing(lacking);
+    const groups = ringsOf(version).flatMap((ring) => this.groups(version, ring, lacking));
+    let left = groups.length + 1;
+    const onDone = () => {
+      if (--left > 0) return;
+      this.streams.cancel(this.sessions);
+      this.sessions = [];
+      this.rebuiltRanges = owned;
+      this.listener.onRebuilt(version.name);
+    };
+    for (const group of groups) {
+      this.sessions.push(...startStreamGroup(this.streams, group, version.epoch, onDone));
+    }
+    // The count starts one too high, so the rebuild completes immediately if there are no sources.
+    onDone();
+  }
+
+  /**
+   * Groups the missing ranges by their other replicas. All are asked, and N - W + 1 must finish.
+   */
+  private groups(
+    version: RingVersion,
+    ring: TokenRing,
+    lacking: readonly TokenRange[],
+  ): StreamGroup[] {
+    const { replicas, writeQuorum } = this.options;
+    const arcs = intersectRanges(ring.rangesOf(this.self, replicas), lacking);
+    const groups = groupBySource(splitRanges(arcs, [ring]), (position) => {
+      const list = ring.preferenceListAt(position, replicas).map(({ address }) => address);
+      const sources = list
+        .filter((node) => node !== this.self && !version.isForceRemoved(node))
+        .sort((a, b) => a - b);
+      return { sources, needed: Math.min(sources.length, replicas - writeQuorum + 1) };
+    });
+    const asked = groups.filter(({ sources }) => sources.length > 0);
+    return asked.map((group) => ({ ...group, partial: true }));
+  }
+
+  /** The ranges for which this node is a current or pending replica. */
+  private owned(version: RingVersion): TokenRange[] {
+    const { replicas } = this.options;
+    return mergeRanges(ringsOf(version).flatMap((ring) => ring.rangesOf(this.self, replicas)));
+  }
+
+  /**
+   * Whether a ring reliably shows which ranges this node owns. If a cluster grew from one node,
+   * that node knows only the initial single-owner ring after losing its storage, although other
+   * nodes may now own most ranges.
+   */
+  private isOwnershipKnown(version: RingVersion, ring: TokenRing): boolean {
+    // A forced removal can leave a single owner too.
+    const mayBeInitial = this.options.startsSmall === true && version.forceRemoved === undefined;
+    if (mayBeInitial && ring.owners.length === 1) return false;
+    return ring.ownerOf(this.self) !== undefined;
+  }
+}
+
+/** The current ring and, during a range movement, the next one. */
+function ringsOf({ current, next }: RingVersion): TokenRing[] {
+  return next === undefined ? [current] : [current, next];
+}

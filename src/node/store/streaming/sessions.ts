@@ -1,0 +1,294 @@
+/**
+ * Stream sessions copy token ranges from another node. The receiver requests the source's key
+ * lists, then copies of the keys that it lacks. Each list names its range, so it is valid
+ * regardless of which request it answers, and only ranges whose lists were lost are requested
+ * again. Key lists are paged: the next page is requested once the previous page's keys are stored.
+ */
+
+import type { Address } from '../../address';
+import type { Host, TimerId, TimerKind } from '../../host';
+import { invariant } from '../../invariant';
+import { type TokenRange, subtractRange, mergeRanges } from '../../ring/placement/token-range';
+import {
+  bytesOfEntries,
+  listRange,
+  type KeyListDependencies,
+  checksumKeys,
+} from '../repair/key-lists';
+import { compareVersions, type Version } from '../record';
+import {
+  STREAM_ARC_BYTES,
+  STREAM_HEADER_BYTES,
+  STREAM_LIST_BYTES,
+  type StreamKeys,
+  type StreamList,
+  type StreamRequest,
+} from '../messages';
+
+/** The receiver's state of a session with one source. */
+export interface StreamSession {
+  readonly source: Address;
+  /** The ring epoch that the source must have reached before it responds. */
+  readonly epoch: number;
+  /** Whether to accept data from a source that is itself rebuilding. */
+  readonly partial: boolean;
+  /** Called at most once, when all ranges have been received. */
+  readonly onDone: (isSourceIntact: boolean) => void;
+  /** The token ranges that the source has not listed yet, sorted and disjoint. */
+  remaining: readonly TokenRange[];
+  /** The keys received so far for ranges that span several lists, by range and checksum. */
+  readonly partialLists: Map<string, Set<string>>;
+  /** False if the source was rebuilding when it sent any list. Never returns to true. */
+  isSourceIntact: boolean;
+  /**
+   * Listed keys that are missing or older here. The session is complete when this and `remaining`
+   * are empty.
+   */
+  readonly missing: Map<string, Version>;
+  /** The number of keys listed since the last request. */
+  listedCount: number;
+  /** Whether a list or a copy has arrived since the last retry timer. */
+  hasProgressed: boolean;
+}
+
+export interface StreamsView {
+  /** The epoch of the ring version that this node currently uses. */
+  epoch(): number;
+  /** Exchanges ring versions with another node. */
+  compareWith(node: Address): void;
+  /** False if any of the token ranges is being rebuilt. */
+  isIntact(arcs: readonly TokenRange[]): boolean;
+}
+
+type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone'>;
+
+/** Each boot numbers its sessions in its own block, so late responses do not match new sessions. */
+const STREAMS_PER_BOOT = 0x1_0000;
+
+/** A response with at least this many keys is a full page, and more keys may follow. */
+const KEYS_PER_PAGE = 1_000;
+
+/** The limit on deferred requests. Further ones are dropped, and their senders retry. */
+const DEFERRED_MAX = 100;
+
+const STREAM: TimerKind = { name: 'stream', layer: 'store' };
+
+export class StreamSessions {
+  private readonly open = new Map<number, StreamSession>();
+  private opened: number;
+  private timer: TimerId | undefined;
+  /**
+   * Requests that wait for this node to reach their epoch, or to drain its writes. At most
+   * `DEFERRED_MAX`.
+   */
+  private deferred: { readonly from: Address; readonly request: StreamRequest }[] = [];
+  /**
+   * The number of ring changes whose preceding writes are still in flight. Never negative; stream
+   * requests are served only while it is 0.
+   */
+  private drainingChanges = 0;
+
+  /** @param retryTicks ticks without progress after which a request is resent */
+  constructor(
+    private readonly host: Host,
+    private readonly retryTicks: number,
+    private readonly state: KeyListDependencies,
+    private readonly view: StreamsView,
+  ) {
+    this.opened = (host.boot % STREAMS_PER_BOOT) * STREAMS_PER_BOOT;
+  }
+
+  /** Starts streaming ranges of ring positions from a source. */
+  begin(asked: SessionOptions, arcs: readonly TokenRange[]): StreamSession {
+    const stream: StreamSession = {
+      ...asked,
+      remaining: arcs.map((arc) => this.state.index.toTokenRange(arc)),
+      partialLists: new Map(),
+      isSourceIntact: true,
+      missing: new Map(),
+      listedCount: 0,
+      hasProgressed: false,
+    };
+    this.open.set(++this.opened, stream);
+    this.requestRanges(this.opened, stream);
+    return stream;
+  }
+
+  /** Cancels sessions without calling their `onDone`. */
+  cancel(streams: readonly StreamSession[]): void {
+    for (const [number, stream] of this.open)
+      if (streams.includes(stream)) this.open.delete(number);
+  }
+
+  /**
+   * Defers stream requests until the writes accepted under the previous ring version are stored.
+   * Those writes were not sent to the pending replicas, so the key lists must include them.
+   */
+  onRing(): void {
+    this.drainingChanges++;
+    this.state.replica.afterWrites(() => {
+      invariant(
+        this.drainingChanges > 0,
+        'each ring change finishes draining its writes only once',
+      );
+      if (--this.drainingChanges === 0) this.serveDeferred();
+    });
+  }
+
+  private serveDeferred(): void {
+    const { deferred } = this;
+    this.deferred = [];
+    for (const { from, request } of deferred) this.onRequest(from, request);
+  }
+
+  /** Responds with a page of key lists, once this node has reached the request's epoch. */
+  onRequest(from: Address, request: StreamRequest): void {
+    const { epoch, stream, partial, arcs } = request;
+    const { replica, exchange } = this.state;
+    const now = this.view.epoch();
+    if (now < epoch || this.drainingChanges > 0) {
+      if (this.deferred.length < DEFERRED_MAX) this.deferred.push({ from, request });
+      return;
+    }
+    const whole = this.view.isIntact(arcs);
+    if (replica.recovering || !(whole || partial)) return;
+    const lists = this.listPage(arcs);
+    const bytesOf = ({ entries }: StreamList) => STREAM_LIST_BYTES + bytesOfEntries(entries);
+    for (const some of exchange.splitIntoMessages(lists, bytesOf, STREAM_HEADER_BYTES)) {
+      this.send(from, { kind: 'streamKeys', epoch: now, stream, whole, lists: some });
+    }
+  }
+
+  /** Handles a source's key lists, and requests copies of the missing keys. */
+  onKeys(from: Address, { epoch, stream: number, whole, lists }: StreamKeys): void {
+    const stream = this.open.get(number);
+    if (this.state.replica.recovering || stream?.source !== from) return;
+    if (epoch > this.view.epoch()) {
+      // The source has a newer ring, so this node may be requesting the wrong ranges.
+      this.view.compareWith(from);
+      return;
+    }
+    stream.hasProgressed = true;
+    stream.isSourceIntact &&= whole;
+    for (const list of lists) recordList(stream, list);
+    const entries = lists.flatMap((list) => list.entries);
+    stream.listedCount += entries.length;
+    const missingEntries = entries.filter(({ key, version }) => !this.hasVersion(key, version));
+    for (const { key, version } of missingEntries) stream.missing.set(key, version);
+    const wanted = missingEntries.map(({ key }) => key);
+    this.state.exchange.sendWant(from, wanted);
+    this.advance();
+  }
+
+  /** Called when a copy of the key was stored, or the local record was already at least as new. */
+  onCopyStored(key: string): void {
+    for (const stream of this.open.values()) {
+      const version = stream.missing.get(key);
+      if (version === undefined || !this.hasVersion(key, version)) continue;
+      stream.missing.delete(key);
+      stream.hasProgressed = true;
+    }
+    this.advance();
+  }
+
+  /** Returns false for another component's timer. */
+  onTimer(kind: TimerKind): boolean {
+    if (kind !== STREAM) return false;
+    this.timer = undefined;
+    if (this.open.size > 0) this.timer = this.host.setTimer(this.retryTicks, STREAM);
+    for (const [number, stream] of this.open) this.retryIfStalled(number, stream);
+    return true;
+  }
+
+  private retryIfStalled(number: number, stream: StreamSession): void {
+    const { hasProgressed } = stream;
+    stream.hasProgressed = false;
+    if (hasProgressed) return;
+    this.relistMissing(stream);
+    this.requestRanges(number, stream);
+  }
+
+  /** Requests the remaining ranges and starts the retry timer. */
+  private requestRanges(number: number, stream: StreamSession): void {
+    const { source, epoch, partial, remaining } = stream;
+    stream.listedCount = 0;
+    this.timer ??= this.host.setTimer(this.retryTicks, STREAM);
+    const bytesOf = () => STREAM_ARC_BYTES;
+    for (const arcs of this.state.exchange.splitIntoMessages(
+      remaining,
+      bytesOf,
+      STREAM_HEADER_BYTES,
+    )) {
+      this.send(source, { kind: 'streamRequest', epoch, stream: number, partial, arcs });
+    }
+  }
+
+  /**
+   * Marks the tokens of missing keys to be listed again, since the source may no longer have them.
+   */
+  private relistMissing(stream: StreamSession): void {
+    if (stream.missing.size === 0) return;
+    const points = [...stream.missing.keys()].map((key) => this.state.index.tokenOf(key));
+    stream.remaining = mergeRanges([
+      ...stream.remaining,
+      ...points.map((at) => ({ first: at, last: at })),
+    ]);
+    stream.partialLists.clear();
+    stream.missing.clear();
+  }
+
+  /** The first page of key lists for the token ranges. */
+  private listPage(arcs: readonly TokenRange[]): StreamList[] {
+    const lists: StreamList[] = [];
+    let room = KEYS_PER_PAGE;
+    for (let left = arcs; left.length > 0 && room > 0;) {
+      const { first, rest } = this.state.index.splitRanges(left, room);
+      for (const list of first.flatMap((arc) => this.listsOf(arc))) {
+        lists.push(list);
+        room -= list.entries.length;
+      }
+      left = rest;
+    }
+    return lists;
+  }
+
+  private listsOf(arc: TokenRange): StreamList[] {
+    const headerBytes = STREAM_HEADER_BYTES + STREAM_LIST_BYTES;
+    return listRange(this.state, arc, headerBytes).flatMap(({ first, last, lists }) => {
+      const sum = checksumKeys(lists.flat().map(({ key }) => key));
+      return lists.map((entries) => ({ first, last, sum, entries }));
+    });
+  }
+
+  private hasVersion(key: string, version: Version): boolean {
+    const stored = this.state.replica.get(key);
+    return stored !== undefined && compareVersions(stored.version, version) >= 0;
+  }
+
+  /** Completes, or requests the next page of, each session that has received all listed keys. */
+  private advance(): void {
+    for (const [number, stream] of this.open) {
+      const { remaining, missing, listedCount, isSourceIntact, onDone } = stream;
+      if (missing.size > 0) continue;
+      if (remaining.length === 0) {
+        this.open.delete(number);
+        onDone(isSourceIntact);
+      } else if (listedCount >= KEYS_PER_PAGE) this.requestRanges(number, stream);
+    }
+  }
+
+  private send(to: Address, message: StreamRequest | StreamKeys): void {
+    this.host.send(to, message);
+  }
+}
+
+/** Marks a range as listed once the keys received for it match its checksum. */
+function recordList(stream: StreamSession, { first, last, sum, entries }: StreamList): void {
+  const name = `${first} ${last} ${sum}`;
+  const keys = stream.partialLists.get(name) ?? new Set();
+  stream.partialLists.set(name, keys);
+  for (const { key } of entries) keys.add(key);
+  if (checksumKeys(keys) !== sum) return;
+  stream.partialLists.delete(name);
+  stream.remaining = subtractRange(stream.remaining, { first, last });
+}

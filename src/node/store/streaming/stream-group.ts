@@ -1,0 +1,68 @@
+/**
+ * Streams token ranges from several sources, and completes when enough of them have finished that
+ * every acknowledged write has been received from at least one.
+ */
+
+import type { Address } from '../../address';
+import { invariant } from '../../invariant';
+import { type TokenRange, mergeRanges } from '../../ring/placement/token-range';
+import type { StreamSession, StreamSessions } from './sessions';
+
+export interface StreamGroup {
+  readonly arcs: readonly TokenRange[];
+  readonly sources: readonly Address[];
+  /** The number of sources with intact data that must finish. */
+  readonly needed: number;
+  /**
+   * Whether to stream from rebuilding sources too. If too few are intact, all sources must finish.
+   */
+  readonly partial: boolean;
+}
+
+/** The nodes to stream from, and how many of them must finish. */
+export type SourceSelection = Pick<StreamGroup, 'sources' | 'needed'>;
+
+/**
+ * Groups ranges that have the same sources.
+ * @param sourcesAt must return the same result for all positions within one piece
+ */
+export function groupBySource(
+  pieces: readonly TokenRange[],
+  sourcesAt: (position: number) => SourceSelection,
+): (SourceSelection & Pick<StreamGroup, 'arcs'>)[] {
+  const groups = new Map<string, { from: SourceSelection; arcs: TokenRange[] }>();
+  for (const piece of pieces) {
+    const from = sourcesAt(piece.last);
+    const name = from.sources.join();
+    const group = groups.get(name) ?? { from, arcs: [] };
+    groups.set(name, group);
+    group.arcs.push(piece);
+  }
+  return [...groups.values()].map(({ from, arcs }) => ({ ...from, arcs: mergeRanges(arcs) }));
+}
+
+/**
+ * Starts one session per source.
+ * @param onDone called once, when enough sources have finished
+ */
+export function startStreamGroup(
+  streams: StreamSessions,
+  { arcs, sources, needed, partial }: StreamGroup,
+  epoch: number,
+  onDone: () => void,
+): StreamSession[] {
+  let isDone = false;
+  let answered = 0;
+  let whole = 0;
+  const onSource = (isWhole: boolean) => {
+    answered++;
+    invariant(answered <= sources.length, 'each stream completes at most once');
+    if (isWhole) whole++;
+    if (isDone || (whole < needed && answered < sources.length)) return;
+    isDone = true;
+    onDone();
+  };
+  return sources.map((source) => {
+    return streams.begin({ source, epoch, partial, onDone: onSource }, arcs);
+  });
+}

@@ -1,0 +1,158 @@
+/** Reconstructs node states and membership views at any point of a run by replaying its events. */
+
+import type { EventColumns } from './event-columns';
+
+export type NodeState = 'not started' | 'up' | 'down' | 'paused';
+
+/** How many live nodes consider a given node alive, suspect it, or do not have it in their view. */
+export interface PeerStatusCounts {
+  readonly known: number;
+  readonly suspected: number;
+  readonly unknown: number;
+}
+
+const NOT_KNOWN = 0;
+const KNOWN = 1;
+const SUSPECTED = 2;
+const VIEW_KINDS = 3;
+
+const STATES: Readonly<Record<string, NodeState>> = {
+  started: 'up',
+  resumed: 'up',
+  crashed: 'down',
+  stopped: 'down',
+  storageNewer: 'down',
+  diskFailed: 'down',
+  paused: 'paused',
+};
+const VIEWS: Readonly<Record<string, number>> = {
+  joined: KNOWN,
+  returned: KNOWN,
+  aliveAgain: KNOWN,
+  suspected: SUSPECTED,
+  removed: NOT_KNOWN,
+  left: NOT_KNOWN,
+};
+
+/** Number of snapshots kept, so that seeking backward does not replay from the start. */
+const SNAPSHOTS_MAX = 16;
+
+interface ClusterSnapshot {
+  /** Number of entries of `changes` applied. */
+  readonly done: number;
+  readonly states: readonly NodeState[];
+  readonly views: Uint8Array;
+  readonly counts: Int32Array;
+  readonly knewAll: readonly number[];
+}
+
+export class ClusterState {
+  private states: NodeState[] = [];
+  /** The status of each member in each observer's view, indexed by member and then observer. */
+  private readonly views: Uint8Array;
+  /** For each member and status, the number of live observers that assign it that status. */
+  private readonly counts: Int32Array;
+  /** Nodes that started in a converged cluster, already in each other's views. */
+  private knewAll: number[] = [];
+  /** Indexes of the events that change a node's state or a view. */
+  private readonly changes: number[] = [];
+  /** Number of entries of `changes` applied. */
+  private done = 0;
+  /** In event order. The first snapshot is the initial state. */
+  private readonly snapshots: ClusterSnapshot[] = [];
+
+  constructor(
+    private readonly columns: EventColumns,
+    private readonly nodes: number,
+  ) {
+    this.views = new Uint8Array((nodes + 1) ** 2);
+    this.counts = new Int32Array((nodes + 1) * VIEW_KINDS);
+    const { kinds, kind } = columns;
+    const isRelevant = kinds.map((name) => name in STATES || name in VIEWS || name === 'knewAll');
+    for (let i = 0; i < kind.length; i++) if (isRelevant[kind[i]!]) this.changes.push(i);
+    for (let node = 0; node <= nodes; node++) this.states[node] = 'not started';
+    this.snapshots.push(this.takeSnapshot());
+  }
+
+  /** Seeks to just before the event at the given index. */
+  goTo(index: number): void {
+    const { changes, snapshots } = this;
+    const isBefore = ({ done }: ClusterSnapshot) => done === 0 || changes[done - 1]! < index;
+    if (this.done > 0 && changes[this.done - 1]! >= index)
+      this.restore(snapshots.findLast(isBefore)!);
+    const interval = Math.ceil(changes.length / SNAPSHOTS_MAX);
+    while (this.done < changes.length && changes[this.done]! < index) {
+      this.apply(changes[this.done]!);
+      this.done++;
+      if (this.done === snapshots.length * interval) snapshots.push(this.takeSnapshot());
+    }
+  }
+
+  stateOf(node: number): NodeState {
+    return this.states[node]!;
+  }
+
+  peerStatus(node: number): PeerStatusCounts {
+    const of = (view: number) => this.counts[node * VIEW_KINDS + view]!;
+    return { known: of(KNOWN), suspected: of(SUSPECTED), unknown: of(NOT_KNOWN) };
+  }
+
+  private takeSnapshot(): ClusterSnapshot {
+    const { done, states, views, counts, knewAll } = this;
+    return {
+      done,
+      states: [...states],
+      views: views.slice(),
+      counts: counts.slice(),
+      knewAll: [...knewAll],
+    };
+  }
+
+  private restore({ done, states, views, counts, knewAll }: ClusterSnapshot): void {
+    this.done = done;
+    this.states = [...states];
+    this.views.set(views);
+    this.counts.set(counts);
+    this.knewAll = [...knewAll];
+  }
+
+  private apply(index: number): void {
+    const { columns, nodes } = this;
+    const name = columns.kinds[columns.kind[index]!]!;
+    const node = columns.node[index]!;
+    if (name === 'knewAll') {
+      for (const other of this.knewAll) {
+        this.setView(node, other, KNOWN);
+        this.setView(other, node, KNOWN);
+      }
+      this.knewAll.push(node);
+    } else if (name in VIEWS) this.setView(node, columns.peer[index]!, VIEWS[name]!);
+    else {
+      // A restarted node begins with an empty view.
+      if (name === 'started' && this.states[node] !== 'not started') {
+        for (let member = 1; member <= nodes; member++) this.setView(node, member, NOT_KNOWN);
+      }
+      this.setState(node, STATES[name]!);
+    }
+  }
+
+  private setView(observer: number, member: number, view: number): void {
+    const index = member * (this.nodes + 1) + observer;
+    if (this.states[observer] === 'up' && observer !== member) {
+      this.counts[member * VIEW_KINDS + this.views[index]!]!--;
+      this.counts[member * VIEW_KINDS + view]!++;
+    }
+    this.views[index] = view;
+  }
+
+  /** Sets a node's state and updates the counts, which include only live observers. */
+  private setState(node: number, state: NodeState): void {
+    const by = Number(state === 'up') - Number(this.states[node] === 'up');
+    this.states[node] = state;
+    if (by === 0) return;
+    for (let member = 1; member <= this.nodes; member++) {
+      if (member === node) continue;
+      this.counts[member * VIEW_KINDS + this.views[member * (this.nodes + 1) + node]!]! += by;
+    }
+  }
+}

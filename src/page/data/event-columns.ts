@@ -1,0 +1,170 @@
+/**
+ * Stores a run's events in typed arrays, which a worker can transfer to the page without copying.
+ */
+
+import type { EventView } from '../../node/events';
+import type { History } from '../../history/history';
+import type { Outcome, Reason } from '../../node/store/messages';
+import { classifyOutcome, OUTCOMES } from './outcomes';
+
+/** An event has the same index in every column. Its id is that index plus 1. */
+export interface EventColumns {
+  /**
+   * Event time, strictly increasing: the tick, plus a fraction that orders events within the tick.
+   */
+  readonly at: Float64Array<ArrayBuffer>;
+  /** Address of the event's node or client, or 0 if it has none. */
+  readonly node: Int32Array<ArrayBuffer>;
+  /** Index into `kinds`. */
+  readonly kind: Uint8Array<ArrayBuffer>;
+  /** Index of the event that caused this one, or -1. */
+  readonly cause: Int32Array<ArrayBuffer>;
+  /** The other endpoint of a message, or the member in a membership event; otherwise 0. */
+  readonly peer: Int32Array<ArrayBuffer>;
+  /**
+   * For a message, an index into `types`. For a finished operation, 1 plus an index into
+   * `OUTCOMES`.
+   */
+  readonly subtype: Uint8Array<ArrayBuffer>;
+  /**
+   * For a sent message, the index of its delivery, loss or drop. For the start of an operation, the
+   * index of its end. Otherwise -1.
+   */
+  readonly end: Int32Array<ArrayBuffer>;
+  /** The maximum of `end` in each block of events, which lets `findInFlight` skip most blocks. */
+  readonly lastEnds: Int32Array<ArrayBuffer>;
+  /** Index into `keys` of the event's key, or else of its cause's key; 0 if there is none. */
+  readonly key: Int32Array<ArrayBuffer>;
+  readonly kinds: readonly string[];
+  /** Keys in order of first appearance, starting at index 1. */
+  readonly keys: readonly string[];
+  readonly types: readonly string[];
+  /** Addresses of all nodes and clients that have events, in ascending order. */
+  readonly hosts: readonly number[];
+}
+
+const BLOCK = 1024;
+
+/** The event payload fields that the columns use. */
+interface EventPayload {
+  readonly key?: string;
+  readonly member?: number;
+  readonly client?: number;
+  readonly request?: number;
+  readonly outcome?: Outcome;
+  readonly reason?: Reason;
+}
+
+const MESSAGES = ['sent', 'delivered', 'lost', 'dropped'];
+
+export function buildColumns(history: History): EventColumns {
+  const { length, kinds } = history;
+  const numbers = () => new Int32Array(length);
+  const [node, cause, peer, key] = [numbers(), numbers(), numbers(), numbers()];
+  const end = numbers().fill(-1);
+  const columns = {
+    at: new Float64Array(length),
+    kind: new Uint8Array(length),
+    subtype: new Uint8Array(length),
+    ...{ node, cause, peer, key, end, kinds },
+  };
+  const numberOf = new Map(kinds.map((kind, number) => [kind, number]));
+  const types: (string | undefined)[] = [];
+  /** Start index of each in-flight operation, by client and request number. */
+  const begun = new Map<string, number>();
+  const keys = new Map([['', 0]]);
+  const keyOf = ({ kind, data, cause: before }: EventView) => {
+    const { key: own } = typeof data === 'object' ? (data as EventPayload) : {};
+    // A timer does not inherit the key of the event that set it, because it may work on any key.
+    if (own === undefined) return before === 0 || kind === 'timer' ? 0 : key[before - 1]!;
+    if (!keys.has(own)) keys.set(own, keys.size);
+    return keys.get(own)!;
+  };
+  let i = 0;
+  const on = (event: EventView) => {
+    columns.at[i] = event.time;
+    node[i] = event.node;
+    columns.kind[i] = numberOf.get(event.kind)!;
+    cause[i] = event.cause - 1;
+    key[i] = keyOf(event);
+    if (MESSAGES.includes(event.kind)) {
+      peer[i] = event.a;
+      columns.subtype[i] = event.c;
+      types[event.c] ??= event.messages!.nameOf(event.c);
+      if (event.kind !== 'sent') end[event.cause - 1] = i;
+    } else if (typeof event.data === 'object') {
+      const payload = event.data as EventPayload;
+      peer[i] = payload.member ?? 0;
+      const id = `${payload.client} ${payload.request}`;
+      if (isCountedEvent('asked', 'invoked', event.kind, payload)) begun.set(id, i);
+      else if (isCountedEvent('answered', 'completed', event.kind, payload)) {
+        columns.subtype[i] =
+          OUTCOMES.indexOf(classifyOutcome(payload.outcome!, payload.reason!)) + 1;
+        end[begun.get(id) ?? i] = i;
+        begun.delete(id);
+      }
+    }
+    i++;
+  };
+  history.replayInto({ kinds, on });
+  spreadWithinTicks(columns.at);
+  const lastEnds = new Int32Array(Math.ceil(length / BLOCK)).map((_, block) => {
+    return end.subarray(block * BLOCK, (block + 1) * BLOCK).reduce((a, b) => Math.max(a, b), -1);
+  });
+  const hosts = [...new Set(node)].filter((host) => host > 0).sort((a, b) => a - b);
+  return {
+    ...columns,
+    lastEnds,
+    hosts,
+    keys: [...keys.keys()],
+    types: Array.from(types, (type) => type ?? ''),
+  };
+}
+
+/**
+ * Counts an operation once: by its client's events if it has a client, otherwise by its
+ * coordinator's.
+ */
+function isCountedEvent(
+  clientKind: string,
+  nodeKind: string,
+  kind: string,
+  { client = 0 }: EventPayload,
+): boolean {
+  return kind === (client > 0 ? clientKind : nodeKind);
+}
+
+/** Spreads the events of each tick evenly over that tick, so that every event has a unique time. */
+function spreadWithinTicks(at: Float64Array): void {
+  for (let first = 0; first < at.length;) {
+    let next = first + 1;
+    while (next < at.length && at[next] === at[first]) next++;
+    const count = next - first;
+    for (let turn = 1; turn < count; turn++) at[first + turn]! += turn / count;
+    first = next;
+  }
+}
+
+/** Returns the index of the first event after the given time. */
+export function indexAfter(at: Float64Array, moment: number): number {
+  let [low, high] = [0, at.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (at[middle]! <= moment) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/**
+ * Returns the start indexes of the messages and operations in flight just before the given event.
+ */
+export function findInFlight({ end, lastEnds }: EventColumns, index: number): number[] {
+  const found = [];
+  for (let first = 0; first < index; first += BLOCK) {
+    if (lastEnds[first / BLOCK]! < index) continue;
+    const next = Math.min(index, first + BLOCK);
+    for (let i = first; i < next; i++) if (end[i]! >= index) found.push(i);
+  }
+  return found;
+}

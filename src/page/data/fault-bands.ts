@@ -1,0 +1,70 @@
+/** Converts the fault steps of a run into labeled time intervals. */
+
+import { describeFault } from '../../analysis/explain/format/describe-fault';
+import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
+import { nodesIn } from '../../analysis/explain/trace/fault-steps';
+import { nodeName } from '../../node/address';
+import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
+
+export interface FaultBand {
+  readonly text: string;
+  /** Start tick. It equals `to` for an instantaneous fault. */
+  readonly from: number;
+  readonly to: number;
+  /** True for a crash, leave or pause, which the node table already shows as a node state. */
+  readonly isState?: true;
+  /** For a partition, the nodes on each side. */
+  readonly sides?: readonly (readonly number[])[];
+}
+
+/** The action that ends each kind of node fault. */
+const ENDED_BY = { crash: 'start', leave: 'start', pause: 'resume' } as const;
+const STATE_LABELS = { crash: 'down', leave: 'left the cluster', pause: 'paused' } as const;
+
+export function faultBands(
+  faults: readonly ResolvedFault[],
+  durationTicks: number,
+  tickMicros?: number,
+): FaultBand[] {
+  return faults.flatMap((step, i): FaultBand[] => {
+    const later = faults.slice(i + 1);
+    const from = step.at;
+    const action = (['crash', 'leave', 'pause'] as const).find((name) => name in step);
+    if (action !== undefined) {
+      const nodes = targetOf(step, action);
+      const ends = nodes.map((node) => {
+        const end = later.find((other) => targetOf(other, ENDED_BY[action]).includes(node));
+        return end?.at ?? durationTicks;
+      });
+      // Nodes that recover at the same time share a band.
+      return [...new Set(ends)].map((to) => {
+        const together = nodes.filter((_, place) => ends[place] === to);
+        return {
+          text: `${joinWithAnd(together.map(nodeName))} ${STATE_LABELS[action]}`,
+          from,
+          to,
+          isState: true,
+        };
+      });
+    }
+    if ('partition' in step || 'link' in step) {
+      const heal = later.find((other) => 'heal' in other && isStepOrRepeat(other.heal, step.id));
+      const sides = 'partition' in step ? { sides: step.partition.map(nodesIn) } : {};
+      return [
+        { text: describeFault(step, tickMicros), from, to: heal?.at ?? durationTicks, ...sides },
+      ];
+    }
+    const text = describeFault(step, tickMicros);
+    return text === '' || 'heal' in step ? [] : [{ text, from, to: from }];
+  });
+}
+
+function targetOf(step: ResolvedFault, action: string): readonly number[] {
+  const target = (step as unknown as Readonly<Record<string, Target | undefined>>)[action];
+  return target === undefined ? [] : nodesIn(target);
+}
+
+/** Whether `id` names the healed step. Each repetition of a step has an id with a ` #N` suffix. */
+function isStepOrRepeat(healed: string, id: string): boolean {
+  return id === healed || id.startsWith(`${healed} #`);
+}

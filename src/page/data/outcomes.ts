@@ -1,0 +1,26 @@
+/** Classifies finished operations for counting and coloring. */
+
+import type { Outcome, Reason } from '../../node/store/messages';
+
+/**
+ * The store reports `notFound` and `exists` as `fail`. The viewer separates them because they are
+ * normal responses of a healthy cluster.
+ */
+export const OUTCOMES = ['ok', 'notFound', 'exists', 'fail', 'unknown'] as const;
+
+export type OutcomeClass = (typeof OUTCOMES)[number];
+
+/** The CSS color variable of each class. */
+export const OUTCOME_COLORS: Readonly<Record<OutcomeClass, string>> = {
+  ok: 'good',
+  notFound: 'message',
+  exists: 'exists',
+  fail: 'bad',
+  unknown: 'open',
+};
+
+export function classifyOutcome(outcome: Outcome, reason: Reason): OutcomeClass {
+  if (outcome !== 'fail') return outcome;
+  if (reason === 'no such key') return 'notFound';
+  return reason === 'exists' ? 'exists' : 'fail';
+}

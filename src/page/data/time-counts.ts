@@ -1,0 +1,34 @@
+/** Counts operations by outcome, suspicions and removals in equal time buckets. */
+
+import type { EventColumns } from './event-columns';
+import { OUTCOMES } from './outcomes';
+
+export const COUNTED = [...OUTCOMES, 'suspected', 'removed'] as const;
+export type CountedKind = (typeof COUNTED)[number];
+export type TimelineCounts = Readonly<Record<CountedKind, Uint32Array>>;
+
+/**
+ * @param length length of a bucket in ticks
+ * @param bucketCount number of buckets; the last one also counts all later events
+ */
+export function countByBucket(
+  columns: EventColumns,
+  length: number,
+  bucketCount: number,
+): TimelineCounts {
+  const counts = Object.fromEntries(
+    COUNTED.map((name) => [name, new Uint32Array(bucketCount)]),
+  ) as TimelineCounts;
+  const { at, kind, kinds, subtype } = columns;
+  const ends = [undefined, ...OUTCOMES.map((name) => counts[name])];
+  /** The counter to increment, indexed by event kind and then by the `subtype` column. */
+  const countsFor = kinds.map((name) => {
+    if (name === 'answered' || name === 'completed') return ends;
+    return name === 'suspected' || name === 'removed' ? [counts[name]] : [];
+  });
+  for (let i = 0; i < kind.length; i++) {
+    const counted = countsFor[kind[i]!]![subtype[i]!];
+    if (counted !== undefined) counted[Math.min(bucketCount - 1, Math.floor(at[i]! / length))]!++;
+  }
+  return counts;
+}

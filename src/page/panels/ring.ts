@@ -1,0 +1,195 @@
+/**
+ * Draws the ring at the current time: nodes in token order, their states and in-flight messages.
+ */
+
+import { least } from 'd3-array';
+import { pointRadial } from 'd3-shape';
+import { isClient, nodeName } from '../../node/address';
+import type { NodeState } from '../data/cluster-state';
+import { type EventColumns, findInFlight } from '../data/event-columns';
+import { type DrawingContext, prepareCanvas } from '../ui/canvas';
+
+export interface RingNode {
+  readonly node: number;
+  readonly state: NodeState | 'cut off';
+  /** True if some live node suspects this node or does not have it in its view. */
+  readonly isDoubted: boolean;
+}
+
+export const STATE_COLORS: Readonly<Record<RingNode['state'], string>> = {
+  up: 'good',
+  down: 'bad',
+  paused: 'open',
+  'cut off': 'cut',
+  'not started': 'muted',
+};
+
+/** The ring fills the available width up to this radius, leaving margins for the labels. */
+const RADIUS_MAX = 150;
+const SIDE_MARGIN = 62;
+const TOP_MARGIN = 38;
+/** Maximum number of labeled nodes. In a larger cluster, only nodes that are not up get a label. */
+const LABELS_MAX = 24;
+const CLIENT_LABELS_MAX = 8;
+/** Maximum number of in-flight messages drawn. */
+const MESSAGES_MAX = 500;
+
+/** Nodes drawn with a smaller radius than this are too close together for an outer circle. */
+const SMALL = 5;
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** Canvas positions of nodes and clients, by address. */
+export type HostPositions = ReadonlyMap<number, Point>;
+
+/** Maximum distance in pixels between a click and the center of the host that it selects. */
+const CLICK_RADIUS = 24;
+
+/** Returns the node or client nearest to a click, or undefined if none is within `CLICK_RADIUS`. */
+export function hostNear(positions: HostPositions, x: number, y: number): number | undefined {
+  const distanceOf = (point: Point) => Math.hypot(point.x - x, point.y - y);
+  const nearest = least(positions, ([, point]) => distanceOf(point));
+  return nearest !== undefined && distanceOf(nearest[1]) < CLICK_RADIUS ? nearest[0] : undefined;
+}
+
+/** @param index index of the first event after the current time */
+export function drawRing(
+  canvas: HTMLCanvasElement,
+  nodes: readonly RingNode[],
+  clients: readonly number[],
+  columns: EventColumns,
+  moment: number,
+  index: number,
+): HostPositions {
+  // The window can be one pixel wide while the browser takes a screenshot.
+  const available = Math.max(0, canvas.parentElement!.clientWidth / 2 - SIDE_MARGIN);
+  const radius = Math.min(RADIUS_MAX, available);
+  const pen = prepareCanvas(canvas, 2 * (radius + TOP_MARGIN));
+  const { context, color, width, height } = pen;
+  const center = { x: width / 2, y: height / 2 };
+  const around = (members: readonly number[], distance: number) =>
+    members.map((member, i): [number, Point] => {
+      const [x, y] = pointRadial((2 * Math.PI * i) / members.length, distance);
+      return [member, { x: center.x + x, y: center.y + y }];
+    });
+  const inner = clients.length === 1 ? 0 : radius * 0.36;
+  const order = nodes.map(({ node }) => node);
+  const points = new Map([...around(order, radius), ...around(clients, inner)]);
+  context.strokeStyle = color('line');
+  context.beginPath();
+  context.arc(center.x, center.y, radius, 0, 2 * Math.PI);
+  context.stroke();
+  drawMessages(pen, points, columns, moment, index);
+  const size = Math.min(9, Math.max(2, (radius * 2.2) / nodes.length));
+  const candidates =
+    nodes.length <= LABELS_MAX ? nodes : nodes.filter(({ state }) => state !== 'up');
+  const named = candidates.length <= LABELS_MAX ? candidates : [];
+  for (const shown of nodes) drawNode(pen, shown, points.get(shown.node)!, size);
+  for (const shown of named) drawNodeLabel(pen, shown, points.get(shown.node)!, center);
+  for (const client of clients) drawClient(pen, client, points.get(client)!, clients.length);
+  return points;
+}
+
+function drawMessages(
+  { context, color }: DrawingContext,
+  points: ReadonlyMap<number, Point>,
+  columns: EventColumns,
+  moment: number,
+  index: number,
+): void {
+  const { at, end, node, peer, kind, kinds } = columns;
+  const sent = kinds.indexOf('sent');
+  const messages = findInFlight(columns, index).filter((i) => kind[i] === sent);
+  for (const i of messages.slice(-MESSAGES_MAX)) {
+    const [from, to] = [points.get(node[i]!), points.get(peer[i]!)];
+    if (from === undefined || to === undefined) continue;
+    const share = (moment - at[i]!) / (at[end[i]!]! - at[i]!);
+    const here = { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+    context.strokeStyle = color('message');
+    context.globalAlpha = 0.5;
+    context.beginPath();
+    context.moveTo(from.x, from.y);
+    context.lineTo(to.x, to.y);
+    context.stroke();
+    context.globalAlpha = 1;
+    context.fillStyle = color('accent');
+    context.beginPath();
+    context.arc(here.x, here.y, 3, 0, 2 * Math.PI);
+    context.fill();
+  }
+}
+
+function drawNode(
+  { context, color }: DrawingContext,
+  { state, isDoubted }: RingNode,
+  { x, y }: Point,
+  size: number,
+): void {
+  context.beginPath();
+  context.arc(x, y, size, 0, 2 * Math.PI);
+  context.fillStyle = color(state === 'up' || state === 'cut off' ? STATE_COLORS[state] : 'paper');
+  context.fill();
+  const isMarked = isDoubted && state !== 'not started';
+  const isSmall = size < SMALL;
+  // In a large cluster, color the outline instead: a dashed circle would cover the neighbors.
+  context.strokeStyle = color(isMarked && isSmall && state === 'up' ? 'open' : STATE_COLORS[state]);
+  context.lineWidth = isSmall ? 1 : 2;
+  context.stroke();
+  if (isMarked && !isSmall) {
+    context.lineWidth = 2;
+    context.strokeStyle = color('open');
+    context.setLineDash([3, 3]);
+    context.beginPath();
+    context.arc(x, y, size + 4, 0, 2 * Math.PI);
+    context.stroke();
+    context.setLineDash([]);
+  }
+  context.lineWidth = 1;
+}
+
+/** Draws a node's label outside the ring, clear of the messages. */
+function drawNodeLabel(
+  { context, color }: DrawingContext,
+  { node, state }: RingNode,
+  { x, y }: Point,
+  center: Point,
+): void {
+  const name = nodeName(node);
+  // The gray color is enough to mark a node that has not started.
+  const words = state === 'up' || state === 'not started' ? '' : state;
+  const own = color(STATE_COLORS[state]);
+  const ink = state === 'not started' ? own : color('ink');
+  if (Math.abs(x - center.x) < 1) {
+    context.textAlign = 'center';
+    context.fillStyle = words === '' ? ink : own;
+    context.fillText(`${name} ${words}`.trim(), x, y + (y < center.y ? -24 : 24));
+  } else {
+    const aside = x > center.x ? 18 : -18;
+    const outward = y + (y - center.y) / 12;
+    context.textAlign = x > center.x ? 'left' : 'right';
+    context.fillStyle = ink;
+    context.fillText(name, x + aside, outward);
+    context.fillStyle = own;
+    context.fillText(words, x + aside, outward + 14);
+  }
+  context.textAlign = 'start';
+}
+
+function drawClient(
+  { context, color }: DrawingContext,
+  client: number,
+  { x, y }: Point,
+  count: number,
+): void {
+  const half = count > CLIENT_LABELS_MAX ? 3 : 5;
+  context.fillStyle = color('paper');
+  context.fillRect(x - half, y - half, 2 * half, 2 * half);
+  context.strokeStyle = color('muted');
+  context.strokeRect(x - half, y - half, 2 * half, 2 * half);
+  if (count > CLIENT_LABELS_MAX || !isClient(client)) return;
+  context.fillStyle = color('muted');
+  context.fillText(nodeName(client), x + 9, y);
+}

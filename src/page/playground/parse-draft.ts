@@ -1,0 +1,37 @@
+/** Parses the editor's text into a scenario and diagnostics. */
+
+import { readConf } from '../../scenario/formats/conf/read';
+import { InputError } from '../../common/input-error';
+import type { Scenario } from '../../scenario/model/scenario';
+import { readYaml } from '../../scenario/formats/yaml/read';
+import { findViewerLimit } from '../viewer-limits';
+import { type Draft, isConfFile, type EditorDiagnostic } from './draft';
+
+export interface ParsedDraft {
+  /** Undefined if the text has errors. */
+  readonly scenario?: Scenario;
+  readonly remarks: readonly EditorDiagnostic[];
+}
+
+export function readDraft({ file, text, seed }: Draft): ParsedDraft {
+  const remark = (line: string, isError: boolean): EditorDiagnostic => {
+    const [, at, column, detail] = /^:(\d+):(\d+): (.*)$/.exec(line.slice(file.length)) ?? [];
+    return { line: Number(at ?? 1), column: Number(column ?? 1), text: detail ?? line, isError };
+  };
+  const bytes = new TextEncoder().encode(text);
+  try {
+    const { scenario, warnings } = readFile(file, bytes, seed);
+    const why = findViewerLimit(scenario);
+    if (why !== undefined) throw new InputError(`${file}:1:1`, why);
+    return { scenario, remarks: warnings.map((line) => remark(line, false)) };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return { remarks: error.message.split('\n').map((line) => remark(line, true)) };
+  }
+}
+
+function readFile(file: string, bytes: Uint8Array, seed: string) {
+  if (isConfFile(file)) return readConf(file, bytes);
+  const { scenarioFor, warnings } = readYaml(file, bytes);
+  return { scenario: scenarioFor(seed), warnings };
+}

@@ -1,0 +1,86 @@
+/** Timeline lanes for operations (stacked bars by outcome) and for suspicions and removals. */
+
+import { max, range, sum } from 'd3-array';
+import { scaleLinear } from 'd3-scale';
+import { stack } from 'd3-shape';
+import { formatNumber } from '../ui/format';
+import type { Lane, LegendItem } from './lane';
+import { OUTCOME_COLORS, OUTCOMES } from '../data/outcomes';
+import type { CountedKind, TimelineCounts } from '../data/time-counts';
+
+/** Distance between bars in pixels. It also determines the time span of a bucket. */
+export const BAR_PITCH = 3;
+const BAR_HEIGHT = 40;
+const MARK_HEIGHT = 7;
+
+const COLORS: Readonly<Record<CountedKind, string>> = {
+  ...OUTCOME_COLORS,
+  suspected: 'open',
+  removed: 'bad',
+};
+
+/** Formats a count for the legend, such as `2 failed`. */
+export function formatCount(name: CountedKind, count: number): string {
+  const words = {
+    ok: 'ok',
+    notFound: 'key not found',
+    exists: 'already exists',
+    fail: 'failed',
+    unknown: 'unknown',
+    suspected: count === 1 ? 'suspicion' : 'suspicions',
+    removed: count === 1 ? 'removal' : 'removals',
+  };
+  return `${formatNumber(count)} ${words[name]}`;
+}
+
+function legendItem(counts: TimelineCounts, name: CountedKind): LegendItem {
+  const total = sum(counts[name]);
+  return [formatCount(name, total), total === 0 ? 'line' : COLORS[name]];
+}
+
+export function operationsLane(counts: TimelineCounts): Lane {
+  const bars = range(counts.ok.length);
+  const most = max(bars, (bar) => sum(OUTCOMES, (name) => counts[name][bar]!))!;
+  const height = scaleLinear([0, most], [0, BAR_HEIGHT]);
+  const stacked = stack<number, CountedKind>()
+    .keys(['fail', 'unknown', 'exists', 'notFound', 'ok'])
+    .value((bar, name) => {
+      const count = counts[name][bar]!;
+      // A minimum height keeps a single operation visible next to hundreds.
+      return count === 0 ? 0 : Math.max(3, height(count));
+    })(bars);
+  // A zero count is worth showing only for the three outcomes that every workload can have.
+  const listed = OUTCOMES.filter(
+    (name) => (name !== 'notFound' && name !== 'exists') || sum(counts[name]) > 0,
+  );
+  return {
+    names: [['operations'], ...listed.map((name) => legendItem(counts, name))],
+    height: BAR_HEIGHT + 4,
+    draw: ({ context, color }, x, top) => {
+      const bottom = top + BAR_HEIGHT + 4;
+      for (const outcome of stacked) {
+        context.fillStyle = color(COLORS[outcome.key]);
+        for (const [bar, [low, high]] of outcome.entries()) {
+          context.fillRect(x(0) + bar * BAR_PITCH, bottom - high, BAR_PITCH - 1, high - low);
+        }
+      }
+    },
+  };
+}
+
+export function membersLane(counts: TimelineCounts): Lane {
+  const names = ['suspected', 'removed'] as const;
+  return {
+    names: names.map((name) => legendItem(counts, name)),
+    height: names.length * MARK_HEIGHT,
+    draw: ({ context, color }, x, top) => {
+      for (const [row, name] of names.entries()) {
+        context.fillStyle = color(COLORS[name]);
+        for (const [bar, count] of counts[name].entries()) {
+          if (count > 0)
+            context.fillRect(x(0) + bar * BAR_PITCH, top + row * MARK_HEIGHT, 2, MARK_HEIGHT - 1);
+        }
+      }
+    },
+  };
+}

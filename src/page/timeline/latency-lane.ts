@@ -1,0 +1,107 @@
+/** Timeline lane that plots the latency of successful operations on a logarithmic scale. */
+
+import { extent, medianIndex } from 'd3-array';
+import { scaleLog } from 'd3-scale';
+import { formatDuration } from '../../common/time-format';
+import type { EventColumns } from '../data/event-columns';
+import type { Lane } from './lane';
+import { OUTCOMES } from '../data/outcomes';
+import type { DrawingContext } from '../ui/canvas';
+
+/** Height of one power of ten, in pixels. */
+const DECADE_HEIGHT = 16;
+const HEIGHT_MIN = 36;
+/** Space above the top grid line and below the bottom one: half the height of a label. */
+const MARGIN = 6;
+
+/** A plot with at most this many points uses larger dots. */
+const LARGE_DOTS_MAX = 300;
+
+export interface Latencies {
+  /** Completion times of successful operations. `ticks` holds their latencies, at least 1 each. */
+  readonly ends: readonly number[];
+  readonly ticks: readonly number[];
+}
+
+export function latenciesOf({ at, end, subtype }: EventColumns): Latencies {
+  const ok = OUTCOMES.indexOf('ok') + 1;
+  const [ends, ticks]: [number[], number[]] = [[], []];
+  for (let begun = 0; begun < end.length; begun++) {
+    const ended = end[begun]!;
+    // Skip messages, which also have an end event; their `subtype` is a type, not an outcome.
+    if (ended < 0 || subtype[begun] !== 0 || subtype[ended] !== ok) continue;
+    ends.push(at[ended]!);
+    ticks.push(Math.max(1, Math.floor(at[ended]!) - Math.floor(at[begun]!)));
+  }
+  return { ends, ticks };
+}
+
+export function formatMedian(ticks: readonly number[], tickMicros: number | undefined): string {
+  return `median ${formatDuration(ticks[medianIndex(ticks)]!, tickMicros)}`;
+}
+
+/** `ends` and `ticks` must not be empty. */
+export function latencyLane({ ends, ticks }: Latencies, tickMicros: number | undefined): Lane {
+  const [shortest = 1, longest = 1] = extent(ticks);
+  const y = scaleLog()
+    .domain([shortest, Math.max(longest, shortest + 1)])
+    .nice();
+  const [low = 1, high = 1] = y.domain();
+  const decades = Math.round(Math.log10(high / low));
+  const height = Math.max(HEIGHT_MIN, decades * DECADE_HEIGHT);
+  return {
+    names: [
+      ['latency (ok operations)'],
+      [formatMedian(ticks, tickMicros)],
+      [`max ${formatDuration(longest, tickMicros)}`],
+    ],
+    height: height + 2 * MARGIN,
+    draw: (pen, x, top) => {
+      y.range([top + MARGIN + height, top + MARGIN]);
+      drawPoints(pen, ends.map(x), ticks.map(y));
+      drawLines(pen, x(0), y, y.ticks(decades), tickMicros);
+    },
+  };
+}
+
+function drawPoints(
+  { context, color, width }: DrawingContext,
+  across: readonly number[],
+  down: readonly number[],
+): void {
+  const size = across.length > LARGE_DOTS_MAX ? 2 : 4;
+  context.fillStyle = color('good');
+  const drawn = new Set<number>();
+  for (const [i, x] of across.entries()) {
+    const [left, top] = [Math.round(x - size / 2), Math.round(down[i]! - size / 2)];
+    // Skip points that fall on a pixel that is already drawn.
+    const pixel = top * width + left;
+    if (drawn.has(pixel)) continue;
+    drawn.add(pixel);
+    context.fillRect(left, top, size, size);
+  }
+}
+
+/** Draws a labeled grid line for each power of ten. */
+function drawLines(
+  { context, color, width }: DrawingContext,
+  left: number,
+  y: (ticks: number) => number,
+  powers: readonly number[],
+  tickMicros: number | undefined,
+): void {
+  context.strokeStyle = color('line');
+  context.beginPath();
+  for (const power of powers) {
+    const text = formatDuration(power, tickMicros);
+    const line = Math.round(y(power));
+    const end = left + context.measureText(text).width + 4;
+    context.fillStyle = color('paper');
+    context.fillRect(left, line - MARGIN, end - left, 2 * MARGIN);
+    context.fillStyle = color('muted');
+    context.fillText(text, left, line + 1);
+    context.moveTo(end, line + 0.5);
+    context.lineTo(width, line + 0.5);
+  }
+  context.stroke();
+}

@@ -1,0 +1,144 @@
+/** The timeline of the whole run: faults, operations, latency, suspicions and removals. */
+
+import { sum } from 'd3-array';
+import { scaleLinear } from 'd3-scale';
+import { formatTime } from '../../common/time-format';
+import { formatCount, membersLane, operationsLane, BAR_PITCH } from './count-lanes';
+import { findPart } from '../ui/dom';
+import { faultLane } from './fault-lane';
+import { formatAxisTime } from '../ui/format';
+import type { Lane } from './lane';
+import { type Latencies, latenciesOf, latencyLane, formatMedian } from './latency-lane';
+import { layOutLegend } from './legend';
+import { OUTCOMES } from '../data/outcomes';
+import { type DrawingContext, prepareCanvas } from '../ui/canvas';
+import type { ViewerOutcome, ViewerRun } from '../worker/protocol';
+import { COUNTED, type TimelineCounts, countByBucket } from '../data/time-counts';
+import { attachTooltip } from './tooltip';
+import { axisTicks, type TimeScale } from '../ui/time-scale';
+
+/** Side margin in pixels: half the slider's thumb, so that the timeline aligns with the slider. */
+const EDGE = 8;
+const AXIS = 22;
+
+/** Maximum number of faults listed in the screen reader label. */
+const LABEL_FAULTS_MAX = 6;
+
+export class Timeline {
+  private x: TimeScale = scaleLinear();
+  private counts: TimelineCounts | undefined;
+  private readonly latencies: Latencies;
+
+  /** @param canvas its parent element must also contain the current-time marker */
+  constructor(
+    private readonly canvas: HTMLCanvasElement,
+    private readonly run: ViewerRun,
+    private readonly outcome: ViewerOutcome,
+  ) {
+    this.latencies = latenciesOf(outcome.columns);
+    attachTooltip(canvas, (x) => this.tooltipLines(x));
+  }
+
+  /** Converts an x coordinate to ticks. */
+  timeAt(x: number): number {
+    return this.x.invert(x);
+  }
+
+  /** Redraws the timeline at the current width of its parent. */
+  draw(): void {
+    const { columns, faults } = this.outcome;
+    const { durationTicks, tickMicros } = this.run.scenario;
+    const inner = Math.max(BAR_PITCH, this.canvas.parentElement!.clientWidth - 2 * EDGE);
+    this.x = scaleLinear([0, durationTicks], [EDGE, EDGE + inner]).clamp(true);
+    const counts = countByBucket(
+      columns,
+      (durationTicks * BAR_PITCH) / inner,
+      Math.ceil(inner / BAR_PITCH),
+    );
+    this.counts = counts;
+    const lanes = [
+      ...(faults.length === 0 ? [] : [faultLane(faults)]),
+      ...(OUTCOMES.some((name) => sum(counts[name]) > 0) ? [operationsLane(counts)] : []),
+      ...(this.latencies.ticks.length === 0 ? [] : [latencyLane(this.latencies, tickMicros)]),
+      membersLane(counts),
+    ];
+    this.drawLanes(lanes);
+    const names = lanes.flatMap((lane) => lane.names.map(([text]) => text));
+    const faultLabels = faults.slice(0, LABEL_FAULTS_MAX).map(({ text }) => text);
+    this.canvas.setAttribute('aria-label', [...names, ...faultLabels].join(', '));
+  }
+
+  private drawLanes(lanes: readonly Lane[]): void {
+    const container = this.canvas.parentElement!;
+    const legends = lanes.map(({ names }) =>
+      layOutLegend(names, EDGE, container.clientWidth - EDGE),
+    );
+    const pen = prepareCanvas(
+      this.canvas,
+      sum([...legends, ...lanes], ({ height }) => height) + AXIS,
+    );
+    const marker: string[] = [];
+    let top = 0;
+    for (const [i, { height, draw }] of lanes.entries()) {
+      const legend = legends[i]!;
+      legend.draw(pen, top);
+      // Keep the current-time marker from crossing the legend.
+      marker.push(`#0000 ${top}px ${top + legend.height}px`);
+      top += legend.height;
+      draw(pen, this.x, top);
+      marker.push(`var(--accent) ${top}px ${top + height}px`);
+      top += height;
+    }
+    drawAxis(pen, this.x, this.run.scenario.tickMicros, top);
+    findPart(container, 'marker').style.background = `linear-gradient(${marker.join()})`;
+  }
+
+  /**
+   * Returns the tooltip lines for an x coordinate: time, counts, median latency and active faults.
+   */
+  private tooltipLines(x: number): string[] {
+    const { tickMicros } = this.run.scenario;
+    const bar = Math.floor((x - EDGE) / BAR_PITCH);
+    const [from, to] = [bar, bar + 1].map((one) => this.timeAt(EDGE + one * BAR_PITCH)) as [
+      number,
+      number,
+    ];
+    const counted = COUNTED.flatMap((name) => {
+      const count = this.counts?.[name][bar] ?? 0;
+      return count === 0 ? [] : [formatCount(name, count)];
+    });
+    const { ends, ticks } = this.latencies;
+    const latenciesInBucket = ticks.filter((_, i) => ends[i]! >= from && ends[i]! < to);
+    const faults = this.outcome.faults.filter((fault) => fault.from < to && fault.to >= from);
+    return [
+      formatTime(Math.floor(this.timeAt(x)), tickMicros),
+      counted.join(', '),
+      latenciesInBucket.length === 0
+        ? ''
+        : `latency: ${formatMedian(latenciesInBucket, tickMicros)}`,
+      ...faults.map(({ text }) => text),
+    ].filter((line) => line !== '');
+  }
+}
+
+function drawAxis(
+  { context, color, width }: DrawingContext,
+  x: TimeScale,
+  tickMicros: number | undefined,
+  top: number,
+): void {
+  context.strokeStyle = color('line');
+  context.fillStyle = color('muted');
+  context.beginPath();
+  context.moveTo(EDGE, top + 0.5);
+  context.lineTo(width - EDGE, top + 0.5);
+  for (const tick of axisTicks(x, 100)) {
+    context.moveTo(x(tick), top);
+    context.lineTo(x(tick), top + 4);
+    const text = formatAxisTime(tick, tickMicros);
+    const half = context.measureText(text).width / 2;
+    const middle = Math.min(Math.max(x(tick), half), width - half);
+    context.fillText(text, middle - half, top + 13);
+  }
+  context.stroke();
+}

@@ -1,0 +1,27 @@
+/** Limits on the scenarios that the viewer can run. */
+
+import { customProtocolOf } from '../node/membership/protocols';
+import { estimatedMemory } from '../scenario/model/memory-estimate';
+import type { Scenario } from '../scenario/model/scenario';
+
+/** The viewer keeps an N-by-N membership matrix and draws every node. */
+const NODES_MAX = 1000;
+/** Approximate heap limit of a browser tab, in bytes. */
+const MEMORY_MAX = 2e9;
+
+/**
+ * Returns why the viewer cannot run a scenario, worded to follow its name, or undefined if it can.
+ */
+export function findViewerLimit(scenario: Scenario): string | undefined {
+  const { cluster } = scenario;
+  if (customProtocolOf(cluster.membership) !== undefined) {
+    return 'uses a custom protocol, which the viewer cannot load';
+  }
+  const { nodes } = cluster;
+  if (nodes > NODES_MAX) return `has ${nodes} nodes, but the viewer supports at most ${NODES_MAX}`;
+  const { objects } = estimatedMemory(scenario);
+  const gigabytes = (objects / 1e9).toFixed(1);
+  return objects > MEMORY_MAX
+    ? `needs about ${gigabytes} GB of memory, more than a browser tab allows`
+    : undefined;
+}

@@ -1,0 +1,95 @@
+/** Runs a scenario in a web worker and routes the worker's messages to the view. */
+
+import { formatDuration } from '../../common/time-format';
+import { byId, element, findPart } from '../ui/dom';
+import { formatNumber } from '../ui/format';
+import type { RunView } from '../run-view';
+import type { WorkerResponse, ViewerOutcome, ViewerRun, WorkerRequest } from './protocol';
+
+const simulatorUrl = URL.createObjectURL(
+  new Blob([byId('simulator').textContent], { type: 'text/javascript' }),
+);
+
+/** Clones the `<template>` element with the given id. */
+export function cloneTemplate(template: string): HTMLElement {
+  const { content } = byId(template) as HTMLTemplateElement;
+  return element('article', '', content.cloneNode(true));
+}
+
+export interface RunActions {
+  /** Creates the view once the simulation has finished. */
+  readonly show: (outcome: ViewerOutcome, request: (what: WorkerRequest) => void) => RunView;
+  /** Called if the worker reports an error. */
+  readonly onFailure?: () => void;
+}
+
+/**
+ * @param view an instance of the `run-view` template
+ * @param signal terminates the worker when aborted
+ */
+export function simulate(
+  view: HTMLElement,
+  run: ViewerRun,
+  signal: AbortSignal,
+  { show, onFailure }: RunActions,
+): void {
+  const { scenario, seed, given } = run;
+  const simulator = new Worker(simulatorUrl);
+  const request = (what: WorkerRequest) => {
+    simulator.postMessage(what);
+  };
+  let shown: RunView | undefined;
+  const fail = (problem: string) => {
+    onFailure?.();
+    const verdict = findPart(view, 'verdict');
+    verdict.textContent = `Simulation error: ${problem}`;
+    verdict.classList.add('short');
+  };
+
+  const length = formatDuration(scenario.durationTicks, scenario.tickMicros);
+  findPart(view, 'title').textContent = scenario.name;
+  const name = given === undefined ? '' : `${given}: `;
+  findPart(view, 'facts').textContent =
+    `${name}seed ${seed}, ${formatNumber(scenario.cluster.nodes)} nodes, ${length}`;
+  findPart(view, 'verdict').textContent = 'Running…';
+  simulator.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) => {
+    // A terminated worker may still have messages in the queue.
+    if (signal.aborted) return;
+    if ('doneTicks' in data) {
+      const progress = findPart(view, 'progress') as HTMLProgressElement;
+      progress.value = data.doneTicks / scenario.durationTicks;
+    } else if ('outcome' in data) {
+      showOutcome(view, run, data.outcome);
+      shown = show(data.outcome, request);
+    } else if ('story' in data) shown!.showEvent(data.story);
+    else if ('explained' in data) shown!.explain(data.explained, data.lines);
+    else if ('nodeState' in data) shown!.showState(data.nodeState);
+    else if ('keys' in data) shown!.showKeys(data.keys);
+    else fail(data.problem);
+  });
+  simulator.addEventListener('error', ({ message }) => {
+    fail(message);
+  });
+  signal.addEventListener('abort', () => {
+    simulator.terminate();
+  });
+  request({ run });
+}
+
+function showOutcome(view: HTMLElement, { before }: ViewerRun, outcome: ViewerOutcome): void {
+  findPart(view, 'progress').remove();
+  const { fingerprint, events, summary, result } = outcome;
+  const kept = outcome.columns.at.length;
+  const shown = kept < events ? ` (showing the first ${formatNumber(kept)})` : '';
+  findPart(view, 'facts').append(
+    `, ${formatNumber(events)} events${shown}, fingerprint ${fingerprint}`,
+  );
+  const verdict = findPart(view, 'verdict');
+  verdict.textContent = `The run ${summary}.`;
+  verdict.classList.add(result);
+  if (before !== undefined && before.fingerprint !== fingerprint) {
+    findPart(view, 'other').textContent =
+      `${before.ifOther} The saved fingerprint is ${before.fingerprint}.`;
+  }
+  findPart(view, 'shown').hidden = false;
+}

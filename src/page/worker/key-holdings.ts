@@ -1,0 +1,119 @@
+/** Computes, in the worker, which version of each key every replica holds at a point of the run. */
+
+import {
+  ReplicaTracker,
+  type KeyReplication,
+} from '../../analysis/checks/trackers/replica-tracker';
+import { quoteValue } from '../../analysis/explain/format/describe-event';
+import { WriteVersions } from '../../analysis/explain/operations/write-versions';
+import type { History } from '../../history/history';
+import type { Address } from '../../node/address';
+import type { EventView } from '../../node/events';
+import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
+import type { StoreEvent } from '../../node/store/events';
+import { ringPlan, type Scenario } from '../../scenario/model/scenario';
+
+/** One version of a key and the nodes that hold it. */
+export interface Holding {
+  /** The quoted value, or `deleted`, `expired` or `missing`. */
+  readonly text: string;
+  readonly nodes: readonly Address[];
+  /**
+   * A CSS class: `good` if at least as new as the last acknowledged write, `unknown` if stale,
+   * `short` if missing, `muted` if the key has expired or has no acknowledged value.
+   */
+  readonly state: 'good' | 'unknown' | 'short' | 'muted';
+}
+
+export interface KeyRow {
+  readonly key: string;
+  /** Newest version first. */
+  readonly holdings: readonly Holding[];
+}
+
+/** The most recently changed keys. `count` is the total number of keys that match the filter. */
+export interface KeysResponse {
+  readonly place: number;
+  readonly rows: readonly KeyRow[];
+  readonly count: number;
+}
+
+const ROWS_MAX = 8;
+
+export class KeyHoldings {
+  private readonly writes = new WriteVersions();
+  private copies: ReplicaTracker;
+  /** Number of events replayed into `copies`. */
+  private place = 0;
+
+  constructor(
+    private readonly history: History,
+    private readonly scenario: Scenario,
+  ) {
+    this.copies = this.emptyCopies();
+    const on = ({ id, data }: EventView) => {
+      const payload = data as StoreEvent;
+      if (payload.kind === 'served' || payload.kind === 'completed') this.writes.on(id, payload);
+    };
+    history.replayInto({ kinds: ['served', 'completed'], on });
+  }
+
+  /** Returns the keys that contain `text`, as of just before the event at the given index. */
+  at(place: number, text: string): KeysResponse {
+    if (place < this.place) {
+      this.copies = this.emptyCopies();
+      this.place = 0;
+    }
+    this.history.replayInto(this.copies, this.place, place);
+    this.place = place;
+    const found = [...this.copies.keys].filter(([key]) => key.includes(text));
+    const latest = found.sort(([, a], [, b]) => b.changedAt - a.changedAt).slice(0, ROWS_MAX);
+    const now = this.history.at(place - 1)?.time ?? 0;
+    const rows = latest.map(([key, copies]) => {
+      return { key, holdings: this.holdings(key, copies, copies.expiresAt <= now) };
+    });
+    return { place, rows, count: found.length };
+  }
+
+  private emptyCopies(): ReplicaTracker {
+    const { cluster } = this.scenario;
+    return new ReplicaTracker(cluster.store?.replicas ?? 0, ringPlan(cluster));
+  }
+
+  /** @param isExpired whether the last acknowledged write has expired */
+  private holdings(
+    key: string,
+    { acknowledged, held, isWritten }: KeyReplication,
+    isExpired: boolean,
+  ): Holding[] {
+    const { copies } = this;
+    const nodes = new Set([...copies.liveReplicas(key), ...copies.nodesStoring(key)]);
+    const versionOf = (node: Address) => held.get(node) ?? NO_VERSION;
+    const newestFirst = [...nodes].sort((a, b) => {
+      return compareVersions(versionOf(b), versionOf(a)) || a - b;
+    });
+    const holdings: (Holding & { readonly nodes: Address[] })[] = [];
+    let last: Version | undefined;
+    for (const node of newestFirst) {
+      const version = versionOf(node);
+      if (last === undefined || compareVersions(version, last) !== 0) {
+        const newer = compareVersions(version, acknowledged);
+        const missingState = isWritten ? 'short' : 'muted';
+        const present = version === NO_VERSION ? missingState : newer < 0 ? 'unknown' : 'good';
+        const state = isExpired && newer <= 0 ? 'muted' : present;
+        const text = isExpired && newer === 0 ? 'expired' : this.textOf(version);
+        holdings.push({ text, nodes: [], state });
+      }
+      holdings.at(-1)!.nodes.push(node);
+      last = version;
+    }
+    return holdings;
+  }
+
+  private textOf(version: Version): string {
+    if (version === NO_VERSION) return 'missing';
+    const payload = this.writes.of(version)?.result;
+    if (payload === undefined) return 'unknown value';
+    return payload.operation === 'delete' ? 'deleted' : quoteValue(payload.value);
+  }
+}

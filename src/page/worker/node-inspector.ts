@@ -1,0 +1,33 @@
+/** Obtains a node's internal state at any point of a run by rerunning the simulation up to it. */
+
+import { Application } from '../../experiment/application';
+import type { Address } from '../../node/address';
+import type { ViewerRun } from './protocol';
+
+export class NodeInspector {
+  private application: Application;
+  /** The event count of the previous query. */
+  private eventCount = 0;
+
+  constructor(private readonly run: ViewerRun) {
+    this.application = this.restart();
+  }
+
+  /**
+   * Returns a node's state after the given number of events and their immediate effects, or
+   * undefined if the node is down.
+   */
+  at(eventCount: number, node: Address): unknown {
+    // A simulation cannot run backward, so restart it.
+    if (eventCount < this.eventCount) this.application = this.restart();
+    this.eventCount = eventCount;
+    const { simulation } = this.application;
+    if (eventCount > simulation.log.count)
+      this.application.advance(eventCount - simulation.log.count);
+    return simulation.inspect(node);
+  }
+
+  private restart(): Application {
+    return new Application(this.run.scenario, this.run.seed);
+  }
+}

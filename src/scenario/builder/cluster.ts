@@ -1,0 +1,284 @@
+/** Builds and validates a `Scenario` from options in ticks. Defaults match the course's runs. */
+
+import type { FaultStep } from '../model/fault-plan';
+import type { Address } from '../../node/address';
+import {
+  type MembershipInput,
+  protocolOf,
+  PROTOCOLS,
+  type Protocols,
+} from '../../node/membership/protocols';
+import type { StoreOptions } from '../../node/store/store';
+import type { DiskOptions } from '../../simulation/disk';
+import { minDelayTicks } from '../../simulation/network/delay';
+import type { NetworkOptions } from '../../simulation/network/emulnet';
+import { type Expectation, needsAllPairs, PAIRS_NODES_MAX } from '../model/expectation';
+import { type ErrorLocation, fieldAt } from '../../common/field-location';
+import { InputError } from '../../common/input-error';
+import { membershipOptions, requireMembership } from './membership';
+import { requireOwnerChanges } from '../validate/owner-changes';
+import {
+  NEEDS_STORE,
+  requireOneOf,
+  requireFields,
+  requireNodes,
+  requireInteger,
+} from '../validate/assertions';
+import { requireClients } from '../validate/clients';
+import { requireFaults, requireStepReferences } from '../validate/faults';
+import { requireNetwork } from '../validate/network';
+import { requireOperations } from '../validate/operations';
+import { defaultReplicas, type RingInput, presetOf, ringSettings } from '../parts/ring-options';
+import { requirePreset } from '../validate/preset';
+import { requireRing } from '../validate/ring';
+import type { Scenario } from '../model/scenario';
+import { COURSE_STORE, requireStore } from '../validate/store';
+import { clientsOf, type CoordinatorRole } from '../parts/clients';
+import { expectations } from '../validate/saved-scenario';
+import { disk as fields } from '../generated/validators';
+import { type StorageInput, requireStorage, storageOptions } from './storage';
+
+/** Options for `cluster`, with all times in whole ticks. */
+export interface ClusterOptions {
+  /** Name shown in messages. Default: `cluster`. */
+  readonly name?: string;
+  /** Number of nodes, from 1 to 1,000,000. They are named n1, n2 and so on. */
+  readonly nodes: number;
+  /** Length of the run, at most 2,147,483,647. Ticks are numbered from 0. Default: 700. */
+  readonly durationTicks?: number;
+  /**
+   * With `converged` (swim and lifeguard only), all nodes except those in `later` start at tick 0
+   * with complete views. Default: `joining`.
+   */
+  readonly start?: 'joining' | 'converged';
+  /**
+   * Start rate: `nodes` nodes every `ticks` ticks, n1 first. Default: 4 per tick, or faster if
+   * needed to start all nodes by tick 40.
+   */
+  readonly starts?: { readonly nodes: number; readonly ticks: number };
+  /** Order of nodes within a tick: by `arrival` (default), or highest node first (`falling`). */
+  readonly nodeOrder?: 'arrival' | 'falling';
+  /**
+   * Membership protocol and its parameters. Default: gossiped heartbeats with introducer n1, period
+   * 1, TFAIL 5, TREMOVE 20 and join retry 5. The scenario reference lists the defaults of other
+   * protocols.
+   */
+  readonly membership?: MembershipInput;
+  /**
+   * Enables the store. `true` means three replicas with quorums of two. By default, nodes run only
+   * membership.
+   */
+  readonly store?: boolean | Partial<StoreOptions>;
+  /**
+   * Default: a delay of 1 tick, no loss, 3983 bytes per message, and a limit of 30,000 messages in
+   * flight (or 4 per node if that is more).
+   */
+  readonly network?: Partial<NetworkOptions>;
+  /** Storage engine: memory (default) or a write-ahead log on a simulated disk. */
+  readonly storage?: StorageInput;
+  /** Default: no latency and a capacity of 10 million records. */
+  readonly disk?: Partial<DiskOptions>;
+  /** Client operations, or one of the course's tests. Default: none. */
+  readonly workload?: Scenario['workload'];
+  readonly faults?: readonly FaultStep[];
+  /** Length of a tick in microseconds, used to print times. */
+  readonly tickMicros?: number;
+  /**
+   * Ring settings, or only the ownership policy. With `auto` (default), the members in each node's
+   * view own the ring. With `operator`, the initial nodes own it, up or down.
+   */
+  readonly ring?: RingInput;
+  /** Default: `node`. The other roles need the `operator` ring policy. */
+  readonly coordinator?: CoordinatorRole;
+  /** Nodes that stay down until a `start` step. */
+  readonly later?: readonly Address[];
+  /** Checks that must pass. Default: none. */
+  readonly expect?: readonly Expectation[];
+  /** Checks that must fail. Default: none. */
+  readonly expectFailure?: readonly Expectation[];
+}
+
+export const NODES_MAX = 1_000_000;
+const TICKS_MAX = 0x7fff_ffff;
+const DURATION_TICKS = 700;
+const IN_FLIGHT = 30_000;
+const IN_FLIGHT_PER_NODE = 4;
+const STARTS_PER_TICK = 4;
+const LAST_START_TICK = 40;
+
+/**
+ * Builds a scenario, filling in defaults.
+ * @param protocols the membership protocols that the options may select
+ * @throws InputError for the first invalid option
+ */
+export function cluster(
+  options: ClusterOptions & Pick<Scenario['cluster'], 'preset'>,
+  protocols: Protocols = PROTOCOLS,
+): Scenario {
+  const { name = 'cluster', nodes, durationTicks = DURATION_TICKS } = options;
+  requireInteger('nodes', nodes, 1, NODES_MAX);
+  requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
+  const scenario: Scenario = {
+    name,
+    tickMicros: options.tickMicros,
+    durationTicks,
+    cluster: {
+      ...(options.preset === undefined ? {} : { preset: options.preset }),
+      nodes,
+      start: options.start ?? 'joining',
+      starts:
+        options.starts ??
+        (options.start === 'converged' ? { nodes, ticks: 1 } : defaultStartRate(nodes)),
+      later: options.later ?? [],
+      nodeOrder: options.nodeOrder ?? 'arrival',
+      membership: membershipOptions(options.membership, protocols),
+      store: storeOptions(options.store, defaultReplicas(presetOf(options.ring))),
+      storage: storageOptions(options.storage),
+      ring: ringSettings(options.ring),
+      ...(options.coordinator === undefined ? {} : { coordinator: options.coordinator }),
+    },
+    network: {
+      delay: { distribution: 'constant', ticks: 1 },
+      maxMessageBytes: 3983,
+      maxInFlight: Math.max(IN_FLIGHT, IN_FLIGHT_PER_NODE * nodes),
+      ...options.network,
+    },
+    disk: { latencyTicks: 0, maxRecords: 10_000_000, ...options.disk },
+    workload: options.workload ?? { announcements: [], operations: [] },
+    faults: options.faults ?? [],
+    expect: options.expect ?? [],
+    expectFailure: options.expectFailure ?? [],
+    rubric: undefined,
+  };
+  expectations(scenario.expect, 'expect');
+  expectations(scenario.expectFailure, 'expectFailure');
+  validateScenario(scenario);
+  requireStepReferences(scenario.faults);
+  requireOwnerChanges(scenario);
+  return scenario;
+}
+
+function defaultStartRate(nodes: number): Scenario['cluster']['starts'] {
+  const inTime = Math.floor((nodes - 1) / STARTS_PER_TICK) <= LAST_START_TICK;
+  return inTime ? { nodes: STARTS_PER_TICK, ticks: 1 } : { nodes, ticks: LAST_START_TICK };
+}
+
+function storeOptions(given: ClusterOptions['store'], replicas: number): StoreOptions | undefined {
+  if (given === undefined || given === false) return undefined;
+  return {
+    replicas,
+    readQuorum: Math.min(2, replicas),
+    writeQuorum: Math.min(2, replicas),
+    ...COURSE_STORE,
+    ...(given === true ? {} : given),
+  };
+}
+
+/**
+ * Validates a complete scenario, including rules that involve several sections.
+ * @throws InputError for the first invalid value
+ */
+export function validateScenario(scenario: Scenario): void {
+  const { cluster: built, network, disk, workload, faults, durationTicks } = scenario;
+  requireInteger('nodes', built.nodes, 1, NODES_MAX);
+  requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
+  requireInteger(fieldAt('starts', 'nodes'), built.starts.nodes, 1, NODES_MAX);
+  requireInteger(fieldAt('starts', 'ticks'), built.starts.ticks, 1, TICKS_MAX);
+  requireMembership(built.membership, built.nodes, 2 * minDelayTicks(network.delay));
+  requireStart(built);
+  requirePreset(scenario);
+  if (built.store !== undefined) requireStore(built.store);
+  requireStorage(built);
+  requireRing(built);
+  requireCoordinator(scenario);
+  requireNetwork(network, built.membership);
+  requireFields('disk', disk, fields);
+  if ('operations' in workload) {
+    requireOperations(workload.operations, scenario);
+    if (workload.clients !== undefined) requireClients(workload.clients, scenario);
+  }
+  requireNodes('later', built.later, built.nodes);
+  requireFaults(faults, {
+    preset: built.preset,
+    nodes: built.nodes,
+    clients: clientsOf(
+      built.coordinator ?? 'node',
+      'course' in workload ? undefined : workload.clients,
+    ),
+    durationTicks,
+    membership: built.membership,
+    ring: built.ring,
+    storage: built.storage,
+  });
+  requireCheckableSize('expect', scenario.expect, built.nodes);
+  requireCheckableSize('expectFailure', scenario.expectFailure, built.nodes);
+  if (scenario.expectFailure.some(({ check }) => check === 'sometimes')) {
+    throw new InputError(
+      'expectFailure',
+      '`sometimes` cannot fail in a single run: list it under `expect`',
+    );
+  }
+}
+
+/** Rejects checks that track every node's view if the cluster is too large for that. */
+function requireCheckableSize(
+  place: ErrorLocation,
+  expected: readonly Expectation[],
+  nodes: number,
+): void {
+  const unsupported = expected.find(({ check }) => needsAllPairs(check));
+  if (unsupported === undefined || nodes <= PAIRS_NODES_MAX) return;
+  const instead = 'use detectionTime, disseminationTime, falseSuspicions or messageLoad instead';
+  const why = `tracks every node's view and supports at most ${PAIRS_NODES_MAX} nodes; ${instead}`;
+  throw new InputError(place, `${unsupported.check} ${why}`);
+}
+
+function requireStart({ start, starts, nodes, membership }: Scenario['cluster']): void {
+  if (start === 'joining') return;
+  // JavaScript callers can pass any string.
+  if ((start as string) !== 'converged')
+    throw new InputError('start', 'must be joining or converged');
+  if (protocolOf(membership).views === undefined) {
+    const which = `${membership.protocol} cannot start converged: use swim or lifeguard`;
+    throw new InputError('start', which);
+  }
+  if (starts.ticks > 1 || starts.nodes < nodes) {
+    throw new InputError(
+      'starts',
+      'cannot be staggered with `start: converged`, which starts all nodes at once',
+    );
+  }
+}
+
+function requireCoordinator({ cluster: built, workload }: Scenario): void {
+  const { coordinator = 'node', store, ring } = built;
+  requireOneOf('coordinator', coordinator, ['node', 'client', 'server']);
+  if (coordinator === 'node') return;
+  if (store === undefined) throw new InputError('coordinator', NEEDS_STORE);
+  if ('course' in workload) {
+    throw new InputError('coordinator', "must be node for the course's tests");
+  }
+  if (ring.policy === 'auto') {
+    const why = 'needs the `operator` ring policy, because it has no membership view';
+    throw new InputError('coordinator', `a ${coordinator} coordinator ${why}`);
+  }
+  if (store.quorum === 'sloppy') {
+    const why = 'cannot use sloppy quorums, because it has no failure detector';
+    throw new InputError('coordinator', `a ${coordinator} coordinator ${why}`);
+  }
+  if (store.hints !== undefined && !hasNodeCoordinator(workload)) {
+    const why = 'only nodes have a disk to store hints';
+    throw new InputError(
+      fieldAt('store', 'hints'),
+      `cannot be used with coordinator ${coordinator}: ${why}`,
+    );
+  }
+}
+
+/** True if a scripted operation names a node as its coordinator. */
+function hasNodeCoordinator(workload: Scenario['workload']): boolean {
+  return (
+    'operations' in workload &&
+    workload.operations.some(({ coordinator }) => coordinator !== undefined)
+  );
+}

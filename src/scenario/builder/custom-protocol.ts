@@ -1,0 +1,239 @@
+/** Defines and validates user-supplied membership protocols. */
+
+import type { Address } from '../../node/address';
+import type { Field } from '../../node/fields';
+import type { Host } from '../../node/host';
+import { CheckedMembership } from '../../node/membership/checked-membership';
+import type { Membership, MembershipListener } from '../../node/membership/membership';
+import type { ParameterProblem, Promises } from '../../node/membership/membership-protocol';
+import type { Parameter, ParameterValue } from '../../node/membership/parameters';
+import {
+  type AnyProtocol,
+  PROTOCOLS,
+  type Protocols,
+  type CustomProtocolName,
+} from '../../node/membership/protocols';
+import { Catalog } from '../../node/message';
+import { nodeMessages } from '../../node/node';
+import { InputError } from '../../common/input-error';
+import { fileKeyOf, requireParameter, parameterDefault } from './membership';
+
+/** Declares a message kind of a custom protocol. */
+export interface CustomMessage {
+  /** Type number on the wire: 224 to 255, unique within the protocol. */
+  readonly number: number;
+  /** Fields other than `kind`, in encoding order. Create them with `fields`. */
+  readonly fields: Readonly<Record<string, Field<never>>>;
+}
+
+/**
+ * The options that a custom protocol receives: its parameters (times in ticks) and the introducers.
+ */
+export type CustomProtocolOptions = Readonly<Record<string, ParameterValue>> & {
+  readonly introducers: readonly Address[];
+};
+
+/**
+ * A custom membership protocol. ringsim calls the object that `create` returns once per event. That
+ * object must interact with the world only through its host, finish its work before each handler
+ * returns, and keep no state outside itself.
+ */
+export interface CustomProtocol<Options = CustomProtocolOptions> extends Promises<Options> {
+  /** The name that scenarios use: up to 31 letters, digits and dashes, starting with a letter. */
+  readonly name: string;
+  /** Message kinds by name. */
+  readonly messages: Readonly<Record<string, CustomMessage>>;
+  /** Parameters by name. In scenario files, a name drops its `Ticks` suffix. */
+  readonly parameters: Readonly<Record<string, Parameter>>;
+  /** Checks that individually valid options are consistent. Returns undefined if they are. */
+  problem?(options: Options, nodes: number): ParameterProblem | undefined;
+  /** Creates a node's membership instance. Called on every boot. */
+  create(host: Host, options: Options, listener: MembershipListener): Membership;
+}
+
+/** A custom protocol that has passed validation. */
+export interface ValidatedProtocol<
+  Options = CustomProtocolOptions,
+> extends CustomProtocol<Options> {
+  readonly name: CustomProtocolName;
+}
+
+const NUMBER_MIN = 224;
+const NUMBER_MAX = 255;
+const PLACE = 'protocol';
+
+/**
+ * Validates a custom protocol. Pass the result's `name` to `cluster`, or list the result under
+ * `protocols` in `loadScenario`.
+ *
+ * @throws InputError if a required member is missing or invalid
+ */
+export function membershipProtocol<Options = CustomProtocolOptions>(
+  protocol: CustomProtocol<Options>,
+): ValidatedProtocol<Options> {
+  requireProtocol(protocol, PLACE);
+  return protocol as ValidatedProtocol<Options>;
+}
+
+/**
+ * Returns the built-in protocols plus the given custom ones.
+ * @throws InputError if a protocol is invalid or its name is taken
+ */
+export function protocolsWith(users: readonly unknown[] = []): Protocols {
+  if (users.length === 0) return PROTOCOLS;
+  const all = new Map(PROTOCOLS);
+  for (const user of users) {
+    const [name, protocol] = adaptProtocol(user, PLACE);
+    if (all.has(name))
+      throw new InputError(`${PLACE}.name`, `a protocol named ${name} already exists`);
+    all.set(name, protocol);
+  }
+  return all;
+}
+
+/**
+ * Validates a custom protocol and adapts it to the internal interface.
+ * @param origin the protocol's source, for error messages
+ * @throws InputError if a required member is missing or invalid
+ */
+export function adaptProtocol(given: unknown, origin: string): [string, AnyProtocol] {
+  const messages = requireProtocol(given, origin);
+  const protocol = given as CustomProtocol<unknown>;
+  const { name, parameters } = protocol;
+  /** Calls user code before the run starts, reporting an exception as an input error. */
+  const callUserCode = <T>(part: string, ask: () => T): T => {
+    try {
+      return ask();
+    } catch (error) {
+      const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+      throw new InputError(`${origin}: ${part}`, `threw ${what}`);
+    }
+  };
+  const ticksOf = (
+    part: 'noticeTicks' | 'patienceTicks' | 'mergeTicks',
+    options: unknown,
+    nodes: number,
+  ): number => {
+    const ticks: unknown = callUserCode(part, () => protocol[part]?.(options, nodes) ?? 0);
+    if (Number.isSafeInteger(ticks) && Number(ticks) >= 0) return Number(ticks);
+    const allowed = 'expected a non-negative integer number of ticks';
+    throw new InputError(`${origin}: ${part}`, `returned ${String(ticks)}: ${allowed}`);
+  };
+  const known = {
+    messages,
+    parameters,
+    origin,
+    problem: (options: unknown, nodes: number) =>
+      callUserCode('problem', () => protocol.problem?.(options, nodes)),
+    noticeTicks: (options: unknown, nodes: number) => ticksOf('noticeTicks', options, nodes),
+    patienceTicks: (options: unknown, nodes: number) => ticksOf('patienceTicks', options, nodes),
+    mergeTicks: (options: unknown, nodes: number) => ticksOf('mergeTicks', options, nodes),
+    lossStood: protocol.lossStood ?? 0,
+    create: (host: Host, options: unknown, listener: MembershipListener) =>
+      new CheckedMembership(protocol.create(host, options, listener)),
+  };
+  // The cast is safe because options are validated against `parameters` before the protocol sees
+  // them.
+  return [name, known as unknown as AnyProtocol];
+}
+
+/** Validates a protocol and returns its message catalog. */
+function requireProtocol(given: unknown, origin: string): Catalog {
+  const reject = (part: string, problem: string): never => {
+    throw new InputError(part === '' ? origin : `${origin}: ${part}`, problem);
+  };
+  if (typeof given !== 'object' || given === null) reject('', 'a protocol must be an object');
+  const { name, messages, parameters, ...rest } = given as Readonly<Record<string, unknown>>;
+  if (typeof name !== 'string' || !/^[a-z][a-z0-9-]{0,30}$/i.test(name)) {
+    reject('name', 'must start with a letter and have at most 31 letters, digits and dashes');
+  }
+  if (PROTOCOLS.has(name as string))
+    reject('name', `a protocol named ${String(name)} already exists`);
+  for (const method of ['noticeTicks', 'create']) {
+    if (typeof rest[method] !== 'function') reject(method, 'must be a function');
+  }
+  for (const [parameter, declared] of Object.entries(tableOf(parameters, 'parameters', reject))) {
+    if (['protocol', 'introducers', 'preset'].includes(parameter)) {
+      reject(`parameters.${parameter}`, 'this name is reserved');
+    }
+    const place = `${origin}: parameters.${parameter}`;
+    requireDeclared(place, declared as Parameter);
+    requireCompatibleKind(place, parameter, declared as Parameter);
+  }
+  return catalogueOf(tableOf(messages, 'messages', reject), reject);
+}
+
+type Reject = (part: string, problem: string) => never;
+
+function tableOf(value: unknown, part: string, reject: Reject): Readonly<Record<string, unknown>> {
+  if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
+  return reject(part, 'must be an object, which may be empty');
+}
+
+const KINDS: readonly string[] = ['time', 'count', 'number', 'flag', 'word'];
+
+/** Validates a parameter declaration, including its default. */
+function requireDeclared(place: string, declared: Parameter): void {
+  const { kind, what } = (declared as Partial<Parameter> | undefined) ?? {};
+  if (kind === undefined || !KINDS.includes(kind)) {
+    throw new InputError(`${place}.kind`, `must be one of ${KINDS.join(', ')}`);
+  }
+  if (typeof what !== 'string')
+    throw new InputError(`${place}.what`, 'must be a string that describes the parameter');
+  if (declared.kind === 'word' && !Array.isArray(declared.words)) {
+    throw new InputError(`${place}.words`, 'must be a list of the allowed values');
+  }
+  for (const limit of limitsOf(declared)) {
+    if (!Number.isFinite(limit)) throw new InputError(place, 'min and max must be numbers');
+  }
+  requireParameter(`${place}.default`, parameterDefault(declared), declared);
+}
+
+/**
+ * All protocols share one schema, so a key that a built-in protocol also has must be of the same
+ * kind.
+ */
+function requireCompatibleKind(place: string, parameter: string, declared: Parameter): void {
+  const word = fileKeyOf(parameter);
+  for (const [protocol, { parameters }] of PROTOCOLS) {
+    for (const [name, known] of Object.entries<Parameter>(parameters)) {
+      if (fileKeyOf(name) !== word || isSameKind(known, declared)) continue;
+      throw new InputError(
+        place,
+        `conflicts with the \`${word}\` parameter of ${protocol}, which has a different kind`,
+      );
+    }
+  }
+}
+
+function isSameKind(known: Parameter, declared: Parameter): boolean {
+  if (known.kind !== 'word' || declared.kind !== 'word') return known.kind === declared.kind;
+  return known.words.join() === declared.words.join();
+}
+
+function limitsOf(declared: Parameter): readonly unknown[] {
+  if (declared.kind === 'time') return [declared.min];
+  return 'min' in declared ? [declared.min, declared.max] : [];
+}
+
+function catalogueOf(messages: Readonly<Record<string, unknown>>, reject: Reject): Catalog {
+  const ours = nodeMessages.kinds().map(({ name }) => name);
+  const numbers = new Set<unknown>();
+  for (const [kind, declared] of Object.entries(messages)) {
+    const { number, fields } = (declared as Partial<CustomMessage> | null) ?? {};
+    const part = `messages.${kind}`;
+    if (ours.includes(kind)) reject(part, 'a built-in message already has this name');
+    const isInRange = Number.isInteger(number) && number! >= NUMBER_MIN && number! <= NUMBER_MAX;
+    if (!isInRange || numbers.has(number)) {
+      const allowed = `expected a unique integer from ${NUMBER_MIN} to ${NUMBER_MAX}`;
+      reject(`${part}.number`, `cannot be ${String(number)}: ${allowed}`);
+    }
+    numbers.add(number);
+    for (const [field, type] of Object.entries(tableOf(fields, `${part}.fields`, reject))) {
+      const { size, digest, write, read } = (type as Partial<Field<unknown>> | null) ?? {};
+      const isFieldType = [size, digest, write, read].every((each) => typeof each === 'function');
+      if (!isFieldType) reject(`${part}.fields.${field}`, 'must be a field type from `fields`');
+    }
+  }
+  return Catalog.of(messages as Parameters<typeof Catalog.of>[0]);
+}

@@ -1,0 +1,131 @@
+/** Defaults and validation for the options of a membership protocol. */
+
+import type { Address } from '../../node/address';
+import {
+  type MembershipOptions,
+  type Parameter,
+  parameterOf,
+  type ParameterValue,
+} from '../../node/membership/parameters';
+import {
+  type AnyProtocol,
+  PROTOCOLS,
+  type Protocols,
+  customProtocolOf,
+  withProtocol,
+} from '../../node/membership/protocols';
+import { type ErrorLocation, fieldAt } from '../../common/field-location';
+import { InputError } from '../../common/input-error';
+import { suggestName } from '../../common/nearest-word';
+import { requireNodes, requireInteger } from '../validate/assertions';
+import { parseTime } from '../parts/quantities';
+
+const TICKS_MAX = 0x7fff_ffff;
+const DEFAULT_PROTOCOL = 'heartbeat';
+
+/** Partial protocol options, keyed by their `Scenario` field names. */
+export type PartialMembershipOptions = {
+  readonly protocol?: string;
+  readonly introducers?: readonly Address[];
+} & Readonly<Record<string, unknown>>;
+
+/** Returns a parameter's key in scenario files, which drops the `Ticks` suffix. */
+export function fileKeyOf(parameter: string): string {
+  return parameter.replace(/Ticks$/, '');
+}
+
+/**
+ * Fills in the defaults of a protocol's options.
+ * @throws InputError if the protocol is unknown
+ */
+export function membershipOptions(
+  given: PartialMembershipOptions = {},
+  protocols: Protocols = PROTOCOLS,
+): MembershipOptions {
+  const { protocol = DEFAULT_PROTOCOL, introducers = [1] } = given;
+  const { parameters } = customProtocolOf(given) ?? protocolNamed(protocol, protocols);
+  const defaults = Object.entries<Parameter>(parameters).map(([name, parameter]) => {
+    return [name, parameterDefault(parameter)] as const;
+  });
+  const options = { protocol, ...Object.fromEntries(defaults), ...given, introducers };
+  return withProtocol(options, protocols);
+}
+
+/**
+ * Returns a parameter's default. A time uses the course's value if there is one, and otherwise
+ * assumes 1 ms ticks.
+ */
+export function parameterDefault(parameter: Parameter): ParameterValue {
+  if (parameter.kind !== 'time') return parameter.default;
+  if (parameter.inCourse !== undefined) return parameter.inCourse;
+  const time = parseTime(parameter.default);
+  if (time === undefined) return NaN;
+  return 'ticks' in time ? time.ticks : Math.ceil(time.micros / 1000);
+}
+
+function protocolNamed(name: unknown, protocols: Protocols): AnyProtocol {
+  const protocol = protocols.get(name as string);
+  if (protocol !== undefined) return protocol;
+  const hint = suggestName(String(name), [...protocols.keys()]);
+  throw new InputError(
+    fieldAt('membership', 'protocol'),
+    `unknown protocol ${JSON.stringify(name)}, ${hint}`,
+  );
+}
+
+/**
+ * Validates the options of a membership protocol.
+ * @param roundTripTicks the minimum network round-trip time
+ * @throws InputError for the first invalid option
+ */
+export function requireMembership(
+  options: MembershipOptions,
+  nodes: number,
+  roundTripTicks: number,
+): void {
+  const { protocol: name, introducers } = options;
+  const protocol = customProtocolOf(options) ?? protocolNamed(name, PROTOCOLS);
+  if (introducers.length === 0)
+    throw new InputError(fieldAt('membership', 'introducers'), 'needs at least one node');
+  requireNodes(fieldAt('membership', 'introducers'), introducers, nodes);
+  for (const given of Object.keys(options)) {
+    if (given === 'protocol' || given === 'introducers' || given in protocol.parameters) continue;
+    const hint = suggestName(given, Object.keys(protocol.parameters));
+    throw new InputError(fieldAt('membership', given), `${name} has no such parameter, ${hint}`);
+  }
+  for (const [parameter, declared] of Object.entries<Parameter>(protocol.parameters)) {
+    requireParameter(fieldAt('membership', parameter), parameterOf(options, parameter), declared);
+  }
+  const problem = protocol.problem(options, nodes, roundTripTicks);
+  if (problem === undefined) return;
+  throw new InputError(fieldAt('membership', problem.parameter), problem.text);
+}
+
+/** @throws InputError if the value does not match the parameter's declaration */
+export function requireParameter(place: ErrorLocation, value: unknown, declared: Parameter): void {
+  switch (declared.kind) {
+    case 'time':
+      requireInteger(place, value as number, declared.min, TICKS_MAX);
+      return;
+    case 'count':
+      requireInteger(place, value as number, declared.min, declared.max);
+      return;
+    case 'number': {
+      const { min, max } = declared;
+      if (Number.isFinite(value) && Number(value) >= min && Number(value) <= max) return;
+      throw new InputError(
+        place,
+        `cannot be ${String(value)}: expected a number from ${min} to ${max}`,
+      );
+    }
+    case 'flag':
+      if (typeof value === 'boolean') return;
+      throw new InputError(place, `cannot be ${String(value)}: expected true or false`);
+    case 'word':
+      if (declared.words.includes(value as string)) return;
+      throw new InputError(
+        place,
+        `cannot be ${String(value)}: expected ${declared.words.join(' or ')}`,
+      );
+  }
+}

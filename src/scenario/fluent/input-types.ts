@@ -1,0 +1,93 @@
+/**
+ * Input types for building scenarios in code with scenario file syntax. A test checks that they
+ * have the same keys as the schema.
+ */
+
+import type { Duration } from '../parts/value-input-types';
+import type {
+  ActionWords,
+  CheckWithWords,
+  CheckWords,
+  ClusterWords,
+  DiskWords,
+  EventPatternWords,
+  EveryWords,
+  NamingWords,
+  NetworkWords,
+  WhenWords,
+  WorkloadWords,
+} from '../generated/input-types';
+
+/** Input type of the `partition` action. */
+export type PartitionWords = ActionWords['partition'];
+/** Input type of the `link` action. */
+export type LinkWords = ActionWords['link'];
+/** Input type of the `lose` action. */
+export type LoseWords = ActionWords['lose'];
+/** Input type of the `addOwner` and `removeOwner` actions. */
+export type MoveWords = ActionWords['addOwner'];
+
+/** An event kind, or a more specific event pattern. */
+export type EventWords = string | EventPatternWords;
+
+/** Input type of a fault step's trigger. */
+export type TriggerWords =
+  | { readonly at: Duration }
+  | ({ readonly every: Duration } & EveryWords)
+  | ({ readonly when: EventWords } & WhenWords);
+
+/** An object with one of the fields of `T`. */
+export type OneOf<T> = { [K in keyof T]: Readonly<Pick<T, K>> }[keyof T];
+
+/** Input type of a fault step: a trigger, an action and an optional id. */
+export type StepWords = NamingWords & TriggerWords & OneOf<ActionWords>;
+
+/** The deadline after the last fault by which a check must pass. */
+export type WithinWords = CheckWords['viewsAgree'];
+
+/** A check: its bare name, or a map from its name to its parameters. */
+export type ExpectationWords = Exclude<keyof CheckWords, CheckWithWords> | OneOf<CheckWords>;
+
+/** The keys of a scenario file, with those of `cluster` moved to the top level. */
+export interface ScenarioWords extends ClusterWords {
+  /** Name shown in messages. Default: `cluster`. */
+  readonly name?: string;
+  /** Length of the run. Default: 60s. */
+  readonly duration?: Duration;
+  /** Resolution of the simulated clock. Default: 1ms. */
+  readonly tick?: Duration | 'course';
+  readonly network?: NetworkWords;
+  readonly disk?: DiskWords;
+  readonly workload?: WorkloadWords;
+  /** Fault steps. The `at`, `every` and `when` methods append to this list. */
+  readonly faults?: readonly StepWords[];
+  /** Checks that must pass. */
+  readonly expect?: readonly ExpectationWords[];
+  /** Checks that must fail. */
+  readonly expectFailure?: readonly ExpectationWords[];
+}
+
+/** Keys that exist only in scenario file syntax, and so distinguish it from options in ticks. */
+export type TimedMark = 'duration' | 'tick' | 'replication' | 'order' | 'preset';
+export const FILE_SYNTAX_KEYS: readonly TimedMark[] = [
+  'duration',
+  'tick',
+  'replication',
+  'order',
+  'preset',
+];
+
+/**
+ * Options for `cluster` in scenario file syntax. At least one of `duration`, `tick`, `replication`,
+ * `order` and `preset` is required, so that `cluster` can recognize the syntax.
+ */
+export type TimedOptions = ScenarioWords &
+  { [K in TimedMark]: Required<Pick<ScenarioWords, K>> }[TimedMark];
+
+/** Maps each option in ticks to its equivalent in scenario file syntax, for error messages. */
+export const FILE_SYNTAX_EQUIVALENTS: ReadonlyMap<string, string> = new Map([
+  ['durationTicks', "duration: '60s'"],
+  ['tickMicros', "tick: '1ms'"],
+  ['store', 'replication: {}'],
+  ['nodeOrder', 'order'],
+]);

@@ -1,0 +1,151 @@
+/** Implements the fluent API by passing its options through the scenario file reader. */
+
+import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import {
+  type FluentScenario,
+  type HealableStep,
+  type Steps,
+  type Step,
+  withHiddenMethods,
+} from './fluent';
+import type { Scenario } from '../model/scenario';
+import { CLUSTER_KEYS } from '../schema/keys/cluster';
+import { duration } from '../schema/core/scalar-kinds';
+import { FILE_SYNTAX_EQUIVALENTS } from './input-types';
+import { FAULT_NAMES } from '../schema/actions';
+import type { Path, Problem, Tree } from '../schema/core/tree';
+import { describeUnknownKey } from '../schema/core/zod-containers';
+import { treeOf } from '../formats/yaml/plain-tree';
+import { problemsOf } from '../schema/core/zod-problems';
+import { readTree, toInputErrors } from '../formats/yaml/read-tree';
+import { scenarioSchema } from '../schema/schema';
+import { seededSampler, formatKeyPath, ValueResolver } from '../schema/core/value-resolver';
+
+/** Default run length. Only code has one; files must specify `duration`. */
+const DURATION = '60s';
+const PLACE = 'cluster';
+
+type Fields = Readonly<Record<string, Tree>>;
+
+/** The options and steps so far, as the tree of the equivalent file, and the seed for ranges. */
+interface BuilderState {
+  readonly document: Fields;
+  readonly seed: string;
+  readonly protocols: Protocols;
+}
+
+/** Options that are top-level keys in a file rather than keys of `cluster`. */
+const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter((key) => key !== 'cluster');
+
+/**
+ * @param options the keys of a scenario file, with those of `cluster` moved to the top level
+ * @param seed the seed that samples ranges
+ * @throws InputErrors with one `path: problem` line for each problem
+ */
+export function timedScenario(
+  options: object,
+  seed: string,
+  protocols: Protocols = PROTOCOLS,
+): FluentScenario {
+  const problems: Problem[] = [];
+  const cluster: Record<string, Tree> = {};
+  const document: Record<string, Tree> = { duration: treeOf(DURATION, ['duration']), cluster };
+  for (const [key, value] of Object.entries(options) as [string, unknown][]) {
+    if (value === undefined) continue;
+    if (CLUSTER_KEYS.includes(key)) cluster[key] = treeOf(value, ['cluster', key]);
+    else if (TOP_LEVEL_KEYS.includes(key)) document[key] = treeOf(value, [key]);
+    else problems.push({ path: [key], text: unknownOption(key) });
+  }
+  return fluent({ document, seed, protocols }, problems);
+}
+
+function unknownOption(key: string): string {
+  const instead = FILE_SYNTAX_EQUIVALENTS.get(key);
+  if (instead === undefined) return describeUnknownKey(key, [...CLUSTER_KEYS, ...TOP_LEVEL_KEYS]);
+  return `cannot be mixed with options in scenario file syntax: use ${instead} instead`;
+}
+
+function fluent(state: BuilderState, problems: readonly Problem[] = []): FluentScenario {
+  const { document: tree, seed, protocols } = state;
+  const read = readTree({ tree, problems, name: PLACE, place: PLACE, protocols, linesOf });
+  const steps: Steps = {
+    at: (time, naming) => healableStep(state, { ...naming, at: time }),
+    every: (time, more) => plainStep(state, { ...more, every: time }),
+    when: (event, more) => plainStep(state, { ...more, when: event }),
+  };
+  return withHiddenMethods(read.scenarioFor(seed), steps);
+}
+
+/** Returns an object with one method per fault action. */
+function methodsOf(act: (name: string, what: unknown) => FluentScenario): unknown {
+  const entries = FAULT_NAMES.map((name) => [name, (what?: unknown) => act(name, what)]);
+  return Object.fromEntries(entries);
+}
+
+function plainStep(state: BuilderState, trigger: object): Step {
+  return methodsOf((name, what) => fluent(withStep(state, trigger, name, what))) as Step;
+}
+
+function healableStep(state: BuilderState, trigger: object): HealableStep {
+  return methodsOf((name, what) => {
+    const more = withStep(state, trigger, name, what);
+    const scenario = fluent(more);
+    if (name !== 'partition' && name !== 'link') return scenario;
+    return withHiddenMethods(scenario, {
+      heal: (time: unknown) => withHeal(more, name, scenario, time),
+    });
+  }) as HealableStep;
+}
+
+function withStep(
+  { document, ...said }: BuilderState,
+  trigger: object,
+  name: string,
+  what: unknown,
+): BuilderState {
+  const faults = (document['faults'] ?? []) as readonly Tree[];
+  const given = name === 'partition' && Array.isArray(what) ? { groups: what as unknown } : what;
+  // Use null, because an undefined action would be omitted and then reported as missing.
+  const step = treeOf({ ...trigger, [name]: given ?? null }, ['faults', faults.length]);
+  return { document: { ...document, faults: [...faults, step] }, ...said };
+}
+
+const HEAL_TIME = duration('Time when the step is undone.').schema;
+
+/** Returns the scenario with its last step ending at the given time. */
+function withHeal(
+  { document, ...said }: BuilderState,
+  name: string,
+  built: Scenario,
+  time: unknown,
+) {
+  const steps = document['faults'] as readonly Fields[];
+  const last = steps.length - 1;
+  const { [last]: step = {} } = steps;
+  const action = step[name] as Fields;
+  const path: Path = ['faults', last, 'heal'];
+  const values = new ValueResolver(built.tickMicros, seededSampler(said.seed));
+  values.name(['faults', last], built.faults[last]!.id);
+  const read = HEAL_TIME.safeParse(treeOf(time, path));
+  const problems = problemsOf(read.error?.issues ?? [], path);
+  if ('for' in action) values.report(path, 'cannot be combined with `for`');
+  const { at } = built.faults[last] as { readonly at: number };
+  const until = read.success
+    ? values.ticks({ ...read.data, min: at + 1 }, built.durationTicks - 1)
+    : NaN;
+  problems.push(...values.problems);
+  if (problems.length > 0) throw toInputErrors({ place: PLACE, linesOf }, problems);
+  const lasting = treeOf(`${until - at} ticks`, ['faults', last, name, 'for']);
+  const faults = steps.with(last, { ...step, [name]: { ...action, for: lasting } });
+  return fluent({ document: { ...document, faults }, ...said });
+}
+
+/**
+ * Formats problems without the `cluster.` prefix, since in code those options are at the top level.
+ */
+function linesOf(problems: readonly Problem[]): string[] {
+  return problems.map(({ path, text }) => {
+    const place = formatKeyPath(path[0] === 'cluster' && path.length > 1 ? path.slice(1) : path);
+    return place === '' ? text : `${place}: ${text}`;
+  });
+}

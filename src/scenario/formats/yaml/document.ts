@@ -1,0 +1,179 @@
+/** Parses YAML into a tree of lists, maps and leaves, recording the offset of each value. */
+
+import { Composer, CST, isAlias, isScalar, isSeq, Lexer, LineCounter, Parser } from 'yaml';
+import type { Document, ParsedNode, Scalar, YAMLMap } from 'yaml';
+import { BracketTracker, syntaxProblem } from './syntax';
+import type { Leaf, Path, Problem, Tree } from '../../schema/core/tree';
+
+export { isLeaf, type Path, type Problem, type Tree } from '../../schema/core/tree';
+
+/** These limits bound parsing time, since aliases can expand exponentially. */
+const DEPTH_MAX = 64;
+export const TOKENS_MAX = 250_000;
+export const VALUES_MAX = 125_000;
+/** Token types that do not count toward the limit. `scalar` is only a marker before the text. */
+const UNCOUNTED_TOKENS: readonly (string | null)[] = ['space', 'newline', 'comment', 'scalar'];
+/** Maximum number of path segments shown in an alias error. */
+const PATH_SEGMENTS_SHOWN = 8;
+
+interface Offsets {
+  readonly key: number | undefined;
+  readonly value: number;
+}
+
+export class YamlDocument {
+  /** Syntax errors and exceeded limits. */
+  readonly problems: Problem[] = [];
+  readonly tree: Tree;
+  private readonly lines = new LineCounter();
+  private readonly offsets = new Map<string, Offsets>();
+  private readonly openings = new BracketTracker();
+  private readonly anchors = new Map<string, ParsedNode>();
+  private values = 0;
+
+  constructor(text: string) {
+    const document = this.compose(text);
+    this.tree = document === undefined ? undefined : this.walk(document.contents, []);
+  }
+
+  /** Returns a problem's offset in the text. For a missing value, uses its closest ancestor. */
+  offsetOfProblem({ path, offset, isOfKey = false }: Problem): number {
+    return offset ?? this.offsetOf(path, isOfKey);
+  }
+
+  /** Formats an offset as `line:column`, both 1-based. */
+  lineAndColumn(offset: number): string {
+    const { line, col } = this.lines.linePos(offset);
+    return `${line}:${col}`;
+  }
+
+  private offsetOf(path: Path, ofKey: boolean): number {
+    const place = this.offsets.get(JSON.stringify(path));
+    if (place === undefined) return path.length === 0 ? 0 : this.offsetOf(path.slice(0, -1), false);
+    return (ofKey ? place.key : undefined) ?? place.value;
+  }
+
+  /** Returns the YAML document, or undefined after recording a problem. */
+  private compose(text: string): Document.Parsed | undefined {
+    const tokens = this.parse(text);
+    if (tokens === undefined) return undefined;
+    // The failsafe schema keeps all scalars as strings. `walkMap` finds duplicate keys faster than
+    // the composer.
+    const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false });
+    const [document, another] = withoutStackTraces(() => [
+      ...composer.compose(tokens, true, text.length),
+    ]);
+    if (document === undefined) return undefined;
+    const errors = [...document.errors, ...document.warnings];
+    if (errors.length > 0) {
+      this.problems.push({ path: [], ...syntaxProblem(errors, this.openings.unclosed) });
+    } else if (another !== undefined) {
+      const [offset] = another.range;
+      this.problems.push({ path: [], offset, text: 'a file may contain only one YAML document' });
+    }
+    return this.problems.length === 0 ? document : undefined;
+  }
+
+  /**
+   * Tokenizes the text, stopping early if its size or depth could exhaust the stack or take too
+   * long.
+   */
+  private parse(text: string) {
+    const parser = new Parser(this.lines.addNewLine);
+    const tokens = [];
+    this.lines.addNewLine(0);
+    let tokenCount = 0;
+    for (const lexeme of new Lexer().lex(text)) {
+      this.openings.add(lexeme, parser.offset);
+      tokens.push(...parser.next(lexeme));
+      if (!UNCOUNTED_TOKENS.includes(CST.tokenType(lexeme))) tokenCount++;
+      const isTooLarge = tokenCount > TOKENS_MAX;
+      if (!isTooLarge && parser.stack.length <= DEPTH_MAX) continue;
+      const problem = isTooLarge
+        ? `too large: more than ${TOKENS_MAX} YAML tokens`
+        : 'lists and maps are nested too deeply';
+      this.problems.push({ path: [], offset: parser.offset, text: problem });
+      return undefined;
+    }
+    this.openings.end();
+    return [...tokens, ...parser.end()];
+  }
+
+  private walk(node: ParsedNode | null, path: Path): Tree {
+    if (node === null) return undefined;
+    if (isAlias(node)) {
+      const target = this.anchors.get(node.source);
+      if (target !== undefined && path.length <= DEPTH_MAX) return this.walk(target, path);
+      const problem =
+        target === undefined ? 'no such anchor' : 'alias is circular or nested too deeply';
+      this.report(path.slice(0, PATH_SEGMENTS_SHOWN), node.range[0], problem);
+      return undefined;
+    }
+    if (++this.values > VALUES_MAX) {
+      // Report only the first value over the limit.
+      const problem = `too large: more than ${VALUES_MAX} values`;
+      if (this.values === VALUES_MAX + 1) this.report([], node.range[0], problem);
+      return undefined;
+    }
+    const name = JSON.stringify(path);
+    const own = this.offsets.get(name);
+    this.offsets.set(name, { key: own?.key, value: node.range[0] });
+    this.recordAnchor(node);
+    if (isScalar(node)) return leafOf(node, path);
+    if (isSeq(node)) return node.items.map((item, i) => this.walk(item, [...path, i]));
+    return this.walkMap(node, path);
+  }
+
+  /** Records an anchor. An alias refers to the last preceding anchor with its name. */
+  private recordAnchor(node: ParsedNode): void {
+    const { anchor, range } = node as ParsedNode & { readonly anchor?: string };
+    if (anchor === undefined) return;
+    const known = this.anchors.get(anchor);
+    if (known === undefined || known.range[0] < range[0]) this.anchors.set(anchor, node);
+  }
+
+  private walkMap(node: YAMLMap.Parsed, path: Path): Tree {
+    // A null prototype makes `__proto__` an ordinary key.
+    const fields = Object.create(null) as Record<string, Tree>;
+    for (const { key, value } of node.items) {
+      const offset = key.range[0];
+      if (!isScalar(key)) {
+        this.report(path, offset, 'a key must be a string');
+        continue;
+      }
+      const name = textOf(key);
+      const inside = [...path, name];
+      if (name in fields) {
+        this.report(inside, offset, 'duplicate key');
+        continue;
+      }
+      this.offsets.set(JSON.stringify(inside), { key: offset, value: offset });
+      fields[name] = this.walk(value, inside);
+    }
+    return fields;
+  }
+
+  private report(path: Path, offset: number, text: string): void {
+    this.problems.push({ path, offset, text });
+  }
+}
+
+/** Disables stack traces during a call, because malformed input can create one error per token. */
+function withoutStackTraces<T>(work: () => T): T {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 0;
+  try {
+    return work();
+  } finally {
+    Error.stackTraceLimit = limit;
+  }
+}
+
+function leafOf(node: Scalar.Parsed, path: Path): Leaf | undefined {
+  const text = textOf(node);
+  return text === '' && node.type === 'PLAIN' ? undefined : Object.assign(() => text, { path });
+}
+
+function textOf({ value }: Scalar.Parsed): string {
+  return String(value);
+}

@@ -1,0 +1,53 @@
+import type { InputError } from '../../../common/input-error';
+import { fileKeyOf } from '../../builder/membership';
+import type { Path, Problem } from '../../schema/core/tree';
+
+/** The file path of each top-level field that validation errors can name. */
+const SECTION_PATHS: Readonly<Record<string, Path>> = {
+  network: ['network'],
+  disk: ['disk'],
+  workload: ['workload'],
+  faults: ['faults'],
+  expect: ['expect'],
+  expectFailure: ['expectFailure'],
+  durationTicks: ['duration'],
+  store: ['cluster', 'replication'],
+  nodeOrder: ['cluster', 'order'],
+};
+const CLUSTER_FIELDS = [
+  'preset',
+  'nodes',
+  'start',
+  'starts',
+  'later',
+  'membership',
+  'ring',
+  'coordinator',
+  'storage',
+];
+
+/** File keys that differ from their `Scenario` field by more than the `Ticks` suffix. */
+const FILE_KEYS: Readonly<Record<string, string>> = {
+  replicas: 'n',
+  readQuorum: 'r',
+  writeQuorum: 'w',
+  operationTimeoutTicks: 'timeout',
+  graceTicks: 'tombstoneGrace',
+  maxMessageBytes: 'maxMessageSize',
+  delay: 'latency',
+  batchTicks: 'batchTime',
+};
+
+/** Maps an error about a field of a `Scenario` to the corresponding key of a scenario file. */
+export function toFileProblem({ location, problem, message }: InputError): Problem {
+  const [root, ...inner] = location.path;
+  const section = String(root);
+  const path =
+    SECTION_PATHS[section] ?? (CLUSTER_FIELDS.includes(section) ? ['cluster', section] : undefined);
+  if (path === undefined) return { path: [], text: message };
+  const keys = inner.map((key) =>
+    typeof key === 'number' ? key : (FILE_KEYS[key] ?? fileKeyOf(key)),
+  );
+  const { detail } = location;
+  return { path: [...path, ...keys], text: detail === '' ? problem : `${detail}: ${problem}` };
+}

@@ -1,0 +1,124 @@
+/** Reads the `cluster` section of a real node's config file, on top of the production preset. */
+
+import { type MembershipInput, PROTOCOLS } from '../../../node/membership/protocols';
+import type { StoreOptions } from '../../../node/store/store';
+import type { ClusterOptions } from '../../builder/cluster';
+import { InputError } from '../../../common/input-error';
+import { word } from '../../schema/core/scalar-kinds';
+import { map } from '../../schema/core/container-kinds';
+import { membership } from '../../schema/keys/membership';
+import { replication } from '../../schema/keys/replication';
+import { ring } from '../../schema/keys/ring';
+import { storage } from '../../schema/keys/storage';
+import { membershipOptions, requireMembership } from '../../builder/membership';
+import { PRODUCTION } from '../../model/production-preset';
+import { requireRing } from '../../validate/ring';
+import { COURSE_STORE, requireStore } from '../../validate/store';
+import { ringSettings } from '../../parts/ring-options';
+import type { Scenario } from '../../model/scenario';
+import { requireStorage, storageOptions } from '../../builder/storage';
+import { findRemainingProblems } from './error-recovery';
+import { treeOf } from './plain-tree';
+import { merged } from './preset';
+import { toFileProblem } from './error-mapping';
+import { problemsOf } from '../../schema/core/zod-problems';
+import type { Problem, Tree } from '../../schema/core/tree';
+import { LEAST, ValueResolver } from '../../schema/core/value-resolver';
+
+export type ClusterSettings = Pick<
+  Scenario['cluster'],
+  'membership' | 'store' | 'storage' | 'ring'
+>;
+
+/** On a real node, a tick is one millisecond. */
+const TICK_MICROS = 1000;
+/** The cluster size is unknown, so settings that cannot exceed it are checked against this limit. */
+const NODES_MAX = 1000;
+/** The shortest possible round trip: one tick each way. */
+const ROUND_TRIP_TICKS = 2;
+
+const configFile = map(
+  'The config file of a node.',
+  {
+    cluster: map(
+      'The cluster settings.',
+      {},
+      {
+        membership: membership(PROTOCOLS),
+        preset: word('The settings that the other keys override.', ['production']),
+        replication,
+        storage,
+        ring,
+      },
+    ),
+  },
+  {},
+);
+
+type ConfigDocument = Parameters<typeof configFile.build>[0];
+
+/** The result of building a config file, before the remaining defaults are applied. */
+interface BuiltConfig {
+  readonly cluster: Pick<ClusterOptions, 'storage' | 'ring'> & {
+    readonly membership: MembershipInput;
+    readonly store: Partial<StoreOptions> &
+      Pick<StoreOptions, 'replicas' | 'readQuorum' | 'writeQuorum'>;
+  };
+}
+
+/** Returns the settings, or the problems that make the file invalid. */
+export function readClusterSettings(
+  file: Tree,
+): { readonly settings: ClusterSettings } | { readonly problems: readonly Problem[] } {
+  const tree = merged(treeOf({ cluster: PRODUCTION }, []), file);
+  const parsed = configFile.schema.safeParse(tree);
+  if (!parsed.success) {
+    const problems = problemsOf(parsed.error.issues);
+    const build = (document: ConfigDocument) => buildConfig(document).values.problems;
+    return {
+      problems: [...problems, ...findRemainingProblems(tree, problems, configFile.schema, build)],
+    };
+  }
+  const { config, values } = buildConfig(parsed.data);
+  if (values.problems.length > 0) return { problems: values.problems };
+  try {
+    const settings = resolveSettings(config);
+    const text = 'must be a single value; ranges apply only to simulations';
+    const ranges = values.drawn.map(({ path }) => ({ path, text }));
+    return ranges.length > 0 ? { problems: ranges } : { settings };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return { problems: [toFileProblem(error)] };
+  }
+}
+
+function buildConfig(document: ConfigDocument): { config: BuiltConfig; values: ValueResolver } {
+  const values = new ValueResolver(TICK_MICROS, LEAST);
+  const context = {
+    values,
+    nodes: NODES_MAX,
+    clients: [],
+    durationTicks: Infinity,
+    hasStore: true,
+    ringPreset: undefined,
+  };
+  return { config: configFile.build(document, context, []) as BuiltConfig, values };
+}
+
+/**
+ * Applies the remaining defaults and checks the settings against each other.
+ * @throws InputError for the first conflict
+ */
+function resolveSettings({ cluster }: BuiltConfig): ClusterSettings {
+  const settings = {
+    membership: membershipOptions(cluster.membership),
+    store: { ...COURSE_STORE, ...cluster.store },
+    storage: storageOptions(cluster.storage),
+    ring: ringSettings(cluster.ring),
+  };
+  requireMembership(settings.membership, NODES_MAX, ROUND_TRIP_TICKS);
+  requireStore(settings.store);
+  requireStorage(settings);
+  requireRing({ ...settings, nodes: NODES_MAX, later: [] });
+  return settings;
+}

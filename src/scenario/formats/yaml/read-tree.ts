@@ -1,0 +1,170 @@
+/** Validates a parsed scenario file and turns it into a function from seed to `Scenario`. */
+
+import { isPerOccurrence, rangesBetween, withNumbers } from '../../parts/field-ranges';
+import type { FaultStep } from '../../model/fault-plan';
+import type { Protocols } from '../../../node/membership/protocols';
+import { validateScenario } from '../../builder/cluster';
+import { InputError, InputErrors } from '../../../common/input-error';
+import { nearestWord } from '../../../common/nearest-word';
+import type { Scenario } from '../../model/scenario';
+import { buildScenario } from '../../schema/build';
+import type { Problem, Tree } from '../../schema/core/tree';
+import { findRemainingProblems } from './error-recovery';
+import { withPreset } from './preset';
+import { toFileProblem } from './error-mapping';
+import { problemsOf } from '../../schema/core/zod-problems';
+import { type ScenarioDocument, scenarioSchemaWith } from '../../schema/schema';
+import {
+  type Sampler,
+  type SampledValue,
+  seededSampler,
+  LEAST,
+  MOST,
+  ValueResolver,
+} from '../../schema/core/value-resolver';
+
+/** Maximum number of problems to print; the rest are only counted. */
+const PROBLEMS_SHOWN_MAX = 50;
+/** Default tick length. */
+const TICK_MICROS = 1000;
+
+export interface TreeSource {
+  readonly tree: Tree;
+  /** Problems found while producing the tree. */
+  readonly problems: readonly Problem[];
+  /** The file or function name to use in error messages. */
+  readonly place: string;
+  /** The scenario's name if the tree has none. */
+  readonly name: string;
+  /** The membership protocols that the scenario may select. */
+  readonly protocols: Protocols;
+  /** Formats problems as lines, each prefixed with its location. */
+  readonly linesOf: (problems: readonly Problem[]) => readonly string[];
+}
+
+export interface ScenarioTemplate {
+  /**
+   * Builds the scenario for a seed, which samples the ranges.
+   * @throws InputErrors if the sampled values conflict
+   */
+  readonly scenarioFor: (seed: string) => Scenario;
+  /** Returns the values that a seed samples once for the whole run. */
+  readonly drawnFor: (seed: string) => readonly SampledValue[];
+  /** Settings that are valid but probably unintended. */
+  readonly warnings: readonly Problem[];
+}
+
+/** @throws InputErrors listing every problem, formatted by the source */
+export function readTree(written: TreeSource): ScenarioTemplate {
+  const source = { ...written, tree: withPreset(written.tree) };
+  const schema = scenarioSchemaWith(source.protocols);
+  const read = schema.safeParse(source.tree);
+  const issues = read.error?.issues ?? [];
+  const problems = dropExplainedProblems([...source.problems, ...problemsOf(issues)]);
+  if (!read.success || problems.length > 0) {
+    const remaining = findRemainingProblems(source.tree, problems, schema, (document) =>
+      valueProblemsOf(document, source.protocols),
+    );
+    throw toInputErrors(source, [...problems, ...remaining]);
+  }
+  const document = read.data;
+  // Validate both extremes, since every sampled value lies between them.
+  const least = buildOrThrow(source, document, LEAST);
+  const most = buildOrThrow(source, document, MOST);
+  const ends = [least.scenario.faults, most.scenario.faults] as const;
+  const withRanges = (scenario: Scenario) => {
+    const faults = scenario.faults.map((step, i) =>
+      withOccurrenceRanges(step, ends[0][i]!, ends[1][i]!),
+    );
+    if (faults.every((step, i) => step === scenario.faults[i])) return scenario;
+    const ranged = { ...scenario, faults };
+    validateScenario(ranged);
+    return ranged;
+  };
+  const build = (seed: string) => buildOrThrow(source, document, seededSampler(seed), withRanges);
+  const drawnFor = (seed: string) => {
+    if (least.drawn.length === 0) return [];
+    const { drawn, scenario } = build(seed);
+    return drawn.filter(({ path: [list, index, key] }) => {
+      const isOfStep = list === 'faults' && scenario.faults[Number(index)]?.ranges !== undefined;
+      return !isOfStep || ONCE_PER_RUN_KEYS.includes(key);
+    });
+  };
+  return { scenarioFor: (seed) => build(seed).scenario, drawnFor, warnings: least.warnings };
+}
+
+/** Keys of a repeating step that are sampled once per run rather than per occurrence. */
+const ONCE_PER_RUN_KEYS: readonly unknown[] = ['from', 'to', 'times'];
+
+/** Attaches ranges to a repeating step, which samples them on each occurrence. */
+function withOccurrenceRanges(step: FaultStep, least: FaultStep, most: FaultStep): FaultStep {
+  if ('at' in step || ('when' in step && step.times === 1)) return step;
+  const ranges = rangesBetween(least, most).filter(isPerOccurrence);
+  if (ranges.length === 0) return step;
+  return { ...withNumbers(step, ranges, ({ low }) => low), ranges };
+}
+
+/** Drops "is missing" problems that are explained by another problem, such as a misspelled key. */
+function dropExplainedProblems(problems: readonly Problem[]): readonly Problem[] {
+  const isMissing = ({ text }: Problem) => text.startsWith('is missing');
+  const causes = problems.filter((problem) => !isMissing(problem));
+  return problems.filter((problem) => {
+    const key = String(problem.path.at(-1));
+    const explains = ({ path, isOfKey }: Problem) =>
+      path.length === problem.path.length &&
+      path.slice(0, -1).every((part, i) => part === problem.path[i]) &&
+      (path.at(-1) === key ||
+        (isOfKey === true && nearestWord(String(path.at(-1)), [key]) === key));
+    return !isMissing(problem) || !causes.some(explains);
+  });
+}
+
+/** Combines problems into one error, truncating a long list. */
+export function toInputErrors(
+  { place, linesOf }: Pick<TreeSource, 'place' | 'linesOf'>,
+  problems: readonly Problem[],
+): InputErrors {
+  const lines = linesOf(problems);
+  const more = lines.length - PROBLEMS_SHOWN_MAX;
+  const shownLines = lines.slice(0, PROBLEMS_SHOWN_MAX);
+  return new InputErrors(
+    more > 0 ? [...shownLines, `${place}: ${more} more problems`] : shownLines,
+  );
+}
+
+/** Builds a document that contains placeholders, and returns the problems in individual values. */
+function valueProblemsOf(document: ScenarioDocument, protocols: Protocols): readonly Problem[] {
+  const values = valuesFor(document, LEAST);
+  try {
+    buildScenario(document, '', values, protocols);
+  } catch (error) {
+    // Ignore whole-scenario errors, which the placeholders may have caused.
+    if (!(error instanceof InputError)) throw error;
+  }
+  return values.problems;
+}
+
+function valuesFor({ tick }: ScenarioDocument, chooser: Sampler): ValueResolver {
+  return new ValueResolver(tick === undefined ? TICK_MICROS : tick.micros, chooser);
+}
+
+/** @param finish a final transformation, whose input errors are also reported against the source */
+function buildOrThrow(
+  source: TreeSource,
+  document: ScenarioDocument,
+  chooser: Sampler,
+  finish = (scenario: Scenario) => scenario,
+): { scenario: Scenario; warnings: readonly Problem[]; drawn: readonly SampledValue[] } {
+  const values = valuesFor(document, chooser);
+  try {
+    const scenario = buildScenario(document, source.name, values, source.protocols);
+    const { warnings, drawn } = values;
+    if (scenario !== undefined) return { scenario: finish(scenario), warnings, drawn };
+  } catch (error) {
+    // Whole-scenario validation names `Scenario` fields, so map them back to file keys.
+    if (!(error instanceof InputError)) throw error;
+    const { path, text } = toFileProblem(error);
+    values.report(path, text);
+  }
+  throw toInputErrors(source, values.problems);
+}

@@ -1,0 +1,91 @@
+/** Reads YAML scenario files. */
+
+import { PROTOCOLS, type Protocols } from '../../../node/membership/protocols';
+import { InputErrors } from '../../../common/input-error';
+import type { Scenario } from '../../model/scenario';
+import { decodeText } from '../../../common/text-encoding';
+import { YamlDocument } from './document';
+import { readTree, toInputErrors, type TreeSource } from './read-tree';
+import type { Problem } from '../../schema/core/tree';
+import { formatKeyPath } from '../../schema/core/value-resolver';
+import { type Override, overrideAt, withOverrides } from './overrides';
+
+export const YAML_BYTES_MAX = 1_048_576;
+
+export interface ScenarioFile {
+  /**
+   * Builds the scenario for a seed, which samples the ranges.
+   * @throws InputErrors if the sampled values conflict
+   */
+  readonly scenarioFor: (seed: string) => Scenario;
+  /** Returns the values that a seed samples once per run: `{ 'network.latency': '13 ms' }`. */
+  readonly drawnFor: (seed: string) => Readonly<Record<string, string>>;
+  /** One line for each setting that is valid but probably unintended. */
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Parses and validates a scenario file.
+ * @param file the path for error messages; its base name is the default scenario name
+ * @param settings overrides of values in the file
+ * @param protocols the membership protocols that the file may select
+ * @throws InputErrors with one `file:line:column: path: problem` line for each problem
+ */
+export function readYaml(
+  file: string,
+  bytes: Uint8Array,
+  settings: readonly Override[] = [],
+  protocols: Protocols = PROTOCOLS,
+): ScenarioFile {
+  if (bytes.length > YAML_BYTES_MAX) {
+    throw new InputErrors([
+      `${file}:1:1: too large: a scenario file is limited to ${YAML_BYTES_MAX} bytes`,
+    ]);
+  }
+  const yaml = new YamlDocument(decodeText(file, bytes));
+  const { problems } = yaml;
+  const tree = yaml.tree === undefined ? undefined : withOverrides(yaml.tree, settings);
+  const source: TreeSource = {
+    tree,
+    problems,
+    place: file,
+    protocols,
+    name: file.replace(/^.*[\\/]/, '').replace(/\.ya?ml$/i, ''),
+    linesOf: (found) => linesOf(file, yaml, found, settings),
+  };
+  if (tree === undefined) {
+    const empty = {
+      path: [],
+      offset: 0,
+      text: 'empty file: a scenario needs `duration` and `cluster`',
+    };
+    throw toInputErrors(source, problems.length > 0 ? problems : [empty]);
+  }
+  const { scenarioFor, drawnFor, warnings } = readTree(source);
+  return {
+    scenarioFor,
+    drawnFor: (seed) =>
+      Object.fromEntries(drawnFor(seed).map(({ path, value }) => [formatKeyPath(path), value])),
+    warnings: linesOf(file, yaml, warnings, settings),
+  };
+}
+
+/** Formats problems as lines, sorted by their position in the file. */
+function linesOf(
+  file: string,
+  yaml: YamlDocument,
+  problems: readonly Problem[],
+  settings: readonly Override[],
+): string[] {
+  const placed = problems.map((problem) => ({ problem, offset: yaml.offsetOfProblem(problem) }));
+  placed.sort((a, b) => a.offset - b.offset);
+  return placed.map(({ problem, offset }) => {
+    const path = formatKeyPath(problem.path);
+    const setting = overrideAt(problem.path, settings);
+    const place =
+      setting === undefined
+        ? `${file}:${yaml.lineAndColumn(offset)}`
+        : `--vary ${formatKeyPath(setting.path)}=${setting.text}`;
+    return `${place}: ${path === '' ? '' : `${path}: `}${problem.text}`;
+  });
+}

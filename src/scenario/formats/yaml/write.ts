@@ -1,0 +1,104 @@
+/** Serializes a `Scenario` to YAML that reads back as an equal scenario. */
+
+import { Document, visit } from 'yaml';
+import { withNumbers } from '../../parts/field-ranges';
+import type { FaultStep } from '../../model/fault-plan';
+import { nodeName } from '../../../node/address';
+import { cluster as clusterKeys } from '../../schema/keys/cluster';
+import { disk as diskKeys } from '../../schema/keys/disk';
+import { writeMembership } from '../../schema/keys/membership';
+import { network as networkKeys } from '../../schema/keys/network';
+import { workload as workloadKeys } from '../../schema/keys/workload';
+import type { Scenario } from '../../model/scenario';
+import { writeAction } from '../../schema/actions';
+import { writeExpectation } from '../../schema/expectations';
+import { omitUndefined } from '../../../common/omit-undefined';
+import { formatDurationLiteral } from '../../parts/quantities';
+
+/** Maps and lists up to this length are written on one line. */
+const LINE_MAX = 96;
+
+/**
+ * Omits `rubric`, which only `.conf` files have. Writes defaults explicitly, so that the file keeps
+ * its meaning if they change.
+ */
+export function toYaml(scenario: Scenario): string {
+  return stringifyFileObject(toFileObject(scenario));
+}
+
+/** Converts a scenario to a plain object with the keys of a scenario file, including defaults. */
+export function toFileObject(scenario: Scenario): object {
+  const { name, tickMicros, durationTicks, cluster: built } = scenario;
+  const { network, disk, workload, faults } = scenario;
+  const ticks = (count: number) => formatDurationLiteral(count, tickMicros);
+  return omitUndefined({
+    name,
+    tick: tickMicros === undefined ? 'course' : formatDurationLiteral(1, tickMicros),
+    duration: ticks(durationTicks),
+    cluster: {
+      nodes: built.nodes,
+      membership: writeMembership(built.membership, ticks),
+      ...(clusterKeys.write(built, ticks) as object),
+    },
+    network: networkKeys.write(network, ticks),
+    disk: diskKeys.write(disk, ticks),
+    workload: workloadKeys.write(workload, ticks),
+    faults: faults.map((step) => stepOf(step, ticks)),
+    expect: scenario.expect.map((each) => writeExpectation(each, ticks)),
+    expectFailure: scenario.expectFailure.map((each) => writeExpectation(each, ticks)),
+  });
+}
+
+type Ticks = (ticks: number) => string;
+
+/** Formats short lists and maps in flow style and long ones in block style. */
+export function stringifyFileObject(words: object): string {
+  const document = new Document(words, { aliasDuplicateObjects: false });
+  visit(document, {
+    Collection: (_, node, path) => {
+      if (path.length > 2 && JSON.stringify(node).length <= LINE_MAX) {
+        node.flow = true;
+        return visit.SKIP;
+      }
+      return undefined;
+    },
+  });
+  return document.toString({ lineWidth: 0 });
+}
+
+function stepOf(step: FaultStep, ticks: Ticks): object {
+  const { ranges = [] } = step;
+  const [least, most] = (['low', 'high'] as const).map((end) => {
+    const { id, announce } = step;
+    const one = withNumbers(step, ranges, (range) => range[end]);
+    return omitUndefined({ id, ...triggerOf(one, ticks), ...writeAction(one, ticks), announce });
+  });
+  return withRanges(least, most) as object;
+}
+
+/** Merges two objects of the same structure, writing values that differ as `low..high` ranges. */
+function withRanges(least: unknown, most: unknown): unknown {
+  if (typeof least !== 'object' || least === null) {
+    return least === most ? least : `${String(least)}..${String(most)}`;
+  }
+  const others = most as Readonly<Record<string, unknown>>;
+  const entries = Object.entries(least).map(([name, value]) => {
+    return [name, withRanges(value, others[name])] as const;
+  });
+  return Array.isArray(least) ? entries.map(([, value]) => value) : Object.fromEntries(entries);
+}
+
+function triggerOf(step: FaultStep, ticks: Ticks): object {
+  if ('at' in step) return { at: ticks(step.at) };
+  if ('every' in step) {
+    return { every: ticks(step.every), from: ticks(step.first), to: ticks(step.last) };
+  }
+  const { kind, node, member, key } = step.when;
+  const when = omitUndefined({
+    event: kind,
+    node: node && nodeName(node),
+    member: member && nodeName(member),
+    key,
+  });
+  return { when, after: ticks(step.after), times: step.times };
+}

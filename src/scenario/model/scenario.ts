@@ -1,0 +1,89 @@
+import type { FaultStep } from './fault-plan';
+import type { Address } from '../../node/address';
+import type { MembershipOptions } from '../../node/membership/parameters';
+import type { RingPlan } from '../../node/ring/observed-ring';
+import { createTokenSpace } from '../../node/ring/placement/token-space';
+import type { StorageOptions } from '../../node/storage/storage-options';
+import type { StoreOptions } from '../../node/store/store';
+import type { DiskOptions } from '../../simulation/disk';
+import type { NetworkOptions } from '../../simulation/network/emulnet';
+import type { CoordinatorRole } from '../parts/clients';
+import type { CourseTest, Script } from '../parts/workload';
+import type { Expectation } from './expectation';
+import type { NamedRing } from '../parts/ring-options';
+
+/** Identifies the course's grading criteria for a run. */
+export type Rubric =
+  | { readonly part: 'membership'; readonly failures: 'single' | 'multi'; readonly drops: boolean }
+  | { readonly part: 'store'; readonly test: CourseTest };
+
+/** The complete description of a run except for its seed, as plain data. */
+export interface Scenario {
+  readonly name: string;
+  /** Length of a tick in microseconds, or undefined for the course's abstract ticks. */
+  readonly tickMicros: number | undefined;
+  /** Length of the run. Ticks are numbered from 0. */
+  readonly durationTicks: number;
+  readonly cluster: {
+    /** With `production`, nodes also run the bootstrap, peer admission and request routing of `serve`. */
+    readonly preset?: 'production';
+    /** Number of nodes; their addresses start at 1. */
+    readonly nodes: number;
+    /**
+     * With `converged`, the initial nodes start at tick 0 with complete views instead of joining.
+     */
+    readonly start: 'joining' | 'converged';
+    /** Start rate: `nodes` nodes every `ticks` ticks, n1 first. */
+    readonly starts: { readonly nodes: number; readonly ticks: number };
+    /** Nodes that stay down until a `start` step. */
+    readonly later: readonly Address[];
+    readonly nodeOrder: 'arrival' | 'falling';
+    /** The protocol name and all its parameters. */
+    readonly membership: MembershipOptions;
+    /** Undefined if nodes run only membership. */
+    readonly store: StoreOptions | undefined;
+    /** Storage engine. Default: memory. */
+    readonly storage?: StorageOptions | undefined;
+    /** Ownership policy, hash and other key placement settings. */
+    readonly ring: NamedRing;
+    /** Default: `node`. */
+    readonly coordinator?: CoordinatorRole;
+  };
+  readonly network: NetworkOptions;
+  readonly disk: DiskOptions;
+  /** One of the course's tests, whose keys depend on the seed, or a script. */
+  readonly workload: { readonly course: CourseTest } | Script;
+  readonly faults: readonly FaultStep[];
+  /** Checks that must pass. */
+  readonly expect: readonly Expectation[];
+  /** Checks that must fail, for scenarios that demonstrate an anomaly. */
+  readonly expectFailure: readonly Expectation[];
+  /** Undefined unless this is one of the course's scenarios. */
+  readonly rubric: Rubric | undefined;
+}
+
+/** A scenario that can be graded by the course's rubric. */
+export interface CourseScenario extends Scenario {
+  readonly rubric: Rubric;
+}
+
+/** The tick at which a node starts. */
+export function startTick({ cluster }: Scenario, node: number): number {
+  return Math.floor(((node - 1) * cluster.starts.ticks) / cluster.starts.nodes);
+}
+
+/** Returns the ring's token space and, under the `operator` policy, its initial owners. */
+export function ringPlan(cluster: Scenario['cluster']): RingPlan {
+  const owners = cluster.ring.policy === 'auto' ? undefined : startingNodes(cluster);
+  return { space: createTokenSpace(cluster.ring), owners };
+}
+
+/** Returns the nodes that are not in `later`. */
+export function startingNodes({ nodes, later }: Scenario['cluster']): Address[] {
+  const others = new Set(later);
+  return allNodes(nodes).filter((node) => !others.has(node));
+}
+
+export function allNodes(nodes: number): Address[] {
+  return Array.from({ length: nodes }, (_, i) => i + 1);
+}

@@ -1,0 +1,75 @@
+/** Options for the simulated clients that generate load. */
+
+import { type Address, clientAddress } from '../../node/address';
+
+/**
+ * Where operations are coordinated: on the node that a client contacts, in each client, or on one
+ * shared server outside the cluster.
+ */
+export type CoordinatorRole = 'node' | 'client' | 'server';
+
+/** The client load of a run. Times are in ticks. */
+export interface ClientsOptions {
+  /** Number of clients, 1 to 1000. Client i contacts node i first, wrapping around if needed. */
+  readonly count: number;
+  /**
+   * In an `open` loop, operations start regardless of responses. In a `closed` loop, a client waits
+   * for each operation to end before it schedules the next.
+   */
+  readonly loop: 'open' | 'closed';
+  /**
+   * Mean time between a client's operations (open loop), or from the end of one to the start of the
+   * next (closed loop). At least 1; may be fractional.
+   */
+  readonly intervalTicks: number;
+  /** Number of keys (`k1`, `k2` and so on) and their popularity distribution. */
+  readonly keys: { readonly count: number; readonly distribution: 'uniform' | 'zipf' };
+  /** Share of each operation type. The shares must add up to 1. */
+  readonly mix: {
+    readonly read: number;
+    readonly update: number;
+    readonly delete: number;
+    readonly put?: number;
+  };
+  /** Time to live of written values, at least 1. Default: no expiry. */
+  readonly ttlTicks?: number;
+  /**
+   * Source of write versions. The `coordinator` (default) assigns a new version to each attempt.
+   * The `client` assigns one version to all attempts, from its node's wall clock, which makes
+   * retries idempotent.
+   */
+  readonly stamp?: 'coordinator' | 'client';
+  /** Timeout per attempt, at least 1. */
+  readonly timeoutTicks: number;
+  /** Maximum number of retries. Each goes to another node, with the same request number. */
+  readonly retries: number;
+  /** Delay before the first retry. It doubles with each further retry. */
+  readonly backoffTicks: number;
+  /** Operations start from `firstTick` through `lastTick`, inclusive. */
+  readonly firstTick: number;
+  readonly lastTick: number;
+}
+
+/** Returns the expected number of operations. A closed loop issues fewer. */
+export function expectedOperationCount({
+  count,
+  intervalTicks,
+  firstTick,
+  lastTick,
+}: ClientsOptions): number {
+  return (count * (lastTick - firstTick + 1)) / intervalTicks;
+}
+
+/**
+ * Address of the shared coordinator server, or of the client that coordinates scripted operations.
+ */
+export const COORDINATOR: Address = clientAddress(0);
+
+/** Returns the client addresses of a run, including `COORDINATOR` unless nodes coordinate. */
+export function clientsOf(
+  coordinator: CoordinatorRole,
+  clients: ClientsOptions | undefined,
+): Address[] {
+  const own = Array.from({ length: clients?.count ?? 0 }, (_, i) => clientAddress(1 + i));
+  return coordinator === 'node' ? own : [COORDINATOR, ...own];
+}

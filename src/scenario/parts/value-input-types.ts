@@ -1,0 +1,64 @@
+/** Input types for values in scenario file syntax. */
+
+import type { NodeName } from '../../node/address';
+import type { ReplicaRank } from './target';
+
+/** A unit of time. A tick is one step of the simulated clock. */
+export type TimeUnit = 'us' | 'ms' | 's' | 'min' | 'h' | 'tick' | 'ticks';
+/** A range `low..high`, from which the seed samples a value. */
+export type RangeText = `${number}${string}..${number}${string}`;
+
+/** A duration such as `15s`, `2.5ms` or `7 ticks`, or a range such as `5s..10s`. */
+export type Duration = `${number}${TimeUnit}` | `${number} ${TimeUnit}` | RangeText;
+/** A percentage such as `2.5%`, or a range such as `1%..5%`. */
+export type Percentage = `${number}%` | `${number} %` | RangeText;
+/** A rate such as `50/s` or `1/20ms`, or a range such as `10/s..50/s`. */
+export type Rate = `${number}/${string}`;
+/** A size such as `1400B` or `4KiB`, or a range such as `1kB..4kB`. */
+export type Size = `${number}${'B' | 'kB' | 'MB' | 'KiB' | 'MiB'}` | RangeText;
+/** An integer, or a range such as `1..5`. */
+export type Count = number | `${number}` | RangeText;
+/** A node: `n3`, or `3:0` or `3.0.0.0:0` in the course's notation. */
+export type NodeWord = NodeName | `${number}:0` | `${number}.${number}.${number}.${number}:0`;
+/** The empty object, for checks without parameters. */
+export type NoWords = Readonly<Record<string, never>>;
+
+/** Selects nodes by one key. Except for `nodes`, selectors consider only live nodes. */
+export type TargetMap =
+  /** Specific nodes. */
+  | { readonly nodes: NodeWord | readonly NodeWord[] }
+  /** This many random nodes. */
+  | { readonly random: Count }
+  /** A replica of the key `of`, by rank. */
+  | { readonly replica: ReplicaRank; readonly of: string }
+  /** This many random replicas of the key `of`. */
+  | { readonly replicas: Count; readonly of: string }
+  /** The lowest node that is not a replica of this key. */
+  | { readonly noReplicaOf: string }
+  /** The coordinator of the latest operation on this key. */
+  | { readonly coordinatorOf: string }
+  /** The introducers. */
+  | { readonly introducers: true }
+  /** The nodes in the ring slots `[from, to]` (0 to 511), clockwise and inclusive. */
+  | { readonly slots: readonly [Count, Count] }
+  /** The course's random choice: one node, or a consecutive half of the nodes. */
+  | { readonly draw: 'one' | 'half' };
+
+/** The nodes that a fault affects, as a shorthand or a selector map. */
+export type TargetWords = NodeWord | 'random' | 'introducers' | readonly NodeWord[] | TargetMap;
+
+/** Message delay: a constant or a distribution. */
+export type LatencyWords =
+  | Duration
+  | { readonly distribution: 'constant'; readonly delay: Duration }
+  | { readonly distribution: 'uniform'; readonly min: Duration; readonly max: Duration }
+  | { readonly distribution: 'exponential'; readonly floor: Duration; readonly mean: Duration }
+  | {
+      readonly distribution: 'tail';
+      readonly min: Duration;
+      readonly max: Duration;
+      /** Share of messages that take longer than `max`. */
+      readonly slowShare: Percentage;
+      /** Maximum delay of those slow messages. */
+      readonly slow: Duration;
+    };

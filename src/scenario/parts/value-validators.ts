@@ -1,0 +1,53 @@
+/** Validators for addresses, delays and fault targets in saved scenarios. */
+
+import type { Address } from '../../node/address';
+import type { Delay } from '../../simulation/network/delay';
+import {
+  dynamic,
+  list,
+  natural,
+  number,
+  object,
+  oneOf,
+  selectByKey,
+  type Validator,
+  type ValidatorOf,
+  text,
+  selectByTag,
+} from '../../common/validators';
+import { REPLICA_RANKS, type Target } from './target';
+
+/** The address of a node or client. */
+export const address: ValidatorOf<Address> = natural;
+
+const DELAYS: Readonly<Record<string, Validator>> = {
+  constant: object({ distribution: text, ticks: natural }),
+  uniform: object({ distribution: text, minTicks: natural, maxTicks: natural }),
+  exponential: object({ distribution: text, floorTicks: natural, meanTicks: number }),
+  tail: object({
+    distribution: text,
+    minTicks: natural,
+    maxTicks: natural,
+    slowShare: number,
+    slowTicks: natural,
+  }),
+};
+export const delay: ValidatorOf<Delay> = dynamic((value, place) =>
+  selectByTag(DELAYS, 'distribution', value, place),
+);
+
+/** One validator per selector key. */
+export const targets: Readonly<Record<string, Validator>> = {
+  nodes: object({ nodes: list(natural) }),
+  draw: object({ draw: oneOf('one', 'half') }),
+  random: object({ random: natural }),
+  replica: object({ replica: oneOf(...REPLICA_RANKS), of: text }),
+  replicas: object({ replicas: natural, of: text }),
+  noReplicaOf: object({ noReplicaOf: text }),
+  coordinatorOf: object({ coordinatorOf: text }),
+  introducers: object({ introducers: oneOf(true) }),
+  slots: object({ slots: list(natural) }),
+};
+export const target: ValidatorOf<Target> = dynamic((value, place) =>
+  selectByKey(targets, value, place),
+);

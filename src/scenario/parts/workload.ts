@@ -1,0 +1,52 @@
+/** The types of a workload: scripted operations, announcements and the course's tests. */
+
+import type { Address } from '../../node/address';
+import type { OperationName } from '../../node/store/messages';
+import type { ClientsOptions } from './clients';
+
+export const COURSE_TESTS = ['CREATE', 'READ', 'UPDATE', 'DELETE'] as const;
+/** The name of one of the course's store tests. */
+export type CourseTest = (typeof COURSE_TESTS)[number];
+
+/** A scripted client operation. */
+export interface OperationStep {
+  readonly id: string;
+  /** Start tick. Operations run after all other events of their tick. */
+  readonly at: number;
+  readonly operation: OperationName;
+  readonly key: string;
+  /** The value to store. For read and delete, the expected value, which is only logged. */
+  readonly value: string;
+  /** Node that receives the request. Default: a random live node. */
+  readonly coordinator?: Address;
+  /** Overrides R or W for this operation. */
+  readonly quorum?: number;
+  /** Time to live of the value, at least 1. Default: no expiry. */
+  readonly ttlTicks?: number;
+  /** Lines to print before the operation. */
+  readonly announce?: readonly string[];
+}
+
+/** Lines to print before the operations of a tick. */
+export interface Announcement {
+  readonly at: number;
+  readonly lines: readonly string[];
+}
+
+/** A workload of scripted operations, announcements and optional client load. */
+export interface Script {
+  readonly announcements: readonly Announcement[];
+  readonly operations: readonly OperationStep[];
+  /** Clients that generate load in addition to the scripted operations. */
+  readonly clients?: ClientsOptions;
+}
+
+/** A scripted operation as it ran. */
+export interface ResolvedOperation extends Omit<OperationStep, 'coordinator'> {
+  /** The node that received it, or undefined if the requested node (or every node) was down. */
+  readonly coordinator: Address | undefined;
+  /** The requested node, even if it was down. Absent if the node was chosen at random. */
+  readonly asked?: Address;
+  /** Request number (`transID` in the course's logs). */
+  readonly request: number;
+}

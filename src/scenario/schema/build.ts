@@ -1,0 +1,89 @@
+/** Builds a `Scenario` from a file that has passed the schema, sampling its ranges. */
+
+import type { MembershipInput, Protocols } from '../../node/membership/protocols';
+import { clientsOf } from '../parts/clients';
+import { cluster, type ClusterOptions } from '../builder/cluster';
+import { findRejectedOwnerChanges } from '../validate/owner-changes';
+import { cluster as clusterKeys } from './keys/cluster';
+import { disk as diskKeys } from './keys/disk';
+import { buildMembership } from './keys/membership';
+import { network as networkKeys } from './keys/network';
+import { workload as workloadKeys } from './keys/workload';
+import type { Scenario } from '../model/scenario';
+import { buildFaults } from './steps';
+import { buildExpectations } from './expectations';
+import { omitUndefined, mapDefined } from '../../common/omit-undefined';
+import type { ScenarioDocument } from './schema';
+import type { BuildContext } from './core/build-context';
+import type { ValueResolver } from './core/value-resolver';
+
+/**
+ * @param name the scenario's name if the file has none
+ * @param values collects problems; if there are any, the result is undefined
+ * @throws InputError if validation of the complete scenario fails
+ */
+export function buildScenario(
+  document: ScenarioDocument,
+  name: string,
+  values: ValueResolver,
+  protocols: Protocols,
+): Scenario | undefined {
+  const {
+    cluster: clusterSection,
+    disk = {},
+    network = {},
+    expect = [],
+    expectFailure = [],
+  } = document;
+  const { nodes: nodeCount, membership, ...others } = clusterSection;
+  const { ring, replication } = others;
+  const durationTicks = values.ticks(document.duration);
+  const nodes = values.count(nodeCount);
+  const nodesOnly: BuildContext = {
+    values,
+    nodes,
+    clients: [],
+    durationTicks,
+    hasStore: replication !== undefined,
+    ringPreset: typeof ring === 'object' ? ring.preset : undefined,
+  };
+  const options: ClusterOptions = {
+    name: document.name ?? name,
+    nodes,
+    durationTicks,
+    membership: buildMembership(membership, values, nodes, protocols) as MembershipInput,
+    ...clusterKeys.build(others, nodesOnly, ['cluster']),
+  };
+  const workload = mapDefined(document.workload, (found) => {
+    return workloadKeys.build(found, nodesOnly, ['workload']);
+  });
+  const clientOptions =
+    workload === undefined || 'course' in workload ? undefined : workload.clients;
+  const clients = clientsOf(options.coordinator ?? 'node', clientOptions);
+  const setting: BuildContext = {
+    ...nodesOnly,
+    clients,
+    operations: scriptedOperationIds(workload),
+  };
+  const more: Partial<ClusterOptions> = {
+    network: networkKeys.build(network, setting, ['network']),
+    disk: diskKeys.build(disk, setting, ['disk']),
+    faults: buildFaults(document.faults ?? [], setting),
+    ...buildExpectations({ expect, expectFailure }, setting),
+    ...omitUndefined({ tickMicros: values.tickMicros, workload }),
+  };
+  if (values.problems.length > 0) return undefined;
+  const scenario = cluster({ ...options, ...more });
+  for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
+    values.warn(['faults', index, action], problem);
+  }
+  return scenario;
+}
+
+/** Returns the ids of the scripted operations, or undefined if they depend on the seed. */
+function scriptedOperationIds(
+  workload: ClusterOptions['workload'],
+): ReadonlySet<string> | undefined {
+  if (workload === undefined) return new Set();
+  return 'course' in workload ? undefined : new Set(workload.operations.map(({ id }) => id));
+}

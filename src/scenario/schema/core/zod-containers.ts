@@ -1,0 +1,144 @@
+/** Zod schemas for maps and lists, with readable error messages. */
+
+import * as z from 'zod';
+// Imported directly: using `z.core` would pull all of zod's locales into the browser bundle.
+import { _check as checkThat } from 'zod/v4/core';
+import { keyAnnotations, LITERAL_DEFAULT } from './scalar';
+import { truncateInput, quoteInput } from '../../../common/input-error';
+import { nearestWord } from '../../../common/nearest-word';
+import { isLeaf, type Tree } from './tree';
+
+export { LITERAL_DEFAULT };
+
+type Default = string | number | boolean;
+
+/** A group of mutually exclusive keys. */
+export interface ExclusiveKeys {
+  /** The noun that error messages use for these keys, such as `action`. */
+  readonly what: string;
+  readonly keys: readonly string[];
+  /** 1 if a key of the group is required, 0 if the group is optional. */
+  readonly atLeast: 0 | 1;
+}
+
+const UNKNOWN = 'unrecognized_keys';
+
+type Fields = Readonly<Record<string, z.ZodType>>;
+type Optional<F extends Fields> = { [K in keyof F]: z.ZodOptional<F[K]> };
+
+/** Returns the error message for an unknown key of a map. */
+type UnknownKeyFormatter = (
+  key: string,
+  given: Readonly<Record<string, Tree>>,
+  known: string[],
+) => string;
+
+/**
+ * A strict map with required keys, optional keys and groups of mutually exclusive keys.
+ * @param unknown replaces the default "did you mean" message for unknown keys
+ */
+export function map<R extends Fields, O extends Fields>(
+  required: R,
+  optional: O,
+  groups: readonly ExclusiveKeys[] = [],
+  unknown: UnknownKeyFormatter = (key, input, known) =>
+    describeUnknownKey(key, known, findMissingGroup(input, groups)),
+) {
+  const may = Object.entries(optional).map(([key, field]) => [key, field.optional()]);
+  const shape = { ...required, ...(Object.fromEntries(may) as Optional<O>) };
+  const known = Object.keys(shape);
+  const schema = z.strictObject(shape, {
+    error: (issue) => {
+      if (issue.code === 'invalid_type') {
+        if (known.length === 0) return 'takes no parameters';
+        const prefix = issue.input === undefined ? 'is missing: ' : '';
+        return `${prefix}expected a map with the keys ${known.join(', ')}`;
+      }
+      // One line per key; `problemsOf` splits them again.
+      const given = issue.input as Readonly<Record<string, Tree>>;
+      return issue.keys.map((key) => unknown(key, given, known)).join('\n');
+    },
+  });
+  // Runs even if other checks have failed, so that all problems are reported at once.
+  const check = checkThat<object | undefined>(
+    ({ value, issues }) => {
+      if (value === undefined || issues.some(isNotMapIssue)) return;
+      const hasUnknown = issues.some(
+        ({ code, path }) => code === UNKNOWN && (path ?? []).length === 0,
+      );
+      for (const { what, keys, atLeast } of groups) {
+        const found = keys.filter((key) => key in value);
+        if (found.length > 1) {
+          const message = `has ${found.join(' and ')}, but only one ${what} is allowed`;
+          const params = { mend: { spare: found.at(-1) } };
+          issues.push({ code: 'custom', input: value, message, params });
+        }
+        // An unknown key is probably a misspelling of the missing one, and is already reported.
+        if (found.length < atLeast && !hasUnknown) {
+          const message = `has no ${what}: add one of ${keys.join(', ')}`;
+          const params = { mend: { lacks: keys[0] } };
+          issues.push({ code: 'custom', input: value, message, params });
+        }
+      }
+    },
+    { when: () => true },
+  );
+  return schema.check(check).meta(exclusive(groups));
+}
+
+/** True if the issue says that the value is not a map at all. */
+function isNotMapIssue({ code, path = [] }: z.core.$ZodRawIssue): boolean {
+  return code === 'invalid_type' && path.length === 0;
+}
+
+/** Returns the last required group that has no key in the map. */
+function findMissingGroup(
+  input: object,
+  groups: readonly ExclusiveKeys[],
+): ExclusiveKeys | undefined {
+  const given = Object.keys(input);
+  return groups.findLast(
+    ({ keys, atLeast }) => atLeast === 1 && !keys.some((k) => given.includes(k)),
+  );
+}
+
+/** @param group the group that the key was probably meant to belong to */
+export function describeUnknownKey(
+  key: string,
+  known: readonly string[],
+  group?: ExclusiveKeys,
+): string {
+  const { what, keys } = group ?? { what: 'key', keys: known };
+  const meant = nearestWord(key, keys) ?? nearestWord(key, known);
+  const hint =
+    meant === undefined ? `expected one of ${keys.join(', ')}` : `did you mean ${meant}?`;
+  return `unknown ${what} ${quoteInput(key)}, ${hint}`;
+}
+
+/** Expresses the groups as JSON Schema constraints, for editors. */
+function exclusive(groups: readonly ExclusiveKeys[]): Record<string, unknown> {
+  const rules = groups.map(({ keys, atLeast }) => {
+    const each = keys.map((key) => ({ required: [key] }));
+    return { oneOf: atLeast === 1 ? each : [...each, { not: { anyOf: each } }] };
+  });
+  return rules.length === 0 ? {} : { allOf: rules };
+}
+
+export function list<S extends z.ZodType>(item: S) {
+  return z.array(item, {
+    error: ({ input }) =>
+      isLeaf(input) ? `expected a list, such as [${truncateInput(input())}]` : 'expected a list',
+  });
+}
+
+/** Attaches a description and a documented default to a schema. */
+export function withDescription<S extends z.ZodType>(
+  schema: S,
+  description: string,
+  given?: Default,
+): S {
+  return schema.meta({
+    ...schema.meta(),
+    ...keyAnnotations(description, given === undefined ? {} : { default: given }),
+  });
+}

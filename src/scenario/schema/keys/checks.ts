@@ -1,0 +1,225 @@
+/** The checks available under `expect` and `expectFailure`, with their parameters. */
+
+import { quoteInput } from '../../../common/input-error';
+import { EVENT_KINDS } from '../../validate/faults';
+import { REPLICAS_MAX } from '../../validate/store';
+import {
+  count,
+  duration,
+  moment,
+  node,
+  nodeCount,
+  rate,
+  share,
+  text,
+  word,
+} from '../core/scalar-kinds';
+import type { ValueKind } from '../core/value-kind';
+import { type KeyKinds, list, map } from '../core/container-kinds';
+
+/**
+ * The data a check needs: every node's membership view, store contents, or only aggregate counts.
+ */
+type Subject = 'views' | 'store' | 'sums';
+
+interface CheckKind extends ValueKind<object, object> {
+  readonly looksAt: Subject;
+  /** Parameters that must all be given. */
+  readonly required: readonly string[];
+  /** Parameters of which at least one must be given. */
+  readonly requiresOneOf: readonly string[];
+}
+
+function check(
+  looksAt: Subject,
+  description: string,
+  required: KeyKinds = {},
+  optional: KeyKinds = {},
+  requiresOneOf: readonly string[] = [],
+): CheckKind {
+  const parameters = map(description, required, optional);
+  return { ...parameters, looksAt, required: Object.keys(required), requiresOneOf };
+}
+
+/** Extends a check that has a time window to reject `from` after `to`. */
+function withTimeWindow(whole: CheckKind): CheckKind {
+  return {
+    ...whole,
+    build: (found, setting, path) => {
+      const built: { readonly firstTick?: number; readonly lastTick?: number } = whole.build(
+        found,
+        setting,
+        path,
+      );
+      const { firstTick = 0, lastTick = Infinity } = built;
+      if (firstTick > lastTick) setting.values.report([...path, 'to'], '`from` is after `to`');
+      return built;
+    },
+  };
+}
+
+const deadlineKeys = {
+  within: duration('Deadline for the condition, counted from the last fault.', {
+    min: 0,
+    field: 'withinTicks',
+  }),
+  after: word('Starting point of `within`.', ['lastFault'], {
+    implicitDefault: 'lastFault',
+    field: false,
+  }),
+};
+
+const operation: ValueKind<string, string> = {
+  ...text('Id of the operation.'),
+  build: (id, { values, operations }, path) => {
+    if (operations?.has(id) === false) {
+      const problem = `no operation has the id ${quoteInput(id)}${values.hintOf(id, [...operations])}`;
+      values.report(path, problem, ['workload', 'operations']);
+    }
+    return id;
+  },
+};
+
+const event: ValueKind<string, string> = {
+  ...text('Event kind, such as `removed` or `crashed`.', { field: 'kind' }),
+  build: (kind, { values }, path) => {
+    if (!EVENT_KINDS.includes(kind)) {
+      values.report(path, `unknown event ${quoteInput(kind)}${values.hintOf(kind, EVENT_KINDS)}`);
+    }
+    return kind;
+  },
+};
+
+export const CHECKS = {
+  viewsAgree: check(
+    'views',
+    "At the end, every live node's view contains exactly the live nodes.",
+    {},
+    deadlineKeys,
+  ),
+  failedRemoved: check('views', 'Failed nodes are removed from every view.', {}, deadlineKeys),
+  noFalseRemovals: check(
+    'views',
+    'No live node is removed.',
+    {},
+    {
+      except: list('Nodes that may be removed.', node('A node that may be removed.')),
+      atMost: count('Number of false removals to tolerate.', { implicitDefault: 0 }),
+    },
+  ),
+  replicated: check(
+    'store',
+    'At the end, every acknowledged value is fully replicated. Stop clients early (`workload.to`) so that the last writes can replicate.',
+    {},
+    {
+      copies: nodeCount('Required copies of each key.', {
+        min: 1,
+        max: REPLICAS_MAX,
+        implicitDefault: '`replication.n`',
+      }),
+      ...deadlineKeys,
+    },
+  ),
+  acknowledgedWritesSurvive: check(
+    'store',
+    'A read that starts after an acknowledged write returns that value or a newer one.',
+  ),
+  deletesStayDeleted: check(
+    'store',
+    'A read that starts after an acknowledged delete never returns an older value.',
+  ),
+  readsWereWritten: check('store', 'Reads return only values that were written.'),
+  writesReachQuorum: check(
+    'store',
+    'A write is acknowledged only after a quorum of distinct nodes has stored it.',
+  ),
+  replicasAgree: check(
+    'store',
+    'At the end, all replicas of a key hold the same version, and no other node holds the key.',
+    {},
+    deadlineKeys,
+  ),
+  readsAreMonotone: check(
+    'store',
+    'A read never returns an older version than an earlier, completed read.',
+  ),
+  versionsNeverFall: check('store', 'No replica overwrites a version with an older one.'),
+  quorumsMeet: check(
+    'store',
+    'Every read quorum intersects the quorums of earlier acknowledged writes, even during ring changes.',
+  ),
+  quorumsKeepAcknowledged: check(
+    'store',
+    'At all times, every possible read quorum holds the latest acknowledged write.',
+  ),
+  oneVersionPerRequest: check('store', 'A retried request is applied only once.'),
+  storageKeepsAcknowledged: check(
+    'store',
+    'A restarted node recovers every write that its WAL acknowledged.',
+  ),
+  availability: withTimeWindow(
+    check(
+      'store',
+      'Enough completed operations succeed. "Not found" and "already exists" count as successes; a full disk, a missed quorum or a timeout does not.',
+      { atLeast: share('Minimum success rate.') },
+      {
+        from: moment('Ignore operations that start before this time.', {
+          implicitDefault: 'the start',
+          field: 'firstTick',
+        }),
+        to: moment('Ignore operations that start after this time.', {
+          implicitDefault: 'the end',
+          field: 'lastTick',
+        }),
+      },
+    ),
+  ),
+  messageLoad: check('sums', 'Limits the average message rate per node.', {
+    atMost: rate('Maximum rate.'),
+  }),
+  detectionTime: check(
+    'sums',
+    'Limits the time to detect a crashed node.',
+    {},
+    {
+      first: duration('Maximum time until the first node detects it.', {
+        min: 0,
+        field: 'firstTicks',
+      }),
+      all: duration('Maximum time until every node that stayed up detects it.', {
+        min: 0,
+        field: 'allTicks',
+      }),
+      of: word('Event that counts as detection.', ['removal', 'suspicion'], {
+        implicitDefault: 'removal',
+      }),
+    },
+    ['first', 'all'],
+  ),
+  disseminationTime: check(
+    'sums',
+    'Limits the time from the first to the last removal of a failed node.',
+    {
+      atMost: duration('Maximum time.', { min: 0, field: 'atMostTicks' }),
+    },
+  ),
+  falseSuspicions: check('sums', 'Limits how often live nodes are suspected.', {
+    atMost: count('Maximum count.'),
+  }),
+  outcome: check(
+    'store',
+    'A scripted operation ends with the given outcome.',
+    { operation, is: word('Expected outcome.', ['ok', 'fail', 'unknown']) },
+    { value: text('Expected value read or written.') },
+  ),
+  sometimes: check(
+    'sums',
+    'An event occurs in at least one run of a `search`. A single run cannot fail this check.',
+    { event },
+    {
+      node: node('Match only events on this node.'),
+      member: node('Match only events about this node.'),
+      key: text('Match only events about this key.'),
+    },
+  ),
+};

@@ -1,0 +1,27 @@
+/** The `disk` section of a scenario file. */
+
+import { count, duration } from '../core/scalar-kinds';
+import { map } from '../core/container-kinds';
+
+const RECORDS_MAX = 10_000_000;
+
+export const disk = map(
+  "Each node's simulated disk.",
+  {},
+  {
+    latency: duration('Duration of a disk operation.', {
+      min: 0,
+      default: '0s',
+      field: 'latencyTicks',
+    }),
+    fsync: duration('Additional duration of an fsync.', {
+      min: 0,
+      implicitDefault: '0s',
+      field: 'fsyncTicks',
+    }),
+    maxRecords: count('Capacity in records; further writes fail.', {
+      max: RECORDS_MAX,
+      default: RECORDS_MAX,
+    }),
+  },
+);

@@ -1,0 +1,135 @@
+/** Message latency: a constant or a distribution. */
+
+import * as z from 'zod';
+import type { Delay } from '../../../simulation/network/delay';
+import type { Path } from '../core/tree';
+import { withDescription, map } from '../core/zod-containers';
+import { omitUndefined, mapDefined } from '../../../common/omit-undefined';
+import { formatPercentage, type Time } from '../../parts/quantities';
+import type { Ranged, ValueResolver } from '../core/value-resolver';
+import {
+  type KeyOptions,
+  type TickFormatter,
+  type ValueKind,
+  documentedDefault,
+} from '../core/value-kind';
+import { duration, share, word } from '../core/scalar-kinds';
+
+/** The parameters of each distribution. */
+const DISTRIBUTIONS = {
+  constant: ['delay'],
+  uniform: ['min', 'max'],
+  exponential: ['floor', 'mean'],
+  tail: ['min', 'max', 'slowShare', 'slow'],
+} as const;
+
+export const latencySchema = z.union([
+  duration('Constant delay of every message.').schema,
+  map(
+    {
+      distribution: word('Distribution of delays.', ['constant', 'uniform', 'exponential', 'tail'])
+        .schema,
+    },
+    {
+      delay: duration('Delay of every message (`constant`).').schema,
+      min: duration('Minimum delay (`uniform`, `tail`).').schema,
+      max: duration('Maximum delay (`uniform`), or that of normal messages (`tail`).').schema,
+      floor: duration('Minimum delay (`exponential`).').schema,
+      mean: duration('Mean delay, which may be fractional (`exponential`).').schema,
+      slowShare: share('Share of slow messages (`tail`).').schema,
+      slow: duration('Maximum delay of slow messages (`tail`).').schema,
+    },
+  ),
+]);
+
+/** `inCourse` is the default under `tick: course`, where ticks have no length. */
+export function latency(
+  description: string,
+  { inCourse, ...about }: KeyOptions & { readonly inCourse?: number } = {},
+): ValueKind<z.output<typeof latencySchema>, Delay> {
+  return {
+    description,
+    about,
+    form: { type: 'LatencyWords', shape: 'delay' },
+    schema: withDescription(latencySchema, description, documentedDefault(about)),
+    build: (found, { values }, path) => buildLatency(found, values, path),
+    byDefault: ({ values }, path) => {
+      if (about.default === undefined) return undefined;
+      const isOfCourse = values.tickMicros === undefined && inCourse !== undefined;
+      const ticks = isOfCourse ? inCourse : values.defaultTicks(path, String(about.default));
+      return { distribution: 'constant', ticks };
+    },
+    write: writeLatency,
+  };
+}
+
+export function buildLatency(
+  document: z.output<typeof latencySchema>,
+  values: ValueResolver,
+  path: Path,
+): Delay {
+  if (!('distribution' in document)) {
+    return { distribution: 'constant', ticks: values.ticks(document) };
+  }
+  const { distribution, ...all } = document;
+  const { delay, min, max, floor, mean, slowShare, slow } = all;
+  const wanted: readonly string[] = DISTRIBUTIONS[distribution];
+  const keys = Object.keys(omitUndefined(all));
+  for (const key of keys.filter((name) => !wanted.includes(name))) {
+    const problem = `does not apply to ${distribution}, whose keys are ${wanted.join(', ')}`;
+    values.report([...path, key], problem, [...path, 'distribution']);
+  }
+  const missing = wanted.filter((name) => !keys.includes(name));
+  if (missing.length > 0) {
+    const problem = `${distribution} needs ${missing.join(' and ')}`;
+    values.report(path, problem, [...path, 'distribution']);
+  }
+  const ticks = (range: Ranged<Time> | undefined, least = 1) => {
+    const found = mapDefined(range, (each) => values.ticks(each)) ?? least;
+    if (found < least)
+      values.report(range!.path, 'out of order: delays must satisfy min <= max <= slow');
+    return found;
+  };
+  switch (distribution) {
+    case 'constant':
+      return { distribution, ticks: ticks(delay) };
+    case 'uniform': {
+      const minTicks = ticks(min);
+      return { distribution, minTicks, maxTicks: ticks(max, minTicks) };
+    }
+    case 'exponential': {
+      const floorTicks = ticks(floor);
+      const meanTicks = mapDefined(mean, (found) => values.mean(found)) ?? floorTicks;
+      if (meanTicks < floorTicks) values.report(mean!.path, 'must be at least `floor`');
+      return { distribution, floorTicks, meanTicks };
+    }
+    case 'tail': {
+      const minTicks = ticks(min);
+      const maxTicks = ticks(max, minTicks);
+      const share = mapDefined(slowShare, (found) => values.share(found)) ?? 0;
+      const slowTicks = ticks(slow, maxTicks);
+      return { distribution, minTicks, maxTicks, slowShare: share, slowTicks };
+    }
+  }
+}
+
+export function writeLatency(delay: Delay, ticks: TickFormatter): object | string {
+  switch (delay.distribution) {
+    case 'constant':
+      return ticks(delay.ticks);
+    case 'uniform':
+      return { distribution: 'uniform', min: ticks(delay.minTicks), max: ticks(delay.maxTicks) };
+    case 'exponential': {
+      const { floorTicks, meanTicks } = delay;
+      return { distribution: 'exponential', floor: ticks(floorTicks), mean: ticks(meanTicks) };
+    }
+    case 'tail':
+      return {
+        distribution: 'tail',
+        min: ticks(delay.minTicks),
+        max: ticks(delay.maxTicks),
+        slowShare: formatPercentage(delay.slowShare),
+        slow: ticks(delay.slowTicks),
+      };
+  }
+}

@@ -1,0 +1,148 @@
+/** The `membership` key. Each protocol declares its own parameters. */
+
+import type * as z from 'zod';
+import { type Address, nodeName } from '../../../node/address';
+import {
+  type MembershipOptions,
+  type Parameter,
+  parameterOf,
+  type ParameterValue,
+} from '../../../node/membership/parameters';
+import {
+  type AnyProtocol,
+  protocolOf,
+  type Protocols,
+  withProtocol,
+} from '../../../node/membership/protocols';
+import { fileKeyOf } from '../../builder/membership';
+import type { Path } from '../core/tree';
+import { withDescription } from '../core/zod-containers';
+import { membershipSchema } from './membership-schema';
+import type { Time } from '../../parts/quantities';
+import type { Located, Ranged, ValueResolver } from '../core/value-resolver';
+import type { TickFormatter, ValueKind } from '../core/value-kind';
+
+const PATH: Path = ['cluster', 'membership'];
+/** Keys that are not protocol parameters. */
+const NON_PARAMETER_KEYS = ['protocol', 'preset', 'introducers'];
+
+/** Parsed values by file key. */
+type ParsedKeys = Readonly<Record<string, unknown>>;
+
+type ParsedMembership = z.output<ReturnType<typeof membershipSchema>>;
+
+export function membership(protocols: Protocols): ValueKind<ParsedMembership, MembershipOptions> {
+  const description = 'Membership protocol and its parameters.';
+  const builderDefault = 'heartbeat';
+  return {
+    description,
+    about: { builderDefault },
+    form: { type: 'keyof MembershipWordsOf | MembershipWords', shape: 'object' },
+    schema: withDescription(membershipSchema(protocols), description, builderDefault),
+    build: (found, { values, nodes }) => buildMembership(found, values, nodes, protocols),
+    byDefault: ({ values, nodes }) => buildMembership(undefined, values, nodes, protocols),
+    write: writeMembership,
+  };
+}
+
+export function writeMembership(options: MembershipOptions, inWords: TickFormatter): object {
+  const { protocol, introducers } = options;
+  const { parameters } = protocolOf(options);
+  const written = Object.entries<Parameter>(parameters).map(([name, { kind }]) => {
+    const value = parameterOf(options, name);
+    return [fileKeyOf(name), kind === 'time' ? inWords(Number(value)) : value] as const;
+  });
+  return { protocol, introducers: introducers.map(nodeName), ...Object.fromEntries(written) };
+}
+
+export function buildMembership(
+  document: ParsedMembership | undefined,
+  values: ValueResolver,
+  nodes: number,
+  protocols: Protocols,
+): MembershipOptions {
+  const given: ParsedKeys = typeof document === 'object' ? document : {};
+  const named = typeof document === 'object' ? document.protocol : document;
+  const name = named ?? 'heartbeat';
+  const protocol = protocols.get(name)!;
+  rejectForeignKeys(given, name, protocol, values);
+  const introducers = given['introducers'] as readonly Located<Address>[] | undefined;
+  const preset = presetOf(given, protocol);
+  const parameters = Object.entries<Parameter>(protocol.parameters).map(([parameter, declared]) => {
+    const word = fileKeyOf(parameter);
+    const byDefault = preset[parameter] ?? declared.default;
+    return [
+      parameter,
+      buildParameter(given[word], declared, byDefault, [...PATH, word], values),
+    ] as const;
+  });
+  const options = {
+    protocol: name,
+    ...Object.fromEntries(parameters),
+    introducers: introducers?.map((each) => values.node(each, nodes)) ?? [1],
+  };
+  const problem = protocol.problem(options, nodes, 0);
+  if (problem !== undefined) {
+    const word = fileKeyOf(problem.parameter);
+    if (given[word] === undefined) values.report(PATH, `${word} ${problem.text}`);
+    else values.report([...PATH, word], problem.text);
+  }
+  return withProtocol(options, protocols);
+}
+
+function rejectForeignKeys(
+  given: ParsedKeys,
+  name: string,
+  { parameters, presets }: AnyProtocol,
+  values: ValueResolver,
+) {
+  const words = Object.keys(parameters).map(fileKeyOf);
+  for (const word of Object.keys(given)) {
+    if (given[word] === undefined) continue;
+    const isKnown = word === 'preset' ? presets !== undefined : NON_PARAMETER_KEYS.includes(word);
+    if (isKnown || words.includes(word)) continue;
+    const problem = `does not apply to ${name}, whose keys are ${words.join(', ')}`;
+    values.report([...PATH, word], problem, [...PATH, 'protocol']);
+  }
+}
+
+/** Returns the parameter values of the selected preset. Its times are in milliseconds. */
+function presetOf(
+  given: ParsedKeys,
+  { presets = {} }: AnyProtocol,
+): Readonly<Record<string, unknown>> {
+  const preset = given['preset'] as string | undefined;
+  return preset === undefined ? {} : { ...presets[preset] };
+}
+
+function buildParameter(
+  found: unknown,
+  declared: Parameter,
+  byDefault: unknown,
+  path: Path,
+  values: ValueResolver,
+): ParameterValue {
+  switch (declared.kind) {
+    case 'time':
+      if (found !== undefined) return values.ticks(found as Ranged<Time>);
+      return defaultTicks(declared, byDefault, path, values);
+    case 'count':
+      return found === undefined ? (byDefault as number) : values.count(found as Ranged<number>);
+    case 'number':
+      return found === undefined ? (byDefault as number) : values.share(found as Ranged<number>);
+    default:
+      return (found ?? byDefault) as ParameterValue;
+  }
+}
+
+/** Under `tick: course`, a parameter's `inCourse` value replaces its default. */
+function defaultTicks(
+  { inCourse }: Extract<Parameter, { kind: 'time' }>,
+  byDefault: unknown,
+  path: Path,
+  values: ValueResolver,
+): number {
+  if (values.tickMicros === undefined && inCourse !== undefined) return inCourse;
+  const text = typeof byDefault === 'number' ? `${byDefault}ms` : String(byDefault);
+  return values.defaultTicks(path, text);
+}

@@ -1,0 +1,54 @@
+/** The `network` section of a scenario file. */
+
+import { count, end, moment, share, size } from '../core/scalar-kinds';
+import { latency } from './latency';
+import { withShorthand, map } from '../core/container-kinds';
+
+const IN_FLIGHT_MAX = 10_000_000;
+
+export const network = map(
+  'Message delay and loss.',
+  {},
+  {
+    latency: latency('Message delay: a constant or a distribution.', {
+      default: '1ms',
+      inCourse: 1,
+      field: 'delay',
+    }),
+    loss: withShorthand(
+      share('Probability that a message is lost.'),
+      'probability',
+      map(
+        'Message loss, optionally limited to a time window.',
+        { probability: share('Probability that a message is lost.') },
+        {
+          from: moment('Start of the window.', { default: '0s', field: 'firstTick' }),
+          to: end('End of the window, inclusive.', { field: 'lastTick' }),
+        },
+        { implicitDefault: '0%' },
+      ),
+    ),
+    duplicate: share('Probability that a message is duplicated.', { implicitDefault: '0%' }),
+    reorder: share('Probability that a message is delayed twice, so that later ones overtake it.', {
+      implicitDefault: '0%',
+    }),
+    linkCapacity: count('Maximum messages in flight per link; the excess is dropped.', {
+      min: 1,
+      max: IN_FLIGHT_MAX,
+      implicitDefault: 'no limit',
+    }),
+    maxMessageSize: size(
+      'Larger messages are dropped. Those that carry a value are fragmented instead, and are lost if any fragment is.',
+      {
+        max: 1_000_000,
+        builderDefault: '3983B',
+        field: 'maxMessageBytes',
+      },
+    ),
+    maxInFlight: count('Maximum messages in flight in total; the excess is dropped.', {
+      min: 1,
+      max: IN_FLIGHT_MAX,
+      builderDefault: 30_000,
+    }),
+  },
+);

@@ -1,0 +1,81 @@
+/** The scripted parts of a workload: `workload.operations` and `workload.announcements`. */
+
+import { KEY_BYTES_MAX } from '../../../node/store/record';
+import { OPERATIONS } from '../../../node/store/messages';
+import { quoteInput } from '../../../common/input-error';
+import { isWithoutValue, TTL_NOT_APPLICABLE } from '../../validate/operations';
+import { REPLICAS_MAX } from '../../validate/store';
+import { UniqueIds } from '../core/unique-ids';
+import { count, duration, moment, node, text, word } from '../core/scalar-kinds';
+import { list, map } from '../core/container-kinds';
+
+export const lines = list('Lines to print when this step runs.', text('A line to print.'));
+
+export const operation = map(
+  'A scripted operation.',
+  {
+    at: moment('Start time.'),
+    operation: word(
+      '`create` needs a new key, `read`, `update` and `delete` an existing one, and `put` accepts either. `create` is not a lock: a concurrent `create` may overwrite it.',
+      OPERATIONS,
+    ),
+    key: text(`Key, 1 to ${KEY_BYTES_MAX} bytes of UTF-8.`),
+  },
+  {
+    value: text(
+      'Value to store, at most 1 MB. For `read` and `delete`, the expected value, which is only logged.',
+      { default: '' },
+    ),
+    coordinator: node('Node that receives the request.', { implicitDefault: 'a random live node' }),
+    quorum: count('Quorum for this operation, at most `n`.', {
+      min: 1,
+      max: REPLICAS_MAX,
+      implicitDefault: '`r` or `w`',
+    }),
+    ttl: duration('Time to live of the value.', {
+      implicitDefault: 'no expiry',
+      field: 'ttlTicks',
+    }),
+    id: text('Unique id.', { builderDefault: 'derived from the other keys' }),
+    announce: lines,
+  },
+);
+
+const operationList = list('Scripted operations, in addition to those of `clients`.', operation);
+
+export const operations: typeof operationList = {
+  ...operationList,
+  build: (found, setting, path) => {
+    const { values } = setting;
+    const ids = new UniqueIds();
+    return found.map((each, i) => {
+      const place = [...path, i];
+      const id = each.id ?? ids.generate(`${each.operation} ${each.key} at ${each.at.text}`);
+      if (each.id !== undefined && !ids.reserve(id)) {
+        values.report([...place, 'id'], `two operations have the id ${quoteInput(id)}`);
+      }
+      values.name(place, id);
+      if (each.ttl !== undefined && isWithoutValue(each.operation)) {
+        values.report([...place, 'ttl'], TTL_NOT_APPLICABLE, [...place, 'operation']);
+      }
+      return operation.build({ ...each, id }, setting, place);
+    });
+  },
+};
+
+const announcement = map(
+  'Lines to print at a given time.',
+  { at: moment('Time to print the lines.'), lines },
+  {},
+);
+const announcementList = list('Lines to print during the run.', announcement);
+
+export const announcements: typeof announcementList = {
+  ...announcementList,
+  build: (found, setting, path) => {
+    for (const [i, each] of found.entries()) {
+      setting.values.name([...path, i], each.lines.join('\n'));
+    }
+    return announcementList.build(found, setting, path);
+  },
+};

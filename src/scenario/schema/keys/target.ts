@@ -1,0 +1,171 @@
+/** The file syntax for selecting the nodes that a fault affects. */
+
+import * as z from 'zod';
+import { type Address, nodeName } from '../../../node/address';
+import { RING_SIZE } from '../../../node/ring/placement/course-hash';
+import { NODES_MAX } from '../../builder/cluster';
+import { REPLICAS_MAX } from '../../validate/store';
+import { REPLICA_RANKS, type Target } from '../../parts/target';
+import type { Path } from '../core/tree';
+import { withDescription, list, map, type ExclusiveKeys } from '../core/zod-containers';
+import { mapDefined } from '../../../common/omit-undefined';
+import { type BuildContext, STORE_HINT, STORE_PATH } from '../core/build-context';
+import type { Located, ValueResolver } from '../core/value-resolver';
+import type { KeyOptions, ValueKind } from '../core/value-kind';
+import { count, flag, node, nodeOr, text, word } from '../core/scalar-kinds';
+import { list as listOf } from '../core/container-kinds';
+
+const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);
+
+/** The mutually exclusive selector keys. */
+const SELECTORS = {
+  nodes: withDescription(nodes, 'Specific nodes: `n3` or `[n1, n2]`.'),
+  random: count('Number of random live nodes.', { min: 1, max: NODES_MAX }).schema,
+  replica: word('A live replica of the key `of`, by rank.', REPLICA_RANKS).schema,
+  replicas: count('Number of random replicas of the key `of`.', { min: 1, max: REPLICAS_MAX })
+    .schema,
+  noReplicaOf: text('The lowest node that is not a replica of this key.').schema,
+  coordinatorOf: text('The coordinator of the latest operation on this key.').schema,
+  introducers: flag('The introducers.').schema,
+  slots: withDescription(
+    list(count('A slot of the ring.', { max: RING_SIZE - 1 }).schema).length(2, {
+      error: 'needs two slots: [from, to]',
+    }),
+    'Nodes in the ring slots `[from, to]`, clockwise and inclusive.',
+  ),
+  draw: word("The course's random choice: one node, or a consecutive half of the nodes.", [
+    'one',
+    'half',
+  ]).schema,
+};
+
+export const TARGET_KEYS = {
+  ...SELECTORS,
+  of: text('The key for `replica` or `replicas`.').schema,
+};
+
+export const ONE_TARGET: ExclusiveKeys = {
+  what: 'target',
+  keys: Object.keys(SELECTORS),
+  atLeast: 1,
+};
+
+/** Target shorthands: `n3`, `random`, `introducers`, `[n1, n2]`. */
+export const TARGET_SHORTHANDS = [
+  nodeOr('A node, a random node, or the introducers.', ['random', 'introducers']).schema,
+  list(node('A node.').schema),
+] as const;
+
+const schema = z.union([...TARGET_SHORTHANDS, map({}, TARGET_KEYS, [ONE_TARGET])]);
+
+type ParsedTarget = z.output<typeof schema>;
+
+/** A target that may include clients. */
+export function target(
+  description: string,
+  about: KeyOptions = {},
+): ValueKind<ParsedTarget, Target> {
+  return {
+    description,
+    about,
+    form: { type: 'TargetWords', shape: 'target' },
+    schema: withDescription(schema, description, about.implicitDefault),
+    build: buildTarget,
+    byDefault: () => undefined,
+    write: (built) => ('nodes' in built ? { nodes: built.nodes.map(nodeName) } : built),
+  };
+}
+
+/** A target that excludes clients. */
+export function nodeTarget(description: string): ValueKind<ParsedTarget, Target> {
+  const hosts = target(description);
+  return {
+    ...hosts,
+    build: (found, setting, path) => hosts.build(found, { ...setting, clients: [] }, path),
+  };
+}
+
+/** Two or more disjoint groups of nodes. */
+export function groups(description: string): ValueKind<readonly ParsedTarget[], readonly Target[]> {
+  const all = listOf(description, target('Nodes of a group.'));
+  return {
+    ...all,
+    schema: withDescription(
+      list(schema).min(2, { error: 'needs at least two groups' }),
+      description,
+    ),
+    build: (found, setting, path) => {
+      rejectOverlap(found.map(listedNodes), setting);
+      return all.build(found, setting, path);
+    },
+  };
+}
+
+/** Returns the nodes that a target lists explicitly. */
+function listedNodes(document: ParsedTarget): readonly Located<Address>[] {
+  if (Array.isArray(document)) return document;
+  if (!('path' in document)) return mapDefined(document.nodes, listedNodes) ?? [];
+  const { path, value } = document;
+  return typeof value === 'number' ? [{ path, value }] : [];
+}
+
+function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path): Target {
+  const { values, nodes } = setting;
+  const named = listedNodes(document).map((each) => values.host(each, setting));
+  if (Array.isArray(document)) return { nodes: named };
+  if ('path' in document) {
+    if (document.value === 'random') return { random: 1 };
+    return document.value === 'introducers' ? { introducers: true } : { nodes: named };
+  }
+  const { random, replica, replicas, of, noReplicaOf, coordinatorOf, slots, draw } = document;
+  const key = keyOf(of, replica !== undefined || replicas !== undefined, values, path);
+  requireStore(document, setting, path);
+  if (document.nodes !== undefined) return { nodes: named };
+  if (random !== undefined) return { random: values.count(random, nodes) };
+  if (replica !== undefined) return { replica, of: key };
+  if (replicas !== undefined) return { replicas: values.count(replicas, nodes), of: key };
+  if (noReplicaOf !== undefined) return { noReplicaOf };
+  if (coordinatorOf !== undefined) return { coordinatorOf };
+  if (slots !== undefined) return { slots: [values.count(slots[0]!), values.count(slots[1]!)] };
+  if (draw !== undefined) return { draw };
+  if (document.introducers !== true) values.report(path, 'selects no nodes');
+  return { introducers: true };
+}
+
+/** Returns the value of `of`, which must be given exactly when the target selects replicas. */
+function keyOf(
+  of: string | undefined,
+  isNeeded: boolean,
+  values: ValueResolver,
+  path: Path,
+): string {
+  if (isNeeded && of === undefined)
+    values.report(path, 'needs `of`, the key whose replicas to select');
+  if (!isNeeded && of !== undefined) {
+    values.report([...path, 'of'], 'applies only with `replica` or `replicas`', [...path, 'nodes']);
+  }
+  return of ?? '';
+}
+
+/** Selectors that find nodes by a stored key, and so need a store. */
+const KEY_SELECTORS = ['replica', 'replicas', 'noReplicaOf', 'coordinatorOf'];
+
+function requireStore(document: object, { values, hasStore }: BuildContext, path: Path): void {
+  const name = KEY_SELECTORS.find((each) => each in document);
+  if (name === undefined || hasStore) return;
+  values.report([...path, name], `needs a store: ${STORE_HINT}`, STORE_PATH);
+}
+
+function rejectOverlap(
+  groups: readonly (readonly Located<Address>[])[],
+  { values }: BuildContext,
+): void {
+  const taken = new Map<Address, { readonly group: number; readonly path: Path }>();
+  for (const [group, named] of groups.entries()) {
+    for (const { path, value } of named) {
+      const first = taken.get(value) ?? { group, path };
+      if (first.group !== group) values.report(path, `n${value} is in two groups`, first.path);
+      taken.set(value, first);
+    }
+  }
+}

@@ -1,0 +1,201 @@
+/** The `workload` section of a scenario file. */
+
+import type { ClientsOptions } from '../../parts/clients';
+import type { Scenario } from '../../model/scenario';
+import { COURSE_TESTS, type Script } from '../../parts/workload';
+import { omitUndefined, mapDefined } from '../../../common/omit-undefined';
+import { type BuildContext, STORE_HINT, STORE_PATH } from '../core/build-context';
+import type { Path } from '../core/tree';
+import type { ValueKind } from '../core/value-kind';
+import { count, duration, end, interval, mean, moment, share, word } from '../core/scalar-kinds';
+import { withShorthand, map } from '../core/container-kinds';
+import { announcements, operations } from './operations';
+
+const CLIENTS_MAX = 1000;
+const KEYS = 20;
+const KEYS_MAX = 1_000_000;
+const RETRIES_MAX = 20;
+/** Default start time of clients, late enough for membership to converge. */
+const FROM = '5s';
+/** Rounding tolerance when checking that shares add up to 1. */
+const TOLERANCE = 1e-9;
+
+const keys = withShorthand(
+  count('Number of keys, chosen uniformly.', { min: 1, max: KEYS_MAX }),
+  'count',
+  map(
+    'Keys that clients use.',
+    { count: count('Number of keys, named k1, k2 and so on.', { min: 1, max: KEYS_MAX }) },
+    {
+      distribution: word('Key popularity; `zipf` favors the first keys.', ['uniform', 'zipf'], {
+        default: 'uniform',
+      }),
+    },
+    { builderDefault: KEYS },
+  ),
+);
+
+const shares = map(
+  'Operation mix; must add up to 100%.',
+  {},
+  {
+    read: share('Share of reads.', { default: '0%' }),
+    update: share('Share of updates.', { default: '0%' }),
+    delete: share('Share of deletes.', { default: '0%' }),
+    put: share('Share of puts (create or update).', { implicitDefault: '0%' }),
+  },
+  { builderDefault: '{ read: 50%, update: 50% }' },
+);
+
+const mix: typeof shares = {
+  ...shares,
+  build: (found, setting, path) => {
+    const built = shares.build(found, setting, path);
+    const sum = Object.values(built as ClientsOptions['mix']).reduce((all, each) => all + each, 0);
+    if (Math.abs(sum - 1) > TOLERANCE) {
+      setting.values.report(
+        path,
+        `must add up to 100%, but adds up to ${Math.round(sum * 1e6) / 1e4}%`,
+      );
+    }
+    return built;
+  },
+};
+
+const clientKeys = {
+  ratePerClient: interval('Open loop: request rate of each client, independent of responses.', {
+    field: false,
+  }),
+  thinkTime: mean('Closed loop: mean pause between operations.', {
+    field: false,
+  }),
+  keys,
+  mix,
+  ttl: duration('Time to live of written values.', {
+    implicitDefault: 'no expiry',
+    field: 'ttlTicks',
+  }),
+  stamp: word(
+    'Source of write versions: the coordinator (one per attempt) or the client (one for all attempts).',
+    ['coordinator', 'client'],
+    { implicitDefault: 'coordinator' },
+  ),
+  timeout: duration('Client timeout per attempt.', {
+    default: '1s',
+    field: 'timeoutTicks',
+  }),
+  retries: count('Maximum retries, each on another node if possible.', {
+    max: RETRIES_MAX,
+    default: 3,
+  }),
+  backoff: duration('Delay before a retry; doubles each time.', {
+    min: 0,
+    default: '100ms',
+    field: 'backoffTicks',
+  }),
+  from: moment('Time when clients start.', {
+    builderDefault: `${FROM} (0s in shorter runs)`,
+    field: 'firstTick',
+  }),
+  to: end('Latest start of an operation.', { field: 'lastTick' }),
+};
+
+const clientCount = count(
+  'Number of clients, named c1, c2 and so on. c1 contacts n1 first, c2 contacts n2.',
+  {
+    min: 1,
+    max: CLIENTS_MAX,
+    field: 'count',
+  },
+);
+
+export const clients = map('Clients that generate load.', { clients: clientCount }, clientKeys);
+
+const settings = map(
+  'Client load and scripted operations.',
+  {},
+  {
+    clients: clientCount,
+    ...clientKeys,
+    operations,
+    announcements,
+    course: word("One of the course's tests; excludes all other workload keys.", COURSE_TESTS),
+  },
+  {},
+  [{ what: 'pace', keys: ['ratePerClient', 'thinkTime'], atLeast: 0 }],
+);
+
+type ParsedWorkload = Parameters<typeof settings.build>[0];
+type Workload = Scenario['workload'];
+
+export const workload: ValueKind<ParsedWorkload, Workload> = {
+  ...settings,
+  byDefault: () => undefined,
+  build: (found, setting, path) => {
+    const { values, hasStore } = setting;
+    const {
+      course,
+      operations: single = [],
+      announcements: parsedAnnouncements = [],
+      ...asked
+    } = found;
+    const hasClients = Object.keys(omitUndefined(asked)).length > 0;
+    if (!hasStore && (hasClients || single.length > 0 || course !== undefined)) {
+      values.report(path, `needs a store: ${STORE_HINT}`, STORE_PATH);
+    }
+    if (course !== undefined) {
+      if (Object.keys(omitUndefined(found)).length > 1) {
+        values.report([...path, 'course'], 'cannot be combined with other workload keys');
+      }
+      return { course };
+    }
+    return {
+      announcements: announcements.build(parsedAnnouncements, setting, [...path, 'announcements']),
+      operations: operations.build(single, setting, [...path, 'operations']),
+      ...(hasClients ? { clients: buildClients(asked, setting, path) } : {}),
+    } as Script;
+  },
+  write: (built, inWords) => {
+    if ('course' in built) return built;
+    const { clients: clientOptions, ...others } = built;
+    if (clientOptions === undefined) return settings.write(others, inWords);
+    const { loop, intervalTicks } = clientOptions;
+    const pace =
+      loop === 'open'
+        ? { ratePerClient: `1/${intervalTicks} ticks` }
+        : { thinkTime: inWords(intervalTicks) };
+    return { ...(settings.write({ ...clientOptions, ...others }, inWords) as object), ...pace };
+  },
+};
+
+function buildClients(
+  clientSettings: ParsedWorkload,
+  setting: BuildContext,
+  path: Path,
+): ClientsOptions {
+  const { values, durationTicks } = setting;
+  const { clients: all, ratePerClient, thinkTime, ...others } = clientSettings;
+  if (all === undefined) values.report(path, 'needs `clients`, the number of clients');
+  if (ratePerClient === undefined && thinkTime === undefined) {
+    values.report(path, 'needs `ratePerClient` or `thinkTime` to set the request rate');
+  }
+  const intervalTicks =
+    mapDefined(ratePerClient, (found) => clientKeys.ratePerClient.build(found, setting, path)) ??
+    mapDefined(thinkTime, (found) => clientKeys.thinkTime.build(found, setting, path)) ??
+    1;
+  const defaultStart =
+    values.tickMicros === undefined ? 0 : values.defaultTicks([...path, 'from'], FROM);
+  const built = {
+    count: 1,
+    loop: ratePerClient === undefined ? 'closed' : 'open',
+    intervalTicks,
+    keys: { count: KEYS, distribution: 'uniform' },
+    mix: { read: 0.5, update: 0.5, delete: 0 },
+    firstTick: defaultStart < durationTicks ? defaultStart : 0,
+    ...clients.build({ clients: all!, ...others }, setting, path),
+  } as ClientsOptions;
+  if (built.firstTick > built.lastTick) {
+    values.report((others.to ?? others.from)!.path, '`from` is after `to`');
+  }
+  return built;
+}

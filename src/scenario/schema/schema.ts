@@ -1,0 +1,77 @@
+/** The top-level schema of scenario files, and its JSON Schema form. */
+
+import * as z from 'zod';
+import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import { clusterWith } from './keys/cluster';
+import { disk } from './keys/disk';
+import { duration, text, tickLength } from './core/scalar-kinds';
+import { network } from './keys/network';
+import { workload } from './keys/workload';
+import { expectationSchema } from './expectations';
+import { stepSchema } from './step-schema';
+import { withDescription, list, LITERAL_DEFAULT, map } from './core/zod-containers';
+
+const schemaOf = (protocols: Protocols) =>
+  map(
+    {
+      duration: duration('Length of the run.').schema,
+      cluster: clusterWith(protocols).schema,
+    },
+    {
+      name: text('Scenario name.', { default: 'the file name' }).schema,
+      tick: tickLength('Resolution of the simulated clock.', { default: '1ms' }).schema,
+      network: network.schema,
+      disk: disk.schema,
+      workload: workload.schema,
+      faults: withDescription(
+        list(stepSchema),
+        'Fault steps, in any order. Each has one trigger and one action.',
+      ),
+      expect: withDescription(list(expectationSchema), 'Checks that must pass.'),
+      expectFailure: withDescription(
+        list(expectationSchema),
+        'Checks that must fail, for scenarios that demonstrate an anomaly.',
+      ),
+    },
+  );
+
+/** The schema with only the built-in membership protocols. */
+export const scenarioSchema = schemaOf(PROTOCOLS);
+
+export function scenarioSchemaWith(protocols: Protocols): typeof scenarioSchema {
+  return protocols === PROTOCOLS ? scenarioSchema : schemaOf(protocols);
+}
+
+/** A parsed scenario file: quantities are parsed, but ranges are not yet sampled. */
+export type ScenarioDocument = z.output<typeof scenarioSchema>;
+
+/**
+ * The subset of JSON Schema that ringsim emits. The reference page is built from the `x-` keywords.
+ */
+export interface JsonSchema {
+  readonly type?: string | string[];
+  readonly description?: string;
+  readonly enum?: readonly string[];
+  readonly default?: string | number | boolean;
+  readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly required?: readonly string[];
+  readonly items?: JsonSchema;
+  readonly anyOf?: readonly JsonSchema[];
+  readonly 'x-is'?: string;
+  readonly 'x-unit'?: string;
+  readonly 'x-range'?: string;
+  readonly 'x-default'?: string;
+}
+
+export function jsonSchema(): JsonSchema {
+  const schema = z.toJSONSchema(scenarioSchema, {
+    io: 'input',
+    unrepresentable: 'any',
+    target: 'draft-7',
+    override: ({ jsonSchema: each }) => {
+      if (LITERAL_DEFAULT in each) each.default = each[LITERAL_DEFAULT];
+      Reflect.deleteProperty(each, LITERAL_DEFAULT);
+    },
+  });
+  return { ...(schema as JsonSchema), title: 'ringsim scenario' } as JsonSchema;
+}

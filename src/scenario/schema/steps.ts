@@ -1,0 +1,144 @@
+/** Builds the fault plan from the parsed steps of a scenario file. */
+
+import type { EventPattern, FaultStep, Trigger } from '../model/fault-plan';
+import { healableIds } from '../model/step-ids';
+import { nearestWord } from '../../common/nearest-word';
+import { EVENT_KINDS } from '../validate/faults';
+import { buildAction, FAULT_NAMES } from './actions';
+import type { Path } from './core/tree';
+import type { StepDocument } from './step-schema';
+import { quoteInput } from '../../common/input-error';
+import { omitUndefined, mapDefined } from '../../common/omit-undefined';
+import { UniqueIds } from './core/unique-ids';
+import type { BuildContext } from './core/build-context';
+import type { ValueResolver } from './core/value-resolver';
+
+export function buildFaults(
+  documents: readonly StepDocument[],
+  setting: BuildContext,
+): readonly FaultStep[] {
+  const { values } = setting;
+  const ids = new UniqueIds();
+  const steps = documents.map((document, i): FaultStep => {
+    const path = ['faults', i];
+    const id = document.id ?? ids.generate(defaultStepId(document));
+    if (document.id !== undefined && !ids.reserve(id)) {
+      values.report([...path, 'id'], `two steps have the id ${quoteInput(id)}`);
+    }
+    values.name(path, id);
+    return {
+      id,
+      ...buildTrigger(document, path, setting),
+      ...buildAction(document, path, setting),
+      ...omitUndefined({ announce: document.announce }),
+    };
+  });
+  requireHealed(documents, steps, values);
+  return steps;
+}
+
+/** Matches generated step ids, which may refer to a step that failed to parse. */
+const GENERATED_ID = /^(partition|link) (at|every|when) /;
+
+function requireHealed(
+  documents: readonly StepDocument[],
+  steps: readonly FaultStep[],
+  values: ValueResolver,
+): void {
+  const ids = steps.filter((step) => 'partition' in step || 'link' in step).map(({ id }) => id);
+  // A step whose id failed to parse has the placeholder id ''.
+  const isUnsure = ids.includes('');
+  const known = new Set(ids);
+  for (const { heal } of documents) {
+    // Each occurrence of a repeating step has its own id, derived from the step's id.
+    if (heal === undefined || healableIds(heal.value).some((name) => known.has(name))) continue;
+    const problem = `no partition or link has the id ${quoteInput(heal.value)}${values.hintOf(heal.value, ids)}`;
+    values.report(
+      heal.path,
+      problem,
+      isUnsure || GENERATED_ID.test(heal.value) ? ['faults'] : undefined,
+    );
+  }
+}
+
+/**
+ * Returns a default id such as `crash at 12s`. Ids name random streams, so they must not depend on
+ * the step's index.
+ */
+function defaultStepId(document: StepDocument): string {
+  const action = FAULT_NAMES.find((key) => key in document)!;
+  return `${action} ${formatTrigger(document)}`;
+}
+
+function formatTrigger({ at, every, when }: StepDocument): string {
+  if (at !== undefined) return `at ${at.text}`;
+  if (every !== undefined) return `every ${every.text}`;
+  if (when === undefined) return '';
+  return `when ${'event' in when ? when.event.value : when.value}`;
+}
+
+function buildTrigger(document: StepDocument, path: Path, setting: BuildContext): Trigger {
+  const { values, durationTicks } = setting;
+  const { at, every, when, after, times } = document;
+  const last = durationTicks - 1;
+  rejectUnusedTriggerOptions(document, path, values);
+  if (at !== undefined) return { at: values.ticks(at, last) };
+  if (every !== undefined) {
+    const ticks = values.ticks(every);
+    const from = mapDefined(document.from, (found) => values.ticks(found, last)) ?? ticks;
+    const to = mapDefined(document.to, (found) => values.ticks(found, last)) ?? last;
+    if (from > to)
+      values.report(
+        (document.from ?? every).path,
+        'the step would never run: its first occurrence is after `to` or the end of the run',
+      );
+    return { every: ticks, first: from, last: to };
+  }
+  if (when === undefined) {
+    values.report(path, 'the trigger has no value');
+    return { at: 0 };
+  }
+  return {
+    when: buildEventPattern(when, setting),
+    after: mapDefined(after, (found) => values.ticks(found)) ?? 1,
+    times: mapDefined(times, (found) => values.count(found)) ?? 1,
+  };
+}
+
+/** Rejects options of a trigger that the step does not use. */
+function rejectUnusedTriggerOptions(
+  document: StepDocument,
+  path: Path,
+  values: ValueResolver,
+): void {
+  const keys = { from: 'every', to: 'every', after: 'when', times: 'when' } as const;
+  for (const [key, trigger] of Object.entries(keys) as [keyof typeof keys, 'every' | 'when'][]) {
+    if (document[key] === undefined || document[trigger] !== undefined) continue;
+    const problem = `applies only to steps with \`${trigger}\``;
+    values.report([...path, key], problem, [...path, 'at']);
+  }
+}
+
+function buildEventPattern(
+  when: NonNullable<StepDocument['when']>,
+  setting: BuildContext,
+): EventPattern {
+  const { values } = setting;
+  const { event, node, member, key } =
+    'event' in when ? when : { event: when, node: undefined, member: undefined, key: undefined };
+  const kind = event.value;
+  if (!EVENT_KINDS.includes(kind)) {
+    const meant = nearestWord(kind, EVENT_KINDS);
+    const hint =
+      meant === undefined ? `expected one of ${EVENT_KINDS.join(', ')}` : `did you mean ${meant}?`;
+    values.report(event.path, `unknown event ${quoteInput(kind)}, ${hint}`);
+  }
+  return {
+    kind,
+    ...omitUndefined({
+      node: mapDefined(node, (found) => values.host(found, setting)),
+      member: mapDefined(member, (found) => values.host(found, setting)),
+      key,
+    }),
+  };
+}

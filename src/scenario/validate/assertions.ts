@@ -1,0 +1,96 @@
+/** Basic assertions on scenario values, whether they come from code or from a file. */
+
+import { type Address, isClient, nodeName } from '../../node/address';
+import { type ErrorLocation, fieldAt, withDetail } from '../../common/field-location';
+import { formatChoices, InputError } from '../../common/input-error';
+import type { FieldsOf, Validator } from '../../common/validators';
+
+/** @throws InputError unless the value is an integer from `min` to `max` */
+export function requireInteger(
+  place: ErrorLocation,
+  value: number,
+  min: number,
+  max: number,
+): void {
+  if (Number.isInteger(value) && value >= min && value <= max) return;
+  throw new InputError(place, `cannot be ${value}: expected an integer from ${min} to ${max}`);
+}
+
+/** @throws InputError unless every address is from 1 to `last` */
+export function requireNodes(place: ErrorLocation, nodes: readonly Address[], last: number): void {
+  for (const node of nodes) requireInteger(withDetail(place, 'node'), node, 1, last);
+}
+
+/** The nodes and clients that a fault can target. */
+export interface Hosts {
+  /** Number of nodes; their addresses start at 1. */
+  readonly nodes: number;
+  readonly clients: readonly Address[];
+}
+
+/** Returns an error message if no node or client has the address, or else undefined. */
+export function describeUnknownHost(
+  address: Address,
+  { nodes, clients }: Hosts,
+): string | undefined {
+  const exists = isClient(address)
+    ? clients.includes(address)
+    : Number.isInteger(address) && address >= 1 && address <= nodes;
+  // NaN means that the file's node count is invalid, which is reported separately.
+  if (exists || Number.isNaN(nodes)) return undefined;
+  const last = clients.at(-1);
+  const known = `nodes are n1 to n${nodes}`;
+  if (last === undefined && isClient(address))
+    return `${nodeName(address)} is not a node: ${known}`;
+  const others =
+    last === undefined ? '' : `, clients ${nodeName(clients[0]!)} to ${nodeName(last)}`;
+  return `there is no ${nodeName(address)}: ${known}${others}`;
+}
+
+/** @throws InputError unless every address belongs to a node or client */
+export function requireHosts(
+  place: ErrorLocation,
+  addresses: readonly Address[],
+  hosts: Hosts,
+): void {
+  for (const address of addresses) {
+    const why = describeUnknownHost(address, hosts);
+    if (why !== undefined) throw new InputError(place, why);
+  }
+}
+
+/** @throws InputError unless the value is a number from `min` to `max` */
+export function requireBetween(
+  place: ErrorLocation,
+  value: number,
+  min: number,
+  max: number,
+): void {
+  // JavaScript callers can pass a string, which the comparisons would coerce.
+  if (typeof value === 'number' && value >= min && value <= max) return;
+  throw new InputError(place, `cannot be ${value}: expected a number from ${min} to ${max}`);
+}
+
+/** @throws InputError unless the value is in `allowed` */
+export function requireOneOf(place: ErrorLocation, word: string, allowed: readonly string[]): void {
+  if (allowed.includes(word)) return;
+  throw new InputError(
+    place,
+    `cannot be ${JSON.stringify(word)}: expected ${formatChoices(allowed)}`,
+  );
+}
+
+/** The error message for a setting that needs the store when there is none. */
+export const NEEDS_STORE =
+  'needs a store: set `replication`, or `store: true` if the options are in ticks';
+
+/** @throws InputError if a field fails its validator. Fields without a validator are ignored. */
+export function requireFields<T extends object>(
+  place: ErrorLocation,
+  value: T,
+  fields: FieldsOf<T>,
+): void {
+  for (const [name, shape] of Object.entries<Validator>(fields)) {
+    shape((value as Readonly<Record<string, unknown>>)[name], fieldAt(place, name));
+  }
+}

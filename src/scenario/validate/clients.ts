@@ -1,0 +1,27 @@
+import type { ClientsOptions } from '../parts/clients';
+import { fieldAt } from '../../common/field-location';
+import { InputError } from '../../common/input-error';
+import { requireBetween, NEEDS_STORE, requireFields, requireInteger } from './assertions';
+import type { Scenario } from '../model/scenario';
+import { clients as fields } from '../generated/validators';
+
+const TICKS_MAX = 0x7fff_ffff;
+/** Rounding tolerance when checking that shares add up to 1. */
+const TOLERANCE = 1e-9;
+
+/** @throws InputError if the client options are invalid for the scenario */
+export function requireClients(clients: ClientsOptions, scenario: Scenario): void {
+  const place = fieldAt('workload', 'clients');
+  const last = scenario.durationTicks - 1;
+  if (scenario.cluster.store === undefined) {
+    throw new InputError(place, NEEDS_STORE);
+  }
+  requireBetween(fieldAt(place, 'intervalTicks'), clients.intervalTicks, 1, TICKS_MAX);
+  requireInteger(fieldAt(place, 'firstTick'), clients.firstTick, 0, last);
+  requireInteger(fieldAt(place, 'lastTick'), clients.lastTick, clients.firstTick, last);
+  requireFields(place, clients, fields);
+  const { mix } = clients;
+  const sum = mix.read + mix.update + mix.delete + (mix.put ?? 0);
+  if (Math.abs(sum - 1) < TOLERANCE) return;
+  throw new InputError(fieldAt(place, 'mix'), `the shares must add up to 1, not ${sum}`);
+}

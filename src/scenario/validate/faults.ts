@@ -1,0 +1,285 @@
+/** Validates a fault plan against its cluster. */
+
+import {
+  type FieldRange,
+  isFraction,
+  isPerOccurrence,
+  numberIn,
+  withNumbers,
+} from '../parts/field-ranges';
+import { type Action, type FaultStep, isIncident, type Target } from '../model/fault-plan';
+import { healableIds, parentStepIds } from '../model/step-ids';
+import { type Address, nodeName } from '../../node/address';
+import { RING_SIZE } from '../../node/ring/placement/course-hash';
+import type { RingSettings } from '../../node/ring/ring-settings';
+import type { StorageOptions } from '../../node/storage/storage-options';
+import type { MembershipOptions } from '../../node/membership/parameters';
+import { customProtocolOf } from '../../node/membership/protocols';
+import { clusterNodeEvents, clusterNodeMessages } from '../../node/cluster/catalogs';
+import { nodeMessages } from '../../node/node';
+import { KERNEL_EVENTS, RENAMED_EVENTS } from '../../node/events';
+import { type ErrorLocation, itemAt, withDetail } from '../../common/field-location';
+import { InputError, truncateInput } from '../../common/input-error';
+import { suggestName } from '../../common/nearest-word';
+import {
+  requireBetween,
+  type Hosts,
+  requireHosts,
+  requireNodes,
+  requireInteger,
+} from './assertions';
+import { requireDelay } from './network';
+import type { Validator } from '../../common/validators';
+import { faults } from '../generated/validators';
+import { targets } from '../parts/value-validators';
+
+interface Limits extends Hosts {
+  readonly preset?: 'production' | undefined;
+  readonly durationTicks: number;
+  readonly membership: MembershipOptions;
+  readonly ring: RingSettings;
+  readonly storage: StorageOptions | undefined;
+}
+
+export const EVENT_KINDS = [
+  ...Object.keys(KERNEL_EVENTS),
+  ...clusterNodeEvents.kinds().map(({ name }) => name),
+  ...Object.keys(RENAMED_EVENTS),
+];
+const TICKS_MAX = 0x7fff_ffff;
+/** Maximum number of occurrences of one step. */
+const OCCURRENCES_MAX = 100_000;
+
+/** @throws InputError for the first invalid step, naming its id and field */
+export function requireFaults(steps: readonly FaultStep[], limits: Limits): void {
+  const ids = new Set<string>();
+  for (const [index, step] of steps.entries()) {
+    const { id } = step;
+    if (ids.has(id)) {
+      const twice = JSON.stringify(truncateInput(id));
+      throw new InputError('faults', `two steps have the id ${twice}`);
+    }
+    ids.add(id);
+    const place = itemAt('faults', truncateInput(id), index);
+    for (const range of step.ranges ?? []) requireRange(place, range, step);
+    for (const extreme of extremesOf(step)) {
+      requireTrigger(place, extreme, limits);
+      requireAction(place, extreme, limits);
+    }
+  }
+}
+
+function requireRange(place: ErrorLocation, range: FieldRange, step: FaultStep): void {
+  const { field, low, high } = range;
+  const name = field.join('.');
+  if (!isPerOccurrence(range) || numberIn(step, field) === undefined) {
+    throw new InputError(
+      withDetail(place, 'ranges'),
+      `${JSON.stringify(name)} is not a number that can be sampled per occurrence`,
+    );
+  }
+  if (isFraction(range)) requireBetween(withDetail(place, name), low, -Infinity, high);
+  else for (const end of [low, high]) requireInteger(withDetail(place, name), end, low, high);
+}
+
+/** Returns the step with its ranges at their extremes. If these are valid, every sample is. */
+function extremesOf(step: FaultStep): FaultStep[] {
+  const { ranges = [] } = step;
+  if (ranges.length === 0) return [step];
+  const least = withNumbers(step, ranges, ({ low }) => low);
+  const most = withNumbers(step, ranges, ({ high }) => high);
+  // Raising one range at a time catches violations of ordering rules such as min <= max.
+  return [least, most, ...ranges.map((range) => withNumbers(least, [range], ({ high }) => high))];
+}
+
+/**
+ * @throws InputError if a `heal` step refers to no partition or link, or an id collides with a
+ * derived one
+ */
+export function requireStepReferences(steps: readonly FaultStep[]): void {
+  const changes = steps.filter((step) => 'partition' in step || 'link' in step);
+  const ids = new Set(changes.map(({ id }) => id));
+  // In a resolved plan, each occurrence is its own step, which the original step's id also heals.
+  const healable = new Set(changes.flatMap(({ id }) => healableIds(id)));
+  for (const step of steps) {
+    if (!('heal' in step) || healable.has(step.heal)) continue;
+    if (healableIds(step.heal).some((name) => ids.has(name))) continue;
+    const problem = `no partition or link has the id ${JSON.stringify(step.heal)}`;
+    throw new InputError(itemAt('faults', step.id), problem);
+  }
+  const byId = new Map(steps.map((step) => [step.id, step]));
+  for (const { id } of steps) {
+    const maker = parentStepIds(id)
+      .map((name) => byId.get(name))
+      .find((step) => step !== undefined && isDerivedId(step, id));
+    if (maker === undefined) continue;
+    const problem = `the id ${JSON.stringify(id)} is reserved for a step derived from this one`;
+    throw new InputError(itemAt('faults', maker.id), problem);
+  }
+}
+
+/** True if `name` is the derived id of an occurrence of the step, or of a step that undoes it. */
+function isDerivedId(step: FaultStep, name: string): boolean {
+  if (!name.startsWith(`${step.id} `)) return false;
+  const isRepeated = !('at' in step);
+  const rest = name.slice(step.id.length);
+  const [, number, undoing] = /^( #[0-9]+)?( heal| resume| restart)?$/.exec(rest) ?? [];
+  if (number === undefined && undoing === undefined) return false;
+  if (isRepeated !== (number !== undefined)) return false;
+  const isUndone = 'for' in step || 'restartAfter' in step;
+  return undoing === undefined || isUndone;
+}
+
+function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): void {
+  const { durationTicks } = limits;
+  const last = durationTicks - 1;
+  if ('at' in step) requireInteger(withDetail(place, 'at'), step.at, 0, last);
+  else if ('every' in step) {
+    requireInteger(withDetail(place, 'every'), step.every, 1, TICKS_MAX);
+    requireInteger(withDetail(place, 'first'), step.first, 0, last);
+    requireInteger(withDetail(place, 'last'), step.last, step.first, last);
+    const count = Math.floor((step.last - step.first) / step.every) + 1;
+    requireInteger(withDetail(place, 'number of occurrences'), count, 1, OCCURRENCES_MAX);
+  } else {
+    const { kind, node, member } = step.when;
+    if (!EVENT_KINDS.includes(kind)) {
+      const allowed = EVENT_KINDS.join(', ');
+      throw new InputError(
+        withDetail(place, 'when'),
+        `unknown event ${JSON.stringify(kind)}, expected one of ${allowed}`,
+      );
+    }
+    requireHosts(withDetail(place, 'when'), [node ?? 1, member ?? 1], limits);
+    requireInteger(withDetail(place, 'after'), step.after, 1, TICKS_MAX);
+    requireInteger(withDetail(place, 'times'), step.times, 1, OCCURRENCES_MAX);
+  }
+}
+
+function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): void {
+  if (isIncident(step) && limits.preset === undefined)
+    throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
+  // These faults apply only to nodes: clients are not members and have no disk.
+  const targetLimits =
+    'leave' in step || 'disk' in step || 'forceRemove' in step || isIncident(step)
+      ? { ...limits, clients: [] }
+      : limits;
+  for (const target of targetsOf(step)) requireTarget(place, target, targetLimits);
+  if ('link' in step && step.link.delay !== undefined) {
+    requireDelay(withDetail(place, 'link.delay'), step.link.delay);
+  }
+  const fields = step as unknown as Readonly<Record<string, unknown>>;
+  const shapes = Object.entries(faults).filter(([name]) => name in step);
+  for (const [name, shape] of shapes.flatMap(([, each]) => Object.entries<Validator>(each))) {
+    shape(fields[name], withDetail(place, name));
+  }
+  if ('lose' in step) {
+    if (!('at' in step))
+      throw new InputError(place, '`lose` needs `at`, the tick when the message is sent');
+    requireHosts(place, [step.lose.from, step.lose.to], limits);
+  }
+  if ('addOwner' in step) {
+    if (step.replaces === step.addOwner) {
+      throw new InputError(withDetail(place, 'replaces'), 'a node cannot replace itself');
+    }
+    requireOwnerChange(place, [step.addOwner, step.replaces, step.by], limits);
+  }
+  if ('removeOwner' in step) requireOwnerChange(place, [step.removeOwner, step.by], limits);
+  if ('forceRemove' in step) requireOwnerChange(place, [step.by], limits);
+  if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
+  if ('partition' in step) requireGroups(place, step.partition);
+  if ('link' in step) requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
+}
+
+/** @throws InputError for an unknown message kind */
+function requireMessages(
+  place: ErrorLocation,
+  named: readonly string[],
+  { membership, preset }: Limits,
+): void {
+  const own = customProtocolOf(membership)?.messages.kinds() ?? [];
+  const builtIn = preset === undefined ? nodeMessages : clusterNodeMessages;
+  const known = [...builtIn.kinds(), ...own].map(({ name }) => name);
+  const unknown = named.find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  const asked = JSON.stringify(truncateInput(unknown));
+  throw new InputError(place, `unknown message kind ${asked}, ${suggestName(unknown, known)}`);
+}
+
+/** Validates an ownership change, which needs the `operator` ring policy. */
+function requireOwnerChange(
+  place: ErrorLocation,
+  named: readonly (Address | undefined)[],
+  { nodes, ring }: Limits,
+): void {
+  requireNodes(
+    place,
+    named.filter((node) => node !== undefined),
+    nodes,
+  );
+  if (ring.policy === 'operator') return;
+  throw new InputError(place, 'changing owners needs the `operator` ring policy');
+}
+
+/** Validates the options of crash and disk faults, some of which need a write-ahead log. */
+function requireFiles(
+  place: ErrorLocation,
+  step: Extract<Action, { readonly crash: Target } | { readonly disk: Target }>,
+  { storage }: Limits,
+): void {
+  const ofFiles =
+    'crash' in step
+      ? { unsynced: step.unsynced }
+      : {
+          rot: step.rot,
+          slowSyncTicks: step.slowSyncTicks,
+          fails: step.fails?.find((error) => error === 'sync'),
+        };
+  const asked = Object.entries(ofFiles).find(([, value]) => value !== undefined);
+  if (asked !== undefined && storage?.kind !== 'log') {
+    const why = "needs storage: { kind: 'log' }, because memory storage has no files";
+    throw new InputError(withDetail(place, asked[0]), why);
+  }
+  if (!('disk' in step)) return;
+  if (step.restartAfter !== undefined && step.fails === undefined) {
+    throw new InputError(withDetail(place, 'restartAfter'), 'applies only with `fails`');
+  }
+  if (step.bytes === undefined) return;
+  if (step.rot === undefined)
+    throw new InputError(withDetail(place, 'bytes'), 'applies only with `rot`');
+  const [from, to] = step.bytes;
+  requireInteger(withDetail(place, 'bytes'), to, from, TICKS_MAX);
+}
+
+function requireGroups(place: ErrorLocation, groups: readonly Target[]): void {
+  if (groups.length < 2) throw new InputError(place, 'a partition needs at least two groups');
+  const taken = new Set<Address>();
+  for (const group of groups) {
+    const named = 'nodes' in group ? group.nodes : [];
+    const twice = named.find((node) => taken.has(node));
+    if (twice !== undefined) throw new InputError(place, `${nodeName(twice)} is in two groups`);
+    for (const node of named) taken.add(node);
+  }
+}
+
+function targetsOf(step: object): readonly Target[] {
+  const isTarget = (value: unknown): value is Target =>
+    typeof value === 'object' && value !== null && Object.keys(targets).some((key) => key in value);
+  return (Object.values(step) as unknown[]).flat().filter(isTarget);
+}
+
+function requireTarget(place: ErrorLocation, target: Target, limits: Limits): void {
+  const { nodes, ring } = limits;
+  if ('nodes' in target) requireHosts(place, target.nodes, limits);
+  if ('random' in target) requireInteger(withDetail(place, 'random'), target.random, 1, nodes);
+  if ('replicas' in target)
+    requireInteger(withDetail(place, 'replicas'), target.replicas, 1, nodes);
+  if (!('slots' in target)) return;
+  if (ring.hash !== 'course') {
+    throw new InputError(
+      withDetail(place, 'slots'),
+      'applies only with the `course` hash; list the nodes instead',
+    );
+  }
+  for (const slot of target.slots)
+    requireInteger(withDetail(place, 'slots'), slot, 0, RING_SIZE - 1);
+}

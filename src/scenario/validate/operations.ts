@@ -1,0 +1,135 @@
+/** Validates scripted operations against the scenario's store. */
+
+import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../node/store/record';
+import type { StoreOptions } from '../../node/store/store';
+import { byteLength } from '../../node/value-encoding';
+import { utf8Length } from '../../node/utf8';
+import type { OperationStep } from '../parts/workload';
+import { type ErrorLocation, fieldAt, itemAt, withDetail } from '../../common/field-location';
+import { InputError, truncateInput } from '../../common/input-error';
+import { NEEDS_STORE, requireNodes, requireInteger } from './assertions';
+import type { Scenario } from '../model/scenario';
+
+const TICKS_MAX = 0x7fff_ffff;
+const OPERATIONS = fieldAt('workload', 'operations');
+
+/** The fields of an operation that determine which quorums it must intersect. */
+export type OperationQuorum = Pick<OperationStep, 'id' | 'operation' | 'quorum'>;
+
+/** True for operations that store no value, and so cannot have a TTL. */
+export function isWithoutValue(operation: OperationStep['operation']): boolean {
+  return operation === 'read' || operation === 'delete';
+}
+
+export const TTL_NOT_APPLICABLE = 'applies only to create, update and put';
+
+/** @throws InputError for the first operation that the scenario cannot run */
+export function requireOperations(operations: readonly OperationStep[], scenario: Scenario): void {
+  const { cluster: built, durationTicks } = scenario;
+  if (operations.length > 0 && built.store === undefined) {
+    throw new InputError(OPERATIONS, NEEDS_STORE);
+  }
+  requireIds(OPERATIONS, operations, durationTicks);
+  for (const [index, step] of operations.entries()) {
+    requireOperation(itemAt(OPERATIONS, truncateInput(step.id), index), step, built);
+  }
+  if (built.store !== undefined) requireQuorumIntersection(operations, built.store);
+}
+
+/**
+ * Checks that per-operation read and write quorums intersect each other.
+ * @throws InputError if they do not and the store uses strict quorums
+ */
+export function requireQuorumIntersection(
+  operations: readonly OperationQuorum[],
+  { replicas, quorum: kind }: StoreOptions,
+): void {
+  if (kind !== 'strict') return;
+  const own = operations.map(({ id, operation, quorum = Infinity }) => {
+    return { id, isRead: operation === 'read', quorum };
+  });
+  own.sort((a, b) => a.quorum - b.quorum);
+  const read = own.find(({ isRead }) => isRead);
+  const write = own.find(({ isRead }) => !isRead);
+  if (read === undefined || write === undefined) return;
+  if (read.quorum + write.quorum > replicas) return;
+  const sum = `${read.quorum} + ${write.quorum} <= ${replicas}`;
+  const both = `${truncateInput(read.id)} and ${truncateInput(write.id)}`;
+  const why = `strict quorums need R + W > N, but ${sum}`;
+  throw new InputError(OPERATIONS, `quorums of ${both}: ${why}`);
+}
+
+/** @throws InputError if the operation is invalid for the cluster */
+export function requireOperation(
+  place: ErrorLocation,
+  { operation, key, value, coordinator, quorum, ttlTicks }: Omit<OperationStep, 'id' | 'at'>,
+  { store, nodes }: Scenario['cluster'],
+): void {
+  requireKeyAndValue(place, key, value);
+  if (quorum !== undefined)
+    requireOperationQuorum(withDetail(place, 'quorum'), operation, quorum, store!);
+  if (ttlTicks !== undefined) {
+    requireInteger(withDetail(place, 'ttlTicks'), ttlTicks, 1, TICKS_MAX);
+    if (isWithoutValue(operation))
+      throw new InputError(withDetail(place, 'ttlTicks'), TTL_NOT_APPLICABLE);
+  }
+  if (coordinator !== undefined) requireNodes(place, [coordinator], nodes);
+}
+
+/**
+ * Validates a per-operation quorum against the store's quorum for the opposite kind of operation.
+ */
+function requireOperationQuorum(
+  place: ErrorLocation,
+  operation: OperationStep['operation'],
+  own: number,
+  { replicas, readQuorum, writeQuorum, quorum }: StoreOptions,
+): void {
+  requireInteger(place, own, 1, replicas);
+  const other = operation === 'read' ? writeQuorum : readQuorum;
+  if (quorum !== 'strict' || own + other > replicas) return;
+  const sum = `${own} + ${other} <= ${replicas}`;
+  throw new InputError(place, `strict quorums need R + W > N, but ${sum}`);
+}
+
+function requireKeyAndValue(place: ErrorLocation, key: string, value: string): void {
+  // JavaScript callers can pass any type.
+  for (const text of [key, value] as unknown[]) {
+    if (typeof text !== 'string') throw new InputError(place, 'keys and values must be strings');
+  }
+  if (/\p{Surrogate}/u.test(key + value)) {
+    throw new InputError(
+      place,
+      'contains an unpaired surrogate: keys and values must be valid Unicode',
+    );
+  }
+  if (key.startsWith(INTERNAL_KEY_PREFIX)) {
+    throw new InputError(
+      place,
+      'a key cannot start with U+0000, which is reserved for system records',
+    );
+  }
+  requireInteger(withDetail(place, 'key length in bytes'), utf8Length(key), 1, KEY_BYTES_MAX);
+  requireInteger(withDetail(place, 'value length in bytes'), byteLength(value), 0, VALUE_BYTES_MAX);
+}
+
+/** Validates times and ids. Ids must be unique because they name random streams. */
+function requireIds(
+  place: ErrorLocation,
+  steps: readonly { readonly id: string; readonly at: number }[],
+  durationTicks: number,
+): void {
+  const ids = new Set<string>();
+  for (const [index, { id, at }] of steps.entries()) {
+    if (ids.has(id)) {
+      throw new InputError(place, `two steps have the id ${JSON.stringify(truncateInput(id))}`);
+    }
+    ids.add(id);
+    requireInteger(
+      withDetail(itemAt(place, truncateInput(id), index), 'at'),
+      at,
+      0,
+      durationTicks - 1,
+    );
+  }
+}

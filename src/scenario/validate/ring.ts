@@ -1,0 +1,50 @@
+import type { Address } from '../../node/address';
+import type { RingSettings } from '../../node/ring/ring-settings';
+import type { StoreOptions } from '../../node/store/store';
+import { fieldAt } from '../../common/field-location';
+import { InputError } from '../../common/input-error';
+import { requireFields } from './assertions';
+import { COURSE_REPLICAS } from '../parts/ring-options';
+import { ring as fields } from '../generated/validators';
+
+interface RingOfCluster {
+  readonly ring: RingSettings;
+  readonly store: StoreOptions | undefined;
+  readonly nodes: number;
+  readonly later: readonly Address[];
+}
+
+/** @throws InputError if the ring settings are invalid or conflict with the rest of the cluster */
+export function requireRing({ ring, store, nodes, later }: RingOfCluster): void {
+  requireFields('ring', ring, fields);
+  if (ring.hash === 'course' && ring.tokens > 1) {
+    const problem = 'must be 1 with the `course` hash; use `murmur3` for more tokens per node';
+    throw new InputError(fieldAt('ring', 'tokens'), problem);
+  }
+  if (ring.policy === 'auto') requireAuto(ring);
+  // The course uses three replicas even in smaller clusters, so `auto` always allows three.
+  const owners = nodes - new Set(later).size;
+  const isGrowing = store?.startsSmall === true;
+  const most =
+    ring.policy === 'auto' ? Math.max(nodes, COURSE_REPLICAS) : isGrowing ? nodes : owners;
+  if (store?.rebalance === false && ring.pending !== 'none') {
+    const problem =
+      'cannot be false unless ring.pending is none, because pending replicas would get no data';
+    throw new InputError(fieldAt('store', 'rebalance'), problem);
+  }
+  if (store !== undefined && store.replicas > most) {
+    const { replicas } = store;
+    const available = ring.policy === 'auto' || isGrowing ? nodes : owners;
+    const problem = `${replicas} replicas need ${replicas} nodes, but the ring has ${available}`;
+    throw new InputError(fieldAt('store', 'replicas'), problem);
+  }
+}
+
+/** An `auto` ring changes as soon as the view does, so it has no pending ranges. */
+function requireAuto({ pending, streamFrom }: RingSettings): void {
+  const why = 'that needs the `operator` ring policy, because an `auto` ring changes instantly';
+  if (pending !== 'none')
+    throw new InputError(fieldAt('ring', 'pending'), `cannot be ${pending}: ${why}`);
+  if (streamFrom !== 'any')
+    throw new InputError(fieldAt('ring', 'streamFrom'), `cannot be replaced: ${why}`);
+}

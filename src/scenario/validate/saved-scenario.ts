@@ -1,0 +1,163 @@
+/**
+ * Validators for the structure of a scenario in a saved run. This file fails to compile if a field
+ * of `Scenario` has no validator.
+ */
+
+import type { FieldRange } from '../parts/field-ranges';
+import type { ResolvedFault } from '../model/fault-plan';
+import type { Parameter } from '../../node/membership/parameters';
+import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import type { LogOptions, MemoryOptions } from '../../node/storage/storage-options';
+import type { ClientsOptions } from '../parts/clients';
+import type { Expectation } from '../model/expectation';
+import type { Announcement, ResolvedOperation, Script } from '../parts/workload';
+import type { Scenario } from '../model/scenario';
+import {
+  dynamic,
+  type FieldsOf,
+  flag,
+  list,
+  natural,
+  number,
+  object,
+  oneOf,
+  selectByKey,
+  optional,
+  type Validator,
+  text,
+  selectByTag,
+} from '../../common/validators';
+import {
+  checks,
+  clients,
+  disk,
+  faults,
+  log,
+  network,
+  operation,
+  ring,
+  store,
+} from '../generated/validators';
+
+type Fields = Readonly<Record<string, Validator>>;
+
+const action = dynamic((value, place) => object(selectByKey(faults, value, place)));
+
+const event = object({
+  kind: text,
+  node: optional(natural),
+  member: optional(natural),
+  key: optional(text),
+});
+const TRIGGERS: Readonly<Record<string, Fields>> = {
+  at: { at: natural },
+  every: { every: natural, first: natural, last: natural },
+  when: { when: event, after: natural, times: natural },
+};
+const NAMED: Fields = { id: text, announce: optional(list(text)) };
+
+const ranges = optional(list(object<FieldRange>({ field: list(text), low: number, high: number })));
+const faultStep = dynamic((value, place) => {
+  const trigger = selectByKey(TRIGGERS, value, place);
+  return object({ ...NAMED, ranges, ...trigger, ...selectByKey(faults, value, place) });
+});
+
+export const resolvedFault: Validator = dynamic((value, place) => {
+  const own: FieldsOf<Pick<ResolvedFault, 'at'> & Partial<Pick<ResolvedFault, 'rule'>>> = {
+    at: natural,
+    rule: optional(action),
+  };
+  return object({ ...NAMED, ...own, ...selectByKey(faults, value, place) });
+});
+
+export const resolvedOperation = object<ResolvedOperation>({
+  ...operation,
+  asked: optional(natural),
+  request: natural,
+});
+
+export const announcement = object<Announcement>({ at: natural, lines: list(text) });
+
+const clientOptions = object<ClientsOptions>({
+  ...clients,
+  loop: oneOf('open', 'closed'),
+  intervalTicks: number,
+});
+
+const courseTest = oneOf('CREATE', 'READ', 'UPDATE', 'DELETE');
+const script = object<Script>({
+  announcements: list(announcement),
+  operations: list(object(operation)),
+  clients: optional(clientOptions),
+});
+const WORKLOADS = { course: object({ course: courseTest }), operations: script };
+
+const RUBRICS = {
+  membership: object({ part: text, failures: oneOf('single', 'multi'), drops: flag }),
+  store: object({ part: text, test: courseTest }),
+};
+
+const EXPECTATIONS: Readonly<Record<string, Validator>> = Object.fromEntries(
+  Object.entries(checks).map(([check, fields]) => [check, object({ check: text, ...fields })]),
+);
+
+export const expectations = list<Expectation>(
+  dynamic((value, place) => selectByTag(EXPECTATIONS, 'check', value, place)),
+);
+
+const PARAMETERS: Readonly<Record<Parameter['kind'], Validator>> = {
+  time: natural,
+  count: natural,
+  number,
+  flag,
+  word: text,
+};
+
+function membershipValidator(protocols: Protocols): Validator {
+  const all = Array.from(protocols, ([name, { parameters }]) => {
+    const shapes = Object.entries<Parameter>(parameters).map(([parameter, { kind, before }]) => {
+      const shape = PARAMETERS[kind];
+      return [parameter, before === undefined ? shape : optional(shape)] as const;
+    });
+    const fields = { protocol: text, introducers: list(natural), ...Object.fromEntries(shapes) };
+    return [name, object(fields)] as const;
+  });
+  const shapes = Object.fromEntries(all);
+  return dynamic((value, place) => selectByTag(shapes, 'protocol', value, place));
+}
+
+const STORAGES: Readonly<Record<string, Validator>> = {
+  memory: object<MemoryOptions>({ kind: oneOf('memory') }),
+  log: object<LogOptions>({ ...log, kind: oneOf('log') }),
+};
+const storage = dynamic((value, place) => selectByTag(STORAGES, 'kind', value, place));
+/** Validates only the structure of a saved scenario; `validateScenario` checks its consistency. */
+export const scenarioValidatorWith = (protocols: Protocols): Validator =>
+  object<Scenario>({
+    name: text,
+    tickMicros: optional(number),
+    durationTicks: natural,
+    cluster: object<Scenario['cluster']>({
+      preset: optional(oneOf('production')),
+      nodes: natural,
+      start: oneOf('joining', 'converged'),
+      starts: object({ nodes: natural, ticks: natural }),
+      later: list(natural),
+      nodeOrder: oneOf('arrival', 'falling'),
+      membership: membershipValidator(protocols),
+      store: optional(object(store)),
+      storage: optional(storage),
+      coordinator: optional(oneOf('node', 'client', 'server')),
+      ring: object(ring),
+    }),
+    network: object(network),
+    disk: object(disk),
+    workload: dynamic((value, place) => selectByKey(WORKLOADS, value, place)),
+    faults: list(faultStep),
+    expect: expectations,
+    expectFailure: expectations,
+    rubric: optional(dynamic((value, place) => selectByTag(RUBRICS, 'part', value, place))),
+  });
+
+/** The validator with only the built-in membership protocols. */
+export const scenarioValidator = scenarioValidatorWith(PROTOCOLS);

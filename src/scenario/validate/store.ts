@@ -1,0 +1,37 @@
+import type { StoreOptions } from '../../node/store/store';
+import { fieldAt } from '../../common/field-location';
+import { InputError } from '../../common/input-error';
+import { requireFields, requireInteger } from './assertions';
+import { store as fields } from '../generated/validators';
+
+/** Capacity of the list of target replicas that each replica request carries. */
+export const REPLICAS_MAX = 255;
+/** Default store timing, in course ticks. */
+export const COURSE_STORE = { operationTimeoutTicks: 10, offerRetryTicks: 5 };
+
+/** @throws InputError if the store options are invalid or conflict with each other */
+export function requireStore(store: StoreOptions): void {
+  requireFields('store', store, fields);
+  const { replicas, readQuorum, writeQuorum, quorum, hints } = store;
+  requireInteger(fieldAt('store', 'readQuorum'), readQuorum, 1, replicas);
+  requireInteger(fieldAt('store', 'writeQuorum'), writeQuorum, 1, replicas);
+  if (quorum === 'strict' && readQuorum + writeQuorum <= replicas) {
+    const sum = `${readQuorum} + ${writeQuorum} <= ${replicas}`;
+    const rule = `R + W > N so that read and write quorums intersect, but ${sum}`;
+    throw new InputError(fieldAt('store', 'quorum'), `strict needs ${rule}`);
+  }
+  if (quorum === 'sloppy' && hints === undefined) {
+    const why = 'sloppy needs `hints`, because a fallback node stores writes as hints';
+    throw new InputError(fieldAt('store', 'quorum'), why);
+  }
+  if (store.clockGuard === true && store.maxClockOffsetTicks === undefined) {
+    throw new InputError(
+      fieldAt('store', 'clockGuard'),
+      'needs maxClockOffset, the maximum clock skew to tolerate',
+    );
+  }
+  if (hints?.countTowardW === true && quorum !== 'sloppy') {
+    const why = 'applies only with `quorum: sloppy`';
+    throw new InputError(fieldAt('store', 'hints', 'countTowardW'), why);
+  }
+}

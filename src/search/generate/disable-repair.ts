@@ -1,0 +1,19 @@
+/**
+ * Repair can hide a lost copy before any check sees it. Quorum guarantees must hold without repair,
+ * so some runs disable it.
+ */
+
+import type { Scenario } from '../../scenario/model/scenario';
+import type { RandomRoot } from '../../simulation/random';
+import { isSafe } from '../fault-tolerance';
+
+/**
+ * Disables hinted handoff, anti-entropy and read repair in a third of the runs with safe settings.
+ */
+export function withoutRepair(scenario: Scenario, random: RandomRoot): Scenario {
+  const { cluster } = scenario;
+  const isDrawn = random.stream('search: mending').below(3) === 0;
+  if (cluster.store === undefined || !isSafe(scenario) || !isDrawn) return scenario;
+  const { hints: _hints, antiEntropy: _antiEntropy, readRepair: _repair, ...store } = cluster.store;
+  return { ...scenario, cluster: { ...cluster, store } };
+}

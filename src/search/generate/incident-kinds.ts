@@ -1,0 +1,54 @@
+/** The operational incidents that a search generates under the production preset. */
+
+import type { FaultStep, Target } from '../../scenario/model/fault-plan';
+import { type FaultKind, someNodes, type Span } from './fault-kinds';
+import { oneOf } from './random-choice';
+
+/** An early backup misses the most writes and deletes. */
+const LATEST_BACKUP_TICK = 3000;
+
+export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
+  'first node loses its disk': {
+    appliesTo: ({ incidents, wipeable, nodes }) =>
+      incidents !== undefined && wipeable.includes(nodes[0]!),
+    steps: (_, { id, at, ticks }, { nodes }) => [
+      { id, at, crash: { nodes: nodes.slice(0, 1) }, wipe: true, restartAfter: ticks },
+    ],
+  },
+  'old copy': {
+    appliesTo: ({ incidents, wipeable }) => incidents === 'restores' && wipeable.length > 0,
+    steps: (draw, span, { wipeable }) => {
+      const node = { nodes: [oneOf(draw, wipeable)] };
+      return [
+        ...backup(span, node),
+        { id: span.id, at: span.at + span.ticks, restore: node, ifOutdated: true },
+      ];
+    },
+  },
+  clone: {
+    appliesTo: ({ incidents, wipeable }) => incidents !== undefined && wipeable.length > 0,
+    steps: (draw, span, { wipeable }) => {
+      const node = { nodes: [oneOf(draw, wipeable)] };
+      return [
+        ...backup(span, node),
+        { id: span.id, at: span.at + span.ticks, clone: node, ifOutdated: true },
+      ];
+    },
+  },
+  'addresses change': {
+    faultClass: 'apart',
+    appliesTo: ({ incidents }) => incidents === 'addresses',
+    steps: (draw, { id, at }, { nodes }) => [
+      { id, at, changeAddress: draw.below(2) === 0 ? { nodes } : someNodes(draw, nodes) },
+    ],
+  },
+};
+
+/** The documented procedure: stop the node, copy its directory, start it again. */
+function backup({ id, at: begin }: Span, node: Target): FaultStep[] {
+  const at = Math.min(begin, LATEST_BACKUP_TICK);
+  return [
+    { id: `${id} stop`, at, crash: node, restartAfter: 1 },
+    { id: `${id} backup`, at, backup: node },
+  ];
+}

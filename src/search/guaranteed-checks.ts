@@ -1,0 +1,29 @@
+/** The checks that a store with safe settings must pass under any tolerated faults. */
+
+import type { Expectation } from '../scenario/model/expectation';
+import { type Scenario, startingNodes } from '../scenario/model/scenario';
+
+export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[] {
+  const { store, storage } = cluster;
+  if (store === undefined) return [];
+  const clients = 'clients' in workload ? workload.clients : undefined;
+  const checks: Expectation['check'][] = [
+    'acknowledgedWritesSurvive',
+    'readsWereWritten',
+    'versionsNeverFall',
+    'quorumsMeet',
+  ];
+  const hasFullQuorums =
+    store.startsSmall !== true ||
+    (cluster.preset !== undefined && startingNodes(cluster).length >= store.replicas);
+  if (hasFullQuorums) checks.push('writesReachQuorum', 'quorumsKeepAcknowledged');
+  if (clients !== undefined && clients.mix.delete > 0) checks.push('deletesStayDeleted');
+  if (storage?.kind === 'log') checks.push('storageKeepsAcknowledged');
+  // Only anti-entropy is certain to repair a replica that missed the last write of a key.
+  if (store.antiEntropy !== undefined) checks.push('replicasAgree', 'replicated');
+  // Read quorums must intersect, so that a read sees the repair made by the previous one.
+  const readsIntersect = 2 * store.readQuorum > store.replicas;
+  if (store.readRepair === 'blocking' && readsIntersect) checks.push('readsAreMonotone');
+  if (clients?.stamp === 'client') checks.push('oneVersionPerRequest');
+  return checks.map((check) => ({ check }) as Expectation);
+}

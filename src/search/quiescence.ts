@@ -1,0 +1,38 @@
+/**
+ * A run with generated faults is long enough for worst-case convergence, and most converge much
+ * sooner. So a search ends a run once all checks pass, and still pass after tombstones have been
+ * purged.
+ */
+
+import { antiEntropyCycleTicks } from '../analysis/checks/settle-time';
+import { Application } from '../experiment/application';
+import { RunEvaluator, type RunEvaluation } from '../experiment/run-evaluator';
+import type { Scenario } from '../scenario/model/scenario';
+
+/** Number of retry intervals allowed for an exchange to recover from lost messages. */
+const RETRIES = 10;
+
+/** @param lastTick the tick at which clients and timed faults stop */
+export function runUntilQuiescent(
+  scenario: Scenario,
+  seed: string,
+  lastTick: number,
+): RunEvaluation {
+  const judge = new RunEvaluator(scenario);
+  const application = new Application(scenario, seed, judge.sinks, { hasFingerprint: false });
+  const { cluster, durationTicks } = scenario;
+  const { store } = cluster;
+  const purgeTicks = (store?.graceTicks ?? 0) + RETRIES * (store?.offerRetryTicks ?? Infinity);
+  const restTicks = durationTicks - lastTick - antiEntropyCycleTicks(scenario);
+  const pollTicks = Math.ceil(Math.min(purgeTicks, restTicks / 4));
+  let wasAtRest = false;
+  for (let tick = lastTick + pollTicks; tick < durationTicks; tick += pollTicks) {
+    application.advanceTo(tick);
+    const run = application.run();
+    const isAtRest = judge.isSettled(run, tick);
+    if (isAtRest && wasAtRest) return judge.finish(run, tick);
+    wasAtRest = isAtRest;
+  }
+  application.advance();
+  return judge.finish(application.run());
+}

@@ -1,0 +1,119 @@
+/** Removes unnecessary settings from a scenario, working on its scenario-file representation. */
+
+import { PROTOCOLS, customProtocolOf } from '../../node/membership/protocols';
+import { InputErrors } from '../../common/input-error';
+import type { Scenario } from '../../scenario/model/scenario';
+import { treeOf } from '../../scenario/formats/yaml/plain-tree';
+import { readTree } from '../../scenario/formats/yaml/read-tree';
+import { stringifyFileObject, toFileObject } from '../../scenario/formats/yaml/write';
+import { minimize } from './delta-debugging';
+
+type Path = readonly string[];
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Optional keys of a step or operation, which shrinking may remove without changing its action. */
+const OPTIONAL_STEP_KEYS = ['id', 'announce', 'quorum', 'ttl'];
+/** Keys of a step or operation that often have their default value. */
+const DEFAULTED_STEP_KEYS = ['id', 'value', 'from', 'to', 'after', 'times'];
+
+/** The scenario as YAML, without settings that equal their defaults. */
+export function minimalYaml(scenario: Scenario): string {
+  return stringifyFileObject(minimalInput(scenario));
+}
+
+/** The paths of the non-default settings, and a function that resets all but some of them. */
+export function settingsOf(scenario: Scenario) {
+  const input = minimalInput(scenario);
+  const paths = pathsIn(input).filter(isSetting);
+  const without = (kept: readonly Path[]) => read(withoutPaths(input, paths, kept), scenario);
+  return { said: paths, without };
+}
+
+function isSetting(path: Path): boolean {
+  const [part, key] = path;
+  if (part === 'faults' || key === 'operations') return OPTIONAL_STEP_KEYS.includes(path.at(-1)!);
+  // Resetting `keys` would undo the shrinking of the key count.
+  if (key === undefined || key === 'keys') return false;
+  return ['cluster', 'network', 'disk', 'workload'].includes(part!);
+}
+
+/**
+ * Testing every key would be slow, so this skips required keys and the arguments of steps and
+ * checks.
+ */
+function mayBeDefault(path: Path): boolean {
+  const [part = '', key = ''] = path;
+  const item = part === 'faults' ? path.slice(2) : key === 'operations' ? path.slice(3) : undefined;
+  if (item !== undefined && item.length > 0)
+    return item.length === 1 && DEFAULTED_STEP_KEYS.includes(item[0]!);
+  if (path.length > 1) return key !== 'nodes' && part !== 'expectFailure' && part !== 'expect';
+  return !['name', 'duration', 'cluster'].includes(part);
+}
+
+function minimalInput(scenario: Scenario): object {
+  const input = toFileObject(scenario);
+  const wanted = JSON.stringify(read(input, scenario));
+  const paths = pathsIn(input).filter(mayBeDefault);
+  const search = minimize(paths);
+  let asked = search.next();
+  while (asked.done !== true) {
+    asked = search.next(isEquivalent(withoutPaths(input, paths, asked.value)));
+  }
+  return withoutPaths(input, paths, asked.value);
+
+  function isEquivalent(shorter: object): boolean {
+    try {
+      return JSON.stringify(read(shorter, scenario)) === wanted;
+    } catch (error) {
+      if (error instanceof InputErrors) return false;
+      throw error;
+    }
+  }
+}
+
+/** @throws InputErrors if the input is not a valid scenario */
+function read(input: object, { name, cluster: { membership } }: Scenario): Scenario {
+  const users = customProtocolOf(membership);
+  const protocols =
+    users === undefined ? PROTOCOLS : new Map([...PROTOCOLS, [membership.protocol, users]]);
+  const linesOf = () => [];
+  const tree = treeOf(input, []);
+  return readTree({ tree, problems: [], place: name, name: '', protocols, linesOf }).scenarioFor(
+    '1',
+  );
+}
+
+/** The path of every map key, parents before children. */
+function pathsIn(value: unknown, path: Path = []): Path[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, field]) => {
+    const place = [...path, key];
+    return [...(Array.isArray(value) ? [] : [place]), ...pathsIn(field, place)];
+  });
+}
+
+/** A copy without the `paths` that are missing from `kept`. */
+function withoutPaths(input: object, paths: readonly Path[], kept: readonly Path[]): object {
+  const staying = new Set(kept);
+  const gone = new Set(paths.filter((path) => !staying.has(path)).map((path) => path.join('\n')));
+  const copy = (value: unknown, place: string): unknown => {
+    if (typeof value !== 'object' || value === null) return value;
+    const fields = Object.entries(value as Fields).flatMap(([key, field]) => {
+      const under = place === '' ? key : `${place}\n${key}`;
+      return gone.has(under) ? [] : [[key, copy(field, under)] as const];
+    });
+    return Array.isArray(value) ? fields.map(([, field]) => field) : abbreviateTarget(fields);
+  };
+  return copy(input, '') as object;
+}
+
+/** Uses the short forms of a target: `n1` for `[n1]`, and `[n1, n2]` for `{ nodes: [n1, n2] }`. */
+function abbreviateTarget(fields: readonly (readonly [string, unknown])[]): unknown {
+  const short = fields.map(([key, field]) => {
+    const isOne = key === 'nodes' && Array.isArray(field) && field.length === 1;
+    return [key, isOne ? (field as readonly unknown[])[0] : field] as const;
+  });
+  const [[key, field] = []] = short;
+  const isNodesAlone = short.length === 1 && key === 'nodes' && typeof field !== 'number';
+  return isNodesAlone ? field : Object.fromEntries(short);
+}

@@ -1,0 +1,59 @@
+/** Replaces a scenario's rules and random choices with the concrete steps of one run. */
+
+import type { EventSink, EventView } from '../../node/events';
+import { isClient } from '../../node/address';
+import type { StoreInvokedEvent } from '../../node/store/events';
+import type { RunRecord } from '../../history/run';
+import { replayScenario } from '../../history/replay-scenario';
+import { actionOf, type FaultStep, type ResolvedFault } from '../../scenario/model/fault-plan';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { OperationStep } from '../../scenario/parts/workload';
+
+/** Fields that end a fault. A resolved plan has a separate step for each end. */
+const END_FIELDS = ['for', 'restartAfter', 'wipe'];
+
+/**
+ * Turns each occurrence of a fault into a step with a fixed tick, fixed nodes and its original
+ * duration.
+ */
+export function materialize(run: RunRecord): Scenario {
+  const { faults: rules } = run.scenario;
+  const names = new Set(rules.map(({ id }) => id));
+  const isOwn = ({ id }: ResolvedFault) => names.has(id) || names.has(id.replace(/ #[0-9]+$/, ''));
+  const applied = run.plan.faults.filter((step) => isOwn(step) && !hasEmptyTarget(step));
+  return { ...replayScenario(run), faults: applied.map(withEnd) };
+}
+
+function hasEmptyTarget(step: ResolvedFault): boolean {
+  const nodes = Object.values(actionOf(step)).map((target) => {
+    return (target as { readonly nodes?: readonly unknown[] } | undefined)?.nodes;
+  });
+  return nodes.some((found) => found?.length === 0);
+}
+
+function withEnd({ rule, ...step }: ResolvedFault): FaultStep {
+  const ends = Object.entries(rule).filter(([name]) => END_FIELDS.includes(name));
+  return { ...step, ...Object.fromEntries(ends) };
+}
+
+/** Collects the requests that coordinators received from clients, as scripted operations. */
+export class ClientRequestRecorder implements EventSink {
+  readonly kinds = ['invoked'];
+  readonly operations: OperationStep[] = [];
+
+  on({ node, time, data }: EventView): void {
+    const { client, operation, key, value, options } = data as StoreInvokedEvent;
+    if (client === 0) return;
+    const { quorum, ttlTicks } = options ?? {};
+    this.operations.push({
+      id: `asked ${this.operations.length + 1}`,
+      at: time,
+      operation,
+      key,
+      value,
+      ...(isClient(node) ? {} : { coordinator: node }),
+      ...(quorum === undefined ? {} : { quorum }),
+      ...(ttlTicks === undefined ? {} : { ttlTicks }),
+    });
+  }
+}

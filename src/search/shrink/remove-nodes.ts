@@ -1,0 +1,82 @@
+/** Removes nodes from a scenario, and renumbers the rest from n1. */
+
+import { type Address, isClient } from '../../node/address';
+import { InputError } from '../../common/input-error';
+import type { Scenario } from '../../scenario/model/scenario';
+
+/** Scenario fields that hold an address or a list of addresses. */
+const ADDRESS_FIELDS = [
+  'nodes',
+  'from',
+  'to',
+  'node',
+  'member',
+  'addOwner',
+  'removeOwner',
+  'replaces',
+  'by',
+  'coordinator',
+  'except',
+  'introducers',
+  'later',
+];
+
+/**
+ * @param kept the remaining nodes, in ascending order
+ * @throws InputError if a step needs a removed node, or fewer than N nodes remain
+ */
+export function withNodes(scenario: Scenario, kept: readonly Address[]): Scenario {
+  const { cluster, workload, faults, expect, expectFailure } = scenario;
+  const { store, nodes, membership, later } = cluster;
+  if (store !== undefined && kept.length < Math.min(nodes, store.replicas)) {
+    throw new InputError('nodes', 'fewer than replicas');
+  }
+  const names = new Map(kept.map((node, i) => [node, i + 1]));
+  const { introducers } = membership;
+  return {
+    ...scenario,
+    cluster: {
+      ...cluster,
+      nodes: kept.length,
+      ...renamed({ later }, names),
+      membership: { ...membership, ...renamed({ introducers }, names) },
+    },
+    workload:
+      'operations' in workload
+        ? { ...workload, operations: renamed(workload.operations, names) }
+        : workload,
+    faults: renamed(faults, names),
+    expect: renamed(expect, names),
+    expectFailure: renamed(expectFailure, names),
+  };
+}
+
+type Names = ReadonlyMap<Address, Address>;
+
+/** Maps addresses recursively, and drops removed nodes from lists. */
+function renamed<T>(value: T, names: Names): T {
+  if (Array.isArray(value)) return value.map((each: unknown) => renamed(each, names)) as T;
+  if (typeof value !== 'object' || value === null) return value;
+  const fields = Object.entries(value).map(([name, field]: [string, unknown]) => {
+    return [
+      name,
+      ADDRESS_FIELDS.includes(name) ? newAddresses(field, names) : renamed(field, names),
+    ];
+  });
+  return Object.fromEntries(fields) as T;
+}
+
+function newAddresses(field: unknown, names: Names): unknown {
+  const nameOf = (address: Address) => (isClient(address) ? address : names.get(address));
+  if (typeof field === 'number') {
+    const name = nameOf(field);
+    if (name === undefined) throw new InputError('nodes', 'a required node was removed');
+    return name;
+  }
+  // A target.
+  if (!Array.isArray(field)) return renamed(field, names);
+  const left = (field as Address[]).map(nameOf).filter((name) => name !== undefined);
+  if (left.length === 0 && field.length > 0)
+    throw new InputError('nodes', 'all nodes of a target were removed');
+  return left;
+}

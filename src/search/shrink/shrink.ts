@@ -1,0 +1,178 @@
+/**
+ * Shrinks a failing scenario: fewer steps, operations and nodes, a shorter run and rounder times.
+ */
+
+import type { ClientsOptions } from '../../scenario/parts/clients';
+import { InputError } from '../../common/input-error';
+import { allNodes, type Scenario } from '../../scenario/model/scenario';
+import type { Script } from '../../scenario/parts/workload';
+import { ClientRequestRecorder, materialize } from './materialize';
+import type { FailureSignature } from '../failure-signature';
+import { minimize, bisect } from './delta-debugging';
+import { settingsOf } from './default-settings';
+import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
+import { runAndCheck, Trials, type ShrinkStep } from './trials';
+import { withNodes } from './remove-nodes';
+
+/**
+ * After each trial run, yields the smallest scenario so far that reproduces the failure with this
+ * seed. No step, operation or node can be removed from the last one. Each result has only the
+ * failing check, under `expectFailure`. Yields nothing if the original does not reproduce the
+ * failure.
+ */
+export function* shrink(
+  scenario: Scenario,
+  seed: string,
+  failure: FailureSignature,
+): Generator<Scenario, void> {
+  const alone = isolateFailingCheck(scenario, seed, failure);
+  if (alone === undefined) return;
+  const trials = new Trials(alone, seed, failure);
+  for (const smaller of runPasses(trials)) {
+    yield { ...smaller, expect: [], expectFailure: smaller.expect };
+  }
+}
+
+/** Keeps only the failing check, whether it came from `expect` or `expectFailure`. */
+function isolateFailingCheck(
+  scenario: Scenario,
+  seed: string,
+  failure: FailureSignature,
+): Scenario | undefined {
+  const { check, reason } = failure;
+  const named = [...scenario.expect, ...scenario.expectFailure].filter(
+    (each) => each.check === check,
+  );
+  const candidates = check === 'crash' ? [[]] : named.map((each) => [each]);
+  return candidates
+    .map((expect) => ({ ...scenario, rubric: undefined, expect, expectFailure: [] }))
+    .find((alone) => {
+      const found = runAndCheck(alone, seed).failure;
+      return found?.check === check && found.reason === reason;
+    });
+}
+
+function* runPasses(trials: Trials): ShrinkStep<void> {
+  yield trials.smallest;
+  yield* shorter(trials);
+  const { run } = trials;
+  if (run !== undefined) yield* trials.attempt(() => materialize(run));
+  yield* fewerSteps(trials);
+  yield* asOperations(trials);
+  // Repeat until no pass makes progress, skipping any pass whose input has not changed.
+  const left = new Map<(typeof PASSES)[number], Scenario>();
+  while (PASSES.some((pass) => left.get(pass) !== trials.smallest)) {
+    for (const pass of PASSES) {
+      if (left.get(pass) !== trials.smallest) yield* pass(trials);
+      left.set(pass, trials.smallest);
+    }
+  }
+}
+
+/** Passes that make runs faster come first. */
+const PASSES = [
+  fewerSteps,
+  fewerClients,
+  fewerOperations,
+  fewerNodes,
+  fewerSettings,
+  rounderTimes,
+  shorter,
+];
+
+/** Shortens the run in whole seconds, or in tens of ticks for course scenarios. */
+function* shorter(trials: Trials): ShrinkStep<void> {
+  const whole = trials.smallest;
+  const { durationTicks, tickMicros } = whole;
+  const grain = tickMicros === undefined ? 10 : Math.max(1, Math.round(1_000_000 / tickMicros));
+  yield* trials.search(bisect(0, Math.ceil(durationTicks / grain)), (grains) =>
+    endingAt(whole, Math.min(grains * grain, durationTicks)),
+  );
+  yield* trials.attempt(() => withoutLateEnds(trials.smallest));
+}
+
+function* fewerSteps(trials: Trials): ShrinkStep<void> {
+  const whole = trials.smallest;
+  yield* trials.search(minimize(whole.faults), (faults) => ({ ...whole, faults }));
+}
+
+/**
+ * Replaces the clients with scripted operations at the same nodes and times. If that changes the
+ * failure, tries the operations of each key alone.
+ */
+function* asOperations(trials: Trials): ShrinkStep<void> {
+  const whole = trials.smallest;
+  const { workload } = whole;
+  if ('course' in workload || workload.clients === undefined) return;
+  const asked = new ClientRequestRecorder();
+  runAndCheck(whole, trials.seed, [asked]);
+  const all = [...workload.operations, ...asked.operations];
+  const { announcements } = workload;
+  for (const wanted of [undefined, ...new Set(all.map(({ key }) => key))]) {
+    const operations = all.filter(({ key }) => key === (wanted ?? key));
+    const make = () => ({ ...whole, workload: { announcements, operations } });
+    if (yield* trials.attempt(make)) return;
+  }
+}
+
+/** For failures that need real clients, such as those caused by retries. */
+function* fewerClients(trials: Trials): ShrinkStep<void> {
+  const whole = trials.smallest;
+  const { workload } = whole;
+  if ('course' in workload || workload.clients === undefined) return;
+  const withClients = (change: (clients: ClientsOptions) => Partial<ClientsOptions>) => {
+    const { smallest } = trials;
+    const { clients, ...others } = smallest.workload as Script;
+    return { ...smallest, workload: { ...others, clients: { ...clients!, ...change(clients!) } } };
+  };
+  yield* trials.search(bisect(0, workload.clients.count), (count) =>
+    withClients(() => ({ count })),
+  );
+  yield* trials.search(bisect(0, workload.clients.keys.count), (count) =>
+    withClients(({ keys }) => ({ keys: { ...keys, count } })),
+  );
+  const slower = () =>
+    withClients(({ intervalTicks }) => {
+      if (intervalTicks > whole.durationTicks)
+        throw new InputError('clients', 'would send no requests');
+      return { intervalTicks: 2 * Math.ceil(intervalTicks) };
+    });
+  while (yield* trials.attempt(slower));
+}
+
+function* fewerOperations(trials: Trials): ShrinkStep<void> {
+  const whole = trials.smallest;
+  const { workload } = whole;
+  if (!('operations' in workload)) return;
+  const keys = [...new Set(workload.operations.map(({ key }) => key))];
+  yield* trials.search(minimize(keys), (kept) => {
+    const operations = workload.operations.filter(({ key }) => kept.includes(key));
+    return { ...whole, workload: { ...workload, operations } };
+  });
+  const { smallest } = trials;
+  const left = (smallest.workload as typeof workload).operations;
+  yield* trials.search(minimize(left), (operations) => {
+    return { ...smallest, workload: { ...workload, announcements: [], operations } };
+  });
+}
+
+function* fewerNodes(trials: Trials): ShrinkStep<void> {
+  const whole = trials.smallest;
+  yield* trials.search(minimize(allNodes(whole.cluster.nodes)), (kept) => withNodes(whole, kept));
+}
+
+function* fewerSettings(trials: Trials): ShrinkStep<void> {
+  const { said, without } = settingsOf(trials.smallest);
+  yield* trials.search(minimize(said), without);
+}
+
+function* rounderTimes(trials: Trials): ShrinkStep<void> {
+  for (const grain of roundingUnitsOf(trials.smallest)) {
+    const whole = trials.smallest;
+    const uneven = unevenTimes(whole, grain);
+    yield* trials.search(minimize(uneven), (kept) => {
+      const rounded = uneven.filter((place) => !kept.includes(place));
+      return withRoundTimes(whole, rounded, grain);
+    });
+  }
+}

@@ -1,0 +1,114 @@
+/** Runs shrink candidates, and keeps the smallest one that reproduces the failure. */
+
+import { RunEvaluator, type RunEvaluation } from '../../experiment/run-evaluator';
+import { runScenario } from '../../experiment/application';
+import { digestOf } from '../../history/canonical-json';
+import type { EventSink } from '../../node/events';
+import type { RunRecord } from '../../history/run';
+import { validateScenario } from '../../scenario/builder/cluster';
+import { InputError } from '../../common/input-error';
+import { requireStepReferences } from '../../scenario/validate/faults';
+import type { Scenario } from '../../scenario/model/scenario';
+import { crashSignature, type FailureSignature, failureSignature } from '../failure-signature';
+import { guaranteesLess, trivialCauses } from './trivial-causes';
+
+/** Budget of trial runs. Most failures need only hundreds. */
+const RUNS_MAX = 3000;
+
+/** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
+export type ShrinkStep<T> = Generator<Scenario, T, void>;
+
+export class Trials {
+  smallest: Scenario;
+  /** The run of `smallest`; undefined if it threw. */
+  run: RunRecord | undefined;
+  private runs = 0;
+  /** Digests of candidates that did not reproduce the failure. */
+  private readonly rejected = new Set<string>();
+  private readonly causesMax: number;
+
+  /** @param scenario must reproduce the failure */
+  constructor(
+    scenario: Scenario,
+    readonly seed: string,
+    private readonly failure: FailureSignature,
+  ) {
+    this.smallest = scenario;
+    this.run = runAndCheck(scenario, seed).run;
+    this.causesMax = this.trivialCauses(this.run);
+  }
+
+  /** Accepts a candidate if it is valid and reproduces the failure. */
+  *attempt(make: () => Scenario): ShrinkStep<boolean> {
+    if (this.runs === RUNS_MAX) return false;
+    const scenario = validated(make);
+    if (scenario === undefined || guaranteesLess(scenario, this.smallest)) return false;
+    const digest = digestOf(scenario);
+    if (this.rejected.has(digest)) return false;
+    if (digest === digestOf(this.smallest)) return true;
+    this.runs++;
+    const { run, failure } = runAndCheck(scenario, this.seed);
+    const reproduces = isSame(failure, this.failure) && this.trivialCauses(run) <= this.causesMax;
+    if (reproduces) [this.smallest, this.run] = [scenario, run];
+    else this.rejected.add(digest);
+    yield this.smallest;
+    return reproduces;
+  }
+
+  /** Drives a minimizing generator, testing each candidate that it yields. */
+  *search<T>(search: Generator<T, T, boolean>, make: (found: T) => Scenario): ShrinkStep<void> {
+    let asked = search.next();
+    while (asked.done !== true) {
+      const { value } = asked;
+      asked = search.next(yield* this.attempt(() => make(value)));
+    }
+  }
+
+  private trivialCauses(run: RunRecord | undefined): number {
+    return run === undefined ? 0 : trivialCauses(this.failure.check, run.plan);
+  }
+}
+
+/** Runs and checks a scenario. An exception counts as a failure. */
+export function runAndCheck(
+  scenario: Scenario,
+  seed: string,
+  sinks: readonly EventSink[] = [],
+): {
+  readonly run?: RunRecord;
+  readonly judgement?: RunEvaluation;
+  readonly failure: FailureSignature | undefined;
+} {
+  const judge = new RunEvaluator(scenario);
+  try {
+    const run = runScenario(scenario, seed, [...judge.sinks, ...sinks]);
+    const judgement = judge.finish(run);
+    return { run, judgement, failure: failureSignature(judgement) };
+  } catch (error) {
+    return { failure: crashSignature(error) };
+  }
+}
+
+/** The first failed check, including those under `expectFailure`. Course points are ignored. */
+export function failureIn(scenario: Scenario, seed: string): FailureSignature | undefined {
+  const { expect, expectFailure } = scenario;
+  const all = [...expect, ...expectFailure];
+  return runAndCheck({ ...scenario, rubric: undefined, expect: all, expectFailure: [] }, seed)
+    .failure;
+}
+
+function validated(make: () => Scenario): Scenario | undefined {
+  try {
+    const scenario = make();
+    validateScenario(scenario);
+    requireStepReferences(scenario.faults);
+    return scenario;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}
+
+function isSame(one: FailureSignature | undefined, other: FailureSignature): boolean {
+  return one?.check === other.check && one.reason === other.reason;
+}

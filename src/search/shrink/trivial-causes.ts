@@ -1,0 +1,88 @@
+/**
+ * Detects changes that make a check fail regardless of the protocol, such as a partition that never
+ * heals. Shrinking must not add these, or it would end with a different failure of the same check.
+ */
+
+import type { Address } from '../../node/address';
+import type { RunRecord } from '../../history/run';
+import { needsStore } from '../../scenario/model/expectation';
+import type { ResolvedFault } from '../../scenario/model/fault-plan';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { ResolvedOperation } from '../../scenario/parts/workload';
+import type { Target } from '../../scenario/parts/target';
+import { guaranteedChecks } from '../guaranteed-checks';
+import { faultToleranceOf } from '../fault-tolerance';
+
+/**
+ * Whether a candidate tolerates fewer faults than the original, or no longer guarantees the failing
+ * check.
+ */
+export function guaranteesLess(scenario: Scenario, than: Scenario): boolean {
+  if (!than.expect.some(({ check }) => needsStore(check))) return false;
+  const { workload } = than;
+  const promised = [scenario, than].map((each) => {
+    const checks = guaranteedChecks({ ...each, workload }).map(({ check }) => check);
+    return than.expect.some(({ check }) => checks.includes(check));
+  });
+  if (!promised[0] && promised[1]!) return true;
+  const [now, before] = [scenario, than].map((each) => faultToleranceOf({ ...each, faults: [] }));
+  const losesDisks = scenario.faults.some((step) => 'wipe' in step && step.wipe);
+  const isAsSafe = [...before!.classes].every((harm) => now!.classes.has(harm));
+  return !isAsSafe || (losesDisks && now!.lostDisks < before!.lostDisks);
+}
+
+type Plan = RunRecord['plan'];
+
+/** Convergence checks, which can pass only after all faults have ended. */
+const CONVERGENCE_CHECKS = ['viewsAgree', 'failedRemoved', 'replicated', 'replicasAgree'];
+
+/** Counts the trivial causes of a check's failure in a plan. */
+export function trivialCauses(check: string, { faults, operations }: Plan): number {
+  if (CONVERGENCE_CHECKS.includes(check)) return countActiveFaults(faults);
+  // An operation on a key that was never written always fails.
+  return check === 'outcome' ? onUnwrittenKeys(operations) : 0;
+}
+
+function onUnwrittenKeys(operations: readonly ResolvedOperation[]): number {
+  const written = new Set<string>();
+  return operations.filter(({ operation, key }) => {
+    if (operation === 'create' || operation === 'put') written.add(key);
+    return !written.has(key);
+  }).length;
+}
+
+/**
+ * Counts the faults still active at the end: crashed or paused nodes, link rules and disk faults.
+ */
+function countActiveFaults(faults: readonly ResolvedFault[]): number {
+  const open = new Set<string>();
+  const note = (what: string, isOpen: boolean) => {
+    if (isOpen) open.add(what);
+    else open.delete(what);
+  };
+  const noteNodes = (what: string, target: Target, isOpen: boolean) => {
+    for (const node of addressesOf(target)) note(`${what} ${node}`, isOpen);
+  };
+  for (const step of faults) {
+    if ('crash' in step) noteNodes('down', step.crash, true);
+    else if ('leave' in step) noteNodes('down', step.leave, true);
+    else if ('start' in step) noteNodes('down', step.start, false);
+    else if ('pause' in step) noteNodes('paused', step.pause, true);
+    else if ('resume' in step) noteNodes('paused', step.resume, false);
+    else if ('partition' in step || 'link' in step) note(`links ${step.id}`, true);
+    else if ('heal' in step) note(`links ${step.heal}`, false);
+    else if ('disk' in step) {
+      const { disk, slowTicks, slowSyncTicks, fails, full } = step;
+      if (slowTicks !== undefined) noteNodes('slow', disk, slowTicks > 0);
+      if (slowSyncTicks !== undefined) noteNodes('slow to sync', disk, slowSyncTicks > 0);
+      if (fails !== undefined) noteNodes('failing', disk, fails.length > 0);
+      if (full !== undefined) noteNodes('full', disk, full);
+    }
+  }
+  return open.size;
+}
+
+/** In a resolved plan, every target is a list of nodes. */
+function addressesOf(target: Target): readonly Address[] {
+  return 'nodes' in target ? target.nodes : [];
+}

@@ -1,0 +1,27 @@
+/** Replaces internal node names (`n3`) with the IDs that operators chose (`node3`). */
+
+import { type NodeName, parseAddress } from '../../node/address';
+import type { ActiveNode } from '../../node/cluster/active-node';
+
+/** `T` with every node name widened to a string. */
+export type WithIds<T> = T extends NodeName
+  ? string
+  : T extends object
+    ? { readonly [K in keyof T]: WithIds<T[K]> }
+    : T;
+
+const NAME = /^n[0-9]+$/;
+/** Lists of IDs are space-separated, so an ID that contains whitespace is not substituted. */
+const LISTABLE_ID = /^[^\s\p{C}]{1,253}$/u;
+
+/** @param value JSON-serializable data; names with no known ID are left unchanged */
+export function withNodeIds<T>(node: ActiveNode | undefined, value: T): WithIds<T> {
+  const { identity, peers } = node?.keeper ?? {};
+  const replaceName = (_: string, each: unknown): unknown => {
+    if (typeof each !== 'string' || !NAME.test(each)) return each;
+    const number = parseAddress(each)!;
+    const id = number === identity?.number ? identity.id : peers?.get(number)?.id;
+    return id !== undefined && LISTABLE_ID.test(id) ? id : each;
+  };
+  return JSON.parse(JSON.stringify(value), replaceName) as WithIds<T>;
+}

@@ -1,0 +1,36 @@
+/** The ring administration interface behind the RING command. */
+
+import type { Info } from '../info';
+
+/** Nodes are identified by their IDs. */
+export type OwnerChange =
+  | { readonly kind: 'add' | 'remove'; readonly member: string }
+  /** `member` takes over the token ranges of `replaced`. */
+  | { readonly kind: 'replace'; readonly member: string; readonly replaced: string };
+
+export type RingOutcome =
+  /** The owners have agreed on the change. It finishes when streaming completes. */
+  | { readonly outcome: 'begun' }
+  /** The change was rejected and had no effect. */
+  | { readonly outcome: 'refused'; readonly reason: string }
+  /** The change may still start later. */
+  | { readonly outcome: 'unknown'; readonly reason: string };
+
+/** What a forced change would do, or why it would be rejected. */
+export type ForcePlan =
+  | { readonly outcome: 'planned'; readonly warnings: readonly string[] }
+  | Extract<RingOutcome, { readonly outcome: 'refused' }>;
+
+export interface RingControl {
+  /** The fields of the RING STATUS reply. */
+  status(): Info[string];
+  /** Adds, removes or replaces an owner; `done` is called once. */
+  change(change: OwnerChange, done: (outcome: RingOutcome) => void): void;
+  /** Describes `force` without changing anything. */
+  planForce(ids: readonly string[]): ForcePlan;
+  /**
+   * Removes dead owners without a majority or, given no IDs, only resets lost votes; `done` is
+   * called once.
+   */
+  force(ids: readonly string[], done: (outcome: RingOutcome) => void): void;
+}

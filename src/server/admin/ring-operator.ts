@@ -1,0 +1,249 @@
+/** Validates operators' ring commands, submits them to the node, and reports their outcomes. */
+
+import { type Address, nodeName, type NodeName, parseAddress } from '../../node/address';
+import type { RecordedEvent } from '../../node/message';
+import type { NodeStatus } from '../../node/node';
+import { diagnose, type RingFacts } from '../../node/ring/diagnosis';
+import { validateForcedChange, isForcedSince } from '../../node/ring/consensus/forced-change';
+import type { RejectedChange } from '../../node/ring/consensus/change-queue';
+import type { RingRejectionReason, RingEvent } from '../../node/ring/ring-events';
+import type { ForceCommand, RingCommand } from '../../node/ring/ring-messages';
+import { participantsOf } from '../../node/ring/consensus/ring-state';
+import type { RingStatus } from '../../node/ring/ring-status';
+import type { Info } from '../info';
+import { describeRingRejection, diagnosisFields, forceWarnings, type ListIds } from './ring-advice';
+import type { ForcePlan, OwnerChange, RingControl, RingOutcome } from './ring-control';
+
+export interface OperatorAccess {
+  status(): NodeStatus;
+  facts(): RingFacts;
+  /** The cluster section of INFO, which RING STATUS includes. */
+  info(): Info[string];
+  /** Maps the ID of every known node, including this one, to its address. */
+  ids(): ReadonlyMap<string, Address>;
+  command(command: RingCommand | ForceCommand): void;
+}
+
+interface PendingRingRequest {
+  readonly command: RingCommand | ForceCommand;
+  /** Returns the error text for a rejection, or undefined if it concerns another request. */
+  readonly rejection: (refused: RejectedChange) => string | undefined;
+  readonly hasStarted: () => boolean;
+  readonly end: (outcome: RingOutcome) => void;
+}
+
+/** Ample time for the owners to agree on a change, if they are up. */
+const DECISION_TIMEOUT_MS = 5_000;
+/** Longer than the ring takes to abandon a forced change, with the default settings. */
+const FORCED_DECISION_TIMEOUT_MS = 30_000;
+const UNDECIDED =
+  'the owners have not agreed yet; the change will start once they do, unless this node stops first. Run "owners" or RING STATUS to see the cause';
+
+/** Rejections specific to forced changes. Each text is printed after the node's ID. */
+const FORCE_REJECTIONS: Partial<Record<RingRejectionReason, string>> = {
+  'it is up':
+    'is up; use "owners remove" or "owners replace", or stop it and wait until every owner shows it as down',
+  'it is down and was not named': 'is down; start it, or name it in "owners force-remove"',
+  'it did not agree in time':
+    'did not agree in time; check that it is reachable, has free disk space and runs this version',
+};
+
+export class RingOperator implements RingControl {
+  private readonly pending = new Set<PendingRingRequest>();
+
+  constructor(private readonly node: OperatorAccess) {}
+
+  status(): Info[string] {
+    // The status includes the progress that other nodes have reported.
+    const awaited =
+      this.node.status().ring!.movement?.awaited.map((name) => parseAddress(name)!) ?? [];
+    const facts = { ...this.node.facts(), awaited };
+    return { ...this.node.info(), ...diagnosisFields(facts, this.list) };
+  }
+
+  change(change: OwnerChange, done: (outcome: RingOutcome) => void): void {
+    const problem = this.validateChange(change);
+    if (problem !== undefined) {
+      done({ outcome: 'refused', reason: problem });
+      return;
+    }
+    const ids = this.node.ids();
+    const member = ids.get(change.member)!;
+    const replaced = change.kind === 'replace' ? ids.get(change.replaced)! : undefined;
+    const willOwn = (address: Address) => willBeOwner(this.node.status().ring!, nodeName(address));
+    this.submit(DECISION_TIMEOUT_MS, {
+      command: toRingCommand(change.kind, member, replaced),
+      rejection: ({ member: about, reason }) =>
+        [member, replaced].includes(about) && !(reason in FORCE_REJECTIONS)
+          ? describeRingRejection(reason)
+          : undefined,
+      hasStarted: () =>
+        willOwn(member) === (change.kind !== 'remove') &&
+        (replaced === undefined || !willOwn(replaced)),
+      end: done,
+    });
+  }
+
+  planForce(ids: readonly string[]): ForcePlan {
+    const reason = this.validateForce(ids);
+    if (reason !== undefined) return { outcome: 'refused', reason };
+    const warnings = forceWarnings(this.node.facts(), this.addressesOf(ids), this.list);
+    return { outcome: 'planned', warnings };
+  }
+
+  force(ids: readonly string[], done: (outcome: RingOutcome) => void): void {
+    const reason = this.validateForce(ids);
+    if (reason !== undefined) {
+      done({ outcome: 'refused', reason });
+      return;
+    }
+    const members = this.addressesOf(ids);
+    const { epoch } = this.node.facts().state;
+    this.submit(FORCED_DECISION_TIMEOUT_MS, {
+      command: { kind: 'forceRemove', members },
+      rejection: (refused) =>
+        refused.reason in FORCE_REJECTIONS ? this.forceRejection(refused) : undefined,
+      hasStarted: () => isForcedSince(this.node.facts().state, epoch, members),
+      end: done,
+    });
+  }
+
+  /** Must be called with every event that the node records. */
+  onEvent(event: RecordedEvent): void {
+    const ofRing = event as RingEvent;
+    if (ofRing.kind === 'ringChanged') this.completeStarted();
+    if (ofRing.kind !== 'moveRefused') return;
+    for (const { rejection, end } of this.pending) {
+      const reason = rejection(ofRing);
+      if (reason !== undefined) end({ outcome: 'refused', reason });
+    }
+  }
+
+  close(): void {
+    for (const { end } of this.pending)
+      end({
+        outcome: 'unknown',
+        reason: 'this node is shutting down; check RING STATUS on another node',
+      });
+  }
+
+  private submit(timeoutMs: number, request: PendingRingRequest): void {
+    const timeout = setTimeout(() => {
+      pending.end({ outcome: 'unknown', reason: UNDECIDED });
+    }, timeoutMs);
+    const pending: PendingRingRequest = {
+      ...request,
+      end: (outcome) => {
+        clearTimeout(timeout);
+        if (this.pending.delete(pending)) request.end(outcome);
+      },
+    };
+    this.pending.add(pending);
+    this.node.command(request.command);
+    this.completeStarted();
+  }
+
+  /**
+   * All known IDs. An owner that this node has never met is listed under its internal name, as in
+   * RING STATUS.
+   */
+  private idsWithOwners(): ReadonlyMap<string, Address> {
+    const ids = this.node.ids();
+    const known = new Set(ids.values());
+    const unnamed = participantsOf(this.node.facts().state).filter((node) => !known.has(node));
+    return new Map([...unnamed.map((node) => [nodeName(node), node] as const), ...ids]);
+  }
+
+  private addressesOf(ids: readonly string[]): Address[] {
+    const known = this.idsWithOwners();
+    return [...new Set(ids)].map((id) => known.get(id)!);
+  }
+
+  private readonly list: ListIds = (nodes) => {
+    const ids = new Map([...this.node.ids()].map(([id, node]) => [node, id]));
+    return nodes
+      .map((node) => ids.get(node) ?? nodeName(node))
+      .sort()
+      .join(' ');
+  };
+
+  private validateForce(ids: readonly string[]): string | undefined {
+    if ([...this.pending].some(({ command }) => command.kind === 'forceRemove')) {
+      return 'another forced change is in progress; wait for it to finish';
+    }
+    const unknown = checkUnknownIds(ids, this.idsWithOwners());
+    if (unknown !== undefined) return unknown;
+    const facts = this.node.facts();
+    const refused = validateForcedChange(facts.state, this.addressesOf(ids), facts.isUp);
+    if (refused !== undefined) return this.forceRejection(refused);
+    const isNeeded = ids.length > 0 || diagnose(facts).some(({ cause }) => cause === 'votesLost');
+    return isNeeded ? undefined : 'enough owners can vote; there is nothing to reset';
+  }
+
+  private forceRejection({ member, reason }: RejectedChange): string {
+    if (reason === 'too few owners would be left')
+      return 'no owners would remain; restore one from a backup first';
+    return `${this.list([member])} ${FORCE_REJECTIONS[reason] ?? 'is not an owner'}`;
+  }
+
+  /** Completes the pending requests whose change has started. */
+  private completeStarted(): void {
+    for (const { hasStarted, end } of this.pending) if (hasStarted()) end({ outcome: 'begun' });
+  }
+
+  /** Detects invalid changes up front; the ring would report them late or not at all. */
+  private validateChange(change: OwnerChange): string | undefined {
+    const ids = this.node.ids();
+    const { members, ring } = this.node.status();
+    const named = change.kind === 'replace' ? [change.replaced, change.member] : [change.member];
+    const unknown = checkUnknownIds(named, ids);
+    if (unknown !== undefined) return unknown;
+    const nameOf = (id: string) => nodeName(ids.get(id)!);
+    const isChanging = (id: string) =>
+      pendingChanges(ring!).some(({ member, replaces }) => [member, replaces].includes(nameOf(id)));
+    const leaving = change.kind === 'replace' ? change.replaced : change.member;
+    if (change.kind !== 'add' && !isChanging(leaving) && !willBeOwner(ring!, nameOf(leaving))) {
+      return `${leaving} is not an owner`;
+    }
+    if (change.kind === 'remove') return undefined;
+    const { member } = change;
+    if (!members.includes(nameOf(member))) return `${member} is down; start it first`;
+    if (!isChanging(member)) {
+      return willBeOwner(ring!, nameOf(member)) ? `${member} is already an owner` : undefined;
+    }
+    return change.kind === 'add'
+      ? undefined
+      : `${member} is already joining or leaving; wait for that change to finish`;
+  }
+}
+
+function checkUnknownIds(
+  named: readonly string[],
+  ids: ReadonlyMap<string, Address>,
+): string | undefined {
+  const unknown = named.find((id) => !ids.has(id));
+  if (unknown === undefined) return undefined;
+  return `unknown node ${unknown}; known nodes: ${[...ids.keys()].sort().join(' ')}`;
+}
+
+function toRingCommand(
+  kind: OwnerChange['kind'],
+  member: Address,
+  replaced: Address | undefined,
+): RingCommand {
+  if (replaced !== undefined) return { kind: 'replaceOwner', member, replaced };
+  return { kind: kind === 'remove' ? 'removeOwner' : 'addOwner', member };
+}
+
+function pendingChanges({ movement, next }: RingStatus): RingStatus['next'] {
+  return movement === undefined ? next : [movement, ...next];
+}
+
+/** Whether a node will be an owner once all current and queued changes finish. */
+function willBeOwner(ring: RingStatus, name: NodeName): boolean {
+  const last = pendingChanges(ring).findLast(
+    ({ member, replaces }) => member === name || replaces === name,
+  );
+  if (last === undefined) return ring.owners.includes(name);
+  return last.member === name && last.change === 'comes';
+}

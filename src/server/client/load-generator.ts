@@ -1,0 +1,202 @@
+/** A closed-loop load generator: each client sends its next request when the last one completes. */
+
+import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
+import { RandomRoot, type Stream } from '../../simulation/random';
+import type { RespReply } from './reply-parser';
+import { type ClientCredentials, ConnectionError, RespClient } from './resp-client';
+import type { Contact } from '../../node/cluster/identity';
+
+/** One client's connection. Requests reject with ConnectionError if it is lost. */
+export interface LoadConnection {
+  readonly isConnected: boolean;
+  read(key: string): Promise<RespReply>;
+  write(key: string, value: string): Promise<RespReply>;
+  close(): void;
+}
+
+export interface LoadOptions {
+  /**
+   * Clients are assigned round-robin. A client that loses its connection moves to the next server.
+   */
+  readonly servers: readonly Contact[];
+  readonly credentials?: ClientCredentials | undefined;
+  readonly clients: number;
+  /** Total across all clients. */
+  readonly operations: number;
+  /** Fraction of operations that are reads, from 0 to 1. */
+  readonly readRatio: number;
+  /** Number of distinct keys; each operation picks one uniformly at random. */
+  readonly keys: number;
+  readonly valueBytes: number;
+  /** The same seed gives each client the same sequence of operations. */
+  readonly seed: string;
+  /** Receives the number of completed operations. */
+  readonly onProgress: (operations: number) => void;
+}
+
+/** Latency percentiles of successful operations, in milliseconds; NaN if `count` is 0. */
+export interface Latencies {
+  readonly count: number;
+  readonly p50: number;
+  readonly p95: number;
+  readonly p99: number;
+}
+
+export interface LoadResult {
+  readonly seconds: number;
+  readonly reads: Latencies;
+  readonly writes: Latencies;
+  readonly all: Latencies;
+  /** Reads of nonexistent keys, which count as successful. */
+  readonly missing: number;
+  /** Number of failed operations, by error message. */
+  readonly failures: ReadonlyMap<string, number>;
+  /** Operations that were not sent because no server was reachable. */
+  readonly skipped: number;
+}
+
+/** Keeps benchmark keys separate from application keys. */
+const KEY_PREFIX = 'load:';
+const NANOSECONDS_PER_MILLISECOND = 1_000_000;
+
+async function connect(server: Contact, access?: ClientCredentials): Promise<LoadConnection> {
+  const client = await RespClient.connect(server, access);
+  return {
+    get isConnected() {
+      return client.isConnected;
+    },
+    read: (key) => client.send('GET', key),
+    write: (key, value) => client.send('SET', key, value),
+    close: () => {
+      client.close();
+    },
+  };
+}
+
+/** Rejects with ConnectionError if a client cannot make its initial connection. */
+export async function generateLoad(options: LoadOptions): Promise<LoadResult> {
+  const { servers, operations, onProgress, credentials } = options;
+  const tally = new LoadStats(onProgress);
+  const random = new RandomRoot(options.seed);
+  const value = 'x'.repeat(options.valueBytes);
+  const clients: LoadClient[] = [];
+  try {
+    for (let i = 0; i < options.clients; i++) {
+      const server = i % servers.length;
+      const connection = await connect(servers[server]!, credentials);
+      const stream = random.stream(`client ${i}`);
+      clients.push(new LoadClient(options, tally, stream, value, connection, server));
+    }
+    const startedAt = performance.now();
+    const upTo = (client: number) => Math.floor((client * operations) / clients.length);
+    await Promise.all(clients.map((client, i) => client.run(upTo(i + 1) - upTo(i))));
+    return tally.result((performance.now() - startedAt) / 1000);
+  } finally {
+    for (const client of clients) client.close();
+  }
+}
+
+class LoadStats {
+  private readonly reads = createHistogram();
+  private readonly writes = createHistogram();
+  private readonly failures = new Map<string, number>();
+  private completed = 0;
+  missing = 0;
+  skipped = 0;
+
+  constructor(private readonly onProgress: (operations: number) => void) {}
+
+  succeeded(isRead: boolean, milliseconds: number): void {
+    const nanoseconds = Math.max(1, Math.round(milliseconds * NANOSECONDS_PER_MILLISECOND));
+    (isRead ? this.reads : this.writes).record(nanoseconds);
+    this.onProgress(++this.completed);
+  }
+
+  failed(reason: string): void {
+    this.failures.set(reason, (this.failures.get(reason) ?? 0) + 1);
+    this.onProgress(++this.completed);
+  }
+
+  result(seconds: number): LoadResult {
+    const { reads, writes, missing, failures, skipped } = this;
+    const all = createHistogram();
+    all.add(reads);
+    all.add(writes);
+    const latencies = {
+      reads: latenciesOf(reads),
+      writes: latenciesOf(writes),
+      all: latenciesOf(all),
+    };
+    return { seconds, ...latencies, missing, failures, skipped };
+  }
+}
+
+function latenciesOf(histogram: RecordableHistogram): Latencies {
+  const { count } = histogram;
+  const at = (percentile: number) =>
+    count === 0 ? NaN : histogram.percentile(percentile) / NANOSECONDS_PER_MILLISECOND;
+  return { count, p50: at(50), p95: at(95), p99: at(99) };
+}
+
+class LoadClient {
+  constructor(
+    private readonly options: LoadOptions,
+    private readonly tally: LoadStats,
+    private readonly random: Stream,
+    private readonly value: string,
+    private connection: LoadConnection,
+    /** Index of the current server in `options.servers`. */
+    private server: number,
+  ) {}
+
+  close(): void {
+    this.connection.close();
+  }
+
+  async run(operations: number): Promise<void> {
+    for (let left = operations; left > 0; left--) {
+      if (!this.connection.isConnected && !(await this.reconnect())) {
+        this.tally.skipped += left;
+        return;
+      }
+      await this.runOperation();
+    }
+  }
+
+  private async runOperation(): Promise<void> {
+    const { readRatio, keys } = this.options;
+    const isRead = this.random.next() < readRatio * 0x1_0000_0000;
+    const key = `${KEY_PREFIX}${this.random.below(keys)}`;
+    const sentAt = performance.now();
+    try {
+      const { connection, value } = this;
+      const { isError, bytes } = await (isRead
+        ? connection.read(key)
+        : connection.write(key, value));
+      if (isError) {
+        this.tally.failed(String(bytes));
+        return;
+      }
+      this.tally.succeeded(isRead, performance.now() - sentAt);
+      if (bytes === undefined) this.tally.missing++;
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+      this.tally.failed(error.message);
+    }
+  }
+
+  /** Tries each server once, starting with the next one. Returns false if none is reachable. */
+  private async reconnect(): Promise<boolean> {
+    const { servers, credentials } = this.options;
+    for (let left = servers.length; left > 0; left--) {
+      this.server = (this.server + 1) % servers.length;
+      try {
+        this.connection = await connect(servers[this.server]!, credentials);
+        return true;
+      } catch (error) {
+        if (!(error instanceof ConnectionError)) throw error;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * A minimal RESP client: one connection, one request at a time. The load generator uses it instead
+ * of ioredis, which takes about 25% longer per request and would skew measurements.
+ */
+
+import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { InputError } from '../../common/input-error';
+import { type Contact, serverNameOf } from '../net/tls';
+import { array, bulk, toByteString } from '../resp/reply';
+import { type RespReply, ReplyParser } from './reply-parser';
+
+/**
+ * Twice the default operation timeout, after which a node replies even if the outcome is unknown.
+ */
+const REPLY_TIMEOUT_MS = 10_000;
+
+export const CONNECTION_REFUSED = 'connection refused';
+const REASONS: Readonly<Record<string, string>> = {
+  ECONNREFUSED: CONNECTION_REFUSED,
+  ECONNRESET: 'connection lost',
+  EPIPE: 'connection lost',
+  ENOTFOUND: 'host not found',
+};
+
+export interface ClientCredentials {
+  readonly password?: string | undefined;
+  /** PEM-encoded CA certificate for verifying the server. TLS is used only if this is set. */
+  readonly ca?: Buffer | undefined;
+}
+
+/** The connection failed or was lost. The outcome of a request in flight is unknown. */
+export class ConnectionError extends InputError {}
+
+interface PendingReply {
+  readonly resolve: (reply: RespReply) => void;
+  readonly reject: (reason: ConnectionError) => void;
+}
+
+export class RespClient {
+  private readonly replies = new ReplyParser();
+  private pending: PendingReply | undefined;
+  private lost: ConnectionError | undefined;
+  private readonly socket: Socket;
+
+  private constructor(
+    private readonly server: Contact,
+    ca: Buffer | undefined,
+  ) {
+    const socket: Socket =
+      ca === undefined
+        ? connect({ ...server, noDelay: true })
+        : connectTls({ ...server, ca, servername: serverNameOf(server.host) }).setNoDelay(true);
+    this.socket = socket;
+    socket.setTimeout(REPLY_TIMEOUT_MS);
+    socket.on('timeout', () => {
+      // An idle connection does not time out.
+      if (this.pending !== undefined)
+        this.disconnect(
+          `no reply within ${REPLY_TIMEOUT_MS / 1000} seconds; if the node is still starting, check its log`,
+        );
+    });
+    socket.on('data', (chunk) => {
+      this.read(chunk);
+    });
+    socket.on('error', (error: NodeJS.ErrnoException) => {
+      this.disconnect(REASONS[error.code ?? ''] ?? error.message);
+    });
+    socket.on('close', () => {
+      this.disconnect('connection lost');
+    });
+  }
+
+  /** Connects and sends PING or AUTH. Rejects with ConnectionError if that fails. */
+  static async connect(
+    server: Contact,
+    { password, ca }: ClientCredentials = {},
+  ): Promise<RespClient> {
+    const client = new RespClient(server, ca);
+    const greeting = password === undefined ? ['PING'] : ['AUTH', toByteString(password)];
+    const { isError, bytes } = await client.send(...greeting);
+    if (isError) client.disconnect(String(bytes));
+    if (client.lost !== undefined) throw client.lost;
+    return client;
+  }
+
+  get isConnected(): boolean {
+    return this.lost === undefined;
+  }
+
+  /**
+   * Sends a command. Rejects with ConnectionError if the connection is lost.
+   * @param args Latin-1 strings (one character per byte)
+   */
+  send(...args: readonly string[]): Promise<RespReply> {
+    return new Promise((resolve, reject) => {
+      if (this.lost !== undefined) {
+        reject(this.lost);
+        return;
+      }
+      this.pending = { resolve, reject };
+      this.socket.write(array(args.map(bulk)), 'latin1');
+    });
+  }
+
+  close(): void {
+    this.disconnect('connection closed');
+  }
+
+  private read(chunk: Buffer): void {
+    this.replies.push(chunk);
+    try {
+      const reply = this.replies.next();
+      if (reply === undefined) return;
+      const { pending } = this;
+      this.pending = undefined;
+      pending?.resolve(reply);
+    } catch (error) {
+      this.disconnect(`the server did not send a valid Redis reply: ${(error as Error).message}`);
+    }
+  }
+
+  private disconnect(reason: string): void {
+    if (this.lost !== undefined) return;
+    const { host, port } = this.server;
+    this.lost = new ConnectionError(`${host}:${port}`, reason);
+    this.pending?.reject(this.lost);
+    this.pending = undefined;
+    this.socket.destroy();
+  }
+}

@@ -1,0 +1,37 @@
+import type { Contact } from '../../node/cluster/identity';
+import type { RecordedEvent } from '../../node/message';
+import type { Certificates } from '../net/tls';
+import type { WithIds } from '../admin/node-ids';
+import type { ClusterSettings } from './settings';
+import type { Metrics } from '../metrics/metrics';
+
+export interface ServeOptions {
+  readonly id: string;
+  /** Data directory. */
+  readonly directory: string;
+  /** Listen address. */
+  readonly host: string;
+  readonly port: number;
+  /** The address at which other nodes reach this one. Defaults to the listen address. */
+  readonly advertise?: Contact | undefined;
+  readonly join: readonly Contact[];
+  readonly bootstrapExpect?: number | undefined;
+  /** A spare becomes an owner only on an operator's command. */
+  readonly isSpare?: boolean;
+  readonly settings: ClusterSettings;
+  /** Client password. */
+  readonly password?: string | undefined;
+  /** Shared cluster secret. */
+  readonly secret?: string | undefined;
+  readonly certificates?: Certificates | undefined;
+  /** Version of this program. */
+  readonly version?: string | undefined;
+  /** Called once per session. If omitted, the node collects no metrics. */
+  readonly createMetrics?: (() => Metrics) | undefined;
+  /** Receives every event. `withIds` replaces node names in plain data with node IDs. */
+  readonly log: (event: RecordedEvent, withIds: <T>(value: T) => WithIds<T>) => void;
+  /** Called when a peer does not respond while this node joins, or when a handshake is rejected. */
+  readonly onPeerFailure: (address: string, rejection?: string) => void;
+  /** Called when the node stops on its own. If there is no reason, its disk failed. */
+  readonly onExit: (reason?: string) => void;
+}

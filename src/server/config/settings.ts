@@ -1,0 +1,42 @@
+/** Reads the config file of a real node: the `cluster` section of a scenario file, with production defaults. */
+
+import { InputErrors } from '../../common/input-error';
+import { decodeText } from '../../common/text-encoding';
+import { YamlDocument } from '../../scenario/formats/yaml/document';
+import { YAML_BYTES_MAX } from '../../scenario/formats/yaml/read';
+import {
+  type ClusterSettings,
+  readClusterSettings,
+} from '../../scenario/formats/yaml/read-settings';
+import { toInputErrors } from '../../scenario/formats/yaml/read-tree';
+import type { Problem } from '../../scenario/schema/core/tree';
+import { formatKeyPath } from '../../scenario/schema/core/value-resolver';
+import { defaultMaxMemory } from './memory-limit';
+import { findSimulationOnlySettings } from './simulation-only';
+
+export type { ClusterSettings };
+
+export function defaultSettings(): ClusterSettings {
+  return readSettings('settings', new Uint8Array());
+}
+
+/** @throws InputErrors with one `file:line:column: path: message` line per problem */
+export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
+  if (bytes.length > YAML_BYTES_MAX) {
+    throw new InputErrors([
+      `${file}:1:1: larger than ${YAML_BYTES_MAX} bytes, the limit for a config file`,
+    ]);
+  }
+  const yaml = new YamlDocument(decodeText(file, bytes));
+  const linesOf = (problems: readonly Problem[]) =>
+    problems.map((problem) => {
+      const location = `${file}:${yaml.lineAndColumn(yaml.offsetOfProblem(problem))}`;
+      const path = formatKeyPath(problem.path);
+      return `${location}: ${path === '' ? '' : `${path}: `}${problem.text}`;
+    });
+  const problems = [...yaml.problems, ...findSimulationOnlySettings(yaml.tree)];
+  const result = problems.length > 0 ? { problems } : readClusterSettings(yaml.tree);
+  if ('problems' in result) throw toInputErrors({ place: file, linesOf }, result.problems);
+  const { settings } = result;
+  return { ...settings, store: { maxMemoryBytes: defaultMaxMemory(), ...settings.store! } };
+}

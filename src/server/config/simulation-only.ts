@@ -1,0 +1,64 @@
+/** Rejects scenario keys and values that are not allowed in the config file of a real node. */
+
+import { isLeaf, type Path, type Problem, type Tree } from '../../scenario/formats/yaml/document';
+import { isMap } from '../../scenario/formats/yaml/preset';
+
+const FIXED_NODE_LIST = 'applies only to simulations; start each real node with `serve`';
+const LOSES_DATA = 'this value can lose acknowledged writes, so it is allowed only in simulations';
+
+/** If an entry has a value, only that value is rejected; otherwise the key is. */
+const REJECTED: readonly (readonly [path: string, reason: string, value?: string])[] = [
+  ['cluster.nodes', FIXED_NODE_LIST],
+  ['cluster.start', FIXED_NODE_LIST],
+  ['cluster.starts', FIXED_NODE_LIST],
+  ['cluster.later', FIXED_NODE_LIST],
+  [
+    'cluster.coordinator',
+    'applies only to simulations; the node that receives a request coordinates it',
+  ],
+  ['cluster.order', 'applies only to simulations; remove it'],
+  ['cluster.membership.introducers', 'applies only to simulations; use `serve --join`'],
+  [
+    'cluster.membership.incarnations',
+    'applies only to simulations; real nodes use their boot count',
+    'clock',
+  ],
+  ['cluster.ring.policy', 'applies only to simulations; real nodes become owners when they join'],
+  ['cluster.ring.preset', 'applies only to simulations; set the ring keys individually'],
+  ['cluster.ring.ties', LOSES_DATA, 'arrival'],
+  ['cluster.storage.kind', 'memory storage loses all data on restart; use log', 'memory'],
+  ['cluster.storage.checksum', LOSES_DATA, 'false'],
+  ['cluster.storage.renameBeforeTruncate', LOSES_DATA, 'false'],
+  ['cluster.replication.ties', LOSES_DATA, 'arrival'],
+  ['cluster.replication.forgetUnheard', LOSES_DATA, 'true'],
+  ['cluster.replication.dedupe', LOSES_DATA, 'false'],
+  ['cluster.replication.rebalance', LOSES_DATA, 'false'],
+  ['cluster.replication.hints.countTowardW', LOSES_DATA, 'true'],
+];
+
+/** Runs before schema validation, so the tree may have any structure. */
+export function findSimulationOnlySettings(tree: Tree): readonly Problem[] {
+  const others = isMap(tree) ? Object.keys(tree).filter((key) => key !== 'cluster') : [];
+  const ring = valueAt(tree, ['cluster', 'ring']);
+  return [
+    ...others.map((key) => ({
+      path: [key],
+      isOfKey: true,
+      text: 'is not allowed in a config file; the only top-level key is `cluster`',
+    })),
+    ...(isLeaf(ring)
+      ? [{ path: ['cluster', 'ring'], text: 'must be a map of the ring settings to override' }]
+      : []),
+    ...REJECTED.flatMap(([name, text, value]) => {
+      const path = name.split('.');
+      const found = valueAt(tree, path);
+      const isRejected =
+        found !== undefined && (value === undefined || (isLeaf(found) && found() === value));
+      return isRejected ? [{ path, isOfKey: value === undefined, text }] : [];
+    }),
+  ];
+}
+
+function valueAt(tree: Tree, path: Path): Tree {
+  return path.reduce<Tree>((found, key) => (isMap(found) ? found[key] : undefined), tree);
+}

@@ -1,0 +1,143 @@
+/**
+ * Locks a data directory by listening on a Unix socket in it. A dead process leaves its socket file behind, but
+ * connections to it fail.
+ */
+
+import { once } from 'node:events';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  unlinkSync,
+} from 'node:fs';
+import { connect, createServer, type Server } from 'node:net';
+import { dirname, join } from 'node:path';
+import { InputError } from '../../common/input-error';
+
+const LOCK = 'lock';
+/** The limit on macOS; Linux allows 107. Node.js silently truncates longer socket paths. */
+const SOCKET_PATH_BYTES_MAX = 103;
+/** An ancestor may be unreadable, or on a file system that cannot sync directories. */
+const CANNOT_SYNC: readonly (string | undefined)[] = [
+  'EACCES',
+  'EPERM',
+  'EINVAL',
+  'EROFS',
+  'ENOTSUP',
+];
+
+/**
+ * Creates the directory if necessary, and holds its lock until the returned server is closed.
+ * @throws InputError if another process holds the lock, or the directory is unusable
+ */
+export async function lockDirectory(directory: string): Promise<Server> {
+  try {
+    mkdirSync(directory, { recursive: true });
+    // An empty directory may never have been synced, even if an operator or a crashed start created
+    // it.
+    if (readdirSync(directory).length === 0) syncAncestors(realpathSync(directory));
+    const path = join(directory, LOCK);
+    const isShort = Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX;
+    const lock = await (isShort ? acquire(path) : acquireByAlias(directory));
+    if (lock !== undefined) return lock;
+  } catch (error) {
+    throw new InputError(
+      directory,
+      `cannot be used as a data directory: ${(error as Error).message}`,
+    );
+  }
+  throw new InputError(directory, 'is locked by another process; stop that process first');
+}
+
+/** A new directory survives a power loss only once its parent is synced. */
+function syncAncestors(directory: string): void {
+  const parent = dirname(directory);
+  if (parent === directory) return;
+  let fd: number | undefined;
+  try {
+    fd = openSync(parent, 'r');
+    fsyncSync(fd);
+  } catch (error) {
+    if (!CANNOT_SYNC.includes((error as NodeJS.ErrnoException).code)) throw error;
+  } finally {
+    if (fd !== undefined) closeSync(fd);
+  }
+  syncAncestors(parent);
+}
+
+/** Resolves with undefined if another process holds the lock. */
+async function acquire(path: string): Promise<Server | undefined> {
+  const lock = await listenOn(path);
+  if (lock !== undefined || (await isListening(path))) return lock;
+  unlinkSync(path);
+  return listenOn(path);
+}
+
+async function acquireByAlias(directory: string): Promise<Server | undefined> {
+  // Earlier versions listen on the truncated path.
+  if (await isListening(join(directory, LOCK))) return undefined;
+  const { path, release } = shortAlias(directory);
+  let lock: Server | undefined;
+  try {
+    lock = await acquire(join(path, LOCK));
+    // Closing the server unlinks the socket through the alias.
+    return lock?.once('close', release);
+  } finally {
+    if (lock === undefined) release();
+  }
+}
+
+/** A short path to a directory. Prefers /proc, because a container's /tmp may be read-only. */
+function shortAlias(directory: string): { path: string; release: () => void } {
+  if (existsSync('/proc/self/fd')) {
+    const fd = openSync(directory, 'r');
+    return {
+      path: `/proc/self/fd/${fd}`,
+      release: () => {
+        closeSync(fd);
+      },
+    };
+  }
+  // Not TMPDIR, which may itself be too long.
+  const temporary = mkdtempSync('/tmp/ringsim-');
+  const path = join(temporary, 'data');
+  symlinkSync(realpathSync(directory), path);
+  return {
+    path,
+    release: () => {
+      rmSync(temporary, { recursive: true, force: true });
+    },
+  };
+}
+
+/** Resolves with undefined if the socket file already exists. */
+async function listenOn(path: string): Promise<Server | undefined> {
+  const server = createServer((socket) => socket.destroy());
+  server.listen(path);
+  try {
+    await once(server, 'listening');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') return undefined;
+    throw error;
+  }
+  return server.unref();
+}
+
+function isListening(path: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(path, () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.on('error', () => {
+      resolve(false);
+    });
+  });
+}

@@ -1,0 +1,289 @@
+/**
+ * Implements `Disk` with the files of a directory. Operations run one at a time and complete in
+ * submission order.
+ */
+
+import {
+  close,
+  constants,
+  fdatasync,
+  fsync,
+  ftruncate,
+  open,
+  rename,
+  unlink,
+  writeFile,
+  writeSync,
+} from 'node:fs';
+import { open as openHandle } from 'node:fs/promises';
+import { join } from 'node:path';
+import { callbackify, promisify } from 'node:util';
+import type { Disk, DiskOperation, DiskResult, DiskToken, FileOperation } from '../../node/host';
+
+/** Open flags for appending to a file without creating it. */
+const APPEND_EXISTING = constants.O_WRONLY | constants.O_APPEND;
+
+/** Error codes for a full disk, an exceeded quota and the file size limit. */
+const DISK_FULL_CODES: readonly (string | undefined)[] = ['ENOSPC', 'EDQUOT', 'EFBIG'];
+
+/** Bytes to write before yielding, which blocks the event loop for about a millisecond at most. */
+const YIELD_AFTER_BYTES = 65_536;
+
+interface Content {
+  readonly bytes: Uint8Array;
+  readonly size?: number;
+}
+
+type Done = (error?: NodeJS.ErrnoException | null, content?: Content) => void;
+
+/** Operations that use a path instead of a cached file descriptor. */
+type PathOperation = Exclude<
+  FileOperation,
+  { kind: 'append' | 'fsync' | 'truncate' | 'fsyncNames' }
+>;
+
+interface QueuedOperation {
+  readonly token: DiskToken;
+  readonly operation: FileOperation;
+}
+
+export class FileDisk implements Disk {
+  private readonly queue: QueuedOperation[] = [];
+  private isBusy = false;
+  private lastToken = 0;
+  /** Appended files stay open, because writes to the WAL and to a snapshot are interleaved. */
+  private readonly descriptors = new Map<string, number>();
+  /** Bytes written since the last yield to the event loop. */
+  private bytesSinceYield = 0;
+  /** Called when the queue is next empty. */
+  private readonly onIdle: (() => void)[] = [];
+
+  /** @param onResult receives the result of each operation, always after `submit` has returned */
+  constructor(
+    private readonly directory: string,
+    private readonly onResult: (token: DiskToken, result: DiskResult) => void,
+  ) {}
+
+  submit(operation: DiskOperation): DiskToken {
+    const token = ++this.lastToken;
+    // Record-level operations occur only in simulations; real nodes always use the WAL.
+    this.queue.push({ token, operation: operation as FileOperation });
+    if (!this.isBusy) {
+      this.isBusy = true;
+      process.nextTick(() => {
+        this.next();
+      });
+    }
+    return token;
+  }
+
+  /** Resolves once all submitted operations have ended and every descriptor is closed. */
+  async close(): Promise<void> {
+    if (this.isBusy) await new Promise<void>((resolve) => this.onIdle.push(resolve));
+    const descriptors = [...this.descriptors.values()];
+    this.descriptors.clear();
+    // Errors are ignored: durability depends on fsync, never on close.
+    await Promise.allSettled(descriptors.map((fd) => promisify(close)(fd)));
+  }
+
+  private next(): void {
+    const submitted = this.queue.shift();
+    this.isBusy = submitted !== undefined;
+    if (submitted === undefined) {
+      while (this.onIdle.length > 0) this.onIdle.pop()!();
+      return;
+    }
+    const { token, operation } = submitted;
+    this.perform(operation, (error, content) => {
+      this.onResult(token, toDiskResult(error, content));
+      this.next();
+    });
+  }
+
+  private perform(operation: FileOperation, done: Done): void {
+    switch (operation.kind) {
+      case 'append':
+        this.withFile(operation.file, 'a', done, (fd) => {
+          const error = catchError(() => {
+            writeAll(fd, operation.bytes);
+          });
+          this.continueAfterWrite(operation.bytes.length, () => {
+            done(error);
+          });
+        });
+        return;
+      case 'fsync':
+        this.withFile(operation.file, APPEND_EXISTING, done, (fd) => {
+          fdatasync(fd, done);
+        });
+        return;
+      case 'truncate':
+        this.withFile(operation.file, APPEND_EXISTING, done, (fd) => {
+          ftruncate(fd, operation.size, done);
+        });
+        return;
+      case 'fsyncNames':
+        open(this.directory, 'r', (error, fd) => {
+          if (error !== null) done(error);
+          else
+            fsync(fd, (failure) => {
+              close(fd, () => {
+                done(failure);
+              });
+            });
+        });
+        return;
+      default:
+        this.closeDescriptors(invalidatedNames(operation), (failure) => {
+          if (failure) done(failure);
+          else this.performByPath(operation, done);
+        });
+    }
+  }
+
+  /**
+   * Continues right after a small write, but yields to the event loop during bulk writes such as
+   * snapshots.
+   */
+  private continueAfterWrite(bytesSinceYield: number, then: () => void): void {
+    this.bytesSinceYield += bytesSinceYield;
+    if (this.bytesSinceYield < YIELD_AFTER_BYTES) {
+      process.nextTick(then);
+      return;
+    }
+    this.bytesSinceYield = 0;
+    setImmediate(then);
+  }
+
+  private performByPath(operation: PathOperation, done: Done): void {
+    const path = join(this.directory, operation.file);
+    switch (operation.kind) {
+      case 'writeFile':
+        writeFile(path, operation.bytes, done);
+        return;
+      case 'writeAgain':
+        callbackify(overwrite)(path, operation.bytes, operation.offset ?? 0, done);
+        return;
+      case 'readFile':
+        callbackify(read)(path, operation.range, ignoringMissing(done));
+        return;
+      case 'unlink':
+        unlink(path, ignoringMissing(done));
+        return;
+      case 'rename':
+        rename(path, join(this.directory, operation.to), ignoringMissing(done));
+        return;
+    }
+  }
+
+  /**
+   * @param flags `a` creates a missing file; with other flags, a missing file makes the operation a
+   * no-op
+   */
+  private withFile(file: string, flags: 'a' | number, done: Done, use: (fd: number) => void): void {
+    const known = this.descriptors.get(file);
+    if (known !== undefined) {
+      use(known);
+      return;
+    }
+    open(join(this.directory, file), flags, (error, fd) => {
+      if (error !== null) {
+        (flags === 'a' ? done : ignoringMissing(done))(error);
+        return;
+      }
+      this.descriptors.set(file, fd);
+      use(fd);
+    });
+  }
+
+  private closeDescriptors([file, ...others]: readonly string[], done: Done): void {
+    if (file === undefined) {
+      done();
+      return;
+    }
+    const fd = this.descriptors.get(file);
+    this.descriptors.delete(file);
+    const closeRest: Done = (error) => {
+      if (error) done(error);
+      else this.closeDescriptors(others, done);
+    };
+    if (fd === undefined) closeRest();
+    else close(fd, closeRest);
+  }
+}
+
+/**
+ * Writes synchronously: copying to the page cache is faster than a round trip through the thread
+ * pool. Only `fsync` waits for the disk.
+ */
+function writeAll(fd: number, bytes: Uint8Array): void {
+  for (let written = 0; written < bytes.length;) written += writeSync(fd, bytes, written);
+}
+
+async function read(
+  path: string,
+  range: { offset: number; length: number } | undefined,
+): Promise<Content> {
+  const file = await openHandle(path, 'r');
+  try {
+    if (range === undefined) return { bytes: await file.readFile() };
+    const { size } = await file.stat();
+    const bytes = Buffer.allocUnsafe(range.length);
+    let filled = 0;
+    while (filled < bytes.length) {
+      const { bytesRead } = await file.read(
+        bytes,
+        filled,
+        bytes.length - filled,
+        range.offset + filled,
+      );
+      if (bytesRead === 0) break;
+      filled += bytesRead;
+    }
+    return { bytes: bytes.subarray(0, filled), size };
+  } finally {
+    await file.close();
+  }
+}
+
+async function overwrite(path: string, bytes: Uint8Array, offset: number): Promise<void> {
+  const file = await openHandle(path, 'r+');
+  try {
+    for (let done = 0; done < bytes.length;) {
+      done += (await file.write(bytes, done, bytes.length - done, offset + done)).bytesWritten;
+    }
+  } finally {
+    await file.close();
+  }
+}
+
+/** The file names that the operation removes or replaces, which invalidates their descriptors. */
+function invalidatedNames(operation: PathOperation): readonly string[] {
+  if (operation.kind === 'rename') return [operation.file, operation.to];
+  return operation.kind === 'unlink' ? [operation.file] : [];
+}
+
+function catchError(action: () => void): NodeJS.ErrnoException | undefined {
+  try {
+    action();
+    return undefined;
+  } catch (error) {
+    return error as NodeJS.ErrnoException;
+  }
+}
+
+/** Treats a missing file as success. */
+function ignoringMissing(done: Done): Done {
+  return (error, content) => {
+    done(error?.code === 'ENOENT' ? undefined : error, content);
+  };
+}
+
+function toDiskResult(
+  error: NodeJS.ErrnoException | null | undefined,
+  content?: Content,
+): DiskResult {
+  if (!error) return { ok: true, entries: [], ...content };
+  const { code } = error;
+  return { ok: false, reason: DISK_FULL_CODES.includes(code) ? 'full' : 'failed', code };
+}

@@ -1,0 +1,98 @@
+/** Reads and writes `node.json`. */
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { copyFile, mkdir, open, rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Candidate, Identity, StoredIdentity } from '../../node/cluster/identity';
+import { RECORD_FILES } from '../../node/storage/file-names';
+import { InputError } from '../../common/input-error';
+import { identitySchema, legacyIdentitySchema } from '../cluster-schemas';
+
+const FILE = 'node.json';
+const FORMAT = 2;
+
+/** @throws InputError if the file is damaged or was written by a newer version */
+export function readStoredIdentity(directory: string): StoredIdentity | undefined {
+  const path = join(directory, FILE);
+  if (!existsSync(path)) return undefined;
+  const json = readJson(path);
+  const { format } = (json ?? {}) as { readonly format?: unknown };
+  if (typeof format === 'number' && format > FORMAT) {
+    throw new InputError(
+      path,
+      `has format ${format}, but this version reads formats up to ${FORMAT}. Upgrade ringsim.`,
+    );
+  }
+  const { data } = (format === 1 ? legacyIdentitySchema : identitySchema).safeParse(json);
+  if (data !== undefined) return data;
+  throw new InputError(
+    path,
+    'is damaged. Restore it from a backup, or rejoin with an empty data directory.',
+  );
+}
+
+/** Returns undefined if the directory belongs to no cluster yet. */
+export function readIdentity(directory: string): Identity | undefined {
+  const stored = readStoredIdentity(directory);
+  return stored !== undefined && 'cluster' in stored ? stored : undefined;
+}
+
+/** @throws InputError if a node's data is one level down, as after `cp -r` into an existing directory */
+export function rejectNestedCopy(directory: string, id: string): void {
+  const nested = readdirSync(directory).find(
+    (name) => !name.startsWith('set-aside-') && readIdentity(join(directory, name))?.id === id,
+  );
+  if (nested === undefined) return;
+  throw new InputError(
+    directory,
+    `has no data, but its subdirectory ${nested} has the data of ${id}. Move those files up, or move the subdirectory away to start empty.`,
+  );
+}
+
+function readJson(path: string): unknown {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8').trim());
+  } catch (error) {
+    throw new InputError(path, `cannot be read: ${(error as Error).message}`);
+  }
+}
+
+/** Replaces the file atomically. On failure, rejects with an InputError and leaves the old file in place. */
+export async function writeIdentity(directory: string, identity: StoredIdentity): Promise<void> {
+  const path = join(directory, FILE);
+  const text = `${JSON.stringify({ format: FORMAT, ...identity }, undefined, 2)}\n`;
+  try {
+    await mkdir(directory, { recursive: true });
+    const file = await open(`${path}.new`, 'w');
+    try {
+      await file.writeFile(text);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    await rename(`${path}.new`, path);
+    await syncDirectory(directory);
+  } catch (error) {
+    throw new InputError(path, `cannot be written: ${(error as Error).message}`);
+  }
+}
+
+/** Moves the data to a new `set-aside-N` subdirectory. The identity changes last, so an interrupted reset is repeated. */
+export async function resetDirectory(directory: string, candidate: Candidate): Promise<void> {
+  let count = 1;
+  while (existsSync(join(directory, `set-aside-${count}`))) count++;
+  const target = join(directory, `set-aside-${count}`);
+  await mkdir(target);
+  await copyFile(join(directory, FILE), join(target, FILE));
+  for (const file of RECORD_FILES) {
+    if (existsSync(join(directory, file))) await rename(join(directory, file), join(target, file));
+  }
+  await syncDirectory(target);
+  await syncDirectory(directory);
+  await writeIdentity(directory, candidate);
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, 'r');
+  await directory.sync().finally(() => directory.close());
+}

@@ -1,0 +1,52 @@
+/** Derives the health check result and the cluster section of INFO from a node's status. */
+
+import type { ClockStatus } from '../../node/cluster/clock-guard';
+import type { NodeStatus } from '../../node/node';
+import type { RingChange } from '../../node/ring/ring-status';
+import type { Info } from '../info';
+import type { WithIds } from '../admin/node-ids';
+
+/**
+ * Returns the reason why a node is unhealthy, or undefined if it is healthy.
+ * @param name the node's internal name, such as `n1`
+ */
+export function findHealthProblem(
+  name: string,
+  { members, ring, store, clock }: NodeStatus,
+): string | undefined {
+  if (store?.isRecovered !== true) return 'replaying the WAL';
+  const owners: readonly string[] = ring?.owners ?? [];
+  if (!owners.includes(name)) return 'not a ring owner';
+  if (store.isRebuilding && owners.length === 1 && members.length <= 1) {
+    return 'data is damaged or missing; if this node has no peers, stop it and run salvage';
+  }
+  if (store.isRebuilding) return 'rebuilding lost data from other replicas';
+  const reachable = owners.filter((owner) => (members as readonly string[]).includes(owner));
+  if (reachable.length * 2 > owners.length) return clock && findClockProblem(clock);
+  return `only ${reachable.length} of ${owners.length} ring owners are reachable`;
+}
+
+function findClockProblem({ state, offsetTicks }: ClockStatus): string | undefined {
+  if (state === 'ok') return undefined;
+  if (state === 'unchecked') return 'clock has not been checked against peers yet';
+  const seconds = (Math.abs(offsetTicks) / 1000).toFixed(1);
+  return `clock is ${seconds} s ${offsetTicks > 0 ? 'ahead of' : 'behind'} the cluster`;
+}
+
+/** The members, owners and ring changes, as fields for INFO and RING STATUS. */
+export function clusterInfo({ members, ring }: WithIds<NodeStatus>): Info[string] {
+  const { epoch, owners, movement, next } = ring!;
+  return {
+    members: members.join(' '),
+    owners: owners.join(' '),
+    ring_epoch: epoch,
+    movement: movement === undefined ? '' : formatRingChange(movement),
+    movement_waits_for: movement?.awaited.join(' ') ?? '',
+    next_movements: next.map(formatRingChange).join(', '),
+  };
+}
+
+/** The `owners` command parses this format, so it must not change. */
+function formatRingChange({ member, change, replaces }: WithIds<RingChange>): string {
+  return `${member} ${change}${replaces === undefined ? '' : ` for ${replaces}`}`;
+}

@@ -1,0 +1,122 @@
+/** A connection to another node. It carries greetings and messages to that node, and only greeting replies back. */
+
+import type { Socket } from 'node:net';
+import type { Greeting, GreetingReply } from '../../node/cluster/greeting';
+import type { Contact } from '../../node/cluster/identity';
+import { type Certificates, connectToPeer } from './tls';
+import { replySchema } from '../cluster-schemas';
+import { encodeFrames } from './frames';
+import { fromLegacyWelcome, toLegacyHello } from './legacy-handshake';
+import { initiateHandshake, rejectionReason } from './handshake';
+import type { ClusterSecret } from './cluster-secret';
+
+/** First byte of a frame that holds a greeting. No message kind has this number. */
+export const GREETING_TAG = 0;
+export const IDLE_TIMEOUT_MS = 60_000;
+/** A connection whose greetings go unanswered for this long is closed, so that the next greeting redials. */
+const REPLY_TIMEOUT_MS = 10_000;
+/** Frames beyond this backlog are dropped, because the peer is too slow or has failed. */
+const QUEUED_BYTES_MAX = 64 * 1024 * 1024;
+
+export interface Credentials {
+  readonly secret?: ClusterSecret | undefined;
+  readonly certificates?: Certificates | undefined;
+}
+
+export interface OutboundListener {
+  reply(reply: GreetingReply): void;
+  closed(rejection: string | undefined): void;
+}
+
+export class OutboundConnection {
+  readonly socket: Socket;
+  /** The session at the other end; undefined until the handshake completes. */
+  session: number | undefined;
+  /** Version 0.2 replies only once, so its reply is reused while the connection is open. */
+  private legacyReply: GreetingReply | undefined;
+  /** Frames for the next write. Greetings have no session, because they are for any node at the address. */
+  private queue: { readonly bytes: Uint8Array; readonly session: number | undefined }[] = [];
+  private queuedBytes = 0;
+  private unansweredSince: number | undefined;
+
+  constructor(
+    contact: Contact,
+    private readonly firstGreeting: Greeting,
+    { secret, certificates }: Credentials,
+    private readonly listener: OutboundListener,
+  ) {
+    const socket = connectToPeer(contact, certificates);
+    let rejection: string | undefined;
+    this.socket = socket;
+    initiateHandshake(
+      socket,
+      { ...toLegacyHello(firstGreeting.sender), greeting: firstGreeting },
+      secret,
+      (json) => {
+        this.onReply(json);
+      },
+    );
+    socket.setTimeout(IDLE_TIMEOUT_MS, () => socket.destroy());
+    socket.on('error', (error) => {
+      rejection = rejectionReason(socket, error);
+    });
+    socket.on('close', () => {
+      listener.closed(rejection);
+    });
+  }
+
+  /** Whether a new handshake is needed: version 0.2 accepts messages only after the hello of an active node. */
+  isOutdatedFor({ sender }: Greeting): boolean {
+    return (
+      this.legacyReply !== undefined &&
+      sender.member?.state !== this.firstGreeting.sender.member?.state
+    );
+  }
+
+  greet(greeting: Greeting): void {
+    if (this.legacyReply !== undefined) {
+      this.deliver({ ...this.legacyReply, sentAt: greeting.sentAt });
+      return;
+    }
+    this.unansweredSince ??= greeting.sentAt;
+    if (greeting.sentAt - this.unansweredSince > REPLY_TIMEOUT_MS) this.socket.destroy();
+    else
+      this.send(
+        undefined,
+        Buffer.from(String.fromCharCode(GREETING_TAG) + JSON.stringify(greeting)),
+      );
+  }
+
+  send(session: number | undefined, bytes: Uint8Array): void {
+    if (this.socket.writableLength + this.queuedBytes > QUEUED_BYTES_MAX) return;
+    this.queue.push({ bytes, session });
+    this.queuedBytes += bytes.length;
+    // One write for each turn of the event loop.
+    if (this.session !== undefined && this.queue.length === 1) setImmediate(this.flush);
+  }
+
+  private onReply(json: Readonly<Record<string, unknown>>): void {
+    if (!('sender' in json)) this.legacyReply = fromLegacyWelcome(json, this.firstGreeting.sentAt);
+    const reply = this.legacyReply ?? replySchema.parse(json);
+    this.session = reply.sender.session;
+    this.unansweredSince = undefined;
+    this.flush();
+    this.deliver(reply);
+  }
+
+  /** Deferred, so that the node is neither re-entered nor run inside the parser's error handler. */
+  private deliver(reply: GreetingReply): void {
+    process.nextTick(() => {
+      this.listener.reply(reply);
+    });
+  }
+
+  private readonly flush = (): void => {
+    const frames = this.queue.filter(
+      ({ session }) => session === undefined || session === this.session,
+    );
+    this.queue = [];
+    this.queuedBytes = 0;
+    if (frames.length > 0) this.socket.write(encodeFrames(frames.map(({ bytes }) => bytes)));
+  };
+}

@@ -1,0 +1,186 @@
+/**
+ * The TCP transport between nodes. It authenticates connections and moves frames; `ClusterNode` decides which
+ * addresses to greet and which sessions to admit. A message that cannot be sent is dropped.
+ */
+
+import type { Socket } from 'node:net';
+import { peerMessages } from '../../node/cluster/active-node';
+import type { Endpoint } from '../../node/cluster/cluster-host';
+import type { ClusterNode } from '../../node/cluster/cluster-node';
+import type { Greeting, Profile } from '../../node/cluster/greeting';
+import { addressOf, type Contact } from '../../node/cluster/identity';
+import type { Message } from '../../node/message';
+import { isTrusted } from './tls';
+import { greetingSchema } from '../cluster-schemas';
+import { FrameReader } from './frames';
+import { fromLegacyHello, toLegacyWelcome } from './legacy-handshake';
+import {
+  type Credentials,
+  GREETING_TAG,
+  IDLE_TIMEOUT_MS,
+  OutboundConnection,
+} from './outbound-connection';
+import { InboundHandshake, HandshakeError, sendJson } from './handshake';
+import { TrafficCounter } from './traffic-counter';
+
+/** Delay before redialing an address that rejected the handshake. */
+const REDIAL_DELAY_MS = 5000;
+/** Limit on the input from an unauthenticated connection. */
+const HANDSHAKE_BYTES_MAX = 16_384;
+
+export class Peers {
+  readonly traffic = new TrafficCounter();
+  private readonly outbound = new Map<string, OutboundConnection>();
+  private readonly inbound = new Set<Socket>();
+  private readonly rejectedAt = new Map<string, number>();
+
+  /** @param call runs an action on the node, unless the node has stopped */
+  constructor(
+    private readonly credentials: Credentials,
+    private readonly call: (action: (node: ClusterNode) => void) => void,
+  ) {}
+
+  greet(contact: Contact, greeting: Greeting): void {
+    const address = addressOf(contact);
+    if (this.outbound.get(address)?.isOutdatedFor(greeting) === true) this.drop(address);
+    const connection = this.outbound.get(address);
+    if (connection !== undefined) connection.greet(greeting);
+    else if (performance.now() - (this.rejectedAt.get(address) ?? -Infinity) >= REDIAL_DELAY_MS)
+      this.dial(contact, greeting);
+  }
+
+  send(endpoint: Endpoint, message: Message): void {
+    this.outbound
+      .get(addressOf(endpoint))
+      ?.send(endpoint.session, peerMessages.encode(message, allocate));
+  }
+
+  /** Serves a connection whose magic bytes have been read. */
+  accept(socket: Socket, onAuthenticated: () => void): void {
+    this.inbound.add(socket);
+    this.traffic.add(socket);
+    const reader = new FrameReader();
+    const handshake = new InboundHandshake(socket, this.credentials.secret);
+    let sender: Profile | undefined;
+    let handshakeBytes = 0;
+    const onFrame = (bytes: Buffer) => {
+      if (!socket.writable) return;
+      if (sender === undefined) {
+        sender = this.onHandshake(socket, handshake, bytes);
+        if (sender !== undefined) onAuthenticated();
+      } else if (bytes[0] === GREETING_TAG) sender = this.onGreeting(socket, bytes);
+      else this.onMessage(sender, bytes);
+    };
+    socket.setTimeout(IDLE_TIMEOUT_MS, () => socket.destroy());
+    socket.on('data', (chunk) => {
+      if (!reader.read(chunk, onFrame)) socket.destroy();
+      if (sender === undefined && (handshakeBytes += chunk.length) > HANDSHAKE_BYTES_MAX)
+        socket.destroy();
+    });
+    socket.on('error', () => socket.destroy());
+    socket.on('end', () => socket.end());
+    socket.on('close', () => this.inbound.delete(socket));
+  }
+
+  close(): void {
+    for (const address of this.outbound.keys()) this.drop(address);
+    for (const socket of this.inbound) socket.destroy();
+  }
+
+  private onHandshake(
+    socket: Socket,
+    handshake: InboundHandshake,
+    bytes: Buffer,
+  ): Profile | undefined {
+    const greeting = orClose(socket, () => {
+      const hello = handshake.onFrame(bytes);
+      if (hello === undefined) return undefined;
+      const parsed: Greeting =
+        'greeting' in hello ? greetingSchema.parse(hello['greeting']) : fromLegacyHello(hello);
+      if (isTrusted(socket, this.credentials.certificates)) return parsed;
+      throw new HandshakeError(
+        `${parsed.sender.id} did not present a certificate signed by the CA`,
+      );
+    });
+    if (greeting === undefined) return undefined;
+    const { sender } = greeting;
+    const address = addressOf(sender);
+    this.rejectedAt.delete(address);
+    // A connection to a process that has ended may look open for a long time.
+    if ((this.outbound.get(address)?.session ?? sender.session) !== sender.session)
+      this.drop(address);
+    this.call((node) => {
+      const reply = node.onGreeting(greeting);
+      const isAdmitted = node.isAdmitted(sender.member?.number ?? 0, sender.session);
+      orClose(socket, () => {
+        if (reply === undefined) socket.destroy();
+        else if (sender.storageId !== undefined) handshake.welcome(reply);
+        else handshake.welcome(toLegacyWelcome(sender, reply, isAdmitted));
+      });
+    });
+    return sender;
+  }
+
+  private onGreeting(socket: Socket, bytes: Buffer): Profile | undefined {
+    const greeting = orClose(socket, () =>
+      greetingSchema.parse(JSON.parse(bytes.toString('utf8', 1))),
+    );
+    if (greeting === undefined) return undefined;
+    this.call((node) => {
+      const reply = node.onGreeting(greeting);
+      if (reply !== undefined && !socket.writableNeedDrain) sendJson(socket, reply);
+    });
+    return greeting.sender;
+  }
+
+  private onMessage({ member, session }: Profile, bytes: Buffer): void {
+    const message = peerMessages.decode(bytes);
+    if (member === undefined || message === undefined) return;
+    this.call((node) => {
+      node.onMessage(member.number, session, message);
+    });
+  }
+
+  private dial(contact: Contact, greeting: Greeting): void {
+    const address = addressOf(contact);
+    const connection = new OutboundConnection(contact, greeting, this.credentials, {
+      reply: (reply) => {
+        this.call((node) => {
+          node.onReply(contact, reply);
+        });
+      },
+      closed: (rejection) => {
+        if (this.outbound.get(address) !== connection) return;
+        this.outbound.delete(address);
+        if (rejection !== undefined) this.rejectedAt.set(address, performance.now());
+        this.call((node) => {
+          node.onDisconnected(contact, rejection);
+        });
+      },
+    });
+    this.outbound.set(address, connection);
+    this.traffic.add(connection.socket);
+  }
+
+  private drop(address: string): void {
+    this.outbound.get(address)?.socket.destroy();
+    this.outbound.delete(address);
+  }
+}
+
+function allocate(bytes: number): Buffer {
+  return Buffer.allocUnsafe(bytes);
+}
+
+/** Runs a step that handles a peer's input. If it throws, closes the connection, with the reason for a rejection. */
+function orClose<T>(socket: Socket, step: () => T): T | undefined {
+  try {
+    return step();
+  } catch (error) {
+    if (error instanceof HandshakeError) {
+      sendJson(socket, { refused: error.message });
+      socket.end();
+    } else socket.destroy();
+    return undefined;
+  }
+}

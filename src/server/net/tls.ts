@@ -1,0 +1,62 @@
+/** TLS for client and peer connections. */
+
+import { connect, isIP, type Socket } from 'node:net';
+import { connect as connectTls, createServer, type Server, TLSSocket } from 'node:tls';
+import type { Contact } from '../../node/cluster/identity';
+
+/** All fields are PEM-encoded. */
+export interface Certificates {
+  readonly cert: Uint8Array;
+  readonly key: Uint8Array;
+  /** The CA that must have signed peer certificates. If omitted, they are not verified. */
+  readonly ca?: Uint8Array | undefined;
+}
+
+export type { Contact };
+
+const HANDSHAKE_TIMEOUT_MS = 10_000;
+
+/** Creates a TLS server that does not listen itself: pass it sockets by emitting `connection`. */
+export function createTlsServer(
+  { cert, key, ca }: Certificates,
+  onSocket: (socket: TLSSocket) => void,
+  handshakeTimeout = HANDSHAKE_TIMEOUT_MS,
+): Server {
+  const pems = { cert: Buffer.from(cert), key: Buffer.from(key), ca: ca && Buffer.from(ca) };
+  // Clients authenticate with a password, so they need no certificate.
+  const clientAuth = { requestCert: ca !== undefined, rejectUnauthorized: false };
+  const server = createServer({ ...pems, ...clientAuth, handshakeTimeout }, onSocket);
+  // Node.js reports a handshake timeout but leaves the connection open.
+  return server.on('tlsClientError', (_, socket) => socket.destroy());
+}
+
+/** The name to send as SNI, which TLS proxies route by. SNI cannot carry an IP address. */
+export function serverNameOf(host: string): string | undefined {
+  return isIP(host) === 0 ? host : undefined;
+}
+
+/** Connects to another node. */
+export function connectToPeer({ host, port }: Contact, certificates?: Certificates): Socket {
+  if (certificates === undefined) return connect({ host, port, noDelay: true });
+  const { cert, key, ca } = certificates;
+  return connectTls({
+    host,
+    port,
+    servername: serverNameOf(host),
+    cert: Buffer.from(cert),
+    key: Buffer.from(key),
+    ca: ca && Buffer.from(ca),
+    rejectUnauthorized: ca !== undefined,
+    // The handshake proofs are bound to exported keying material, which older TLS versions do not
+    // guarantee to be unique to a connection.
+    minVersion: 'TLSv1.3',
+  }).setNoDelay(true);
+}
+
+/**
+ * Whether an inbound peer presented a certificate signed by the CA. True if no CA is configured.
+ */
+export function isTrusted(socket: Socket, certificates: Certificates | undefined): boolean {
+  if (certificates?.ca === undefined) return true;
+  return socket instanceof TLSSocket && socket.authorized;
+}

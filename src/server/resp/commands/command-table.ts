@@ -1,0 +1,23 @@
+/** All supported commands, keyed by lowercase name. */
+
+import type { RespCommand } from './command';
+import { commandCommand } from './introspection';
+import { CONNECTION_COMMANDS } from './connection-commands';
+import { KEY_COMMANDS } from './key-commands';
+import { ringCommand } from './ring-command';
+import { SERVER_COMMANDS } from './server-commands';
+import { STRING_COMMANDS } from './string-commands';
+
+const table = new Map(
+  [
+    ...STRING_COMMANDS,
+    ...KEY_COMMANDS,
+    ...CONNECTION_COMMANDS,
+    ...SERVER_COMMANDS,
+    ringCommand,
+  ].map((command) => [command.name, command]),
+);
+const introspection = commandCommand(table);
+table.set(introspection.name, introspection);
+
+export const COMMANDS: ReadonlyMap<string, RespCommand> = table;

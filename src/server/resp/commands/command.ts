@@ -1,0 +1,98 @@
+/** The command interface, and helpers for parsing arguments. */
+
+import { isUtf8 } from 'node:buffer';
+import type { OrderedStore } from '../ordered-store';
+import { unsupportedCommandError } from './unsupported-commands';
+import type { RespVersion } from '../reply';
+import type { ServerContext } from '../server-context';
+import type { ClientSession } from '../client-session';
+
+/** One invocation of a command. */
+export interface CommandCall {
+  /** The command name in lowercase. */
+  readonly name: string;
+  /**
+   * The command name as sent, then the arguments. Their number is checked against the arity before
+   * `run`.
+   */
+  readonly args: readonly Buffer[];
+  /**
+   * The RESP version for the reply, fixed at request time so that a later HELLO cannot change it.
+   */
+  readonly protocol: RespVersion;
+  readonly session: ClientSession;
+  readonly store: OrderedStore;
+  readonly server: ServerContext;
+  /** Charges the connection for memory that the command holds until it replies. */
+  readonly hold: (bytes: number) => void;
+  /** Must be called exactly once. */
+  readonly respond: (reply: string) => void;
+}
+
+export interface RespCommand {
+  /** Lowercase. */
+  readonly name: string;
+  /** Number of arguments, including the command name. As in Redis, -N means at least N. */
+  readonly arity: number;
+  readonly summary: string;
+  readonly group: 'string' | 'generic' | 'connection' | 'server';
+  readonly isWrite?: true;
+  /** Key positions: first, last (negative counts from the end) and step. */
+  readonly keys?: readonly [number, number, number];
+  /** Executes the command. It may throw a CommandError only before it has had any effect. */
+  readonly run: (call: CommandCall) => void;
+}
+
+/** The message is sent as the error reply, so it must start with an error code such as ERR. */
+export class CommandError extends Error {}
+
+export const SYNTAX_ERROR = 'ERR syntax error';
+
+const KEY_BYTES_MAX = 1024;
+const PATTERN_BYTES_MAX = 4096;
+const INTEGER = /^(?:0|-?[1-9][0-9]{0,18})$/;
+
+export function parseKey(arg: Buffer): string {
+  if (arg.length === 0) throw new CommandError('ERR invalid key: must not be empty');
+  if (arg.length > KEY_BYTES_MAX) {
+    throw new CommandError(
+      `ERR invalid key: ${arg.length} bytes exceeds the limit of ${KEY_BYTES_MAX}`,
+    );
+  }
+  if (arg[0] === 0) throw new CommandError('ERR invalid key: must not start with a NUL byte');
+  if (!isUtf8(arg)) throw new CommandError('ERR invalid key: must be valid UTF-8');
+  return arg.toString('utf8');
+}
+
+/** Accepts 64-bit integers, as Redis does. The result is rounded beyond 2^53, so callers must check their own range. */
+export function parseInteger(arg: Buffer): number {
+  const text = arg.toString('latin1');
+  if (!INTEGER.test(text) || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) {
+    throw new CommandError('ERR value is not an integer or out of range');
+  }
+  return Number(text);
+}
+
+/** Matching blocks the event loop for up to (pattern length × text length) steps. */
+export function requireShortPatterns(patterns: readonly Buffer[]): void {
+  if (patterns.reduce((bytes, { length }) => bytes + length, 0) > PATTERN_BYTES_MAX) {
+    throw new CommandError(`ERR pattern too long: use at most ${PATTERN_BYTES_MAX} bytes`);
+  }
+}
+
+/** Decodes an option or subcommand name to lowercase. */
+export function parseKeyword(arg: Buffer | undefined): string {
+  return arg?.toString('latin1').toLowerCase() ?? '';
+}
+
+export function arityError(name: string): string {
+  return `ERR wrong number of arguments for '${name}' command`;
+}
+
+/** The error for an unsupported subcommand, with a reason if it is a known Redis subcommand. */
+export function unknownSubcommandError(command: string, name: string): string {
+  return (
+    unsupportedCommandError(`${command}|${name}`) ??
+    `ERR unknown subcommand '${name.slice(0, 128)}' of ${command.toUpperCase()}`
+  );
+}

@@ -1,0 +1,83 @@
+/**
+ * Error replies for store operations. They distinguish a definite failure from an unknown outcome.
+ */
+
+import type { StoreResult } from '../../key-value-store';
+import { error } from '../reply';
+
+const OUT_OF_MEMORY = 'out of memory';
+/** Cause and fix, for the reasons that need an operator. */
+const ADVICE: Readonly<Record<string, string>> = {
+  [OUT_OF_MEMORY]: 'a node is at its memory limit; delete keys or give the nodes more memory',
+  'clock skew':
+    "a node's clock is wrong, or the node cannot verify it while it starts or rebuilds; check /healthz or try another node",
+};
+/** Bounds the size of the error reply to a multi-key write. */
+const NAMED_KEYS_MAX = 1_000;
+
+function withAdvice(reason: string): string {
+  const advice = ADVICE[reason];
+  return advice === undefined ? reason : `${reason} (${advice})`;
+}
+
+/** Both codes promise that nothing was changed. */
+function failureCode(reason: string): string {
+  return reason === OUT_OF_MEMORY ? 'OOM' : 'UNAVAILABLE';
+}
+
+/** Returns the error reply for a failed read, or undefined if the read succeeded. */
+export function readError(answer: StoreResult): string | undefined {
+  if (answer.outcome === 'ok' || answer.outcome === 'missing') return undefined;
+  return error(`UNAVAILABLE the value could not be read: ${withAdvice(answer.reason)}`);
+}
+
+/**
+ * Returns the error reply for a write that failed or has an unknown outcome, or undefined on
+ * success.
+ */
+export function writeError(answer: StoreResult): string | undefined {
+  switch (answer.outcome) {
+    case 'ok':
+    case 'missing':
+      return undefined;
+    case 'failed':
+      return error(
+        `${failureCode(answer.reason)} the write failed and had no effect: ${withAdvice(answer.reason)}`,
+      );
+    case 'unknown':
+      return error(
+        `UNKNOWN the write may or may not have taken effect: ${withAdvice(answer.reason)}`,
+      );
+  }
+}
+
+/**
+ * Like `writeError`, for a multi-key write whose keys may have different outcomes.
+ * @param answers one result per key, in the same order
+ */
+export function multiWriteError(
+  keys: readonly string[],
+  answers: readonly StoreResult[],
+): string | undefined {
+  if (keys.length === 1) return writeError(answers[0]!);
+  const unknown = keys.filter((_, i) => answers[i]?.outcome === 'unknown');
+  const failed = keys.filter((_, i) => answers[i]?.outcome === 'failed');
+  const problem = answers.find((answer) => 'reason' in answer);
+  if (problem === undefined) return undefined;
+  const parts = [
+    ...(unknown.length === 0
+      ? []
+      : [`may or may not have taken effect for ${formatKeys(unknown)}`]),
+    ...(failed.length === 0 ? [] : [`had no effect for ${formatKeys(failed)}`]),
+    ...(unknown.length + failed.length === keys.length ? [] : ['took effect for all others']),
+  ];
+  const certainCode = failed.length === keys.length ? failureCode(problem.reason) : 'PARTIAL';
+  const code = unknown.length > 0 ? 'UNKNOWN' : certainCode;
+  return error(`${code} the write ${parts.join(', ')}: ${withAdvice(problem.reason)}`);
+}
+
+function formatKeys(keys: readonly string[]): string {
+  const names = keys.slice(0, NAMED_KEYS_MAX).map((key) => JSON.stringify(key));
+  if (keys.length > names.length) names.push(`and ${keys.length - names.length} more`);
+  return names.join(' ');
+}

@@ -1,0 +1,214 @@
+/** Generic key commands: deletion, existence, expiry and scanning. */
+
+import { type StoreResult, CURSOR_MAX } from '../../key-value-store';
+import {
+  type CommandCall,
+  type RespCommand,
+  CommandError,
+  parseInteger,
+  parseKey,
+  requireShortPatterns,
+  SYNTAX_ERROR,
+  parseKeyword,
+} from './command';
+import { matchesGlob } from './glob';
+import { readError, multiWriteError } from './error-replies';
+import { array, bulk, error, integer, simple, toByteString } from '../reply';
+
+const COUNT_DEFAULT = 10;
+/** COUNT is only a hint, and is capped because a larger page would delay other clients. */
+const COUNT_MAX = 10_000;
+/** Bounds keys per page × pattern bytes, and with it the time to match a page. */
+const MATCH_COST_MAX = 16_384;
+const KEYS_UNKNOWN = error('UNAVAILABLE too few nodes responded to cover the whole key space');
+const CURSOR = /^[0-9]{1,16}$/;
+
+function remove({ args, store, respond }: CommandCall): void {
+  const keys = args.slice(1).map(parseKey);
+  store.forEach<StoreResult>(
+    keys,
+    (key, done) => {
+      store.remove(key, done);
+    },
+    (removed) => {
+      const count = removed.filter(({ outcome }) => outcome === 'ok').length;
+      respond(multiWriteError(keys, removed) ?? integer(count));
+    },
+  );
+}
+
+function exists({ args, store, respond }: CommandCall): void {
+  store.forEach<{ problem: string | undefined; isFound: boolean }>(
+    args.slice(1).map(parseKey),
+    (key, done) => {
+      store.read(key, (found) => {
+        done({ problem: readError(found), isFound: found.outcome === 'ok' });
+      });
+    },
+    (found) => {
+      const problem = found.find((one) => one.problem !== undefined)?.problem;
+      respond(problem ?? integer(found.filter(({ isFound }) => isFound).length));
+    },
+  );
+}
+
+function type({ args, store, respond }: CommandCall): void {
+  store.read(parseKey(args[1]!), (found) => {
+    respond(readError(found) ?? simple(found.outcome === 'ok' ? 'string' : 'none'));
+  });
+}
+
+/** @param convert maps the expiry time to the value to report, both in milliseconds */
+function expiryCommand(convert: (expiresAt: number) => number, unitMs: number): RespCommand['run'] {
+  return ({ args, store, respond }) => {
+    store.read(parseKey(args[1]!), (found) => {
+      respond(readError(found) ?? integer(expiryNumber(found, convert, unitMs)));
+    });
+  };
+}
+
+/** As in Redis, returns -2 if the key does not exist and -1 if it has no expiry. */
+function expiryNumber(
+  found: StoreResult,
+  convert: (expiresAt: number) => number,
+  unitMs: number,
+): number {
+  if (found.outcome !== 'ok') return -2;
+  if (found.expiresAt === undefined) return -1;
+  return Math.round(Math.max(convert(found.expiresAt), 0) / unitMs);
+}
+
+const asTtl = (expiresAt: number) => expiresAt - Date.now();
+const asTimestamp = (expiresAt: number) => expiresAt;
+
+interface ScanOptions {
+  pattern: string | undefined;
+  type: string;
+  count: number;
+}
+
+function parseScanOptions(words: readonly Buffer[]): ScanOptions {
+  const options: ScanOptions = { pattern: undefined, type: 'string', count: COUNT_DEFAULT };
+  for (let i = 0; i < words.length; i += 2) {
+    const value = words[i + 1];
+    const name = parseKeyword(words[i]);
+    if (value === undefined) throw new CommandError(SYNTAX_ERROR);
+    if (name === 'match') {
+      requireShortPatterns([value]);
+      options.pattern = value.toString('latin1');
+    } else if (name === 'type') options.type = parseKeyword(value);
+    else if (name === 'count') options.count = Math.min(parseInteger(value), COUNT_MAX);
+    else throw new CommandError(SYNTAX_ERROR);
+  }
+  if (options.count < 1) throw new CommandError(SYNTAX_ERROR);
+  return options;
+}
+
+function scan({ args, store, respond }: CommandCall): void {
+  const cursor = args[1]!.toString('latin1');
+  if (!CURSOR.test(cursor) || Number(cursor) > CURSOR_MAX)
+    throw new CommandError('ERR invalid cursor');
+  const { pattern, type, count } = parseScanOptions(args.slice(2));
+  const affordable = Math.floor(MATCH_COST_MAX / (pattern?.length ?? 1));
+  store.scan(Number(cursor), Math.min(count, affordable), (page) => {
+    if (page === undefined) {
+      respond(KEYS_UNKNOWN);
+      return;
+    }
+    const found = page.keys
+      .map(toByteString)
+      .filter((key) => pattern === undefined || matchesGlob(key, pattern));
+    // All values are strings.
+    const shown = type === 'string' ? found : [];
+    respond(array([bulk(String(page.next)), array(shown.map(bulk))]));
+  });
+}
+
+function dbsize({ store, respond }: CommandCall): void {
+  store.count((keys) => {
+    respond(keys === undefined ? KEYS_UNKNOWN : integer(keys));
+  });
+}
+
+export const KEY_COMMANDS: readonly RespCommand[] = [
+  {
+    name: 'del',
+    arity: -2,
+    summary: 'Deletes one or more keys; not atomic.',
+    group: 'generic',
+    isWrite: true,
+    keys: [1, -1, 1],
+    run: remove,
+  },
+  {
+    name: 'unlink',
+    arity: -2,
+    summary: 'Deletes one or more keys, like DEL.',
+    group: 'generic',
+    isWrite: true,
+    keys: [1, -1, 1],
+    run: remove,
+  },
+  {
+    name: 'exists',
+    arity: -2,
+    summary: 'Returns how many of the given keys exist.',
+    group: 'generic',
+    keys: [1, -1, 1],
+    run: exists,
+  },
+  {
+    name: 'type',
+    arity: 2,
+    summary: 'Returns the type of a key: string, or none if it does not exist.',
+    group: 'generic',
+    keys: [1, 1, 1],
+    run: type,
+  },
+  {
+    name: 'ttl',
+    arity: 2,
+    summary: 'Returns the remaining TTL of a key in seconds.',
+    group: 'generic',
+    keys: [1, 1, 1],
+    run: expiryCommand(asTtl, 1000),
+  },
+  {
+    name: 'pttl',
+    arity: 2,
+    summary: 'Returns the remaining TTL of a key in milliseconds.',
+    group: 'generic',
+    keys: [1, 1, 1],
+    run: expiryCommand(asTtl, 1),
+  },
+  {
+    name: 'expiretime',
+    arity: 2,
+    summary: 'Returns the expiry time of a key as a Unix timestamp in seconds.',
+    group: 'generic',
+    keys: [1, 1, 1],
+    run: expiryCommand(asTimestamp, 1000),
+  },
+  {
+    name: 'pexpiretime',
+    arity: 2,
+    summary: 'Returns the expiry time of a key as a Unix timestamp in milliseconds.',
+    group: 'generic',
+    keys: [1, 1, 1],
+    run: expiryCommand(asTimestamp, 1),
+  },
+  {
+    name: 'scan',
+    arity: -2,
+    summary: 'Returns a page of keys and the cursor for the next page.',
+    group: 'generic',
+    run: scan,
+  },
+  {
+    name: 'dbsize',
+    arity: 1,
+    summary: 'Returns the approximate number of keys.',
+    group: 'generic',
+    run: dbsize,
+  },
+];

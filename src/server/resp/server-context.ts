@@ -1,0 +1,19 @@
+import type { Info } from '../info';
+import type { RingControl } from '../admin/ring-control';
+import type { RateCounter } from './rate-counter';
+
+/** The server state that commands can access. */
+export interface ServerContext {
+  /** Counts the requests of all clients. */
+  readonly requests: RateCounter;
+  readonly info: () => Info;
+  /** The parameters that CONFIG GET reports. */
+  readonly settings: () => Readonly<Record<string, string>>;
+  /** Returns undefined if the server does not support the RING command. */
+  readonly ring: () => RingControl | undefined;
+}
+
+/**
+ * The Redis version to advertise. Clients use it to decide which commands and replies to expect.
+ */
+export const REDIS_VERSION = '7.2.0';

@@ -1,0 +1,61 @@
+/** Adapts a node's router and scan to the interface that the RESP server uses. */
+
+import type { ActiveNode } from '../node/cluster/active-node';
+import type { ClientRequest, RoutedResult } from '../node/router/request-router';
+import type { StoreResult, KeyPage, KeyValueStore } from './key-value-store';
+
+type Done = (answer: StoreResult) => void;
+
+export class RouterStore implements KeyValueStore {
+  /** @param call runs an action unless the node has stopped */
+  constructor(
+    private readonly node: ActiveNode,
+    private readonly call: (action: () => void) => void,
+  ) {}
+
+  read(key: string, done: Done): void {
+    this.submit({ operation: 'read', key, value: '' }, done);
+  }
+
+  put(key: string, value: string, expiresAt: number | undefined, done: Done): void {
+    this.submit({ operation: 'put', key, value, expiresAt }, done);
+  }
+
+  remove(key: string, done: Done): void {
+    this.submit({ operation: 'delete', key, value: '' }, done);
+  }
+
+  scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
+    this.call(() => {
+      this.node.scan.page(from, count, done);
+    });
+  }
+
+  count(done: (keys: number | undefined) => void): void {
+    this.call(() => {
+      this.node.scan.size(done);
+    });
+  }
+
+  info(): ReturnType<KeyValueStore['info']> {
+    const { keys, expiring } = this.node.status().store!;
+    return { Keyspace: { db0: `keys=${keys},expires=${expiring},avg_ttl=0` } };
+  }
+
+  private submit(request: ClientRequest, done: Done): void {
+    this.call(() => {
+      this.node.router.submit(request, (result) => {
+        done(toStoreResult(request, result));
+      });
+    });
+  }
+}
+
+function toStoreResult(
+  { operation }: ClientRequest,
+  { outcome, reason, value, expiresAt }: RoutedResult,
+): StoreResult {
+  if (outcome === 'ok') return { outcome, value: operation === 'read' ? value : '', expiresAt };
+  if (outcome === 'unknown') return { outcome, reason };
+  return reason === 'no such key' ? { outcome: 'missing' } : { outcome: 'failed', reason };
+}

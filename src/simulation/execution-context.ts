@@ -1,0 +1,72 @@
+/**
+ * Tracks the running node and the event it is handling, which is the cause of every event that it
+ * emits.
+ */
+
+import type { Address } from '../node/address';
+import type { EventLog } from '../node/events';
+import type { MutationDetector } from './mutation-detector';
+
+/** Wraps an exception thrown by a node's program, which is available as `cause`. */
+export class ProgramError extends Error {
+  override readonly name = 'ProgramError';
+}
+
+/** Thrown by `Host.abort` to unwind the program's stack. */
+export class Aborted extends Error {
+  override readonly name = 'Aborted';
+}
+
+export class ExecutionContext {
+  /** 0 when no node is running. */
+  private node: Address = 0;
+
+  /**
+   * @param sent present if messages are checked for mutation
+   * @param takeDown stops a node that has aborted
+   */
+  constructor(
+    private readonly log: EventLog,
+    private readonly sent: MutationDetector | undefined,
+    private readonly takeDown: (node: Address) => void,
+  ) {}
+
+  enter(node: Address, event: number): void {
+    this.log.cause = event;
+    this.node = node;
+  }
+
+  exit(cause = 0): void {
+    this.sent?.release();
+    this.log.cause = cause;
+    this.node = 0;
+  }
+
+  /** Calls into a node from outside the event loop, during or between calls of `advance`. */
+  run(node: Address, event: number, act: () => void): void {
+    const before = this.log.cause;
+    this.enter(node, event);
+    try {
+      act();
+    } catch (error) {
+      this.endIfAborted(error);
+    }
+    this.exit(before);
+  }
+
+  /** Stops the running node if it aborted, and rethrows any other error. */
+  endIfAborted(error: unknown): void {
+    if (!(error instanceof Aborted)) throw this.wrapError(error);
+    this.takeDown(this.node);
+  }
+
+  /** Adds the running node and its current event to an error. */
+  wrapError(error: unknown): unknown {
+    if (this.node === 0) return error;
+    const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    const where = `node n${this.node}, tick ${this.log.time}, event ${this.log.cause}`;
+    this.log.cause = 0;
+    this.node = 0;
+    return new ProgramError(`${where}: ${what}`, { cause: error });
+  }
+}

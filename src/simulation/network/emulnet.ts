@@ -1,0 +1,387 @@
+/**
+ * The emulated network: delay, loss, duplication, reordering, capacity limits and per-link rules.
+ * Payloads are opaque; a parcel is a reference with a size, a digest and a type number.
+ *
+ * A message's fate is decided when it is sent, in this order: global limits, losses named in the
+ * plan, cut links, random loss, link capacity, held links. A message in flight arrives regardless
+ * of later changes to its link.
+ */
+
+import type { Delay } from './delay';
+import type { EventLog } from '../../node/events';
+import { DROP_REASONS, type DropReason, KERNEL_EVENTS } from '../../node/events';
+import { LinkLoad } from './link-load';
+import { LinkRules } from './link-rules';
+import type { LinkRule, LinkSettings } from './links';
+import type { FilteredMessage } from './message-filter';
+import { isRandomized, MessageRandomness } from './message-randomness';
+import type { RandomRoot } from '../random';
+import { SendOrder } from './send-order';
+
+/** Network settings for all links. */
+export interface NetworkOptions {
+  /** Message latency. A variable latency reorders messages on a link. */
+  readonly delay: Delay;
+  /** Loses messages with a probability from 0 to 1, between two ticks (inclusive). */
+  readonly loss?: {
+    readonly probability: number;
+    readonly firstTick: number;
+    readonly lastTick: number;
+  };
+  /**
+   * Fraction of messages delivered twice, from 0 to 1. The duplicate has its own delay, and is
+   * skipped if a limit is reached.
+   */
+  readonly duplicate?: number;
+  /** Fraction of messages delayed twice so that later ones overtake them, from 0 to 1. */
+  readonly reorder?: number;
+  /** Maximum messages in flight on one directed link. Further messages are dropped. */
+  readonly linkCapacity?: number;
+  /** Larger messages are dropped. */
+  readonly maxMessageBytes: number;
+  /** Maximum messages in flight on all links, including held ones. Further messages are dropped. */
+  readonly maxInFlight: number;
+}
+
+/** A message with its network metadata. Valid only during `send`, because the object is reused. */
+export interface Parcel extends FilteredMessage {
+  readonly content: unknown;
+  /** The size reported in statistics. */
+  readonly bytes: number;
+  /** The size compared with `maxMessageBytes`, if it differs from `bytes`. */
+  readonly encodedBytes?: number;
+  /** Whether an oversized message is fragmented. Its fragments arrive together or not at all. */
+  readonly isDivisible?: boolean;
+  readonly type: number;
+  readonly digestLow: number;
+  readonly digestHigh: number;
+}
+
+/**
+ * Network totals. `sent` plus `duplicated` equals the messages delivered, lost, dropped or in
+ * flight, except that a message of an unknown kind counts as both delivered and dropped.
+ */
+export interface NetworkCounts {
+  sent: number;
+  /** Extra copies created by duplication. */
+  duplicated: number;
+  delivered: number;
+  /** Lost at random or by a `lose` step. */
+  lost: number;
+  /** Total encoded size of all sent messages. */
+  bytes: number;
+  /** Dropped by a limit or a partition, or because the receiver was down. */
+  readonly dropped: Record<DropReason, number>;
+}
+
+const TYPES = 256;
+
+/** The services that the kernel provides to the network. */
+export interface Transport {
+  /** The node's current boot, to which a message sent now is addressed. */
+  bootOf(node: number): number;
+  /** Schedules a delivery after `ticks`. */
+  scheduleDelivery(
+    from: number,
+    to: number,
+    boot: number,
+    type: number,
+    content: unknown,
+    sentId: number,
+    ticks: number,
+  ): void;
+  /** Visits every scheduled, undelivered message, in no particular order. */
+  forEachInFlight(visit: (from: number, to: number) => void): void;
+}
+
+/** A message waiting on a held link. */
+interface HeldMessage {
+  readonly from: number;
+  readonly to: number;
+  readonly boot: number;
+  readonly parcel: Parcel;
+  readonly sentId: number;
+  readonly time: number;
+  readonly order: number;
+}
+
+export class EmulNet {
+  readonly counts: NetworkCounts = {
+    sent: 0,
+    duplicated: 0,
+    delivered: 0,
+    lost: 0,
+    bytes: 0,
+    dropped: {
+      'too large': 0,
+      'network full': 0,
+      'nobody there': 0,
+      'unknown kind': 0,
+      cut: 0,
+      'link full': 0,
+      'mailbox full': 0,
+    },
+  };
+  private inFlight = 0;
+  /** Totals by message type. */
+  private readonly sentOfType = new Float64Array(TYPES);
+  private readonly bytesOfType = new Float64Array(TYPES);
+  private readonly order = new SendOrder();
+  private readonly draws: MessageRandomness;
+  private readonly rules = new LinkRules();
+  /** Default link settings outside and inside the `options.loss` window. */
+  private readonly lossless: LinkSettings;
+  private readonly lossy: LinkSettings;
+  /**
+   * Fast path: the constant delay if default links have no randomness or capacity limit; otherwise
+   * 0.
+   */
+  private readonly fastPathTicks: number;
+  /** Messages that the plan loses, by tick. */
+  private readonly plannedLosses = new Map<number, Set<string>>();
+  private held: HeldMessage[] = [];
+  /** Tracked only once some link has a capacity. */
+  private load: LinkLoad | undefined;
+
+  /**
+   * @param nodes the number of nodes, whose addresses start at 1
+   * @param hasLinks whether any other address, such as a client's, exists
+   */
+  constructor(
+    private readonly options: NetworkOptions,
+    private readonly nodes: number,
+    random: RandomRoot,
+    private readonly log: EventLog,
+    private readonly transport: Transport,
+    private readonly hasLinks: (address: number) => boolean = () => false,
+  ) {
+    this.draws = new MessageRandomness(random);
+    const { delay, loss, duplicate = 0, reorder = 0, linkCapacity: capacity = Infinity } = options;
+    this.lossless = { delay, loss: 0, duplicate, reorder, capacity, cut: false, hold: false };
+    this.lossy = { ...this.lossless, loss: loss?.probability ?? 0 };
+    if (capacity !== Infinity) this.load = new LinkLoad();
+    const isPlain = capacity === Infinity && !isRandomized(this.lossless);
+    this.fastPathTicks = isPlain && delay.distribution === 'constant' ? delay.ticks : 0;
+  }
+
+  /** Throws if a rule with this name exists. */
+  addRule(name: string, rule: LinkRule): void {
+    this.rules.add(name, rule);
+    if (rule.capacity !== undefined) this.load ??= this.countLoad();
+    if (rule.hold !== undefined) this.releaseHeld();
+  }
+
+  /** Releases the messages that no other rule holds. Throws if no rule has this name. */
+  removeRule(name: string): void {
+    const { hold } = this.rules.remove(name);
+    if (hold !== undefined) this.releaseHeld();
+  }
+
+  /** Whether an active rule has matched any message. */
+  hasMatched(name: string): boolean {
+    return this.rules.hasMatched(name);
+  }
+
+  /**
+   * Loses one future message, regardless of link rules: number `order` (from 0) among those that
+   * `from` sends to `to` in tick `time`. Throws if that tick has passed.
+   */
+  lose(from: number, to: number, time: number, order: number): void {
+    if (time < this.log.time) {
+      throw new RangeError(`cannot lose a message of tick ${time}: it is tick ${this.log.time}`);
+    }
+    const inTick = this.plannedLosses.get(time) ?? new Set();
+    this.plannedLosses.set(time, inTick.add(nameOf(from, to, order)));
+  }
+
+  /** Whether a message named in `lose` has been sent and lost. */
+  isLost(from: number, to: number, time: number, order: number): boolean {
+    return this.plannedLosses.get(time)?.has(nameOf(from, to, order)) === false;
+  }
+
+  /** Decides the message's fate now. Only a receiver that is down can still drop it on arrival. */
+  send(from: number, to: number, parcel: Parcel): void {
+    const { bytes, type, content } = parcel;
+    const sentId = this.log.emit(
+      KERNEL_EVENTS.sent,
+      from,
+      to,
+      bytes,
+      type,
+      content,
+      parcel.digestLow,
+      parcel.digestHigh,
+    );
+    this.counts.sent++;
+    this.counts.bytes += bytes;
+    this.sentOfType[type]!++;
+    this.bytesOfType[type]! += bytes;
+    const exists = (to >= 1 && to <= this.nodes) || this.hasLinks(to);
+    // Count dropped messages too, so that a full network does not change other messages' random
+    // choices.
+    if (exists) this.order.add(from, to, this.log.time);
+    if (this.partsOf(parcel) > 1 && parcel.isDivisible !== true)
+      this.drop('too large', from, to, type, sentId);
+    else if (this.inFlight >= this.options.maxInFlight) {
+      this.drop('network full', from, to, type, sentId);
+    } else if (!exists) this.drop('nobody there', from, to, type, sentId);
+    else this.accept(from, to, parcel, sentId);
+  }
+
+  /** Records a delivery, and returns its event id. */
+  arrive(from: number, to: number, type: number, sentId: number): number {
+    this.leave(from, to);
+    this.counts.delivered++;
+    this.log.cause = sentId;
+    return this.log.emit(KERNEL_EVENTS.delivered, to, from, sentId, type, undefined, 0, 0);
+  }
+
+  /** Records that a message reached its destination but could not be delivered. */
+  purge(
+    from: number,
+    to: number,
+    type: number,
+    sentId: number,
+    reason: DropReason = 'nobody there',
+  ): void {
+    this.leave(from, to);
+    this.drop(reason, from, to, type, sentId);
+  }
+
+  /** Records a delivered message whose kind the receiver did not recognize. */
+  dropUnknown(from: number, to: number, type: number, sentId: number): void {
+    this.drop('unknown kind', from, to, type, sentId);
+  }
+
+  sentOf(type: number): { readonly sent: number; readonly bytes: number } {
+    return { sent: this.sentOfType[type]!, bytes: this.bytesOfType[type]! };
+  }
+
+  /** Applies the link's settings to a message that passed the global limits. */
+  private accept(from: number, to: number, parcel: Parcel, sentId: number): void {
+    const { time } = this.log;
+    const { type, content } = parcel;
+    const link = this.linkOf(from, to, parcel);
+    if (link === this.lossless && this.fastPathTicks > 0 && this.plannedLosses.size === 0) {
+      this.enter(from, to);
+      const boot = this.transport.bootOf(to);
+      this.transport.scheduleDelivery(from, to, boot, type, content, sentId, this.fastPathTicks);
+      return;
+    }
+    const inTick = this.plannedLosses.size === 0 ? undefined : this.plannedLosses.get(time);
+    const isCounted = isRandomized(link) || link.hold || inTick !== undefined;
+    const order = isCounted ? this.order.ofLast() : 0;
+    if (inTick?.delete(nameOf(from, to, order)) === true) {
+      this.loseNow(from, to, type, sentId);
+    } else if (link.cut) this.drop('cut', from, to, type, sentId);
+    else if (this.draws.isLost(link, from, to, time, order, this.partsOf(parcel))) {
+      this.loseNow(from, to, type, sentId);
+    } else if (this.isFull(link, from, to)) this.drop('link full', from, to, type, sentId);
+    else {
+      this.enter(from, to);
+      const boot = this.transport.bootOf(to);
+      if (link.hold) this.held.push({ from, to, boot, parcel: { ...parcel }, sentId, time, order });
+      else this.depart(link, from, to, boot, parcel, sentId, time, order);
+    }
+  }
+
+  /** Schedules the delivery of an accepted message, and of its duplicate if it has one. */
+  private depart(
+    link: LinkSettings,
+    from: number,
+    to: number,
+    boot: number,
+    { type, content }: Parcel,
+    sentId: number,
+    time: number,
+    order: number,
+  ): void {
+    const { draws, transport } = this;
+    const ticks = draws.ticks(link, from, to, time, order);
+    transport.scheduleDelivery(from, to, boot, type, content, sentId, ticks);
+    if (!draws.isDuplicated(link, from, to, time, order)) return;
+    if (this.inFlight >= this.options.maxInFlight || this.isFull(link, from, to)) return;
+    this.counts.duplicated++;
+    this.enter(from, to);
+    const copyTicks = draws.copyTicks(link, from, to, time, order);
+    transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks);
+  }
+
+  /** Releases, in send order, the messages that no rule holds any more. */
+  private releaseHeld(): void {
+    const waiting = this.held;
+    this.held = [];
+    for (const message of waiting) {
+      const { from, to, boot, parcel, sentId, time, order } = message;
+      const link = this.linkOf(from, to, parcel);
+      if (link.hold) this.held.push(message);
+      else this.depart(link, from, to, boot, parcel, sentId, time, order);
+    }
+  }
+
+  private partsOf({ bytes, encodedBytes = bytes }: Parcel): number {
+    const { maxMessageBytes } = this.options;
+    return encodedBytes <= maxMessageBytes ? 1 : Math.ceil(encodedBytes / maxMessageBytes);
+  }
+
+  private linkOf(from: number, to: number, message: FilteredMessage): LinkSettings {
+    const { loss } = this.options;
+    const { time } = this.log;
+    const isCalm = loss === undefined || time < loss.firstTick || time > loss.lastTick;
+    return this.rules.applyTo(isCalm ? this.lossless : this.lossy, from, to, message);
+  }
+
+  private isFull(link: LinkSettings, from: number, to: number): boolean {
+    return this.load !== undefined && this.load.of(from, to) >= link.capacity;
+  }
+
+  private enter(from: number, to: number): void {
+    this.inFlight++;
+    this.load?.add(from, to);
+  }
+
+  private leave(from: number, to: number): void {
+    this.inFlight--;
+    this.load?.remove(from, to);
+  }
+
+  /** Counts the messages already in flight when load tracking starts. */
+  private countLoad(): LinkLoad {
+    const load = new LinkLoad();
+    this.transport.forEachInFlight((from, to) => {
+      load.add(from, to);
+    });
+    for (const { from, to } of this.held) load.add(from, to);
+    return load;
+  }
+
+  private loseNow(from: number, to: number, type: number, sentId: number): void {
+    this.counts.lost++;
+    this.emitCausedBy(sentId, KERNEL_EVENTS.lost, from, to, sentId, type);
+  }
+
+  private drop(reason: DropReason, from: number, to: number, type: number, sentId: number): void {
+    this.counts.dropped[reason]++;
+    const number = DROP_REASONS.indexOf(reason);
+    this.emitCausedBy(sentId, KERNEL_EVENTS.dropped, from, to, number, type);
+  }
+
+  private emitCausedBy(
+    sentId: number,
+    kind: number,
+    node: number,
+    a: number,
+    b: number,
+    c: number,
+  ): void {
+    const handling = this.log.cause;
+    this.log.cause = sentId;
+    this.log.emit(kind, node, a, b, c, undefined, 0, 0);
+    this.log.cause = handling;
+  }
+}
+
+/** Identifies a message within its tick. */
+function nameOf(from: number, to: number, order: number): string {
+  return `${from} ${to} ${order}`;
+}

@@ -1,0 +1,46 @@
+import { earlyExpiryTicks } from '../../../../src/analysis/checks/store/early-expiry';
+import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
+import type { EventView } from '../../../../src/node/events';
+import { cluster } from '../../../../src/scenario/builder/cluster';
+
+test.each([
+  [true, [2], 40],
+  [true, [1, 2], 10_040],
+  [false, [2], Infinity],
+])(
+  'with clockGuard %s and a jump on %j, expiry may be %d ticks early',
+  (clockGuard, nodes, ticks) => {
+    const store = { clockGuard, maxClockOffsetTicks: 10 };
+    const faults = [{ id: 'jump', at: 1, clock: { nodes }, stepTicks: 5000 }];
+    expect(earlyExpiryTicks(cluster({ nodes: 3, durationTicks: 10, store, faults }))).toBe(ticks);
+  },
+);
+
+test.each([
+  [59, 1, 0],
+  [60, 0, 1],
+])(
+  'a value due at 100 and missing at %i gives %i stale and %i undecided reads',
+  (at, stale, undecided) => {
+    const ledger = new StaleReadDetector(40);
+    const put = {
+      client: 1,
+      request: 1,
+      operation: 'put',
+      key: 'k',
+      value: 'v',
+      options: { ttlTicks: 100 },
+    };
+    const read = { client: 1, request: 2, operation: 'read', key: 'k', value: '' };
+    const events = [
+      ['asked', 0, put],
+      ['answered', 1, { ...put, outcome: 'ok' }],
+      ['changed', 2, {}],
+      ['asked', at, read],
+      ['answered', at, { ...read, outcome: 'fail' }],
+    ] as const;
+    for (const [kind, time, data] of events)
+      ledger.on({ id: 1, node: 1, kind, time, data } as EventView);
+    expect([ledger.staleReads.length, ledger.undecidedByClockFaults]).toEqual([stale, undecided]);
+  },
+);

@@ -1,0 +1,67 @@
+import type { DiagramMark } from '../../../src/analysis/explain/types';
+import { messageDiagram } from '../../../src/cli/charts/message-diagram';
+
+const FRAME = { left: 24, top: 40, right: 776 };
+
+function drawn(nodes: readonly string[], marks: readonly DiagramMark[]) {
+  const { markup } = messageDiagram({ nodes, marks, stateAt: () => '|' }, FRAME);
+  const source = markup.map((part) => part.source).join('');
+  const texts = [...source.matchAll(/<text[^>]*>([^<]*)</g)].map(([, text]) => text);
+  const endsOf = (name: string) => source.split(`url(#${name})`).length - 1;
+  return { texts, arrived: endsOf('arrived'), late: endsOf('late'), lost: endsOf('lost') };
+}
+
+const SENT = { id: 7, from: 'n1', to: 'n2', sentAt: 1 } as const;
+
+test('a message is one arrow, whichever of its ends are marked', () => {
+  const start = { ...SENT, fate: 'under way', fateAt: 1 } as const;
+  const end = { ...SENT, fate: 'arrived', fateAt: 3 } as const;
+  const marks: DiagramMark[] = [
+    { time: 1, node: 'n1', text: '>2', weight: 4, message: start },
+    { time: 3, node: 'n2', text: '<1', weight: 1, message: end },
+  ];
+  const both = drawn(['n1', 'n2'], marks);
+  expect(both).toEqual({ texts: ['n1', 'n2', 'tick', '1', '3'], arrived: 1, late: 0, lost: 0 });
+  // So many weightier ticks leave no room for that of its arrival.
+  const others = Array.from({ length: 30 }, (_, i): DiagramMark => {
+    return { time: 10 + i, node: 'n1', text: 'asked', weight: 3 };
+  });
+  const cropped = drawn(['n1', 'n2'], [...marks, ...others]);
+  expect(cropped).toMatchObject({ arrived: 1, late: 0 });
+  expect(cropped.texts).not.toContain('3');
+  expect(cropped.texts).toContain('7 ticks are left out.');
+  expect(drawn(['n1', 'n2'], marks.slice(0, 1))).toMatchObject({ arrived: 0, late: 1 });
+});
+
+test('what did not arrive says to whom, and why', () => {
+  const marks = (['lost', 'cut', 'link full'] as const).map((fate, time): DiagramMark => {
+    return {
+      time,
+      node: 'n1',
+      text: 'x2',
+      weight: 2,
+      message: { ...SENT, id: time, fate, fateAt: time },
+    };
+  });
+  const { texts, lost } = drawn(['n1', 'n2'], marks);
+  expect(lost).toBe(3);
+  expect(texts).toEqual(expect.arrayContaining(['to n2: lost', 'to n2: cut', 'to n2: dropped']));
+});
+
+test('signs are words, and those of hosts without a line name them', () => {
+  const message = { ...SENT, from: 'n9', fate: 'arrived', fateAt: 5 } as const;
+  const marks: DiagramMark[] = [
+    { time: 5, node: 'n2', text: '<9', weight: 1, message },
+    { time: 5, node: 'n2', text: '-3', weight: 4 },
+    { time: 6, node: 'n1', text: '=ok', weight: 4 },
+    { time: 6, node: 'n1', text: 'ok', weight: 3 },
+    { time: 7, node: 'n1', text: 'CRASH', weight: 4 },
+    { time: 7, node: 'n2', text: '*', weight: 1 },
+  ];
+  expect(drawn(['n1', 'n2'], marks).texts.filter((text) => !/^(n|tick|\d)/.test(text!))).toEqual([
+    'removed n3, from n9',
+    'client told ok',
+    'timer',
+    'crashes',
+  ]);
+});

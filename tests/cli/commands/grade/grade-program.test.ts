@@ -1,0 +1,303 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import { join } from 'node:path';
+import { ask, askCommand, resultOf } from '../../../support/ask-program';
+import {
+  APPLICATION,
+  ENVIRONMENT,
+  type Folder,
+  folderPerTest,
+  ROOT,
+} from '../../../support/cli-program';
+import { gradeProgramCommand } from '../../../../src/cli/commands/grade/grade-program';
+import { runRoundRobin, ScenarioRuns } from '../../../../src/cli/commands/grade/program-runs';
+import { readCourseScenarios } from '../../../../src/cli/files/scenario-file';
+import { fileOf, WRITTEN_LOGS, type WrittenName } from '../../../course/grade/written-logs';
+
+/** A clock that advances only when it is waited for. */
+const mockClock = { now: 0, waits: [] as number[] };
+jest.mock('node:timers/promises', () => ({
+  setTimeout: (ms: number) => {
+    mockClock.waits.push(ms);
+    mockClock.now += ms;
+    return Promise.resolve();
+  },
+}));
+
+const a = folderPerTest();
+
+beforeEach(() => {
+  Object.assign(mockClock, { now: 1_700_000_000_400, waits: [] });
+  jest.spyOn(Date, 'now').mockImplementation(() => mockClock.now);
+  mkdirSync(a.here.at('tmp'));
+  jest.spyOn(os, 'tmpdir').mockReturnValue(a.here.at('tmp'));
+});
+
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+
+const MAKEFILE = `Application: program.sh
+	cp program.sh Application
+	chmod +x Application
+clean:
+	rm -f Application
+`;
+/** What a right program does, and each whose runs are to differ: \`run\` has their number. */
+const START = `#!/bin/sh
+name=\${1##*/}
+log=logs/\${name%.conf}.log
+echo >> runs
+run=$(wc -l < runs)
+`;
+
+/** Writes a student's folder: a program that copies its logs from some that earn every point. */
+function put(here: Folder, names: readonly WrittenName[], script: string): void {
+  for (const folder of ['', 'testcases', 'logs'])
+    mkdirSync(here.at('mp', folder), { recursive: true });
+  for (const name of names) {
+    cpSync(join(ROOT, 'testcases', `${name}.conf`), here.at('mp', 'testcases', `${name}.conf`));
+    const log = fileOf(WRITTEN_LOGS[name].lines.map(({ text }) => text));
+    writeFileSync(here.at('mp', 'logs', `${name}.log`), log);
+  }
+  writeFileSync(here.at('mp', 'Makefile'), MAKEFILE);
+  writeFileSync(here.at('mp', 'program.sh'), START + script);
+}
+
+function contentOf(folder: string): string[] {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true });
+  return files.filter((file) => file.isFile()).map(({ name }) => name);
+}
+
+const cells = (line: string) => line.split(/ {2,}/);
+
+test('the points of every run, their spread, and what the worst lacks', async () => {
+  const { here } = a;
+  const script = `case $run in
+    2) grep -v ' 1.0.0.0:0 .*removed' $log > dbg.log;;
+    3) cp $log dbg.log; echo 'no such node' >&2; kill -SEGV $$;;
+    *) cp $log dbg.log;;
+  esac`;
+  put(here, ['singlefailure'], script);
+  const before = contentOf(here.at('mp'));
+  const { code, stdout, stderr, lines } = await ask(
+    here,
+    'grade',
+    '--program',
+    'mp',
+    '--runs',
+    '4',
+  );
+  expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
+  expect(lines.slice(0, 6).map(cells)).toEqual([
+    ['Building a copy of mp, for 4 runs of singlefailure, a second each'],
+    ['scenario', 'test', 'min', 'median', 'max', 'of', 'pass rate'],
+    ['singlefailure', 'join', '0', '10', '10', '10', '75.0 %'],
+    ['singlefailure', 'completeness', '0', '5', '10', '10', '50.0 %'],
+    ['singlefailure', 'accuracy', '0', '10', '10', '10', '75.0 %'],
+    ['membership', 'total', '0', '25', '30', '30', '50.0 %'],
+  ]);
+  expect(stdout).toContain(`
+singlefailure: 1 of 4 runs crashed (SIGSEGV)
+singlefailure, the worst run, number 3, earned 0 of 30 points: it crashed (SIGSEGV)
+It lastError: no such node
+`);
+  expect(lines.at(-1)).toBe(
+    '2 of 4 runs did not earn all 30 points. Again: ./Application grade --program mp --runs 4',
+  );
+  expect(contentOf(here.at('mp'))).toEqual(before);
+});
+
+test('the log of the worst run is kept, with what it lacks named', async () => {
+  const { here } = a;
+  put(
+    here,
+    ['read'],
+    `if [ $run = 2 ]; then grep -v 'server.* time 176' $log; else cat $log; fi > dbg.log`,
+  );
+  const { code, stdout } = await ask(here, 'grade', '--program', 'mp', '--runs', '2');
+  expect(code).toBe(1);
+  const [, again = ''] = /^Its log is kept\. Again: (.*)$/m.exec(stdout) ?? [];
+  const graded = await askCommand(here, again);
+  expect(graded.lastLine).toContain('Earned 31 of 40 points.');
+  const lost = /^T2: 9 points lost\n( .*\n)+/m.exec(graded.stdout)![0];
+  expect(lost).toContain('missing  A [176] server: read success at time 176');
+  expect(stdout).toContain(`read, the worst run, number 2, earned 31 of 40 points\n${lost}`);
+  // Of what was made nothing else is left.
+  expect(here.list('tmp')).toEqual([expect.stringMatching(/^ringsim-worst-/)]);
+});
+
+test('each run has a second of its own, whatever its scenario', async () => {
+  const { here } = a;
+  put(here, ['create', 'delete'], 'cp $log dbg.log');
+  const { code, lastLine } = await ask(here, 'grade', '--program', 'mp', '--runs', '2');
+  expect(lastLine).toBe(
+    'All 2 runs earned all 10 points. Again: ./Application grade --program mp --runs 2',
+  );
+  expect(code).toBe(0);
+  expect(mockClock.waits).toEqual([600, 1000, 1000]);
+  expect(here.list('tmp')).toEqual([]);
+});
+
+describe('what a program leaves running', () => {
+  /** Reads from a pipe in the folder until nobody is left who could write to it. */
+  async function reader(
+    here: Folder,
+  ): Promise<{ read: Promise<unknown>; ended: Promise<unknown> }> {
+    const { stdout } = spawn('sh', ['-c', 'mkfifo pipe && echo && cat pipe'], { cwd: here.path });
+    await once(stdout, 'data');
+    return { read: once(stdout, 'data'), ended: once(stdout, 'close') };
+  }
+
+  test('is ended with the run', async () => {
+    const { here } = a;
+    put(here, ['create'], 'exec 3> ../../../pipe; echo >&3; sleep 100 & cp $log dbg.log');
+    const { ended } = await reader(here);
+    expect((await ask(here, 'grade', '--program', 'mp', '--runs', '1')).code).toBe(0);
+    await ended;
+  });
+
+  test('is ended, and its copy removed, by an interrupt', async () => {
+    const { here } = a;
+    put(here, ['create'], 'exec 3> ../../../pipe; echo >&3; sleep 100');
+    const { read, ended } = await reader(here);
+    const child = spawn(process.execPath, [APPLICATION, 'grade', '--program', 'mp'], {
+      cwd: here.path,
+      env: { ...ENVIRONMENT, TMPDIR: here.at('tmp') },
+    });
+    await read;
+    child.kill('SIGINT');
+    expect(await once(child, 'close')).toEqual([130, null]);
+    await ended;
+    expect(here.list('tmp')).toEqual([]);
+  });
+});
+
+describe('a run that fails earns nothing, whatever its log has', () => {
+  const limits = { seconds: 0.2, megabytes: 1 };
+
+  test.each([
+    ['cp $log dbg.log; exit 139', 'crashed (exit code 139)'],
+    ['cp $log dbg.log; exec sleep 100', 'did not end within 0.2 s'],
+    ['cp $log dbg.log; exec cat /dev/zero > more', 'wrote a file of more than 1 MB'],
+    ['exit 0', 'wrote no dbg.log'],
+    ['mkdir dbg.log', 'wrote a dbg.log that cannot be read'],
+  ])('%s', async (script, failure) => {
+    const { here } = a;
+    put(here, ['create'], script);
+    const flags = { program: 'mp', runs: '1', part: undefined, json: true };
+    const result = await resultOf(here, () => gradeProgramCommand(flags, limits));
+    expect(result.code).toBe(1);
+    expect(result.json()).toMatchObject({
+      program: 'mp',
+      part: 'store',
+      scenarios: [
+        {
+          scenario: 'create',
+          of: 3,
+          max: 0,
+          tests: [{ test: 'create', max: 0, passed: 0, runs: 1 }],
+          failures: [{ failure, runs: 1 }],
+          worst: { run: 1, points: 0, failure },
+        },
+      ],
+      total: { of: 3, max: 0, passed: 0, runs: 1 },
+      again: './Application grade --program mp --runs 1',
+    });
+  });
+
+  test('after three in a row that do not end no more are waited for', async () => {
+    const { here } = a;
+    put(here, ['create'], 'exec sleep 100');
+    const flags = { program: 'mp', runs: '9', part: undefined, json: false };
+    const { code, lines } = await resultOf(here, () =>
+      gradeProgramCommand(flags, { seconds: 0.05, megabytes: 1 }),
+    );
+    expect(code).toBe(1);
+    expect(lines[1]).toBe('Stopped after 3 of 9 runs: the last did not end.');
+  });
+
+  test('those that do not end now and then are waited for', async () => {
+    const { here } = a;
+    const [conf] = readCourseScenarios([join(ROOT, 'testcases', 'create.conf')], undefined);
+    const scenario = new ScenarioRuns('create', conf!, here.at('logs'));
+    const tooLate = [true, true, false, true, true, false, true];
+    const run = () =>
+      Promise.resolve({
+        log: undefined,
+        failure: 'failed',
+        isTimedOut: tooLate[scenario.runs.length]!,
+        lastError: '',
+      });
+    await runRoundRobin({ run }, [scenario], tooLate.length, limits);
+    expect(scenario.runs).toHaveLength(tooLate.length);
+  });
+
+  test('an exit code that is no signal costs nothing, as with the course', async () => {
+    const { here } = a;
+    put(here, ['create'], 'cp $log dbg.log; exit 1');
+    expect((await ask(here, 'grade', '--program', 'mp', '--runs', '1')).code).toBe(0);
+  });
+});
+
+describe('what cannot be run is refused', () => {
+  async function refused(...args: string[]): Promise<string> {
+    const { code, stderr } = await ask(a.here, 'grade', ...args);
+    expect(code).toBe(2);
+    expect(a.here.list('tmp')).toEqual([]);
+    return stderr;
+  }
+
+  test('a program that does not build, with the first errors', async () => {
+    put(a.here, ['create'], '');
+    const line = 'MP1Node.cpp:7:1: error: expected a semicolon';
+    a.here.write('mp/Makefile', `all:\n\t@echo '$(CURDIR)/${line}' >&2\n\t@false\nclean:\n`);
+    expect(await refused('--program', 'mp')).toBe(
+      `mp: does not build: make ended with exit code 2\n${line}\n`,
+    );
+    a.here.write('mp/Makefile', 'all:\n\ttrue\n');
+    expect(await refused('--program', 'mp')).toBe('mp: its make builds no Application\n');
+    a.here.write('mp/Makefile', 'all:\n\techo > Application\n');
+    expect(await refused('--program', 'mp')).toContain('mp: its Application may not be run: ');
+  });
+
+  test('a folder that is none, or has no scenario of the course', async () => {
+    expect(await refused('--program', 'none')).toBe('none: no folder: give that of the Makefile\n');
+    mkdirSync(a.here.at('mp'));
+    expect(await refused('--program', 'mp')).toContain("has none of the course's files: single");
+    put(a.here, ['create'], '');
+    expect(await refused('--program', 'mp', '--part', 'membership')).toContain(
+      "has none of the course's files: singlefailure.conf, ",
+    );
+  });
+
+  test.each<[string[], string]>([
+    [['--runs', '0'], '--runs: cannot be "0": a number from 1 to 1000'],
+    [['--runs', '1', '--runs', '2'], '--runs: given twice'],
+    [['--log', 'x'], '--log: cannot be given with --program'],
+    [['--seeds', '3'], '--seeds: cannot be given with --program'],
+    [['--csv'], '--csv: is for --log'],
+    [['testcases/create.conf'], 'testcases/create.conf: cannot be given with --program'],
+  ])('%j', async (args, problem) => {
+    expect(await refused('--program', 'mp', ...args)).toContain(problem);
+  });
+
+  test('--runs without a program', async () => {
+    expect(await refused('testcases/create.conf', '--runs', '3')).toContain(
+      '--runs: says how often',
+    );
+  });
+});
+
+test('where there are the scenarios of both assignments, the program tells which it is', async () => {
+  const { here } = a;
+  put(here, ['create', 'singlefailure'], 'cp $log dbg.log');
+  const graded = async (...args: string[]) =>
+    (await ask(here, 'grade', '--program', 'mp', '--runs', '1', ...args)).firstLine;
+  expect(await graded()).toContain('runs of singlefailure,');
+  expect(await graded('--part', 'store')).toContain('runs of create,');
+  here.write('mp/MP2Node.cpp', '');
+  expect(await graded()).toContain('runs of create,');
+});

@@ -1,0 +1,55 @@
+import { mkdirSync, readdirSync, statSync, symlinkSync, truncateSync, utimesSync } from 'node:fs';
+import { copyDirectory } from '../../../src/cli/files/copy-directory';
+import { folderPerTest } from '../../support/cli-program';
+
+const a = folderPerTest();
+
+beforeEach(() => {
+  mkdirSync(a.here.at('from'));
+});
+
+const copied = () => {
+  copyDirectory(a.here.at('from'), a.here.at('to'));
+  return readdirSync(a.here.at('to'), { recursive: true }).sort();
+};
+
+test('files with their modes and times, and what links lead to, but no hidden folders', () => {
+  const { here } = a;
+  for (const folder of ['from/src', 'from/.git', 'shared']) mkdirSync(here.at(folder));
+  for (const file of ['from/src/a.cpp', 'from/.git/b', 'from/.clang-format', 'shared/c.h']) {
+    here.write(file, file);
+  }
+  utimesSync(here.at('from/src/a.cpp'), 1000, 2000);
+  symlinkSync('../shared', here.at('from/include'));
+  symlinkSync('nowhere', here.at('from/broken'));
+  expect(copied()).toEqual(['.clang-format', 'include', 'include/c.h', 'src', 'src/a.cpp']);
+  expect(statSync(here.at('to/src/a.cpp')).mtimeMs).toBe(2_000_000);
+  here.write('to/include/c.h', 'changed');
+  expect(here.read('shared/c.h')).toBe('shared/c.h');
+});
+
+test('a link to a folder that it is in has an end, and so has a copy into the folder itself', () => {
+  const { here } = a;
+  mkdirSync(here.at('from/in'));
+  symlinkSync('..', here.at('from/in/up'));
+  mkdirSync(here.at('from/tmp'));
+  copyDirectory(here.at('from'), here.at('from/tmp/copy'));
+  expect(readdirSync(here.at('from/tmp/copy'), { recursive: true })).toEqual(['in']);
+});
+
+test('what is too much is refused', () => {
+  const { here } = a;
+  here.write('from/large', '');
+  truncateSync(here.at('from/large'), 1e9 + 1);
+  expect(copied).toThrow('holds more than 1000 MB');
+});
+
+test('links that lead to the same files again and again are refused', () => {
+  const { here } = a;
+  mkdirSync(here.at('many'));
+  for (let i = 0; i < 100; i++) {
+    symlinkSync('nowhere', here.at('many', `${i}`));
+    symlinkSync('../many', here.at('from', `${i}`));
+  }
+  expect(copied).toThrow('holds more than 10000 files');
+});

@@ -1,0 +1,58 @@
+import { ask, askOnTerminal } from '../../support/ask-program';
+import { Folder } from '../../support/cli-program';
+
+const here = new Folder();
+afterAll(() => {
+  here.remove();
+});
+
+test('the top-level help lists the commands in groups', async () => {
+  const { stdout } = await ask(here, '--help');
+  expect(stdout).toContain('\nRun and grade:\n  ./Application run [files..]  ');
+  expect(stdout).toContain('\nReal cluster:\n  ./Application serve  ');
+});
+
+test.each([
+  [200, 80],
+  [50, 50],
+])('on a terminal of %i columns, the help wraps between words at %i', async (columns, width) => {
+  const { stdout, lines } = await askOnTerminal(columns, here, 'compare', '--help');
+  expect(lines.filter((line) => line.length > width)).toEqual([]);
+  expect(stdout.replace(/\s+/g, ' ')).toContain('or a range such as 1..50 (default: 20)');
+});
+
+test('the help marks required flags', async () => {
+  expect((await ask(here, 'salvage', '--help')).stdout).toContain('(required)');
+});
+
+test.each([['help search'], ['search help']])('%s is the same as search --help', async (args) => {
+  const { stdout } = await ask(here, 'search', '--help');
+  expect((await ask(here, ...args.split(' '))).stdout).toBe(stdout);
+});
+
+test('--help after -- is a positional argument', async () => {
+  expect((await ask(here, 'locate', '--', '--help')).stdout).toContain('primary');
+});
+
+describe('a flag alias', () => {
+  test('is listed in the help', async () => {
+    expect((await ask(here, 'run', '--help')).stdout).toMatch(/--html <value> +Alias of --page\n/);
+  });
+
+  test.each([
+    ['bash', "run:--html) files='*.html'"],
+    ['zsh', '--html=['],
+  ])('is completed by %s', async (shell, text) => {
+    expect((await ask(here, 'completion', shell)).stdout).toContain(text);
+  });
+
+  test('counts as a repetition of its flag', async () => {
+    const { stderr } = await ask(here, 'run', 'x.conf', '--html', 'a', '--page', 'b');
+    expect(stderr).toBe('--page: given more than once\n');
+  });
+
+  test('is suggested for a misspelled flag', async () => {
+    const { stderr } = await ask(here, 'run', 'x.conf', '--max-event', '5');
+    expect(stderr).toContain('did you mean --max-events?');
+  });
+});

@@ -1,0 +1,131 @@
+import { escapeControlCharacters } from '../../../src/common/input-error';
+import { ask, askCommand } from '../../support/ask-program';
+import { folderPerTest, QUICK, type Result, SHORT } from '../../support/cli-program';
+
+const a = folderPerTest();
+
+beforeEach(() => {
+  a.here.write('x.conf', QUICK);
+});
+
+test('a seed is text: 007, 7 and 0x7 are three runs', async () => {
+  const { here } = a;
+  const runs: Result[] = [];
+  for (const seed of ['007', '7', '0x7', '7.0']) {
+    runs.push(await ask(here, 'x.conf', '--seed', seed));
+  }
+  expect(runs.map(({ firstLine }) => firstLine.split(', ').at(-1))).toEqual([
+    'seed 007',
+    'seed 7',
+    'seed 0x7',
+    'seed 7.0',
+  ]);
+  expect(new Set(runs.map(({ fingerprint }) => fingerprint)).size).toBe(4);
+});
+
+test('the default seed is fixed and printed', async () => {
+  const { here } = a;
+  const { fingerprint, firstLine } = await ask(here, 'x.conf');
+  expect(firstLine).toMatch(/, seed 1$/);
+  expect((await ask(here, 'x.conf', '--seed', '1')).fingerprint).toBe(fingerprint);
+});
+
+test.each(['-5', '--json', 'two words', '$(false)', "it's", 'é', '~', '*', 'a\u200bb', '\u202e!'])(
+  'the seed %j is replayed by the printed command',
+  async (seed) => {
+    const { here } = a;
+    const run = await ask(here, 'x.conf', `--seed=${seed}`);
+    expect(run.code).toBe(0);
+    expect(run.firstLine.endsWith(`, seed ${escapeControlCharacters(seed)}`)).toBe(true);
+    const again = await askCommand(here, run.replay);
+    expect(again.firstLine).toBe(run.firstLine);
+    expect(again.fingerprint).toBe(run.fingerprint);
+  },
+);
+
+test.each(['two words.conf', "it's.conf", '007', '$HOME.conf', '#.conf', 'a\tb\n\u00ad.conf'])(
+  'a file named %j is replayed by the printed command',
+  async (file) => {
+    const { here } = a;
+    here.write(file, QUICK);
+    const run = await ask(here, file);
+    expect(run.code).toBe(0);
+    const again = await askCommand(here, run.replay);
+    expect(again.firstLine).toBe(run.firstLine);
+    expect(again.fingerprint).toBe(run.fingerprint);
+  },
+);
+
+test.each(['--', 'run --', '--quiet --'])('what follows "%s" is a file', async (flags) => {
+  const { here } = a;
+  here.write('-x.conf', QUICK);
+  const run = await ask(here, ...flags.split(' '), '-x.conf');
+  expect(run.stderr).toBe('');
+  expect(run.lastLine).toContain('earned all 3 points.');
+  const again = await askCommand(here, run.replay);
+  expect(again.lastLine).toBe(run.lastLine);
+});
+
+test('--seeds runs each seed, writes no logs, ends with totals', async () => {
+  const { here } = a;
+  const { lines, code, stderr } = await ask(here, 'x.conf', '--seeds', '3..12');
+  expect(lines).toEqual([
+    'x: 10 seeds, 3 to 12; no logs are written',
+    'All 10 runs earned every point. Again: ./Application run x.conf --seeds 3..12',
+  ]);
+  expect(stderr).toBe('');
+  expect(code).toBe(0);
+  expect(here.list()).toEqual(['x.conf']);
+});
+
+test('--seeds 5 means 1..5, and a range of one is fine', async () => {
+  const { here } = a;
+  expect((await ask(here, 'x.conf', '--seeds', '5')).firstLine).toContain('5 seeds, 1 to 5');
+  expect((await ask(here, 'x.conf', '--seeds', '9..9')).firstLine).toContain('1 seed, 9 to 9');
+});
+
+test('--seeds tells of each test that lost points, however many runs, with what replays it', async () => {
+  const { here } = a;
+  here.write('short.conf', SHORT);
+  const { lines, code, replay, lastLine } = await ask(here, 'x.conf', 'short.conf', '--seeds', '2');
+  expect(code).toBe(1);
+  const first = 'lost points in 2 of 2 runs of short, first with seed 1: 0 of';
+  expect(lines.slice(1, -3)).toEqual(
+    [`T3 part 2 ${first} 10`, `T4 ${first} 6`, `T5 ${first} 3`].flatMap((line) => [
+      expect.stringMatching(`^${line} points: .*; found [01]$`) as string,
+      '  Replay: ./Application run short.conf --seed 1 --no-logs',
+    ]),
+  );
+  expect(lastLine).toMatch(/^2 of 4 runs fell short\. Replay the first: /);
+  expect(replay).toBe('./Application run short.conf --seed 1 --no-logs');
+  const again = await askCommand(here, replay);
+  expect(again.code).toBe(1);
+  expect(again.lastLine).toContain('short earned 21 of 40 points.');
+});
+
+test('--seeds --quiet prints the verdict, and what did nothing', async () => {
+  const { here } = a;
+  here.write('short.conf', SHORT);
+  expect((await ask(here, 'short.conf', '--seeds', '2', '--quiet')).lines).toEqual([
+    'steps that did nothing: T4 other (no node to act on)',
+    '2 of 2 runs fell short. Replay the first: ./Application run short.conf --seed 1 --no-logs',
+  ]);
+});
+
+test('--seeds --json prints one document', async () => {
+  const { here } = a;
+  here.write('short.conf', SHORT);
+  const result = await ask(here, 'x.conf', 'short.conf', '--seeds', '4..5', '--json');
+  expect(result.stderr).toBe('');
+  expect(result.json()).toMatchObject({
+    runs: 4,
+    passed: 2,
+    failing: [
+      { file: 'short.conf', seed: '4', replay: './Application run short.conf --seed 4 --no-logs' },
+      { file: 'short.conf', seed: '5', grade: { points: 21, of: 40 } },
+    ],
+  });
+  const { failing } = result.json() as { failing: { fingerprint: string; replay: string }[] };
+  const { fingerprint, replay } = failing[0]!;
+  expect((await askCommand(here, replay)).fingerprint).toBe(fingerprint);
+});

@@ -1,0 +1,48 @@
+import { formatRoughDuration, TimeLeft } from '../../../src/cli/terminal/time-left';
+
+/** What is told when so much is done, and what is true, of work that takes `secondsAt`. */
+function told(total: number, steps: readonly number[], secondsAt: (done: number) => number) {
+  const timeLeft = new TimeLeft(total);
+  return steps.map((done) => {
+    const left = timeLeft.estimate(done, secondsAt(done));
+    return left === undefined ? undefined : left / (secondsAt(total) - secondsAt(done));
+  });
+}
+
+const HUNDREDTHS = Array.from({ length: 99 }, (_, i) => i + 1);
+
+test('of work that goes on as it began it is right all the time', () => {
+  for (const ratio of told(100, HUNDREDTHS, (done) => 3 * done)) expect(ratio).toBeCloseTo(1);
+});
+
+test('a dear beginning is not taken for the rest of the run', () => {
+  // 2,000 nodes that join, measured: half the time went into the first thousandth of the run.
+  const ticks = [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 60_000];
+  const seconds = [0.6, 1.9, 7.1, 7.4, 7.8, 9.3, 10.6, 12.6, 14.3, 15.5, 17.1, 19.1];
+  const secondsAt = (done: number) => seconds[ticks.indexOf(done)]!;
+  const ratios = told(60_000, ticks.slice(0, -1), secondsAt);
+  // Nobody can know while all join.
+  expect(ratios.slice(0, 6)).toEqual(Array(6).fill(undefined));
+  for (const ratio of ratios.slice(6)) {
+    expect(ratio).toBeGreaterThan(1 / 3);
+    expect(ratio).toBeLessThan(3);
+  }
+});
+
+test('a cheap beginning promises no cheap rest', () => {
+  const secondsAt = (done: number) => Math.max(0.1, done - 10);
+  for (const ratio of told(100, HUNDREDTHS.slice(20), secondsAt)) {
+    expect(ratio).toBeGreaterThan(0.4);
+    expect(ratio).toBeLessThan(1.1);
+  }
+});
+
+test.each([
+  [0, '0 s'],
+  [39.2, '40 s'],
+  [100, '2 min'],
+  [5000, '83 min'],
+  [52_200, '15 h'],
+])('%d seconds are roughly %s', (seconds, words) => {
+  expect(formatRoughDuration(seconds)).toBe(words);
+});

@@ -1,0 +1,42 @@
+import { ReplyCache } from '../../../../src/node/store/replica/reply-cache';
+
+interface Reply {
+  readonly client: number;
+  readonly request: number;
+  readonly characters: number;
+}
+
+const MANY = 16_384;
+const MEGABYTE = 1024 * 1024;
+
+/** Gives replies of so many characters each, and returns the requests that are forgotten meanwhile. */
+function remembering(count: number, characters: number) {
+  const replies = new ReplyCache<Reply>((reply) => reply.characters);
+  const forgotten: number[] = [];
+  for (let request = 1; request <= count; request++) {
+    const client = request % 3;
+    for (const old of replies.add({ client, request, characters }) ?? []) {
+      forgotten.push(old.request);
+    }
+  }
+  const isKnown = (request: number) => replies.get({ client: request % 3, request }) !== undefined;
+  return { isKnown, forgotten };
+}
+
+test('the latest are remembered, however many there are', () => {
+  const { isKnown, forgotten } = remembering(2 * MANY - 1, 100);
+  expect(forgotten).toEqual([]);
+  expect([isKnown(1), isKnown(2 * MANY - 1)]).toEqual([true, true]);
+});
+
+test('what is older is forgotten, and told', () => {
+  const { isKnown, forgotten } = remembering(2 * MANY, 100);
+  expect(forgotten.sort((a, b) => a - b)).toEqual(Array.from({ length: MANY }, (_, i) => i + 1));
+  expect([isKnown(MANY), isKnown(MANY + 1)]).toEqual([false, true]);
+});
+
+test('fewer are remembered where they are large, for they would take all memory', () => {
+  const { isKnown, forgotten } = remembering(100, MEGABYTE);
+  expect(forgotten).toHaveLength(64);
+  expect([isKnown(64), isKnown(65), isKnown(100)]).toEqual([false, true, true]);
+});

@@ -1,0 +1,75 @@
+/** Values as bytes: a byte for each character where there is one, and one form for each text. */
+
+import fc from 'fast-check';
+import { byteLength, byteText } from '../../src/node/value-encoding';
+import { ByteReader, ByteWriter } from '../../src/node/fields';
+import { utf8Length } from '../../src/node/utf8';
+import { anyCharacter } from '../support/any-character';
+import { tries } from '../support/trials';
+
+const MAX = 70_000;
+const field = byteText(MAX);
+
+function written(value: string): Uint8Array {
+  const writer = new ByteWriter(field.size(value));
+  field.write(value, writer);
+  return writer.bytes();
+}
+
+function readFrom(bytes: Uint8Array): string | undefined {
+  const reader = new ByteReader(bytes);
+  const value = field.read(reader);
+  return reader.isFullyRead() ? value : undefined;
+}
+
+const byte = fc.integer({ min: 0, max: 0xff }).map((code) => String.fromCharCode(code));
+const value = fc.oneof(fc.string(), fc.string({ unit: byte }), fc.string({ unit: anyCharacter }));
+
+test('whatever is written reads back', () => {
+  const property = fc.property(value, (text) => {
+    expect(readFrom(written(text))).toBe(text);
+  });
+  fc.assert(property, { seed: 1, numRuns: tries(500) });
+});
+
+test.each([
+  ['text', 'abc', 3, 2],
+  ['bytes', '\u0000\u0080\u00ff', 3, 2],
+  ['other text', 'a\u0100', 3, 7],
+  ['much text', 'a'.repeat(0xffff), 0xffff, 7],
+  ['many bytes', '\u00ff'.repeat(0xfffe), 0xfffe, 2],
+])('%s takes its bytes, and some that say how many', (_, text, length, header) => {
+  expect([byteLength(text), field.size(text), written(text).length]).toEqual([
+    length,
+    length + header,
+    length + header,
+  ]);
+  expect(readFrom(written(text))).toBe(text);
+});
+
+test.each([
+  ['more than there may be', 'a'.repeat(MAX + 1)],
+  ['the same in other text', '\u0100'.repeat(MAX / 2 + 1)],
+  ['a lone surrogate', 'a\ud800'],
+])('%s is refused', (_, text) => {
+  expect(() => written(text)).toThrow(RangeError);
+});
+
+test('any bytes are refused, or the one form of what is read from them', () => {
+  const head = fc.constantFrom<number[]>([], [0xff, 0xff, 0], [0xff, 0xff, 1], [0xff, 0xff, 2]);
+  const length = fc.constantFrom<number[]>([3, 0], [0, 0], [3, 0, 0, 0], [0xff, 0xff, 0xff, 0xff]);
+  const some = fc.array(fc.constantFrom(0x41, 0x80, 0xc3, 0xa9, 0xc4), { maxLength: 4 });
+  const property = fc.property(head, length, some, (...parts) => {
+    const bytes = Uint8Array.from(parts.flat());
+    const text = readFrom(bytes);
+    if (text !== undefined) expect(written(text)).toEqual(bytes);
+  });
+  fc.assert(property, { seed: 2, numRuns: tries(2000) });
+});
+
+test('what is no more than a byte a character is never written as other text', () => {
+  // The UTF-8 of U+00E9.
+  const bytes = Uint8Array.of(0xff, 0xff, 1, 2, 0, 0, 0, 0xc3, 0xa9);
+  expect(utf8Length('\u00e9')).toBe(2);
+  expect(readFrom(bytes)).toBeUndefined();
+});

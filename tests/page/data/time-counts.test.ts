@@ -1,0 +1,43 @@
+import { loadScenario } from '../../../src/io/load-scenario';
+import { runScenario } from '../../../src/experiment/run-scenario';
+import { Simulation } from '../../../src/experiment/simulation';
+import { buildColumns } from '../../../src/page/data/event-columns';
+import { countByBucket } from '../../../src/page/data/time-counts';
+import { cluster } from '../../../src/scenario/builder/cluster';
+
+const sum = (counts: Uint32Array) => counts.reduce((total, count) => total + count);
+
+test('counts each operation and membership change once, in the bucket where it happened', () => {
+  const { events, operations } = runScenario(loadScenario('testcases/read.conf'), {
+    events: 'messages',
+  });
+  const { ok, notFound, fail, unknown, removed } = countByBucket(buildColumns(events), 100, 7);
+  const counted = [sum(ok), sum(notFound) + sum(fail), sum(unknown)];
+  expect(counted).toEqual(
+    ['ok', 'fail', 'unknown'].map((name) => {
+      return operations.filter(({ outcome }) => outcome === name).length;
+    }),
+  );
+  expect(counted[0]).toBeGreaterThan(0);
+  expect(removed.some((count) => count > 0)).toBe(true);
+  const times = [...events.where({ kind: 'removed' })].map(({ time }) => time);
+  expect([...removed]).toEqual(
+    [0, 1, 2, 3, 4, 5, 6].map((stretch) => {
+      return times.filter((time) => Math.floor(time / 100) === stretch).length;
+    }),
+  );
+});
+
+test('does not count "key not found" and "already exists" as failures', () => {
+  const scenario = cluster({ nodes: 3, store: true, durationTicks: 300 });
+  const simulation = new Simulation(scenario, { events: 'messages' }).runUntil(100);
+  const node = simulation.node('n1');
+  node.read('missing');
+  node.delete('missing');
+  node.create('key', 'first');
+  simulation.runUntil(150);
+  node.create('key', 'second');
+  const counts = countByBucket(buildColumns(simulation.finish().events), 300, 1);
+  const { ok, notFound, exists, fail } = counts;
+  expect([ok, notFound, exists, fail].map(sum)).toEqual([1, 2, 1, 0]);
+});

@@ -1,0 +1,32 @@
+import { loadScenario } from '../../../src/io/load-scenario';
+import { simulation } from '../../../src/experiment/run-scenario';
+import { clientAddress } from '../../../src/node/address';
+import { NodeInspector } from '../../../src/page/worker/node-inspector';
+import { cluster } from '../../../src/scenario/builder/cluster';
+
+test('a node has inside what it had then, whichever way one comes to a moment', () => {
+  const seed = '7';
+  const scenario = loadScenario('testcases/anomalies/S01-stale-read.fault.yaml', { seed });
+  const sim = simulation(scenario, { seed, events: 'messages' });
+  const states = new NodeInspector({ scenario, seed });
+  const moments = [8000, 10_010].map((tick) => {
+    const state = sim.runUntil(tick).node('n1').inspect();
+    return { place: sim.events.length, state };
+  });
+  const [early, late] = moments;
+  expect(late!.state).not.toEqual(early!.state);
+  for (const { place, state } of [late!, early!, late!]) expect(states.at(place, 1)).toEqual(state);
+});
+
+test('what a coordinator outside of the cluster has can be handed to the page, too', () => {
+  const scenario = cluster({
+    nodes: 3,
+    store: true,
+    coordinator: 'client',
+    ring: 'operator',
+    durationTicks: 100,
+  });
+  const state = new NodeInspector({ scenario, seed: '1' }).at(500, clientAddress(0));
+  expect(state).toMatchObject({ ring: { owners: expect.any(Array) as unknown } });
+  expect(structuredClone(state)).toEqual(state);
+});

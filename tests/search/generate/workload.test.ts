@@ -1,0 +1,32 @@
+import type { Script } from '../../../src/scenario/parts/workload';
+import { withGeneratedWorkload } from '../../../src/search/generate/workload';
+import { RandomRoot } from '../../../src/simulation/random';
+import { scenarioOf } from '../../support/yaml-files';
+
+/** What forty seeds make of clients on eight keys. */
+function drawnWith(mix: string) {
+  const scenario = scenarioOf(`
+duration: 10s
+cluster: { nodes: 3, replication: {} }
+workload: { clients: 2, ratePerClient: 5/s, keys: 8, mix: ${mix} }
+`);
+  return Array.from({ length: 40 }, (_, seed) => {
+    const { workload } = withGeneratedWorkload(scenario, new RandomRoot(String(seed)));
+    return (workload as Script).clients!;
+  });
+}
+
+test('clients have fewer keys, as many, or more', () => {
+  const signs = drawnWith('{ read: 100% }').map(({ keys }) => Math.sign(keys.count - 8));
+  expect(new Set(signs)).toEqual(new Set([-1, 0, 1]));
+});
+
+test.each([
+  ['{ read: 80%, put: 10%, delete: 10% }', [0.1, 0.4], [0.1, 0.4]],
+  ['{ read: 80%, update: 10%, delete: 10% }', [0.1, 0.4], [0]],
+  ['{ read: 80%, update: 20% }', [0], [0]],
+])('%s has more deletes and puts only where it has some', (given, deletes, puts) => {
+  const drawn = drawnWith(given);
+  expect(new Set(drawn.map(({ mix }) => mix.delete))).toEqual(new Set(deletes));
+  expect(new Set(drawn.map(({ mix }) => mix.put ?? 0))).toEqual(new Set(puts));
+});

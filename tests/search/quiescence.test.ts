@@ -1,0 +1,38 @@
+import { readFileSync } from 'node:fs';
+import { runScenario } from '../../src/experiment/application';
+import { RunEvaluator } from '../../src/experiment/run-evaluator';
+import { generateScenario } from '../../src/search/generate/generate-scenario';
+import { runUntilQuiescent } from '../../src/search/quiescence';
+import { ANOMALIES } from '../support/anomalies';
+import { tries } from '../support/trials';
+import { scenarioOf } from '../support/yaml-files';
+
+const TEXT = readFileSync(`${__dirname}/planted/store.yaml`, 'utf8');
+/** Where reads and writes need not meet. */
+const UNSAFE = `${TEXT.replace('strict', 'sloppy').replace('r: 2', 'r: 1').replace('w: 2', 'w: 1')}
+expect: [acknowledgedWritesSurvive]`;
+
+test('a run that ends at rest comes to what it would have come to later', () => {
+  const judged = Array.from({ length: tries(12) }, (_, i) => {
+    const seed = String(i + 1);
+    const written = scenarioOf(i % 2 === 0 ? TEXT : UNSAFE, seed);
+    const scenario = generateScenario(written, seed, { beyond: true });
+    const judge = new RunEvaluator(scenario);
+    const whole = judge.finish(runScenario(scenario, seed, judge.sinks));
+    expect(runUntilQuiescent(scenario, seed, written.durationTicks)).toEqual(whole);
+    return whole.result;
+  });
+  // There were some of either kind.
+  expect(new Set(judged).size).toBeGreaterThan(1);
+});
+
+test.each(ANOMALIES.filter(({ fault }) => /^ {2}- (replicasAgree|viewsAgree)$/m.test(fault)))(
+  '$name goes on until it is plain that it never comes to rest',
+  ({ fault }) => {
+    const scenario = scenarioOf(fault);
+    const judge = new RunEvaluator(scenario);
+    const whole = judge.finish(runScenario(scenario, '1', judge.sinks));
+    expect(whole.result).toBe('short');
+    expect(runUntilQuiescent(scenario, '1', scenario.durationTicks / 2)).toEqual(whole);
+  },
+);

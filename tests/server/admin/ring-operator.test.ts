@@ -1,0 +1,115 @@
+/** What operators are told of the changes that they ask for. */
+
+import type { RecordedEvent } from '../../../src/node/message';
+import type { ForceCommand, RingCommand } from '../../../src/node/ring/ring-messages';
+import type { RingStatus } from '../../../src/node/ring/ring-status';
+import { Departures } from '../../../src/node/cluster/departures';
+import type { OwnerChange, RingOutcome } from '../../../src/server/admin/ring-control';
+import { RingOperator } from '../../../src/server/admin/ring-operator';
+import { withProgress } from '../../../src/node/cluster/ring-progress';
+
+const OWNERS: RingStatus = { epoch: 5, owners: ['n1', 'n2', 'n3'], next: [] };
+const GOES = { member: 'n3', change: 'goes' } as const;
+const NAMES = ['n1', 'n2', 'n3', 'n4'] as const;
+
+/** An operator's way in to a node that does not decide by itself. */
+function operatorOf(ring: RingStatus, members: readonly (typeof NAMES)[number][] = NAMES) {
+  const commands: (RingCommand | ForceCommand)[] = [];
+  const node = { ring };
+  const operator = new RingOperator({
+    status: () => ({ members, ring: node.ring }),
+    facts: () => {
+      throw new Error('ordinary changes need no diagnosis');
+    },
+    info: () => ({}),
+    ids: () => new Map(NAMES.map((name, i) => [`node${name.slice(1)}`, i + 1])),
+    command: (command) => commands.push(command),
+  });
+  const outcomes: RingOutcome[] = [];
+  const ask = (change: OwnerChange) => {
+    operator.change(change, (outcome) => outcomes.push(outcome));
+  };
+  return { node, operator, commands, outcomes, ask };
+}
+
+const CHANGED = { kind: 'ringChanged' } as unknown as RecordedEvent;
+
+test.each<[string, OwnerChange, Partial<RingStatus>]>([
+  ['no node node9 is known; there are', { kind: 'remove', member: 'node9' }, {}],
+  ['node4 is no owner', { kind: 'remove', member: 'node4' }, {}],
+  ['node4 is no owner', { kind: 'replace', replaced: 'node4', member: 'node3' }, {}],
+  ['node3 is an owner already', { kind: 'add', member: 'node3' }, {}],
+  ['node3 is an owner already', { kind: 'replace', replaced: 'node2', member: 'node3' }, {}],
+  [
+    'node4 comes or goes already',
+    { kind: 'replace', replaced: 'node2', member: 'node4' },
+    { next: [{ member: 'n4', change: 'comes' }] },
+  ],
+])('%s: %j is refused at once', (reason, change, status) => {
+  const { ask, outcomes, commands } = operatorOf({ ...OWNERS, ...status });
+  ask(change);
+  expect(outcomes).toEqual([
+    { outcome: 'refused', reason: expect.stringContaining(reason) as string },
+  ]);
+  expect(commands).toEqual([]);
+});
+
+test('a node that is down is not added', () => {
+  const { ask, outcomes } = operatorOf(OWNERS, ['n1', 'n2', 'n3']);
+  ask({ kind: 'add', member: 'node4' });
+  expect(outcomes).toEqual([{ outcome: 'refused', reason: 'node4 is not up: start it first' }]);
+});
+
+test('a change has begun once the ring tells of it, and not before', () => {
+  const { ask, outcomes, commands, node, operator } = operatorOf(OWNERS);
+  ask({ kind: 'replace', replaced: 'node2', member: 'node4' });
+  expect(commands).toEqual([{ kind: 'replaceOwner', member: 4, replaced: 2 }]);
+  node.ring = { ...OWNERS, next: [GOES] };
+  operator.onEvent(CHANGED);
+  expect(outcomes).toEqual([]);
+  node.ring = { ...OWNERS, next: [GOES, { member: 'n4', change: 'comes', replaces: 'n2' }] };
+  operator.onEvent(CHANGED);
+  operator.onEvent(CHANGED);
+  expect(outcomes).toEqual([{ outcome: 'begun' }]);
+});
+
+test('what the ring refuses is told with its reason', () => {
+  const { ask, outcomes, operator } = operatorOf(OWNERS);
+  ask({ kind: 'remove', member: 'node3' });
+  const reason = 'too few owners would be left';
+  operator.onEvent({ kind: 'moveRefused', member: 2, reason } as RecordedEvent);
+  expect(outcomes).toEqual([]);
+  operator.onEvent({ kind: 'moveRefused', member: 3, reason } as RecordedEvent);
+  expect(outcomes).toEqual([{ outcome: 'refused', reason: `${reason}: add another one first` }]);
+});
+
+test('where nobody decides that is told after a while', () => {
+  jest.useFakeTimers();
+  const { ask, outcomes } = operatorOf(OWNERS);
+  ask({ kind: 'remove', member: 'node3' });
+  jest.runAllTimers();
+  jest.useRealTimers();
+  expect(outcomes).toMatchObject([{ outcome: 'unknown' }]);
+});
+
+test('how far a change is counts for that one alone', () => {
+  const ring: RingStatus = {
+    ...OWNERS,
+    movement: { ...GOES, ready: ['n1'], awaited: ['n2', 'n4'] },
+  };
+  const told = { kind: 'ringProgress', epoch: 5, ready: [1, 2] } as const;
+  expect(withProgress(ring, told).movement).toMatchObject({ awaited: ['n4'], ready: ['n1', 'n2'] });
+  expect(withProgress(ring, { ...told, epoch: 4 })).toBe(ring);
+});
+
+test('who is neither there nor an owner has left, and nobody else', () => {
+  const departures = new Departures();
+  const coming = { member: 'n4', change: 'comes' } as const;
+  expect(departures.collectDeparted({ members: ['n1', 'n2', 'n4'], ring: OWNERS })).toEqual([]);
+  expect(
+    departures.collectDeparted({ members: ['n1'], ring: { ...OWNERS, next: [coming] } }),
+  ).toEqual([]);
+  expect(
+    departures.collectDeparted({ members: ['n1'], ring: { ...OWNERS, owners: ['n1', 'n3'] } }),
+  ).toEqual([2, 4]);
+});

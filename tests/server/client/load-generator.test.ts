@@ -1,0 +1,131 @@
+import type { StoreResult } from '../../../src/server/key-value-store';
+import { generateLoad, type LoadOptions } from '../../../src/server/client/load-generator';
+import { ConnectionError, RespClient } from '../../../src/server/client/resp-client';
+import { RespServer } from '../../../src/server/resp/resp-server';
+import { freePort } from '../../support/free-port';
+import { MapKeyValues } from '../../support/map-key-values';
+import { withServer } from '../../support/resp-servers';
+
+const host = '127.0.0.1';
+const OPTIONS: Omit<LoadOptions, 'servers'> = {
+  clients: 3,
+  operations: 1000,
+  readRatio: 0.25,
+  keys: 50,
+  valueBytes: 7,
+  seed: '1',
+  onProgress: () => undefined,
+};
+
+/** Notes what it is asked for, and may do more then. */
+class NotingKeyValues extends MapKeyValues {
+  readonly asked: string[] = [];
+
+  constructor(private readonly onAsked: (count: number) => void = () => undefined) {
+    super();
+  }
+
+  override read(key: string, done: (answer: StoreResult) => void): void {
+    this.onAsked(this.asked.push(`read ${key}`));
+    super.read(key, done);
+  }
+
+  override put(
+    key: string,
+    value: string,
+    expiresAt: number | undefined,
+    done: (answer: StoreResult) => void,
+  ): void {
+    this.onAsked(this.asked.push(`put ${key} ${value.length}`));
+    super.put(key, value, expiresAt, done);
+  }
+}
+
+test('every operation is asked for and counted once, and the seed says which', async () => {
+  const runs: string[][] = [];
+  for (const seed of ['1', '1', '2']) {
+    const store = new NotingKeyValues();
+    await withServer(store, async (port) => {
+      let told = 0;
+      const onProgress = (ended: number) => (told = ended);
+      const result = await generateLoad({
+        ...OPTIONS,
+        servers: [{ host, port }],
+        seed,
+        onProgress,
+      });
+      const reads = store.asked.filter((each) => each.startsWith('read'));
+      expect(result).toMatchObject({
+        reads: { count: reads.length },
+        writes: { count: 1000 - reads.length },
+        all: { count: 1000 },
+        failures: new Map(),
+        notAsked: 0,
+      });
+      expect(result.all.p50).toBeLessThanOrEqual(result.all.p99);
+      expect(Math.abs(reads.length - 250)).toBeLessThan(60);
+      expect(told).toBe(1000);
+    });
+    runs.push(store.asked.sort());
+  }
+  expect(runs[1]).toEqual(runs[0]);
+  expect(runs[2]).not.toEqual(runs[0]);
+  const keys = new Set(runs[0]!.map((each) => each.split(' ')[1]));
+  expect(keys.size).toBe(50);
+  expect(runs[0]).toContain('put load:7 7');
+});
+
+test('reads that find no value succeed, and are counted', async () => {
+  await withServer(new MapKeyValues(), async (port) => {
+    const options = { ...OPTIONS, servers: [{ host, port }] };
+    const before = await generateLoad({ ...options, readRatio: 1 });
+    expect(before).toMatchObject({ reads: { count: 1000 }, missing: 1000 });
+    await generateLoad({ ...options, readRatio: 0 });
+    expect(await generateLoad({ ...options, readRatio: 1 })).toMatchObject({ missing: 0 });
+  });
+});
+
+/** A server that ends once it was asked for so many operations. */
+async function endingServer(operations: number): Promise<{ host: string; port: number }> {
+  const store = new NotingKeyValues((count) => {
+    if (count === operations) void server.close();
+  });
+  const server = new RespServer(store);
+  return { host, port: (await server.listen(0, host)).port };
+}
+
+function sum(counts: Iterable<number>): number {
+  return [...counts].reduce((total, count) => total + count, 0);
+}
+
+test('clients whose server ends go on at the next one', async () => {
+  const store = new NotingKeyValues();
+  await withServer(store, async (port) => {
+    const servers = [await endingServer(100), { host, port }];
+    const { all, failures, skipped } = await generateLoad({ ...OPTIONS, servers });
+    expect(skipped).toBe(0);
+    expect(all.count + sum(failures.values())).toBe(1000);
+    expect(store.asked.length).toBeGreaterThan(850);
+  });
+});
+
+test('where no server is left, it ends and says how many operations nobody was asked for', async () => {
+  const servers = [await endingServer(100)];
+  const { all, failures, skipped } = await generateLoad({ ...OPTIONS, servers });
+  expect(skipped).toBeGreaterThan(850);
+  expect(all.count + sum(failures.values()) + skipped).toBe(1000);
+});
+
+test('a server that does not answer at the beginning is told of', async () => {
+  await withServer(new MapKeyValues(), async (port) => {
+    const servers = [
+      { host, port },
+      { host, port: await freePort() },
+    ];
+    await expect(generateLoad({ ...OPTIONS, servers })).rejects.toThrow(ConnectionError);
+    // Of the others none stays, or the program would never end.
+    const client = await RespClient.connect({ host, port });
+    while (!String((await client.send('INFO', 'clients')).bytes).includes('connected_clients:1\r'));
+    client.close();
+  });
+});

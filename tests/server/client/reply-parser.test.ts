@@ -1,0 +1,81 @@
+import fc from 'fast-check';
+import { array, bulk, error, integer, nullReply, simple } from '../../../src/server/resp/reply';
+import { ReplyParser } from '../../../src/server/client/reply-parser';
+import { ProtocolError } from '../../../src/server/resp/request-parser';
+import { cut, shares } from '../../support/cut-bytes';
+import { tries } from '../../support/trials';
+
+/** Every reply in the chunks, and the error that ended them, if any. */
+function repliesIn(chunks: readonly Buffer[]): unknown[] {
+  const reader = new ReplyParser();
+  const found: unknown[] = [];
+  try {
+    for (const chunk of chunks) {
+      reader.push(chunk);
+      for (let next; (next = reader.next()) !== undefined;) {
+        const text = next.bytes?.toString('latin1');
+        found.push(next.isError ? { error: text } : text);
+      }
+    }
+  } catch (problem) {
+    if (!(problem instanceof ProtocolError)) throw problem;
+    found.push(problem);
+  }
+  return found;
+}
+
+test('what a server of ours replies is read, however its bytes are cut', () => {
+  const characters = fc
+    .uint8Array({ maxLength: 40 })
+    .map((it) => Buffer.from(it).toString('latin1'));
+  const reply = fc.oneof(
+    characters.map((text) => [bulk(text), text]),
+    fc.nat().map((number) => [integer(number), String(number)]),
+    fc.constantFrom(
+      [simple('OK'), 'OK'],
+      [nullReply(2), undefined],
+      [error('ERR no'), { error: 'ERR no' }],
+    ),
+  );
+  const property = fc.property(fc.array(reply, { maxLength: 10 }), shares, (replies, ends) => {
+    const bytes = Buffer.from(replies.map(([sent]) => sent).join(''), 'latin1');
+    expect(repliesIn(cut(bytes, ends))).toEqual(replies.map(([, read]) => read));
+  });
+  fc.assert(property, { seed: 1, numRuns: tries(4000) });
+});
+
+test('any bytes are replies until an error ends them, the same however they are cut', () => {
+  const piece = fc.constantFrom(
+    ...[
+      '$',
+      '+',
+      '-',
+      ':',
+      '\r\n',
+      '\n',
+      '1',
+      '3',
+      '$3\r\nabc\r\n',
+      '$-1\r\n',
+      '+OK\r\n',
+      '*',
+      'x',
+      '\xff',
+    ],
+  );
+  const property = fc.property(fc.array(piece, { maxLength: 40 }), shares, (pieces, ends) => {
+    const bytes = Buffer.from(pieces.join(''), 'latin1');
+    expect(repliesIn(cut(bytes, ends))).toEqual(repliesIn([bytes]));
+  });
+  fc.assert(property, { seed: 2, numRuns: tries(8000) });
+});
+
+test.each([
+  ['HTTP/1.1 400 Bad Request\r\n', 'not a reply'],
+  [array([bulk('a')]), 'not a reply'],
+  ['$x\r\n', 'no length of a value'],
+  ['$1048577\r\n', 'a value of 1048577 bytes'],
+  [`+${'x'.repeat(65_537)}`, 'a line without an end'],
+])('%j', (text, message) => {
+  expect(repliesIn([Buffer.from(text)])).toEqual([new ProtocolError(message)]);
+});

@@ -1,0 +1,274 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { MapKeyValues } from '../../../support/map-key-values';
+import { exchange, request, withServer } from '../../../support/resp-servers';
+import { FailingKeyValues } from '../../../support/scripted-key-values';
+
+/** Answers to commands that one client gives in lines, one after another. */
+async function answers(lines: readonly string[], store = new MapKeyValues()): Promise<string> {
+  let text = '';
+  await withServer(store, async (port) => {
+    text = await exchange(port, lines.map((line) => `${line}\r\n`).join(''));
+  });
+  return text;
+}
+
+const READS_AND_WRITES =
+  'it writes what depends on what is there, and another client may write in between: quorums of replicas cannot ' +
+  'promise that it is one step';
+
+describe('each command answers as Redis does', () => {
+  test.each<[string[], string]>([
+    [
+      ['PING', 'PING hi', 'PING a b'],
+      "+PONG $2 hi -ERR wrong number of arguments for 'ping' command",
+    ],
+    [['ECHO hi', 'ECHO'], "$2 hi -ERR wrong number of arguments for 'echo' command"],
+    [['SET a 1', 'GET a', 'GET b', 'STRLEN a', 'STRLEN b'], '+OK $1 1 $-1 :1 :0'],
+    [['set a 1 ex 100', 'TTL a', 'SET a 1', 'TTL a', 'TTL b'], '+OK :100 +OK :-1 :-2'],
+    [['SETEX a 100 x', 'TTL a', 'PSETEX a 200000 y', 'TTL a', 'GET a'], '+OK :100 +OK :200 $1 y'],
+    [
+      ['SET a 1 PX 4102444800000', 'SET a 1 EXAT 4102444800', 'EXPIRETIME a', 'EXPIRETIME b'],
+      '+OK +OK :4102444800 :-2',
+    ],
+    [['SET a 1 PXAT 4102444800000', 'PEXPIRETIME a', 'PTTL b'], '+OK :4102444800000 :-2'],
+    [['SET a 1', 'SET a 2 EXAT 1', 'GET a'], '+OK +OK $-1'],
+    [['SET a 1 EX 0'], "-ERR invalid expire time in 'set' command"],
+    [['SET a 1 PX 9007199254740991'], "-ERR invalid expire time in 'set' command"],
+    [['SET a 1 EX 9223372036854775807'], "-ERR invalid expire time in 'set' command"],
+    [['PSETEX a -9223372036854775808 x'], "-ERR invalid expire time in 'psetex' command"],
+    [['SET a 1 EX 9223372036854775808'], '-ERR value is not an integer or out of range'],
+    [['SCAN 4294967295', 'SCAN 4294967296'], '*2 $1 0 *0 -ERR invalid cursor'],
+    [['SETEX a -1 x'], "-ERR invalid expire time in 'setex' command"],
+    [['SET a 1 EX x'], '-ERR value is not an integer or out of range'],
+    [['SET a 1 EX', 'SET a 1 EX 1 PX 1', 'SET a 1 FOO 1'], '-ERR syntax error '.repeat(3).trim()],
+    [
+      ['MSET a 1 b 2', 'MGET a c b', 'MSET a'],
+      "+OK *3 $1 1 $-1 $1 2 -ERR wrong number of arguments for 'mset' command",
+    ],
+    [['MSET a 1 b'], "-ERR wrong number of arguments for 'mset' command"],
+    [['MSET a 1 b 2', 'EXISTS a b a c', 'DEL a c a', 'UNLINK b', 'DBSIZE'], '+OK :3 :1 :1 :0'],
+    [['SET a 1', 'TYPE a', 'TYPE b'], '+OK +string +none'],
+    [
+      ['MSET a1 x a2 x b1 x', 'SCAN 0', 'SCAN 0 MATCH a* COUNT 100', 'SCAN 0 COUNT 2 TYPE string'],
+      '+OK *2 $1 0 *3 $2 a1 $2 a2 $2 b1 *2 $1 0 *2 $2 a1 $2 a2 *2 $1 2 *2 $2 a1 $2 a2',
+    ],
+    [['SET a 1', 'SCAN 0 TYPE hash'], '+OK *2 $1 0 *0'],
+    [
+      ['SCAN x', 'SCAN 0 COUNT 0', 'SCAN 0 MATCH'],
+      '-ERR invalid cursor -ERR syntax error -ERR syntax error',
+    ],
+    [['SELECT 0', 'SELECT 1'], '+OK -ERR DB index is out of range'],
+    [
+      [
+        'CLIENT ID',
+        'CLIENT GETNAME',
+        'CLIENT SETNAME me',
+        'CLIENT GETNAME',
+        'RESET',
+        'CLIENT GETNAME',
+      ],
+      ':1 $-1 +OK $2 me +RESET $-1',
+    ],
+    [
+      [
+        'CLIENT SETINFO LIB-NAME x',
+        'CLIENT NO-EVICT ON',
+        'CLIENT NO-TOUCH off',
+        'CLIENT NO-EVICT x',
+      ],
+      '+OK +OK +OK -ERR syntax error',
+    ],
+    [
+      ['CLIENT FOO', 'CLIENT ID x'],
+      "-ERR unknown subcommand 'foo' of CLIENT -ERR wrong number of arguments for 'client|id' command",
+    ],
+    [
+      ['CLIENT SETNAME "a b"'],
+      '-ERR Client names cannot contain spaces, newlines or special characters.',
+    ],
+    [['CONFIG GET max*', 'CONFIG GET x'], '*2 $10 maxclients $5 10000 *0'],
+    [['CONFIG FOO a b'], "-ERR unknown subcommand 'foo' of CONFIG"],
+    [['HELLO 4', 'HELLO x'], '-NOPROTO unsupported protocol version '.repeat(2).trim()],
+    [
+      ['HELLO 3 SETNAME me', 'CLIENT GETNAME', 'GET b'],
+      '%7 $6 server $5 redis $7 version $5 7.2.0 $5 proto :3 $2 id :1 $4 mode $10 standalone $4 role $6 master $7 modules *0 $2 me _',
+    ],
+    [['HELLO 3 FOO'], "-ERR Syntax error in HELLO option 'foo'"],
+    [
+      ['COMMAND INFO get mset x', 'COMMAND DOCS get'],
+      '*3 *10 $3 get :2 *1 +readonly :1 :1 :1 *0 *0 *0 *0 *10 $4 mset :-3 *1 +write :1 :-1 :2 *0 *0 *0 *0 $-1 ' +
+        '*2 $3 get *4 $7 summary $27 Returns the value of a key. $5 group $6 string',
+    ],
+    [['QUIT', 'PING'], '+OK'],
+    [
+      ['foo bar "b z"', 'foo'],
+      "-ERR unknown command 'foo', with args beginning with: 'bar' 'b z'  -ERR unknown command 'foo', with args beginning with: ",
+    ],
+  ])('%j', async (lines, expected) => {
+    expect((await answers(lines)).replaceAll('\r\n', ' ').slice(0, -1)).toBe(expected);
+  });
+
+  test('INFO has the sections that are asked for, of the server and of the store', async () => {
+    expect(await answers(['INFO replication store'])).toBe(
+      '$47\r\n# Replication\r\nrole:master\r\n\r\n# Store\r\nkeys:0\r\n\r\n',
+    );
+    expect(await answers(['PING', 'INFO'])).toMatch(
+      /\nloading:0\r.*\ntotal_commands_processed:2\r/s,
+    );
+  });
+
+  test('TIME and CLIENT INFO', async () => {
+    const text = await answers(['TIME', 'HELLO 3', 'CLIENT INFO']);
+    expect(text).toMatch(
+      /^\*2\r\n\$10\r\n\d{10}\r\n\$\d\r\n\d+000\r\n|^\*2\r\n\$10\r\n\d{10}\r\n\$1\r\n0\r\n/,
+    );
+    expect(text).toMatch(
+      /=\d+\r\ntxt:id=1 addr=127\.0\.0\.1:\d+ .* resp=3 lib-name= lib-ver=\n\r\n$/,
+    );
+  });
+});
+
+describe('what quorums cannot promise is refused, and not half done', () => {
+  test.each(['NX', 'XX', 'GET', 'KEEPTTL'])('SET with %s', async (option) => {
+    expect(await answers([`SET a 1 ${option}`, 'GET a'])).toBe(
+      `-ERR SET with ${option} is refused: ${READS_AND_WRITES}\r\n$-1\r\n`,
+    );
+  });
+
+  test.each(['INCR a', 'APPEND a b', 'GETDEL a', 'SETNX a 1', 'EXPIRE a 1'])('%s', async (line) => {
+    const [name] = line.split(' ');
+    expect(await answers([line])).toBe(`-ERR ${name} is refused: ${READS_AND_WRITES}\r\n`);
+  });
+
+  test('a transaction, whose commands come without waiting for an answer', async () => {
+    const lines = ['MULTI', 'SET a 1', 'EXEC', 'GET a', 'EXEC', 'MULTI', 'DISCARD', 'SET a 2'];
+    const replies = (await answers(lines)).split('\r\n');
+    expect(replies).toEqual([
+      expect.stringMatching('^-ERR MULTI is refused: several keys'),
+      expect.stringMatching('^-ERR nothing was done'),
+      '-EXECABORT Transaction discarded because of previous errors.',
+      '$-1',
+      '-ERR EXEC without MULTI',
+      expect.stringMatching('^-ERR MULTI is refused'),
+      '+OK',
+      '+OK',
+      '',
+    ]);
+  });
+
+  test('a connection that is made as new has no transaction', async () => {
+    expect(await answers(['MULTI', 'RESET', 'GET a'])).toMatch(/\r\n\+RESET\r\n\$-1\r\n$/);
+  });
+
+  test('others, each with its reason', async () => {
+    const lines = ['EVAL x 0', 'LPUSH a b', 'SUBSCRIBE a', 'SAVE', 'KEYS *', 'CLIENT REPLY OFF'];
+    const replies = (await answers(lines)).trimEnd().split('\r\n');
+    expect(replies.map((reply) => /^-ERR (.*) is refused: ./.exec(reply)?.[1])).toEqual([
+      'EVAL',
+      'LPUSH',
+      'SUBSCRIBE',
+      'SAVE',
+      'KEYS',
+      'CLIENT REPLY',
+    ]);
+  });
+});
+
+describe('keys and values', () => {
+  test('values are any bytes', async () => {
+    const bytes = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
+    await withServer(new MapKeyValues(), async (port) => {
+      const text = await exchange(
+        port,
+        Buffer.concat([request('SET', 'é', bytes), request('GET', 'é')]),
+      );
+      expect(text).toBe(`+OK\r\n$256\r\n${bytes.toString('latin1')}\r\n`);
+      expect(await exchange(port, 'SCAN 0 MATCH \xc3\xa9\r\n')).toBe('*2\r\n$1\r\n0\r\n*0\r\n');
+      expect(await exchange(port, 'SCAN 0 MATCH é\r\n')).toBe(
+        '*2\r\n$1\r\n0\r\n*1\r\n$2\r\n\xc3\xa9\r\n',
+      );
+    });
+  });
+
+  test.each<[string, Buffer, string]>([
+    ['empty', Buffer.alloc(0), 'it is empty'],
+    ['long', Buffer.alloc(1025, 'x'), '1025 bytes are more than 1024'],
+    ['begins with zero', Buffer.from('\0a'), 'it begins with U+0000'],
+    ['no text', Buffer.from([0x61, 0xff]), 'it is not UTF-8'],
+  ])('a key that is refused: %s', async (_, key, cause) => {
+    const store = new MapKeyValues();
+    await withServer(store, async (port) => {
+      const refused = `-ERR invalid key: ${cause}\r\n`;
+      expect(await exchange(port, request('GET', key))).toBe(refused);
+      expect(await exchange(port, request('MSET', 'good', '1', key, '2'))).toBe(refused);
+    });
+    // Nothing of it was done.
+    expect(store.info()).toEqual({ Store: { keys: 0 } });
+  });
+
+  test('values that are too much for one answer', async () => {
+    await withServer(new MapKeyValues(), async (port) => {
+      const value = request('SET', 'a', 'x'.repeat(1_048_576));
+      const values = request('MGET', ...Array.from({ length: 65 }, () => 'a'));
+      expect(await exchange(port, Buffer.concat([value, values]))).toBe(
+        '+OK\r\n-UNAVAILABLE the value could not be read: the values take more than 67108864 bytes together; ask for ' +
+          'fewer at a time\r\n',
+      );
+    });
+  });
+
+  test('a key of the greatest length', async () => {
+    await withServer(new MapKeyValues(), async (port) => {
+      expect(await exchange(port, request('SET', 'x'.repeat(1024), '1'))).toBe('+OK\r\n');
+    });
+  });
+});
+
+describe('answers say what became of a write', () => {
+  test.each([
+    ['SET failed 1', 'UNAVAILABLE the write failed, it had no effect: too few replicas'],
+    ['SET unknown 1', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
+    ['DEL unknown', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
+    ['GET unknown', 'UNAVAILABLE the value could not be read: too few replicas'],
+    ['MGET a unknown', 'UNAVAILABLE the value could not be read: too few replicas'],
+    ['EXISTS a failed', 'UNAVAILABLE the value could not be read: too few replicas'],
+    ['TTL failed', 'UNAVAILABLE the value could not be read: too few replicas'],
+    [
+      'DEL a unknown1 b failed1 unknown2',
+      'UNKNOWN the write may or may not have taken effect for "unknown1" "unknown2", had no effect for "failed1", ' +
+        'took effect for all others: too few replicas',
+    ],
+    [
+      'MSET a 1 failed1 2',
+      'PARTIAL the write had no effect for "failed1", took effect for all others: too few replicas',
+    ],
+    [
+      'MSET failed1 1 failed2 2',
+      'UNAVAILABLE the write had no effect for "failed1" "failed2": too few replicas',
+    ],
+  ])('%s', async (line, expected) => {
+    expect(await answers([line], new FailingKeyValues())).toBe(`-${expected}\r\n`);
+  });
+});
+
+test('no Redis command is reported as unknown', async () => {
+  // The output of COMMAND LIST in Redis 7.0.
+  const names = readFileSync(join(__dirname, 'redis-commands.txt'), 'utf8').trim().split(/\s/);
+  const lines = names
+    .filter((name) => name !== 'quit')
+    .flatMap((name) => [name.replace('|', ' '), 'RESET']);
+  const text = await answers(lines);
+  expect(text.match(/ERR unknown.*/g)).toBeNull();
+  expect(text).toContain('-ERR ZUNIONSTORE is refused');
+});
+
+test.each([
+  ['SELECT 1', 'SELECT 0'],
+  ['SELECT x', 'RESET'],
+])('after %s, key commands fail until %s', async (select, recover) => {
+  const lines = [select, 'SET a 1', 'GET a', 'SCAN 0', 'DBSIZE', 'PING', recover, 'GET a'];
+  expect(await answers(lines)).toMatch(
+    /^-ERR .*\r\n(-ERR the last SELECT failed.*\r\n){4}\+PONG\r\n\+\w+\r\n\$-1\r\n$/,
+  );
+});

@@ -1,0 +1,31 @@
+import { matchesGlob } from '../../../../src/server/resp/commands/glob';
+
+test.each([
+  ['hello', 'h?llo', true],
+  ['hllo', 'h?llo', false],
+  ['heeeello', 'h*llo', true],
+  ['hello', '*', true],
+  ['', '*', true],
+  ['', '?', false],
+  ['hello', 'h[ae]llo', true],
+  ['hillo', 'h[ae]llo', false],
+  ['hbllo', 'h[^e]llo', true],
+  ['hello', 'h[^e]llo', false],
+  ['hbllo', 'h[a-c]llo', true],
+  ['hbllo', 'h[c-a]llo', true],
+  ['h*llo', 'h\\*llo', true],
+  ['hello', 'h\\*llo', false],
+  ['a]b', 'a[\\]]b', true],
+  ['user:1:name', 'user:*:name', true],
+  ['user:1:names', 'user:*:name', false],
+  ['hello', 'hello*', true],
+  ['hello', 'hell', false],
+  ['ab', 'a[b', true],
+])('%j and %j: %j', (text, pattern, expected) => {
+  expect(matchesGlob(text, pattern)).toBe(expected);
+});
+
+test('no pattern takes long', () => {
+  // One that tries every star anew would not end.
+  expect(matchesGlob('a'.repeat(1000), `${'a*'.repeat(500)}b`)).toBe(false);
+});
