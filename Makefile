@@ -1,11 +1,11 @@
-# Bare `make` builds. Each target is also an npm script.
+# `make` builds. Each target is also an npm script.
 BIN := node_modules/.bin
 SOURCES := $(shell find src -name '*.ts')
 PAGE := $(wildcard src/page/*.css src/page/*.html src/page/*/*.css src/page/*/*.html)
 DEPENDENCIES := node_modules/.package-lock.json
 VERSION := $(shell node -p "require('./package.json').version")
 
-.PHONY: build run test lint api schema docs site bench bench-cluster bench-page golden grade-full test-slow test-cluster search-planted clean distclean
+.PHONY: build run test test-integration lint api schema docs site bench bench-cluster bench-page golden grade-full test-slow test-cluster search-planted clean distclean
 
 BUNDLES := dist/ringsim.js dist/index.js dist/jest.js dist/vitest.mjs dist/page/page.js
 build: $(BUNDLES) dist/licences.txt
@@ -14,73 +14,73 @@ $(DEPENDENCIES): package-lock.json
 	npm ci --ignore-scripts --no-audit --no-fund
 	@touch $@
 
-# Bundles are the same where there is no tsconfig.json.
+# Bundles must not depend on tsconfig.json, which the container build does not copy.
 STRICT := --tsconfig-raw='{ "compilerOptions": { "strict": true } }'
 
-# Chance comes from the seed alone: what seedrandom would fetch from the machine is left out.
+# The alias keeps seedrandom from using system entropy.
 BUNDLE := $(BIN)/esbuild --bundle --platform=node --target=node20 --format=cjs --log-level=warning $(STRICT) \
   --alias:crypto=./src/simulation/no-entropy.ts --define:RINGSIM_VERSION='"$(VERSION)"'
 
-# What is in a bundle, for the licences.
-SAY = --metafile=dist/meta/$(@F).json
+# Records the contents of a bundle, for the list of licenses.
+METAFILE = --metafile=dist/meta/$(@F).json
 
-# Loaded only where there is YAML to read.
+# Loaded only by commands that read YAML.
 LAZY := --external:yaml --external:zod
 
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/main.ts --minify-whitespace --banner:js='#!/usr/bin/env node' \
 	  --external:yargs --external:chalk --external:string-width --external:cli-progress \
-	  --external:prom-client $(LAZY) $(SAY) --outfile=$@
+	  --external:prom-client $(LAZY) $(METAFILE) --outfile=$@
 
 dist/index.js: $(DEPENDENCIES) $(SOURCES) Makefile
-	$(BUNDLE) src/index.ts $(LAZY) $(SAY) --outfile=$@
+	$(BUNDLE) src/index.ts $(LAZY) $(METAFILE) --outfile=$@
 
 dist/jest.js: $(DEPENDENCIES) $(SOURCES) Makefile
-	$(BUNDLE) src/jest/index.ts --external:@jest/globals $(LAZY) $(SAY) --outfile=$@
+	$(BUNDLE) src/jest/index.ts --external:@jest/globals $(LAZY) $(METAFILE) --outfile=$@
 
-# vitest can only be imported, and such a module has neither __dirname nor require.
+# vitest is ESM-only, and ES modules have neither __dirname nor require.
 dist/vitest.mjs: $(DEPENDENCIES) $(SOURCES) Makefile
-	$(BUNDLE) --format=esm src/jest/vitest.ts --external:vitest $(LAZY) $(SAY) --outfile=$@ \
+	$(BUNDLE) --format=esm src/jest/vitest.ts --external:vitest $(LAZY) $(METAFILE) --outfile=$@ \
 	  --banner:js="import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url); const __dirname = require('node:path').dirname(require('node:url').fileURLToPath(import.meta.url));"
 
-# What `view` puts into one file. The simulator is for a worker of the page, and so is the reader of the playground.
+# `view` inlines these into one HTML file. simulator.ts and reader.ts run in web workers.
 PAGE_ENTRIES := page.ts page.css colours.css page.html simulator.ts \
   $(addprefix playground/,playground.ts playground.css playground.html reader.ts)
 dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
 	$(BIN)/esbuild $(addprefix src/page/,$(PAGE_ENTRIES)) --bundle --minify --entry-names=[name] \
 	  --platform=browser --target=es2023 --format=iife --log-level=warning $(STRICT) \
-	  --alias:crypto=./src/simulation/no-entropy.ts --loader:.html=copy $(SAY) --outdir=$(@D)
+	  --alias:crypto=./src/simulation/no-entropy.ts --loader:.html=copy $(METAFILE) --outdir=$(@D)
 
 dist/licences.txt: $(BUNDLES) scripts/licences.ts
 	$(BUNDLE) scripts/licences.ts --outfile=dist/licences.js
 	node dist/licences.js
 
-# What the package holds beside the bundles. npm makes both before it packs or installs a checkout.
+# Type declarations for the package. npm builds them before it packs or installs a checkout.
 types: $(DEPENDENCIES) $(SOURCES) tsconfig.types.json
 	rm -rf $@
 	$(BIN)/tsc -p tsconfig.types.json
 
-# The pages of the library's API, from its docstrings.
+# Generates the API reference from docstrings.
 api: $(DEPENDENCIES)
 	$(BIN)/typedoc
 
-# What is made from the schema of scenario files and from types: for editors, and for people.
+# Regenerates the JSON schema, input types, validators and reference tables from the key declarations.
 schema: $(DEPENDENCIES)
 	$(BIN)/esbuild scripts/scenario-docs.ts --bundle --platform=node --target=node20 --format=cjs \
 	  --log-level=warning $(LAZY) --external:typescript --outfile=dist/scenario-docs.js
 	node dist/scenario-docs.js
-	$(BIN)/prettier --write --log-level=warn scenario.schema.json docs/scenarios.md docs/protocols.md
+	$(BIN)/prettier --write --log-level=warn scenario.schema.json docs/reference/*.md
 
-# What is made from the runs of testcases/anomalies: their page, and the picture that the README begins with.
+# Regenerates the anomalies guide and the README's diagram by running testcases/anomalies.
 docs: build
 	$(BIN)/esbuild scripts/anomaly-docs.ts --bundle --platform=node --target=node20 --format=cjs \
 	  --log-level=warning --alias:crypto=./src/simulation/no-entropy.ts $(LAZY) --outfile=dist/anomaly-docs.js
 	node dist/anomaly-docs.js
-	$(BIN)/prettier --write --log-level=warn docs/anomalies.md
+	$(BIN)/prettier --write --log-level=warn docs/guides/anomalies.md
 	./Application explain testcases/anomalies/S01-stale-read.fault.yaml --check acknowledgedWritesSurvive \
 	  --svg docs/stale-read.svg > /dev/null
 
-# The playground and the documents, as a folder for any web server.
+# Builds the docs and the playground as a static site.
 site: build
 	$(BUNDLE) scripts/site.mts $(LAZY) --outfile=dist/site.js
 	node dist/site.js
@@ -88,11 +88,14 @@ site: build
 run: build
 	./Application testcases/create.conf
 
-# The examples of the documents are compiled with the types.
-test: build types
+test: build
 	$(BIN)/jest --ci
 
-# What has not changed since is not looked at again; a clean clone looks at everything.
+# Suites that need a browser, a shell, packaging or a long run.
+test-integration: build types
+	$(BIN)/jest --ci --testMatch '**/*.integration.ts'
+
+# Caches results, so that later runs check only what changed.
 lint: $(DEPENDENCIES)
 	$(BIN)/tsc --incremental --tsBuildInfoFile node_modules/.cache/tsc.json
 	$(BIN)/tsc -p src/page --incremental --tsBuildInfoFile node_modules/.cache/tsc-page.json
@@ -102,22 +105,22 @@ lint: $(DEPENDENCIES)
 	$(BIN)/depcruise --output-type err src
 	$(BIN)/typedoc --emit none
 
-# Measures; asserts nothing. docs/measurements.md has the results.
+# Prints the figures in docs/internals/benchmarks.md.
 bench: build
 	$(BUNDLE) bench/main.ts --outfile=dist/bench.js
 	node --expose-gc dist/bench.js
 
-# Compares three nodes with etcd and Redis: five minutes, or QUICK=1 for a smoke test. Needs Go; see docs/measurements.md.
+# Compares three nodes with etcd and Redis: five minutes, or QUICK=1 for a smoke test. Needs Go.
 bench-cluster: build
 	$(BUNDLE) bench/cluster/main.ts --outfile=dist/bench-cluster.js
 	node dist/bench-cluster.js
 
-# The page of a run in a browser: a minute.
+# Measures the viewer in a browser (about a minute).
 bench-page: build
 	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=dist/bench-page.js
 	node dist/bench-page.js
 
-# The only way golden values change; say why in the commit.
+# Updates the golden fingerprints. Explain the change in the commit message.
 golden: build
 	UPDATE_GOLDEN=1 $(BIN)/jest --ci golden
 
@@ -125,16 +128,16 @@ golden: build
 grade-full: build
 	./Application grade testcases/*.conf --seeds 1000
 
-# 200 to 1,000 nodes, every trial of every property, the package in every way: minutes, not seconds.
+# Large clusters, full property-test budgets and every way to install the package.
 test-slow: build
 	$(BIN)/jest --ci --testMatch '**/*.slow.ts'
 
-# Nodes as processes, with clients and faults: an hour, or MINUTES=5. SEED=1 has the same faults again.
+# Injects faults into real processes for an hour, or for MINUTES=5. SEED=1 repeats a fault schedule.
 test-cluster: build
 	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=dist/test-cluster.js
 	node dist/test-cluster.js
 
-# Bugs planted in the node code, one at a time, and how soon the search finds each: hours for all, or BUG='deleted again'.
+# Measures how quickly the search finds each planted bug, or only BUG='deleted again'.
 search-planted: $(DEPENDENCIES)
 	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=dist/search-planted.js
 	node dist/search-planted.js
