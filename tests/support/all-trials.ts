@@ -1,4 +1,4 @@
-/** Imported before a test file: its properties are tried as often as they name. */
+/** Import this before a test file to run its property tests with their full trial counts. */
 
 import { trials } from './trials';
 

@@ -1,4 +1,4 @@
-/** The pairs of testcases/anomalies: what goes wrong, and the one setting that mends it. */
+/** The scenario pairs in testcases/anomalies: one shows an anomaly, the other prevents it. */
 
 import { join } from 'node:path';
 import { anomaliesIn, type Anomaly } from '../../scripts/anomaly-files';
@@ -9,7 +9,7 @@ import { scenarioOf } from './yaml-files';
 
 export const ANOMALIES: readonly Anomaly[] = anomaliesIn(join(ROOT, 'testcases', 'anomalies'));
 
-/** What a scenario's checks come to with a seed. */
+/** Runs a scenario and returns one `check: verdict` line per expectation. */
 export function verdictsOf(text: string, seed: string): string[] {
   const scenario = scenarioOf(text, seed);
   const expectations = new Expectations(scenario);
@@ -17,7 +17,7 @@ export function verdictsOf(text: string, seed: string): string[] {
   return expectations.finish(run).map(({ verdict: { check, verdict } }) => `${check}: ${verdict}`);
 }
 
-/** Of seeds from 1, those with which a check does not fail with the fault, or pass without. */
+/** Lists the checks that do not fail in the fault scenario, or do not pass in the cure scenario. */
 export function misfits({ fault, cure }: Anomaly, seeds: number): string[] {
   return Array.from({ length: seeds }, (_, i) => String(i + 1)).flatMap((seed) => {
     const wrong = verdictsOf(fault, seed).filter((verdict) => !verdict.endsWith(': fail'));

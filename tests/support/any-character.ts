@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 
-/** Half of a pair, and no character: 2,048 numbers from here on. */
+/** The first surrogate. Surrogates are not valid characters on their own. */
 const SURROGATES = 0xd800;
 const SURROGATE_COUNT = 0x800;
 const LAST = 0x10ffff;
 
 /**
- * Any character, of any plane: a unit for `fc.string`. Draws what its unit `binary` does, which makes a
- * table of all million of them, in a second, in every suite that names it.
+ * A unit for `fc.string` that generates any Unicode character. Equivalent to fast-check's `binary`
+ * unit, which spends a second in every suite building a table of all code points.
  */
 export const anyCharacter = fc.nat(LAST - SURROGATE_COUNT).map(characterOf, numberOf);
 
@@ -15,7 +15,7 @@ function characterOf(number: number): string {
   return String.fromCodePoint(number < SURROGATES ? number : number + SURROGATE_COUNT);
 }
 
-/** By this fast-check knows how texts that often are trouble, such as `__proto__`, are made of them. */
+/** The inverse mapping, which lets fast-check generate troublesome strings such as `__proto__`. */
 function numberOf(character: unknown): number {
   const code = String(character).codePointAt(0) ?? 0;
   const number = code < SURROGATES ? code : code - SURROGATE_COUNT;

@@ -1,4 +1,4 @@
-/** Imported before the program, which asks once what it was started as. */
+/** Import this before the CLI, which reads its program name from `process.argv` once. */
 
 import { APPLICATION } from './cli-program';
 

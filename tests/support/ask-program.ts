@@ -1,6 +1,6 @@
 /**
- * The program asked in this process: the same answers in a tenth of the time. What a process of its
- * own shows (signals, pipes, terminals, memory, what is loaded) needs `Folder.run`.
+ * Runs the CLI in the test's process, about ten times faster than spawning it. Use
+ * `TempDirectory.run` to test signals, pipes, terminals, memory use or module loading.
  */
 
 import './as-application';
@@ -9,7 +9,7 @@ import { Writable } from 'node:stream';
 import { runProgram } from '../../src/cli/program';
 import { ENVIRONMENT, type Folder, Result, ROOT } from './cli-program';
 
-/** In the place of what jest writes to: a terminal only where it has a width. */
+/** Captures stdout or stderr. Acts as a terminal if `columns` is set. */
 class Kept extends Writable {
   text = '';
   readonly isTTY: boolean;
@@ -25,19 +25,19 @@ class Kept extends Writable {
   }
 }
 
-/** Runs the program in a folder with these arguments. */
+/** Runs the CLI with `here` as its working directory. */
 export function ask(here: Folder, ...args: string[]): Promise<Result> {
   return resultOf(here, () => runProgram(args));
 }
 
-/** The same, with its output on a terminal so wide. */
+/** Runs the CLI with stdout attached to a fake terminal of the given width. */
 export function askOnTerminal(columns: number, here: Folder, ...args: string[]): Promise<Result> {
   return resultOf(here, () => runProgram(args), new Kept(columns));
 }
 
 /**
- * What a part of the program prints in a folder, and the exit code that it returns. One at a time: a
- * process has one folder.
+ * Runs a function in `here` and captures its output and exit code. Calls must not overlap, because
+ * a process has only one working directory.
  */
 export async function resultOf(
   here: Folder,
@@ -48,7 +48,7 @@ export async function resultOf(
   const replaced = [
     jest.spyOn(process, 'stdout', 'get').mockReturnValue(stdout as never),
     jest.spyOn(process, 'stderr', 'get').mockReturnValue(stderr as never),
-    // What yargs prints its help with.
+    // yargs prints help with console.log.
     jest.spyOn(console, 'log').mockImplementation((text) => stdout.write(`${text}\n`)),
   ];
   process.chdir(here.path);
@@ -61,7 +61,7 @@ export async function resultOf(
   }
 }
 
-/** Asks with a command that the program printed, in words that a real shell makes of it. */
+/** Runs a command line that the CLI printed, using a real shell to split it into arguments. */
 export function askCommand(here: Folder, command: string): Promise<Result> {
   const { stdout } = spawnSync('sh', ['-c', `printf '%s\\0' ${command}`], {
     cwd: here.path,
@@ -69,6 +69,6 @@ export function askCommand(here: Folder, command: string): Promise<Result> {
     env: ENVIRONMENT,
   });
   const [program, ...args] = stdout.split('\0').slice(0, -1);
-  if (program !== './Application') throw new Error(`not a command of the program: ${command}`);
+  if (program !== './Application') throw new Error(`not an ./Application command: ${command}`);
   return ask(here, ...args);
 }

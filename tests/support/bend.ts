@@ -1,6 +1,6 @@
 /**
- * Puts another function in the place of a class's method, which it is given; the method may be private.
- * `jest.restoreAllMocks` puts it back.
+ * Replaces a method, which may be private, with a wrapper around the original.
+ * `jest.restoreAllMocks` restores it.
  */
 export function bend(
   { prototype }: { readonly prototype: object },

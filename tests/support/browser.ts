@@ -1,11 +1,11 @@
-/** A real browser for tests of pages: one that is installed, never one that a package would fetch. */
+/** Launches an installed browser for the viewer tests. Never downloads one. */
 
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome'];
-/** It is to look at our pages and to talk to nobody. */
+/** Flags that disable the browser's background network traffic. */
 const QUIET = [
   '--disable-background-networking',
   '--disable-component-update',
@@ -14,7 +14,7 @@ const QUIET = [
   '--disable-quic',
 ];
 
-/** The browser that `RINGSIM_BROWSER` names, or the first one on the path; undefined where there is none. */
+/** The browser's path, from `RINGSIM_BROWSER` or `PATH`. Undefined if none is installed. */
 export const BROWSER =
   process.env['RINGSIM_BROWSER'] ??
   (process.env['PATH'] ?? '')
@@ -22,7 +22,7 @@ export const BROWSER =
     .flatMap((folder) => NAMES.map((name) => join(folder, name)))
     .find((path) => existsSync(path));
 
-/** Starts it with a profile of its own. */
+/** Launches the browser with a temporary profile. */
 export function startBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: BROWSER!, args: QUIET });
 }

@@ -1,9 +1,9 @@
 /**
- * Certificates for servers of tests, good for a hundred years; nothing else trusts them. Made with `openssl req -x509`
- * and `openssl x509 -req`.
+ * Test-only TLS certificates, valid for 100 years. Generated with `openssl req -x509` and `openssl
+ * x509 -req`.
  */
 
-/** Has signed that of the node, and of no stranger. */
+/** The certificate authority that signed the node certificate. */
 export const CA = Buffer.from(`-----BEGIN CERTIFICATE-----
 MIIBhzCCAS2gAwIBAgIUY2kd4+SOE99qBMctBsqYmIzgeM4wCgYIKoZIzj0EAwIw
 GDEWMBQGA1UEAwwNcmluZ3NpbSB0ZXN0czAgFw0yNjEyMjMxMjM3NDNaGA8yMTI2
@@ -17,7 +17,7 @@ vnzOPiafVOBjJr0=
 -----END CERTIFICATE-----
 `);
 
-/** Of a node on this machine. */
+/** A node certificate for localhost and 127.0.0.1. */
 export const OF_NODE = {
   ca: CA,
   cert: Buffer.from(`-----BEGIN CERTIFICATE-----
@@ -40,7 +40,7 @@ GxHWhtljl3cIGUIU2PQi+4W7SZDzNJY/7ampdnl1SEbHsh+mTANo12S5
 `),
 };
 
-/** Signed by nobody else. */
+/** A self-signed certificate that the CA does not vouch for. */
 export const OF_STRANGER = {
   ca: CA,
   cert: Buffer.from(`-----BEGIN CERTIFICATE-----

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { readConf } from '../../src/scenario/formats/conf/read';
 import type { Scenario } from '../../src/scenario/model/scenario';
 
-/** One of the shipped scenarios. */
+/** Loads one of the course's scenarios from testcases/. */
 export function courseScenario(name: string): Scenario {
   const file = join(__dirname, '..', '..', 'testcases', `${name}.conf`);
   return readConf(file, readFileSync(file)).scenario;

@@ -1,4 +1,4 @@
-/** Membership scenarios of any size through the program, judged by their dbg.log. */
+/** Runs course scenarios of any cluster size through the CLI and checks their output. */
 
 import { Folder } from './cli-program';
 
@@ -13,7 +13,7 @@ export const MEMBERSHIP_NAMES = Object.keys(MEMBERSHIP_SCENARIOS) as MembershipS
 const JOINED_OR_REMOVED = /^ (\S+) \[\d+\] Node (\S+) (joined|removed) at time \d+$/;
 const FAILED = /^ (\S+) \[100\] Node failed at time ?= ?100$/;
 
-/** Who joined, removed and failed, as counts by observer and subject. */
+/** Parses dbg.log into failed nodes and into join and removal counts per observer and member. */
 class Membership {
   readonly failed = new Set<string>();
   private readonly nodes: string[];
@@ -44,7 +44,7 @@ class Membership {
     return this.pairs((pair, isDue) => isDue && !this.removed.has(pair));
   }
 
-  /** Removals of the living, by the failed, or made twice. */
+  /** Removals of live nodes, removals by failed nodes, and duplicate removals. */
   get wrongRemovals(): string[] {
     return this.pairs((pair, isDue) => (this.removed.get(pair) ?? 0) > (isDue ? 1 : 0));
   }
@@ -62,7 +62,10 @@ class Membership {
   }
 }
 
-/** Everyone joins everyone, every survivor removes every failed node, without loss nobody else. */
+/**
+ * Expects that every node sees every node join and that every survivor removes every failed node.
+ * Without message loss, no other node may be removed.
+ */
 export function expectMembership(name: MembershipScenario, nodes: number): void {
   const here = new Folder();
   try {
@@ -95,7 +98,7 @@ export function expectMembership(name: MembershipScenario, nodes: number): void 
   }
 }
 
-/** A store scenario earns every point at any size. */
+/** Expects a key-value scenario to earn full points with the given number of nodes. */
 export function expectOperations(test: string, nodes: number): void {
   const here = new Folder();
   try {

@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-/** The checkout's own folder. */
+/** The repository root. */
 export const ROOT = resolve(__dirname, '..', '..');
 export const APPLICATION = join(ROOT, 'Application');
 export const LOGS = ['dbg.log', 'msgcount.log', 'stats.log'];
@@ -26,18 +26,21 @@ export const SCENARIOS = [
 
 /** A quick run that earns every point. */
 export const QUICK = 'MAX_NNB: 3\nCRUD_TEST: CREATE\n';
-/** Too few nodes for three replicas after two failures: T3 part 2, T4 and T5 lose their points. */
+/** Too few nodes for three replicas after two failures, so T3 part 2, T4 and T5 lose points. */
 export const SHORT = 'MAX_NNB: 4\nCRUD_TEST: READ\n';
 
-/** What a program needs of a machine's environment to start at all. */
+/** The environment variables that a process needs in order to start. */
 const NEEDED = /^(PATH|HOME|TMPDIR|TEMP|TMP|SYSTEMROOT|COMSPEC|PATHEXT|USERPROFILE|APPDATA)$/i;
 
-/** The environment of the program's runs: nothing of the make, terminal or CI that runs the tests. */
+/**
+ * A minimal environment for child processes, so that make, terminal and CI variables do not leak
+ * in.
+ */
 export const ENVIRONMENT: NodeJS.ProcessEnv = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => NEEDED.test(name)),
 );
 
-/** A fresh folder with the launcher and the scenarios in it, gone after the test. */
+/** A temporary working directory with symlinks to `Application` and `testcases`. */
 export class Folder {
   readonly path = mkdtempSync(join(tmpdir(), 'ringsim-'));
 
@@ -59,13 +62,13 @@ export class Folder {
     return readFileSync(this.at(...names), 'utf8');
   }
 
-  /** Names in a folder, without what every folder starts with. */
+  /** Lists a directory, omitting the two symlinks. */
   list(...names: string[]): string[] {
     const own = readdirSync(this.at(...names)).sort();
     return own.filter((name) => name !== 'Application' && name !== 'testcases');
   }
 
-  /** Runs the program here. */
+  /** Spawns the CLI in this directory and waits for it to exit. */
   run(...args: string[]): Result {
     return this.runWith({}, ...args);
   }
@@ -81,7 +84,7 @@ export class Folder {
     );
   }
 
-  /** Runs a command as a shell would, such as one that the program printed. */
+  /** Runs a shell command in this directory. */
   shell(command: string): Result {
     return new Result(
       spawnSync('sh', ['-c', command], {
@@ -99,7 +102,7 @@ export class Folder {
 
 type Ended = Pick<SpawnSyncReturns<string>, 'status' | 'stdout' | 'stderr'>;
 
-/** What a run printed and how it ended. */
+/** The output and exit code of a command. */
 export class Result {
   readonly code: number | null;
   readonly stdout: string;
@@ -130,7 +133,7 @@ export class Result {
     return fingerprint;
   }
 
-  /** The command of the last line. */
+  /** The replay command on the last line of output. */
   get replay(): string {
     return /(?:Replay|Replay the first): (.+)$/.exec(this.lastLine)?.[1] ?? '';
   }
@@ -140,7 +143,7 @@ export class Result {
   }
 }
 
-/** Gives each test of a file a folder of its own. */
+/** Creates a temporary directory before each test and removes it afterward. */
 export function folderPerTest(): { readonly here: Folder } {
   let here: Folder | undefined;
   beforeEach(() => {

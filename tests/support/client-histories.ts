@@ -1,11 +1,11 @@
-/** Histories of clients' operations, told to a fold as a simulation would tell them. */
+/** Builds histories of client operations and feeds them to an event sink. */
 
 import type { Outcome } from '../../src/node/store/events';
 import { NO_VERSION } from '../../src/node/store/record';
 import type { OperationName, OperationOptions } from '../../src/node/store/messages';
 import type { EventSink } from '../../src/node/events';
 
-/** An operation that began. */
+/** An operation that has been invoked. */
 export interface Begun {
   readonly client: number;
   readonly request: number;
@@ -23,31 +23,31 @@ export class ClientStory<S extends EventSink> {
 
   constructor(readonly sink: S) {}
 
-  /** What follows happens in this tick. */
+  /** Sets the tick of subsequent events. */
   at(tick: number): this {
     this.now = tick;
     return this;
   }
 
-  /** A client, or for client 0 a coordinator for a script, begins an operation. */
+  /** Invokes an operation. Client 0 stands for a scripted operation. */
   begins(operation: OperationName, key: string, value = '', client = 1): Begun {
     const begun = { client, request: ++this.requests, operation, key, value };
     this.tell(client > 0 ? 'asked' : 'invoked', begun);
     return begun;
   }
 
-  /** It ends; a read with what it gave. */
+  /** Completes an operation. For a read, `value` is the result. */
   ends(begun: Begun, outcome: Outcome = 'ok', value = begun.value): this {
     const kind = begun.client > 0 ? 'answered' : 'completed';
     return this.tell(kind, { ...begun, value, outcome });
   }
 
-  /** A node does something that no client sees. */
+  /** Emits a node event that is not visible to clients. */
   does(kind: string, node: number, data?: unknown): this {
     return this.tell(kind, data, node);
   }
 
-  /** A client begins to write what is to stay for so many ticks. */
+  /** Invokes a put with a TTL. */
   puts(key: string, value: string, ttlTicks: number, client = 1): Begun {
     const options = { quorum: 0, ttlTicks, seen: 0, version: NO_VERSION };
     const begun = { client, request: ++this.requests, operation: 'put', key, value } as const;
@@ -55,7 +55,7 @@ export class ClientStory<S extends EventSink> {
     return begun;
   }
 
-  /** A whole write, from one tick to another. */
+  /** Emits an update that starts at tick `from` and completes at tick `to`. */
   writes(from: number, to: number, key: string, value: string, outcome: Outcome = 'ok'): this {
     const write = this.at(from).begins('update', key, value);
     return this.at(to).ends(write, outcome);
@@ -66,7 +66,7 @@ export class ClientStory<S extends EventSink> {
     return this.at(to).ends(write, outcome);
   }
 
-  /** A whole read that gives a value; undefined where it finds nothing. */
+  /** Emits a complete read. An undefined `value` means that the key was not found. */
   reads(from: number, to: number, key: string, value: string | undefined): this {
     const read = this.at(from).begins('read', key);
     return this.at(to).ends(read, value === undefined ? 'fail' : 'ok', value ?? '');

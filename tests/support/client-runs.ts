@@ -1,4 +1,4 @@
-/** Clients on nodes that answer as a test says: no store is behind them. */
+/** Runs simulated clients against stub nodes whose responses the test controls. */
 
 import { type Address, isClient } from '../../src/node/address';
 import type { Host, Program, TimerKind } from '../../src/node/host';
@@ -21,20 +21,20 @@ import { ClientRunner } from '../../src/experiment/workload/client-runner';
 import { clientProgram, type ClientSetting } from '../../src/experiment/workload/client-programs';
 import { constant } from './toy-protocol';
 
-/** What a client asked of a node. */
+/** A request that a node received from a client. */
 export interface Attempt extends Operation {
   readonly time: number;
   readonly node: Address;
 }
 
-/** What came of an operation for its client. */
+/** The result of an operation as seen by its client. */
 export interface Answer extends Operation {
   readonly time: number;
   readonly node: Address;
   readonly outcome: Outcome;
 }
 
-/** How a node ends an operation, and after how many ticks; undefined for never. */
+/** Chooses a stub node's response and its delay in ticks. Returns undefined to never respond. */
 export type Respond = (attempt: Attempt) => Response | undefined;
 
 interface Response {
@@ -42,7 +42,7 @@ interface Response {
   readonly after?: number;
   readonly value?: string;
   readonly reason?: Reason;
-  /** The version that is told has this timestamp; there is none unless given. */
+  /** The timestamp of the version in the response. By default the response has no version. */
   readonly timestamp?: number;
 }
 
@@ -122,7 +122,7 @@ export class ClientRun {
     return this;
   }
 
-  /** The attempts at a request of a client. */
+  /** Returns all attempts of one client request, including retries. */
   attemptsAt(request: number, client = 1): Attempt[] {
     return this.attempts.filter((each) => each.request === request && each.client === client);
   }

@@ -1,4 +1,4 @@
-/** Cases of the conformance suite, run. */
+/** Runs cases of the conformance suite. */
 
 import { Application } from '../../src/experiment/application';
 import type { ConformanceCase } from '../../src/experiment/conformance/case';
@@ -12,7 +12,7 @@ import { PROTOCOLS, type Protocols } from '../../src/node/membership/protocols';
 
 export const PROTOCOL_NAMES = [...PROTOCOLS.keys()];
 
-/** What came of a case, and the tick of the last event of each kind. */
+/** Runs one case and returns its result. */
 export function caseResult(
   each: ConformanceCase,
   protocol: string,
@@ -26,7 +26,7 @@ export function caseResult(
   return judge.finish(application.run());
 }
 
-/** Which cases of the suite a protocol fails, over seeds from 1. */
+/** Runs every case with seeds 1 to `seeds` and describes each failure. */
 export function unstood(protocol: string, seeds: number, protocols?: Protocols): string[] {
   return CASES.flatMap((each) => {
     const results = Array.from({ length: seeds }, (_, i) => {

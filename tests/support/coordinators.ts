@@ -1,4 +1,4 @@
-/** Coordinators by themselves, whose ring and neighbours the test chooses. */
+/** Creates standalone coordinators whose ring and peers the test controls. */
 
 import type { Host } from '../../src/node/host';
 import type { RingVersion } from '../../src/node/ring/ring-version';
@@ -10,7 +10,7 @@ import {
 } from '../../src/node/store/coordinator/coordinator';
 import { VersionClock } from '../../src/node/store/hybrid-clock';
 
-/** What a coordinator goes by; what is not given is as in the course. */
+/** A coordinator's rules and dependencies. The defaults are the course's. */
 export interface CoordinatorSetting extends Partial<CoordinatorRules>, Partial<CoordinatorView> {
   readonly clock?: 'wall' | 'hybrid';
 }

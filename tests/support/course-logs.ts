@@ -1,6 +1,6 @@
 import type { LogEntry } from '../../src/course/dbg-log';
 
-/** Logs that earn every point, built from the course's rules for ten nodes and nothing else. */
+/** Synthetic ten-node logs that earn full points, built from the course's grading rules alone. */
 
 export type SpoiledLog = (log: readonly LogEntry[]) => LogEntry[];
 
@@ -85,7 +85,7 @@ function outcomeLine(asked: Asked, server: number, result: 'success' | 'fail', a
   return entry(server === 0 ? coordinator : server, time, text + tail);
 }
 
-/** An operation, `servers` lines of replicas a tick later, and its coordinator's after two. */
+/** The log lines of one operation: replicas respond after one tick, the coordinator after two. */
 function answered(asked: Asked, result: 'success' | 'fail', servers = 3): LogEntry[] {
   return [
     operationLine(asked),
@@ -116,10 +116,12 @@ export function deleteLog(): LogEntry[] {
   return [...createLog(), ...deletes, ...answered(invalid, 'fail')];
 }
 
-/** Whether the tests that allow 3 or 4 lines have 3 or 4. */
+/**
+ * The number of replicas that respond in the tests where the grader accepts either two or three.
+ */
 export type Servers = 2 | 3;
 
-/** `read` and `update`, T1 to T5; the key and value are T1's. */
+/** The log of tests T1 to T5 of the `read` or `update` scenario, all on T1's key and value. */
 export function failureTestsLog(operation: 'read' | 'update', servers: Servers = 3): LogEntry[] {
   const key = 'Abc1D';
   const value = operation === 'update' ? 'newValue' : 'value42';
@@ -152,16 +154,16 @@ export function failureTestsLog(operation: 'read' | 'update', servers: Servers =
 
 function indexOf(log: readonly LogEntry[], pattern: RegExp, from: number): number {
   const index = log.findIndex(({ time, text }) => time >= from && pattern.test(text));
-  if (index < 0) throw new Error(`no line like ${String(pattern)} from ${from} to spoil`);
+  if (index < 0) throw new Error(`no line matches ${String(pattern)} at or after tick ${from}`);
   return index;
 }
 
-/** Takes out the first line from a time on that is like the pattern. */
+/** Removes the first line that matches the pattern at or after tick `from`. */
 export function without(pattern: RegExp, from = 0): SpoiledLog {
   return (log) => log.toSpliced(indexOf(log, pattern, from), 1);
 }
 
-/** Writes the first such line twice. */
+/** Duplicates the first matching line. */
 export function twice(pattern: RegExp, from = 0): SpoiledLog {
   return (log) => {
     const index = indexOf(log, pattern, from);
@@ -169,7 +171,7 @@ export function twice(pattern: RegExp, from = 0): SpoiledLog {
   };
 }
 
-/** Changes the first such line. */
+/** Applies a replacement to the first matching line. */
 export function changed(pattern: RegExp, replacement: string, from = 0): SpoiledLog {
   return (log) => {
     const index = indexOf(log, pattern, from);

@@ -7,7 +7,7 @@ import { ringOf } from '../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { TokenRing } from '../../src/node/ring/placement/token-ring';
 
-/** That of whoever is up. */
+/** The course's ring plan, in which every live node is an owner. */
 export const COURSE_PLAN: RingPlan = { space: createTokenSpace(COURSE_RING), owners: undefined };
 
 export function courseRing(nodes: readonly Address[]): TokenRing {

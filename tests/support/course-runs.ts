@@ -26,19 +26,19 @@ export function confOf(text: string, name = 'some', part?: Part): GradedScenario
   return readConf(`${name}.conf`, new TextEncoder().encode(text), part).scenario;
 }
 
-/** A scenario as it is shipped. */
+/** Loads one of the course's scenarios from testcases/. */
 export function shipped(name: CourseScenario): GradedScenario {
   const file = join(__dirname, '..', '..', 'testcases', `${name}.conf`);
   return readConf(file, readFileSync(file)).scenario;
 }
 
-/** A membership run of so many nodes in which nothing fails: ground for plans of a test's own. */
+/** A membership scenario without faults, to which a test can add its own. */
 export function quiet(nodes: number, durationTicks: number): GradedScenario {
   const scenario = confOf(`MAX_NNB: ${nodes}\nSINGLE_FAILURE: 1`);
   return { ...scenario, durationTicks, faults: [] };
 }
 
-/** Every kind that a simulation records. Only real disks report `diskFull`. */
+/** Every event kind that a simulation records. Only real disks report `diskFull`. */
 export const ALL_KINDS = [
   ...Object.keys(KERNEL_EVENTS),
   ...clusterNodeEvents.kinds().map((k) => k.name),
@@ -52,7 +52,7 @@ export interface Recorded {
   readonly grade: Grade;
 }
 
-/** A whole run with all that is read off it. */
+/** Runs a course scenario and collects its logs, output and grade. */
 export function recorded(scenario: GradedScenario, seed: string): Recorded {
   const entries: LogEntry[] = [];
   const printed: string[] = [];
@@ -69,7 +69,7 @@ export function recorded(scenario: GradedScenario, seed: string): Recorded {
   return { run: application.run(), entries, printed, messageCounts, grade: grader.grade() };
 }
 
-/** Every event of a run, copied. */
+/** Runs a scenario and returns a copy of every event. */
 export function eventsOf(scenario: Scenario, seed: string): EventView[] {
   const events: EventView[] = [];
   const sink = { kinds: ALL_KINDS, on: (event: EventView) => events.push({ ...event }) };
@@ -77,7 +77,7 @@ export function eventsOf(scenario: Scenario, seed: string): EventView[] {
   return events;
 }
 
-/** The commands that replay a test's failing run. */
+/** Returns the command that replays a run, for use in failure messages. */
 export function replay(name: CourseScenario, seed: string): string {
   return `./Application run testcases/${name}.conf --seed ${seed}`;
 }

@@ -7,12 +7,12 @@ export const NODES = 4;
 export const TYPE = 7;
 export const SEED = 'a seed';
 
-/** Its content, unless it is given, tells its size. */
+/** Creates a parcel. By default its content records its size. */
 export function parcel(bytes = 10, type = TYPE, content: unknown = { bytes }): Parcel {
   return { kind: 'ping', content, bytes, type, digestLow: 1, digestHigh: 2 };
 }
 
-/** The size of what is carried, where `parcel` was given no other content. */
+/** Returns the size of an in-flight parcel that has the default content. */
 export function bytesOf({ content }: Carried): number {
   return (content as { readonly bytes: number }).bytes;
 }
@@ -27,7 +27,7 @@ export interface Carried {
   readonly ticks: number;
 }
 
-/** A network of four nodes whose parcels wait in `carried` until a test lets them arrive. */
+/** Creates a network whose parcels wait in `carried` until the test calls `arrive`. */
 export function network(changes: Partial<NetworkOptions> = {}, nodes = NODES) {
   const options = { delay: constant(1), maxMessageBytes: 100, maxInFlight: 1_000_000, ...changes };
   const log = new EventLog([]);
@@ -44,7 +44,7 @@ export function network(changes: Partial<NetworkOptions> = {}, nodes = NODES) {
   const events: EventView[] = [];
   const kinds = ['sent', 'delivered', 'lost', 'dropped'];
   log.subscribe({ kinds, on: (event) => events.push({ ...event }) });
-  /** Lets the first so many of what is carried arrive. */
+  /** Delivers the oldest `count` in-flight parcels. */
   const arrive = (count = carried.length) => {
     for (const { from, to, type, sentId } of carried.splice(0, count)) {
       net.arrive(from, to, type, sentId);

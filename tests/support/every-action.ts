@@ -1,7 +1,7 @@
 import { cluster } from '../../src/scenario/builder/cluster';
 import type { Scenario } from '../../src/scenario/model/scenario';
 
-/** A short run whose scenario and plan have a bit of everything that there is. */
+/** A short scenario that uses every kind of fault, trigger, target and check. */
 export const EVERY_ACTION: Scenario = cluster({
   name: 'a bit of everything',
   nodes: 6,

@@ -1,7 +1,10 @@
 import { cluster } from '../../src/scenario/builder/cluster';
 import type { Scenario } from '../../src/scenario/model/scenario';
 
-/** A short run whose store, ring and storage have everything set that there is, and moves and loses some. */
+/**
+ * A short scenario that uses every store, ring and storage setting, with ring changes and data
+ * loss.
+ */
 export const EVERY_STORE_SETTING: Scenario = cluster({
   name: 'every setting of the store',
   nodes: 6,

@@ -3,13 +3,13 @@ import { explainEvent, type Passes } from '../../src/analysis/explain/explain-ev
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
 
-/** The explanation of an event, as `explain` prints it. */
+/** Returns the lines that `explain` prints for an event. */
 export function explained(scenario: Scenario, seed: string, id: number): readonly string[] {
   const found = runPasses(scenario, seed, explainEvent(scenario, id));
   return 'lines' in found ? found.lines : [];
 }
 
-/** What is said of a check, a verdict at a time. */
+/** Returns one explanation for each verdict of the named check. */
 export function explainedCheck(
   scenario: Scenario,
   seed: string,

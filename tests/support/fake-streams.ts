@@ -1,4 +1,4 @@
-/** Streams that bring something when the test says so. */
+/** Fake streaming sessions that complete when the test tells them to. */
 
 import type { TokenRange } from '../../src/node/ring/placement/token-range';
 import type { StreamSession, StreamSessions } from '../../src/node/store/streaming/sessions';
@@ -11,9 +11,9 @@ interface Begun extends Asked {
 }
 
 export class FakeStreams {
-  /** Those that are under way, in the order in which they were begun. */
+  /** The sessions in progress, oldest first. */
   open: Begun[] = [];
-  /** In the place of the real one. */
+  /** The stand-in for `StreamSessions`. */
   readonly streams = {
     begin: (asked: Asked, arcs: readonly TokenRange[]) => {
       const stream = { ...asked, arcs } as unknown as StreamSession;
@@ -25,12 +25,12 @@ export class FakeStreams {
     },
   } as unknown as StreamSessions;
 
-  /** Who is asked, in rising order, each once. */
+  /** The distinct source nodes of the open sessions, in ascending order. */
   get sources(): number[] {
     return [...new Set(this.open.map(({ source }) => source))].sort((a, b) => a - b);
   }
 
-  /** All streams from a source have brought all. */
+  /** Completes every session from a source. */
   bring(source: number, whole = true): void {
     for (const begun of this.open.filter((each) => each.source === source)) {
       this.open.splice(this.open.indexOf(begun), 1);

@@ -1,7 +1,7 @@
 /**
- * What the store's settings promise to survive: of the N replicas of a key at most W - 1 may have lost what they
- * stored, or lack it still, at a time. Then one is left of the W that acknowledged a write, and N - W + 1 are
- * whole, from which the others are rebuilt. A fold that tells where a plan asks for more.
+ * An event sink that detects fault plans beyond what the store guarantees to survive. At most W - 1
+ * of a key's N replicas may be missing their data at the same time. Then at least one replica that
+ * acknowledged a write survives, and the others can be rebuilt from the N - W + 1 intact replicas.
  */
 
 import { ReplicaPlacement } from '../../src/analysis/checks/trackers/replica-placement';
@@ -9,7 +9,7 @@ import type { RingChangedEvent } from '../../src/node/ring/ring-events';
 import { ringPlan, type Scenario } from '../../src/scenario/model/scenario';
 import type { EventSink, EventView } from '../../src/node/events';
 
-/** The plans have five owners, of whom most have to vote. */
+/** The plans use five ring owners, and a majority of them must be able to vote. */
 const OWNERS_LOST_MAX = 2;
 
 interface Loss {
@@ -26,7 +26,7 @@ export class FaultBudget implements EventSink {
   private readonly losses: Loss[] = [];
   private readonly budget: number;
   private readonly ring: ReplicaPlacement;
-  /** All that are replicas of each key at some time. */
+  /** For each key, every node that was its replica at some point. */
   private readonly replicas: ReadonlyMap<string, Set<number>>;
 
   constructor({ cluster }: Scenario, keys: readonly string[]) {
@@ -60,8 +60,8 @@ export class FaultBudget implements EventSink {
   }
 
   /**
-   * Those of the keys of which too many replicas had lost what they stored, at one time; or the ring, of which most
-   * owners had forgotten how they voted.
+   * The keys for which too many replicas lost their data at the same time, or `['the ring']` if a
+   * majority of owners lost their consensus state.
    */
   get exceeded(): string[] {
     if (mostAtOnce(this.losses) > OWNERS_LOST_MAX) return ['the ring'];
@@ -71,7 +71,7 @@ export class FaultBudget implements EventSink {
     });
   }
 
-  /** What a node had is lost since it went down. */
+  /** Records a data loss, starting from the node's last crash. */
   private lose(node: number): void {
     if (this.open.has(node)) return;
     const loss = { node, from: this.crashedAt.get(node) ?? 0, to: Infinity };
@@ -86,7 +86,7 @@ export class FaultBudget implements EventSink {
   }
 }
 
-/** How many nodes had lost something at the same time. */
+/** Returns the largest number of nodes whose losses overlap one loss. */
 function mostAtOnce(losses: readonly Loss[]): number {
   const counts = losses.map(({ from, to }) => {
     const atOnce = losses.filter((other) => other.from < to && from < other.to);

@@ -1,4 +1,4 @@
-/** Runs of small clusters under a plan of faults, with every event kept. */
+/** Runs small clusters under a fault plan and records every event. */
 
 import { Application } from '../../src/experiment/application';
 import type { FaultStep, ResolvedFault } from '../../src/scenario/model/fault-plan';
@@ -7,10 +7,10 @@ import type { Scenario } from '../../src/scenario/model/scenario';
 import { DROP_REASONS, type EventView } from '../../src/node/events';
 import { ALL_KINDS } from './course-runs';
 
-/** A membership that never suspects anybody, so that all gossip all the time. */
+/** Membership timeouts so long that no node is ever suspected, so all nodes keep gossiping. */
 export const TRUSTING = { failTicks: 10_000, removeTicks: 20_000 };
 
-/** A run that is over. */
+/** A completed run. */
 export class FaultRun {
   readonly events: EventView[] = [];
   readonly application: Application;
@@ -36,13 +36,16 @@ export class FaultRun {
     return this.events.filter(({ kind }) => kinds.includes(kind));
   }
 
-  /** What happened to nodes as such: `crashed n3 at 20`. */
+  /** Node lifecycle events after startup, formatted as `crashed n3 at 20`. */
   get lives(): string[] {
     const events = this.of('started', 'crashed', 'stopped', 'paused', 'resumed');
     return events.filter(({ time }) => time > 1).map(inWords);
   }
 
-  /** What became of each message of a link: `got`, `lost`, `cut` or another reason, by tick sent. */
+  /**
+   * The outcome of each message on a link (`got`, `lost` or a drop reason), by the tick it was
+   * sent.
+   */
   fates(from: number, to: number): Map<number, string[]> {
     const sent = new Map<number, EventView>();
     const fates = new Map<number, string[]>();
@@ -59,13 +62,13 @@ export class FaultRun {
     return fates;
   }
 
-  /** The ticks in which something that was sent over a link came to this. */
+  /** Returns the send ticks of the messages on a link that had the given outcome. */
   ticks(from: number, to: number, fate: string): number[] {
     return [...this.fates(from, to)].filter(([, all]) => all.includes(fate)).map(([tick]) => tick);
   }
 }
 
-/** Runs a cluster of five nodes for 80 ticks, unless told otherwise, under a plan. */
+/** Runs a fault plan, by default on five nodes for 80 ticks. */
 export function faultRun(
   faults: readonly FaultStep[],
   changes: Partial<ClusterOptions> = {},
@@ -74,7 +77,7 @@ export function faultRun(
   return new FaultRun(cluster({ nodes: 5, durationTicks: 80, ...changes, faults }), seed);
 }
 
-/** A resolved plan as a plan. */
+/** Converts resolved faults back into a fault plan. */
 export function asPlan(resolved: readonly ResolvedFault[]): FaultStep[] {
   return resolved.map(({ rule: _rule, ...step }) => step);
 }

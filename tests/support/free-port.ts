@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** A port of this machine that nobody has. */
+/** Returns an unused local port. */
 export async function freePort(): Promise<number> {
   return (await portIfFree(0))!;
 }
 
-/** The first of so many ports in a row that nobody has. */
+/** Returns the first of `count` consecutive unused ports. */
 export async function freePorts(count: number): Promise<number> {
   const first = await freePort();
   for (let port = first + 1; port < first + count; port++) {
@@ -15,7 +15,7 @@ export async function freePorts(count: number): Promise<number> {
   return first;
 }
 
-/** @param wanted any that is free where it is 0 */
+/** @param wanted the port to try, or 0 for any free port */
 async function portIfFree(wanted: number): Promise<number | undefined> {
   const server = createServer();
   try {

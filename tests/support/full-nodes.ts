@@ -1,4 +1,7 @@
-/** Whole nodes on fake hosts, with a fixed ring and a client that stamps like the router. */
+/**
+ * Complete nodes on fake hosts, with a fixed ring and a client that assigns versions as the router
+ * does.
+ */
 
 import type { Address } from '../../src/node/address';
 import { Node, nodeMessages, type NodeOptions } from '../../src/node/node';
@@ -11,7 +14,7 @@ import { cluster } from '../../src/scenario/builder/cluster';
 import { FakeWorld } from './protocol-world';
 
 const CLIENT = 1000;
-/** The wall clock at tick 0, which leaves room for steps back. */
+/** The wall clock at tick 0, large enough for the clock to step backward. */
 const EPOCH = 1_000_000_000;
 
 const STORE: StoreOptions = {
@@ -79,7 +82,7 @@ export class FullNodes extends FakeWorld<Node> {
     return this.operate(at, { operation: 'delete', key, value: '', options });
   }
 
-  /** The value, or the reason why there is none. */
+  /** Returns the value, or the reason why the read failed. */
   get(at: Address, key: string): string {
     const { outcome, value, reason } = this.operate(at, { operation: 'read', key, value: '' });
     return outcome === 'ok' ? value : reason;

@@ -2,8 +2,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
- * Compares with `tests/golden/<name>.json`, or rewrites it where UPDATE_GOLDEN is 1. Tests that
- * call this live in files named `*.golden.test.ts`, so that `make golden` finds them.
+ * Compares a value with `tests/golden/<name>.json`, or rewrites that file if UPDATE_GOLDEN is 1.
+ * Call this only from `*.golden.test.ts` files, so that `make golden` finds the test.
  */
 export function expectGolden(name: string, actual: Readonly<Record<string, unknown>>): void {
   const file = join(__dirname, '..', 'golden', `${name}.json`);

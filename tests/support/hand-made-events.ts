@@ -1,21 +1,21 @@
-/** Hand-made histories, shown to folds as a simulation would show them. */
+/** Builds event histories by hand and feeds them to an event sink. */
 
 import { compareVersions, NO_VERSION, type Version } from '../../src/node/store/record';
 import type { OperationName, Reason } from '../../src/node/store/messages';
 import type { Outcome } from '../../src/node/store/events';
 import type { EventSink } from '../../src/node/events';
 
-/** An operation of the story's one client. */
+/** An operation of the history's only client. */
 export interface Asked {
   readonly operation: OperationName;
   readonly request: number;
   readonly key: string;
   readonly value: string;
-  /** What a write stores; those that are invoked later have later ones. */
+  /** The version that a write stores. Later invocations have higher versions. */
   readonly version: Version;
 }
 
-/** Tells what happened, tick by tick; the sinks see the kinds that they name. */
+/** Emits events in order. The sink receives only the kinds that it subscribes to. */
 export class Story<S extends EventSink> {
   /** The id of the last event. */
   id = 0;
@@ -28,7 +28,7 @@ export class Story<S extends EventSink> {
 
   constructor(readonly sink: S) {}
 
-  /** What follows happens in this tick. */
+  /** Sets the tick of subsequent events. */
   at(tick: number): this {
     this.now = tick;
     return this;
@@ -44,7 +44,7 @@ export class Story<S extends EventSink> {
     return this;
   }
 
-  /** All of them start now and know each other a tick later. */
+  /** Starts nodes now and adds them to each other's views one tick later. */
   startsTogether(...nodes: number[]): this {
     this.starts(...nodes);
     this.now++;
@@ -57,13 +57,13 @@ export class Story<S extends EventSink> {
     return this;
   }
 
-  /** What a node that is down had stored is destroyed. */
+  /** Destroys the storage of a node that is down. */
   wipes(node: number): this {
     this.storages.set(node, this.storageOf(node) + 1);
     return this;
   }
 
-  /** Nodes say goodbye and go down. */
+  /** Shuts nodes down gracefully. */
   leaves(...nodes: number[]): this {
     for (const node of nodes) this.tell('stopped', node, undefined, this.boots.get(node) ?? 0);
     return this;
@@ -73,13 +73,13 @@ export class Story<S extends EventSink> {
     return this.tell('suspected', node, { kind: 'suspected', member });
   }
 
-  /** A node takes members into its view. */
+  /** Adds members to a node's view. */
   joins(node: number, ...members: number[]): this {
     for (const member of members) this.member('joined', node, member, this.boots.get(member) ?? 1);
     return this;
   }
 
-  /** A member's newer life, or incarnation, takes the place of the known one. */
+  /** A node learns the members' new incarnations. */
   hearsOfReturn(node: number, ...members: number[]): this {
     for (const member of members) {
       this.member('returned', node, member, this.boots.get(member) ?? 1);
@@ -98,7 +98,7 @@ export class Story<S extends EventSink> {
     return this;
   }
 
-  /** A coordinator takes an operation on. */
+  /** Invokes an operation on a coordinator. */
   invokes(node: number, operation: OperationName, key: string, value = '', ttlTicks = 0): Asked {
     const request = ++this.requests;
     const version = { timestamp: this.now, storageId: this.storageOf(node), counter: request };
@@ -109,7 +109,7 @@ export class Story<S extends EventSink> {
     return { ...asked, version };
   }
 
-  /** Replicas carry an operation out, or refuse. */
+  /** Replicas apply an operation, or reject it if `outcome` is not `ok`. */
   serves(asked: Asked, nodes: readonly number[], outcome: Outcome = 'ok'): this {
     for (const node of nodes) {
       if (outcome === 'ok' && asked.operation !== 'read')
@@ -127,14 +127,14 @@ export class Story<S extends EventSink> {
     return this.tell('completed', node, { kind: 'completed', client: 0, ...asked, ...end });
   }
 
-  /** A whole operation: replicas carry it out a tick later, its coordinator ends it after two. */
+  /** Emits a complete operation: replicas apply it after one tick, and it completes after two. */
   operates(
     ...[node, operation, key, replicas]: [number, OperationName, string, readonly number[]]
   ): this {
     return this.operatesFor(0, node, operation, key, replicas);
   }
 
-  /** As that, of what is to stay for so many ticks; 0 is for good. */
+  /** Like `operates`, with a TTL in ticks. 0 means no expiry. */
   operatesFor(
     ...[ttlTicks, node, operation, key, replicas]: [
       number,
@@ -162,14 +162,14 @@ export class Story<S extends EventSink> {
     return this.tell('handedOff', node, { kind: 'handedOff', key });
   }
 
-  /** The tombstone that a node has is gone. */
+  /** A node purges its tombstone for a key. */
   purges(node: number, key: string): this {
     const version = this.versionAt(node, key);
     this.held.delete(`${node} ${key}`);
     return this.tell('purged', node, { kind: 'purged', key, version });
   }
 
-  /** The clock, or the disk, of a node is changed. */
+  /** Emits a fault that changes a node's clock. */
   changes(node: number): this {
     return this.tell('changed', node, { step: 'clock', text: 'clock' });
   }
@@ -200,7 +200,7 @@ export class Story<S extends EventSink> {
   }
 }
 
-/** Why an operation ended so, if nothing but the state of its key was in its way. */
+/** Returns the usual reason for an outcome, assuming that a failure is due to the key's state. */
 function reasonOf({ operation }: Asked, outcome: Outcome): Reason {
   if (outcome === 'ok') return '';
   if (outcome === 'unknown') return 'no quorum';

@@ -1,4 +1,4 @@
-/** What the copies fold says of a run, beside what nodes really store. */
+/** Compares `ReplicaTracker`'s view of a run with what the nodes actually store. */
 
 import { Application } from '../../src/experiment/application';
 import { ReplicaTracker } from '../../src/analysis/checks/trackers/replica-tracker';
@@ -15,20 +15,20 @@ interface Inspected {
   readonly store: { readonly records: Readonly<Record<string, { readonly version: Version }>> };
 }
 
-/** Per node that is up, the version of every key that it has stored: by the fold, and in truth. */
+/** The version of each key on each live node, as tracked (`told`) and as actually stored. */
 export interface Held {
   readonly told: Readonly<Record<string, Readonly<Record<string, Version>>>>;
   readonly stored: Readonly<Record<string, Readonly<Record<string, Version>>>>;
 }
 
-/** What is held every so many ticks of a run, and at its end. */
+/** Yields a snapshot every `between` ticks and at the end of the run. */
 export function* heldCopies(scenario: Scenario, seed: string, between: number): Generator<Held> {
   const { cluster, disk, durationTicks } = scenario;
   const copies = new ReplicaTracker(3, ringPlan(cluster));
   const application = new Application(scenario, seed, [copies]);
   for (let tick = 0; tick < durationTicks; tick += between) {
     application.advanceTo(tick);
-    // A node that is still reading what it has stored cannot tell.
+    // A node that is still recovering from disk cannot report its records.
     if (tick - copies.lastRecoveryAt > disk.latencyTicks)
       yield heldNow(application, copies, cluster.nodes);
   }
@@ -68,7 +68,10 @@ export const HELD_CLIENTS: ClientsOptions = {
   lastTick: LAST_STEP,
 };
 
-/** Clients that ask again, while nodes other than the introducer fail and come back, or are wiped. */
+/**
+ * A scenario with retrying clients, in which nodes other than the introducer crash, restart or are
+ * wiped.
+ */
 export function busyScenario(seed: string, options: Partial<ClusterOptions>): Scenario {
   const draw = new RandomRoot(seed).stream('held copies');
   const nodes = 3 + draw.below(8);

@@ -1,4 +1,4 @@
-/** The package as somebody has it who installed it in an empty project. */
+/** Installs the package into an empty project, as a user would. */
 
 import { spawnSync } from 'node:child_process';
 import {
@@ -18,16 +18,16 @@ import { ENVIRONMENT, Result, ROOT } from './cli-program';
 
 const TARBALL = 'ringsim.tgz';
 
-/** npm keeps where packages come from in its own variables. */
+/** npm's configuration variables, which include the registry address. */
 const NPM = Object.entries(process.env).filter(([name]) => /^npm_config_/i.test(name));
 
-/** An empty project that has installed the package and nothing else. */
+/** An empty project whose only dependency is this package. */
 export class InstalledPackage {
   private readonly project = mkdtempSync(join(tmpdir(), 'ringsim-package-'));
-  /** The files of the tarball, where it was installed from one. */
+  /** The files in the tarball. Empty if the package was installed from another source. */
   readonly packed: readonly string[];
 
-  /** @param from a git repository or a folder; a tarball of this checkout unless given */
+  /** @param from a git repository or a directory; by default, a tarball of this checkout */
   constructor(from?: string) {
     this.packed = from === undefined ? this.pack() : [];
     this.write('package.json', '{ "name": "empty", "private": true }');
@@ -63,14 +63,14 @@ export class InstalledPackage {
     writeFileSync(join(this.project, name), content);
   }
 
-  /** A file of the installed package. */
+  /** Reads a file of the installed package. */
   read(name: string): string {
     return readFileSync(join(this.project, 'node_modules', 'ringsim', name), 'utf8');
   }
 
   runJest(file: string, config: object): Result {
     this.write('jest.config.json', JSON.stringify({ testEnvironment: 'node', ...config }));
-    // jest itself is not installed there: what counts is what it finds from the project.
+    // Use this checkout's jest. It still resolves modules from the project.
     const jest = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
     return this.run(
       process.execPath,
@@ -83,7 +83,7 @@ export class InstalledPackage {
     return this.run('npx', '--no-install', 'vitest', 'run', ...files);
   }
 
-  /** Compiles with nothing left out: the types of libraries are checked, too. */
+  /** Type-checks files strictly, including the libraries' declaration files. */
   compile(files: readonly string[], types: readonly string[]): Result {
     const compilerOptions = {
       strict: true,
@@ -102,7 +102,7 @@ export class InstalledPackage {
     return this.run(process.execPath, tsc, '-p', '.');
   }
 
-  /** Packages of this checkout, as an install of them would lie there. */
+  /** Symlinks packages from this checkout into the project's node_modules. */
   link(...names: string[]): void {
     for (const name of names) {
       const place = join(this.project, 'node_modules', name);
@@ -116,7 +116,7 @@ export class InstalledPackage {
   }
 }
 
-/** What is typed, whatever kind of script it stands in. */
+/** TypeScript source that exercises the library's types. Valid as CommonJS and as an ES module. */
 export const TYPED = `
 import { cluster, type MemberEvent, type Run, type SimulationEvent, simulation } from 'ringsim';
 const run: Run = simulation(cluster({ nodes: 5 }), { seed: '7' }).finish();
@@ -126,12 +126,12 @@ for (const event of run.events) {
   const any: SimulationEvent = event;
   if (any.kind === 'completed') { const outcome: 'ok' | 'fail' | 'unknown' = any.outcome; void outcome; }
 }
-// @ts-expect-error a seed is text
+// @ts-expect-error a seed must be a string
 simulation(cluster({ nodes: 5 }), { seed: 7 });
 void member;
 `;
 
-/** The matchers' types, wherever `expect` and `test` are from. */
+/** TypeScript source that exercises the matchers' types. The caller provides `expect`. */
 export const TYPED_MATCHERS = `
   const run = runScenario(cluster({ nodes: 5 }), { seed });
   expect(run).toHaveRemoved('n4', { by: 'all', within: 30 });

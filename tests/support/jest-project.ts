@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { ENVIRONMENT, ROOT } from './cli-program';
 
-/** How one test of a project ended. */
+/** The result of one test in the project. */
 export interface TestEnd {
   readonly fullName: string;
   readonly status: 'passed' | 'failed' | 'pending';
   readonly failureMessages: readonly string[];
 }
 
-/** As jest's `--json` tells it. */
+/** The output of `jest --json`. */
 interface Report {
   readonly testResults: readonly {
     readonly name: string;
@@ -21,12 +21,12 @@ interface Report {
   }[];
 }
 
-/** A project of somebody who uses `ringsim/jest`, in a folder of its own. */
+/** A temporary project that uses `ringsim/jest`. */
 export class JestProject {
   readonly path = realpathSync(mkdtempSync(join(tmpdir(), 'ringsim-jest-')));
 
   constructor(files: Readonly<Record<string, string>>) {
-    // What `npm install` would have put there.
+    // Stands in for `npm install`.
     symlinkSync(join(ROOT, 'node_modules'), join(this.path, 'node_modules'), 'junction');
     const config = {
       testEnvironment: 'node',
@@ -38,13 +38,13 @@ export class JestProject {
     for (const [name, text] of Object.entries(files)) this.write(name, text);
   }
 
-  /** Runs all its tests; every test by its file and full name. */
+  /** Runs all tests and returns their results, keyed by file and full name. */
   run(): Map<string, TestEnd> {
     const jest = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
     return endsOf(this.spawn(process.execPath, [jest, '--json', '--runInBand']));
   }
 
-  /** Runs a jest command line as a person would who pastes it. */
+  /** Runs a jest command line through the shell. */
   shell(command: string): Map<string, TestEnd> {
     return endsOf(this.spawn('sh', ['-c', `${command} --json`]));
   }

@@ -1,4 +1,7 @@
-/** The same things, and how often somebody looked at them: work that grows too fast, without a clock. */
+/**
+ * Wraps objects in proxies that count property reads, to test algorithmic complexity without
+ * timing.
+ */
 export function watched<T extends object>(
   things: readonly T[],
 ): { readonly things: T[]; readonly looks: () => number } {

@@ -5,7 +5,7 @@ interface Kept {
   readonly expiresAt: number | undefined;
 }
 
-/** A store in this process that answers at the end of each turn, and always knows what it did. */
+/** An in-memory store that responds in a microtask and never fails. */
 export class MapKeyValues implements KeyValueStore {
   private readonly kept = new Map<string, Kept>();
 

@@ -1,4 +1,4 @@
-/** Nodes that run a membership protocol and nothing else, on the real simulator. */
+/** Simulated nodes that run only a membership protocol. */
 
 import type { Address } from '../../src/node/address';
 import type { Host, Program } from '../../src/node/host';
@@ -69,7 +69,7 @@ export class MembershipCluster {
     });
   }
 
-  /** Starts nodes, so many ticks apart. */
+  /** Starts nodes `first` to `last`, `apart` ticks apart. */
   start(first: Address, last: Address, apart = 0): this {
     for (let node = first; node <= last; node++) {
       this.simulation.start(node);
@@ -83,12 +83,12 @@ export class MembershipCluster {
     return this;
   }
 
-  /** The members in a node's view, in rising order. */
+  /** The members in a node's view, in ascending order. */
   view(node: Address): Address[] {
     return [...this.memberships.get(node)!.view.members()].sort((a, b) => a - b);
   }
 
-  /** The live nodes whose views are not exactly the live nodes. */
+  /** Describes each live node whose view differs from the set of live nodes. */
   disagreeing(): string[] {
     const up = this.simulation.upNodes();
     return up
@@ -96,7 +96,7 @@ export class MembershipCluster {
       .map((node) => `n${node} sees ${this.view(node).join()}, up are ${up.join()}`);
   }
 
-  /** What was recorded of one kind, from a tick on. */
+  /** Returns the events of one kind recorded at or after tick `since`. */
   recorded(kind: string, since = 0): Recorded[] {
     return this.events.filter((event) => event.kind === kind && event.time >= since);
   }

@@ -11,7 +11,7 @@ export async function call(port: number, name: string, ...args: string[]): Promi
   }
 }
 
-/** Polls until a condition holds; the test's timeout ends it otherwise. */
+/** Polls until a condition holds. Relies on the test's timeout if it never does. */
 export async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await new Promise((resolve) => setTimeout(resolve, 20));
 }

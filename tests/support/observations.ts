@@ -1,4 +1,4 @@
-/** Hand-made runs for the matchers, and what the matchers say. */
+/** Hand-built runs for testing the matchers and their messages. */
 
 import { stripVTControlCharacters } from 'node:util';
 import { Application } from '../../src/experiment/application';
@@ -10,12 +10,12 @@ import { Story } from './hand-made-events';
 
 export const SEED = '7';
 
-/** A history to be told, for `observation`. */
+/** Starts an event history to pass to `observation`. */
 export function history(keptMax?: number): Story<History> {
   return new Story(new History('outcomes', keptMax));
 }
 
-/** What the matchers see of a run of `nodes` nodes with this history. */
+/** Builds the matchers' view of a run from an event history. */
 export function observation(
   { sink: events, now }: Story<History>,
   nodes = 5,
@@ -26,13 +26,13 @@ export function observation(
   return { scenario, seed: SEED, events, now, operations, idleSteps: [], record };
 }
 
-/** The message with which an assertion fails, without colours and the commands that explain it. */
+/** Returns an assertion's failure message, without colors or the trailing commands. */
 export function messageOf(assert: () => void): string {
   try {
     assert();
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    return stripVTControlCharacters(message).replace(/\n\nTo see .*$/s, '');
+    return stripVTControlCharacters(message).replace(/\n\n(Explain|View in a browser): .*$/s, '');
   }
   throw new Error('the assertion passed');
 }

@@ -1,4 +1,4 @@
-/** Rings whose nodes stand where a test puts them. */
+/** Rings with token positions chosen by the test. */
 
 import type { Address } from '../../src/node/address';
 import { positionOfKey, RING_SIZE } from '../../src/node/ring/placement/course-hash';
@@ -11,11 +11,11 @@ import { TokenRing } from '../../src/node/ring/placement/token-ring';
 export interface PlacedOwner {
   readonly address: Address;
   readonly incarnation: number;
-  /** Its slot. */
+  /** The node's slot. */
   readonly position: number;
 }
 
-/** The course's slots, with each node's tokens as given. */
+/** The course's token space, with the given tokens for each node. */
 export function placedSpace(
   tokens: ReadonlyMap<Address, readonly number[]>,
   ties: RingTies = 'address',
@@ -30,7 +30,7 @@ export function placedRing(owners: readonly PlacedOwner[]): TokenRing {
   return TokenRing.of(placedSpace(tokens), placed);
 }
 
-/** A version of a ring on the course's slots, a token a node. */
+/** A ring version in the course's token space, with one token per node. */
 export function placedVersion(epoch: number, owners: readonly PlacedOwner[]): RingVersion {
   return new RingVersion(epoch, placedRing(owners));
 }

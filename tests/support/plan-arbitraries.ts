@@ -1,4 +1,4 @@
-/** Random plans of faults for a cluster of five nodes and 60 ticks. */
+/** fast-check arbitraries for fault plans on five nodes over 60 ticks. */
 
 import fc from 'fast-check';
 import { numberIn } from '../../src/scenario/parts/field-ranges';
@@ -14,7 +14,7 @@ const ticks = fc.integer({ min: 1, max: 20 });
 const node = fc.integer({ min: 1, max: PLAN_NODES });
 const of = fc.constantFrom(...PLAN_KEYS);
 
-/** Targets that chance decides about; those that are up decide nothing else. */
+/** Targets that are chosen at random from the live nodes. */
 export const drawnTarget: fc.Arbitrary<Target> = fc.oneof(
   fc.constant({ draw: 'one' } as const),
   fc.constant({ draw: 'half' } as const),
@@ -56,7 +56,7 @@ const trigger: fc.Arbitrary<Trigger> = fc.oneof(
   },
 );
 
-/** Half of what there is to choose from is given: no field is ever there and undefined. */
+/** Generates a random subset of the fields. Omitted fields are absent, never undefined. */
 function some<T extends object>(fields: { [K in keyof T]: fc.Arbitrary<T[K]> }) {
   return fc.record(fields, { requiredKeys: [] }) as fc.Arbitrary<Partial<T>>;
 }
@@ -75,7 +75,7 @@ const settings: fc.Arbitrary<Partial<LinkSettings>> = some<LinkSettings>({
   hold: fc.boolean(),
 });
 
-/** Actions that leave whoever is up up, and awake. */
+/** Actions that neither crash nor pause a node. */
 function quietAction(targets: fc.Arbitrary<Target>): fc.Arbitrary<Action> {
   return fc.oneof(
     withSome(
@@ -94,7 +94,7 @@ function quietAction(targets: fc.Arbitrary<Target>): fc.Arbitrary<Action> {
   ) as fc.Arbitrary<Action>;
 }
 
-/** Whether no node is named in two groups. */
+/** Returns whether the groups' explicit node lists are disjoint. */
 function areApart(groups: readonly Target[]): boolean {
   const named = groups.flatMap((group) => ('nodes' in group ? group.nodes : []));
   return new Set(named).size === named.length;
@@ -133,7 +133,7 @@ function named(steps: readonly Nameless[]): FaultStep[] {
   return steps.map((step, i) => ({ id: `s${i}`, ...step }));
 }
 
-/** Plans of anything, with a step that heals an earlier one now and then. */
+/** Plans with any kind of step, including steps that heal another step. */
 export const plan: fc.Arbitrary<FaultStep[]> = fc
   .array(
     fc.oneof(
@@ -153,7 +153,7 @@ export const plan: fc.Arbitrary<FaultStep[]> = fc
   )
   .chain((steps) => fc.tuple(fc.constant(steps), fc.nat(9)))
   .map(([steps, width]) => named(steps).map((step) => ranged(step, width)))
-  // Only what changes links can be healed.
+  // Only partitions and link faults can be healed.
   .filter((steps) =>
     steps.every(
       (step) =>
@@ -162,7 +162,7 @@ export const plan: fc.Arbitrary<FaultStep[]> = fc
     ),
   );
 
-/** A step that may happen often, some of its numbers drawn anew each time. */
+/** Turns the durations of a repeating step into ranges that are sampled each time it fires. */
 function ranged(step: FaultStep, width: number): FaultStep {
   const isOnce = 'at' in step || ('when' in step && step.times === 1);
   if (isOnce || width === 0) return step;
@@ -178,7 +178,7 @@ function changesLinks(step: FaultStep): boolean {
   return 'partition' in step || 'link' in step;
 }
 
-/** Plans of what is drawn and leaves whoever is up up, at times of its own. */
+/** Plans with fixed times and random targets that neither crash nor pause a node. */
 export const quietPlan: fc.Arbitrary<FaultStep[]> = fc
   .array(
     fc.tuple(fixedTrigger, quietAction(drawnTarget)).map(([t, a]) => ({ ...t, ...a })),

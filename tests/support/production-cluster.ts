@@ -41,7 +41,7 @@ export class ProductionCluster {
     return this;
   }
 
-  /** Backs up one node after another, each while it is stopped. */
+  /** Stops, backs up and restarts each node in turn. */
   backUp(...nodes: Address[]): this {
     for (const node of nodes)
       this.inject(

@@ -1,4 +1,4 @@
-/** What fast-check draws for the protocols' tests. */
+/** fast-check arbitraries for protocol messages and records. */
 
 import fc from 'fast-check';
 
@@ -24,10 +24,10 @@ const counter = fc.maxSafeNat();
 const requestId = { client: fc.integer({ min: 0, max: 0xffff_ffff }), request: counter };
 const operation = fc.constantFrom(...OPERATIONS);
 
-/** Well-formed text, of any planes, of up to 100 characters. */
+/** Well-formed Unicode text of up to 100 characters. */
 export const anyText = fc.string({ unit: anyCharacter, maxLength: 100 });
 
-/** All but the logical part, which only hybrid clocks give. */
+/** Every version field is required except `logical`, which only hybrid clocks set. */
 const always: { requiredKeys: ['timestamp', 'storageId', 'counter'] } = {
   requiredKeys: ['timestamp', 'storageId', 'counter'],
 };
@@ -42,7 +42,7 @@ export const anyVersion: fc.Arbitrary<Version> = fc.record(
   always,
 );
 
-/** Versions that often meet in one field or two. */
+/** Versions from a small range, so that they often tie in one or two fields. */
 export const closeVersion: fc.Arbitrary<Version> = fc.record(
   {
     timestamp: fc.nat(2),
@@ -53,7 +53,7 @@ export const closeVersion: fc.Arbitrary<Version> = fc.record(
   always,
 );
 
-/** Records of all sorts: values that stay and that expire, and tombstones. */
+/** Permanent values, expiring values and tombstones. */
 export function recordOf(version: fc.Arbitrary<Version>): fc.Arbitrary<StoredRecord> {
   return fc
     .record(
@@ -99,7 +99,7 @@ const reason = fc.constantFrom<Reason>(
   'stale',
 );
 
-/** Messages with these fields, and with these or without. */
+/** Generates messages that have all of `fields` and either all or none of `last`. */
 function withOptional<T extends object, O extends object>(
   fields: { [K in keyof T]: fc.Arbitrary<T[K]> },
   last: { [K in keyof O]: fc.Arbitrary<O[K]> },
@@ -111,7 +111,7 @@ function withOptional<T extends object, O extends object>(
 const arc = { first: word, last: word };
 const rangeDigest = fc.record({ count: word, low: word, high: word });
 
-/** One arbitrary for each kind, so that a kind without one does not compile. */
+/** One arbitrary per message kind. The type makes a missing kind a compile error. */
 export const storeMessage: {
   readonly [K in StoreMessage['kind']]: fc.Arbitrary<Extract<StoreMessage, { kind: K }>>;
 } = {
@@ -179,7 +179,7 @@ const rows: fc.Arbitrary<Rows> = fc
   .array(fc.tuple(fc.integer({ min: 1, max: ADDRESS_MAX }), int31, int31), { maxLength: 300 })
   .map((members) => rowsOf(...members));
 
-/** Rows by themselves, as a decoded message has them. */
+/** Packs member rows into their own array, as in a decoded message. */
 export function rowsOf(...members: readonly (readonly [number, number, number])[]): Rows {
   const words = Int32Array.from(members.flat());
   return { words, start: 0, end: words.length };

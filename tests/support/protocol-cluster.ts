@@ -1,4 +1,4 @@
-/** Whole nodes on the real simulator, every message checked for changes after it was sent. */
+/** Complete nodes on the simulator, with a check that no message is mutated after it is sent. */
 
 import type { Address } from '../../src/node/address';
 import type { Host } from '../../src/node/host';
@@ -21,7 +21,7 @@ export interface ClusterOptions {
   readonly nodeOrder?: 'arrival' | 'falling';
   readonly diskLatency?: number;
   readonly maxRecords?: number;
-  /** False for nodes that only keep membership. */
+  /** Set to false to run membership without a store. */
   readonly store?: boolean;
 }
 
@@ -113,7 +113,7 @@ export class Cluster {
     return this;
   }
 
-  /** Hands an operation to a coordinator; returns the number of its request. */
+  /** Submits an operation to a coordinator and returns its request number. */
   operate(at: Address, operation: OperationName, key: string, value = ''): number {
     const request = ++this.requests;
     const command: Operation = { kind: 'operation', client: 1, request, operation, key, value };
@@ -121,7 +121,7 @@ export class Cluster {
     return request;
   }
 
-  /** How an operation ended; undefined while it has not. */
+  /** Returns an operation's result, or undefined while it is in flight. */
   outcome(request: number): StoreCompletedEvent | undefined {
     return this.completed.find((event) => event.request === request);
   }
@@ -130,14 +130,14 @@ export class Cluster {
     return this.simulation.inspect(node) as Inspected;
   }
 
-  /** The members in a node's view, in rising order. */
+  /** The members in a node's view, in ascending order. */
   view(node: Address): Address[] {
     const { members } = this.inspect(node);
     const inView = members.filter(({ state }) => state !== 'removed');
     return inView.map(({ member }) => member).sort((a, b) => a - b);
   }
 
-  /** The live nodes whose views are not exactly the live nodes: empty where all agree. */
+  /** Describes each live node whose view differs from the set of live nodes. */
   disagreeing(): string[] {
     const up = this.simulation.upNodes();
     return up
@@ -145,7 +145,7 @@ export class Cluster {
       .map((node) => `n${node} sees ${this.view(node).join()}, up are ${up.join()}`);
   }
 
-  /** What the live nodes store, by key and node. */
+  /** The records on the live nodes, by key and node. */
   allStored(): Map<string, Map<Address, StoredRecord>> {
     const found = new Map<string, Map<Address, StoredRecord>>();
     for (const node of this.simulation.upNodes()) {
@@ -156,7 +156,7 @@ export class Cluster {
     return found;
   }
 
-  /** What the live nodes store under a key, by node. */
+  /** The records for one key on the live nodes, by node. */
   stored(key: string): Map<Address, StoredRecord> {
     return this.allStored().get(key) ?? new Map<Address, StoredRecord>();
   }

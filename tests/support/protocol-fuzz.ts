@@ -1,6 +1,6 @@
 /**
- * One random life of a cluster: nodes crash and return, some without what they had stored, while
- * a client writes; then peace. Says what is wrong afterwards.
+ * A randomized cluster test. Nodes crash and restart, some with wiped disks, while a client writes.
+ * After a quiet period, the test checks views and replica placement.
  */
 
 import type { Address } from '../../src/node/address';
@@ -11,20 +11,20 @@ import { Cluster, type ClusterOptions } from './protocol-cluster';
 
 export interface FuzzOptions extends Partial<ClusterOptions> {
   readonly seed: string;
-  /** Whether the client writes while nodes come and go, or only before. */
+  /** Whether the client keeps writing during the faults, or writes only before them. */
   readonly writesDuringFaults: boolean;
 }
 
-/** What is known of a key from outside. */
+/** The client's knowledge of a key. */
 interface Key {
-  /** The time of the last write that was acknowledged, and its value. */
+  /** The time and value of the last acknowledged write. */
   writtenAt: number;
   value: string;
   /** Values that may have been written since then. */
   possible: string[];
   /** True while the last write may have reached some replicas and not others. */
   undecided: boolean;
-  /** True once no live node held what was acknowledged. */
+  /** True if, at some point, no live node held the acknowledged write. */
   lost: boolean;
 }
 
@@ -35,10 +35,10 @@ const UP_MIN = 5;
 
 export class Fuzz {
   readonly cluster: Cluster;
-  /** What was done to nodes, for whoever looks into a failing seed. */
+  /** The injected faults, for debugging a failing seed. */
   readonly faults: string[] = [];
   readonly keys = new Map<string, Key>();
-  /** When the last node to be restarted has read its disk: before, it does not hear requests. */
+  /** When the most recently restarted node finishes recovery. It ignores requests until then. */
   private recoveredAt = 0;
   private readonly draw: Stream;
   private pending: { request: number; now: number; value: string; key: Key }[] = [];
@@ -50,7 +50,7 @@ export class Fuzz {
     this.draw = new RandomRoot(options.seed).stream('fuzz');
   }
 
-  /** Lives through it all; returns what is wrong at the end. */
+  /** Runs the test and returns the violations found at the end. */
   run(): string[] {
     const { cluster } = this;
     cluster.startAll().run(15);
@@ -121,7 +121,7 @@ export class Fuzz {
     this.pending.push({ request, now, value, key });
   }
 
-  /** Looks at what has ended since. */
+  /** Updates the key states with the operations that have completed. */
   private learn(): void {
     this.pending = this.pending.filter(({ request, now, value, key }) => {
       const end = this.cluster.outcome(request);
@@ -134,7 +134,10 @@ export class Fuzz {
     });
   }
 
-  /** Keys that are not on exactly their owners, all in one record, the acknowledged or a newer. */
+  /**
+   * Checks that each key is stored on exactly its replicas, that the replicas agree, and that they
+   * hold the acknowledged value or a newer one.
+   */
   private misplaced(): string[] {
     const [first] = this.cluster.simulation.upNodes();
     const flaws: string[] = [];

@@ -1,6 +1,6 @@
 /**
- * A host under the test's thumb: it notes what a node sends, times, stores and records, and
- * nothing comes back until the test says so.
+ * A fake host that records a node's messages, timers, disk operations and events. Nothing is
+ * delivered or completed until the test does so.
  */
 
 import type { Address } from '../../src/node/address';
@@ -39,7 +39,7 @@ interface Submitted {
   readonly operation: DiskOperation;
 }
 
-/** Freezes plain data all the way down; typed arrays cannot be frozen and are left. */
+/** Deep-freezes plain data. Skips typed arrays, which cannot be frozen. */
 export function freeze<T>(value: T): T {
   if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value)) {
     Object.freeze(value);
@@ -48,27 +48,26 @@ export function freeze<T>(value: T): T {
   return value;
 }
 
-/** Thrown where a node ends itself. */
+/** Thrown when a node aborts. */
 export class Aborted extends Error {}
 
-/** A class whose tests choose the clock, the mail and the disk. */
 export class FakeHost implements Host {
   boot = 1;
   storageId: number;
   maxMessageBytes = 3983;
   now = 0;
-  /** How far the wall clock is ahead of the other. */
+  /** The offset of the wall clock from the monotonic clock. */
   wallAhead = 0;
-  /** What was sent and not taken yet. */
+  /** Messages sent since the last `take`. */
   sent: Sent[] = [];
   timers: Timer[] = [];
   readonly submitted: Submitted[] = [];
   readonly events: RecordedEvent[] = [];
-  /** What the disk holds. */
+  /** The records on the disk. */
   stored = new Map<string, StoredRecord>();
   /** The disk's files. */
   readonly files = new SimulatedDisk(0, { latencyTicks: 0, maxRecords: 0 });
-  /** While true, the disk refuses records of new keys. */
+  /** While true, the disk rejects writes of new keys. */
   full = false;
   readonly disk: Disk;
   private drawing: Random | undefined;
@@ -116,37 +115,37 @@ export class FakeHost implements Host {
   }
 
   abort(): never {
-    throw new Aborted('the node has ended itself');
+    throw new Aborted('the node aborted');
   }
 
   record(event: RecordedEvent): void {
     this.events.push(freeze(event));
   }
 
-  /** What was sent since the last look. */
+  /** Returns and clears the sent messages. */
   take(): Sent[] {
     return this.sent.splice(0);
   }
 
-  /** What was recorded of one kind. */
+  /** Returns the recorded events of one kind. */
   recorded<T extends RecordedEvent>(kind: T['kind']): T[] {
     return this.events.filter((event) => event.kind === kind) as T[];
   }
 
-  /** Carries out the oldest disk operation; undefined if there is none. */
+  /** Executes the oldest pending disk operation. Returns undefined if there is none. */
   completeOne(): { token: DiskToken; result: DiskResult } | undefined {
     const next = this.submitted.shift();
     return next && { token: next.token, result: this.perform(next.operation) };
   }
 
-  /** Takes out the timers of a layer that are due, in the order in which they were set. */
+  /** Removes and returns a layer's expired timers, in the order in which they were set. */
   dueTimers(layer: Layer): Timer[] {
     const due = this.timers.filter((timer) => timer.due <= this.now && timer.kind.layer === layer);
     this.timers = this.timers.filter((timer) => !due.includes(timer));
     return due;
   }
 
-  /** Begins the next boot: whatever the last one awaited is forgotten. */
+  /** Starts the next boot, discarding pending messages, timers and disk operations. */
   restart(): void {
     this.boot++;
     this.sent = [];
@@ -181,7 +180,7 @@ export class FakeHost implements Host {
   }
 }
 
-/** Carries out all disk operations of a host, those that they lead to included. */
+/** Executes all pending disk operations of a host, including any that they trigger. */
 export function completeDisk(host: FakeHost, program: Pick<Program, 'onDisk'>): void {
   for (let done = host.completeOne(); done !== undefined; done = host.completeOne()) {
     program.onDisk(done.token, done.result);

@@ -1,6 +1,7 @@
 /**
- * A few programs on fake hosts with one clock: each tick mail, disks, membership timers, store
- * timers, as in a simulation. The test decides about every message: lost, doubled, out of order.
+ * Runs programs on fake hosts with a shared clock. Each tick handles messages, disks, membership
+ * timers and store timers, in the simulator's order. The test can drop, duplicate or reorder any
+ * message.
  */
 
 import type { Address } from '../../src/node/address';
@@ -11,7 +12,7 @@ export class FakeWorld<P extends Program> {
   now = 0;
   readonly hosts = new Map<Address, FakeHost>();
   readonly programs = new Map<Address, P>();
-  /** How often a message arrives: 0 for a lost one, 1, or more for a doubled one. */
+  /** Returns how many copies of a message to deliver. 0 drops it. */
   fate: (sent: Sent) => number = () => 1;
   /** The order in which the messages of a tick arrive. */
   order: (mail: Sent[]) => Sent[] = (mail) => mail;
@@ -46,7 +47,7 @@ export class FakeWorld<P extends Program> {
     for (const node of nodes) {
       this.programs.delete(node);
       this.hosts.get(node)!.restart();
-      // Mail under way to it is lost, as is mail to a later boot.
+      // Messages in flight to a crashed node are lost, even if it restarts.
       this.mail = this.mail.filter(({ to }) => to !== node);
     }
     return this;
@@ -60,7 +61,7 @@ export class FakeWorld<P extends Program> {
     return this.programs.get(node)!;
   }
 
-  /** The next tick. */
+  /** Advances by one tick. */
   step(): void {
     this.collect();
     this.now++;
@@ -81,7 +82,7 @@ export class FakeWorld<P extends Program> {
     return this;
   }
 
-  /** What was sent of one kind since the `since`-th message. */
+  /** Returns the sent messages of one kind, starting at index `since` of the history. */
   sentOf(kind: string, since = 0): Sent[] {
     return this.history.slice(since).filter(({ message }) => message.kind === kind);
   }

@@ -22,7 +22,7 @@ const target: fc.Arbitrary<Target> = fc.oneof(
   fc.record({ replica: fc.constantFrom('primary', 'secondary'), of: fc.constantFrom('a', 'b') }),
   fc.constant({ coordinatorOf: 'a' }),
 );
-/** No node is named in both. */
+/** Two targets whose explicit node lists are disjoint. */
 const groups = fc.tuple(target, target).filter(([one, other]) => {
   const [here, there] = [one, other].map((group) => ('nodes' in group ? group.nodes : []));
   return !here!.some((node) => there!.includes(node));
@@ -83,7 +83,7 @@ const operations = fc
     }),
   );
 
-/** A small cluster with a store, of which all that can go wrong may. */
+/** A small cluster with a store, random operations and random faults. */
 export const randomScenario: fc.Arbitrary<Scenario> = fc
   .record({
     faults,
@@ -113,12 +113,12 @@ export const randomScenario: fc.Arbitrary<Scenario> = fc
 
 export const seeds = fc.integer({ min: 1, max: 1_000_000 }).map(String);
 
-/** Through JSON, as a file would hold it. */
+/** Round-trips a value through JSON. */
 export function throughJson<T>(value: T): T {
   return JSON.parse(JSON.stringify(value)) as T;
 }
 
-/** A run as `--save` keeps it. */
+/** Runs a scenario and returns what `--save` would write. */
 export function keptRun(scenario: Scenario, seed: string): SavedRun {
   const checks = new RunChecks(scenario);
   const run = runWith(scenario, seed, checks.sinks);
@@ -134,14 +134,14 @@ export function runWith(scenario: Scenario, seed: string, sinks: readonly EventS
 
 export interface Fate {
   readonly sentAt: number;
-  /** The steps that had changed the world in its tick when it was sent. */
+  /** The fault steps that had fired earlier in the tick in which the message was sent. */
   readonly changedBy: readonly string[];
   lost: boolean;
-  /** How long it took; 0 where it did not come. */
+  /** The delivery delay, or 0 if the message never arrived. */
   ticks: number;
 }
 
-/** What became of every message, by sender, receiver, tick and order on that link in that tick. */
+/** Returns the outcome of every message, keyed by sender, receiver, tick and send order. */
 export function fatesOf(scenario: Scenario, seed: string): Map<string, Fate> {
   const fates = new Map<string, Fate>();
   const bySent = new Map<number, string>();

@@ -7,13 +7,13 @@ import { freePort } from './free-port';
 
 export const LOOPBACK = '127.0.0.1';
 
-/** Nodes of a real cluster, with folders of their own; `end` leaves nothing of them. */
+/** Real nodes in this process, each with a temporary data directory. Call `end` to clean up. */
 export class RealNodes {
   readonly ports: number[] = [];
   private readonly folder = mkdtempSync(join(tmpdir(), 'ringsim-nodes-'));
   private readonly running: RunningNode[] = [];
 
-  /** Starts `node1`, or one that joins it. */
+  /** Starts a node. `node1` bootstraps the cluster, and the others join it. */
   async start(number: number, options: Partial<ServeOptions> = {}): Promise<RunningNode> {
     const port = await freePort();
     const node = await RunningNode.start({
@@ -33,7 +33,7 @@ export class RealNodes {
     return node;
   }
 
-  /** Stops them all; their folders stay. */
+  /** Stops all nodes but keeps their data directories. */
   async stop(): Promise<void> {
     for (const node of this.running.splice(0)) await node.stop();
   }

@@ -1,4 +1,4 @@
-/** Simulated nodes with the `serve` settings, for tests that play the operator in a disaster. */
+/** Simulated nodes with the default `serve` settings, for disaster recovery tests. */
 
 import type { Address } from '../../src/node/address';
 import type { Host } from '../../src/node/host';
@@ -102,7 +102,7 @@ export class RecoveryCluster {
     return this.start(...nodes);
   }
 
-  /** Drops messages to nodes until `heal`: those of some kinds, or by default all. */
+  /** Drops messages to the given nodes until `heal`. By default, drops every message kind. */
   drop(to: Address[], kinds?: string[], from = [...this.nodes.keys()]): this {
     const id = String(this.rules.length);
     this.rules.push(id);

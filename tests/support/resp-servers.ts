@@ -6,7 +6,7 @@ import { type RespOptions, RespServer } from '../../src/server/resp/resp-server'
 
 const HOST = '127.0.0.1';
 
-/** Has a server on the loopback for as long as the work takes. */
+/** Runs `work` against a RESP server on the loopback interface, then closes the server. */
 export async function withServer(
   store: KeyValueStore,
   work: (port: number, server: RespServer) => Promise<void>,
@@ -21,7 +21,7 @@ export async function withServer(
   }
 }
 
-/** Has a server that gives these answers, whatever it is asked, and then hangs up. */
+/** Runs `work` against a stub server that sends the given replies in order and then disconnects. */
 export async function withAnswers(
   answers: readonly string[],
   work: (port: number) => Promise<void>,
@@ -44,26 +44,26 @@ export async function withAnswers(
   }
 }
 
-/** A client that has arrived. */
+/** Opens a connection and waits until it is established. */
 export async function arrive(port: number): Promise<Socket> {
   const socket = connect(port, HOST);
   await once(socket, 'connect');
   return socket;
 }
 
-/** All that a server sends until it ends the connection, with a character for each byte. */
+/** Reads until the server closes the connection, and decodes the bytes as Latin-1. */
 export async function untilEnd(socket: Socket): Promise<string> {
   return (await buffer(socket)).toString('latin1');
 }
 
-/** What the server says to these bytes, and then to the end of what the client has to say. */
+/** Sends a request, half-closes the connection and returns everything the server sends. */
 export async function exchange(port: number, request: string | Buffer): Promise<string> {
   const socket = await arrive(port);
   socket.end(request);
   return untilEnd(socket);
 }
 
-/** A request as clients send it. */
+/** Encodes a command as a RESP array of bulk strings. */
 export function request(...words: readonly (string | Buffer)[]): Buffer {
   const parts = words.flatMap((word) => {
     const bytes = Buffer.from(word);

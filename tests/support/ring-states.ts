@@ -1,4 +1,4 @@
-/** Any state that the operator's ring can be in. */
+/** A fast-check arbitrary for the state of the operator-managed ring. */
 
 import fc from 'fast-check';
 import { ADDRESS_MAX } from '../../src/node/address';

@@ -1,4 +1,7 @@
-/** The operator's ring on the real network, over a store that needs some ticks for what it gains. */
+/**
+ * Runs the operator-managed ring on the simulated network, with a stub store that takes a fixed
+ * time to stream.
+ */
 
 import type { Address } from '../../src/node/address';
 import type { Host, Program, TimerKind } from '../../src/node/host';
@@ -21,22 +24,22 @@ const RETRY_TICKS = 5;
 
 export interface RingWorldOptions {
   readonly seed?: string;
-  /** Nodes 1 .. nodes, of which the first `owners` own the ring at the start. */
+  /** The number of nodes. The first `owners` of them own the ring at the start. */
   readonly nodes: number;
   readonly owners: number;
   readonly pending?: PendingRule;
   readonly replicas?: number;
   readonly loss?: number;
-  /** Until a store has what it gains. */
+  /** How long a node takes to stream its new token ranges. */
   readonly streamTicks?: number;
-  /** Until a version is stored. */
+  /** How long a node takes to persist a ring version. */
   readonly storeTicks?: number;
 }
 
-/** What nodes have stored of the ring. */
+/** The ring state that each node has persisted. */
 interface Disks {
   readonly kept: Map<Address, PersistedRing>;
-  /** Whose disk was lost at some time. */
+  /** The nodes that have ever lost their disk. */
   readonly wiped: Set<Address>;
 }
 
@@ -115,11 +118,11 @@ class RingProgram implements Program {
   }
 }
 
-/** What a node has recorded of the ring. */
+/** A ring event recorded by a node. */
 export interface Recorded {
   readonly time: number;
   readonly node: Address;
-  /** How often the node had lost its disk. */
+  /** How many times the node had lost its disk before the event. */
   readonly disk: number;
   readonly event: RingEvent;
 }
@@ -172,7 +175,7 @@ export class RingWorld {
     return this;
   }
 
-  /** @param replaced whose place the member is to take */
+  /** @param replaced the owner that `member` replaces */
   command(by: Address, kind: RingCommand['kind'], member: Address, replaced = 0): this {
     const command: RingCommand =
       kind === 'replaceOwner' ? { kind, member, replaced } : { kind, member };
@@ -185,7 +188,7 @@ export class RingWorld {
     return this;
   }
 
-  /** What nodes that are down have stored is lost. */
+  /** Wipes the disks of those given nodes that are down. */
   wipe(...nodes: Address[]): this {
     for (const node of nodes) {
       if (this.simulation.isUp(node)) continue;
@@ -196,7 +199,7 @@ export class RingWorld {
     return this;
   }
 
-  /** Whether nobody has forgotten how it has voted. */
+  /** Returns whether every wiped node has regained its right to vote. */
   allMayVote(): boolean {
     const { kept, wiped } = this.disks;
     return [...wiped].every((node) => kept.get(node)?.isVoter === true);
@@ -210,7 +213,7 @@ export class RingWorld {
     return this;
   }
 
-  /** These nodes and the others reach each other no more. */
+  /** Partitions these nodes from the rest. */
   cut(...group: Address[]): this {
     this.heal();
     this.isCut = true;
@@ -232,7 +235,7 @@ export class RingWorld {
     return (this.simulation.inspect(node) as OperatorRing).current;
   }
 
-  /** What nodes that are up go by, epoch and owners and who is to own it: a text for each other one. */
+  /** The distinct ring versions that the nodes use, formatted as `epoch: owners -> next owners`. */
   views(nodes: readonly Address[] = this.simulation.upNodes()): string[] {
     const seen = nodes.map((node) => {
       const { epoch, owners, next } = this.version(node);

@@ -2,7 +2,10 @@ import { EventEmitter, once } from 'node:events';
 import type { StoreResult } from '../../src/server/key-value-store';
 import { MapKeyValues } from './map-key-values';
 
-/** Keys that begin with `failed` or `unknown` have such writes, and cannot be read. */
+/**
+ * A store in which every operation on a key that starts with `failed` or `unknown` has that
+ * outcome.
+ */
 export class FailingKeyValues extends MapKeyValues {
   override read(key: string, done: (answer: StoreResult) => void): void {
     if (!this.fails(key, done)) super.read(key, done);
@@ -31,9 +34,9 @@ export class FailingKeyValues extends MapKeyValues {
   }
 }
 
-/** Reads and writes wait until the test lets them go on. */
+/** A store that blocks reads and writes until the test releases them. */
 export class HeldKeyValues extends MapKeyValues {
-  /** What arrived, by its key. */
+  /** The keys of the operations received so far. */
   readonly begun: string[] = [];
   private readonly goOn = new Map<string, () => void>();
   private readonly arrivals = new EventEmitter();
@@ -55,7 +58,7 @@ export class HeldKeyValues extends MapKeyValues {
     });
   }
 
-  /** Waits until so many operations have arrived in all. */
+  /** Waits until `count` operations have been received in total. */
   async arrived(count: number): Promise<void> {
     while (this.begun.length < count) await once(this.arrivals, 'arrival');
   }

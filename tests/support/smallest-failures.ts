@@ -1,4 +1,4 @@
-/** Failures that were cut down, and whether anything can still be left out of them. */
+/** Helpers to shrink failing scenarios and to check that the result is minimal. */
 
 import { allNodes, type Scenario } from '../../src/scenario/model/scenario';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
@@ -7,7 +7,7 @@ import { shrink } from '../../src/search/shrink/shrink';
 import { failureIn, Trials } from '../../src/search/shrink/trials';
 import { withNodes } from '../../src/search/shrink/remove-nodes';
 
-/** A failing scenario with so many more faults that a seed draws as it can have and still fail. */
+/** Adds generated faults to a failing scenario, halving their number until it still fails. */
 export function withDrawnFaults(scenario: Scenario, seed: string): Scenario {
   const { faults: own, durationTicks } = scenario;
   const { faults: all } = generateScenario(scenario, seed, { beyond: true });
@@ -19,7 +19,7 @@ export function withDrawnFaults(scenario: Scenario, seed: string): Scenario {
   return scenario;
 }
 
-/** The least that fails as a scenario does, and by what. */
+/** Shrinks a failing scenario and returns the result with the failure's signature. */
 export function smallestOf(scenario: Scenario, seed: string) {
   const failure = failureIn(scenario, seed);
   if (failure === undefined) throw new Error(`${scenario.name} does not fail with seed ${seed}`);
@@ -28,7 +28,7 @@ export function smallestOf(scenario: Scenario, seed: string) {
   return { failure, smallest: smallest! };
 }
 
-/** What can be left out of a scenario that fails, and it fails alike all the same: steps, operations, nodes. */
+/** Lists the fault steps, operations and nodes that can be removed without changing the failure. */
 export function superfluous(smallest: Scenario, seed: string, failure: FailureSignature): string[] {
   const { faults, cluster, workload, expectFailure } = smallest;
   const whole = { ...smallest, expect: expectFailure, expectFailure: [] };

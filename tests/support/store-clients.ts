@@ -1,4 +1,4 @@
-/** Stores on one static ring, and a client that asks them, on hosts that the test steers. */
+/** Stores on fake hosts with a static ring, and a client that sends them operations. */
 
 import type { Host } from '../../src/node/host';
 import type { Message } from '../../src/node/message';
@@ -29,7 +29,7 @@ const COURSE: StoreOptions = {
   offerRetryTicks: 5,
 };
 
-/** A store that goes by the ring and the word of the test. */
+/** A store whose ring and view of live nodes the test controls. */
 class ClientStore extends StoreNode {
   readonly store: Store;
 
@@ -70,13 +70,13 @@ const NO_OPTIONS: OperationOptions = {
   version: { timestamp: 0, storageId: 0, counter: 0 },
 };
 
-/** Nodes 1, 2, ... each at its own sixteenth of the ring, in their order, and who asks them. */
+/** A cluster in which node i is at position i/16 of the ring. */
 export class StoreClients {
   readonly world: FakeWorld<ClientStore>;
   /** Nodes that the others believe to be down. */
   readonly down = new Set<number>();
   readonly ring: RingVersion;
-  /** Other rings than that, of nodes that have not heard of it. */
+  /** Per-node overrides of `ring`, for nodes with a different ring version. */
   readonly otherRings = new Map<number, RingVersion>();
   private requests = 0;
 
@@ -90,7 +90,7 @@ export class StoreClients {
     this.world.run(3);
   }
 
-  /** The ring of these nodes. */
+  /** Creates a ring of the given nodes. */
   static ringOf(...nodes: number[]): RingVersion {
     const placed = nodes.map((address) => ({ address, incarnation: 0, position: address * 32 }));
     return placedVersion(1, placed);
@@ -100,12 +100,12 @@ export class StoreClients {
     return this.otherRings.get(node) ?? this.ring;
   }
 
-  /** The replicas of a key, the first first. */
+  /** The replicas of a key, primary first. */
   homes(key: string, count = 3): number[] {
     return this.ring.preferenceList(key, count).map(({ address }) => address);
   }
 
-  /** Puts an operation to a node; returns the number of its request. */
+  /** Submits an operation to a node and returns its request number. */
   ask(operation: OperationName, key: string, value = '', asking: Asking = {}): number {
     const { at = 1, request = ++this.requests, client = 1, options } = asking;
     const command: Operation = {
@@ -126,7 +126,7 @@ export class StoreClients {
     return this;
   }
 
-  /** Has an operation run to its end. */
+  /** Submits an operation and runs until it completes. */
   does(
     operation: OperationName,
     key: string,
@@ -150,7 +150,7 @@ export class StoreClients {
     return [...this.world.hosts.values()].flatMap((host) => host.recorded(kind));
   }
 
-  /** What nodes that are up have under a key. */
+  /** The records for one key on the live nodes, by node. */
   stored(key: string): Map<number, StoredRecord> {
     const found = [...this.world.programs].flatMap(([node, program]) => {
       const { records } = program.inspect() as { records: Record<string, StoredRecord> };
@@ -160,14 +160,14 @@ export class StoreClients {
     return new Map(found);
   }
 
-  /** Nodes go down, and the others hear of it. */
+  /** Crashes nodes and marks them as down. */
   crash(...nodes: number[]): this {
     this.world.crash(...nodes);
     for (const node of nodes) this.down.add(node);
     return this;
   }
 
-  /** They come again, and the others hear of it. */
+  /** Restarts nodes and notifies the other nodes. */
   restart(...nodes: number[]): this {
     this.world.start(...nodes).step();
     for (const node of nodes) {

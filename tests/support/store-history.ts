@@ -1,4 +1,7 @@
-/** What replicas, coordinators and clients tell of a store, by hand: a version is its timestamp, 0 is none. */
+/**
+ * Builds histories of replica, coordinator and client events by hand. A version is given as its
+ * timestamp, and 0 means no version.
+ */
 
 import type { Version } from '../../src/node/store/record';
 import type { Outcome } from '../../src/node/store/events';
@@ -14,7 +17,7 @@ export interface Request {
   readonly options?: OperationOptions;
 }
 
-/** How an operation ends, or what a replica has of it; what is not given is as where all is well. */
+/** The result of an operation on a coordinator or a replica. The defaults describe a success. */
 interface End {
   readonly outcome?: Outcome;
   readonly reason?: Reason;
@@ -34,7 +37,7 @@ export class StoreHistory<S extends EventSink> {
   private now = 0;
   private requests = 0;
 
-  /** @param first sees each event before the sink */
+  /** @param first an optional sink that receives each event before `sink` */
   constructor(
     readonly sink: S,
     private readonly first?: EventSink,
@@ -45,13 +48,13 @@ export class StoreHistory<S extends EventSink> {
     return this;
   }
 
-  /** Nodes come up, on their own disks or on others. */
+  /** Starts nodes. Pass `storage` to start them on a different disk. */
   starts(nodes: readonly number[], storage?: number): this {
     for (const node of nodes) this.tells('started', node, undefined, storage ?? node);
     return this;
   }
 
-  /** A client, or a script (0), is to have something done. */
+  /** Creates a request. Client 0 stands for a scripted operation. */
   wants(client: number, operation: OperationName, key: string, value = '', quorum = 0): Request {
     const options = { quorum, ttlTicks: 0, seen: 0, version: versionOf(0) };
     const request = { client, request: ++this.requests, operation, key, value };
@@ -80,14 +83,14 @@ export class StoreHistory<S extends EventSink> {
     return this.tells('answered', 1, { ...request, outcome, value });
   }
 
-  /** A whole scripted operation through n1, without its replicas. */
+  /** Emits a complete scripted operation coordinated by n1, without replica events. */
   does(operation: OperationName, key: string, version: number, value = `v${version}`): this {
     const request = this.wants(0, operation, key, operation === 'read' ? '' : value);
     const outcome = operation === 'read' && value === '' ? 'fail' : 'ok';
     return this.invokes(1, request).completes(1, request, { version, value, outcome });
   }
 
-  /** A tombstone is forgotten. */
+  /** A node purges a tombstone. */
   purges(node: number, key: string, version: number): this {
     return this.tells('purged', node, { key, version: versionOf(version) });
   }
@@ -96,7 +99,7 @@ export class StoreHistory<S extends EventSink> {
     return this.tells('copied', node, { key, from: 9, version: versionOf(version) });
   }
 
-  /** A log was read back, with the versions of these keys. */
+  /** A node replays its WAL and recovers the given versions. */
   readsBack(node: number, found: Readonly<Record<string, number>>): this {
     const entries = Object.entries(found);
     this.tells('recovered', node, { records: entries.length });

@@ -1,4 +1,4 @@
-/** A node that runs a store, and nothing else. */
+/** A node that runs only a store. */
 
 import type { Program } from '../../src/node/host';
 import type { Message } from '../../src/node/message';
@@ -14,7 +14,7 @@ export abstract class StoreNode implements Program {
   }
 
   leave(): void {
-    throw new Error('a store has nobody to tell');
+    throw new Error('a store-only node cannot leave');
   }
 
   onMessage(from: number, message: Message): boolean {

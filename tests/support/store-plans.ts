@@ -1,4 +1,7 @@
-/** Random plans of crashes, restarts, partitions, clocks and disks, under settings that promise to survive them. */
+/**
+ * Random plans of crashes, partitions, clock faults and disk faults, with store settings that
+ * guarantee to survive them.
+ */
 
 import fc from 'fast-check';
 import { runScenario } from '../../src/experiment/application';
@@ -17,7 +20,7 @@ import { FaultBudget } from './fault-budget';
 
 const NODES = 5;
 const KEYS = 6;
-/** Clients ask from 60 to 600, faults come from 80 to 500, and then all goes quiet. */
+/** Clients run from tick 60 to 600 and faults start from 80 to 500. The rest is a quiet period. */
 const DURATION = 1200;
 
 const node = fc.integer({ min: 1, max: NODES });
@@ -33,7 +36,7 @@ const partition = fc.uniqueArray(node, { minLength: 1, maxLength: 4 }).chain((si
   return fc.record({ partition: fc.constant(groups), for: span, oneWay: fc.boolean() });
 });
 
-/** What no disk is hurt by, and what only files are. */
+/** Faults that do not damage stored data. */
 const harmless = fc.oneof(
   crash,
   fc.record({ pause: one, for: span }),
@@ -50,7 +53,7 @@ const powerLoss = fc.record({
   unsynced: fc.constantFrom('lost', 'torn'),
 });
 const loss = fc.record({ crash: one, restartAfter: span, wipe: fc.constant(true) });
-/** Comes when a node has heard of another ring, so that some have and others have not. */
+/** A fault triggered by a ring change, while nodes disagree about the ring version. */
 const amidMoves = fc
   .tuple(
     fc.record({
@@ -61,7 +64,7 @@ const amidMoves = fc
     fc.oneof(crash, partition),
   )
   .map(([trigger, action]) => ({ ...trigger, ...action }));
-/** Who ends the movement by which n6 comes, and who gains by it, are cut off with one more about when it ends. */
+/** Around the end of n6's join, partitions n1, n6 and one other node from the rest. */
 const amidEnds = fc
   .record({
     other: fc.integer({ min: 2, max: NODES }),
@@ -74,18 +77,18 @@ const amidEnds = fc
     const partition = [{ nodes: side }, { nodes: rest }];
     return { when: { kind: 'ringChanged', node: 6 }, times: 1, partition, ...times };
   });
-/** Takes nothing more for a while. */
+/** A disk that is temporarily full. */
 const full = fc.record({ full: one, for: span });
-/** Fails to do something for a while: its node ends, and comes back until that is over. */
+/** Temporary I/O errors. The node aborts and restarts repeatedly until they stop. */
 const bad = fc.record({
   bad: one,
   fails: fc.uniqueArray(fc.constantFrom(...DISK_ERRORS), { minLength: 1 }),
   restartAfter: fc.integer({ min: 5, max: 30 }),
   for: span,
 });
-/** What is read back after the next crash is damaged. */
+/** Snapshot corruption, which the node discovers after its next crash. */
 const rot = fc.record({ disk: one, rot: fc.constant('snapshot') });
-/** Goes down again before it has what it lost. */
+/** A disk wipe, followed by a second crash during the rebuild. */
 const lossAndCrash = fc.record({
   lost: one,
   restartAfter: span,
@@ -100,7 +103,7 @@ const log: fc.Arbitrary<StorageInput> = fc.oneof(
   ),
 );
 
-/** N, R and W of which reads meet writes (R + W > N), and writes each other (2W > N). */
+/** Settings in which read and write quorums intersect (R + W > N), as do write quorums (2W > N). */
 const QUORUMS = [
   { replicas: 3, readQuorum: 2, writeQuorum: 2 },
   { replicas: 3, readQuorum: 1, writeQuorum: 3 },
@@ -110,7 +113,9 @@ const QUORUMS = [
 
 type Settings = Partial<StoreOptions> & (typeof QUORUMS)[number];
 
-/** All that promises that no acknowledged write is lost: strict quorums that meet. */
+/**
+ * Store settings that guarantee that no acknowledged write is lost: strict, intersecting quorums.
+ */
 const settings: fc.Arbitrary<Settings> = fc
   .record({
     quorums: fc.constantFrom(...QUORUMS),
@@ -140,14 +145,14 @@ interface Lost {
   readonly after: number;
 }
 
-/** What operators want of the ring, at two nodes, and maybe at the same time. */
+/** Ring changes that operators request at two nodes, possibly concurrently. */
 interface Operators {
   readonly kind: 'change' | 'replace' | 'repeat';
-  /** When the second of them commands something. */
+  /** The tick of the second operator's command. */
   readonly at: number;
   readonly first: number;
   readonly second: number;
-  /** An owner that they do without for a while. */
+  /** An owner that is temporarily removed or replaced. */
   readonly owner: number;
 }
 
@@ -159,7 +164,7 @@ const operators: fc.Arbitrary<Operators> = fc.record({
   owner: node,
 });
 
-/** Owners come and go, or wait for their turn, while all else goes wrong. */
+/** Returns the steps that add, remove and replace owners while the other faults run. */
 function movesWith({ kind, at: then, first, second, owner }: Operators): readonly FaultStep[] {
   const starts: FaultStep = { id: 'n6 starts', at: 90, start: { nodes: [6] } };
   const back: FaultStep = { id: 'back', at: then + 100, addOwner: owner, by: first };
@@ -235,7 +240,7 @@ function faultsOf(actions: readonly (readonly [number, object])[]): FaultStep[] 
   });
 }
 
-/** A cluster with a store and a plan of what goes wrong with it. */
+/** A scenario with random store settings and a random fault plan. */
 export const storePlan: fc.Arbitrary<Scenario> = fc
   .record({
     storage: fc.option(log, { nil: undefined }),
@@ -269,7 +274,7 @@ export const storePlan: fc.Arbitrary<Scenario> = fc
       const faults = faultsOf(actions);
       const grace = (spareTicks ?? 0) + maxClockSkew(faults, DURATION);
       const store = { ...drawn.store, ...(spareTicks === undefined ? {} : { graceTicks: grace }) };
-      // Of attempts that are stamped anew one may undo what came after another.
+      // If each retry gets a new version, it can overwrite a later write.
       const retries = stamp === 'client' ? 3 : 0;
       const moves = pending === undefined ? [] : movesWith(drawn.operators);
       const movement = { pending, streamFrom: 'replaced', epochCheck: 'on' } as const;
@@ -315,7 +320,10 @@ export const storePlan: fc.Arbitrary<Scenario> = fc
 
 const keys = Array.from({ length: KEYS }, (_, i) => `k${i + 1}`);
 
-/** What went wrong in a run that it was promised to survive; undefined where too much was asked of it. */
+/**
+ * Runs a scenario and returns the violated guarantees, or undefined if it exceeded the fault
+ * budget.
+ */
 export function brokenPromises(scenario: Scenario, seed: string): string[] | undefined {
   const folds = new SinkRegistry(scenario.cluster);
   const judges = scenario.expect.map((expectation) =>
@@ -325,7 +333,7 @@ export function brokenPromises(scenario: Scenario, seed: string): string[] | und
   const run = runScenario(scenario, seed, [...folds.sinks, budget]);
   if (budget.exceeded.length > 0) return undefined;
   return judges.flatMap((judge) => {
-    // Not every plan has something for every check.
+    // Some plans never exercise some checks.
     const { check, verdict, reason } = finalizeDefaultVerdict(judge(run, scenario.durationTicks));
     return verdict === 'pass' ? [] : [`${check}: ${verdict}: ${reason}`];
   });

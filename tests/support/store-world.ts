@@ -1,4 +1,4 @@
-/** Stores that are told the ring, as their membership would, and left to themselves. */
+/** Stores without a membership protocol. The test notifies them of ring changes. */
 
 import { positionOfKey, RING_SIZE } from '../../src/node/ring/placement/course-hash';
 import type { Host } from '../../src/node/host';
@@ -24,7 +24,7 @@ const OPTIONS: StoreOptions = {
 /** An address that no node has. */
 const STRANGER = 1000;
 
-/** Each node at its own sixteenth of the ring, and keys where the course has them. */
+/** Spaces nodes 1/16 of the ring apart and places keys with the course's hash. */
 export const SIXTEENTHS: TokenSpace = {
   size: RING_SIZE,
   ties: 'address',
@@ -57,7 +57,6 @@ export function recordOf(timestamp: number, deleted = false): StoredRecord {
   return { version, deleted, value: deleted ? '' : `of ${timestamp}` };
 }
 
-/** Stores that are told the ring, as their membership would, and left to themselves. */
 export class Stores {
   readonly world: FakeWorld<StoreProgram>;
   private epoch = 0;
@@ -72,7 +71,7 @@ export class Stores {
     this.world = new FakeWorld((host) => new StoreProgram(host, all, space), undefined, seed);
   }
 
-  /** Starts nodes with what their disks hold. */
+  /** Starts nodes with their existing disk contents. */
   start(...nodes: number[]): this {
     for (const node of nodes) {
       const incarnation = (this.owners.get(node)?.incarnation ?? -1) + 1;
@@ -96,7 +95,7 @@ export class Stores {
     return new RingVersion(this.epoch, TokenRing.of(this.space, [...this.owners.values()]));
   }
 
-  /** Has nodes see the ring as it is now; all of them unless some are named. */
+  /** Notifies the given nodes, or by default all nodes, of the current ring. */
   see(...nodes: number[]): this {
     this.epoch++;
     const { ring } = this;
@@ -113,7 +112,7 @@ export class Stores {
     return this;
   }
 
-  /** Puts records where the owners of their keys are, without a word. */
+  /** Writes records directly to the disks of their keys' replicas. */
   fill(keys: readonly string[], record: StoredRecord): this {
     const { ring } = this;
     for (const key of keys) {
@@ -122,13 +121,13 @@ export class Stores {
     return this;
   }
 
-  /** Puts a record on a node's disk; it is seen at the node's next start. */
+  /** Writes a record directly to a node's disk. The node reads it on its next start. */
   put(node: number, key: string, record: StoredRecord): this {
     this.world.host(node).stored.set(key, record);
     return this;
   }
 
-  /** Has an owner of a key store a record, as if it alone had been reached by a write. */
+  /** Stores a record on one replica, as if a write had reached only that replica. */
   give(node: number, key: string, record: StoredRecord): this {
     const copy = { kind: 'copy', key, record };
     const program = this.world.program(node);
@@ -137,7 +136,7 @@ export class Stores {
     return this;
   }
 
-  /** Restarts nodes, so that they see what is on their disks, in the ring as it is. */
+  /** Restarts all nodes, so that they reload their disks, and notifies them of the current ring. */
   reload(): this {
     const nodes = [...this.world.programs.keys()];
     this.world.crash(...nodes);
@@ -145,7 +144,7 @@ export class Stores {
     return this.see();
   }
 
-  /** The nodes that store a key, and the records they have. */
+  /** The records for one key, by node. */
   holders(key: string, stored = this.stored): Map<number, StoredRecord> {
     const found = new Map<number, StoredRecord>();
     for (const [node, { [key]: record }] of stored) {
@@ -154,7 +153,7 @@ export class Stores {
     return found;
   }
 
-  /** What every node stores, by key; its disk has the same. */
+  /** Every node's records. Also asserts that its memory and disk agree. */
   get stored(): readonly (readonly [number, Record<string, StoredRecord>])[] {
     return [...this.world.programs].map(([node, program]) => {
       const { records } = program.inspect();
@@ -163,7 +162,7 @@ export class Stores {
     });
   }
 
-  /** What is not on exactly its owners in exactly this record. */
+  /** Describes the keys that are not stored on exactly their replicas with the record's value. */
   misplaced(keys: readonly string[], record: StoredRecord): string[] {
     const { ring, stored } = this;
     return keys.flatMap((key) => {
@@ -181,12 +180,14 @@ export class Stores {
     return lists.flat().length;
   }
 
-  /** The copies sent since, as 'key>receiver'. */
+  /** The copies sent from index `since` of the message history, as 'key>receiver'. */
   copies(since = 0): string[] {
     return this.world.sentOf('copy', since).map(({ to, message }) => `${keyOf(message)}>${to}`);
   }
 
-  /** The bytes of what was sent since of these kinds. */
+  /**
+   * The total size of the messages of the given kinds, from index `since` of the message history.
+   */
   bytesOf(kinds: readonly string[], since = 0): number {
     const sent = this.world.history
       .slice(since)

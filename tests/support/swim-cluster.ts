@@ -1,4 +1,4 @@
-/** Nodes that run SWIM alone, on the real simulator, with what they recorded. */
+/** Simulated nodes that run only SWIM. */
 
 import type { Address } from '../../src/node/address';
 import type { Host, Program, TimerKind } from '../../src/node/host';
@@ -16,7 +16,7 @@ import type { Message } from '../../src/node/message';
 import type { NetworkOptions } from '../../src/simulation/network/emulnet';
 import { Kernel } from '../../src/simulation/kernel';
 
-/** Swim as a whole program, with what it told its listener. */
+/** Wraps SWIM as a program and records its listener notifications. */
 export class SwimProgram implements Program {
   readonly swim: Swim;
 
@@ -67,11 +67,11 @@ export class SwimProgram implements Program {
 export interface SwimClusterOptions {
   readonly seed: string;
   readonly nodes: number;
-  /** What is different from memberlist's LAN preset. */
+  /** Overrides of memberlist's LAN preset. */
   readonly parameters?: Partial<SwimParameters>;
   readonly introducers?: readonly Address[];
   readonly network?: Partial<NetworkOptions>;
-  /** All start in one view already; false for nodes that join. */
+  /** If true, nodes start with a complete view instead of joining. */
   readonly converged?: boolean;
 }
 
@@ -92,7 +92,7 @@ export interface Recorded {
 export class SwimCluster {
   readonly simulation: Kernel;
   readonly events: Recorded[] = [];
-  /** What each node told its listener, over all its lives. */
+  /** Each node's listener notifications, across all its boots. */
   readonly told: string[][] = [];
 
   constructor(private readonly options: SwimClusterOptions) {
@@ -153,7 +153,7 @@ export class SwimCluster {
     return this;
   }
 
-  /** Cuts some nodes off from all the others, until `heal`. */
+  /** Partitions the given nodes from the rest until `heal`. */
   cutOff(...nodes: Address[]): this {
     const others = Array.from({ length: this.options.nodes }, (_, i) => i + 1).filter(
       (node) => !nodes.includes(node),
@@ -173,18 +173,18 @@ export class SwimCluster {
     return this.simulation.inspect(node) as Row[];
   }
 
-  /** What a node holds of a member. */
+  /** Returns a node's membership table entry for a member. */
   row(member: Address, seenBy: Address): Row | undefined {
     return this.rows(seenBy).find((row) => row.member === member);
   }
 
-  /** The members in a node's view, in rising order. */
+  /** The members in a node's view, in ascending order. */
   view(node: Address): Address[] {
     const inView = this.rows(node).filter(({ state }) => state !== 'removed');
     return inView.map(({ member }) => member).sort((a, b) => a - b);
   }
 
-  /** The live nodes whose views are not exactly the live nodes: empty where all agree. */
+  /** Describes each live node whose view differs from the set of live nodes. */
   disagreeing(): string[] {
     const up = this.simulation.upNodes();
     return up
@@ -192,7 +192,7 @@ export class SwimCluster {
       .map((node) => `n${node} sees ${this.view(node).join()}, up are ${up.join()}`);
   }
 
-  /** What was recorded of a kind, of a member if one is named. */
+  /** Returns the recorded events of one kind, optionally only those about one member. */
   recorded(kind: string, member?: Address): Recorded[] {
     return this.events.filter(
       (event) => event.kind === kind && (member === undefined || event.member === member),

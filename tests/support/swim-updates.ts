@@ -1,4 +1,4 @@
-/** Updates in few words. */
+/** Shorthand for building SWIM updates. */
 
 import type { SwimMessage } from '../../src/node/membership/swim/swim-messages';
 import {
@@ -9,7 +9,7 @@ import {
   writeUpdate,
 } from '../../src/node/membership/swim/updates';
 
-/** Each [state, member, incarnation, accuser]. */
+/** Builds updates from [state, member, incarnation, accuser] tuples. */
 export function updatesOf(...each: readonly (readonly number[])[]): Updates {
   return packed(
     each.map(([state, member, incarnation, accuser]) => ({
@@ -21,7 +21,7 @@ export function updatesOf(...each: readonly (readonly number[])[]): Updates {
   );
 }
 
-/** In an array of their own: equal where the updates are. */
+/** Packs updates into an exact-size array, so that equal updates compare equal. */
 export function packed(updates: readonly Update[]): Updates {
   const words = new Int32Array(updates.length * UPDATE_WORDS);
   for (const [i, update] of updates.entries()) writeUpdate(words, i * UPDATE_WORDS, update);
@@ -33,7 +33,7 @@ export function listOf({ words, start, end }: Updates): Update[] {
   return Array.from({ length: count }, (_, i) => updateAt(words, start + i * UPDATE_WORDS));
 }
 
-/** The message with its updates in an array of their own. */
+/** Copies a message with its updates packed into an exact-size array. */
 export function repacked(message: SwimMessage): SwimMessage {
   return 'updates' in message ? { ...message, updates: packed(listOf(message.updates)) } : message;
 }

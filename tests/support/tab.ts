@@ -1,18 +1,18 @@
-/** Suites of tests in a browser. */
+/** Fixtures for browser tests. */
 
 import type { Browser, Page } from 'playwright-core';
 import { BROWSER, startBrowser } from './browser';
 
-/** Tests in a browser: where there is none they are skipped, as .ci/run says. */
+/** Like `describe`, but skips the suite if no browser is installed. */
 export const describeInBrowser = BROWSER === undefined ? describe.skip : describe;
 
 export interface Tab {
   readonly page: Page;
-  /** The addresses that the page asked for. */
+  /** The URLs that the page requested. */
   readonly requests: readonly string[];
 }
 
-/** A new page for each test of a suite, in one browser. */
+/** Opens a new page for each test of a suite, in one shared browser. */
 export function tabPerTest(): Tab {
   let browser: Browser;
   let page: Page;

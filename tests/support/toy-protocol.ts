@@ -8,15 +8,15 @@ import type { ProgramEntry } from '../../src/simulation/simulated-host';
 import { Kernel, type KernelOptions } from '../../src/simulation/kernel';
 
 /**
- * A protocol so small that nothing but the kernel can be at fault: a baton with a number goes
- * round the ring, and everybody pings somebody now and then.
+ * A minimal protocol for testing the kernel. Nodes pass a numbered baton around a ring and
+ * periodically ping a random peer.
  */
 export type ToyMessage =
   | { readonly kind: 'baton'; readonly laps: number; readonly padding: string }
   | { readonly kind: 'ping'; readonly number: number }
   | { readonly kind: 'pong'; readonly number: number }
   | { readonly kind: 'begin' }
-  /** Nobody knows what it means. */
+  /** A message kind that no node handles. */
   | { readonly kind: 'gibberish' };
 
 export const toyMessages = Catalog.of<ToyMessage>({
@@ -39,18 +39,18 @@ export const toyEvents = Catalog.of<ToyEvent>({
 export const HOLD: TimerKind = { name: 'hold', layer: 'store' };
 export const PING: TimerKind = { name: 'ping', layer: 'membership' };
 
-/** The kernel stores whatever it is given; the type belongs to another protocol. */
+/** Wraps any value as a record. The kernel does not inspect stored records. */
 export function toyRecord(content: unknown): StoredRecord {
   return { content } as unknown as StoredRecord;
 }
 
 export interface ToyRing {
   readonly nodes: number;
-  /** What the baton carries beside its number, which nobody reads. */
+  /** Returns the baton's padding, which nodes ignore. */
   padding(laps: number): string;
 }
 
-/** Passes the baton on once it is stored and held for a random while; pings every few ticks. */
+/** Stores the baton, waits a random time and passes it on. Also sends a ping every few ticks. */
 class ToyProgram implements Program {
   private laps = 0;
   private pings = 0;
@@ -126,7 +126,7 @@ class ToyProgram implements Program {
   }
 }
 
-/** What a test wants a node to do; what it leaves out does nothing. */
+/** Handlers for a scripted node. Omitted handlers do nothing. */
 export interface Script {
   readonly create?: (host: Host) => void;
   readonly start?: (host: Host) => void;
@@ -137,7 +137,7 @@ export interface Script {
   readonly command?: (host: Host, command: ToyMessage) => void;
 }
 
-/** A program that does what the script says, speaking the toy protocol's messages. */
+/** Creates a program that runs the script's handlers and uses the toy protocol's messages. */
 export function scripted(script: Script): ProgramEntry {
   return {
     messages: toyMessages,
@@ -157,12 +157,12 @@ export function scripted(script: Script): ProgramEntry {
   };
 }
 
-/** Every message takes so many ticks. */
+/** A constant network delay. */
 export function constant(ticks: number): Delay {
   return { distribution: 'constant', ticks };
 }
 
-/** A simulation with three nodes, one tick of delay and no loss, unless told otherwise. */
+/** Creates a kernel, by default with three nodes, a one-tick delay and no loss. */
 export function simulation(
   program: ProgramEntry,
   changes: Partial<Omit<KernelOptions, 'network' | 'disk'>> & {
@@ -181,7 +181,7 @@ export function simulation(
   });
 }
 
-/** Keeps a copy of every event of the kinds. */
+/** Records a copy of every event of the given kinds. */
 export class Keeper implements EventSink {
   readonly seen: EventView[] = [];
 
@@ -195,7 +195,7 @@ export class Keeper implements EventSink {
 export const TOY_NODES = 5;
 export const TOY_TICKS = 300;
 
-/** A ring under loss, a crash with a restart, a wipe and a baton begun anew; not yet advanced. */
+/** Sets up, but does not run, a toy ring with message loss, two crashes and a disk wipe. */
 export function toyRun(
   changes: {
     readonly seed?: string;

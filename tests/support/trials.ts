@@ -1,11 +1,11 @@
 /**
- * How often properties are tried. `make test` takes an eighth of what a property names; the `*.slow.ts`
- * beside its file take all of it, by the same code.
+ * Scales the trial counts of property tests. `make test` runs an eighth of each count. A
+ * `*.slow.ts` file re-imports the test file to run the full count.
  */
 
 export const trials = { share: 0.125 };
 
-/** The share of this many trials that is taken. */
+/** Returns how many of `count` trials to run. */
 export function tries(count: number): number {
   return Math.ceil(count * trials.share);
 }

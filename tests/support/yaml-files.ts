@@ -7,14 +7,14 @@ import type { Scenario } from '../../src/scenario/model/scenario';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { ROOT } from './cli-program';
 
-/** The least that is a scenario, to which tests add. */
+/** A minimal valid scenario, for tests to extend. */
 export const LEAST = 'duration: 60s\ncluster: { nodes: 5, replication: {} }\n';
 
 export function scenarioOf(text: string, seed = '1'): Scenario {
   return readYaml('x.yaml', new TextEncoder().encode(text)).scenarioFor(seed);
 }
 
-/** The lines that say what is wrong. */
+/** Returns the lines of a scenario's validation error, or an empty list if it is valid. */
 export function problemsIn(text: string | Uint8Array): string[] {
   const bytes = typeof text === 'string' ? new TextEncoder().encode(text) : text;
   try {
@@ -26,17 +26,17 @@ export function problemsIn(text: string | Uint8Array): string[] {
   return [];
 }
 
-/** What a run was expected to do and did not. */
+/** Returns the verdicts of the checks that did not pass. */
 export function unmetOf({ expected }: Pick<Run, 'expected'>): Verdict[] {
   return expected.map(({ verdict }) => verdict).filter(({ verdict }) => verdict !== 'pass');
 }
 
 type Shipped = readonly (readonly [file: string, text: string])[];
 
-/** The scenarios that are shipped, by file. */
+/** The file name and text of each YAML scenario in testcases/. */
 export const SHIPPED_YAML = shippedIn('');
 
-/** Those that differ from their namesake in one setting that is wrong. */
+/** Variants of the shipped scenarios, each with one setting deliberately wrong. */
 export const SHIPPED_TWINS = shippedIn('twins/');
 
 function shippedIn(folder: string): Shipped {
