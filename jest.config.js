@@ -1,16 +1,17 @@
 /** @type {import('jest').Config} */
 module.exports = {
   testEnvironment: 'node',
-  // D3's modules are for import() but for their files of this name; the others are the environment's own.
+  // `umd` selects the only D3 builds that can be required. The other conditions are jest's defaults.
   testEnvironmentOptions: { customExportConditions: ['umd', 'node', 'node-addons'] },
-  // jest would leave one of two cores idle.
+  // By default, jest would leave one of two cores idle.
   maxWorkers: '100%',
   roots: ['<rootDir>/tests'],
-  // Long enough for any test on a busy machine; one that hangs fails.
+  // Long enough for any test on a busy machine.
   testTimeout: 60_000,
   testMatch: ['**/*.test.ts'],
-  // To look for a global in a suite's own world is slow, and there are many of these: half of the
-  // time of a run. None is one that the leak guard replaces.
+  ...(process.env.RINGSIM_FAIL_ON_SKIP && { reporters: ['default', './scripts/fail-on-skip.js'] }),
+  // Global lookups are slow in jest's sandbox, and would double the time of a simulation. Do not
+  // list globals that the leak guard replaces.
   sandboxInjectedGlobals: [
     'Array',
     'DataView',
@@ -28,7 +29,7 @@ module.exports = {
     'Uint32Array',
     'WeakMap',
   ],
-  // Types are `make lint`'s. Without node's own import(), which jest cannot follow.
+  // `make lint` checks types. CommonJS output turns import() into require(), which jest can follow.
   transform: {
     '^.+\\.ts$': [
       'ts-jest',
