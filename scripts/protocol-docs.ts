@@ -1,46 +1,66 @@
-/** The tables of `docs/protocols.md`, made from what the protocols declare. */
+/** Generates the tables of `docs/reference/membership.md` from the parameter declarations. */
 
 import type { Parameter } from '../src/node/membership/parameters';
 import { type AnyProtocol, PROTOCOLS } from '../src/node/membership/protocols';
 import { fileKeyOf } from '../src/scenario/builder/membership';
 
-/** The text between these is made: `<!-- parameters of phi -->` and `<!-- end -->`. */
-const MADE = /(<!-- parameters of (\w+) -->\n)[^]*?(<!-- end -->)/g;
+/**
+ * Matches a generated table, between `<!-- parameters of phi -->` and `<!-- end -->`. Protocols with
+ * the same parameters can share a table: `<!-- parameters of swim and lifeguard -->`.
+ */
+const GENERATED = /(<!-- parameters of ([\w ]+) -->\n)[^]*?(<!-- end -->)/g;
 
-/** A document with its tables as they should be. */
+/** A table column that lists one set of default values. */
+interface Column {
+  readonly title: string;
+  readonly format: (parameter: string) => string;
+}
+
+/** Returns the document with its parameter tables regenerated. */
 export function withTables(document: string): string {
-  return document.replace(MADE, (_, begin: string, name: string, end: string) => {
-    return `${begin}\n${tableOf(name, PROTOCOLS.get(name)!)}\n${end}`;
+  return document.replace(GENERATED, (_, begin: string, names: string, end: string) => {
+    return `${begin}\n${tableOf(names.split(' and '))}\n${end}`;
   });
 }
 
-function tableOf(name: string, { parameters, presets = {} }: AnyProtocol): string {
-  const [first = name, ...others] = distinct(presets);
-  const entries = Object.entries<Parameter>(parameters);
-  const rows = entries.map(([parameter, declared]) => {
-    const more = others.map((preset) => valueOf(presets[preset]!, parameter, declared));
-    return [
-      `\`${fileKeyOf(parameter)}\``,
-      declared.what,
-      rangeOf(declared),
-      defaultOf(declared),
-      ...more,
-    ];
-  });
-  const head = ['parameter', 'what it is', 'value', others.length === 0 ? 'default' : first];
-  const lines = [[...head, ...others], [...head, ...others].map(() => '-'), ...rows];
-  return lines.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+function tableOf(names: readonly string[]): string {
+  const columns = names.flatMap((name) => columnsOf(names.length > 1 ? name : 'Default', name));
+  const { parameters } = PROTOCOLS.get(names[0]!)!;
+  const rows = Object.entries<Parameter>(parameters).map(([parameter, declared]) => [
+    `\`${fileKeyOf(parameter)}\``,
+    declared.what,
+    rangeOf(declared),
+    ...columns.map(({ format }) => format(parameter)),
+  ]);
+  const head = ['Parameter', 'Description', 'Value', ...columns.map(({ title }) => title)];
+  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |\n`;
+  return [line(head), `|${'---|'.repeat(head.length)}\n`, ...rows.map(line)].join('');
 }
 
-/** Presets that are not another one but for one value, which the text tells. */
-function distinct(presets: NonNullable<AnyProtocol['presets']>): string[] {
+/** Returns a column for the defaults, which equal the first preset, and one for each other preset. */
+function columnsOf(title: string, name: string): Column[] {
+  const { parameters, presets = {} } = PROTOCOLS.get(name)!;
+  const declared = new Map(Object.entries<Parameter>(parameters));
+  const [, ...others] = distinctPresets(presets);
+  return [
+    { title, format: (parameter) => String(declared.get(parameter)!.default) },
+    ...others.map((preset) => ({
+      title: preset,
+      format: (parameter: string) =>
+        presetValue(presets[preset]!, parameter, declared.get(parameter)!),
+    })),
+  ];
+}
+
+/** Omits presets that differ from an earlier one in at most one value; the page describes those. */
+function distinctPresets(presets: NonNullable<AnyProtocol['presets']>): string[] {
   const found: string[] = [];
   for (const [name, preset] of Object.entries<object>(presets)) {
-    const isLike = (other: string) => {
+    const isSimilar = (other: string) => {
       const values = Object.entries(presets[other]!);
       return values.filter(([key, value]) => value !== valueAt(preset, key)).length < 2;
     };
-    if (!found.some(isLike)) found.push(name);
+    if (!found.some(isSimilar)) found.push(name);
   }
   return found;
 }
@@ -57,18 +77,14 @@ function rangeOf(declared: Parameter): string {
     case 'number':
       return `${declared.min} to ${declared.max}`;
     case 'flag':
-      return '`true`, `false`';
+      return 'boolean';
     case 'word':
       return declared.words.map((word) => `\`${word}\``).join(', ');
   }
 }
 
-function defaultOf(declared: Parameter): string {
-  return String(declared.default);
-}
-
-/** What a preset has for a parameter: times in milliseconds. */
-function valueOf(preset: object, parameter: string, declared: Parameter): string {
+/** Formats a value of a preset. Presets give times in milliseconds. */
+function presetValue(preset: object, parameter: string, declared: Parameter): string {
   const value = valueAt(preset, parameter);
   return declared.kind === 'time' ? `${String(value)}ms` : String(value);
 }

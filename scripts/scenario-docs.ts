@@ -1,6 +1,6 @@
 /**
  * Entry point of `make schema`. Generates the scenario reference, the JSON Schema, the input types
- * and the validators from the key declarations, and updates the tables of the protocol and result
+ * and the validators from the key declarations, and updates the tables of the membership and results
  * pages.
  */
 
@@ -15,7 +15,7 @@ import { withTypes } from './type-docs';
 import { validatorsSource, inputTypesSource } from './scenario-types';
 
 const BYTES = YAML_BYTES_MAX.toLocaleString('en');
-const WORDS = TOKENS_MAX.toLocaleString('en');
+const TOKENS = TOKENS_MAX.toLocaleString('en');
 
 const KINDS = nodeMessages
   .kinds()
@@ -44,16 +44,6 @@ expect:
   - acknowledgedWritesSurvive
 \`\`\`
 
-\`\`\`sh
-./Application validate testcases/minority.yaml
-./Application run testcases/minority.yaml --seed 7
-./Application run testcases/minority.yaml --seeds 1..3
-./Application init my-scenario
-\`\`\`
-
-\`validate\` reports every error in a file without running it. \`init\` writes a commented scenario and a jest test.
-See [commands.md](commands.md#run) for the exit codes of \`run\`.
-
 ## Syntax
 
 - **Times** need a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\` or \`7 ticks\`. They must be a multiple of \`tick\`;
@@ -68,61 +58,80 @@ See [commands.md](commands.md#run) for the exit codes of \`run\`.
 - **Strings** are never converted: \`007\`, \`1e3\` and \`yes\` are valid store keys.
 - **Nodes** are written \`n3\`, \`3:0\` or \`3.0.0.0:0\`.
 - **Message kinds** for \`link\` steps are ${KINDS}, plus those of a custom protocol.
-- **Limits**: ${BYTES} bytes, ${WORDS} YAML tokens (about 8,000 fault steps) and about 30 levels of nesting.
+- **Limits**: ${BYTES} bytes, ${TOKENS} YAML tokens (about 8,000 fault steps) and about 30 levels of nesting.
 
-## Behavior
+Each scenario in \`testcases/twins/\` breaks one setting of the same-named scenario in \`testcases/\`, and names the
+check that then fails in \`expectFailure\`.
 
-**Ring ownership.** Under the \`operator\` policy, strict quorums (\`r + w > n\`) always intersect. Under \`auto\`, a read
-can miss an acknowledged write while views differ. \`addOwner\` and \`removeOwner\` need a majority of the owners, so the
-minority side of a partition applies its commands after the partition heals. Changes run one at a time. A joining node
-that stays down for 150 times \`offerRetry\` (30 s) is removed, with a \`moveRefused\` event, so that the next change can
-start. \`./Application ring\` prints a ring.
-
-**Retries.** By default, each attempt of a write gets a new version. If the first attempt succeeds and a retry reaches
-fewer than \`w\` replicas, the retry can later overwrite writes acknowledged in between. \`workload.stamp: client\`
-prevents this; see \`testcases/retries.yaml\`.
-
-**Negative tests.** Each scenario in \`testcases/twins/\` breaks one setting of the same-named scenario in \`testcases/\`.
-Its \`expectFailure\` names the check that then fails on every seed.
+In the tables, \`crash.wipe\` means the key \`wipe\` inside \`crash\`. A \`time\` is at least one tick unless stated otherwise.
 `;
 
 /** Title of the section that documents the node selectors shared by all actions. */
 const NODES = 'Nodes';
-const NODES_IS =
+const NODES_INTRO =
   'Select nodes with `n3`, `[n1, n2]`, `random`, `introducers`, or a map with exactly one of these selectors. Put the options of an action in the same map: `crash: { nodes: n3, wipe: true }`.';
 const TOP_LEVEL = 'Top level';
 
 /** Enumerations with more values than this are not listed in the value column. */
 const ENUM_MAX = 4;
 
+/** Maps whose keys are documented in another section. */
+const DOCUMENTED_ELSEWHERE = ['expectFailure[]', 'faults[].link.latency'];
+
+/** Maps nested in these get their own section. All others are listed in their parent's table. */
+const SECTION_PARENTS = [TOP_LEVEL, 'cluster'];
+
+/** The membership reference documents all other keys of this map. */
+const MEMBERSHIP = 'cluster.membership';
+const MEMBERSHIP_KEYS = ['protocol', 'preset', 'introducers'];
+const MEMBERSHIP_LINK = 'See [Membership protocols](membership.md) for the protocol parameters.\n';
+
 /** Returns the text of the scenario reference page. */
 export function scenarioDocs(schema: Schema): string {
   const link = mapIn(itemOf(schema.properties!['faults']!))!.properties!['link']!;
   const nodes = mapIn(mapIn(link)!.properties!['from']!)!;
   const selectors = Object.keys(nodes.properties!);
-  const text: string[] = [HEAD];
-  const describe = (path: string, map: Schema) => {
-    const { properties = {}, required = [] } = map;
-    const keys = Object.keys(properties).filter(
-      (key) => !selectsNodes(map) || !selectors.includes(key),
-    );
-    if (keys.length === 0) return;
-    text.push(`## ${path}\n`, tableOf(keys, properties, required));
-    for (const key of keys) {
-      const field = properties[key]!;
-      const inner = mapIn(itemOf(field));
-      const segment = field.type === 'array' ? `${key}[]` : key;
-      const name = path === TOP_LEVEL ? segment : `${path}.${segment}`;
-      if (inner !== undefined && !DOCUMENTED_ELSEWHERE.includes(name)) describe(name, inner);
-    }
-  };
-  describe(TOP_LEVEL, schema);
-  text.push(`## ${NODES}\n\n${NODES_IS}\n`, tableOf(selectors, nodes.properties!, []));
-  return text.join('\n');
+  const keysOf = (path: string, map: Schema) =>
+    path === MEMBERSHIP
+      ? MEMBERSHIP_KEYS
+      : Object.keys(map.properties!).filter(
+          (key) => !selectsNodes(map) || !selectors.includes(key),
+        );
+  const rowsOf = (path: string, map: Schema, prefix = ''): string[] =>
+    keysOf(path, map).flatMap((key) => {
+      const child = SECTION_PARENTS.includes(path) ? undefined : childOf(path, map, key);
+      const nested = child ? rowsOf(child.path, child.map, `${prefix}${child.segment}.`) : [];
+      return [keyRow(map, key, prefix), ...nested];
+    });
+  const sectionsOf = (path: string, map: Schema): string[] => [
+    `## ${path}\n`,
+    ...(path === MEMBERSHIP ? [MEMBERSHIP_LINK] : []),
+    tableOf(rowsOf(path, map)),
+    ...(SECTION_PARENTS.includes(path) ? keysOf(path, map) : []).flatMap((key) => {
+      const child = childOf(path, map, key);
+      return child ? sectionsOf(child.path, child.map) : [];
+    }),
+  ];
+  return [
+    HEAD,
+    ...sectionsOf(TOP_LEVEL, schema),
+    `## ${NODES}\n\n${NODES_INTRO}\n`,
+    tableOf(selectors.map((key) => keyRow(nodes, key))),
+  ].join('\n');
 }
 
-/** Maps that have the same keys as an earlier section. */
-const DOCUMENTED_ELSEWHERE = ['expectFailure[]', 'faults[].link.latency'];
+/** Returns the map nested under a key, unless there is none or another section documents it. */
+function childOf(
+  parent: string,
+  { properties }: Schema,
+  key: string,
+): { path: string; segment: string; map: Schema } | undefined {
+  const field = properties![key]!;
+  const map = mapIn(itemOf(field));
+  const segment = field.type === 'array' ? `${key}[]` : key;
+  const path = parent === TOP_LEVEL ? segment : `${parent}.${segment}`;
+  return map && !DOCUMENTED_ELSEWHERE.includes(path) ? { path, segment, map } : undefined;
+}
 
 function selectsNodes(schema: Schema): boolean {
   return mapIn(schema)?.properties?.['noReplicaOf'] !== undefined;
@@ -138,22 +147,15 @@ function mapIn(schema: Schema): Schema | undefined {
   return schema.anyOf?.map(mapIn).find((found) => found !== undefined);
 }
 
-function tableOf(
-  keys: readonly string[],
-  properties: Readonly<Record<string, Schema>>,
-  required: readonly string[],
-): string {
-  const rows = keys.map((key) => {
-    const field = properties[key]!;
-    const given = field['x-default'] ?? (required.includes(key) ? 'required' : '');
-    return row([`\`${key}\``, field['x-is'] ?? '', valueOf(field), given]);
-  });
-  return [
-    row(['Key', 'Description', 'Value', 'Default']),
-    row(['-', '-', '-', '-']),
-    ...rows,
-    '',
-  ].join('\n');
+function keyRow({ properties, required = [] }: Schema, key: string, prefix = ''): string {
+  const field = properties![key]!;
+  const defaultValue = field['x-default'] ?? (required.includes(key) ? 'required' : '');
+  return row([`\`${prefix}${key}\``, field['x-is'] ?? '', valueOf(field), defaultValue]);
+}
+
+function tableOf(rows: readonly string[]): string {
+  const head = row(['Key', 'Description', 'Value', 'Default']);
+  return [head, '|---|---|---|---|', ...rows, ''].join('\n');
 }
 
 function row(cells: readonly string[]): string {
@@ -171,7 +173,7 @@ function valueOf(schema: Schema): string {
   if (schema.type === 'boolean') return 'boolean';
   const range = schema['x-range'];
   const unit = schema['x-unit'];
-  if (unit === 'node') return unit;
+  if (unit === 'node' || (unit === 'time' && range === 'at least 1 tick')) return unit;
   if (unit === undefined && range === undefined) return 'string';
   if (unit === undefined) return range!;
   return range === undefined || unit === '%' ? (range ?? unit) : `${unit}, ${range}`;
@@ -181,11 +183,12 @@ if (require.main === module) {
   const schema = jsonSchema();
   const top = join(__dirname, '..');
   writeFileSync(join(top, 'scenario.schema.json'), JSON.stringify(schema, null, 2));
-  writeFileSync(join(top, 'docs', 'scenarios.md'), scenarioDocs(schema));
+  const reference = join(top, 'docs', 'reference');
+  writeFileSync(join(reference, 'scenarios.md'), scenarioDocs(schema));
   writeFileSync(join(top, 'src', 'scenario', 'generated', 'input-types.ts'), inputTypesSource());
   writeFileSync(join(top, 'src', 'scenario', 'generated', 'validators.ts'), validatorsSource());
-  const protocols = join(top, 'docs', 'protocols.md');
-  writeFileSync(protocols, withTables(readFileSync(protocols, 'utf8')));
-  const results = join(top, 'docs', 'results.md');
+  const membership = join(reference, 'membership.md');
+  writeFileSync(membership, withTables(readFileSync(membership, 'utf8')));
+  const results = join(reference, 'results.md');
   writeFileSync(results, withTypes(readFileSync(results, 'utf8'), top));
 }

@@ -1,7 +1,4 @@
-/**
- * The tables of `docs/results.md`, made from the types and their docstrings: what events there are, and
- * what a run's results are made of.
- */
+/** Generates the tables of `docs/reference/results.md` from types and their docstrings. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,11 +6,10 @@ import * as ts from 'typescript';
 import { EVENT_LEVELS } from '../src/history/history';
 import { RENAMED_EVENTS } from '../src/node/events';
 
-/** A part of a type: what it is called, what it may be, what is said of it. */
 interface Field {
   readonly name: string;
   readonly type: string;
-  readonly is: string;
+  readonly description: string;
 }
 
 type Declared = ts.InterfaceDeclaration | ts.ClassDeclaration;
@@ -23,26 +19,29 @@ type Member =
   | ts.GetAccessorDeclaration
   | ts.ParameterDeclaration;
 
-/** The text between these is made: `<!-- fields of Run in src/experiment/run.ts -->` and `<!-- end -->`. */
+/** Matches a generated table, between `<!-- fields of Run in FILE -->` and `<!-- end -->`. */
 const FIELDS = /(<!-- fields of (\w+) in (\S+) -->\n)[^]*?(<!-- end -->)/g;
 const EVENTS = /(<!-- events -->\n)[^]*?(<!-- end -->)/;
 
-/** What every event has. */
+/** Base types whose fields are common to all events, and are left out of the table. */
 const BASES = ['EventBase', 'NodeEvent', 'EventOnMember'];
 
 /**
- * A document with its tables as they should be.
- * @param top the folder of the project
+ * Returns the document with its tables regenerated.
+ * @param root the root directory of the project
+ * @throws Error if a marker names a type that its file does not declare
  */
-export function withTypes(document: string, top: string): string {
-  const typesIn = (file: string) => declaredIn(join(top, file));
+export function withTypes(document: string, root: string): string {
+  const typesIn = (file: string) => declaredIn(join(root, file));
   const fields = document.replace(
     FIELDS,
     (_, begin: string, name: string, file: string, end: string) => {
-      const rows = fieldsOf(name, typesIn(file)).map((field) => {
-        return [`\`${field.name}\``, `\`${field.type}\``, field.is];
+      const types = typesIn(file);
+      if (!types.has(name)) throw new Error(`${file} does not declare ${name}`);
+      const rows = fieldsOf(name, types).map((field) => {
+        return [`\`${field.name}\``, `\`${field.type}\``, field.description];
       });
-      return `${begin}\n${table([['field', 'type', 'what it is'], ...rows])}\n${end}`;
+      return `${begin}\n${table([['Field', 'Type', 'Description'], ...rows])}\n${end}`;
     },
   );
   return fields.replace(EVENTS, (_, begin: string, end: string) => {
@@ -65,7 +64,7 @@ function eventRows(types: ReadonlyMap<string, Declared>): string[][] {
       .map((field) => `\`${field.name}\``);
     return [[kinds.map((kind) => `\`${kind}\``).join(', '), level, docOf(type), others.join(', ')]];
   });
-  return [['kind', 'level', 'what happened', 'fields'], ...rows];
+  return [['Kind', 'Level', 'Description', 'Fields'], ...rows];
 }
 
 function declaredIn(file: string): ReadonlyMap<string, Declared> {
@@ -77,23 +76,23 @@ function declaredIn(file: string): ReadonlyMap<string, Declared> {
   return new Map(types.map((type) => [type.name!.text, type]));
 }
 
-/** Those of the types that it extends first, but for what every event has. */
+/** Returns the fields of a type, inherited ones first, without those of `BASES`. */
 function fieldsOf(name: string, types: ReadonlyMap<string, Declared>): Field[] {
   const type = types.get(name);
   if (type === undefined || BASES.includes(name)) return [];
   const own = membersOf(type).map((member): Field => {
     const written = (member.type?.getText() ?? '').replace(/\breadonly /g, '').replace(/\s+/g, ' ');
-    return { name: member.name.getText(), type: written, is: docOf(member) };
+    return { name: member.name.getText(), type: written, description: docOf(member) };
   });
-  const above = (type.heritageClauses ?? [])
+  const inherited = (type.heritageClauses ?? [])
     .flatMap((clause) => (clause.token === ts.SyntaxKind.ExtendsKeyword ? [...clause.types] : []))
-    // `Omit<X, 'kind'>` is X here: what is left out is given anew.
+    // Treats `Omit<X, 'kind'>` as X, because the subtype redeclares the omitted field.
     .flatMap((base) => fieldsOf((base.typeArguments?.[0] ?? base.expression).getText(), types))
     .filter((field) => own.every((other) => other.name !== field.name));
-  return [...above, ...own];
+  return [...inherited, ...own];
 }
 
-/** What can be read of it: no methods. */
+/** Returns the public properties and getters. */
 function membersOf(type: Declared): readonly Member[] {
   if (ts.isInterfaceDeclaration(type)) return type.members.filter(ts.isPropertySignature);
   return type.members.flatMap((member): readonly Member[] => {
@@ -111,17 +110,17 @@ function isPrivate(node: ts.Declaration): boolean {
   return (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Private) !== 0;
 }
 
-/** What is said right above it. */
+/** Returns the docstring on a single line. */
 function docOf(node: ts.Node): string {
   const doc = ts.getJSDocCommentsAndTags(node).findLast(ts.isJSDoc);
   return (ts.getTextOfJSDocComment(doc?.comment) ?? '').replace(/\s+/g, ' ');
 }
 
 function table([head = [], ...rows]: readonly (readonly string[])[]): string {
-  const lines = [head, head.map(() => '-'), ...rows];
-  return lines.map((cells) => `| ${cells.map(inCell).join(' | ')} |\n`).join('');
+  const line = (cells: readonly string[]) => `| ${cells.map(escapeCell).join(' | ')} |\n`;
+  return [line(head), `|${'---|'.repeat(head.length)}\n`, ...rows.map(line)].join('');
 }
 
-function inCell(text: string): string {
+function escapeCell(text: string): string {
   return text.replaceAll('|', '\\|');
 }

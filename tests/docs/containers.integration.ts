@@ -1,4 +1,4 @@
-/** Dockerfile and compose.yaml, as far as they can be followed without containers. */
+/** Tests the Dockerfile and compose.yaml without a container runtime. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -24,7 +24,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-test('the Dockerfile copies what is there, and starts the program', () => {
+test('the Dockerfile copies only files that exist, and runs serve', () => {
   const text = readFileSync(join(ROOT, 'Dockerfile'), 'utf8');
   const copied = [...text.matchAll(/^COPY (?!--from)(.+) \S+$/gm)].flatMap(([, names]) =>
     names!.split(' '),
@@ -34,40 +34,40 @@ test('the Dockerfile copies what is there, and starts the program', () => {
   expect(text).toContain('ENTRYPOINT ["./Application", "serve"]');
 });
 
-test('the nodes of compose.yaml find each other, are well, and end cleanly', async () => {
+test('the nodes of compose.yaml form a cluster, become healthy and stop cleanly', async () => {
   const { services } = parse(readFileSync(join(ROOT, 'compose.yaml'), 'utf8'), {
     merge: true,
   }) as { readonly services: Readonly<Record<string, Service>> };
-  writeFileSync(join(folder, 'password'), 'of clients\n');
-  writeFileSync(join(folder, 'secret'), 'a secret of enough characters\n');
+  writeFileSync(join(folder, 'password'), 'client password\n');
+  writeFileSync(join(folder, 'secret'), 'a sufficiently long secret\n');
   const ports = new Map<string, number>();
   for (const name of Object.keys(services)) ports.set(name, await freePort());
   expect([...ports.keys()]).toEqual(['node1', 'node2', 'node3']);
   const checks: (readonly string[])[] = [];
   for (const [name, { entrypoint, command, healthcheck }] of Object.entries(services)) {
-    const watchPort = String(await freePort());
-    // Each container has its own files and addresses; here all share those of this machine.
-    const here = (word: string) =>
-      word
+    const metricsPort = String(await freePort());
+    // Maps each container's addresses and paths to unique local ones.
+    const toLocal = (arg: string) =>
+      arg
         .replace(/(node[123]):7000/g, (_, node: string) => `127.0.0.1:${ports.get(node)}`)
         .replace('=7000', `=${ports.get(name)}`)
         .replace('0.0.0.0', '127.0.0.1')
-        .replace('9000', watchPort)
+        .replace('9000', metricsPort)
         .replace('/data', join(folder, name))
         .replace('/run/secrets', folder);
-    const [program, ...words] = [...entrypoint, ...command].map(here);
+    const [program, ...args] = [...entrypoint, ...command].map(toLocal);
     expect(program).toBe('./Application');
-    const node = spawn(process.execPath, [join(ROOT, program!), ...words], { env: ENVIRONMENT });
+    const node = spawn(process.execPath, [join(ROOT, program!), ...args], { env: ENVIRONMENT });
     nodes.push(node);
     await once(node.stdout, 'data');
     expect(healthcheck.test.slice(0, 2)).toEqual(['CMD', 'node']);
-    checks.push(healthcheck.test.slice(2).map(here));
+    checks.push(healthcheck.test.slice(2).map(toLocal));
   }
-  // As the engine does it: until it is so.
+  // Repeats each health check until it passes, as Docker does.
   for (const check of checks) {
     while ((await once(spawn(process.execPath, check), 'exit'))[0] !== 0);
   }
-  const client = new Redis({ port: ports.get('node3')!, password: 'of clients' });
+  const client = new Redis({ port: ports.get('node3')!, password: 'client password' });
   expect(await client.set('k', 'v')).toBe('OK');
   client.disconnect();
   for (const node of nodes) {

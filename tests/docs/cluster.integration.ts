@@ -1,4 +1,4 @@
-/** The commands of docs/cluster.md, as the programs that they start. */
+/** Runs the first example of the deployment guide with real processes. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,18 +17,18 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** Resolves once a program has printed some words. */
-async function printed(program: ChildProcess, words: string): Promise<void> {
+/** Resolves once the process has printed the expected text. */
+async function waitForOutput(program: ChildProcess, expected: string): Promise<void> {
   let text = '';
-  for await (const piece of program.stdout!) {
-    text += String(piece);
-    if (text.includes(words)) return;
+  for await (const chunk of program.stdout!) {
+    text += String(chunk);
+    if (text.includes(expected)) return;
   }
-  throw new Error(`${words} is not in: ${text}`);
+  throw new Error(`"${expected}" not found in the output: ${text}`);
 }
 
-test('three nodes are started, and clients of any read what another was given', async () => {
-  const text = readFileSync(join(ROOT, 'docs/cluster.md'), 'utf8');
+test('three nodes form a cluster, and a key written on one can be read on another', async () => {
+  const text = readFileSync(join(ROOT, 'docs/operations/deploy.md'), 'utf8');
   const [, block = ''] = /^```sh\n(.*?)^```$/ms.exec(text)!;
   const ports = new Map<string, number>();
   for (const port of ['7001', '7002', '7003']) ports.set(port, await freePort());
@@ -37,22 +37,22 @@ test('three nodes are started, and clients of any read what another was given', 
     return line.replace(/700[123]/g, (port) => String(ports.get(port))).split(' ');
   });
   const ready: Promise<void>[] = [];
-  const clients: string[] = [];
-  for (const [program, ...words] of run) {
+  const replies: string[] = [];
+  for (const [program, ...args] of run) {
     if (program === 'redis-cli') {
       await Promise.all(ready);
-      const [, port, ...command] = words;
+      const [, port, ...command] = args;
       const client = new Redis(Number(port), 'localhost');
-      clients.push(String(await client.call(command[0]!, ...command.slice(1))));
+      replies.push(String(await client.call(command[0]!, ...command.slice(1))));
       client.disconnect();
       continue;
     }
     expect(program).toBe('./Application');
-    const node = spawn(process.execPath, [join(ROOT, 'Application'), ...words], { cwd: folder });
+    const node = spawn(process.execPath, [join(ROOT, 'Application'), ...args], { cwd: folder });
     nodes.push(node);
-    ready.push(printed(node, 'takes clients'));
+    ready.push(waitForOutput(node, 'is ready for clients'));
   }
-  expect(clients).toEqual(['OK', 'hello']);
+  expect(replies).toEqual(['OK', 'hello']);
   for (const node of nodes) {
     const exited = once(node, 'exit');
     node.kill('SIGINT');
