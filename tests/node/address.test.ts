@@ -18,14 +18,15 @@ test.each([
   [257, 'n257', '257:0', '1.1.0.0:0'],
   [16_909_060, 'n16909060', '16909060:0', '4.3.2.1:0'],
   [ADDRESS_MAX, 'n2147483647', '2147483647:0', '255.255.255.127:0'],
-])('node %d is spelt %s, %s and %s', (id, name, port, bytes) => {
+])('formats node %d as %s, %s and %s', (id, name, port, bytes) => {
   expect([nodeName(id), formatIdAndPort(id), formatDottedAddress(id)]).toEqual([name, port, bytes]);
 });
 
-test('every spelling of every address reads back', () => {
+test('every address format round-trips', () => {
   const property = fc.property(address, (id) => {
-    for (const spell of [nodeName, formatIdAndPort, formatDottedAddress])
-      expect(parseAddress(spell(id))).toBe(id);
+    return [nodeName, formatIdAndPort, formatDottedAddress].every(
+      (format) => parseAddress(format(id)) === id,
+    );
   });
   fc.assert(property, { seed: 8, numRuns: 1000 });
 });
@@ -65,6 +66,6 @@ test.each([
   '-1.0.0.0:0',
   '1.0.0.0:0\n',
   'n1:0',
-])('%j is no address', (text) => {
+])('rejects %j', (text) => {
   expect(parseAddress(text)).toBeUndefined();
 });

@@ -2,24 +2,24 @@ import { EventLog, type EventView, KERNEL_EVENTS } from '../../src/node/events';
 
 const NONE = [0, 0, 0, undefined, 0, 0] as const;
 
-/** Keeps copies of what it is shown. */
-function keeper(...kinds: string[]) {
+/** A sink that copies every event it receives. */
+function recordingSink(...kinds: string[]) {
   const seen: EventView[] = [];
   return { kinds, seen, on: (event: EventView) => seen.push({ ...event }) };
 }
 
-test('ids count up from 1, whether or not anybody looks', () => {
+test('ids count up from 1, with or without subscribers', () => {
   const log = new EventLog([]);
   expect(log.count).toBe(0);
   expect(log.emit(KERNEL_EVENTS.started, 1, ...NONE)).toBe(1);
-  log.subscribe(keeper('crashed'));
+  log.subscribe(recordingSink('crashed'));
   expect(log.emit(KERNEL_EVENTS.crashed, 1, ...NONE)).toBe(2);
   expect(log.count).toBe(2);
 });
 
-test('a sink sees the kinds it asked for, whole, and nothing from before it came', () => {
+test('a sink receives complete events of its kinds, starting when it subscribes', () => {
   const log = new EventLog([{ name: 'joined', number: 40 }]);
-  const sink = keeper('joined', 'crashed');
+  const sink = recordingSink('joined', 'crashed');
   log.emit(KERNEL_EVENTS.crashed, 9, ...NONE);
   log.subscribe(sink);
   log.time = 12;
@@ -36,7 +36,7 @@ test('a sink sees the kinds it asked for, whole, and nothing from before it came
   expect(sink.seen[0]!.data).toBe(data);
 });
 
-test('sinks see an event in the order they subscribed', () => {
+test('sinks are called in subscription order', () => {
   const log = new EventLog([]);
   const order: string[] = [];
   for (const name of ['first', 'second']) {
@@ -57,7 +57,7 @@ test('sinks do not change the fingerprint; kind, node, time, cause and digest do
   const plain = print(nothing);
   expect(
     print((log) => {
-      log.subscribe(keeper('sent', 'note'));
+      log.subscribe(recordingSink('sent', 'note'));
     }),
   ).toBe(plain);
   const others = [
@@ -70,17 +70,17 @@ test('sinks do not change the fingerprint; kind, node, time, cause and digest do
   expect(new Set([plain, ...others]).size).toBe(6);
 });
 
-test('a kind that does not exist cannot be subscribed to', () => {
+test('subscribing to an unknown event kind throws', () => {
   expect(() => {
-    new EventLog([]).subscribe(keeper('sent', 'snet'));
-  }).toThrow('no event kind snet');
+    new EventLog([]).subscribe(recordingSink('sent', 'snet'));
+  }).toThrow('unknown event kind snet');
 });
 
-test.each([1, 3, 31, 0, -1])('a protocol cannot record under number %d', (number) => {
+test.each([1, 3, 31, 0, -1])('a protocol cannot use event number %d', (number) => {
   expect(() => new EventLog([{ name: 'joined', number }])).toThrow('joined');
 });
 
-test('two recorded kinds cannot share a number', () => {
+test('two event kinds cannot share a number', () => {
   const kinds = [
     { name: 'joined', number: 32 },
     { name: 'left', number: 32 },

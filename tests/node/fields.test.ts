@@ -46,7 +46,7 @@ function bytesOf(value: string): number {
   return new TextEncoder().encode(value).length;
 }
 
-/** Every field type, with its values and with values it must refuse. */
+/** Every field type, with a generator of valid values and a list of invalid ones. */
 const types: readonly (readonly [string, Field<unknown>, fc.Arbitrary<unknown>, unknown[]])[] = [
   entry('unsigned in one byte', unsigned(200), whole(200), [-1, 201, 256, 0.5, NaN]),
   entry('unsigned in two bytes', unsigned(1000), whole(1000), [-1, 1001, 65_536, Infinity]),
@@ -95,7 +95,7 @@ function digestOf(field: Field<unknown>, value: unknown): string {
 }
 
 describe.each(types)('%s', (_name, field, values, refused) => {
-  test('round-trips, in exactly as many bytes as its size says', () => {
+  test('round-trips, and size() equals the encoded length', () => {
     const property = fc.property(values, (value) => {
       const bytes = encoded(field, value);
       expect(bytes.length).toBe(field.size(value));
@@ -106,16 +106,16 @@ describe.each(types)('%s', (_name, field, values, refused) => {
     fc.assert(property, { seed: 9, numRuns: tries(600) });
   });
 
-  test('refuses values out of its bounds with a RangeError', () => {
+  test('rejects out-of-range values with a RangeError', () => {
     for (const value of refused) {
-      // More room than needed, so that nothing but the bounds can refuse it.
+      // The buffer is oversized, so only the range check can throw.
       expect(() => {
         field.write(value, new ByteWriter(1000));
       }).toThrow(RangeError);
     }
   });
 
-  test('is not intact when cut off anywhere', () => {
+  test('detects truncation at any offset', () => {
     const property = fc.property(values, fc.nat(), (value, cut) => {
       const bytes = encoded(field, value);
       const reader = new ByteReader(bytes.subarray(0, cut % bytes.length));
@@ -125,7 +125,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
     fc.assert(property, { seed: 10, numRuns: tries(600) });
   });
 
-  test('reads any bytes without throwing, and what is intact can be written again', () => {
+  test('decodes arbitrary bytes without throwing, and valid input re-encodes identically', () => {
     const random = fc.uint8Array({ maxLength: 40 });
     const flipped = fc.tuple(values, fc.nat(), fc.nat(255)).map(([value, at, byte]) => {
       const bytes = encoded(field, value);
@@ -140,7 +140,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
     fc.assert(property, { seed: 11, numRuns: tries(1000) });
   });
 
-  test('equal values have one digest, different ones another', () => {
+  test('has equal digests exactly for equal values', () => {
     const property = fc.property(values, values, (one, other) => {
       const same = JSON.stringify(one) === JSON.stringify(other);
       expect(digestOf(field, one) === digestOf(field, structuredClone(one))).toBe(true);
@@ -150,7 +150,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
   });
 });
 
-test('integers take as many bytes as their bound needs', () => {
+test('integer width depends on the maximum value', () => {
   const sizes = [0, 1, 255, 256, 65_535, 65_536, 2 ** 32 - 1].map((max) => unsigned(max).size(0));
   expect(sizes).toEqual([1, 1, 1, 2, 2, 4, 4]);
   expect([counter.size(0), address.size(0), text(9).size('é'), oneOf('a').size('a')]).toEqual([
@@ -158,7 +158,7 @@ test('integers take as many bytes as their bound needs', () => {
   ]);
 });
 
-test('numbers are little-endian; an address ends with its port, which is 0', () => {
+test('numbers are little-endian, and an address ends with port 0', () => {
   expect([...encoded(unsigned(65_535) as Field<unknown>, 0x1234)]).toEqual([0x34, 0x12]);
   expect([...encoded(counter as Field<unknown>, 2 ** 40 + 5)]).toEqual([5, 0, 0, 0, 0, 1, 0, 0]);
   expect([...encoded(address as Field<unknown>, 257)]).toEqual([1, 1, 0, 0, 0, 0]);
@@ -167,13 +167,13 @@ test('numbers are little-endian; an address ends with its port, which is 0', () 
   expect(reader.isFullyRead()).toBe(false);
 });
 
-test('a long announced length makes no long value out of few bytes', () => {
+test('a list length that exceeds the remaining bytes yields an empty list and an invalid read', () => {
   const reader = new ByteReader(Uint8Array.from([0xff, 0xff, 1, 2, 3]));
   expect(listOf(unsigned(9), 65_535).read(reader)).toEqual([]);
   expect(reader.isFullyRead()).toBe(false);
 });
 
-test('a reader works on a part of a larger buffer, and leftovers are damage', () => {
+test('a reader works on a subarray and detects both trailing bytes and overruns', () => {
   const bytes = Uint8Array.from([9, 9, 1, 2, 9]);
   const reader = new ByteReader(bytes.subarray(2, 4));
   expect([reader.remaining(), reader.u8(), reader.isFullyRead()]).toEqual([2, 1, false]);
@@ -185,15 +185,15 @@ test('a reader works on a part of a larger buffer, and leftovers are damage', ()
   ]);
 });
 
-test('a writer insists on the size that was announced', () => {
+test('a writer throws if the encoded length differs from the computed size', () => {
   const short = new ByteWriter(3);
   short.u16(1);
-  expect(() => short.bytes()).toThrow('encoded 2 bytes where 3 were announced');
+  expect(() => short.bytes()).toThrow('encoded 2 bytes, but the computed size was 3');
   short.u32(1);
-  expect(() => short.bytes()).toThrow('encoded 6 bytes where 3 were announced');
+  expect(() => short.bytes()).toThrow('encoded 6 bytes, but the computed size was 3');
 });
 
-describe('the digest', () => {
+describe('Digest', () => {
   const of = (fill: (digest: Digest) => void) => {
     const digest = new Digest();
     digest.reset();
@@ -211,7 +211,7 @@ describe('the digest', () => {
     });
   const int32 = fc.oneof(fc.integer(), fc.constantFrom(0, 1, -1, -(2 ** 31)));
 
-  test('starts anew when reset', () => {
+  test('reset() restores the initial state', () => {
     const digest = new Digest();
     digest.reset();
     const fresh = [digest.low, digest.high];
@@ -220,7 +220,7 @@ describe('the digest', () => {
     expect([digest.low, digest.high]).toEqual(fresh);
   });
 
-  test('tells numbers apart beyond 32 bits, and by order and count', () => {
+  test('depends on bits above 32, and on the order and count of numbers', () => {
     const all = [
       ...[0, 1, -1, 2 ** 31, 2 ** 31 - 1, 2 ** 32, 2 ** 32 + 1, 2 ** 33, 2 ** 53 - 1].map((value) =>
         numbers(value),
@@ -234,14 +234,14 @@ describe('the digest', () => {
     expect(new Set(all).size).toBe(all.length);
   });
 
-  test('tells two counters apart wherever their high words lie', () => {
+  test('depends on which counter has the high word', () => {
     const one = struct<{ a: number; b: number }>({ a: counter, b: counter }) as Field<unknown>;
     const low = { a: 2 ** 32 + 5, b: 7 };
     const high = { a: 5, b: 7 * 2 ** 32 + 1 };
     expect(digestOf(one, low)).not.toBe(digestOf(one, high));
   });
 
-  test('of a list of words is of those from start to end alone', () => {
+  test('addWords() hashes only the words from start to end', () => {
     const slice = (words: number[], start: number, end: number) =>
       of((digest) => {
         digest.addWords(Int32Array.from(words), start, end);
@@ -249,7 +249,7 @@ describe('the digest', () => {
     expect(slice([1, 2, 3, 4, 5, 6, 7], 1, 6)).toBe(slice([2, 3, 4, 5, 6], 0, 5));
   });
 
-  test('of a list of words changes with any one word', () => {
+  test('addWords() depends on every word', () => {
     const property = fc.property(
       fc.array(int32, { minLength: 1, maxLength: 20 }),
       fc.nat(),
@@ -263,7 +263,7 @@ describe('the digest', () => {
     fc.assert(property, { seed: 13, numRuns: tries(2000) });
   });
 
-  test('of a list of words changes with its length and its order', () => {
+  test('addWords() depends on length and order', () => {
     const zeros = Array.from({ length: 12 }, (_, length) =>
       listed(new Array<number>(length).fill(0)),
     );
@@ -278,7 +278,7 @@ describe('the digest', () => {
     expect(new Set([listed(words), ...swaps]).size).toBe(1 + swaps.length);
   });
 
-  test('of a text changes with every character and where it ends', () => {
+  test('addText() depends on every character and on string boundaries', () => {
     const texts = ['', 'a', 'b', 'ab', 'ba', 'a\0', '\0a', 'A', 'é', 'e\u0301'];
     expect(
       new Set(

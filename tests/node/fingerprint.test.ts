@@ -28,7 +28,7 @@ describe('the fingerprint', () => {
     expect(fingerprintOf(events)).toBe(fingerprintOf(events));
   });
 
-  test('changes with any one word of any event, and stays changed', () => {
+  test('changes if any word of any event changes', () => {
     const property = fc.property(
       fc.array(words, { minLength: 1, maxLength: 20 }),
       fc.nat(),
@@ -45,7 +45,7 @@ describe('the fingerprint', () => {
     fc.assert(property, { seed: 3, numRuns: tries(2000) });
   });
 
-  test('changes with any one bit of any word', () => {
+  test('changes if any bit of any word changes', () => {
     const event: Words = [3, 700, 90, 5, 40, 2, 123_456, -99];
     const plain = fingerprintOf([event]);
     for (let part = 0; part < 8; part++) {
@@ -79,7 +79,7 @@ describe('the fingerprint', () => {
     expect(seen.size).toBe(8);
   });
 
-  test('counts events, those without content included', () => {
+  test('depends on the number of events, even if they are all zeros', () => {
     const nothing: Words = [0, 0, 0, 0, 0, 0, 0, 0];
     const prints = [0, 1, 2, 3].map((count) =>
       fingerprintOf(new Array<Words>(count).fill(nothing)),
@@ -88,8 +88,8 @@ describe('the fingerprint', () => {
   });
 });
 
-describe('check points', () => {
-  test('stand at every 1,024th event, with its time and the fingerprint after it', () => {
+describe('checkpoints', () => {
+  test('record the time and fingerprint at every 1,024th event', () => {
     const fingerprint = new Fingerprint();
     counted(fingerprint, 1023);
     expect(fingerprint.checkPoints()).toEqual([]);
@@ -101,7 +101,7 @@ describe('check points', () => {
     expect(fingerprint.events).toBe(3071);
   });
 
-  test('double their distance instead of exceeding 128', () => {
+  test('double their interval so that there are at most 128', () => {
     const fingerprint = new Fingerprint();
     let most = 0;
     for (let events = 1024; events <= 300_000; events += 1024) {
@@ -122,7 +122,7 @@ describe('check points', () => {
     expect(most).toBeLessThanOrEqual(128);
   });
 
-  test('tell where two runs part: equal before the first difference, different from then on', () => {
+  test('locate where two runs diverge', () => {
     const [one, other] = [new Fingerprint(), new Fingerprint()];
     counted(one, 60_000);
     counted(other, 30_000);

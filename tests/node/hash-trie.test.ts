@@ -3,12 +3,12 @@ import fc from 'fast-check';
 import { HashTrie } from '../../src/node/hash-trie';
 import { tries } from '../support/trials';
 
-/** Keys that come, whatever there is under them, and go. */
+/** Random inserts, overwrites and deletes. An undefined value is a delete. */
 const changes = fc.array(
   fc.record({ key: fc.nat(300), value: fc.option(fc.nat(), { nil: undefined }) }),
   { maxLength: 600 },
 );
-/** So many that a table of them has burst. */
+/** Enough keys to split a leaf. */
 const MANY = Array.from({ length: 20_000 }, (_, i) => `key ${i}`);
 
 function trieOf(keys: readonly string[]): HashTrie<number> {
@@ -18,7 +18,7 @@ function trieOf(keys: readonly string[]): HashTrie<number> {
 }
 
 describe('a hash trie', () => {
-  test.each([0, 4_000, 20_000])('of %i keys and some more does what a Map does', (size) => {
+  test.each([0, 4_000, 20_000])('with %i initial keys behaves like a Map', (size) => {
     const others = MANY.slice(0, size);
     fc.assert(
       fc.property(changes, (done) => {
@@ -61,7 +61,7 @@ describe('a hash trie', () => {
     expect(most).toBeLessThan(10_000);
   });
 
-  test('shows all that is there, and stays, while others come and go, and ends', () => {
+  test('iteration terminates and visits every retained key during inserts and deletes', () => {
     const trie = trieOf(MANY);
     const staying = new Set(MANY.slice(0, 10_000));
     const others = MANY.slice(10_000);
@@ -79,7 +79,7 @@ describe('a hash trie', () => {
   });
 });
 
-test('a burst during iteration repeats no key', () => {
+test('a leaf split during iteration repeats no key', () => {
   const trie = new HashTrie<number>();
   for (let i = 0; i < 1024; i++) trie.set(`key ${i}`, i);
   const seen: number[] = [];

@@ -1,2 +1,2 @@
 import '../support/all-trials';
-import './node.test';
+import './node.integration';

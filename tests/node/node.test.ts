@@ -8,19 +8,14 @@ import { swimMessages } from '../../src/node/membership/swim/swim-messages';
 import type { Message } from '../../src/node/message';
 import { Node, nodeEvents, nodeMessages } from '../../src/node/node';
 import { Cluster } from '../support/protocol-cluster';
-import { Fuzz } from '../support/protocol-fuzz';
 import { ringMessages } from '../../src/node/ring/ring-messages';
 import { heartbeatMessage, storeMessage } from '../support/protocol-arbitraries';
 import { FakeHost } from '../support/protocol-host';
-import { tries } from '../support/trials';
 import { courseRing } from '../support/course-plan';
 
 const RING = { settings: COURSE_RING, initial: courseRing([]) };
 
 const rising = (a: number, b: number) => a - b;
-/** `lossy 1`, `lossy 2`, ... */
-const numbered = (name: string, count: number) =>
-  Array.from({ length: count }, (_, i) => `${name} ${i + 1}`);
 const TEN = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
 const LOSS = { probability: 0.1, firstTick: 20, lastTick: 1_000_000 };
 const MEMBERSHIP = {
@@ -34,8 +29,8 @@ const MEMBERSHIP = {
   joinRetryTicks: 5,
 };
 
-describe('what nodes say', () => {
-  test('reads back as it was written, whichever layer said it', () => {
+describe('node messages and events', () => {
+  test('messages of every layer round-trip', () => {
     const any = fc.oneof(...Object.values({ ...heartbeatMessage, ...storeMessage }));
     fc.assert(
       fc.property(any, (message: Message) => {
@@ -47,16 +42,16 @@ describe('what nodes say', () => {
     );
   });
 
-  test('is all that the round trips cover', () => {
+  test('every message kind has a round-trip test', () => {
     const kinds = nodeMessages.kinds().map(({ name }) => name);
-    // Those of the other protocols, and the ring's, are covered beside them.
+    // These catalogs are covered by their own suites.
     const others = [clockMessages, swimMessages, phiMessages, ringMessages];
-    const elsewhere = others.flatMap((catalogue) => catalogue.kinds()).map(({ name }) => name);
+    const elsewhere = others.flatMap((catalog) => catalog.kinds()).map(({ name }) => name);
     const here = Object.keys({ ...heartbeatMessage, ...storeMessage });
     expect(kinds.sort()).toEqual([...here, ...elsewhere].sort());
   });
 
-  test('and what they record has numbers of its own, from 32 on', () => {
+  test('event numbers are unique and start at 32', () => {
     const numbers = nodeEvents.kinds().map(({ number }) => number);
     expect(new Set(numbers).size).toBe(numbers.length);
     expect(Math.min(...numbers)).toBeGreaterThanOrEqual(32);
@@ -64,7 +59,7 @@ describe('what nodes say', () => {
 });
 
 describe('a node', () => {
-  test('does not know messages of kinds that nobody declared', () => {
+  test('does not handle undeclared message kinds', () => {
     const node = new Node(new FakeHost(1), {
       membership: MEMBERSHIP,
       store: undefined,
@@ -74,7 +69,7 @@ describe('a node', () => {
     expect(node.onMessage(2, { kind: 'nonsense' })).toBe(false);
   });
 
-  test('without a store does not know the store’s messages, nor clients', () => {
+  test('without a store ignores store messages and client commands', () => {
     const host = new FakeHost(1);
     const node = new Node(host, { membership: MEMBERSHIP, store: undefined, ring: RING });
     node.start();
@@ -86,7 +81,7 @@ describe('a node', () => {
 });
 
 describe('a cluster of ten', () => {
-  test('agrees on its members and its ring, and says nothing too large', () => {
+  test('agrees on members and ring, and sends no oversized or unknown message', () => {
     const cluster = new Cluster({ seed: 'calm' }).startAll().run(30);
     expect(cluster.disagreeing()).toEqual([]);
     const rings = TEN.map((node) => JSON.stringify(cluster.inspect(node).ring.owners));
@@ -117,7 +112,7 @@ describe('a cluster of ten', () => {
     expect([...cluster.stored('key').values()].map(({ value }) => value)).toEqual(['e', 'e', 'e']);
   });
 
-  test.each(['arrival', 'falling'] as const)('runs the same again with order %s', (nodeOrder) => {
+  test.each(['arrival', 'falling'] as const)('is deterministic with node order %s', (nodeOrder) => {
     const fingerprint = (seed: string) => {
       const cluster = new Cluster({ seed, nodeOrder, loss: LOSS }).startAll().run(30);
       for (let i = 0; i < 20; i++) cluster.operate(1 + (i % 10), 'create', `key ${i}`, 'v');
@@ -128,7 +123,7 @@ describe('a cluster of ten', () => {
     expect(fingerprint('a')).not.toBe(fingerprint('b'));
   });
 
-  test('restores three replicas after failures, with a copy for each that was missing', () => {
+  test('restores three replicas after failures, sending one copy per missing replica', () => {
     const cluster = new Cluster({ seed: 'copies' }).startAll().run(30);
     const keys = Array.from({ length: 50 }, (_, i) => `key ${i}`);
     for (const key of keys) cluster.operate(2, 'create', key, key);
@@ -149,7 +144,7 @@ describe('a cluster of ten', () => {
     expect(sent).toBe(missing);
   });
 
-  test('goes on with two of three while one replica is down, not with one', () => {
+  test('stays available with two of three replicas, but not with one', () => {
     const cluster = new Cluster({ seed: 'quorum' }).startAll().run(30);
     cluster.operate(1, 'create', 'key', 'a');
     cluster.run(5);
@@ -171,7 +166,7 @@ describe('a cluster of ten', () => {
     expect(cluster.outcome(again)).toMatchObject({ outcome: 'ok', value: 'c' });
   });
 
-  test('with slow disks replies when they have acknowledged', () => {
+  test('replies only after slow disks have acknowledged the write', () => {
     const cluster = new Cluster({ seed: 'slow', diskLatency: 3 }).startAll().run(30);
     const create = cluster.operate(1, 'create', 'key', 'a');
     cluster.run(4);
@@ -180,14 +175,14 @@ describe('a cluster of ten', () => {
     expect(cluster.outcome(create)).toMatchObject({ outcome: 'ok' });
   });
 
-  test('with full disks refuses', () => {
+  test('rejects writes if the disks are full', () => {
     const cluster = new Cluster({ seed: 'full', maxRecords: 0 }).startAll().run(30);
     const create = cluster.operate(1, 'create', 'key', 'a');
     cluster.run(2);
     expect(cluster.outcome(create)).toMatchObject({ outcome: 'fail' });
   });
 
-  test('has a write in all three places though its coordinator still counts on a dead node', () => {
+  test('stores a write on all three replicas even if the coordinator has not yet removed a dead node', () => {
     let tried = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster({ seed: `late ${seed}` }).startAll().run(30);
@@ -195,7 +190,7 @@ describe('a cluster of ten', () => {
       const counts = (node: number) => cluster.view(node).includes(4);
       const up = cluster.simulation.upNodes();
       while (up.every(counts)) cluster.run(1);
-      // Some have removed the dead node; is there one that has not, and a key that shows it?
+      // Find a node that has not removed the dead node yet, and a key whose replicas all have.
       const late = up.find(counts);
       if (late === undefined) continue;
       const key = Array.from({ length: 500 }, (_, i) => `key ${i}`).find((name) => {
@@ -213,24 +208,27 @@ describe('a cluster of ten', () => {
   });
 });
 
-describe('a cluster that loses every tenth message', () => {
-  const seeds = numbered('lossy', 5);
+describe('a cluster with 10% message loss', () => {
+  const seeds = [1, 2, 3, 4, 5].map((i) => `lossy ${i}`);
 
-  test.seeds(seeds)('agrees on its members through crash, return and wiped storage', ({ seed }) => {
-    const cluster = new Cluster({ seed, loss: LOSS }).startAll().run(60);
-    expect(cluster.disagreeing()).toEqual([]);
-    cluster.simulation.crash(4);
-    cluster.simulation.crash(5);
-    cluster.run(10).simulation.start(5);
-    cluster.run(50);
-    expect(cluster.disagreeing()).toEqual([]);
-    cluster.simulation.wipe(4);
-    cluster.simulation.start(4);
-    cluster.run(60);
-    expect(cluster.disagreeing()).toEqual([]);
-  });
+  test.seeds(seeds)(
+    'agrees on its members after crashes, restarts and a wiped disk',
+    ({ seed }) => {
+      const cluster = new Cluster({ seed, loss: LOSS }).startAll().run(60);
+      expect(cluster.disagreeing()).toEqual([]);
+      cluster.simulation.crash(4);
+      cluster.simulation.crash(5);
+      cluster.run(10).simulation.start(5);
+      cluster.run(50);
+      expect(cluster.disagreeing()).toEqual([]);
+      cluster.simulation.wipe(4);
+      cluster.simulation.start(4);
+      cluster.run(60);
+      expect(cluster.disagreeing()).toEqual([]);
+    },
+  );
 
-  test.seeds(seeds)('never forgets or falsifies what it acknowledged', ({ seed }) => {
+  test.seeds(seeds)('never loses or corrupts an acknowledged write', ({ seed }) => {
     const cluster = new Cluster({ seed, loss: LOSS }).startAll().run(60);
     const keys = Array.from({ length: 40 }, (_, i) => `key ${i}`);
     const requests = keys.map((key, i) => cluster.operate(1 + (i % 10), 'create', key, key));
@@ -250,43 +248,4 @@ describe('a cluster that loses every tenth message', () => {
       expect(cluster.inspect(node).store?.operations).toEqual([]);
     }
   });
-});
-
-describe('after any crashes and returns', () => {
-  /** What went wrong is shown with what had been done. */
-  function expectNoFlaws(seed: string, options: object): void {
-    const fuzz = new Fuzz({ seed, writesDuringFaults: false, ...options });
-    const flaws = fuzz.run();
-    const { faults } = fuzz;
-    expect({ flaws, faults }).toEqual({ flaws: [], faults });
-  }
-
-  test.seeds(numbered('one', tries(100)))(
-    'with one introducer, all agree and all keys are in their places',
-    ({ seed }) => {
-      expectNoFlaws(seed, {});
-    },
-  );
-
-  test.seeds(numbered('two', tries(100)))(
-    'with two introducers, while clients write',
-    ({ seed }) => {
-      expectNoFlaws(seed, { introducers: [1, 2], writesDuringFaults: true });
-    },
-  );
-
-  test.seeds(numbered('slow', tries(75)))(
-    'with slow disks and nodes served as they come, while clients write',
-    ({ seed }) => {
-      const slow = { introducers: [3, 7], diskLatency: 2, nodeOrder: 'arrival' };
-      expectNoFlaws(seed, { ...slow, writesDuringFaults: true });
-    },
-  );
-
-  test.seeds(numbered('lossy', tries(75)))(
-    'views agree though every tenth message is lost',
-    ({ seed }) => {
-      expectNoFlaws(seed, { introducers: [1, 2], loss: LOSS, store: false });
-    },
-  );
 });

@@ -1,6 +1,6 @@
 import { compileCodec } from '../../src/node/struct-codec';
 
-/** Says what is done with it, and reads what comes next. */
+/** A fake field that logs what it digests and writes, and reads the next list element. */
 const field = (bytes: number) => ({
   size: () => bytes,
   digest: (value: unknown, said: string[]) => {
@@ -15,7 +15,7 @@ const field = (bytes: number) => ({
 const of = (fields: Readonly<Record<string, ReturnType<typeof field>>>, kind?: string) =>
   compileCodec<Record<string, string>, string[], string[], string[]>(fields, kind);
 
-test('fields of any name are gone through in their order', () => {
+test('fields with arbitrary names are processed in declaration order', () => {
   const all = of({
     'a "b"': field(1),
     '`${1}`': field(2),
@@ -38,7 +38,7 @@ test('fields of any name are gone through in their order', () => {
   ]);
 });
 
-test('no fields are no bytes', () => {
+test('an empty struct has no bytes', () => {
   const none = of({});
   const said: string[] = [];
   expect(none.size({})).toBe(0);
@@ -48,6 +48,6 @@ test('no fields are no bytes', () => {
   expect(none.read([])).toEqual({});
 });
 
-test('what is read has its kind', () => {
+test('a decoded struct includes its kind', () => {
   expect(of({ a: field(1) }, 'beat').read(['x'])).toEqual({ kind: 'beat', a: '1: x' });
 });

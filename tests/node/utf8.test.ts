@@ -5,7 +5,7 @@ import { tries } from '../support/trials';
 
 const wellFormed = fc.string({ unit: anyCharacter });
 
-test('any text reads back from its bytes, and its length is their number', () => {
+test('any text round-trips, and utf8Length() equals the encoded length', () => {
   const property = fc.property(wellFormed, (text) => {
     const bytes = utf8Bytes(text);
     expect(utf8Length(text)).toBe(bytes.length);
@@ -14,32 +14,32 @@ test('any text reads back from its bytes, and its length is their number', () =>
   fc.assert(property, { seed: 6, numRuns: tries(500) });
 });
 
-test('a mark of byte order is a character as any other', () => {
+test('a byte order mark is preserved', () => {
   expect([...utf8Bytes('\ufeffa')]).toEqual([0xef, 0xbb, 0xbf, 0x61]);
   expect(utf8Text(utf8Bytes('\ufeffa'))).toBe('\ufeffa');
 });
 
 test.each(['\ud800', '\udfff', 'a\udc00b', '\udc00\ud800', '\ud83d\ud83d\ude00'])(
-  'the lone surrogate in %j is refused',
+  'the lone surrogate in %j is rejected',
   (text) => {
     expect(() => utf8Bytes(text)).toThrow(RangeError);
   },
 );
 
 test.each<readonly [string, readonly number[]]>([
-  ['a stray continuation', [0x80]],
-  ['a cut-off pair', [0xc3]],
-  ['a cut-off triple', [0xe2, 0x82]],
-  ['a cut-off quadruple', [0xf0, 0x9f, 0x98]],
+  ['a stray continuation byte', [0x80]],
+  ['a truncated two-byte sequence', [0xc3]],
+  ['a truncated three-byte sequence', [0xe2, 0x82]],
+  ['a truncated four-byte sequence', [0xf0, 0x9f, 0x98]],
   ['an overlong slash', [0xc0, 0xaf]],
   ['an overlong zero', [0xe0, 0x80, 0x80]],
-  ['an overlong quadruple', [0xf0, 0x80, 0x80, 0x80]],
+  ['an overlong four-byte sequence', [0xf0, 0x80, 0x80, 0x80]],
   ['the first surrogate', [0xed, 0xa0, 0x80]],
   ['the last surrogate', [0xed, 0xbf, 0xbf]],
-  ['an encoded pair of surrogates', [0xed, 0xa0, 0xbd, 0xed, 0xb8, 0x80]],
-  ['more than the last character', [0xf4, 0x90, 0x80, 0x80]],
-  ['a byte that never occurs', [0xff]],
-  ['a start without its continuation', [0xc3, 0x41]],
-])('%s is no text', (_name, bytes) => {
+  ['an encoded surrogate pair', [0xed, 0xa0, 0xbd, 0xed, 0xb8, 0x80]],
+  ['a code point above U+10FFFF', [0xf4, 0x90, 0x80, 0x80]],
+  ['an invalid byte', [0xff]],
+  ['a lead byte without a continuation', [0xc3, 0x41]],
+])('%s is rejected', (_name, bytes) => {
   expect(utf8Text(Uint8Array.from(bytes))).toBeUndefined();
 });

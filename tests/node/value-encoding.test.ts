@@ -1,4 +1,4 @@
-/** Values as bytes: a byte for each character where there is one, and one form for each text. */
+/** Values use one byte per character if possible, and each value has exactly one encoding. */
 
 import fc from 'fast-check';
 import { byteLength, byteText } from '../../src/node/value-encoding';
@@ -25,7 +25,7 @@ function readFrom(bytes: Uint8Array): string | undefined {
 const byte = fc.integer({ min: 0, max: 0xff }).map((code) => String.fromCharCode(code));
 const value = fc.oneof(fc.string(), fc.string({ unit: byte }), fc.string({ unit: anyCharacter }));
 
-test('whatever is written reads back', () => {
+test('every value round-trips', () => {
   const property = fc.property(value, (text) => {
     expect(readFrom(written(text))).toBe(text);
   });
@@ -33,12 +33,12 @@ test('whatever is written reads back', () => {
 });
 
 test.each([
-  ['text', 'abc', 3, 2],
-  ['bytes', '\u0000\u0080\u00ff', 3, 2],
-  ['other text', 'a\u0100', 3, 7],
-  ['much text', 'a'.repeat(0xffff), 0xffff, 7],
-  ['many bytes', '\u00ff'.repeat(0xfffe), 0xfffe, 2],
-])('%s takes its bytes, and some that say how many', (_, text, length, header) => {
+  ['ASCII text', 'abc', 3, 2],
+  ['Latin-1 text', '\u0000\u0080\u00ff', 3, 2],
+  ['text beyond Latin-1', 'a\u0100', 3, 7],
+  ['long text', 'a'.repeat(0xffff), 0xffff, 7],
+  ['the longest value with a short header', '\u00ff'.repeat(0xfffe), 0xfffe, 2],
+])('%s is encoded as a length header and its bytes', (_, text, length, header) => {
   expect([byteLength(text), field.size(text), written(text).length]).toEqual([
     length,
     length + header,
@@ -48,14 +48,14 @@ test.each([
 });
 
 test.each([
-  ['more than there may be', 'a'.repeat(MAX + 1)],
-  ['the same in other text', '\u0100'.repeat(MAX / 2 + 1)],
+  ['a value above the limit', 'a'.repeat(MAX + 1)],
+  ['a UTF-8 value above the limit', '\u0100'.repeat(MAX / 2 + 1)],
   ['a lone surrogate', 'a\ud800'],
-])('%s is refused', (_, text) => {
+])('%s is rejected', (_, text) => {
   expect(() => written(text)).toThrow(RangeError);
 });
 
-test('any bytes are refused, or the one form of what is read from them', () => {
+test('arbitrary bytes are rejected unless they are the canonical encoding of a value', () => {
   const head = fc.constantFrom<number[]>([], [0xff, 0xff, 0], [0xff, 0xff, 1], [0xff, 0xff, 2]);
   const length = fc.constantFrom<number[]>([3, 0], [0, 0], [3, 0, 0, 0], [0xff, 0xff, 0xff, 0xff]);
   const some = fc.array(fc.constantFrom(0x41, 0x80, 0xc3, 0xa9, 0xc4), { maxLength: 4 });
@@ -67,8 +67,8 @@ test('any bytes are refused, or the one form of what is read from them', () => {
   fc.assert(property, { seed: 2, numRuns: tries(2000) });
 });
 
-test('what is no more than a byte a character is never written as other text', () => {
-  // The UTF-8 of U+00E9.
+test('Latin-1 text that is encoded as UTF-8 is rejected', () => {
+  // The UTF-8 encoding of U+00E9.
   const bytes = Uint8Array.of(0xff, 0xff, 1, 2, 0, 0, 0, 0xc3, 0xa9);
   expect(utf8Length('\u00e9')).toBe(2);
   expect(readFrom(bytes)).toBeUndefined();

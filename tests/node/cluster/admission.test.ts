@@ -27,7 +27,7 @@ test('a node stops dialing peers that left while it was down', () => {
   expect(left.map(({ id }) => id)).toEqual(['n4', 'n5']);
 });
 
-describe('an old copy', () => {
+describe('a restored backup', () => {
   test.each(['stopped', 'running'])(
     'of a %s node is rebuilt, and deleted keys stay deleted',
     (state) => {
@@ -91,7 +91,7 @@ test.each([
   for (const node of order) sim.inject({ start: { nodes: [node] } }).wait(seconds);
   expect(readAll(sim.wait(5), 1)).toEqual(KEYS);
   expect(sim.reported('reset')).toEqual([]);
-  // The restore must not excuse a later rollback of one node.
+  // The full restore must not hide a later rollback of one node.
   expect(sim.inject({ restore: THIRD }).wait(5).reported('reset')).toEqual([3]);
 });
 

@@ -65,7 +65,7 @@ describe('a wiped first node without --join', () => {
     expect(sim.request(1, 'read', 'old')).toBe('v');
   });
 
-  test('gives up its new cluster if that is still empty', () => {
+  test('discards its new cluster if that cluster is still empty', () => {
     const sim = wipedAlone().inject({ start: OTHERS }).wait(20);
     expect(sim.reported('reset')).toEqual([1]);
     expect(sim.request(1, 'read', 'old')).toBe('v');
@@ -80,7 +80,7 @@ describe('a wiped first node without --join', () => {
     expect(sim.reported('halted')).toEqual([1, 1]);
   });
 
-  test('once established, ignores one stray node but yields to a majority', () => {
+  test('once established, ignores one stray node but stops for a majority of its old cluster', () => {
     const sim = wipedAlone();
     sim.request(1, 'put', 'new', 'v');
     sim.inject({ crash: FIRST, restartAfter: 1 }, { start: { nodes: [2] } }).wait(10);
@@ -89,13 +89,13 @@ describe('a wiped first node without --join', () => {
     expect(sim.reported('halted')).toEqual([1]);
   });
 
-  test('never yields after a fork', () => {
+  test('keeps its new cluster after a fork', () => {
     const sim = wipedAlone().inject({ crash: FIRST, restartAfter: 10 });
     sim.directory(1).save(forked(sim.directory(1).identity!, 'drill'));
     expect(sim.inject({ start: OTHERS }).wait(5).request(1, 'read', 'old')).toBe('no such key');
   });
 
-  test('never yields once its new cluster has a second node', () => {
+  test('keeps its new cluster once a second node has joined', () => {
     const sim = wipedAlone()
       .inject({ start: { nodes: [2] }, wipe: true })
       .wait(8);

@@ -25,20 +25,23 @@ describe.each([
   [HOUR, 'ahead'],
   [-HOUR, 'behind'],
 ])('a clock that is off by %i', (skew, direction) => {
-  test.each([2, 3, 9])('stops only its own node of %i, at once, and recovers', (size) => {
-    const world = guarded(size).skew(skew, 2);
-    expect(world.program(2).canStamp()).toBe(false);
-    expect(stamping(world.run(50))).not.toContain(2);
-    expect(stamping(world)).toHaveLength(size - 1);
-    expect(findHealthProblem('n2', world.program(2).status())).toContain(`3600.0 s ${direction}`);
-    expect(stamping(world.skew(0, 2).run(5))).toHaveLength(size);
-    expect(world.host(2).events.filter(({ kind }) => kind.startsWith('clock'))).toEqual([
-      { kind: 'clockSkewed', direction, ticks: HOUR },
-      { kind: 'clockRecovered' },
-    ]);
-  });
+  test.each([2, 3, 9])(
+    'immediately stops only the skewed node of %i from assigning timestamps, until corrected',
+    (size) => {
+      const world = guarded(size).skew(skew, 2);
+      expect(world.program(2).canStamp()).toBe(false);
+      expect(stamping(world.run(50))).not.toContain(2);
+      expect(stamping(world)).toHaveLength(size - 1);
+      expect(findHealthProblem('n2', world.program(2).status())).toContain(`3600.0 s ${direction}`);
+      expect(stamping(world.skew(0, 2).run(5))).toHaveLength(size);
+      expect(world.host(2).events.filter(({ kind }) => kind.startsWith('clock'))).toEqual([
+        { kind: 'clockSkewed', direction, ticks: HOUR },
+        { kind: 'clockRecovered' },
+      ]);
+    },
+  );
 
-  test('leaves a working replica and reader, even after a reboot', () => {
+  test('does not stop the node from serving reads and replica writes, even after a reboot', () => {
     const world = guarded(3);
     world.put(1, 'old', 'v', { ttl: 500 });
     world.crash(2, 3).skew(skew, 2).start(2).run(50);
@@ -65,7 +68,7 @@ test('a rejected write never replaces a later one', () => {
   expect([world.get(1, 'k'), world.run(400).get(1, 'k')]).toEqual(['after', 'after']);
 });
 
-test('small steps add up', () => {
+test('small clock jumps accumulate until they exceed the limit', () => {
   const world = guarded(3).skew(90, 1).run(30);
   expect(stamping(world)).toEqual([1, 2, 3]);
   expect(stamping(world.skew(180, 1))).toEqual([2, 3]);
@@ -75,14 +78,14 @@ test('the majority decides, even against the only correct clock', () => {
   expect(stamping(guarded(3).skew(HOUR, 1, 2).run(50))).toEqual([1, 2]);
 });
 
-test('an isolated node distrusts a step until it is undone', () => {
+test('an isolated node distrusts its clock until a jump is reverted', () => {
   const world = guarded(3).crash(2, 3).run(50);
   expect(stamping(world)).toEqual([1]);
   expect(stamping(world.skew(HOUR, 1).run(100))).toEqual([]);
   expect(stamping(world.skew(0, 1).run(5))).toEqual([1]);
 });
 
-test('an unchecked clock neither stamps nor judges TTLs', () => {
+test('a node whose clock is unchecked neither assigns timestamps nor evaluates TTLs', () => {
   const world = dropProbes(guarded(3));
   world.put(1, 'k', 'v', { ttl: 500 });
   world.crash(2).skew(HOUR, 2).start(2).run(100);
@@ -90,11 +93,11 @@ test('an unchecked clock neither stamps nor judges TTLs', () => {
   expect([world.get(2, 'k'), world.get(1, 'k')]).toEqual(['clock skew', 'v']);
 });
 
-test('a write quorum that boots without a majority starts to stamp', () => {
+test('a write quorum that boots without a majority starts assigning timestamps', () => {
   expect(stamping(guarded(5).crash(1, 2, 3, 4, 5).start(1, 2).run(50))).toEqual([1, 2]);
 });
 
-test('a node whose peers predate the guard stamps, and still catches a step', () => {
+test('a node whose peers predate the guard assigns timestamps and still detects a clock jump', () => {
   const world = new FullNodes(
     3,
     (node) => ({ clockGuard: node === 1 }),
@@ -125,7 +128,7 @@ test('a fast clock does not discard hints', () => {
   expect(world.sentOf('copy', since).map(({ from }) => from)).toContain(1);
 });
 
-test('probes and replies survive encoding', () => {
+test('probes and replies round-trip', () => {
   const world = guarded(2);
   for (const kind of ['clockProbe', 'clockReply']) {
     const { message } = world.sentOf(kind)[0]!;

@@ -5,10 +5,10 @@ import {
   baseIncarnation,
 } from '../../../src/node/membership/incarnations';
 
-/** A node that restarts each second has so many in 24 days. */
+/** A node that restarts every second reaches this boot count in 24 days. */
 const BOOTS_MAX = 2_113_536;
 
-test('each boot begins with a higher incarnation, and what follows belongs to its life', () => {
+test('each boot has its own block of incarnations, above that of the previous boot', () => {
   const boots = fc.integer({ min: 1, max: BOOTS_MAX - 1 });
   fc.assert(
     fc.property(boots, fc.nat({ max: 511 }), (boot, refutations) => {
@@ -20,14 +20,16 @@ test('each boot begins with a higher incarnation, and what follows belongs to it
   );
 });
 
-test('the first 16,384 boots have 65,536 each, for long lives among many mistakes', () => {
+test('the first 16,384 boots have 65,536 incarnations each, and later boots have 512', () => {
   expect(firstIncarnationOfBoot(1)).toBe(0);
   expect(firstIncarnationOfBoot(16_384) - firstIncarnationOfBoot(16_383)).toBe(65_536);
   expect(firstIncarnationOfBoot(16_385) - firstIncarnationOfBoot(16_384)).toBe(65_536);
   expect(firstIncarnationOfBoot(16_386) - firstIncarnationOfBoot(16_385)).toBe(512);
 });
 
-test('a crash loop uses them up after two million boots', () => {
+test('a crash loop exhausts the incarnations after two million boots', () => {
   expect(firstIncarnationOfBoot(BOOTS_MAX)).toBeLessThan(INCARNATION_MAX);
-  expect(() => firstIncarnationOfBoot(BOOTS_MAX + 1)).toThrow('no incarnations are left');
+  expect(() => firstIncarnationOfBoot(BOOTS_MAX + 1)).toThrow(
+    'boot 2113537: this node has used up its incarnation numbers; replace it with a new node',
+  );
 });

@@ -40,7 +40,7 @@ class Follower {
 
   get owners(): string[] {
     return this.ring.current.owners.map(
-      ({ address, incarnation }) => `n${address} for the ${incarnation}th time`,
+      ({ address, incarnation }) => `n${address}, incarnation ${incarnation}`,
     );
   }
 }
@@ -50,13 +50,13 @@ const anyChange: fc.Arbitrary<Change> = fc.tuple(
   fc.option(fc.nat(3), { nil: undefined }),
 );
 
-describe('a ring that follows the view', () => {
-  test('is empty, epoch 0, before anyone joined', () => {
+describe('a ring that follows the membership view', () => {
+  test('is empty at epoch 0 before any node joins', () => {
     const { ring } = new Follower();
     expect(ring.current.inspect()).toEqual({ epoch: 0, checksum: 0, owners: [] });
   });
 
-  test('makes one version of all changes of a tick', () => {
+  test('combines all changes in a tick into one version', () => {
     const follower = new Follower().change([
       [1, 0],
       [2, 0],
@@ -69,13 +69,13 @@ describe('a ring that follows the view', () => {
     expect(follower.ring.current.owners.map(({ address }) => address)).toEqual([1, 3]);
   });
 
-  test('makes none in a tick without changes', () => {
+  test('creates no version in a tick without changes', () => {
     const follower = new Follower().change([[1, 0]]).endTick();
     follower.endTick().endTick();
     expect(follower.versions).toHaveLength(1);
   });
 
-  test('raises the epoch by one with each version, and leaves old versions as they were', () => {
+  test('increments the epoch with each version and leaves old versions unchanged', () => {
     const follower = new Follower().change([[1, 0]]).endTick();
     const first = follower.ring.current;
     follower.change([[2, 0]]).endTick();
@@ -84,17 +84,17 @@ describe('a ring that follows the view', () => {
     expect(first.owners.map(({ address }) => address)).toEqual([1]);
   });
 
-  test('has a member once, under its last incarnation', () => {
+  test('contains each member once, with its latest incarnation', () => {
     const follower = new Follower().change([[7, 0]]).endTick();
     follower.change([[7, 1]]).endTick();
-    expect(follower.owners).toEqual(['n7 for the 1th time']);
+    expect(follower.owners).toEqual(['n7, incarnation 1']);
   });
 
-  test('works in the store’s lane, after the membership’s timers of the tick', () => {
+  test('runs in the store layer, after the membership timers of the same tick', () => {
     expect(RING_CHANGE.layer).toBe('store');
   });
 
-  test('has after each tick what the changes say, by address, cut into ticks in any way', () => {
+  test('lists the current members by address after each tick, however changes are batched', () => {
     fc.assert(
       fc.property(fc.array(fc.array(anyChange)), (ticks) => {
         const follower = new Follower();
@@ -131,7 +131,7 @@ describe('a ring that follows the view', () => {
     );
   });
 
-  test('depends on it where ties go by arrival: both of one slot, each ring has another first', () => {
+  test('depends on the join order if token ties are broken by arrival', () => {
     // Every multiple of 256 is at slot 110.
     const listAfter = (...order: number[]) => {
       const follower = new Follower('arrival');

@@ -1,2 +1,2 @@
 import '../../support/all-trials';
-import './load-balance.test';
+import './load-balance.integration';

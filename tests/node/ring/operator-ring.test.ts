@@ -17,7 +17,7 @@ class Node {
   readonly storing: { readonly ring: PersistedRing; readonly then: (isKept: boolean) => void }[] =
     [];
   readonly ring: OperatorRing;
-  /** Whom it believes to be down. */
+  /** The nodes that this node considers down. */
   readonly down = new Set<number>();
 
   constructor(replicas = 1, stored?: RingState | 'not read back') {
@@ -36,7 +36,7 @@ class Node {
     this.ring.recovered(stored && { state: stored, vote: NO_VOTE, isVoter: true }, false);
   }
 
-  /** What it stores, one after the other. */
+  /** Completes all pending writes, in order. */
   store(kept = true): this {
     for (const { then } of this.storing.splice(0)) then(kept);
     return this;
@@ -57,20 +57,20 @@ class Node {
   }
 }
 
-test('has its owners before anybody joined', () => {
+test('has its initial owners before any node joins', () => {
   const { ring } = new Node();
   expect(ring.current.epoch).toBe(1);
   expect(ring.current.owners.map(({ address }) => address)).toEqual([1, 2, 3]);
 });
 
-test('is made known once this node is up', () => {
+test('is published once the local node is up', () => {
   const node = new Node();
   node.ring.joined(1, 0);
   node.endTick();
   expect(node.versions).toEqual([node.ring.current]);
 });
 
-test('stays as it is when members join, fail or leave', () => {
+test('does not change when members join, fail or leave', () => {
   const node = new Node();
   const before = node.ring.current;
   node.ring.joined(2, 0);
@@ -81,7 +81,7 @@ test('stays as it is when members join, fail or leave', () => {
   expect(node.versions).toEqual([]);
 });
 
-test('a member under a newer incarnation is another owner, in one version a tick of the same epoch', () => {
+test('newer incarnations produce one version per tick, in the same epoch', () => {
   const node = new Node();
   node.ring.joined(2, 65_536);
   node.ring.joined(3, 65_536);
@@ -90,7 +90,7 @@ test('a member under a newer incarnation is another owner, in one version a tick
   expect(node.incarnations()).toEqual([0, 65_536, 65_536]);
 });
 
-test('word of an incarnation that is over changes nothing', () => {
+test('a stale incarnation is ignored', () => {
   const node = new Node();
   node.ring.joined(2, 7);
   node.endTick();
@@ -101,7 +101,7 @@ test('word of an incarnation that is over changes nothing', () => {
   expect(node.incarnations()).toEqual([0, 7, 0]);
 });
 
-test('of two newer incarnations in one tick the newest counts', () => {
+test('the newest incarnation wins within a tick', () => {
   const node = new Node();
   node.ring.joined(2, 8);
   node.ring.joined(2, 7);
@@ -124,7 +124,7 @@ const CAME: RingState = {
   ],
 };
 
-test('whoever comes to the ring under a newer incarnation is that owner from the start', () => {
+test('a joining node enters the pending ring with its latest incarnation', () => {
   const node = new Node();
   node.ring.joined(9, 65_536);
   node.ring.onMessage(2, told(COMING));
@@ -136,7 +136,7 @@ test('whoever comes to the ring under a newer incarnation is that owner from the
   expect(node.versions.map(({ epoch }) => epoch)).toEqual([2, 2]);
 });
 
-/** What the first owner, which ends movements, wants to come next. */
+/** Ends the tick and returns the prepare messages sent by n1, which completes movements. */
 function wanted(node: Node): Message[] {
   const asked = node.endTick().host.take();
   return asked
@@ -144,8 +144,8 @@ function wanted(node: Node): Message[] {
     .map(({ message }) => message);
 }
 
-test('a gainer that has come up again has to say anew that it has everything', () => {
-  // Without 3, 1 and 2 have copies of what they had none of.
+test('a node that gains ranges must report completion again after a restart', () => {
+  // Removing n3 gives n1 and n2 new ranges.
   const node = new Node(2);
   node.ring.onMessage(2, told({ ...COMING, moving: [3] }));
   node.endTick().host.take();
@@ -158,7 +158,7 @@ test('a gainer that has come up again has to say anew that it has everything', (
   expect(wanted(node)).toMatchObject([{ epoch: 3 }, { epoch: 3 }]);
 });
 
-test('what another movement brings ends nothing', () => {
+test('completion reports for another movement are ignored', () => {
   const node = new Node();
   node.ring.onMessage(2, told(COMING));
   node.endTick().host.take();
@@ -169,7 +169,7 @@ test('what another movement brings ends nothing', () => {
   expect(wanted(node)).toHaveLength(2);
 });
 
-test('a full disk keeps nobody from ending a movement that brings it nothing', () => {
+test('a node with a full disk can still complete a movement in which it gains nothing', () => {
   const node = new Node();
   node.ring.onMessage(2, told(COMING));
   node.store(false);
@@ -178,14 +178,14 @@ test('a full disk keeps nobody from ending a movement that brings it nothing', (
   expect(asked.map(({ to }) => to)).toEqual([2, 3]);
 });
 
-test('what is not of the ring it does not know', () => {
+test('unrelated messages, commands and timers are not handled', () => {
   const { ring } = new Node();
   expect(ring.onMessage(2, { kind: 'want' })).toBe(false);
   expect(ring.onCommand({ kind: 'operation' })).toBe(false);
   expect(ring.onTimer({ name: 'offer', layer: 'store' })).toBe(false);
 });
 
-test('what it hears of it goes by once that is stored', () => {
+test('a received state takes effect only after it is persisted', () => {
   const node = new Node();
   node.ring.onMessage(3, told(CAME));
   node.ring.onMessage(2, told(CAME));
@@ -194,12 +194,12 @@ test('what it hears of it goes by once that is stored', () => {
   expect(owners(node.endTick())).toEqual([1, 2, 3, 9]);
 });
 
-/** Lets the time come at which it says again what was not answered. */
+/** Fires the retry timer. */
 function retry({ ring, host }: Node): void {
   ring.onTimer(host.timers.find(({ kind }) => kind.name === 'ringRetry')!.kind);
 }
 
-test('what a full disk does not take it does not go by, and tries again', () => {
+test('a state that a full disk rejects is not used, and the write is retried', () => {
   const node = new Node();
   node.ring.onMessage(2, told(CAME));
   node.store(false);
@@ -208,7 +208,7 @@ test('what a full disk does not take it does not go by, and tries again', () => 
   expect(owners(node.endTick())).toEqual([1, 2, 3, 9]);
 });
 
-test('a vote is told once it is stored, and stands after a restart', () => {
+test('a vote is sent only after it is persisted, and survives a restart', () => {
   const ballot = { round: 1, proposer: 2, boot: 1 };
   const node = new Node();
   node.ring.onMessage(2, { kind: 'ringAccept', ballot, value: COMING } as Message);
@@ -228,7 +228,7 @@ test('a vote is told once it is stored, and stands after a restart', () => {
   ]);
 });
 
-test('a proposer that was overtaken gives way for a while, and then asks by a higher number', () => {
+test('a preempted proposer backs off and retries with a higher ballot', () => {
   const node = new Node();
   node.ring.onCommand(add(9));
   const first = wanted(node)[0] as unknown as { ballot: object };
@@ -247,18 +247,18 @@ test('a proposer that was overtaken gives way for a while, and then asks by a hi
   expect(rounds[0]).toMatchObject({ ballot: { round: 8, proposer: 1 } });
 });
 
-test('what was stored before it started it goes by at once', () => {
+test('a persisted state takes effect immediately at startup', () => {
   const node = new Node(1, CAME);
   expect(owners(node)).toEqual([1, 2, 3, 9]);
   expect(node.versions).toEqual([node.ring.current]);
   expect(node.host.recorded('ringChanged')).toMatchObject([{ epoch: 4, added: [9] }]);
-  // What is older changes nothing, and is answered with what is newer.
+  // An older state is ignored and answered with the newer one.
   node.ring.onMessage(3, told(COMING));
   expect(node.host.take()).toMatchObject([{ to: 3, message: { kind: 'ringState', epoch: 4 } }]);
   expect(node.storing).toEqual([]);
 });
 
-test('before it has read back what it stored it learns nothing, and a command waits', () => {
+test('before recovery, received states are ignored and commands are deferred', () => {
   const node = new Node(1, 'not read back');
   node.ring.onMessage(2, told(CAME));
   node.ring.onCommand(add(8));
@@ -267,7 +267,7 @@ test('before it has read back what it stored it learns nothing, and a command wa
   expect(wanted(node)).toMatchObject([{ epoch: 5 }, { epoch: 5 }, { epoch: 5 }]);
 });
 
-test('a version is made again of its name, whoever made it', () => {
+test('any node can reconstruct a version from its name', () => {
   const node = new Node(1, { ...CAME, moving: [2] });
   const { name } = node.ring.current;
   const again = new Node(1, { ...CAME, coordinator: 3, moving: [2] }).ring.current;

@@ -14,7 +14,7 @@ import { tries } from '../../support/trials';
 
 const SIZE = 40;
 const POSITIONS = Array.from({ length: SIZE }, (_, i) => i);
-/** The tokens of the nodes 1, 2, ..., some of which may be the same. */
+/** The tokens of nodes 1, 2 and so on. Tokens may collide. */
 const tokens = fc.array(fc.array(fc.nat(SIZE - 1), { minLength: 1, maxLength: 3 }), {
   minLength: 1,
   maxLength: 8,
@@ -31,7 +31,7 @@ function ringOf(tokensOf: readonly (readonly number[])[]): TokenRing {
   return TokenRing.of(space, owners);
 }
 
-test('the partners of an owner are those who are with it in the list of some position', () => {
+test('partnersOf() returns the owners that share a preference list with a node', () => {
   fc.assert(
     fc.property(tokens, fc.integer({ min: 1, max: 4 }), (tokensOf, count) => {
       const ring = ringOf(tokensOf);
@@ -49,11 +49,11 @@ test('the partners of an owner are those who are with it in the list of some pos
   );
 });
 
-test('nobody is a partner of who is not on the ring', () => {
+test('a node that is not on the ring has no partners', () => {
   expect(ringOf([[3], [9]]).partnersOf(5, 3)).toEqual([]);
 });
 
-test('the common arcs of two lists have the positions that are in both, in order and apart', () => {
+test('intersectRanges() returns the common positions as sorted, disjoint ranges', () => {
   const position = fc.nat(SIZE - 1);
   const arcs = fc
     .array(fc.tuple(position, position))
@@ -75,7 +75,7 @@ test('the common arcs of two lists have the positions that are in both, in order
   );
 });
 
-test('arcs without one have their other positions, in order and apart', () => {
+test('subtractRange() returns the remaining positions as disjoint ranges', () => {
   const position = fc.nat(SIZE - 1);
   const arc = fc.tuple(position, position).map(([a, b]): TokenRange => {
     return { first: Math.min(a, b), last: Math.max(a, b) };
@@ -93,7 +93,7 @@ test('arcs without one have their other positions, in order and apart', () => {
   );
 });
 
-test('arcs are cut into pieces, none of them empty, in which neither ring has other owners', () => {
+test('splitRanges() returns non-empty ranges with constant owners on both rings', () => {
   const position = fc.nat(SIZE - 1);
   const ends = fc.uniqueArray(position, { minLength: 2, maxLength: 2 });
   fc.assert(

@@ -48,7 +48,7 @@ const messages: {
   }),
 };
 
-test.each(Object.entries(messages))('%s says the same when it was sent', (_, message) => {
+test.each(Object.entries(messages))('%s round-trips', (_, message) => {
   fc.assert(
     fc.property<[RingMessage]>(message, (sent) => {
       const bytes = ringMessages.encode(sent);
@@ -75,15 +75,15 @@ test.each([
     ],
   ],
   [
-    'in another order',
+    'that are unsorted',
     [
       [8, 9],
       [1, 5],
     ],
   ],
   ['that end before they begin', [[5, 1]]],
-  ['of more nodes than a ring can have', [[1, ADDRESS_MAX]]],
-])('owners in ranges %s are refused', (_, pairs) => {
+  ['that exceed the maximum ring size', [[1, ADDRESS_MAX]]],
+])('owner ranges %s are rejected', (_, pairs) => {
   const owners = pairs.map(([first, last]) => ({ first: first!, last: last! }));
   const [state] = fc.sample(anyRingState, { seed: 1, numRuns: 1 });
   const message: RingMessage = { kind: 'ringState', ...state!, owners };
@@ -91,7 +91,7 @@ test.each([
   expect(ringMessages.decode(bytes)).toBeUndefined();
 });
 
-test('what is recorded can be written and read, too', () => {
+test('ring events round-trip', () => {
   const events: RingEvent[] = [
     {
       kind: 'ringChanged',

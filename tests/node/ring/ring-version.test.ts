@@ -20,7 +20,7 @@ const anyOwners = fc.uniqueArray(
 
 const anyKey = fc.oneof(fc.string({ maxLength: 8 }), fc.constantFrom('abcde', '', 'invalidKey'));
 
-/** Goes round the slots one by one, from the key's on, and takes whoever stands there. */
+/** Computes a preference list by visiting every slot, starting at the key's. */
 function walk(owners: readonly PlacedOwner[], key: string, count: number): Owner[] {
   const found: PlacedOwner[] = [];
   for (let step = 0; step < RING_SIZE; step++) {
@@ -35,7 +35,7 @@ const at = (address: number, position: number) => ({ address, incarnation: 0, po
 const addressesOf = (owners: readonly Owner[]) => owners.map(({ address }) => address);
 
 describe('a preference list', () => {
-  test('is what a walk over all the slots finds', () => {
+  test('matches a brute-force walk over all slots', () => {
     fc.assert(
       fc.property(anyOwners, anyKey, fc.nat(6), (owners, key, count) => {
         const list = placedVersion(1, owners).preferenceList(key, count);
@@ -45,7 +45,7 @@ describe('a preference list', () => {
     );
   });
 
-  test('names nobody twice, and everybody where the ring is small', () => {
+  test('has no duplicates, and contains every owner of a small ring', () => {
     fc.assert(
       fc.property(anyOwners, anyKey, (owners, key) => {
         const list = placedVersion(1, owners).preferenceList(key, 40);
@@ -59,7 +59,7 @@ describe('a preference list', () => {
     expect(NO_RING.preferenceList('abcde', 3)).toEqual([]);
   });
 
-  test('begins with a node that stands exactly at the key', () => {
+  test('starts with a node whose token equals the position of the key', () => {
     const ring = placedVersion(1, [at(1, 304), at(3, 305), at(9, 305), at(2, 306)]);
     expect(addressesOf(ring.preferenceList('abcde', 3))).toEqual([3, 9, 2]);
   });
@@ -78,7 +78,7 @@ describe('a preference list', () => {
   });
 });
 
-describe('while a movement is under way', () => {
+describe('during a movement', () => {
   // 'abcde' is at 305.
   const owners = [at(1, 310), at(2, 320), at(3, 330), at(4, 340)];
   const ring = placedRing([...owners, at(5, 315)]);
@@ -87,30 +87,30 @@ describe('while a movement is under way', () => {
   const joining = new RingVersion(2, four, ring);
   const leaving = new RingVersion(2, ring, four);
 
-  test('who is to be a replica and is none is pending', () => {
+  test('a replica of the next ring only is pending', () => {
     expect(addressesOf(joining.preferenceList('abcde', 3))).toEqual([1, 2, 3]);
     expect(joining.pendingList('abcde', 3)).toEqual([five]);
     expect(addressesOf(leaving.preferenceList('abcde', 3))).toEqual([1, 5, 2]);
     expect(addressesOf(leaving.pendingList('abcde', 3))).toEqual([3]);
   });
 
-  test('it takes the place of whoever is none any more', () => {
+  test('a pending replica replaces the outgoing replica', () => {
     expect(joining.replacedBy('abcde', 3)).toEqual([{ pending: five, replaced: four.ownerOf(3) }]);
     expect(leaving.replacedBy('abcde', 3)).toEqual([{ pending: four.ownerOf(3), replaced: five }]);
   });
 
-  test('and of nobody where the ring had too few', () => {
+  test('a pending replica replaces no node if the ring had too few owners', () => {
     expect(joining.replacedBy('abcde', 5)).toEqual([{ pending: five, replaced: undefined }]);
   });
 
-  test('nobody is pending where the key stays where it is, or nothing moves', () => {
+  test('no replica is pending if the key does not move or there is no movement', () => {
     // 'user:7' is at 101: its replicas are 1, 5 and 2, or 1, 2 and 3; with one copy it stays at 1.
     expect(joining.pendingList('user:7', 1)).toEqual([]);
     expect(new RingVersion(1, four).pendingList('abcde', 3)).toEqual([]);
     expect(new RingVersion(1, four).replacedBy('abcde', 3)).toEqual([]);
   });
 
-  test('the arcs that changed are those of the present ring and of the next', () => {
+  test('changed ranges cover both the current and the next ring', () => {
     const before = new RingVersion(1, four);
     const changed = (a: RingVersion, b: RingVersion) => {
       const arcs = b.changedRanges(a, 3);
@@ -119,22 +119,22 @@ describe('while a movement is under way', () => {
     const moved = changed(before, new RingVersion(3, ring));
     expect(moved).toHaveLength(RING_SIZE - (330 - 315));
     expect(changed(before, joining)).toEqual(moved);
-    // Those that were to be are.
+    // The pending replicas become regular replicas.
     expect(changed(joining, new RingVersion(3, ring))).toEqual(moved);
     expect(changed(before, new RingVersion(2, four))).toEqual([]);
   });
 
-  test('the checksum is of both rings', () => {
+  test('the checksum covers both rings', () => {
     const sums = [joining, leaving, new RingVersion(2, four), new RingVersion(2, ring)];
     expect(new Set(sums.map(({ checksum }) => checksum)).size).toBe(4);
     expect(new RingVersion(9, four, ring).checksum).toBe(joining.checksum);
   });
 
-  test('nodes agree on a movement, not only on the rings that it is between', () => {
+  test('the request tag identifies the movement, not just its two rings', () => {
     const agreed = (epoch: number, next?: TokenRing, name?: string) =>
       new RingVersion(epoch, four, next, name).requestTag;
     expect(agreed(2, ring, 'one')).not.toBe(agreed(4, ring, 'another'));
-    // Others come to wait for the end of it.
+    // Queuing another change raises the epoch but keeps the tag.
     expect(agreed(2, ring, 'one')).toBe(agreed(3, ring, 'one'));
     expect(agreed(2)).toBe(agreed(4));
   });

@@ -64,14 +64,14 @@ test.each<[End, End, string[]]>([
   [OK, OK, ['read', 'delete']],
   [MISSING, MISSING, ['read']],
   [{ outcome: 'unknown', reason: 'no quorum' }, { outcome: 'fail', reason: 'no quorum' }, ['read']],
-])('a delete whose read ends %j ends %j', (read, result, operations) => {
+])('a delete whose read returns %j returns %j', (read, result, operations) => {
   const { answer, attempts, results } = submit('delete');
   answer(read, OK);
   expect(results).toMatchObject([result]);
   expect(attempts().map(({ operation }) => operation)).toEqual(operations);
 });
 
-test('a stale write gets a new id and a version above the one that beat it', () => {
+test('a stale write is retried with a new id and a version above the conflicting one', () => {
   const { answer, attempts, results } = submit('put');
   answer(STALE, OK);
   expect(results).toMatchObject([OK]);
@@ -88,7 +88,7 @@ test.each(['put', 'read'] as const)('a %s is resent unchanged after a ring chang
   expect(attempts()[1]).toEqual(attempts()[0]);
 });
 
-test('a write that may have been applied is never stamped again or reported as failed', () => {
+test('a write that may have been applied never gets a new version and is never reported as failed', () => {
   const { answer, attempts, results } = submit('put');
   answer(OLD_RING, STALE);
   expect(results).toMatchObject([{ outcome: 'unknown', reason: 'stale' }]);
@@ -110,7 +110,7 @@ test('failover counts toward the retry limit', () => {
   expect(attempts()).toHaveLength(9);
 });
 
-test('fails over from a silent coordinator, and times out if the local one is silent too', () => {
+test('fails over from an unresponsive coordinator, and times out if the local one also does not respond', () => {
   const { wait, attempts, coordinators, results } = submit('put');
   wait(1000);
   expect(coordinators()).toEqual([2, 1]);
@@ -129,7 +129,7 @@ test('fails over at once when the coordinator disconnects', () => {
   expect(coordinators()).toEqual([2, 1]);
 });
 
-test('holds a write during the first clock check, and rejects it if the clock is wrong', () => {
+test('defers a write during the first clock check, and rejects it if the clock is wrong', () => {
   const clock = { isTrusted: false, isChecking: true };
   const { wait, attempts, results } = submit('put', clock);
   wait(50);

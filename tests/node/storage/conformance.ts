@@ -1,16 +1,16 @@
 /**
- * What every storage promises. A run of puts and removals is crashed after each operation that the
- * disk carries out, in every way: what comes back is what was asked for up to some point, and that
- * point lies behind everything that was acknowledged.
+ * Conformance tests for storage engines. A sequence of puts and removals is crashed after every
+ * disk operation, in every crash mode. The recovered state must match a prefix of the sequence that
+ * includes every acknowledged step.
  */
 
 import type { StorageToken } from '../../../src/node/storage/storage';
 import type { StorageOptions } from '../../../src/node/storage/storage-options';
 import type { StoredRecord } from '../../../src/node/store/record';
 import { tries } from '../../support/trials';
-import { recordOf, type Records, StorageMachine, withSomeDraws } from './machine';
+import { recordOf, type Records, StorageMachine, withRandomStreams } from './machine';
 
-/** What is asked for, and how many operations the disk carries out before the next. */
+/** A put or removal, and the number of disk operations to run before the next step. */
 interface Step {
   readonly key: string;
   readonly record: StoredRecord | undefined;
@@ -29,7 +29,7 @@ const STEPS: readonly Step[] = [
   { key: 'c', record: recordOf(9), operations: 20 },
 ];
 
-/** What is stored once so many of the steps were carried out. */
+/** The expected records after the first `count` steps. */
 function after(count: number): Records {
   const records = new Map<string, StoredRecord>();
   for (const { key, record } of STEPS.slice(0, count)) {
@@ -45,7 +45,7 @@ function textOf(records: Records): string {
   return JSON.stringify([...records].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** What is stored where all that was done went well or never happened, in the order of the acknowledgements. */
+/** The expected records if only the successful steps are applied, in acknowledgment order. */
 function doneOf({ machine, tokens }: Crashed): Records {
   const records = new Map<string, StoredRecord>();
   for (const { token, ok } of machine.done) {
@@ -60,44 +60,44 @@ function doneOf({ machine, tokens }: Crashed): Records {
 /** The run up to a crash. */
 interface Crashed {
   readonly machine: StorageMachine;
-  /** The steps that had been asked for. */
+  /** The tokens of the submitted steps. */
   readonly tokens: readonly StorageToken[];
-  /** How many they are, and how many of them were acknowledged. */
+  /** The number of submitted steps. */
   readonly asked: number;
   readonly acknowledged: number;
-  /** False where the run ended before the disk had carried out so much. */
+  /** False if the run finished before the requested number of disk operations. */
   readonly isInTime: boolean;
 }
 
-/** Runs until the disk has carried out so many operations after its recovery. */
+/** Recovers an empty disk, then runs the steps for at most `operations` disk operations. */
 function runUpTo(options: StorageOptions, operations: number): Crashed {
   const machine = new StorageMachine(options);
   machine.settle();
   let left = operations;
-  const carryOut = (count: number): void => {
+  const runDisk = (count: number): void => {
     for (let i = 0; i < count && left > 0 && machine.step(); i++) left--;
   };
   const tokens: StorageToken[] = [];
   for (const { key, record, operations: count } of STEPS) {
     const { storage } = machine;
     tokens.push(record === undefined ? storage.remove(key) : storage.put(key, record));
-    carryOut(count);
+    runDisk(count);
     if (left === 0) break;
   }
   const acknowledged = machine.done.length;
   return { machine, tokens, asked: tokens.length, acknowledged, isInTime: left === 0 };
 }
 
-/** What is wrong with what came back, of a run of which so much was promised and so much asked. */
+/** Checks that the recovered state matches a prefix of between `promised` and `asked` steps. */
 function wrong({ machine }: Crashed, promised: number, asked: number): string[] {
   const found = machine.recovered && textOf(machine.recovered);
   if (found === undefined) return ['nothing was recovered'];
   if (STATES.slice(promised, asked + 1).includes(found)) return [];
-  return [`${found} is none of the states from ${promised} to ${asked}`];
+  return [`${found} matches none of the states ${promised} to ${asked}`];
 }
 
-/** What is wrong once another record was stored after that, and the power was lost. */
-function wrongLater({ machine }: Crashed, keepsUnsynced: boolean): string[] {
+/** Checks that a write made after recovery survives another crash, as do the recovered records. */
+function checkLaterWrite({ machine }: Crashed, keepsUnsynced: boolean): string[] {
   const before = new Map(machine.recovered);
   machine.storage.put('later', recordOf(100));
   machine
@@ -110,11 +110,11 @@ function wrongLater({ machine }: Crashed, keepsUnsynced: boolean): string[] {
 }
 
 /**
- * The promises, as tests.
- * @param survivesPower whether what is acknowledged survives a loss of power
+ * Declares the conformance tests.
+ * @param survivesPower whether acknowledged writes must survive a power loss
  */
-export function conforms(options: StorageOptions, survivesPower: boolean): void {
-  /** Calls with a run for each number of operations after which it may be crashed. */
+export function describeConformance(options: StorageOptions, survivesPower: boolean): void {
+  /** Runs a check at every crash point, and returns the problems at the first point that fails. */
   const atEveryPoint = (judge: (run: () => Crashed) => string[]): string[] => {
     const problems: string[] = [];
     for (let at = 0; problems.length === 0 && runUpTo(options, at).isInTime; at++) {
@@ -124,7 +124,7 @@ export function conforms(options: StorageOptions, survivesPower: boolean): void 
     return problems;
   };
 
-  test('the run is one in which operations of the disk and changes interleave', () => {
+  test('the test run acknowledges every step, in order', () => {
     const whole = runUpTo(options, 10_000);
     expect(whole.acknowledged).toBe(STEPS.length);
     expect(whole.machine.done.map(({ token }) => token)).toEqual(
@@ -132,17 +132,17 @@ export function conforms(options: StorageOptions, survivesPower: boolean): void 
     );
   });
 
-  test('what was acknowledged survives the death of the process', () => {
+  test('acknowledged writes survive a process crash', () => {
     const problems = atEveryPoint((run) => {
       const crashed = run();
       crashed.machine.crash('kept').settle();
       const { acknowledged, asked } = crashed;
-      return [...wrong(crashed, acknowledged, asked), ...wrongLater(crashed, survivesPower)];
+      return [...wrong(crashed, acknowledged, asked), ...checkLaterWrite(crashed, survivesPower)];
     });
     expect(problems).toEqual([]);
   });
 
-  test('what came back once comes back again, even if the power is lost then', () => {
+  test('recovered records survive a second crash', () => {
     const problems = atEveryPoint((run) => {
       const { machine } = run();
       const first = machine.crash('kept').settle().recovered;
@@ -153,75 +153,84 @@ export function conforms(options: StorageOptions, survivesPower: boolean): void 
     expect(problems).toEqual([]);
   });
 
-  test('a loss of power leaves a beginning of what was asked for', () => {
+  test('a power loss leaves a prefix of the submitted writes', () => {
     const problems = atEveryPoint((run) => {
       const crashed = run();
       crashed.machine.crash('lost').settle();
       const promised = survivesPower ? crashed.acknowledged : 0;
       const { asked } = crashed;
-      return [...wrong(crashed, promised, asked), ...wrongLater(crashed, survivesPower)];
+      return [...wrong(crashed, promised, asked), ...checkLaterWrite(crashed, survivesPower)];
     });
     expect(problems).toEqual([]);
   });
 
-  test('so it does wherever it tears what was being written', () => {
+  test('a torn write at any point leaves a prefix of the submitted writes', () => {
     const problems = atEveryPoint((run) => {
       const found: string[] = [];
-      withSomeDraws(tries(400), (draws) => {
+      withRandomStreams(tries(400), (draws) => {
         if (found.length > 0) return;
         const crashed = run();
         crashed.machine.crash('torn', draws).settle();
         const promised = survivesPower ? crashed.acknowledged : 0;
         found.push(...wrong(crashed, promised, crashed.asked));
-        found.push(...wrongLater(crashed, survivesPower));
+        found.push(...checkLaterWrite(crashed, survivesPower));
       });
       return found;
     });
     expect(problems).toEqual([]);
   });
 
-  test.each(['kept', 'lost'] as const)('and where recovery is cut short, %s', (unsynced) => {
-    const problems = atEveryPoint((run) => {
-      const found: string[] = [];
-      for (let steps = 0; steps < 8; steps++) {
-        const crashed = run();
-        crashed.machine.crash(unsynced);
-        for (let i = 0; i < steps; i++) crashed.machine.step();
-        crashed.machine.crash('lost').settle();
-        const promised = survivesPower ? crashed.acknowledged : 0;
-        found.push(...wrong(crashed, promised, crashed.asked));
-      }
-      return found;
-    });
-    expect(problems).toEqual([]);
-  });
+  test.each(['kept', 'lost'] as const)(
+    'a power loss during recovery is safe (unsynced data %s in the first crash)',
+    (unsynced) => {
+      const problems = atEveryPoint((run) => {
+        const found: string[] = [];
+        for (let steps = 0; steps < 8; steps++) {
+          const crashed = run();
+          crashed.machine.crash(unsynced);
+          for (let i = 0; i < steps; i++) crashed.machine.step();
+          crashed.machine.crash('lost').settle();
+          const promised = survivesPower ? crashed.acknowledged : 0;
+          found.push(...wrong(crashed, promised, crashed.asked));
+        }
+        return found;
+      });
+      expect(problems).toEqual([]);
+    },
+  );
 
-  test.each(['write', 'sync'] as const)('a failed %s ends the node, and costs nothing', (error) => {
-    let failures = 0;
-    const problems = atEveryPoint((run) =>
-      (['kept', 'lost'] as const).flatMap((unsynced) => {
-        const crashed = run();
-        if (!crashed.machine.fail(error)) return [];
-        failures++;
-        expect(crashed.machine.told('diskFailed')).toHaveLength(1);
-        crashed.machine.crash(unsynced).settle();
-        const promised = survivesPower || unsynced === 'kept' ? crashed.acknowledged : 0;
-        return [...wrong(crashed, promised, crashed.asked), ...wrongLater(crashed, survivesPower)];
-      }),
-    );
-    expect(problems).toEqual([]);
-    // Memory is never synced.
-    expect(failures > 0).toBe(error === 'write' || options.kind !== 'memory');
-  });
+  test.each(['write', 'sync'] as const)(
+    'a failed %s aborts the node without losing acknowledged writes',
+    (error) => {
+      let failures = 0;
+      const problems = atEveryPoint((run) =>
+        (['kept', 'lost'] as const).flatMap((unsynced) => {
+          const crashed = run();
+          if (!crashed.machine.fail(error)) return [];
+          failures++;
+          expect(crashed.machine.recorded('diskFailed')).toHaveLength(1);
+          crashed.machine.crash(unsynced).settle();
+          const promised = survivesPower || unsynced === 'kept' ? crashed.acknowledged : 0;
+          return [
+            ...wrong(crashed, promised, crashed.asked),
+            ...checkLaterWrite(crashed, survivesPower),
+          ];
+        }),
+      );
+      expect(problems).toEqual([]);
+      // Memory storage never syncs.
+      expect(failures > 0).toBe(error === 'write' || options.kind !== 'memory');
+    },
+  );
 
-  test('what cannot be read is read by a later boot', () => {
+  test('a read error during recovery does not affect the next boot', () => {
     const { machine } = runUpTo(options, 10_000);
     machine.crash('kept');
     expect(machine.fail('read')).toBe(true);
     expect(textOf(machine.crash('kept').settle().recovered!)).toBe(STATES.at(-1));
   });
 
-  test('a disk that is full for a moment costs what it refuses, and nothing else', () => {
+  test('a briefly full disk loses only the writes that it rejects', () => {
     const problems = atEveryPoint((run) => {
       const crashed = run();
       const { machine } = crashed;
@@ -233,7 +242,9 @@ export function conforms(options: StorageOptions, survivesPower: boolean): void 
       const { recovered } = machine.crash(survivesPower ? 'lost' : 'kept').settle();
       const found = recovered && textOf(recovered);
       const isRight = found === textOf(told);
-      return isRight ? wrongLater(crashed, survivesPower) : [`${found ?? 'nothing'} came back`];
+      return isRight
+        ? checkLaterWrite(crashed, survivesPower)
+        : [`recovered ${found ?? 'nothing'}`];
     });
     expect(problems).toEqual([]);
   });

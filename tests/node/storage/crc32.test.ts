@@ -5,8 +5,8 @@ import { tries } from '../../support/trials';
 
 const ascii = (text: string) => Uint8Array.from(text, (character) => character.charCodeAt(0));
 
-/** A bit at a time, as the polynomial is defined. */
-function slowly(bytes: Uint8Array): number {
+/** A bitwise reference implementation. */
+function bitwiseCrc32(bytes: Uint8Array): number {
   let crc = 0xffff_ffff;
   for (const byte of bytes) {
     crc ^= byte;
@@ -20,16 +20,16 @@ test.each([
   ['', 0],
   ['a', 0xe8b7_be43],
   ['The quick brown fox jumps over the lazy dog', 0x414f_a339],
-])('of %j is the published one', (text, sum) => {
+])('the checksum of %j matches the published value', (text, sum) => {
   expect(crc32(ascii(text))).toBe(sum);
 });
 
-test('of a part is that of its bytes, whatever their number', () => {
+test('the checksum of a byte range of any length matches the reference implementation', () => {
   const bytes = fc.uint8Array({ maxLength: 40 });
   fc.assert(
     fc.property(bytes, bytes, bytes, (before, part, after) => {
       const all = Uint8Array.from([...before, ...part, ...after]);
-      expect(crc32(all, before.length, before.length + part.length)).toBe(slowly(part));
+      expect(crc32(all, before.length, before.length + part.length)).toBe(bitwiseCrc32(part));
     }),
     { seed: 1, numRuns: tries(1000) },
   );

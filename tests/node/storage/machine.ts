@@ -1,4 +1,4 @@
-/** A storage under the test's thumb, on a machine whose process may die and whose power may fail. */
+/** Drives a storage engine step by step on a machine that can crash or lose power. */
 
 import type { RecordedEvent } from '../../../src/node/message';
 import { makeStorage } from '../../../src/node/storage/make-storage';
@@ -12,16 +12,16 @@ import { Aborted, FakeHost } from '../../support/protocol-host';
 
 export type Records = ReadonlyMap<string, StoredRecord>;
 
-/** A record that is told apart from others by its number. */
+/** A record whose timestamp is `number`. */
 export function recordOf(number: number): StoredRecord {
   return { version: { timestamp: number, storageId: 1, counter: 1 }, deleted: false, value: 'v' };
 }
 
 export class StorageMachine {
   readonly host = new FakeHost(1);
-  /** What was recovered at this boot; undefined until it was. */
+  /** The records recovered in this boot, or undefined until recovery completes. */
   recovered: Records | undefined;
-  /** What was acknowledged at this boot, in that order. */
+  /** The acknowledgments in this boot, in order. */
   readonly done: { readonly token: StorageToken; readonly ok: boolean }[] = [];
   storage!: Storage;
 
@@ -29,7 +29,7 @@ export class StorageMachine {
     this.boot();
   }
 
-  /** Begins the next boot; the disk answers when it is told to. */
+  /** Starts the next boot. The disk makes progress only in `step`. */
   boot(): void {
     this.host.restart();
     this.recovered = undefined;
@@ -47,7 +47,7 @@ export class StorageMachine {
     this.storage.recover();
   }
 
-  /** Has the disk carry out one operation or, where there is none, time pass; false if nothing comes. */
+  /** Completes one disk operation, or advances time if none is pending. Returns false when idle. */
   step(): boolean {
     const next = this.host.completeOne();
     if (next === undefined) return this.letTimePass();
@@ -55,13 +55,13 @@ export class StorageMachine {
     return true;
   }
 
-  /** Has the disk carry out all that it is asked, and all that comes with time happen. */
+  /** Runs until storage is idle. */
   settle(): this {
     while (this.step());
     return this;
   }
 
-  /** Has the disk fail at its next operation; false where that is none that fails so. */
+  /** Injects an error into the next disk operation. Returns whether the node aborted. */
   fail(error: DiskError): boolean {
     this.host.files.errors = [error];
     try {
@@ -75,19 +75,18 @@ export class StorageMachine {
     }
   }
 
-  /** Begins the next boot after the process died or, where it is said what of, a loss of power. */
+  /** Reboots after a process crash ('kept') or a power loss (any other mode). */
   crash(unsynced: Unsynced | 'kept', draws: RandomSource = { below: () => 0 }): this {
     if (unsynced !== 'kept') this.host.files.losePower(unsynced, draws);
     this.boot();
     return this;
   }
 
-  /** What was recorded of one kind. */
-  told<T extends RecordedEvent>(kind: T['kind']): T[] {
+  /** The recorded events of one kind. */
+  recorded<T extends RecordedEvent>(kind: T['kind']): T[] {
     return this.host.recorded<T>(kind);
   }
 
-  /** What a file holds. */
   file(name: string): Uint8Array | undefined {
     const result = this.host.files.perform({ kind: 'readFile', file: name });
     return result.ok ? result.bytes : undefined;
@@ -101,8 +100,8 @@ export class StorageMachine {
   }
 }
 
-/** Calls an action with so many streams of draws. */
-export function withSomeDraws(count: number, action: (draws: RandomSource) => void): void {
+/** Calls `action` with each of `count` independent random streams. */
+export function withRandomStreams(count: number, action: (draws: RandomSource) => void): void {
   const root = new RandomRoot('torn');
   for (let i = 0; i < count; i++) action(root.stream(`torn ${i}`));
 }

@@ -1,4 +1,4 @@
-/** What storage can have things under, beside keys. */
+/** System records, whose keys may be longer than client keys. */
 
 import { LOG_DEFAULTS, MEMORY } from '../../../src/node/storage/storage-options';
 import type { StorageEvent } from '../../../src/node/storage/storage-events';
@@ -12,7 +12,7 @@ import { recordOf, StorageMachine } from './machine';
 const LONGEST = `${INTERNAL_KEY_PREFIX}${'é'.repeat((KEY_BYTES_MAX + SYSTEM_KEY_EXTRA_BYTES) / 2 - 1)}n`;
 
 test.each([MEMORY, LOG_DEFAULTS, { ...LOG_DEFAULTS, snapshotEvery: 1 }])(
-  'the longest name is stored like a key: %j',
+  'the longest system key is stored like any other key: %j',
   (options) => {
     const machine = new StorageMachine(options).settle();
     machine.storage.put('a', recordOf(1));
@@ -26,7 +26,7 @@ test.each([MEMORY, LOG_DEFAULTS, { ...LOG_DEFAULTS, snapshotEvery: 1 }])(
     );
     const recalled = machine.host.events.filter(({ kind }) => kind === 'recalled');
     const keys = (recalled as Extract<StorageEvent, { kind: 'recalled' }>[]).map(({ key }) => key);
-    // It is no record that a replica has.
+    // System records are not reported as replica records.
     expect(keys).toEqual(options.kind === 'memory' ? [] : ['a']);
     machine.storage.remove(LONGEST);
     machine.settle().crash('lost').settle();
@@ -34,7 +34,7 @@ test.each([MEMORY, LOG_DEFAULTS, { ...LOG_DEFAULTS, snapshotEvery: 1 }])(
   },
 );
 
-test('a log takes no longer one', () => {
+test('the WAL rejects a longer key', () => {
   const machine = new StorageMachine(LOG_DEFAULTS).settle();
   expect(() => machine.storage.put(`${LONGEST}n`, recordOf(1))).toThrow(RangeError);
 });

@@ -8,7 +8,7 @@ import {
   MARKER_INTACT,
 } from '../../../src/node/store/identity-record';
 import type { SimulatedDisk } from '../../../src/simulation/disk';
-import { recordOf, StorageMachine, withSomeDraws } from './machine';
+import { recordOf, StorageMachine, withRandomStreams } from './machine';
 import { diskWith, logBytes, runTask, snapshotBytes } from './whole-files';
 
 const valued = (value: string) => ({ ...recordOf(1), value });
@@ -67,15 +67,16 @@ function salvage({ host: { files } }: StorageMachine): void {
 function expectSalvaged(machine: StorageMachine): void {
   salvage(machine);
   expect(serve(machine)).toBe('abcdfg');
-  expect([...machine.host.files.copy().files.values()]).toEqual(
-    expect.arrayContaining(Object.values(DAMAGED)),
+  const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
+  expect(Array.from(machine.host.files.copy().files.values(), hex)).toEqual(
+    expect.arrayContaining(Object.values(DAMAGED).map(hex)),
   );
 }
 
 test.each(Object.entries(FILES))(
   'any flipped byte of %s costs at most one record, and is reported',
   (file, bytes) => {
-    // Damage to the very last entry cannot be told from a torn write.
+    // Damage to the last entry is indistinguishable from a torn write.
     const end = file === 'log' ? FILES['log.old'].length : bytes.length;
     for (let offset = 0; offset < end; offset++) {
       const { keys, reports } = planOf(diskWith({ ...FILES, [file]: flipped(bytes, offset) }));
@@ -105,13 +106,13 @@ test('intact files and newer formats are left alone', () => {
   });
 });
 
-test('an entry inside a damaged value is not taken for a write', () => {
+test('an entry embedded in a damaged value is not mistaken for a write', () => {
   const value = String.fromCharCode(...encodeEntries([put(7, 'x')], true));
   const damaged = flipped(log(put(1, 'a', value), put(2, 'b')), 40);
   expect(keysOf(planOf(diskWith({ log: damaged })).records)).toBe('b');
 });
 
-test('an unfinished rebuild is merged with the files that it was to replace', () => {
+test('an unfinished rebuild is merged with the damaged files that were set aside', () => {
   const rebuilt = log(put(1, IDENTITY_KEY, MARKER_DATA_MISSING), {
     number: 2,
     key: 'a',
@@ -142,7 +143,7 @@ test('salvage works wherever the node crashed while setting files aside', () => 
 });
 
 test('salvage survives a power loss at every step, with or without starts around it', () => {
-  withSomeDraws(16, (draws) => {
+  withRandomStreams(16, (draws) => {
     for (let steps = 0; steps <= 10; steps++) {
       const machine = machineWith(DAMAGED);
       const { files } = machine.host;

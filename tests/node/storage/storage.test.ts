@@ -1,20 +1,20 @@
 import { LOG_DEFAULTS, type LogOptions, MEMORY } from '../../../src/node/storage/storage-options';
-import { conforms } from './conformance';
+import { describeConformance } from './conformance';
 
 const LOG: LogOptions = { ...LOG_DEFAULTS, snapshotEvery: 3 };
 
 describe('memory', () => {
-  conforms(MEMORY, true);
+  describeConformance(MEMORY, true);
 });
 
-describe('a log that is always synced', () => {
-  conforms(LOG, true);
+describe('a WAL with fsync always', () => {
+  describeConformance(LOG, true);
 });
 
-describe('a log that is synced in batches', () => {
-  conforms({ ...LOG, fsync: 'batch', batchRecords: 2, batchTicks: 5 }, true);
+describe('a WAL with fsync batch', () => {
+  describeConformance({ ...LOG, fsync: 'batch', batchRecords: 2, batchTicks: 5 }, true);
 });
 
-describe('a log that is never synced', () => {
-  conforms({ ...LOG, fsync: 'never' }, false);
+describe('a WAL with fsync never', () => {
+  describeConformance({ ...LOG, fsync: 'never' }, false);
 });

@@ -22,7 +22,7 @@ const THREE = [entry(1), entry(2, 'removed'), entry(3)].map((each) =>
   each.key === 'removed' ? { ...each, record: undefined } : each,
 );
 
-test('what was written reads back, with checksums and without', () => {
+test('entries round-trip with and without checksums', () => {
   fc.assert(
     fc.property(entries, fc.boolean(), (written, isChecked) => {
       const bytes = logBytes(written, isChecked);
@@ -33,17 +33,17 @@ test('what was written reads back, with checksums and without', () => {
   );
 });
 
-test('so do the largest keys and values', () => {
+test('the largest key and value round-trip', () => {
   const largest = { ...entry(1, 'k'.repeat(KEY_BYTES_MAX)) };
   const value = 'v'.repeat(VALUE_BYTES_MAX);
   const written = [{ ...largest, record: { ...largest.record!, value } }];
   expect(readLog(logBytes(written, true), true).entries).toEqual(written);
 });
 
-test('an entry has the length, checksum and content that the format says', () => {
+test('an entry is encoded as length, checksum and content', () => {
   const bytes = logBytes([{ number: 1, key: 'k', record: undefined }], true);
   const length = [12, 0, 0, 0];
-  // As zlib's crc32 gives it.
+  // Computed with zlib's crc32.
   const checksum = [0x82, 0x3f, 0x6e, 0x83];
   expect([...bytes.subarray(HEADER_BYTES)]).toEqual([
     ...length,
@@ -63,7 +63,7 @@ test('an entry has the length, checksum and content that the format says', () =>
   ]);
 });
 
-test('whatever the damage, no entry is read that was not written', () => {
+test('corruption never yields an entry that was not written', () => {
   const bend = fc.record({ at: fc.double({ min: 0, max: 1, noNaN: true }), byte: fc.nat(255) });
   fc.assert(
     fc.property(
@@ -84,7 +84,7 @@ test('whatever the damage, no entry is read that was not written', () => {
   );
 });
 
-test('nor does it throw without checksums', () => {
+test('reading a corrupted file without checksums never throws', () => {
   fc.assert(
     fc.property(entries, fc.uint8Array(), fc.nat(200), (written, damage, at) => {
       const bytes = logBytes(written, false);
@@ -97,7 +97,7 @@ test('nor does it throw without checksums', () => {
   );
 });
 
-test('cut off anywhere it is torn, and what is whole before that is read', () => {
+test('truncation at any offset is a torn tail, and the complete entries before it are read', () => {
   const bytes = logBytes(THREE, true);
   const ends = [0, 1, 2, 3].map((count) => logBytes(THREE.slice(0, count), true).length);
   for (let size = 1; size < HEADER_BYTES; size++) {
@@ -111,18 +111,18 @@ test('cut off anywhere it is torn, and what is whole before that is read', () =>
   }
 });
 
-test('one bit anywhere before the last entry is damage, and in it the end is torn', () => {
+test('a flipped bit is damage before the last entry, and a torn tail within it', () => {
   const bytes = logBytes(THREE, true);
   const last = logBytes(THREE.slice(0, 2), true).length;
   for (let bit = 0; bit < 8 * bytes.length; bit++) {
-    const bent = Uint8Array.from(bytes);
-    bent[bit >> 3]! ^= 1 << (bit & 7);
+    const corrupted = Uint8Array.from(bytes);
+    corrupted[bit >> 3]! ^= 1 << (bit & 7);
     const rest = bit >> 3 < last ? 'damaged' : 'torn';
-    expect({ bit, rest: readLog(bent, true).rest }).toEqual({ bit, rest });
+    expect({ bit, rest: readLog(corrupted, true).rest }).toEqual({ bit, rest });
   }
 });
 
-test('zeros at the end are torn, not entries', () => {
+test('trailing zeros are a torn tail', () => {
   const bytes = Uint8Array.from([...logBytes(THREE, false), ...new Uint8Array(100)]);
   for (const isChecked of [true, false]) {
     const whole = isChecked
@@ -132,7 +132,7 @@ test('zeros at the end are torn, not entries', () => {
   }
 });
 
-test('a number that does not follow the one before ends a log', () => {
+test('reading stops at a non-consecutive sequence number', () => {
   const gap = logBytes([entry(1), entry(3)], true);
   expect(readLog(gap, true)).toMatchObject({ entries: [entry(1)], rest: 'damaged' });
   const again = logBytes([entry(1), entry(1)], true);
@@ -146,19 +146,22 @@ describe('a snapshot', () => {
     ['b', { ...numbered(2), deleted: true, value: '' }],
   ]);
 
-  test.each([true, false])('reads back, checked or not: %j', (isChecked) => {
+  test.each([true, false])('round-trips (checksums: %j)', (isChecked) => {
     const bytes = snapshotBytes({ number: 77, records }, isChecked);
     expect(readSnapshot(bytes, isChecked)).toEqual({ number: 77, records });
     const empty = { number: 3, records: new Map() };
     expect(readSnapshot(snapshotBytes(empty, isChecked), isChecked)).toEqual(empty);
   });
 
-  test('is none with a bit turned over, with less of it, or with more', () => {
+  test('is rejected if a bit is flipped, or if it is truncated or extended', () => {
     const bytes = snapshotBytes({ number: 77, records }, true);
     for (let bit = 0; bit < 8 * bytes.length; bit++) {
-      const bent = Uint8Array.from(bytes);
-      bent[bit >> 3]! ^= 1 << (bit & 7);
-      expect({ bit, offset: typeof readSnapshot(bent, true) }).toEqual({ bit, offset: 'number' });
+      const corrupted = Uint8Array.from(bytes);
+      corrupted[bit >> 3]! ^= 1 << (bit & 7);
+      expect({ bit, offset: typeof readSnapshot(corrupted, true) }).toEqual({
+        bit,
+        offset: 'number',
+      });
     }
     for (let size = 0; size < bytes.length; size++) {
       expect(typeof readSnapshot(bytes.slice(0, size), true)).toBe('number');
@@ -169,7 +172,7 @@ describe('a snapshot', () => {
     }
   });
 
-  test('tells where it is damaged', () => {
+  test('reports the offset of damage', () => {
     const bytes = snapshotBytes({ number: 77, records }, true);
     const first = HEADER_BYTES;
     const second = logBytes([{ number: 1, key: 'a', record: numbered(1) }], true).length;
@@ -178,12 +181,12 @@ describe('a snapshot', () => {
       [first, first],
       [second - 1, first],
       [second, second],
-      // Of its end, which says how much there is.
+      // The trailer, which holds the record count.
       [bytes.length - 1, 0],
     ] as const) {
-      const bent = Uint8Array.from(bytes);
-      bent[at]! ^= 1;
-      expect(readSnapshot(bent, true)).toBe(offset);
+      const corrupted = Uint8Array.from(bytes);
+      corrupted[at]! ^= 1;
+      expect(readSnapshot(corrupted, true)).toBe(offset);
     }
   });
 });

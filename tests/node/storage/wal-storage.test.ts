@@ -8,8 +8,8 @@ function started(options: Partial<LogOptions> = {}): StorageMachine {
   return new StorageMachine({ ...LOG, ...options }).settle();
 }
 
-/** What the disk is asked while changes are carried out to the end. */
-function askedOf(machine: StorageMachine, change: () => void): string[] {
+/** Makes a change, runs until idle, and returns the kinds of the disk operations. */
+function diskOperationsOf(machine: StorageMachine, change: () => void): string[] {
   const asked: string[] = [];
   change();
   do {
@@ -19,10 +19,10 @@ function askedOf(machine: StorageMachine, change: () => void): string[] {
   return asked;
 }
 
-test('each change is added to the log, and synced before it is acknowledged', () => {
+test('each change is appended to the WAL and synced before it is acknowledged', () => {
   const machine = started();
-  const asked = askedOf(machine, () => machine.storage.put('a', recordOf(1)));
-  // The first of a boot has the names synced, too.
+  const asked = diskOperationsOf(machine, () => machine.storage.put('a', recordOf(1)));
+  // The first commit of a boot also syncs the directory.
   expect(asked).toEqual(['append', 'fsync', 'fsyncNames']);
   machine.storage.put('b', recordOf(2));
   machine.step();
@@ -31,10 +31,10 @@ test('each change is added to the log, and synced before it is acknowledged', ()
   expect(machine.done).toHaveLength(2);
 });
 
-test('what comes while the disk is busy goes together, in order', () => {
+test('changes that arrive while the disk is busy are group-committed in order', () => {
   const machine = started();
   const tokens: number[] = [];
-  const asked = askedOf(machine, () => {
+  const asked = diskOperationsOf(machine, () => {
     for (const key of ['a', 'b', 'c']) tokens.push(machine.storage.put(key, recordOf(1)));
     tokens.push(machine.storage.remove('b'));
   });
@@ -44,20 +44,22 @@ test('what comes while the disk is busy goes together, in order', () => {
   expect([...machine.recovered!.keys()]).toEqual(['a', 'c']);
 });
 
-test('where nothing is synced, a change is acknowledged once it is written', () => {
+test('with fsync never, a change is acknowledged once it is written', () => {
   const machine = started({ fsync: 'never' });
-  expect(askedOf(machine, () => machine.storage.put('a', recordOf(1)))).toEqual(['append']);
+  expect(diskOperationsOf(machine, () => machine.storage.put('a', recordOf(1)))).toEqual([
+    'append',
+  ]);
   expect(machine.done).toHaveLength(1);
   expect(machine.crash('kept').settle().recovered).toEqual(new Map([['a', recordOf(1)]]));
   expect(machine.crash('lost').settle().recovered).toEqual(new Map());
 });
 
-test('what is stored is told a part at a time, and what is asked for meanwhile waits', () => {
+test('recovery loads records in batches and defers writes until it completes', () => {
   const machine = started({ snapshotEvery: 5_000 });
   const keys = Array.from({ length: 8_000 }, (_, i) => `key ${i}`);
   for (const key of keys) machine.storage.put(key, recordOf(1));
   machine.settle().crash('lost');
-  const told = () => machine.told('recalled').length;
+  const told = () => machine.recorded('recalled').length;
   let most = 0;
   let isAsked = false;
   while (machine.recovered === undefined) {
@@ -74,11 +76,11 @@ test('what is stored is told a part at a time, and what is asked for meanwhile w
   expect(machine.settle().done).toHaveLength(1);
 });
 
-test('of many records a snapshot waits for half as many changes', () => {
+test('compaction waits until the number of changes is half the number of records', () => {
   const machine = started({ snapshotEvery: 2 });
   for (let i = 0; i < 100; i++) machine.storage.put(`key ${i}`, recordOf(1));
   machine.settle();
-  const begun = () => machine.told('snapshotBegun').length;
+  const begun = () => machine.recorded('snapshotBegun').length;
   const before = begun();
   for (let i = 0; i < 200; i++) {
     machine.storage.put('key 1', recordOf(i));
@@ -90,43 +92,43 @@ test('of many records a snapshot waits for half as many changes', () => {
 describe('a batch', () => {
   const batch = { fsync: 'batch', batchTicks: 5, batchRecords: 3 } as const;
 
-  test('waits for its time', () => {
+  test('is committed after batchTicks', () => {
     const machine = started(batch);
     machine.storage.put('a', recordOf(1));
     machine.storage.put('b', recordOf(2));
     expect(machine.host.submitted).toEqual([]);
     expect(machine.host.timers.map(({ due }) => due - machine.host.now)).toEqual([5]);
-    expect(askedOf(machine, () => undefined)).toEqual(['append', 'fsync', 'fsyncNames']);
+    expect(diskOperationsOf(machine, () => undefined)).toEqual(['append', 'fsync', 'fsyncNames']);
     expect(machine.done).toHaveLength(2);
   });
 
-  test('or for its number, and then has no timer', () => {
+  test('is committed when it reaches batchRecords, without a timer', () => {
     const machine = started(batch);
     for (const key of ['a', 'b', 'c']) machine.storage.put(key, recordOf(1));
     expect(machine.host.submitted.map(({ operation }) => operation.kind)).toEqual(['append']);
     expect(machine.host.timers).toEqual([]);
   });
 
-  test('that came due while the disk was busy goes when it is not', () => {
+  test('that becomes due while the disk is busy is committed next', () => {
     const machine = started(batch);
     for (const key of ['a', 'b', 'c', 'd']) machine.storage.put(key, recordOf(1));
     const [timer] = machine.host.timers;
     machine.host.cancel(timer!.id);
     machine.storage.onTimer(timer!.kind);
-    const asked = askedOf(machine, () => undefined);
+    const asked = diskOperationsOf(machine, () => undefined);
     expect(asked).toEqual(['append', 'fsync', 'fsyncNames', 'append', 'fsync']);
   });
 });
 
-test('a timer that is not its own is left to others', () => {
+test('unrelated timers are not handled', () => {
   expect(started().storage.onTimer({ name: 'batch', layer: 'store' })).toBe(false);
 });
 
 describe('a snapshot', () => {
-  test('is written beside, synced and named before the log that it replaces is removed', () => {
+  test('is written to a temporary file, synced and renamed before the old WAL is removed', () => {
     const machine = started({ snapshotEvery: 2 });
-    askedOf(machine, () => machine.storage.put('a', recordOf(1)));
-    const asked = askedOf(machine, () => machine.storage.put('b', recordOf(2)));
+    diskOperationsOf(machine, () => machine.storage.put('a', recordOf(1)));
+    const asked = diskOperationsOf(machine, () => machine.storage.put('b', recordOf(2)));
     const newLog = ['fsync', 'rename'];
     const snapshot = ['writeFile', 'fsync', 'rename', 'fsyncNames', 'unlink'];
     expect(asked).toEqual(['append', 'fsync', ...newLog, ...snapshot]);
@@ -140,9 +142,9 @@ describe('a snapshot', () => {
     ]);
   });
 
-  test('or after, where the settings are wrong: in between everything is lost', () => {
+  test('loses all data in a crash if the WAL is removed first (renameBeforeTruncate: false)', () => {
     const machine = started({ snapshotEvery: 2, renameBeforeTruncate: false });
-    askedOf(machine, () => machine.storage.put('a', recordOf(1)));
+    diskOperationsOf(machine, () => machine.storage.put('a', recordOf(1)));
     machine.storage.put('b', recordOf(2));
     while (machine.file('log') !== undefined || machine.file('log.old') !== undefined) {
       machine.step();
@@ -151,10 +153,10 @@ describe('a snapshot', () => {
     expect(machine.crash('kept').settle().recovered).toEqual(new Map());
   });
 
-  test('counts the changes since the last one, over restarts', () => {
+  test('is triggered by the changes since the last snapshot, across restarts', () => {
     const machine = started({ snapshotEvery: 3 });
     const putOne = () => machine.storage.put('a', recordOf(1));
-    const taken = () => machine.told('snapshotTaken').length;
+    const taken = () => machine.recorded('snapshotTaken').length;
     for (const [change, count] of [
       [putOne, 0],
       [putOne, 0],
@@ -170,26 +172,26 @@ describe('a snapshot', () => {
     }
   });
 
-  test('that does not fit is tried again as many changes later', () => {
+  test('that fails on a full disk is retried after another snapshotEvery changes', () => {
     const machine = started({ snapshotEvery: 2 });
     const putOne = () => machine.storage.put('a', recordOf(1));
-    askedOf(machine, putOne);
+    diskOperationsOf(machine, putOne);
     putOne();
-    while (machine.told('snapshotBegun').length === 0) machine.step();
+    while (machine.recorded('snapshotBegun').length === 0) machine.step();
     machine.host.files.isFull = true;
     machine.settle();
-    expect(machine.told('snapshotTaken')).toEqual([]);
+    expect(machine.recorded('snapshotTaken')).toEqual([]);
     machine.host.files.isFull = false;
-    askedOf(machine, putOne);
-    expect(machine.told('snapshotBegun')).toHaveLength(1);
-    askedOf(machine, putOne);
-    expect(machine.told('snapshotTaken')).toHaveLength(1);
+    diskOperationsOf(machine, putOne);
+    expect(machine.recorded('snapshotBegun')).toHaveLength(1);
+    diskOperationsOf(machine, putOne);
+    expect(machine.recorded('snapshotTaken')).toHaveLength(1);
     expect(machine.crash('lost').settle().recovered).toEqual(new Map([['a', recordOf(1)]]));
   });
 });
 
 describe('a full disk', () => {
-  test('refuses puts, which then never happened', () => {
+  test('rejects puts, which leave no trace', () => {
     const machine = started();
     machine.host.files.isFull = true;
     const token = machine.storage.put('a', recordOf(1));
@@ -199,10 +201,10 @@ describe('a full disk', () => {
     machine.storage.put('b', recordOf(2));
     machine.settle().crash('lost').settle();
     expect(machine.recovered).toEqual(new Map([['b', recordOf(2)]]));
-    expect(machine.told('storageDamaged')).toEqual([]);
+    expect(machine.recorded('storageDamaged')).toEqual([]);
   });
 
-  test('keeps removals waiting until something fits again', () => {
+  test('defers removals until a later write succeeds', () => {
     const machine = started();
     machine.storage.put('a', recordOf(1));
     machine.settle();
@@ -217,13 +219,13 @@ describe('a full disk', () => {
     expect([...machine.crash('lost').settle().recovered!.keys()]).toEqual(['b']);
   });
 
-  test('has removals tried again, ever less often, where nothing else comes', () => {
+  test('retries removals on a timer if there are no other writes', () => {
     const machine = started();
     machine.storage.put('a', recordOf(1));
     machine.settle();
     machine.host.files.isFull = true;
     const removal = machine.storage.remove('a');
-    // Each 100 ticks it lets what is due happen, until nothing is.
+    // settle() advances 100 ticks at a time, so it stops once the backoff exceeds that.
     machine.settle();
     expect(machine.host.timers).toHaveLength(1);
     machine.host.files.isFull = false;
@@ -235,14 +237,14 @@ describe('a full disk', () => {
   });
 });
 
-describe('when it is read back', () => {
+describe('recovery', () => {
   const three = () => {
     const machine = started();
     for (const [i, key] of ['a', 'b', 'c'].entries()) machine.storage.put(key, recordOf(i));
     return machine.settle();
   };
 
-  test('everything is told, by key and version', () => {
+  test('records an event with the key and version of every record', () => {
     const machine = three().crash('lost').settle();
     expect(machine.host.events.slice(-4)).toEqual([
       { kind: 'recovered', records: 3 },
@@ -254,17 +256,17 @@ describe('when it is read back', () => {
     ]);
   });
 
-  test('a torn end is cut off, and told', () => {
+  test('truncates and reports a torn tail', () => {
     const machine = three();
     const before = machine.file('log')!.length;
     machine.storage.put('d', recordOf(4));
     machine.step();
     const whole = machine.file('log')!.length;
-    // All of the entry but one byte, and no zeros after it.
+    // Keep all but the last byte of the entry, without trailing zeros.
     const drawn = [0, whole - before - 1, 0];
     machine.crash('torn', { below: () => drawn.shift()! }).settle();
     const bytes = whole - before - 1;
-    expect(machine.told('tornTail')).toEqual([{ kind: 'tornTail', offset: before, bytes }]);
+    expect(machine.recorded('tornTail')).toEqual([{ kind: 'tornTail', offset: before, bytes }]);
     expect(machine.file('log')).toHaveLength(before);
     expect(machine.recovered!.size).toBe(3);
   });
@@ -274,23 +276,23 @@ describe('when it is read back', () => {
     ['log', 60],
     ['snapshot', 3],
     ['snapshot', 70],
-  ] as const)('damage in the middle of the %s, at %i, is refused, once', (file, at) => {
+  ] as const)('reports damage in the %s at byte %i once, and starts empty', (file, at) => {
     const machine = started({ snapshotEvery: file === 'snapshot' ? 3 : 1000 });
     for (const key of ['a', 'b', 'c']) machine.storage.put(key, recordOf(1));
     machine.settle();
     machine.host.files.rot(file, [at, at], { below: () => 0 });
     machine.crash('lost').settle();
-    const damaged = machine.told<StorageEvent & { kind: 'storageDamaged' }>('storageDamaged');
+    const damaged = machine.recorded<StorageEvent & { kind: 'storageDamaged' }>('storageDamaged');
     expect(damaged.map((event) => event.file)).toEqual([file]);
     expect(damaged[0]!.offset).toBeLessThanOrEqual(at);
     expect(machine.recovered).toEqual(new Map());
     machine.storage.put('d', recordOf(4));
     machine.settle().crash('lost').settle();
     expect(machine.recovered).toEqual(new Map([['d', recordOf(4)]]));
-    expect(machine.told('storageDamaged')).toHaveLength(1);
+    expect(machine.recorded('storageDamaged')).toHaveLength(1);
   });
 
-  test('and without checksums is believed', () => {
+  test('does not detect corruption without checksums', () => {
     const machine = started({ checksum: false });
     for (const key of ['a', 'b']) machine.storage.put(key, recordOf(1));
     machine.settle();
@@ -301,7 +303,7 @@ describe('when it is read back', () => {
   });
 });
 
-describe('an error of a real disk', () => {
+describe('an I/O error', () => {
   /** Fails the next rename, which starts a compaction. */
   function failRename(machine: StorageMachine, reason: 'full' | 'failed', code: string): void {
     for (const key of ['a', 'b']) machine.storage.put(key, recordOf(1));
@@ -314,13 +316,13 @@ describe('an error of a real disk', () => {
     expect(() => {
       failRename(machine, 'failed', 'EIO');
     }).toThrow();
-    expect(machine.told('diskFailed')).toMatchObject([{ file: 'log', code: 'EIO' }]);
+    expect(machine.recorded('diskFailed')).toMatchObject([{ file: 'log', code: 'EIO' }]);
   });
 
   test('leaves the WAL usable if there was no space to rename it', () => {
     const machine = started({ snapshotEvery: 2 });
     failRename(machine, 'full', 'EDQUOT');
-    expect(machine.told('diskFull')).toMatchObject([{ file: 'log', code: 'EDQUOT' }]);
+    expect(machine.recorded('diskFull')).toMatchObject([{ file: 'log', code: 'EDQUOT' }]);
     machine.storage.put('c', recordOf(1));
     expect([...machine.settle().crash('lost').settle().recovered!.keys()]).toEqual(['a', 'b', 'c']);
   });

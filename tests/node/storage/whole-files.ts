@@ -1,4 +1,4 @@
-/** Logs and snapshots as whole files, written and read in one go. */
+/** Encodes and decodes complete WAL and snapshot files. */
 
 import { type DiskTask, RESUME } from '../../../src/node/storage/disk-task';
 import type { DiskResult } from '../../../src/node/host';
@@ -63,18 +63,18 @@ export function snapshotBytes({ number, records }: Snapshot, isChecked: boolean)
   return concatBytes([encodeHeader(), encodeEntries(entries, isChecked), end]);
 }
 
-/** What a snapshot holds; the offset from which on it is damaged where it is. */
+/** Returns the contents of a snapshot, or the offset of the damage if it is damaged. */
 export function readSnapshot(bytes: Uint8Array, isChecked: boolean): Snapshot | number {
   const found = recover(undefined, bytes, isChecked);
   return 'file' in found ? found.offset : { number: found.number, records: found.records };
 }
 
-/** All that was found, its records in a Map. */
+/** A recovered state with its records in a Map. */
 interface Whole extends Omit<RecoveredState, 'records'> {
   readonly records: ReadonlyMap<string, StoredRecord>;
 }
 
-/** What files say, read some entries at a time. */
+/** Runs recovery on the given files. */
 export function recover(
   log: Uint8Array | undefined,
   snapshot: Uint8Array | undefined,

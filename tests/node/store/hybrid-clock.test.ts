@@ -10,7 +10,7 @@ const observe = fc.record({ kind: fc.constant('observe' as const), to: fc.nat(50
 const restart = fc.record({ kind: fc.constant('restart' as const), to: fc.constant(0) });
 
 describe('a version clock', () => {
-  test('by the wall stamps what the wall says, whatever it has seen', () => {
+  test('in wall mode uses the wall clock and ignores observed versions', () => {
     const host = new FakeHost(3);
     const clock = new VersionClock(host, { clock: 'wall' });
     host.wallAhead = 40;
@@ -20,7 +20,7 @@ describe('a version clock', () => {
     expect(clock.stamp().timestamp).toBe(5);
   });
 
-  test('that is hybrid goes by the wall, and counts where that is not above what it has seen', () => {
+  test('in hybrid mode increments the logical counter unless the wall clock is ahead', () => {
     const host = new FakeHost(3);
     const clock = new VersionClock(host, { clock: 'hybrid' });
     const next = () => {
@@ -42,7 +42,7 @@ describe('a version clock', () => {
     expect(next()).toEqual([100, 1]);
   });
 
-  test('that is hybrid is ahead of no clock that it has heard of, however much it stamps', () => {
+  test('in hybrid mode never advances the timestamp beyond the highest observed one', () => {
     const host = new FakeHost(3);
     const clock = new VersionClock(host, { clock: 'hybrid' });
     host.now = 1;
@@ -51,7 +51,7 @@ describe('a version clock', () => {
     expect(stamps.at(-1)).toMatchObject({ timestamp: 5, logical: 100_000 });
   });
 
-  test('leaves alone what is too far ahead, itself included once it was set back', () => {
+  test('ignores timestamps that are too far ahead, including its own after a clock reset', () => {
     const host = new FakeHost(3);
     const clock = new VersionClock(host, { clock: 'hybrid', maxClockOffsetTicks: 10 });
     clock.observe({ timestamp: 10 });
@@ -65,38 +65,41 @@ describe('a version clock', () => {
     expect(clock.stamp().timestamp).toBe(0);
   });
 
-  test.each(['wall', 'hybrid'] as const)('%s never stamps twice alike', (kind) => {
-    const what = fc.array(fc.oneof(set, observe, restart), { maxLength: 30 });
-    fc.assert(
-      fc.property(what, (all) => {
-        const host = new FakeHost(3);
-        let clock = new VersionClock(host, { clock: kind });
-        let highest: HybridTime = { timestamp: 0 };
-        const stamped = new Set<string>();
-        for (const { kind: what, to } of all) {
-          if (what === 'set') host.wallAhead = to;
-          else if (what === 'restart') {
-            host.restart();
-            clock = new VersionClock(host, { clock: kind });
-            highest = { timestamp: 0 };
-          } else {
-            clock.observe({ timestamp: to });
-            if (to > highest.timestamp) highest = { timestamp: to };
+  test.each(['wall', 'hybrid'] as const)(
+    'in %s mode never assigns the same version twice',
+    (kind) => {
+      const what = fc.array(fc.oneof(set, observe, restart), { maxLength: 30 });
+      fc.assert(
+        fc.property(what, (all) => {
+          const host = new FakeHost(3);
+          let clock = new VersionClock(host, { clock: kind });
+          let highest: HybridTime = { timestamp: 0 };
+          const stamped = new Set<string>();
+          for (const { kind: what, to } of all) {
+            if (what === 'set') host.wallAhead = to;
+            else if (what === 'restart') {
+              host.restart();
+              clock = new VersionClock(host, { clock: kind });
+              highest = { timestamp: 0 };
+            } else {
+              clock.observe({ timestamp: to });
+              if (to > highest.timestamp) highest = { timestamp: to };
+            }
+            const version = clock.stamp();
+            if (kind === 'hybrid') {
+              expect(compareTimes(version, highest)).toBeGreaterThan(0);
+              highest = version;
+            }
+            stamped.add(JSON.stringify(version));
           }
-          const version = clock.stamp();
-          if (kind === 'hybrid') {
-            expect(compareTimes(version, highest)).toBeGreaterThan(0);
-            highest = version;
-          }
-          stamped.add(JSON.stringify(version));
-        }
-        expect(stamped.size).toBe(all.length);
-      }),
-      { seed: 1, numRuns: tries(300) },
-    );
-  });
+          expect(stamped.size).toBe(all.length);
+        }),
+        { seed: 1, numRuns: tries(300) },
+      );
+    },
+  );
 
-  test('that is hybrid stamps in the order in which it is asked', () => {
+  test('in hybrid mode is monotonic when the wall clock goes back', () => {
     const host = new FakeHost(3);
     const clock = new VersionClock(host, { clock: 'hybrid' });
     const first = clock.stamp();

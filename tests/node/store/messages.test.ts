@@ -20,9 +20,9 @@ import { anyText, storeMessage } from '../../support/protocol-arbitraries';
 
 const version: Version = { timestamp: 1, storageId: 2, counter: 3 };
 
-describe('the store’s messages', () => {
+describe('store messages', () => {
   test.each(storeMessages.kinds().map(({ name }) => name as StoreMessage['kind']))(
-    'of kind %s read back as they were written, in as many bytes as announced',
+    'of kind %s round-trip, and size() equals the encoded length',
     (kind) => {
       fc.assert(
         fc.property(storeMessage[kind] as fc.Arbitrary<StoreMessage>, (message) => {
@@ -35,7 +35,7 @@ describe('the store’s messages', () => {
     },
   );
 
-  test('list as many replicas as a store may have, and no more', () => {
+  test('list at most REPLICAS_MAX replicas', () => {
     const asked = (count: number): StoreMessage => ({
       kind: 'replicaRequest',
       client: 1,
@@ -51,14 +51,14 @@ describe('the store’s messages', () => {
     expect(() => storeMessages.encode(asked(REPLICAS_MAX + 1))).toThrow();
   });
 
-  test('are refused when cut short, whatever the kind', () => {
+  test('of every kind are rejected if truncated', () => {
     const any = fc.oneof(...(Object.values(storeMessage) as fc.Arbitrary<StoreMessage>[]));
     fc.assert(
       fc.property(any, fc.nat(), (message, at) => {
         const bytes = storeMessages.encode(message);
         const cut = at % bytes.length;
         const rest = storeMessages.decode(bytes.subarray(0, cut));
-        // A last field that may be missing can be cut off as a whole.
+        // Cutting off an entire optional trailing field leaves a valid message.
         const { options } = message as { readonly options?: object };
         const fewer = [
           { ...message, options: undefined, replaced: undefined },
@@ -70,7 +70,7 @@ describe('the store’s messages', () => {
     );
   });
 
-  test('take no more bytes, and have the digest they had, where nothing is said beside', () => {
+  test('have the same size and digest whether options are undefined or absent', () => {
     const operation = { kind: 'operation', client: 1, request: 2, operation: 'put', key: 'k' };
     const plain = { ...operation, value: 'v' };
     const digests = [plain, { ...plain, options: undefined }].map((message) => {
@@ -84,7 +84,7 @@ describe('the store’s messages', () => {
     expect(storeMessages.size({ ...plain, options } as Message)).toBe(digests[0]![2]! + 42);
   });
 
-  test('hold no key or value beyond the stated bounds', () => {
+  test('reject keys and values above the size limits', () => {
     const copy = (key: string, value: string): StoreMessage => ({
       kind: 'copy',
       key,
@@ -97,7 +97,7 @@ describe('the store’s messages', () => {
     expect(() => storeMessages.encode(copy('', `${value}v`))).toThrow(RangeError);
   });
 
-  test('are as large as those who split lists reckon', () => {
+  test('match the size constants that are used to split lists', () => {
     fc.assert(
       fc.property(fc.array(anyText), (keys) => {
         const utf8 = keys.map((key) => new TextEncoder().encode(key).length);

@@ -1,4 +1,4 @@
-/** The whole store, of one to five nodes and with any settings, beside a plain map: nothing goes wrong. */
+/** Model-based test: without faults, a store of one to five nodes behaves like a map. */
 
 import fc from 'fast-check';
 
@@ -13,16 +13,16 @@ import {
 import { StoreClients, type StoreSetting } from '../../support/store-clients';
 import { tries } from '../../support/trials';
 
-/** An operation takes two ticks, and what comes after it, a batch of a log included, a few more. */
+/** Covers the two ticks of an operation and its follow-up work, including a WAL batch. */
 const SETTLE_TICKS = 6;
 const CLIENT_ACTOR = 2 ** 40 + 1;
 
 interface Drawn extends StoreSetting {
-  /** Whether the client gives its writes their versions. */
+  /** Whether the client assigns the versions of its writes. */
   readonly isClientStamped: boolean;
 }
 
-/** What a map with expiry would have. */
+/** The reference model: a map with expiry. */
 interface Model {
   readonly values: Map<string, { readonly value: string; readonly expiresAt: number }>;
 }
@@ -35,7 +35,7 @@ class Real {
     this.clients = new StoreClients(drawn);
   }
 
-  /** A request takes a tick: by then a tombstone that outdates it may be forgotten. */
+  /** A request takes one tick, so a newer tombstone may be purged before it arrives. */
   get refusesNewKeys(): boolean {
     const { store } = this.drawn;
     return store?.clock === 'hybrid' && store.graceTicks === 1;
@@ -113,7 +113,9 @@ class Ask implements fc.Command<Model, Real> {
     return `${this.operation} ${this.key} at ${this.node} ${JSON.stringify(this.more)}`;
   }
 
-  /** What is about to expire does so before: within an operation it may be read or not. */
+  /**
+   * Waits until imminent expiries have passed, because a concurrent operation could go either way.
+   */
   private passExpiry(values: Model['values'], real: Real): void {
     for (const [key, { expiresAt }] of values) {
       const left = expiresAt - real.now;
@@ -140,7 +142,7 @@ class Ask implements fc.Command<Model, Real> {
     return end;
   }
 
-  /** The same read through any node tells what is there by then. */
+  /** Repeating a read through any node returns the current value. */
   private readAgain(values: Model['values'], real: Real, request: number): void {
     this.passExpiry(values, real);
     const { value } = values.get(this.key) ?? {};
@@ -149,7 +151,7 @@ class Ask implements fc.Command<Model, Real> {
     expect([end.outcome, end.value]).toEqual(value === undefined ? ['fail', ''] : ['ok', value]);
   }
 
-  /** The same write through any node: the same answer, and nothing happens. */
+  /** Repeating a write through any node returns the same response and has no effect. */
   private askAgain(
     real: Real,
     request: number,
@@ -164,7 +166,7 @@ class Ask implements fc.Command<Model, Real> {
     expect(this.stayingIn(real)).toEqual(stored);
   }
 
-  /** What nodes have, but for what ends by itself. */
+  /** The stored records, excluding tombstones and values with a TTL. */
   private stayingIn({ clients }: Real): unknown[] {
     return [...clients.stored(this.key)].filter(([, { deleted, expiresAt }]) => {
       return !deleted && expiresAt === undefined;
@@ -184,7 +186,7 @@ const ask = fc
 const wait = fc.integer({ min: 1, max: 80 }).map((ticks) => new Wait(ticks));
 const commands = fc.commands([ask, ask, ask, ask, wait], { maxCommands: 25, size: 'max' });
 
-/** A setting that is given or not. */
+/** Makes a setting optional. */
 function maybe<T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> {
   return fc.option(arbitrary, { nil: undefined });
 }
@@ -236,7 +238,7 @@ const drawn: fc.Arbitrary<Drawn> = fc.integer({ min: 1, max: 5 }).chain((nodes) 
     });
 });
 
-test('a store is what a map is, whatever its settings, as long as nothing goes wrong', () => {
+test('without faults, a store with any settings behaves like a map', () => {
   fc.assert(
     fc.property(drawn, commands, (setting, all) => {
       fc.modelRun(() => ({ model: { values: new Map() }, real: new Real(setting) }), all);
@@ -245,7 +247,7 @@ test('a store is what a map is, whatever its settings, as long as nothing goes w
   );
 });
 
-test('with hybrid clocks it takes new keys only if tombstones are kept longer than a request is under way', () => {
+test('with hybrid clocks, new keys are accepted only if the tombstone grace exceeds the request latency', () => {
   const createWith = (graceTicks: number) =>
     new StoreClients({ nodes: 3, store: { clock: 'hybrid', graceTicks } }).does('create', 'k', 'v');
   expect(createWith(1)).toMatchObject({ outcome: 'fail', reason: 'stale' });

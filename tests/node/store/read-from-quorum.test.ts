@@ -1,4 +1,4 @@
-/** Reads that are put to a quorum at first. */
+/** `readFrom: 'quorum'`: reads that initially contact only a quorum of replicas. */
 
 import type { Reason, ReplicaReply } from '../../../src/node/store/messages';
 import { RingVersion } from '../../../src/node/ring/ring-version';
@@ -51,7 +51,7 @@ function read(self: number, { down = [] as number[], next = false } = {}) {
   return { host, coordinator, asked, answer, pass, ends };
 }
 
-test('this node is asked first, then others that are there, and the rest not at all', () => {
+test('contacts only a quorum, preferring the local node and then replicas that are up', () => {
   expect(read(13).asked()).toEqual([13, 11]);
   expect(read(13, { down: [11] }).asked()).toEqual([13, 12]);
   const { host, coordinator, asked, answer, ends } = read(1);
@@ -62,7 +62,7 @@ test('this node is asked first, then others that are there, and the rest not at 
   expect([asked(), host.timers, coordinator.inspect()]).toEqual([[], [], []]);
 });
 
-test('the others are asked where one of the first is silent', () => {
+test('contacts the remaining replicas if one does not reply in time', () => {
   const { asked, answer, pass, ends } = read(1);
   asked();
   answer(11, 5);
@@ -72,7 +72,7 @@ test('the others are asked where one of the first is silent', () => {
   expect(ends()).toEqual(['of 5']);
 });
 
-test('and at once where one of them is of no help', () => {
+test('contacts the remaining replicas immediately if one rejects the request', () => {
   const { asked, answer, ends } = read(1);
   asked();
   answer(11, 5);
@@ -83,6 +83,6 @@ test('and at once where one of them is of no help', () => {
   expect(ends()).toEqual([]);
 });
 
-test('while a range moves all are asked', () => {
+test('contacts all replicas during a movement', () => {
   expect(read(1, { next: true }).asked()).toEqual([11, 12, 13]);
 });

@@ -14,7 +14,7 @@ import { anyVersion, closeVersion, recordOf } from '../../support/protocol-arbit
 import { tries } from '../../support/trials';
 
 const version = fc.oneof(closeVersion, anyVersion);
-/** Records whose content follows from their version: one write is one record. */
+/** Records whose content is determined by their version, as it is for real writes. */
 const maybeRecord = fc.option(
   closeVersion.map((of): StoredRecord => ({
     version: of,
@@ -47,7 +47,7 @@ describe('the order of versions', () => {
     );
   });
 
-  test('goes by time first, then by its logical part, by storage, by counter', () => {
+  test('compares timestamp, logical counter, storage id and counter, in that order', () => {
     const of = (timestamp: number, storageId: number, counter: number) => ({
       timestamp,
       storageId,
@@ -63,8 +63,8 @@ describe('the order of versions', () => {
   });
 });
 
-describe('the newest of records', () => {
-  test('is the same in whatever order and however often they come', () => {
+describe('newest()', () => {
+  test('is commutative, associative and idempotent', () => {
     fc.assert(
       fc.property(maybeRecord, maybeRecord, maybeRecord, (a, b, c) => {
         expect(newest(a, b)).toEqual(newest(b, a));
@@ -76,7 +76,7 @@ describe('the newest of records', () => {
     );
   });
 
-  test('is one of them, and no older than either', () => {
+  test('returns an argument that is not older than the other', () => {
     fc.assert(
       fc.property(maybeRecord, maybeRecord, (a, b) => {
         const winner = newest(a, b);
@@ -107,7 +107,7 @@ describe('a record', () => {
     expect(isExpired(stored, 1e9)).toBe(false);
   });
 
-  test('loses to the tombstone that it leaves when it expires, and to nothing else of its version', () => {
+  test('loses to the tombstone left by its expiry, which has the same version', () => {
     const expiring = { ...stored, expiresAt: 5 };
     const tombstone = { ...stored, deleted: true, value: '' };
     expect(newest(expiring, tombstone)).toBe(tombstone);
@@ -117,12 +117,12 @@ describe('a record', () => {
     expect(newest(tombstone, later)).toBe(later);
   });
 
-  test('takes no more bytes where it stays, and eight where it expires', () => {
+  test('takes eight more bytes if it has an expiry time', () => {
     expect(recordField.size(stored)).toBe(27);
     expect(recordField.size({ ...stored, expiresAt: 5 })).toBe(35);
   });
 
-  test('reads back as it was written, in as many bytes as announced', () => {
+  test('round-trips, and size() equals the encoded length', () => {
     fc.assert(
       fc.property(recordOf(anyVersion), (record) => {
         const writer = new ByteWriter(recordField.size(record));

@@ -5,7 +5,7 @@ import { StoreClients } from '../../support/store-clients';
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
 const MISSED = KEYS.slice(0, 5);
 
-/** Three nodes that compare digests, of which the third has missed some writes and is back. */
+/** Three nodes with Merkle anti-entropy. n3 has restarted after missing some writes. */
 function returned() {
   const clients = new StoreClients({
     nodes: 3,
@@ -27,12 +27,12 @@ function returned() {
   return { clients: clients.run(30), before };
 }
 
-test('a node that was away has what it missed soon after it is back', () => {
+test('a restarted node soon receives the writes that it missed', () => {
   const { clients } = returned();
   for (const key of MISSED) expect(clients.stored(key).get(3)?.value).toBe('new');
 });
 
-test('it is offered that, and not all that it is to have', () => {
+test('a restarted node is offered only the keys that it missed', () => {
   const { clients, before } = returned();
   const offers = clients.world.sentOf('offer', before).map(({ message }) => message);
   const offered = offers.flatMap((message) => {

@@ -15,7 +15,7 @@ const OPTIONS = {
   offerRetryTicks: 5,
 };
 
-/** A store that is its own only replica, and whose mail to itself arrives at once. */
+/** A store that is its own only replica. Its messages to itself are delivered immediately. */
 function alone(ground: Partial<StoreDependencies> = {}) {
   const host = new FakeHost(1);
   const ring = placedVersion(1, [{ address: 1, incarnation: 0, position: 0 }]);
@@ -54,7 +54,7 @@ describe('a store of one node', () => {
     expect(ends).toEqual(["ok 'a'", "ok 'b'", "ok 'b'", "ok ''", "fail ''"]);
   });
 
-  test('has nothing in progress afterwards', () => {
+  test('leaves no operations or timers behind', () => {
     const { host, store, settle, operate } = alone();
     operate('create', 1, 'a');
     settle();
@@ -62,12 +62,12 @@ describe('a store of one node', () => {
     expect(host.timers).toEqual([]);
   });
 
-  test('says of a message that is not its own that it does not know it', () => {
+  test('does not handle unrelated messages', () => {
     const { store } = alone();
     expect(store.onMessage(2, { kind: 'gossip' })).toBe(false);
   });
 
-  test('ends its operations when their time is up', () => {
+  test('times out operations', () => {
     const { host, store, operate } = alone();
     operate('update', 1, 'a');
     host.take();
@@ -78,13 +78,13 @@ describe('a store of one node', () => {
   });
 });
 
-describe('on a ring that keeps its owners a node', () => {
+describe('on an operator-managed ring, a node', () => {
   const operators = { nodes: 3, rules: { policy: 'operator' } } as const;
   const read = (clients: StoreClients, at: number) => clients.does('read', 'k', '', { at });
 
-  test('serves nobody before its storage says whose it is', () => {
+  test('serves no requests until its identity record is stored', () => {
     const clients = new StoreClients(operators);
-    // In a later life, and again in a first one, on a disk that has no room for that.
+    // Simulate a first boot on a disk that is too full for the identity record.
     clients.crash(2, 3);
     const host = clients.world.host(3);
     host.wipe();
@@ -98,7 +98,7 @@ describe('on a ring that keeps its owners a node', () => {
     expect(read(clients, 1).reason).toBe('no such key');
   });
 
-  test('has lost nothing where there is nothing, but all where its storage is not the one it had', () => {
+  test('serves reads after a restart with an empty store, but must rebuild after a wipe', () => {
     const clients = new StoreClients(operators);
     clients.crash(2, 3).restart(3).run(3);
     expect(read(clients, 1).reason).toBe('no such key');
@@ -113,10 +113,10 @@ describe('on a ring that keeps its owners a node', () => {
   });
 });
 
-describe('requests by another ring', () => {
+describe('requests for a different ring version', () => {
   const epochCheck = { nodes: 5, rules: { epochCheck: true } };
 
-  test('are refused by a node that still goes by that ring, but has given up its keys for a later one', () => {
+  test('are rejected by a node that still uses that version but has persisted a later one', () => {
     const other = StoreClients.ringOf(2).current;
     const comingBack = new RingVersion(4, other, StoreClients.ringOf(1).current);
     const { host, store, settle, operate } = alone({
@@ -135,7 +135,7 @@ describe('requests by another ring', () => {
     ]);
   });
 
-  test('are refused where rings are compared, and carried out where not', () => {
+  test('are rejected with the epoch check and applied without it', () => {
     for (const [setting, reason] of [
       [epochCheck, 'wrong epoch'],
       [{ nodes: 5 }, ''],
@@ -147,7 +147,7 @@ describe('requests by another ring', () => {
     }
   });
 
-  test('are carried out when the client asks again, of one that knows better', () => {
+  test('succeed when the client retries through an up-to-date coordinator', () => {
     const clients = new StoreClients(epochCheck);
     clients.otherRings.set(5, StoreClients.ringOf(1, 2, 3, 4));
     const { request } = clients.does('put', 'k', 'v', { at: 5 });
@@ -156,33 +156,33 @@ describe('requests by another ring', () => {
   });
 });
 
-describe('while ranges move by the operator', () => {
+describe('during an operator-managed movement', () => {
   const entries = [{ key: 'k', version: { timestamp: 5, storageId: 1, counter: 1 } }];
   const all = { first: 0, last: 0xffff_ffff };
 
   test.each([
     { kind: 'offer', entries },
     { kind: 'syncKeys', lists: [{ ...all, entries }] },
-  ])('$kind of a key is heard from its replicas alone', (message) => {
+  ])('$kind for a key is accepted only from its replicas', (message) => {
     const clients = new StoreClients({
       nodes: 5,
       store: { antiEntropy: { kind: 'full', everyTicks: 10_000 } },
       rules: { policy: 'operator', pending: 'slot', epochCheck: true },
     }).run(10);
     const [first, second] = clients.homes('k') as [number, number];
-    const stranger = [1, 2, 3, 4, 5].find((node) => !clients.homes('k').includes(node))!;
+    const nonOwner = [1, 2, 3, 4, 5].find((node) => !clients.homes('k').includes(node))!;
     const wantedFrom = (node: number) => {
       const before = clients.world.history.length;
       clients.world.program(first).store.onMessage(node, message);
       return clients.run(1).world.sentOf('want', before).length;
     };
-    expect(wantedFrom(stranger)).toBe(0);
+    expect(wantedFrom(nonOwner)).toBe(0);
     expect(wantedFrom(second)).toBe(1);
   });
 });
 
 describe('a put', () => {
-  test('that is tried again elsewhere is one write, with the same reply', () => {
+  test('that is retried through another coordinator is applied once, with the same response', () => {
     const clients = new StoreClients({ nodes: 5 });
     clients.does('create', 'k', 'a');
     const first = clients.does('put', 'k', 'b');
@@ -194,7 +194,7 @@ describe('a put', () => {
     expect(clients.stored('k')).toEqual(stored);
   });
 
-  test('without dedupe is another one, which wins over what came in between (S15)', () => {
+  test('that is retried without dedupe overwrites a later write (S15)', () => {
     for (const dedupe of [true, false]) {
       const clients = new StoreClients({ nodes: 5, store: { dedupe } });
       const { request } = clients.does('put', 'k', 'first');
@@ -204,7 +204,7 @@ describe('a put', () => {
     }
   });
 
-  test('with a version of its client is that one, however often it is carried out', () => {
+  test('with a client-assigned version keeps that version on every retry', () => {
     const version = { timestamp: 1, storageId: 2 ** 40 + 1, counter: 9 };
     const clients = new StoreClients({ nodes: 5, store: { dedupe: false } });
     const options = { version };
@@ -222,7 +222,7 @@ describe('a put', () => {
 describe('hints', () => {
   const hints = { windowTicks: 100, countTowardW: false };
 
-  test('bring a replica what it missed, and what was deleted meanwhile', () => {
+  test('deliver the writes and deletes that a replica missed', () => {
     const clients = new StoreClients({ nodes: 5, store: { hints } });
     const [, second] = clients.homes('k') as [number, number, number];
     const at = clients.homes('k')[0]!;
@@ -244,7 +244,7 @@ describe('hints', () => {
     expect(clients.world.host(at).timers).toEqual([]);
   });
 
-  test('are kept by who stands in, and counted if asked for', () => {
+  test('are stored by stand-ins, and count toward W if configured', () => {
     for (const countTowardW of [true, false]) {
       const store = { hints: { ...hints, countTowardW }, quorum: 'sloppy' as const };
       const clients = new StoreClients({ nodes: 5, store });
@@ -252,7 +252,7 @@ describe('hints', () => {
       clients.crash(second, third);
       const { outcome } = clients.does('put', 'k', 'a', { at });
       expect(outcome).toBe(countTowardW ? 'ok' : 'unknown');
-      // What stands in is asked to read, too.
+      // Reads also go to stand-ins.
       expect(clients.does('read', 'k', '', { at })).toMatchObject({ outcome: 'ok', value: 'a' });
       expect([...clients.stored('k').keys()]).toEqual([at]);
       clients.restart(second, third).run(10);
@@ -260,7 +260,7 @@ describe('hints', () => {
     }
   });
 
-  test('outlive those who keep them', () => {
+  test('survive a restart of the node that stores them', () => {
     const clients = new StoreClients({ nodes: 5, store: { hints } });
     const [at, second] = clients.homes('k') as [number, number];
     clients.crash(second);
@@ -271,10 +271,9 @@ describe('hints', () => {
     expect(clients.stored('k').has(second)).toBe(false);
     clients.restart(at).run(10);
     expect(clients.stored('k').get(second)?.value).toBe('a');
-    expect(Object.keys(clients.stored('k'))).not.toContain('hint');
   });
 
-  test('that nobody keeps are not asked for', () => {
+  test('are not created if disabled', () => {
     const clients = new StoreClients({ nodes: 5 });
     const [at, second] = clients.homes('k') as [number, number];
     clients.crash(second);
@@ -294,7 +293,7 @@ describe('read repair', () => {
     clients.world.fate = ({ to }) => (to === third ? 0 : 1);
     clients.does('put', 'k', 'b', { at });
     clients.world.fate = ({ to }) => (to === second ? 0 : 1);
-    // The first and the third answer; the second's silence is waited for by async alone.
+    // The first and third replicas reply. Only async repair waits for the second.
     const { outcome, value } = clients.does('read', 'k', '', { at });
     expect([outcome, value]).toEqual(['ok', 'b']);
     expect(clients.stored('k').get(third)?.value).toBe(readRepair === 'blocking' ? 'b' : 'a');
@@ -303,8 +302,8 @@ describe('read repair', () => {
   });
 });
 
-describe('what is to stay for a while', () => {
-  test('is read until then, and then gone everywhere, its tombstone after the grace', () => {
+describe('a value with a TTL', () => {
+  test('is readable until it expires, and its tombstone is purged after the grace period', () => {
     const clients = new StoreClients({ nodes: 5, store: { graceTicks: 70 } });
     const { version } = clients.does('put', 'k', 'v', { options: { ttlTicks: 30 } });
     expect(clients.does('read', 'k')).toMatchObject({ outcome: 'ok', value: 'v' });
@@ -319,7 +318,7 @@ describe('what is to stay for a while', () => {
     expect(clients.recorded('purged')).toHaveLength(3);
   });
 
-  test('is for good again when it is written so', () => {
+  test('becomes permanent when it is overwritten without a TTL', () => {
     const clients = new StoreClients({ nodes: 5 });
     clients.does('put', 'k', 'v', { options: { ttlTicks: 30 } });
     clients.does('update', 'k', 'w');
@@ -328,8 +327,8 @@ describe('what is to stay for a while', () => {
   });
 });
 
-describe('by a hybrid clock', () => {
-  test('who has seen a write writes above it, though the clocks say otherwise (S04)', () => {
+describe('with a hybrid clock', () => {
+  test('a client that has seen a write supersedes it despite clock skew (S04)', () => {
     for (const clock of ['wall', 'hybrid'] as const) {
       const clients = new StoreClients({ nodes: 5, store: { clock } });
       clients.world.host(1).wallAhead = 5000;
@@ -341,7 +340,7 @@ describe('by a hybrid clock', () => {
     }
   });
 
-  test('who has not is refused rather than lost, and knows better the next time', () => {
+  test('a stale write is rejected rather than lost, and succeeds on retry', () => {
     const clients = new StoreClients({ nodes: 5, store: { clock: 'hybrid' } });
     const at = [1, 2, 3, 4, 5].find((node) => !clients.homes('k').includes(node))!;
     const [first] = clients.homes('k');
@@ -355,7 +354,7 @@ describe('by a hybrid clock', () => {
   });
 });
 
-test('of two writes with one timestamp replicas keep what came last, where ties go by arrival (S05)', () => {
+test('replicas diverge on equal timestamps if ties are broken by arrival (S05)', () => {
   for (const ties of ['actor', 'arrival'] as const) {
     const clients = new StoreClients({ nodes: 5, store: { ties } });
     const [, second] = clients.homes('k');

@@ -12,7 +12,9 @@ const SIZES = [
   1_000_000,
 ];
 
-/** Expected false removals in a million runs of 3600 periods, by the rule's own words. */
+/**
+ * Expected false removals in a million runs of 3600 periods, computed directly from the formula.
+ */
 function falseRemovals(members: number, fanOut: number): number {
   const others = members - 1;
   const missed = (1 - (fanOut * (1 - DESIGN_LOSS)) / others) ** others;
@@ -21,13 +23,13 @@ function falseRemovals(members: number, fanOut: number): number {
 }
 
 describe('the fan-out', () => {
-  test('for a view of some sizes', () => {
+  test('has the expected value for sample view sizes', () => {
     const sizes = [1, 2, 3, 5, 10, 64, 65, 100, 500, 1000, 2048, 2049, 10_000, 1_000_000];
     const fanOuts = sizes.map((members) => fanOutFor(members, TFAIL, TREMOVE));
     expect(fanOuts).toEqual([0, 1, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 4, 5]);
   });
 
-  test('is never more than all the others', () => {
+  test('never exceeds the number of other members', () => {
     for (const members of SIZES.filter((size) => size < 300 || size % 1000 === 0)) {
       for (const remove of [6, 10, 20, 100]) {
         const fanOut = fanOutFor(members, TFAIL, remove);
@@ -37,16 +39,12 @@ describe('the fan-out', () => {
     }
   });
 
-  test('never falls when the view grows', () => {
-    let before = 0;
-    for (const members of SIZES) {
-      const fanOut = fanOutFor(members, TFAIL, TREMOVE);
-      expect(fanOut).toBeGreaterThanOrEqual(before);
-      before = fanOut;
-    }
+  test('never decreases as the view grows', () => {
+    const fanOuts = SIZES.map((members) => fanOutFor(members, TFAIL, TREMOVE));
+    expect(fanOuts).toEqual(fanOuts.toSorted((a, b) => a - b));
   });
 
-  test('never rises when members are given more time', () => {
+  test('never increases with a longer removal timeout', () => {
     for (const members of [10, 100, 1000]) {
       let before = members;
       for (let remove = 6; remove <= 200; remove++) {
@@ -57,21 +55,23 @@ describe('the fan-out', () => {
     }
   });
 
-  test('is the smallest with less than one false removal in a million runs', () => {
-    for (const members of SIZES) {
+  test('is the smallest value with less than one false removal in a million runs', () => {
+    const wrong = SIZES.filter((members) => {
       const fanOut = fanOutFor(members, TFAIL, TREMOVE);
-      if (fanOut < members - 1) expect(falseRemovals(members, fanOut)).toBeLessThan(1.000001);
-      if (fanOut > 1) expect(falseRemovals(members, fanOut - 1)).toBeGreaterThan(0.999999);
-    }
+      const isEnough = fanOut >= members - 1 || falseRemovals(members, fanOut) < 1.000001;
+      const isSmallest = fanOut <= 1 || falseRemovals(members, fanOut - 1) > 0.999999;
+      return !isEnough || !isSmallest;
+    });
+    expect(wrong).toEqual([]);
   });
 
-  test('is everybody where no time is left after the failure time', () => {
+  test('includes all members if the removal timeout is shorter than the failure timeout', () => {
     expect(fanOutFor(50, 10, 6)).toBe(49);
   });
 });
 
-describe('the logarithm', () => {
-  test('is the natural one, to a billionth', () => {
+describe('ln()', () => {
+  test('matches Math.log to within 1e-9', () => {
     for (let x = 1e-12; x < 1e16; x *= 1.07) {
       expect(Math.abs(ln(x) - Math.log(x))).toBeLessThan(1e-9);
     }

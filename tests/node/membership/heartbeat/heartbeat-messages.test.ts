@@ -20,9 +20,9 @@ function digestOf(message: HeartbeatMessage): string {
   return `${digest.low} ${digest.high}`;
 }
 
-describe('the heartbeat’s messages', () => {
+describe('heartbeat messages', () => {
   test.each(heartbeatMessages.kinds().map(({ name }) => name as HeartbeatMessage['kind']))(
-    'of kind %s read back as they were written, in as many bytes as announced',
+    'of kind %s round-trip, and size() equals the encoded length',
     (kind) => {
       fc.assert(
         fc.property(heartbeatMessage[kind] as fc.Arbitrary<HeartbeatMessage>, (message) => {
@@ -35,13 +35,13 @@ describe('the heartbeat’s messages', () => {
     },
   );
 
-  test('take 14 bytes a row, as the course’s do', () => {
+  test("use 14 bytes per row, as in the course's implementation", () => {
     const size = (rows: number) =>
       heartbeatMessages.size(gossip(rowsOf(...Array.from({ length: rows }, () => ROW))));
     expect(size(285) - size(284)).toBe(14);
   });
 
-  test('hold as many rows as are said to fit, and not one more', () => {
+  test('hold exactly as many rows as rowsThatFit() returns', () => {
     for (const bytes of [100, 1000, 3983, 65_000]) {
       const rows = rowsThatFit(bytes);
       const full = Array.from({ length: rows }, () => ROW);
@@ -53,7 +53,7 @@ describe('the heartbeat’s messages', () => {
     expect(rowsThatFit(100_000_000)).toBe(0xffff);
   });
 
-  test('are refused with bytes missing, bytes left over, a port or an id out of range', () => {
+  test('are rejected if truncated, followed by extra bytes, or with a port or id out of range', () => {
     const bytes = heartbeatMessages.encode(gossip(rowsOf([1, 2, 3], [4, 5, 6])));
     expect(heartbeatMessages.decode(bytes.subarray(0, -1))).toBeUndefined();
     expect(heartbeatMessages.decode(Uint8Array.of(...bytes, 0))).toBeUndefined();
@@ -71,11 +71,11 @@ describe('the heartbeat’s messages', () => {
   });
 });
 
-describe('rows on a shared page', () => {
+describe('rows in a shared buffer', () => {
   const row = fc.tuple(fc.integer({ min: 1, max: 1000 }), fc.nat(9), fc.nat(1000));
   const anyMessages = fc.array(fc.array(row, { minLength: 1, maxLength: 300 }), { maxLength: 12 });
 
-  test('are those that were added, for good', () => {
+  test('are not changed by later messages', () => {
     fc.assert(
       fc.property(anyMessages, (messages) => {
         const writer = new RowWriter();
@@ -94,7 +94,7 @@ describe('rows on a shared page', () => {
     );
   });
 
-  test('have size, digest and wire form of the same rows by themselves', () => {
+  test('have the same size, digest and encoding as rows in their own buffer', () => {
     fc.assert(
       fc.property(fc.array(row, { minLength: 1 }), fc.nat(7), (rows, before) => {
         const writer = new RowWriter();
@@ -114,7 +114,7 @@ describe('rows on a shared page', () => {
     );
   });
 
-  test('have another digest after any one change', () => {
+  test('have a different digest if any word changes', () => {
     fc.assert(
       fc.property(
         fc.array(row, { minLength: 1, maxLength: 40 }),

@@ -29,7 +29,7 @@ const OPTIONS: HeartbeatOptions = {
   incarnations: 'kept' as const,
 };
 
-/** A heartbeat as a whole program, with what it told its listener. */
+/** Runs the heartbeat protocol as a complete program and logs its listener calls. */
 class Member implements Program {
   readonly told: string[] = [];
   readonly heartbeat: Heartbeat;
@@ -94,7 +94,7 @@ class Group extends FakeWorld<Member> {
     return [...this.program(node).heartbeat.view.members()].sort((a, b) => a - b);
   }
 
-  /** The nodes that run and do not see exactly those that run. */
+  /** The running nodes whose view differs from the set of running nodes. */
   get disagreeing(): number[] {
     const up = [...this.programs.keys()].sort((a, b) => a - b).join();
     return [...this.programs.keys()].filter((node) => this.view(node).join() !== up);
@@ -106,7 +106,7 @@ class Group extends FakeWorld<Member> {
       .find(({ member }) => member === node)?.incarnation;
   }
 
-  /** Cuts some nodes off from all the others. */
+  /** Partitions `nodes` from the rest of the group. */
   cutOff(...nodes: number[]): this {
     this.fate = ({ from, to }) => (nodes.includes(from) === nodes.includes(to) ? 1 : 0);
     return this;
@@ -117,7 +117,7 @@ class Group extends FakeWorld<Member> {
     return this;
   }
 
-  /** What was told of a member at all nodes but itself. */
+  /** The listener calls about `member` on all other nodes. */
   toldOf(member: number): string[] {
     return [...this.programs].flatMap(([node, { told }]) =>
       node === member ? [] : told.filter((line) => line.split(' ')[1] === `n${member}`),
@@ -144,7 +144,7 @@ function rowCount(sent: Sent): number {
 }
 
 describe('joining', () => {
-  test('shows every node to every node, each once', () => {
+  test('every node is notified of every member exactly once', () => {
     const group = ten();
     expect(group.disagreeing).toEqual([]);
     for (const node of TEN) {
@@ -154,14 +154,14 @@ describe('joining', () => {
     }
   });
 
-  test('is recorded as it was told, and says who starts the group', () => {
+  test('is recorded in events, which show the node that started the group', () => {
     const group = new Group().start(1, 2).run(5);
     const kinds = (node: number) => group.host(node).events.map(({ kind }) => kind);
     expect(kinds(1)).toEqual(['groupStarted', 'joined', 'joined']);
     expect(kinds(2)).toEqual(['joinTried', 'joined', 'joined']);
   });
 
-  test('is asked for again and again until it is answered', () => {
+  test('is retried until the introducer responds', () => {
     const group = new Group().start(2).run(47);
     const asked = group.sentOf('joinRequest');
     expect(asked).toHaveLength(10);
@@ -173,7 +173,7 @@ describe('joining', () => {
     expect(group.sentOf('joinRequest', answered)).toEqual([]);
   });
 
-  test('succeeds though most requests and replies are lost', () => {
+  test('succeeds even if most requests and replies are lost', () => {
     const draw = new RandomRoot('lost').stream('joining');
     const group = new Group();
     group.fate = ({ message }) => (message.kind === 'gossip' || draw.below(5) === 0 ? 1 : 0);
@@ -181,12 +181,12 @@ describe('joining', () => {
     expect(group.disagreeing).toEqual([]);
   });
 
-  test('goes through any of several introducers', () => {
+  test('works through any of several introducers', () => {
     const group = new Group({ introducers: [1, 2, 3] }).start(3, 4, 5).run(10);
     expect(group.disagreeing).toEqual([]);
   });
 
-  test('answers with a large table in parts that fit', () => {
+  test('splits a large member table into replies that fit the message limit', () => {
     const all = Array.from({ length: 1000 }, (_, i) => i + 1);
     const group = new Group().start(1);
     const rows = all.slice(1, 999).map((id) => [id, 0, 1] as const);
@@ -207,18 +207,18 @@ describe('joining', () => {
     expect(joining.view(1000)).toEqual(all);
   });
 
-  test('works in messages of 100 bytes, none of which is larger', () => {
+  test('works with a message limit of 100 bytes', () => {
     const group = new Group({}, undefined, 100).start(...TEN, 11, 12, 13, 14, 15, 16).run(60);
     expect(group.disagreeing).toEqual([]);
-    for (const { message } of group.history) {
-      expect(heartbeatMessages.size(message)).toBeLessThanOrEqual(100);
-    }
+    expect(group.history.filter(({ message }) => heartbeatMessages.size(message) > 100)).toEqual(
+      [],
+    );
     expect(group.toldOf(3).filter((line) => line.startsWith('removed'))).toEqual([]);
   });
 });
 
-describe('a member that falls silent', () => {
-  test('is suspected after the failure time, removed after the removal time, by everyone', () => {
+describe('a member that stops sending heartbeats', () => {
+  test('is suspected by all after the failure timeout and removed after the removal timeout', () => {
     const group = ten().crash(4);
     const crashed = group.now;
     const when = (what: string) => TEN.filter((n) => n !== 4).map((n) => at(group, n, what));
@@ -242,7 +242,7 @@ describe('a member that falls silent', () => {
     expect(group.disagreeing).toEqual([]);
   });
 
-  test('is removed exactly once by each, and nobody else is', () => {
+  test('is removed exactly once by each node, and no live member is removed', () => {
     const group = ten().crash(2, 3, 4, 5, 6).run(300);
     for (const node of [1, 7, 8, 9, 10]) {
       const removed = group.program(node).told.filter((line) => line.startsWith('removed'));
@@ -256,7 +256,7 @@ describe('a member that falls silent', () => {
     }
   });
 
-  test('is not gossiped about while suspected, so that only news travels', () => {
+  test('is omitted from gossip while suspected', () => {
     const group = ten()
       .crash(4)
       .run(TFAIL + 4);
@@ -269,19 +269,19 @@ describe('a member that falls silent', () => {
     }
   });
 
-  test('is alive again as soon as it is heard of, without a new incarnation', () => {
+  test('is marked alive on a newer heartbeat, without a new incarnation', () => {
     const group = ten()
       .cutOff(4)
       .run(TFAIL + 6)
       .heal();
-    // Nobody gossips to a suspect; it is the suspect that speaks first, having suspected all.
+    // The suspect makes contact first, because it now suspects all other members.
     group.deliver(1, 4, gossip(rowsOf([4, 0, 1000])));
     expect(group.program(1).told.slice(-1)).toEqual(['aliveAgain n4']);
     expect(group.program(1).heartbeat.view.stateOf(4)).toBe('alive');
     expect(group.incarnation(4, 1)).toBe(0);
   });
 
-  test('is remembered: gossip as old as its removal never brings it back', () => {
+  test('is not revived by gossip from before its removal', () => {
     const group = ten();
     const last = group.program(4).inspect()[0]!.heartbeat;
     group.crash(4).run(TREMOVE + 6);
@@ -294,7 +294,7 @@ describe('a member that falls silent', () => {
     expect(group.disagreeing).toEqual([]);
   });
 
-  test('is told, when it turns out to live, that it was removed', () => {
+  test('receives a removal notice if a newer heartbeat shows that it is alive', () => {
     const group = ten()
       .crash(4)
       .run(TREMOVE + 6);
@@ -307,21 +307,24 @@ describe('a member that falls silent', () => {
   });
 });
 
-describe('a member that returns', () => {
-  test.each([1, 3, 8, 15, 30, 100])('%i ticks after its crash is seen by all as new', (ticks) => {
-    const group = ten().crash(4).run(ticks).start(4).run(15);
-    expect(group.disagreeing).toEqual([]);
-    const seen = new Set(TEN.map((node) => group.incarnation(4, node)));
-    expect([...seen]).toEqual([group.incarnation(4, 4)]);
-    expect(group.incarnation(4, 4)).toBeGreaterThan(0);
-    const after = ticks >= TREMOVE + 5 ? 'joined' : 'returned';
-    for (const node of TEN.filter((other) => other !== 4)) {
-      const told = group.program(node).told.filter((line) => line.includes('n4 '));
-      expect(told.at(-1)).toBe(`${after} n4 ${group.incarnation(4, 4)!}`);
-    }
-  });
+describe('a member that rejoins', () => {
+  test.each([1, 3, 8, 15, 30, 100])(
+    '%i ticks after a crash has a new incarnation on every node',
+    (ticks) => {
+      const group = ten().crash(4).run(ticks).start(4).run(15);
+      expect(group.disagreeing).toEqual([]);
+      const seen = new Set(TEN.map((node) => group.incarnation(4, node)));
+      expect([...seen]).toEqual([group.incarnation(4, 4)]);
+      expect(group.incarnation(4, 4)).toBeGreaterThan(0);
+      const after = ticks >= TREMOVE + 5 ? 'joined' : 'returned';
+      for (const node of TEN.filter((other) => other !== 4)) {
+        const told = group.program(node).told.filter((line) => line.includes('n4 '));
+        expect(told.at(-1)).toBe(`${after} n4 ${group.incarnation(4, 4)!}`);
+      }
+    },
+  );
 
-  test('is not removed once more later', () => {
+  test('is not removed again later', () => {
     const group = ten().crash(4).run(30).start(4).run(15);
     const removals = () => group.toldOf(4).filter((line) => line.startsWith('removed'));
     const before = removals().length;
@@ -329,7 +332,7 @@ describe('a member that returns', () => {
     expect(removals()).toHaveLength(before);
   });
 
-  test('is seen as new after every one of many restarts', () => {
+  test('has a new incarnation after each of many restarts', () => {
     const group = ten();
     for (let round = 1; round <= 5; round++) {
       group.crash(4).run(round * 7);
@@ -339,7 +342,7 @@ describe('a member that returns', () => {
     }
   });
 
-  test('is seen as new though it lives longer than before until it reaches anyone', () => {
+  test('has a new incarnation even if its heartbeat passes its old value while it is isolated', () => {
     const group = new Group().start(...TEN).run(6);
     group.crash(4).cutOff(4).start(4).run(12);
     group.heal().run(30);
@@ -347,7 +350,7 @@ describe('a member that returns', () => {
     for (const node of TEN) expect(group.incarnation(4, node)).toBeGreaterThan(0);
   });
 
-  test('and lost contact to all for long comes back, and so do all to it', () => {
+  test('after a long partition is back in every view, and its own view is complete', () => {
     const group = ten().cutOff(4, 5).run(40);
     expect(group.view(1)).toEqual([1, 2, 3, 6, 7, 8, 9, 10]);
     expect(group.view(4)).toEqual([4, 5]);
@@ -357,19 +360,19 @@ describe('a member that returns', () => {
 });
 
 describe('the introducer', () => {
-  test('is missed by nobody who has joined', () => {
+  test('can crash without affecting members that have joined', () => {
     const group = ten().crash(1).run(30);
     expect(group.disagreeing).toEqual([]);
   });
 
-  test.each([1, 3, 8, 15, 30, 100])('that comes back after %i ticks finds its group', (ticks) => {
+  test.each([1, 3, 8, 15, 30, 100])('rejoins its group after being down for %i ticks', (ticks) => {
     const group = ten().run(100).crash(1).run(ticks);
     group.start(1).run(2 * TREMOVE + 15);
     expect(group.disagreeing).toEqual([]);
     for (const node of TEN) expect(group.incarnation(1, node)).toBeGreaterThan(0);
   });
 
-  test('lets in after its return those who came while it was away', () => {
+  test('admits nodes that started while it was down', () => {
     const group = new Group().start(1, 2, 3).run(10).crash(1);
     group
       .start(4, 5)
@@ -379,7 +382,7 @@ describe('the introducer', () => {
     expect(group.disagreeing).toEqual([]);
   });
 
-  test('that was cut off and meets the other one again makes one group of two', () => {
+  test('merges its group with that of another introducer after a partition heals', () => {
     const group = new Group({ introducers: [1, 2] }).cutOff(1, 3, 5);
     group.start(1, 2, 3, 4, 5, 6).run(60);
     expect([group.view(1), group.view(2)]).toEqual([
@@ -390,7 +393,7 @@ describe('the introducer', () => {
     expect(group.disagreeing).toEqual([]);
   });
 
-  test('is asked by another for ever', () => {
+  test('is contacted indefinitely while it is down', () => {
     const group = new Group({ introducers: [1, 2] }).start(2, 3).run(200);
     const asked = group.sentOf('joinRequest').filter(({ to }) => to === 1);
     expect(new Set(asked.map(({ from }) => from))).toEqual(new Set([2, 3]));
@@ -399,7 +402,7 @@ describe('the introducer', () => {
 });
 
 describe('a member that leaves', () => {
-  /** Has it say goodbye and go down; its goodbyes are under way. */
+  /** Makes a node leave and stop, and delivers its leave messages. */
   function leaves(group: Group, node: number): Group {
     group.program(node).leave();
     const goodbyes = group.host(node).take();
@@ -408,7 +411,7 @@ describe('a member that leaves', () => {
     return group;
   }
 
-  test('tells each member once, and nobody else', () => {
+  test('notifies each other member exactly once', () => {
     const group = ten();
     group.host(4).take();
     group.program(4).leave();
@@ -417,7 +420,7 @@ describe('a member that leaves', () => {
     for (const { message } of sent) expect(message).toEqual({ kind: 'leaving', incarnation: 0 });
   });
 
-  test('is out of every view at once, as left, and never suspected nor removed', () => {
+  test('is immediately marked as left on every node, and is never suspected or removed', () => {
     const group = leaves(ten(), 4);
     expect(group.disagreeing).toEqual([]);
     for (const node of TEN.filter((other) => other !== 4)) {
@@ -432,7 +435,7 @@ describe('a member that leaves', () => {
     expect(group.disagreeing).toEqual([]);
   });
 
-  test('is not brought back by gossip of its life, old or newer than the goodbye', () => {
+  test('is not revived by gossip about the same incarnation, whatever the heartbeat', () => {
     const group = leaves(ten(), 4);
     const before = group.toldOf(4).length;
     for (const heartbeat of [0, 5, 14, 15, 16, 1000]) {
@@ -443,14 +446,14 @@ describe('a member that leaves', () => {
     expect(group.disagreeing).toEqual([]);
   });
 
-  test('is not taken out twice by a doubled goodbye', () => {
+  test('is reported once even if its leave message is duplicated', () => {
     const group = leaves(ten(), 4);
     group.deliver(1, 4, { kind: 'leaving', incarnation: 0 });
     expect(group.program(1).told.filter((line) => line === 'left n4')).toHaveLength(1);
     expect(group.program(1).heartbeat.view.size).toBe(9);
   });
 
-  test('is taken out as suspected and removed where its goodbye was lost', () => {
+  test('is suspected and removed by nodes that missed its leave message', () => {
     const group = ten().crash(4);
     group.deliver(1, 4, { kind: 'leaving', incarnation: 0 });
     group.run(TREMOVE + 6);
@@ -459,7 +462,7 @@ describe('a member that leaves', () => {
     expect(group.disagreeing).toEqual([]);
   });
 
-  test.each([1, 8, 30])('and joins again %i ticks later is there, and stays', (ticks) => {
+  test.each([1, 8, 30])('can rejoin %i ticks later and stays in the group', (ticks) => {
     const group = leaves(ten(), 4).run(ticks).start(4).run(15);
     expect(group.disagreeing).toEqual([]);
     const incarnation = group.incarnation(4, 4)!;
@@ -467,14 +470,14 @@ describe('a member that leaves', () => {
     for (const node of TEN.filter((other) => other !== 4)) {
       expect(group.program(node).told.at(-1)).toBe(`joined n4 ${incarnation}`);
     }
-    // A goodbye of its earlier life that was long under way is of no account.
+    // A delayed leave message from the previous incarnation is ignored.
     const before = group.toldOf(4).length;
     group.deliver(1, 4, { kind: 'leaving', incarnation: 0 }).run(60);
     expect(group.toldOf(4)).toHaveLength(before);
     expect(group.disagreeing).toEqual([]);
   });
 
-  test('and was never heard of, or is the one who is told, is nobody that could leave', () => {
+  test('is ignored if it is unknown or is the receiver itself', () => {
     const group = ten();
     const told = group.program(1).told.length;
     group.deliver(1, 77, { kind: 'leaving', incarnation: 0 });
@@ -491,7 +494,7 @@ describe('suspects', () => {
     TEN.flatMap((node) => group.program(node).told).filter((line) => line.startsWith('removed'));
 
   test.seeds(20)(
-    'two halves cut off for less than TREMOVE do not remove each other',
+    'two halves that are partitioned for less than TREMOVE do not remove each other',
     ({ seed }) => {
       const group = ten({}, seed)
         .cutOff(...LEFT)
@@ -502,7 +505,7 @@ describe('suspects', () => {
         const others = TEN.filter((other) => LEFT.includes(other) !== LEFT.includes(node));
         return others.filter((other) => view.stateOf(other) === 'suspected');
       });
-      // Nearly all: a few were heard of late, from others of the half.
+      // Not all 50, because gossip within a half delivered some heartbeats late.
       expect(suspects.length).toBeGreaterThan(35);
       group.heal().run(3 * TREMOVE);
       expect(removals(group)).toEqual([]);
@@ -510,16 +513,19 @@ describe('suspects', () => {
     },
   );
 
-  test.seeds(20)('without a word to suspects they would', ({ seed }) => {
-    const group = ten({}, seed)
-      .cutOff(...LEFT)
-      .run(CUT);
-    group.fate = (sent) => (sent.message.kind === 'gossip' && rowCount(sent) === 1 ? 0 : 1);
-    group.run(3 * TREMOVE);
-    expect(removals(group).length).toBeGreaterThanOrEqual(25);
-  });
+  test.seeds(20)(
+    'the two halves do remove each other if gossip to suspects is dropped',
+    ({ seed }) => {
+      const group = ten({}, seed)
+        .cutOff(...LEFT)
+        .run(CUT);
+      group.fate = (sent) => (sent.message.kind === 'gossip' && rowCount(sent) === 1 ? 0 : 1);
+      group.run(3 * TREMOVE);
+      expect(removals(group).length).toBeGreaterThanOrEqual(25);
+    },
+  );
 
-  test('one a period is sent the row of the node alone', () => {
+  test('a node sends only its own row to one suspect per period', () => {
     const group = ten()
       .cutOff(4)
       .run(TFAIL + 5);
@@ -538,7 +544,7 @@ describe('suspects', () => {
     expect(fromFour).toHaveLength(3);
   });
 
-  test('that are removed, or of whom there are none, are sent nothing', () => {
+  test('nothing is sent to removed members, and nothing extra is sent without suspects', () => {
     const group = ten()
       .crash(4)
       .run(TREMOVE + 8);
@@ -553,13 +559,13 @@ describe('suspects', () => {
 });
 
 describe('messages', () => {
-  test.seeds(10)('doubled, late and in any order change nothing for the worse', ({ seed }) => {
+  test.seeds(10)('can be duplicated, delayed and reordered without harm', ({ seed }) => {
     const draw = new RandomRoot(seed).stream('trouble');
     const group = new Group({}, seed);
     const late: Sent[] = [];
     group.fate = () => draw.below(3);
     group.order = (mail) => {
-      // Some are kept back, for up to a dozen ticks.
+      // Each message has a one-in-three chance per tick of being delayed further.
       late.push(...mail);
       const now = late.filter(() => draw.below(3) > 0);
       for (const sent of now) late.splice(late.indexOf(sent), 1);
@@ -576,7 +582,7 @@ describe('messages', () => {
     );
   });
 
-  test('lost one in ten cost no live member its place in 2000 ticks', () => {
+  test('lost at a rate of 10% cause no false removal in 2000 ticks', () => {
     const draw = new RandomRoot('loss').stream('loss');
     const group = ten();
     group.fate = () => (draw.below(10) === 0 ? 0 : 1);
@@ -587,12 +593,12 @@ describe('messages', () => {
     expect(TEN.flatMap((node) => group.program(node).told).join()).not.toContain('removed');
   });
 
-  test('of other protocols are not its own', () => {
+  test('of other protocols are not handled', () => {
     const group = new Group().start(1);
     expect(group.program(1).onMessage(2, { kind: 'offer' })).toBe(false);
   });
 
-  test('each go to as many as the fan-out says, to nobody twice, never to itself', () => {
+  test('go to as many distinct members as the fan-out, never to the sender', () => {
     const group = ten();
     const before = group.history.length;
     group.step();
@@ -606,8 +612,8 @@ describe('messages', () => {
   });
 });
 
-describe('what a node shows of its view', () => {
-  test('its size, states and members agree', () => {
+describe('the view of a node', () => {
+  test('has a consistent size, states and member list', () => {
     const group = ten().crash(4).run(30);
     const { view } = group.program(1).heartbeat;
     expect(view.size).toBe(9);
@@ -617,7 +623,7 @@ describe('what a node shows of its view', () => {
     expect([...view.members()]).toHaveLength(9);
   });
 
-  test('its events are those of its listener', () => {
+  test('records the same events that it reports to the listener', () => {
     const group = ten().crash(4).run(30).start(4).run(15);
     const { told } = group.program(7);
     const events = group.host(7).events as MembershipEvent[];

@@ -8,32 +8,35 @@ import {
   OWN_ROW,
 } from '../../../../src/node/membership/heartbeat/member-table';
 
-/** Dense ids, ids that differ by powers of two only, and any. */
+/** Dense ids, ids that share their low bits, and arbitrary ids. */
 const anyAddress = fc.oneof(
   fc.integer({ min: 1, max: 200 }),
   fc.integer({ min: 1, max: 200 }).map((id) => id * 4096),
   fc.integer({ min: 1, max: ADDRESS_MAX }),
 );
 
-describe('the table of members', () => {
-  test('finds what a Map finds', () => {
+describe('MemberTable', () => {
+  test('lookups match those of a Map', () => {
     fc.assert(
       fc.property(fc.array(anyAddress, { maxLength: 300 }), anyAddress, (addresses, other) => {
         const table = new MemberTable();
         const rows = new Map<number, number>();
+        const mismatches: number[] = [];
         for (const address of addresses) {
-          expect(table.find(address)).toBe(rows.get(address) ?? -1);
+          if (table.find(address) !== (rows.get(address) ?? -1)) mismatches.push(address);
           if (!rows.has(address)) rows.set(address, table.add(address));
         }
         expect(table.size).toBe(rows.size);
-        for (const [address, row] of rows) expect(table.find(address)).toBe(row);
+        for (const [address, row] of rows)
+          if (table.find(address) !== row) mismatches.push(address);
+        expect(mismatches).toEqual([]);
         expect(table.find(other)).toBe(rows.get(other) ?? -1);
       }),
       { seed: 1, numRuns: 300 },
     );
   });
 
-  test('numbers its rows in the order of adding', () => {
+  test('numbers its rows in insertion order', () => {
     const table = new MemberTable();
     expect([900, 5, 33].map((address) => table.add(address))).toEqual([0, 1, 2]);
     expect([...table.address.subarray(0, 3)]).toEqual([900, 5, 33]);
@@ -58,7 +61,7 @@ describe('the table of members', () => {
     }
   });
 
-  test('has room for a million members', () => {
+  test('holds a million members', () => {
     const table = new MemberTable();
     for (let id = 1; id <= 1_000_000; id++) table.add(id);
     expect([table.find(1), table.find(1_000_000), table.find(1_000_001)]).toEqual([0, 999_999, -1]);

@@ -1,3 +1,5 @@
+import fc from 'fast-check';
+
 import { heartbeatMessages } from '../../../../src/node/membership/heartbeat/heartbeat-messages';
 import { Phi, type PhiOptions } from '../../../../src/node/membership/phi/phi';
 import { phiMessages } from '../../../../src/node/membership/phi/phi-messages';
@@ -33,51 +35,54 @@ function nodes(
   });
 }
 
-/** All are up and have seen thirty heartbeats of each other. */
+/** A cluster whose nodes have all exchanged thirty heartbeats. */
 function settled(count: number, options?: PhiOptions, network?: Partial<NetworkOptions>) {
   return nodes(count, options, network).start(1, count, 100).run(30_000);
 }
 
-test('all join and stay', () => {
+test('all nodes join and none is suspected', () => {
   const cluster = settled(10).run(100_000);
   expect(cluster.disagreeing()).toEqual([]);
   expect(cluster.recorded('suspected')).toEqual([]);
   expect(cluster.recorded('joined')).toHaveLength(100);
 });
 
-test('each node sends its heartbeat to all others once a period, and asks one for its view', () => {
+test('each node sends a heartbeat to all others every period, and occasionally requests a view', () => {
   const cluster = settled(10);
   const before = cluster.simulation.net.counts.sent;
   cluster.run(10_000);
-  // In a removal time each asks once, and is answered once.
+  // Each node sends one view request and receives one reply per removal timeout.
   expect(cluster.simulation.net.counts.sent - before).toBe(10 * 10 * 9 + 10 * 2);
 });
 
 test.each([
   ['Cassandra’s', CASSANDRA, 18_420],
   ['Akka’s', AKKA, 4523],
-])('a crash is suspected after %s time from the last heartbeat', (_, options, limit) => {
-  // Every delay is the same, so that all intervals are.
-  const network = { delay: { distribution: 'constant', ticks: 1 } } as const;
-  const cluster = settled(5, { ...options, window: 20 }, network);
-  cluster.simulation.crash(3);
-  const crashed = cluster.simulation.now;
-  cluster.run(40_000);
-  const suspected = cluster.recorded('suspected', crashed);
-  expect(suspected.map(({ node }) => node).sort()).toEqual([1, 2, 4, 5]);
-  for (const { time, member } of suspected) {
-    expect(member).toBe(3);
-    // Its last heartbeat was sent in the second before it crashed.
-    expect(time - crashed).toBeGreaterThan(limit - 1001);
-    expect(time - crashed).toBeLessThanOrEqual(limit + 2);
-  }
-  for (const { time } of cluster.recorded('removed', crashed)) {
-    expect(time - suspected[0]!.time).toBe(options.removeTicks);
-  }
-  expect(cluster.disagreeing()).toEqual([]);
-});
+])(
+  'a crashed node is suspected after %s timeout, counted from its last heartbeat',
+  (_, options, limit) => {
+    // A constant delay makes all intervals equal.
+    const network = { delay: { distribution: 'constant', ticks: 1 } } as const;
+    const cluster = settled(5, { ...options, window: 20 }, network);
+    cluster.simulation.crash(3);
+    const crashed = cluster.simulation.now;
+    cluster.run(40_000);
+    const suspected = cluster.recorded('suspected', crashed);
+    expect(suspected.map(({ node }) => node).sort()).toEqual([1, 2, 4, 5]);
+    for (const { time, member } of suspected) {
+      expect(member).toBe(3);
+      // Its last heartbeat was sent in the second before it crashed.
+      expect(time - crashed).toBeGreaterThan(limit - 1001);
+      expect(time - crashed).toBeLessThanOrEqual(limit + 2);
+    }
+    for (const { time } of cluster.recorded('removed', crashed)) {
+      expect(time - suspected[0]!.time).toBe(options.removeTicks);
+    }
+    expect(cluster.disagreeing()).toEqual([]);
+  },
+);
 
-/** The silences after which the others suspect n3. */
+/** The suspicion timeout for n3 on each other node. */
 function limits(cluster: MembershipCluster): readonly number[] {
   return [1, 2, 4, 5].map((observer) => {
     const members = cluster.simulation.inspect(observer) as readonly Watched[];
@@ -93,7 +98,7 @@ interface Watched {
 test.each([
   ['Cassandra', 15_000, CASSANDRA],
   ['Akka', 9000, AKKA],
-])('%s is as patient after a silence of %d ms as it was before', (_, silence, options) => {
+])('the %s timeout does not grow after an outage of %d ms', (_, silence, options) => {
   const cluster = settled(5, options);
   const before = limits(cluster);
   cluster.simulation.net.addRule('silence', { from: [3], to: 'all', cut: true });
@@ -105,7 +110,7 @@ test.each([
   }
 });
 
-test('one that crashes when it was hardly known is suspected as soon as its few heartbeats say', () => {
+test('the timeout for a recently joined node is based on the few samples available', () => {
   const network = { delay: { distribution: 'constant', ticks: 1 } } as const;
   const cluster = nodes(5, CASSANDRA, network).start(1, 5).run(10_500);
   cluster.simulation.crash(3);
@@ -118,7 +123,7 @@ test('one that crashes when it was hardly known is suspected as soon as its few 
   for (const { time } of suspected) expect(Math.abs(time - 10_000 - limit)).toBeLessThan(10);
 });
 
-test('a newcomer does not take in one that is dead, whoever still has it', () => {
+test('a new node does not add a crashed node that is still in other views', () => {
   const cluster = nodes(5, CASSANDRA).start(1, 4, 100).run(30_000);
   cluster.simulation.crash(3);
   cluster.run(1000);
@@ -129,7 +134,7 @@ test('a newcomer does not take in one that is dead, whoever still has it', () =>
   expect(cluster.disagreeing()).toEqual([]);
 });
 
-test('one that leaves is out of every view at once, and not suspected', () => {
+test('a node that leaves is immediately removed from every view and never suspected', () => {
   const cluster = settled(5);
   cluster.simulation.leave(4);
   cluster.run(10);
@@ -141,9 +146,9 @@ test('one that leaves is out of every view at once, and not suspected', () => {
 
 test.each([
   ['before it is suspected', 1000, 'returned'],
-  ['when it is suspected', 8000, 'returned'],
-  ['when it is removed', 60_000, 'joined'],
-])('one that is up again %s is back under a newer incarnation', (_, down, kind) => {
+  ['while it is suspected', 8000, 'returned'],
+  ['after it is removed', 60_000, 'joined'],
+])('a node that restarts %s rejoins with a newer incarnation', (_, down, kind) => {
   const cluster = settled(5);
   cluster.simulation.crash(4);
   cluster.run(down);
@@ -155,7 +160,7 @@ test.each([
   expect(back.filter(({ node }) => node !== 4)).toHaveLength(4);
 });
 
-test('one that was paused is suspected, and alive again when it goes on', () => {
+test('a paused node is suspected, and marked alive when it resumes', () => {
   const cluster = settled(5);
   cluster.simulation.pause(4);
   cluster.run(9000);
@@ -166,7 +171,7 @@ test('one that was paused is suspected, and alive again when it goes on', () => 
   expect(cluster.disagreeing()).toEqual([]);
 });
 
-test('one that was removed by mistake comes back by itself', () => {
+test('a falsely removed node rejoins automatically', () => {
   const cluster = settled(5);
   cluster.simulation.pause(4);
   cluster.run(60_000);
@@ -176,7 +181,7 @@ test('one that was removed by mistake comes back by itself', () => {
   expect(cluster.disagreeing()).toEqual([]);
 });
 
-test.each([9000, 90_000])('two halves apart for %d ms are one again', (apart) => {
+test.each([9000, 90_000])('the cluster merges again after a partition of %d ms', (apart) => {
   const cluster = settled(6);
   const { net } = cluster.simulation;
   const cuts = cutBetween(
@@ -193,7 +198,7 @@ test.each([9000, 90_000])('two halves apart for %d ms are one again', (apart) =>
   expect(cluster.disagreeing()).toEqual([]);
 });
 
-test('two that found groups of their own are one', () => {
+test('groups started by two introducers merge', () => {
   const cluster = nodes(6, { ...AKKA, introducers: [1, 2] })
     .start(1, 6, 100)
     .run(60_000);
@@ -201,7 +206,7 @@ test('two that found groups of their own are one', () => {
   expect(cluster.disagreeing()).toEqual([]);
 });
 
-test('duplicates, reordering and 30 % loss do it no lasting harm', () => {
+test('views converge after duplication, reordering and 30% loss', () => {
   const loss = { probability: 0.3, firstTick: 0, lastTick: 200_000 };
   const cluster = nodes(6, AKKA, { loss, duplicate: 0.3, reorder: 0.3 }).start(1, 6, 100);
   cluster.run(200_000);
@@ -209,10 +214,27 @@ test('duplicates, reordering and 30 % loss do it no lasting harm', () => {
   expect(cluster.disagreeing()).toEqual([]);
 });
 
-test('a beat that comes twice, or late, is not heard', () => {
+test('duplicate heartbeats are ignored', () => {
   const cluster = settled(3, AKKA, { duplicate: 1 });
   const { limit } = (cluster.simulation.inspect(1) as readonly { limit: number }[])[0]!;
-  // Heard twice each, intervals would have half the mean, and twice the deviation.
+  // Counting the duplicates would halve the mean interval and inflate the deviation.
   expect(limit).toBeGreaterThan(4500);
   expect(limit).toBeLessThan(5000);
+});
+
+test('a heartbeat round-trips, and size() equals the encoded length', () => {
+  const int31 = fc.integer({ min: 0, max: 0x7fffffff });
+  const beat = fc.record({
+    kind: fc.constant('beat' as const),
+    incarnation: int31,
+    sequence: int31,
+  });
+  fc.assert(
+    fc.property(beat, (sent) => {
+      const bytes = phiMessages.encode(sent);
+      expect(bytes).toHaveLength(phiMessages.size(sent));
+      expect(phiMessages.decode(bytes)).toEqual(sent);
+    }),
+  );
+  expect(phiMessages.kinds().map(({ name }) => name)).toEqual(['beat']);
 });

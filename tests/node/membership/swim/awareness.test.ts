@@ -1,6 +1,6 @@
 import { applyDelta, scaleTimeout } from '../../../../src/node/membership/swim/awareness';
 
-test('the score goes from 0 to one less than the maximum, and each point is one wait more', () => {
+test('the health score stays between 0 and max - 1, and each point adds one base timeout', () => {
   expect(scaleTimeout(1000, 0)).toBe(1000);
   expect(scaleTimeout(1000, 3)).toBe(4000);
   expect(applyDelta(0, -1, 8)).toBe(0);
@@ -9,6 +9,6 @@ test('the score goes from 0 to one less than the maximum, and each point is one 
   expect(applyDelta(7, -1, 8)).toBe(6);
 });
 
-test('at a maximum of one it is always 0', () => {
+test('the health score is always 0 if the maximum is 1', () => {
   expect(applyDelta(0, 5, 1)).toBe(0);
 });

@@ -7,7 +7,7 @@ import type { Update, Updates } from '../../../../src/node/membership/swim/updat
 import { listOf, updatesOf } from '../../../support/swim-updates';
 import { tries } from '../../../support/trials';
 
-/** What is still to be told, and the table that has it. */
+/** A gossip queue with its own member table. */
 class News extends GossipQueue {
   constructor(
     capacity: number,
@@ -16,7 +16,7 @@ class News extends GossipQueue {
     super(members, capacity);
   }
 
-  /** The table learns it, and it is to be told. */
+  /** Applies an update to the table and queues it for gossip. */
   learn(state: number, member: number, incarnation = 0, accuser = 0): void {
     const { members } = this;
     const known = members.find(member);
@@ -36,7 +36,7 @@ test('the limit is mult * ceil(log10(N + 1))', () => {
   expect(limits).toEqual([4, 4, 4, 8, 8, 12, 12, 12, 16]);
 });
 
-test('an update is sent as often as the limit says, and no more', () => {
+test('an update is sent exactly as often as the retransmit limit', () => {
   const news = new News(10);
   news.learn(SUSPECT, 7, 3, 2);
   expect(news.isEmpty).toBe(false);
@@ -46,7 +46,7 @@ test('an update is sent as often as the limit says, and no more', () => {
   expect(listOf(news.take(4))).toEqual([]);
 });
 
-test('a newer update about a member takes the place of the older, and starts from none', () => {
+test('a newer update about a member replaces the older one and resets its transmit count', () => {
   const news = new News(10);
   news.learn(SUSPECT, 7, 3, 2);
   news.take(2);
@@ -56,7 +56,7 @@ test('a newer update about a member takes the place of the older, and starts fro
   expect(news.isEmpty).toBe(true);
 });
 
-test('what was sent least goes first where there is more than a message holds', () => {
+test('the least-transmitted updates go first if not all fit in a message', () => {
   const news = new News(2);
   for (const member of [1, 2, 3]) news.learn(ALIVE, member);
   expect(membersOf(news.take(9))).toEqual([2, 3]);
@@ -65,7 +65,7 @@ test('what was sent least goes first where there is more than a message holds', 
   expect(membersOf(news.take(9))).toEqual([2, 4]);
 });
 
-test('all of many updates are sent as often as the limit says', () => {
+test('every update reaches the retransmit limit even if the queue exceeds one message', () => {
   const news = new News(3);
   const sent = new Map<number, number>();
   for (let member = 1; member <= 10; member++) news.learn(ALIVE, member);
@@ -77,7 +77,7 @@ test('all of many updates are sent as often as the limit says', () => {
   expect([...sent.values()]).toEqual(Array(10).fill(5));
 });
 
-test('a message takes what it tells from the table, and no more, however much waits', () => {
+test('building a message encodes only the updates that it carries, however long the queue', () => {
   const table = new MemberColumns();
   const news = new News(10, table);
   for (let member = 1; member <= 1000; member++) news.learn(ALIVE, member);
@@ -86,7 +86,7 @@ test('a message takes what it tells from the table, and no more, however much wa
   expect(writes).toHaveBeenCalledTimes(1000);
 });
 
-test('what a message was given does not change with what comes later', () => {
+test('a message is not changed by later updates', () => {
   const news = new News(10);
   news.learn(ALIVE, 1);
   const first = news.take(9);
@@ -95,8 +95,8 @@ test('what a message was given does not change with what comes later', () => {
   expect(membersOf(first)).toEqual([1]);
 });
 
-/** The same by its definition: whole lists, sorted for each message. */
-class Plainly {
+/** A naive reference queue that sorts the whole list for each message. */
+class ReferenceQueue {
   private list: { readonly update: Update; sent: number }[] = [];
 
   constructor(private readonly capacity: number) {}
@@ -116,8 +116,10 @@ class Plainly {
   }
 }
 
-test('what a message takes is what the definition says, and stays as it was', () => {
-  // A member that there is news of, or 0 for a message.
+test('messages match those of the reference queue and are not changed later', () => {
+  const format = (updates: readonly Update[]) =>
+    updates.map((u) => `${u.state} ${u.member} ${u.incarnation} ${u.accuser}`).join();
+  // A member to queue an update for, or 0 to take a message.
   const member = fc.integer({ min: 1, max: 12 });
   const step = fc.oneof(member, { weight: 2, arbitrary: fc.constant(0) });
   const steps = fc.array(step, { maxLength: 200, size: 'max' });
@@ -125,17 +127,20 @@ test('what a message takes is what the definition says, and stays as it was', ()
   fc.assert(
     fc.property(words, fc.integer({ min: 1, max: 9 }), ({ steps, capacity }, limit) => {
       const news = new News(capacity);
-      const plainly = new Plainly(capacity);
+      const reference = new ReferenceQueue(capacity);
       const messages: { readonly taken: Updates; readonly expected: Update[] }[] = [];
       for (const [i, member] of steps.entries()) {
         const update = { state: ALIVE, member, incarnation: i, accuser: 0 };
-        if (member === 0) messages.push({ taken: news.take(limit), expected: plainly.take(limit) });
+        if (member === 0)
+          messages.push({ taken: news.take(limit), expected: reference.take(limit) });
         else {
           news.learn(ALIVE, member, i);
-          plainly.add(update);
+          reference.add(update);
         }
       }
-      for (const { taken, expected } of messages) expect(listOf(taken)).toEqual(expected);
+      expect(messages.map(({ taken }) => format(listOf(taken)))).toEqual(
+        messages.map(({ expected }) => format(expected)),
+      );
     }),
     { numRuns: tries(1000) },
   );

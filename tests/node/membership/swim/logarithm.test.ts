@@ -2,8 +2,8 @@ import fc from 'fast-check';
 
 import { ceilLog10, log10 } from '../../../../src/node/membership/swim/logarithm';
 
-describe('the decimal logarithm', () => {
-  test('is that of the engine, to twelve digits', () => {
+describe('log10()', () => {
+  test('matches Math.log10 to twelve digits', () => {
     fc.assert(
       fc.property(fc.double({ min: 1, max: 1e9, noNaN: true }), (x) => {
         expect(log10(x)).toBeCloseTo(Math.log10(x), 12);
@@ -16,7 +16,7 @@ describe('the decimal logarithm', () => {
   });
 });
 
-test('the whole logarithm above is right on both sides of each power of ten', () => {
+test('ceilLog10() is correct on both sides of each power of ten', () => {
   expect([1, 2, 10, 11, 100, 101, 1000, 1001, 1_000_000, 1_000_001].map(ceilLog10)).toEqual([
     0, 1, 1, 2, 2, 3, 3, 4, 6, 7,
   ]);

@@ -8,7 +8,7 @@ function numbers(size: number, random: Stream): number[] {
   return all;
 }
 
-/** Chi squared of counts that should be equal. */
+/** The chi-squared statistic against a uniform distribution. */
 function chiSquared(counts: readonly number[]): number {
   const expected = counts.reduce((sum, count) => sum + count, 0) / counts.length;
   return counts.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0);
@@ -17,7 +17,7 @@ function chiSquared(counts: readonly number[]): number {
 const random = () => new RandomRoot('permutations').stream('test');
 
 test.each([1, 2, 3, 4, 5, 8, 9, 31, 32, 33, 100, 1000, 1025])(
-  'of %i holds every number below the next power of two once',
+  'size %i yields every number below the next power of two exactly once',
   (size) => {
     let domain = 1;
     while (domain < size) domain *= 2;
@@ -29,24 +29,24 @@ test.each([1, 2, 3, 4, 5, 8, 9, 31, 32, 33, 100, 1000, 1025])(
   },
 );
 
-test.each([2, 4, 8, 16, 64])('of %i has each number in each place equally often', (size) => {
+test.each([2, 4, 8, 16, 64])('size %i puts each number in each position equally often', (size) => {
   const draw = random();
   const counts = Array.from({ length: size * size }, () => 0);
   const rounds = 20 * size * size;
   for (let i = 0; i < rounds; i++) {
     numbers(size, draw).forEach((n, place) => counts[n * size + place]!++);
   }
-  // The mean of chi squared is its degrees of freedom, its deviation the root of twice as many.
+  // Chi-squared with k degrees of freedom has mean k and standard deviation sqrt(2k).
   const freedom = (size - 1) ** 2;
   expect(chiSquared(counts)).toBeLessThan(freedom + 4 * Math.sqrt(2 * freedom) + 4);
 });
 
-test.each([4, 8, 16, 32, 64])('of %i has each pair of neighbours equally often', (size) => {
+test.each([4, 8, 16, 32, 64])('size %i starts with each pair of numbers equally often', (size) => {
   const draw = random();
   const counts = Array.from({ length: size * size }, () => 0);
   for (let i = 0; i < 100 * size * size; i++) {
-    const all = numbers(size, draw);
-    counts[all[0]! * size + all[1]!]!++;
+    const order = new Permutation(size, draw);
+    counts[order.next() * size + order.next()]!++;
   }
   const pairs = counts.filter((_, pair) => Math.floor(pair / size) !== pair % size);
   const freedom = pairs.length - 1;

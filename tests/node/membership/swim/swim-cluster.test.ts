@@ -1,4 +1,4 @@
-/** Whole clusters of SWIM and of Lifeguard: what a membership must do, whatever happens. */
+/** Membership guarantees of SWIM and Lifeguard, tested on simulated clusters. */
 
 import '../../../../src/jest';
 import {
@@ -7,6 +7,7 @@ import {
   SWIM,
 } from '../../../../src/node/membership/swim/swim-options';
 import { SwimCluster, type SwimClusterOptions } from '../../../support/swim-cluster';
+import { tries } from '../../../support/trials';
 
 const SECOND = 1000;
 const PROTOCOLS = [
@@ -31,8 +32,8 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
       .run(3 * SECOND);
   const removals = (group: SwimCluster) => group.recorded('removed').length;
 
-  test('nodes that join are in every view, and nobody is suspected', () => {
-    // A round of pings: it reaches whoever the news has missed.
+  test('joining nodes appear in every view, and none is suspected', () => {
+    // Run for a full probe round, which reaches any node that gossip missed.
     const group = cluster()
       .startAll()
       .run(25 * SECOND);
@@ -43,14 +44,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     expect(group.recorded('suspected')).toEqual([]);
   });
 
-  test('many nodes join, though no message holds them all', () => {
-    const group = cluster({ nodes: 150, network: { maxMessageBytes: 400 } })
-      .startAll()
-      .run(40 * SECOND);
-    expect(group.disagreeing()).toEqual([]);
-  });
-
-  test('a crash is suspected, then removed by all, and nobody else is', () => {
+  test('only a crashed node is suspected and then removed by all', () => {
     const group = converged();
     const crashed = group.now;
     group.crash(7).run(16 * SECOND);
@@ -61,22 +55,22 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     expect(Math.min(...times)).toBeGreaterThan(3 * SECOND);
   });
 
-  test('nobody is ever removed without trouble', () => {
+  test('no node is suspected in a healthy cluster', () => {
     const group = converged().run(120 * SECOND);
     expect(group.recorded('suspected')).toEqual([]);
-    // A ping and an ack a node a period, and exchanges of state.
+    // Each node sends one ping per period.
     expect(group.sent('ping')).toBeLessThanOrEqual(20 * 124);
     expect(group.sent('news')).toBe(0);
   });
 
-  test('a member that leaves is out of every view at once, and never suspected', () => {
+  test('a member that leaves is promptly removed from every view and never suspected', () => {
     const group = converged();
     group.simulation.leave(7);
     group.run(4 * SECOND);
     expect(group.disagreeing()).toEqual([]);
     expect(group.recorded('left', 7)).toHaveLength(19);
     expect(group.recorded('suspected')).toEqual([]);
-    // Whom the news misses learns it by an exchange of state.
+    // Nodes that miss the gossip learn of the restart through push-pull.
     group.start(7).run(40 * SECOND);
     expect(group.disagreeing()).toEqual([]);
     expect(group.row(7, 3)).toMatchObject({ state: 'alive', incarnation: 65_536 });
@@ -96,7 +90,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     }
   });
 
-  test('the only introducer finds its group again, soon or late', () => {
+  test('the only introducer rejoins its group after a short or long outage', () => {
     for (const ticks of [10, 30_000]) {
       const group = converged({ parameters: { ...parameters, healIntervalTicks: 10_000 } });
       group.crash(1).run(ticks);
@@ -105,7 +99,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     }
   });
 
-  test('a pause shorter than the suspicion costs nobody a place', () => {
+  test('a pause shorter than the suspicion timeout causes no removal', () => {
     const group = converged();
     group.simulation.pause(7);
     group.run(4 * SECOND);
@@ -117,7 +111,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     expect(group.disagreeing()).toEqual([]);
   });
 
-  test('a member that was removed while it stood still returns under a newer incarnation', () => {
+  test('a member that was removed while paused rejoins with a newer incarnation', () => {
     const group = converged();
     group.simulation.pause(7);
     group.run(40 * SECOND);
@@ -132,7 +126,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     [true, 30],
     [true, 100],
     [false, 100],
-  ])('a partition of %s healing, %i s long, merges only with the healer', (heal, seconds) => {
+  ])('a partition merges only if healing is on (heal: %s, %i s)', (heal, seconds) => {
     const group = converged({ parameters: { ...parameters, heal } });
     group.cutOff(1, 2, 3, 4, 5, 6, 7, 8).run(seconds * SECOND);
     expect(group.view(1)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
@@ -142,7 +136,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     else expect([group.view(1).length, group.view(20).length]).toEqual([8, 12]);
   });
 
-  test('a node outside of every live view comes back', () => {
+  test('a node that all others have removed rejoins after the partition heals', () => {
     const group = converged()
       .cutOff(7)
       .run(400 * SECOND);
@@ -151,7 +145,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     expect(group.disagreeing()).toEqual([]);
   });
 
-  test('founders that meet merge, and one of them may never come up', () => {
+  test('groups started by different introducers merge, even if one introducer never starts', () => {
     const introducers = [1, 2, 21];
     const options = {
       nodes: 21,
@@ -167,21 +161,26 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     expect(group.disagreeing()).toEqual([]);
   });
 
-  test.seeds(5)('doubled, late, out of order and lost three in ten end well', ({ seed }) => {
-    const group = cluster({ seed, network: TROUBLE })
-      .startAll()
-      .run(60 * SECOND);
-    group.crash(7, 11).run(60 * SECOND);
-    // From here on nothing is lost.
-    group.run(120 * SECOND);
-    expect(group.disagreeing()).toEqual([]);
-  });
+  test.seeds(tries(8))(
+    'views converge after duplication, delay, reordering and 30% loss',
+    ({ seed }) => {
+      const group = cluster({ seed, network: TROUBLE })
+        .startAll()
+        .run(60 * SECOND);
+      group.crash(7, 11).run(60 * SECOND);
+      // The loss ends here.
+      group.run(120 * SECOND);
+      expect(group.disagreeing()).toEqual([]);
+    },
+  );
 });
 
-/** In larger clusters news misses somebody now and then, who may then remove a member wrongly. */
-test.seeds(10)('Lifeguard removes nobody from a small cluster at 10 % loss', ({ seed }) => {
+/**
+ * In larger clusters, gossip occasionally misses a node, which may then falsely remove a member.
+ */
+test.seeds(10)('Lifeguard removes no member from a small cluster at 10% loss', ({ seed }) => {
   const loss = { probability: 0.1, firstTick: 0, lastTick: Infinity };
-  // With reliable pings hardly anybody would be suspected.
+  // With reliable pings, almost no member would be suspected.
   const parameters = { reliablePingTicks: 0 };
   const group = new SwimCluster({ seed, nodes: 10, network: { loss }, parameters });
   group.startAll().run(120 * SECOND);
@@ -190,7 +189,7 @@ test.seeds(10)('Lifeguard removes nobody from a small cluster at 10 % loss', ({ 
   expect(group.recorded('removed')).toEqual([]);
 });
 
-test('a node that hears late wrongly removes ten times fewer with Lifeguard', () => {
+test('Lifeguard cuts the false removals caused by a slow node tenfold', () => {
   const removals = (parameters: typeof SWIM) => {
     const group = new SwimCluster({ seed: 'late', nodes: 32, converged: true, parameters });
     group.startAll().run(5 * SECOND);
@@ -206,7 +205,7 @@ test('a node that hears late wrongly removes ten times fewer with Lifeguard', ()
   expect(lifeguard * 10).toBeLessThan(swim);
 });
 
-test('one seed is one run', () => {
+test('the same seed gives the same run', () => {
   const fingerprint = (seed: string) => {
     const group = new SwimCluster({ seed, nodes: 12, converged: true });
     group

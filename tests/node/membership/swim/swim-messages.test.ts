@@ -49,7 +49,7 @@ const message: {
 };
 const anyMessage = fc.oneof(...(Object.values(message) as fc.Arbitrary<SwimMessage>[]));
 
-test('every message reads back as it was written, in as many bytes as its size', () => {
+test('every message round-trips, and size() equals the encoded length', () => {
   fc.assert(
     fc.property(anyMessage, (sent) => {
       const bytes = swimMessages.encode(sent);
@@ -59,7 +59,7 @@ test('every message reads back as it was written, in as many bytes as its size',
   );
 });
 
-test('bytes of any kind are read or refused, and nothing else', () => {
+test('a corrupted message is rejected or re-encodes identically, and a truncated one is rejected', () => {
   fc.assert(
     fc.property(anyMessage, fc.nat(), fc.nat(255), (sent, place, value) => {
       const bytes = swimMessages.encode(sent);
@@ -78,12 +78,12 @@ test.each([
   [1, 0x80000000, 0, 0],
   [1, 1, 0x80000000, 0],
   [2, 1, 0, 0x80000000],
-])('an update of %j is refused', (...words) => {
+])('rejects the update %j', (...words) => {
   const bytes = swimMessages.encode({ kind: 'news', updates: updatesOf(words) } as SwimMessage);
   expect(swimMessages.decode(bytes)).toBeUndefined();
 });
 
-test('every word of an update counts for the digest', () => {
+test('the digest depends on every word of an update', () => {
   const digestOf = (given: number[][]) => {
     const digest = new Digest();
     digest.reset();
@@ -105,7 +105,7 @@ test('every word of an update counts for the digest', () => {
   expect(new Set(digests).size).toBe(digests.length);
 });
 
-test('as many updates fit as are said to, in any message', () => {
+test('updatesThatFit() is exact for the message with the longest header', () => {
   const many = (count: number) =>
     updatesOf(...Array.from({ length: count }, (_, i) => [1, i + 1, 0, 0]));
   const limit = 1400;

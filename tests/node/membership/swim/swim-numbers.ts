@@ -1,6 +1,6 @@
 /**
- * The numbers that SWIM and Lifeguard are known by, each beside what its formula predicts. A sample
- * is as large as it takes to notice that a number is off by a twentieth.
+ * Compares measured SWIM and Lifeguard behavior with the theoretical predictions. Samples are large
+ * enough to detect an error of 5%.
  */
 
 import { Prober } from '../../../../src/node/membership/swim/prober';
@@ -12,7 +12,7 @@ import { SwimCluster } from '../../../support/swim-cluster';
 const PERIOD = LIFEGUARD_LAN.probeIntervalTicks;
 const HELPERS = SWIM.indirectChecks;
 
-/** What became of one crash: ticks from it to the first ping, suspicion and removal, and the last. */
+/** Ticks from a crash to each stage of its detection. */
 interface Detection {
   readonly firstPing: number;
   readonly firstSuspicion: number;
@@ -20,7 +20,7 @@ interface Detection {
   readonly lastRemoval: number;
 }
 
-/** One member of a converged cluster crashes, at a time that has no part in anybody's period. */
+/** Crashes one member of a converged cluster, at a time independent of the probe phases. */
 export function detect(nodes: number, seed: string): Detection {
   const cluster = new SwimCluster({ seed, nodes, converged: true, parameters: LIFEGUARD_LAN });
   const ping = swimMessages.numberOf('ping');
@@ -46,10 +46,10 @@ export function detect(nodes: number, seed: string): Detection {
 }
 
 /**
- * The mean wait, in periods, until the first of n observers pings a given member, where each pings
- * n members a round in an order drawn anew, their phases drawn too. A window of x periods that lies
- * in one round misses the member with probability 1 - x/n; one that begins u periods into a round
- * and reaches into the next misses it in both.
+ * The mean time, in periods, until the first of n observers pings a given member. Each observer has
+ * a random phase and pings n members per round, in a new random order each round. A window of x
+ * periods within one round misses the member with probability 1 - x/n. A window that starts u
+ * periods into a round and extends into the next must miss it in both rounds.
  */
 function meanFirstPing(n: number): number {
   const missed = (x: number) => {
@@ -65,17 +65,17 @@ function meanFirstPing(n: number): number {
 const mean = (values: readonly number[]) =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
-/** The mean of a sample lies within four standard errors of what is predicted. */
+/** Asserts that the sample mean is within four standard errors of the prediction. */
 function expectMean(values: readonly number[], predicted: number): void {
   const average = mean(values);
   const variance = mean(values.map((value) => (value - average) ** 2));
   const error = Math.sqrt(variance / values.length);
-  // Large enough a sample: it would notice a twentieth, or a tenth of the first ping alone.
+  // The sample must be large enough for the comparison to be meaningful.
   expect(4 * error).toBeLessThan(0.35 * PERIOD);
   expect(Math.abs(average - predicted)).toBeLessThan(4 * error);
 }
 
-/** SWIM under loss, nobody removed: probes that were begun and that failed, and what they cost. */
+/** Runs SWIM under packet loss without removals, and counts probes, messages and failed probes. */
 function probing(
   seed: string,
   nodes: number,
@@ -105,12 +105,12 @@ function probing(
   return { probes, messages, failures };
 }
 
-/** Declares the tests, with so many crashes for each cluster size and so many probes. */
+/** Declares the tests, given the number of crashes per cluster size and the number of probes. */
 export function numbers(
   crashes: readonly (readonly [nodes: number, runs: number])[],
   probes: number,
 ): void {
-  describe.each(crashes)('of %i nodes, over %i crashes', (nodes, runs) => {
+  describe.each(crashes)('%i nodes, %i crashes', (nodes, runs) => {
     const found = Array.from({ length: runs }, (_, i) => detect(nodes, `crash ${i}`));
     const firstPing = meanFirstPing(nodes - 1) * PERIOD;
     const least = minSuspicionTicks(LIFEGUARD_LAN.suspicionMult, nodes, PERIOD);
@@ -124,16 +124,16 @@ export function numbers(
       expect(firstPing / PERIOD).toBeLessThan(1.05);
     });
 
-    test('and suspected a period later', () => {
+    test('it is suspected one period after the first ping', () => {
       for (const detection of found) {
         expect(detection.firstSuspicion).toBe(detection.firstPing + PERIOD);
       }
     });
 
-    test('and first removed when the shortest suspicion has passed, never earlier', () => {
+    test('it is first removed after the minimum suspicion timeout, never earlier', () => {
       const waits = found.map((detection) => detection.firstRemoval - detection.firstSuspicion);
       expect(Math.min(...waits)).toBe(least);
-      // Now and then the confirmations take longer: a tenth of a period in the mean.
+      // Confirmations are occasionally late, which adds less than 0.1 periods on average.
       expect(mean(waits) - least).toBeLessThan(0.1 * PERIOD);
       expectMean(
         found.map((detection) => detection.firstRemoval),
@@ -141,13 +141,13 @@ export function numbers(
       );
     });
 
-    test('and by all soon after, by gossip', () => {
+    test('gossip spreads the removal to all nodes soon afterward', () => {
       const waits = found.map((detection) => detection.lastRemoval - detection.firstRemoval);
       expect(mean(waits)).toBeLessThan(0.7 * PERIOD);
     });
   });
 
-  test.each([0, 0.05, 0.1])('at a loss of %d a probe takes as many messages as predicted', (p) => {
+  test.each([0, 0.05, 0.1])('messages per probe match the prediction at a loss rate of %d', (p) => {
     const nodes = 20;
     const q = 1 - p;
     const predicted = 1 + q + (1 - q ** 2) * HELPERS * (1 + q + q ** 2 + q ** 3);
@@ -155,23 +155,23 @@ export function numbers(
     expect(Math.abs(found.messages / found.probes / predicted - 1)).toBeLessThan(0.03);
   });
 
-  test('at a loss of 0.1 as many probes wrongly fail as predicted', () => {
+  test('false probe failures match the prediction at a loss rate of 0.1', () => {
     const nodes = 20;
     const q = 0.9;
     const found = probing('false suspicions', nodes, 1 - q, probes / nodes);
-    // Suspicions are fewer: some of the targets are suspects already.
+    // Count failed probes rather than suspicions, because some targets are already suspected.
     const predicted = found.probes * (1 - q ** 2) * (1 - q ** 4) ** HELPERS;
     expect(Math.abs(found.failures - predicted)).toBeLessThan(4 * Math.sqrt(predicted));
   });
 
   test.each([0, 200])(
-    'at a loss of 0.25, with a reliable ping that sends again after %d',
+    'false probe failures match the prediction at a loss rate of 0.25 with reliablePingTicks %d',
     (ticks) => {
       const nodes = 20;
       const q = 0.75;
-      // In longer runs more and more members stay suspect, who are not asked for help.
+      // In longer runs suspects accumulate, and suspects are not used for indirect probes.
       const found = probing('reliable', nodes, 1 - q, 500, ticks);
-      // In the half period that is left the channel is opened once, and the ping sent twice.
+      // The remaining half period allows one connection attempt and two pings.
       const reaches = ticks === 0 ? 0 : q ** 2 * (1 - (1 - q ** 2) ** 2);
       const predicted = found.probes * (1 - q ** 2) * (1 - q ** 4) ** HELPERS * (1 - reaches);
       expect(Math.abs(found.failures - predicted)).toBeLessThan(4 * Math.sqrt(predicted));

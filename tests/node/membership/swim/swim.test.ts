@@ -1,4 +1,4 @@
-/** One node under the test's thumb: what it sends, when, and what it makes of what it hears. */
+/** Drives a single SWIM node and checks what it sends and how it handles incoming messages. */
 
 import { MemberColumns } from '../../../../src/node/membership/swim/table/member-columns';
 import { ALIVE, DEAD, LEFT, SUSPECT } from '../../../../src/node/membership/swim/table/members';
@@ -19,7 +19,7 @@ const FIVE = [1, 2, 3, 4, 5];
 
 type Ping = Extract<SwimMessage, { kind: 'ping' }>;
 
-/** Node 1 of five that know each other, or of the members given. */
+/** Node 1 of a converged cluster, which has five members by default. */
 class Single {
   readonly host = new FakeHost(1);
   readonly told: string[] = [];
@@ -51,12 +51,12 @@ class Single {
     return this;
   }
 
-  /** Hears of updates, each of [state, member, incarnation, accuser]. */
+  /** Delivers updates of the form [state, member, incarnation, accuser]. */
   news(...updates: number[][]): this {
     return this.hear(2, { kind: 'news', updates: updatesOf(...updates) });
   }
 
-  /** What it has sent since the last call. */
+  /** The messages sent since the last call. */
   taken(): Sent[] {
     return this.host.take().map((sent) => ({
       ...sent,
@@ -64,7 +64,7 @@ class Single {
     }));
   }
 
-  /** What it sends in so many ticks, each answered at once by `answer`. */
+  /** Runs for `ticks` and returns the messages sent. `answer` replies to each one immediately. */
   run(ticks: number, answer: (sent: Sent) => SwimMessage | undefined = () => undefined): Sent[] {
     const all: Sent[] = [];
     for (let i = 0; i < ticks; i++) {
@@ -112,7 +112,7 @@ function ofKind<K extends SwimMessage['kind']>(sent: readonly Sent[], kind: K) {
 }
 
 describe('probing', () => {
-  test('pings each member once a round, one a period, in an order that changes', () => {
+  test('pings one member per period and each member once per round, in varying order', () => {
     const pings = ofKind(new Single().run(40 * INTERVAL, ackOf), 'ping').map(({ to }) => to);
     expect(pings).toHaveLength(40);
     const rounds = Array.from({ length: 10 }, (_, i) => pings.slice(4 * i, 4 * i + 4));
@@ -120,13 +120,13 @@ describe('probing', () => {
     expect(new Set(rounds.map(String)).size).toBeGreaterThan(3);
   });
 
-  test('passes over those that were removed', () => {
+  test('skips removed members', () => {
     const node = new Single({ heal: false }).news([DEAD, 3, 0, 2], [LEFT, 4, 0, 0]);
     const pings = ofKind(node.run(20 * INTERVAL, ackOf), 'ping').map(({ to }) => to);
     expect(new Set(pings)).toEqual(new Set([2, 5]));
   });
 
-  test('asks helpers only when no ack came in time', () => {
+  test('sends indirect pings only after the direct ping times out', () => {
     const node = new Single({ indirectChecks: 9 });
     expect(ofKind(node.run(20 * INTERVAL, ackOf), 'pingRequest')).toEqual([]);
     const { to, message } = node.nextPing();
@@ -140,7 +140,7 @@ describe('probing', () => {
     }
   });
 
-  test('suspects at the end of the period a member that nobody had an ack from', () => {
+  test('suspects a member if no ack arrives by the end of the period', () => {
     const node = new Single().news(...[2, 3, 4, 5].map((member) => [ALIVE, member, 5, 0]));
     const { to } = node.nextPing();
     node.run(INTERVAL - 1);
@@ -150,7 +150,7 @@ describe('probing', () => {
     expect(node.row(to)?.state).toBe('suspected');
   });
 
-  test('takes an ack until the period ends, from whoever brings it, and no other ack', () => {
+  test('accepts a matching ack from any node until the period ends', () => {
     const node = new Single();
     const { message } = node.nextPing();
     node.hear(4, { kind: 'ack', sequence: message.sequence + 7, updates: updatesOf() });
@@ -160,14 +160,14 @@ describe('probing', () => {
     expect(node.told).toEqual([]);
   });
 
-  test('does not run for a node that is alone, and begins with its first member', () => {
+  test('starts only when a second member joins', () => {
     const node = new Single({}, []);
     expect(node.host.timers).toEqual([]);
     node.news([ALIVE, 9, 0, 0]);
     expect(node.nextPing().to).toBe(9);
   });
 
-  test('of a newcomer is in the round that is under way, in some rounds', () => {
+  test('may include a new member in the current round', () => {
     const early = Array.from({ length: 40 }, (_, i) => {
       const node = new Single({}, [1, 2, 3, 4, 5, 6]);
       node.run((1 + i) * INTERVAL, ackOf);
@@ -180,7 +180,7 @@ describe('probing', () => {
 });
 
 describe('a ping', () => {
-  test('is answered, with news', () => {
+  test('is acknowledged with piggybacked updates', () => {
     const node = new Single().news([SUSPECT, 3, 0, 2]);
     node.taken();
     node.hear(5, { kind: 'ping', sequence: 99, updates: updatesOf() });
@@ -193,13 +193,13 @@ describe('a ping', () => {
     ]);
   });
 
-  test('for somebody else is sent on, and its ack brought back under the number asked with', () => {
+  test('request is forwarded, and the ack is relayed with the original sequence number', () => {
     const node = new Single();
     node.hear(2, { kind: 'pingRequest', sequence: 50, target: 3, updates: updatesOf() });
     const [ping] = ofKind(node.taken(), 'ping');
     expect(ping!.to).toBe(3);
     node.hear(3, { kind: 'ack', sequence: ping!.message.sequence, updates: updatesOf() });
-    // A doubled ack is of no further use.
+    // A duplicate ack is ignored.
     node.hear(3, { kind: 'ack', sequence: ping!.message.sequence, updates: updatesOf() });
     expect(node.taken()).toEqual([
       { from: 1, to: 2, message: { kind: 'ack', sequence: 50, updates: updatesOf() } },
@@ -207,7 +207,7 @@ describe('a ping', () => {
     expect(node.timers('relay')).toBe(0);
   });
 
-  test.each([true, false])('for somebody else that has no answer: nack is %s', (nacks) => {
+  test.each([true, false])('request that times out gets a nack only if enabled (%s)', (nacks) => {
     const node = new Single({ nacks });
     node.hear(2, { kind: 'pingRequest', sequence: 50, target: 3, updates: updatesOf() });
     node.taken();
@@ -217,7 +217,7 @@ describe('a ping', () => {
     expect(node.timers('relay')).toBe(0);
   });
 
-  test('tells a suspect that it is suspected; without the buddy system not', () => {
+  test('to a suspect carries its suspicion only with the buddy system', () => {
     for (const buddy of [true, false]) {
       const node = new Single({ buddy }, [1, 2]).news([SUSPECT, 2, 4, 3]);
       const [first] = listOf(node.nextPing().message.updates);
@@ -231,7 +231,7 @@ describe('a ping', () => {
     }
   });
 
-  test('of a removed member is answered with its removal', () => {
+  test('from a removed member is answered with its removal', () => {
     const node = new Single({}, [1, 2, 3]).news([DEAD, 3, 4, 2]);
     for (let i = 0; i < 30; i++) node.hear(2, { kind: 'ping', sequence: i, updates: updatesOf() });
     node.taken();
@@ -243,14 +243,14 @@ describe('a ping', () => {
     });
   });
 
-  test('of a node nobody told of leads to an exchange of states', () => {
+  test('from an unknown node triggers a push-pull exchange', () => {
     const node = new Single();
     node.hear(77, { kind: 'ping', sequence: 1, updates: updatesOf() });
     expect(ofKind(node.taken(), 'pushPull').map(({ to }) => to)).toEqual([77]);
   });
 });
 
-describe('which update overrides which', () => {
+describe('update precedence', () => {
   const known = (state: number, incarnation: number) => {
     const node = new Single().news([ALIVE, 3, incarnation, 0]);
     if (state !== ALIVE) node.news([state, 3, incarnation, 2]);
@@ -259,7 +259,7 @@ describe('which update overrides which', () => {
   };
 
   test.each([
-    // known, heard: what is told
+    // Current state, received update, expected listener calls.
     [[ALIVE, 5], [ALIVE, 4], []],
     [[ALIVE, 5], [ALIVE, 5], []],
     [[ALIVE, 5], [ALIVE, 6], []],
@@ -289,23 +289,23 @@ describe('which update overrides which', () => {
     [[LEFT, 5], [ALIVE, 5], []],
     [[LEFT, 5], [ALIVE, 65_536], ['joined 3 65536']],
     [[LEFT, 5], [DEAD, 5], []],
-  ])('known %j, heard %j: %j', ([state, at], [heard, incarnation], told) => {
+  ])('current %j, received %j: %j', ([state, at], [heard, incarnation], told) => {
     const node = known(state!, at!);
     node.news([heard!, 3, incarnation!, 2]);
     expect(node.told).toEqual(told);
-    // A doubled update changes nothing.
+    // A duplicate update changes nothing.
     node.news([heard!, 3, incarnation!, 2]);
     expect(node.told).toEqual(told);
   });
 
-  test('of a member that was never heard of only that it is alive counts', () => {
+  test('only alive updates are accepted for unknown members', () => {
     const node = new Single().news([SUSPECT, 9, 0, 2], [DEAD, 9, 0, 2], [LEFT, 9, 0, 0]);
     expect([node.told, node.row(9)]).toEqual([[], undefined]);
     expect(node.news([ALIVE, 9, 3, 0]).told).toEqual(['joined 9 0']);
     expect(node.row(9)).toEqual({ state: 'alive', incarnation: 3 });
   });
 
-  test('what is recorded is what is told, with the incarnation', () => {
+  test('state changes are recorded as events, with the incarnation', () => {
     const node = new Single();
     node.host.events.length = 0;
     node.news([SUSPECT, 3, 4, 2], [ALIVE, 3, 65_536, 0], [DEAD, 3, 65_540, 2], [LEFT, 4, 0, 0]);
@@ -323,34 +323,40 @@ describe('which update overrides which', () => {
     [DEAD, 7, 8],
     [LEFT, 7, 8],
     [ALIVE, 7, 8],
-  ])('a node refutes state %i of incarnation %i of itself under %i', (state, said, own) => {
-    const node = new Single().news([state, 1, said, 2]);
-    expect(node.row(1)).toEqual({ state: 'alive', incarnation: own });
-    expect(node.nextPing().message.updates).toEqual(updatesOf([ALIVE, 1, own, 0]));
-    // What is over by then is not refuted again.
-    node.news([SUSPECT, 1, own - 1, 2], [ALIVE, 1, own, 0]);
-    expect(node.row(1)?.incarnation).toBe(own);
-    expect(node.told).toEqual([]);
-  });
+  ])(
+    'a node refutes state %i about itself at incarnation %i with incarnation %i',
+    (state, said, own) => {
+      const node = new Single().news([state, 1, said, 2]);
+      expect(node.row(1)).toEqual({ state: 'alive', incarnation: own });
+      expect(node.nextPing().message.updates).toEqual(updatesOf([ALIVE, 1, own, 0]));
+      // Stale updates are not refuted again.
+      node.news([SUSPECT, 1, own - 1, 2], [ALIVE, 1, own, 0]);
+      expect(node.row(1)?.incarnation).toBe(own);
+      expect(node.told).toEqual([]);
+    },
+  );
 });
 
 test.each([
-  ['takes for dead', [DEAD, 1, 0, 3], 1],
+  ['declares dead', [DEAD, 1, 0, 3], 1],
   ['suspects', [SUSPECT, 1, 0, 4], 1],
-  ['passes on that another suspects', [SUSPECT, 1, 0, 3], 0],
-])('whoever %s an earlier incarnation of a node is told of the later', (_, update, answers) => {
-  const node = new Single().news([SUSPECT, 1, 0, 2]);
-  node.taken();
-  node.hear(4, { kind: 'ack', sequence: 9, updates: updatesOf(update) });
-  const answer = {
-    from: 1,
-    to: 4,
-    message: { kind: 'news', updates: updatesOf([ALIVE, 1, 1, 0]) },
-  };
-  expect(node.taken()).toEqual(Array(answers).fill(answer));
-});
+  ['only relays a suspicion of', [SUSPECT, 1, 0, 3], 0],
+])(
+  'only accusers are sent a direct refutation (the sender %s an old incarnation)',
+  (_, update, answers) => {
+    const node = new Single().news([SUSPECT, 1, 0, 2]);
+    node.taken();
+    node.hear(4, { kind: 'ack', sequence: 9, updates: updatesOf(update) });
+    const answer = {
+      from: 1,
+      to: 4,
+      message: { kind: 'news', updates: updatesOf([ALIVE, 1, 1, 0]) },
+    };
+    expect(node.taken()).toEqual(Array(answers).fill(answer));
+  },
+);
 
-test('a probe that began before a refutation is no reason to suspect after it', () => {
+test('a probe that started before a refutation causes no suspicion', () => {
   const node = new Single();
   const { to } = node.nextPing();
   node.news([ALIVE, to, 1, 0]).run(INTERVAL);
@@ -358,7 +364,7 @@ test('a probe that began before a refutation is no reason to suspect after it', 
 });
 
 describe('a suspicion', () => {
-  /** When a suspect that is never heard of again is removed. */
+  /** Ticks until n3 is removed if it never refutes. */
   const removedAfter = (node: Single) => {
     const before = node.host.now;
     for (let i = 0; i < 100 * INTERVAL; i++) {
@@ -368,13 +374,13 @@ describe('a suspicion', () => {
     return Infinity;
   };
 
-  test('is as long as without Lifeguard where nobody could confirm it', () => {
+  test('uses the plain SWIM timeout if too few members could confirm it', () => {
     expect(removedAfter(new Single(SWIM).news([SUSPECT, 3, 0, 2]))).toBe(4000);
-    // Of three, one could confirm it, and two would be needed.
+    // With three members, only one could confirm it, but two confirmations are expected.
     expect(removedAfter(new Single({}, [1, 2, 3]).news([SUSPECT, 3, 0, 2]))).toBe(4000);
   });
 
-  test('gets shorter with every accuser, and each of them is news', () => {
+  test('gets shorter with each new accuser, and each confirmation is gossiped', () => {
     expect(removedAfter(new Single().news([SUSPECT, 3, 0, 2]))).toBe(24_000);
     const one = new Single().news([SUSPECT, 3, 0, 2], [SUSPECT, 3, 0, 4], [SUSPECT, 3, 0, 4]);
     expect(listOf(one.nextPing().message.updates).slice(-1)).toEqual(
@@ -385,7 +391,7 @@ describe('a suspicion', () => {
     expect(removedAfter(two)).toBe(4000);
   });
 
-  test('that is confirmed late ends at once', () => {
+  test('expires immediately if confirmed after the minimum timeout', () => {
     const node = new Single().news([SUSPECT, 3, 0, 2]);
     node.run(6 * INTERVAL, ackOf);
     node.news([SUSPECT, 3, 0, 4], [SUSPECT, 3, 0, 5]);
@@ -393,7 +399,7 @@ describe('a suspicion', () => {
     expect(node.told).toEqual(['suspected 3', 'removed 3']);
   });
 
-  test('ends with a refutation, and its timer with it', () => {
+  test('is canceled by a refutation, together with its timer', () => {
     const node = new Single().news([SUSPECT, 3, 0, 2]);
     expect(node.timers('suspicion')).toBe(1);
     node.news([ALIVE, 3, 1, 0]);
@@ -403,8 +409,8 @@ describe('a suspicion', () => {
   });
 });
 
-describe('awareness', () => {
-  /** Ticks from a ping to the next one, where the first has no answer. */
+describe('local health awareness', () => {
+  /** Ticks from an unanswered ping to the next ping. */
   const period = (node: Single) => {
     const start = node.host.now;
     const { sequence } = node.nextPing().message;
@@ -412,7 +418,7 @@ describe('awareness', () => {
     return node.host.now - start;
   };
 
-  test('of a node that must refute stretches the wait for an ack, and only that', () => {
+  test('refutations extend the probe deadline but not the timeout for indirect pings', () => {
     const node = new Single().news([SUSPECT, 1, 0, 2], [SUSPECT, 1, 1, 2]);
     node.nextPing();
     const sent = node.run(3 * INTERVAL - 1);
@@ -422,7 +428,7 @@ describe('awareness', () => {
     expect(node.told).toHaveLength(1);
   });
 
-  test('falls with each ack', () => {
+  test('each ack improves the score', () => {
     const node = new Single().news([SUSPECT, 1, 0, 2]);
     node.run(2 * INTERVAL, ackOf);
     node.nextPing();
@@ -433,7 +439,7 @@ describe('awareness', () => {
     [3, 1],
     [2, 2],
     [0, 4],
-  ])('with nacks of %i of three helpers the next wait is %i periods', (nacking, periods) => {
+  ])('with nacks from %i of three helpers, the next probe takes %i periods', (nacking, periods) => {
     const node = new Single();
     const { message } = node.nextPing();
     const helpers = ofKind(node.run(TIMEOUT), 'pingRequest').map(({ to }) => to);
@@ -445,7 +451,7 @@ describe('awareness', () => {
     expect(period(node)).toBe(periods * INTERVAL);
   });
 
-  test('falls by one without a helper to ask', () => {
+  test('a failed probe without helpers worsens the score by one', () => {
     const node = new Single({}, [1, 2]);
     node.nextPing();
     node.nextPing();
@@ -460,7 +466,7 @@ describe('gossip', () => {
       'news',
     );
 
-  test('goes to a few members while there is news, and its timer rests without', () => {
+  test('goes to a few members while updates are queued, and its timer stops otherwise', () => {
     const node = new Single();
     expect(node.timers('gossip')).toBe(0);
     node.news([SUSPECT, 3, 0, 2]);
@@ -473,7 +479,7 @@ describe('gossip', () => {
     expect(node.timers('gossip')).toBe(0);
   });
 
-  test('has a phase of its own, whenever the news comes', () => {
+  test('keeps a fixed phase, regardless of when an update arrives', () => {
     const phases = [300, 371, 555, 910].map((ticks) => {
       const node = new Single({ heal: false });
       node.run(ticks, ackOf);
@@ -486,7 +492,7 @@ describe('gossip', () => {
     expect(new Set(phases).size).toBe(1);
   });
 
-  test('goes to one that was lately taken for dead, and later not', () => {
+  test('reaches recently dead members, but only for a limited time', () => {
     const toThree = (delay: number) => {
       const options = { gossipNodes: 5, retransmitMult: 20, heal: false };
       const node = new Single(options).news([DEAD, 3, 0, 2]);
@@ -497,7 +503,7 @@ describe('gossip', () => {
     expect([toThree(20_000), toThree(31_000)]).toEqual([true, false]);
   });
 
-  test('is off at an interval of 0: news rides on pings and acks alone', () => {
+  test('is disabled by an interval of 0, so updates are only piggybacked', () => {
     const node = new Single(SWIM).news([ALIVE, 3, 1, 0]);
     const sent = node.run(20 * INTERVAL, ackOf);
     expect(ofKind(sent, 'news')).toEqual([]);
@@ -513,14 +519,14 @@ function asked(sent: readonly Sent[]): number[] {
 }
 
 describe('joining', () => {
-  test('a newcomer asks its introducers in turn until one has answered in full', () => {
+  test('a new node tries its introducers in turn until one exchange completes', () => {
     const node = new Single({ ...SWIM, introducers: [7, 8] }, []);
     const sent = [...node.taken(), ...node.run(4 * INTERVAL)];
     expect(asked(sent)).toEqual([7, 8, 7, 8, 7]);
     expect(sent[0]!.message).toMatchObject({ wanted: 0, updates: updatesOf([ALIVE, 1, 0, 0]) });
     const { session } = ofKind(sent, 'pushPull').at(-1)!.message;
     const reply = { kind: 'pushPullReply', session, wanted: 0, next: 0 } as const;
-    // Of another exchange, or from somebody else, it is no answer.
+    // Replies from another node or for another session are ignored.
     node.hear(8, { ...reply, updates: updatesOf([ALIVE, 9, 0, 0]) });
     node.hear(7, { ...reply, session: session + 1, updates: updatesOf([ALIVE, 9, 0, 0]) });
     expect(node.swim.view.size).toBe(1);
@@ -530,13 +536,13 @@ describe('joining', () => {
     });
     expect(node.told).toEqual(['joined 7 0', 'joined 8 0']);
     expect(node.timers('contact') + node.timers('sync retry')).toBe(1);
-    // It passes on what it learned, as it does all news.
+    // It gossips the members that it learned about, like any other update.
     expect(node.nextPing().message.updates).toEqual(updatesOf([ALIVE, 7, 0, 0], [ALIVE, 8, 2, 0]));
     node.run(INTERVAL, ackOf);
     expect(node.timers('contact') + node.timers('sync retry')).toBe(0);
   });
 
-  test('an answer takes as many pages as it needs, each asked for again until it comes', () => {
+  test('the state is fetched page by page, and each request is retried', () => {
     const node = new Single({ introducers: [7] }, []);
     node.taken();
     const page = (wanted: number, next: number, member: number): SwimMessage => ({
@@ -551,7 +557,7 @@ describe('joining', () => {
     expect(second.map(({ message }) => [message.wanted, message.updates])).toEqual([
       [10, updatesOf()],
     ]);
-    // A doubled reply leads to no second request.
+    // A duplicate reply does not trigger a second request.
     node.hear(7, page(0, 10, 7));
     expect(node.taken()).toEqual([]);
     const again = ofKind(node.run(2 * INTERVAL, ackOf), 'pushPull');
@@ -561,7 +567,7 @@ describe('joining', () => {
     expect(node.timers('sync retry')).toBe(0);
   });
 
-  test('what the first page told is not told back with the second', () => {
+  test('members learned from the first page are not sent back with the second request', () => {
     const node = new Single({ introducers: [7] }, []);
     const many = Array.from({ length: 305 }, (_, i) => [ALIVE, i + 2, 0, 0]);
     node.taken();
@@ -571,7 +577,7 @@ describe('joining', () => {
     expect(second!.message).toMatchObject({ wanted: 10, updates: updatesOf() });
   });
 
-  test('a node answers with its table, page by page', () => {
+  test('a node replies with its member table, page by page', () => {
     const many = Array.from({ length: 700 }, (_, i) => i + 1);
     const node = new Single({ introducers: [1] }, many).news([DEAD, 3, 4, 2]);
     const pages: number[] = [];
@@ -589,7 +595,7 @@ describe('joining', () => {
     expect(pages).toEqual(many);
   });
 
-  test('whom the other takes for dead is suspected, by this node, and can refute', () => {
+  test('a member that the peer considers dead is only suspected, so that it can refute', () => {
     const node = new Single();
     const page = updatesOf([DEAD, 3, 0, 0], [DEAD, 1, 0, 0], [LEFT, 4, 0, 0]);
     node.hear(2, { kind: 'pushPull', session: 1, wanted: 0, updates: page });
@@ -604,7 +610,7 @@ describe('joining', () => {
 });
 
 describe('push-pull', () => {
-  test('exchanges states with a random member at its interval, and is off at 0', () => {
+  test('exchanges state with a random member at each interval, and is disabled by 0', () => {
     const partners = (pushPullIntervalTicks: number) =>
       asked(new Single({ pushPullIntervalTicks }).run(300 * INTERVAL, ackOf));
     const found = partners(30 * INTERVAL);
@@ -613,7 +619,7 @@ describe('push-pull', () => {
     expect(partners(0)).toEqual([]);
   });
 
-  test('goes on after all others were suspected, and lived', () => {
+  test('resumes after all other members were suspected and refuted', () => {
     const node = new Single({ pushPullIntervalTicks: 2 * INTERVAL }, [1, 2]);
     node.news([SUSPECT, 2, 0, 3]);
     expect(asked(node.run(3 * INTERVAL, ackOf))).toEqual([]);
@@ -621,42 +627,45 @@ describe('push-pull', () => {
     expect(asked(node.run(2 * INTERVAL, ackOf))).toEqual([2]);
   });
 
-  test('gets rarer in larger views: once more with each doubling above 32', () => {
+  test('adds one interval for each doubling of the view above 32 members', () => {
     const scales = [1, 32, 33, 64, 65, 128, 129, 1024].map(pushPullScale);
     expect(scales).toEqual([1, 1, 2, 2, 3, 3, 4, 6]);
   });
 });
 
-describe('the healer', () => {
-  /** How often in ten minutes it asks a member that was removed, or has left, and is silent. */
-  const knocks = (options: Partial<SwimOptions>, state = DEAD) => {
+describe('partition healing', () => {
+  /** Counts the pings in ten minutes to an unresponsive member that was removed or has left. */
+  const pingCount = (options: Partial<SwimOptions>, state = DEAD) => {
     const node = new Single({ introducers: [], ...options }, [1, 2, 5]).news([state, 5, 0, 2]);
     const sent = node.run(600 * INTERVAL, (out) => (out.to === 5 ? undefined : ackOf(out)));
     return ofKind(sent, 'ping').filter(({ to }) => to === 5).length;
   };
 
-  test('asks a removed member with probability f/n each half minute, and an introducer always', () => {
-    const removed = knocks({});
+  test('pings a removed member with probability f/n every 30 s, and an introducer every time', () => {
+    const removed = pingCount({});
     expect(removed).toBeGreaterThan(4);
     expect(removed).toBeLessThan(18);
-    expect(knocks({ introducers: [5] })).toBeGreaterThan(removed + 8);
-    expect(knocks({ healIntervalTicks: 10 * INTERVAL })).toBeGreaterThan(18);
+    expect(pingCount({ introducers: [5] })).toBeGreaterThan(removed + 8);
+    expect(pingCount({ healIntervalTicks: 10 * INTERVAL })).toBeGreaterThan(18);
   });
 
-  test('is switched off; an introducer that left is still looked for, for it may come back', () => {
-    expect(knocks({ heal: false, introducers: [5] })).toBe(0);
-    expect(knocks({}, LEFT)).toBe(0);
-    expect(knocks({ heal: false, introducers: [5] }, LEFT)).toBeGreaterThan(8);
+  test('can be disabled, but an introducer that left is still contacted', () => {
+    expect(pingCount({ heal: false, introducers: [5] })).toBe(0);
+    expect(pingCount({}, LEFT)).toBe(0);
+    expect(pingCount({ heal: false, introducers: [5] }, LEFT)).toBeGreaterThan(8);
   });
 
-  test.each([true, false])('begins an exchange with one that answers: %s', (heal) => {
-    const node = new Single({ heal }).news([DEAD, 3, 0, 2]);
-    node.taken();
-    node.hear(3, { kind: 'ack', sequence: 77, updates: updatesOf() });
-    expect(ofKind(node.taken(), 'pushPull').map(({ to }) => to)).toEqual(heal ? [3] : []);
-  });
+  test.each([true, false])(
+    'starts a push-pull with a removed member that responds, only if enabled (%s)',
+    (heal) => {
+      const node = new Single({ heal }).news([DEAD, 3, 0, 2]);
+      node.taken();
+      node.hear(3, { kind: 'ack', sequence: 77, updates: updatesOf() });
+      expect(ofKind(node.taken(), 'pushPull').map(({ to }) => to)).toEqual(heal ? [3] : []);
+    },
+  );
 
-  test('rests while nobody is removed', () => {
+  test('stops its timer while no member is removed', () => {
     const node = new Single().news([DEAD, 3, 0, 2]);
     expect(node.timers('contact')).toBe(1);
     node.news([ALIVE, 3, 1, 0]).run(60_000, ackOf);
@@ -664,7 +673,7 @@ describe('the healer', () => {
   });
 });
 
-test('a goodbye goes to as many as any news, and to nobody removed', () => {
+test('a leave message is sent directly to members, except removed ones', () => {
   const node = new Single().news([DEAD, 3, 0, 2]);
   node.taken();
   node.swim.leave();
@@ -673,7 +682,7 @@ test('a goodbye goes to as many as any news, and to nobody removed', () => {
   for (const { message } of sent) expect(message.updates).toEqual(updatesOf([LEFT, 1, 0, 0]));
 });
 
-test('a node shows its view', () => {
+test('the view reports its size, members and states', () => {
   const { swim } = new Single().news([DEAD, 3, 0, 2], [SUSPECT, 4, 0, 2]);
   expect(swim.view.size).toBe(4);
   expect([...swim.view.members()]).toEqual([1, 2, 4, 5]);
@@ -685,17 +694,19 @@ test('a node shows its view', () => {
   ]);
 });
 
-test('messages of other protocols are not its own', () => {
+test('messages of other protocols are not handled', () => {
   expect(new Single().swim.onMessage(2, { kind: 'offer' })).toBe(false);
 });
 
-test('a host whose messages hold no two updates, or that ran out of incarnations, is refused', () => {
+test('the constructor throws if two updates do not fit in a message or incarnations are exhausted', () => {
   const make = (change: Partial<FakeHost>) => () =>
     new Swim(
       Object.assign(new FakeHost(1), change),
       { ...SWIM, introducers: [] },
       new Single().swim as never,
     );
-  expect(make({ maxMessageBytes: 40 })).toThrow('does not hold two updates');
-  expect(make({ boot: 2_113_537 })).toThrow('no incarnations are left');
+  expect(make({ maxMessageBytes: 40 })).toThrow(
+    'the message size limit of 40 bytes is too small: SWIM needs at least 41',
+  );
+  expect(make({ boot: 2_113_537 })).toThrow('has used up its incarnation numbers');
 });

@@ -5,7 +5,7 @@ import { cluster } from '../../../../src/scenario/builder/cluster';
 
 const IP_AND_UDP = 28;
 
-/** The bytes of each message that rides on a packet of its own. */
+/** The sizes of all messages that are sent as UDP packets. */
 function packets(protocol: 'swim' | 'lifeguard') {
   const scenario = cluster({ nodes: 60, durationTicks: 20_000, membership: { protocol } });
   const { events } = runScenario(scenario, { seed: '1', events: 'messages' });
@@ -13,19 +13,19 @@ function packets(protocol: 'swim' | 'lifeguard') {
   return sent.filter(({ type }) => !type.startsWith('pushPull')).map(({ bytes }) => bytes);
 }
 
-test("memberlist's packets have its sizes and end at its limit, headers included", () => {
+test("Lifeguard packets have memberlist's sizes and respect its limit, headers included", () => {
   const found = packets('lifeguard');
   expect(Math.min(...found)).toBe(54);
-  // There is more news than fits.
+  // More updates are queued than fit in a packet.
   expect(Math.max(...found)).toBeLessThanOrEqual(1400 + IP_AND_UDP);
   expect(Math.max(...found)).toBeGreaterThan(1300 + IP_AND_UDP);
 });
 
-test('those of plain SWIM are as long as their encoding', () => {
+test('plain SWIM packets have their encoded size', () => {
   expect(Math.min(...packets('swim'))).toBe(7);
 });
 
-test('a ping alone has some 50 bytes; what is not of SWIM is not measured', () => {
+test('an empty ping has 54 bytes, and non-SWIM messages are not measured', () => {
   expect(memberlistBytes({ kind: 'ping', sequence: 1, updates: NO_UPDATES } as never)).toBe(54);
   expect(memberlistBytes({ kind: 'operation' })).toBeUndefined();
 });

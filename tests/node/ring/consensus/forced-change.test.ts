@@ -86,7 +86,7 @@ describe('two of three owners are dead', () => {
     expect(cluster.problems(3)).toEqual([]);
   });
 
-  test('removed nodes that return keep their data to themselves until they are added again', () => {
+  test('removed nodes that return do not spread their data until they are added again', () => {
     const cluster = new RecoveryCluster(3);
     expect(writeWithout(cluster, 2, [1])).toEqual(KEYS);
     cluster.crash(2, 3).run(SETTLE).force(1, 2, 3).run(SETTLE).start(2, 3).run(SETTLE);
@@ -150,7 +150,7 @@ describe('wiped owners', () => {
     expect(withCopies(cluster, 'old', 3)).toEqual(KEYS);
   });
 
-  test('one of three is reported until it has recovered by itself', () => {
+  test('one of three is reported until it recovers automatically', () => {
     const cluster = new RecoveryCluster(3).wipe(2).run(5);
     expect(cluster.problems(1)).toEqual(['rebuilding 2']);
     expect(cluster.run(SETTLE).problems(1)).toEqual([]);
@@ -209,8 +209,12 @@ test('survivors without memory for the restored ranges are reported', () => {
 
 describe('force-remove changes nothing', () => {
   test.each<[string, string, (cluster: RecoveryCluster) => unknown]>([
-    ['a node is up', 'n2: it is up', (c) => c.force(1, 2)],
-    ['a node is no owner', 'n4: it is not on the ring', (c) => c.crash(4).run(SETTLE).force(1, 4)],
+    ['a named node is up', 'n2: it is up', (c) => c.force(1, 2)],
+    [
+      'a named node is not an owner',
+      'n4: it is not on the ring',
+      (c) => c.crash(4).run(SETTLE).force(1, 4),
+    ],
     [
       'another owner is down',
       'n3: it is down and was not named',

@@ -25,14 +25,14 @@ test('a value is chosen once a majority has promised and then accepted', () => {
   expect(proposer.onAccepted(3)).toBe(true);
 });
 
-test('of what acceptors have accepted before it proposes what has the highest number', () => {
+test('a proposer adopts the accepted value with the highest ballot', () => {
   const proposer = new Proposer(ballot(5), 'a', [1, 2, 3]);
   proposer.onPromise(1, { ballot: ballot(2, 3), value: 'c' });
   proposer.onPromise(2, { ballot: ballot(2, 2), value: 'b' });
   expect(proposer.proposal).toEqual({ ballot: ballot(5), value: 'c' });
 });
 
-test('an acceptor that has promised a number takes nothing lower', () => {
+test('an acceptor rejects ballots below the one that it promised', () => {
   const promised = afterPrepare<string>(NO_VOTE, ballot(3))!;
   expect(afterPrepare(promised, ballot(2, 9))).toBeUndefined();
   expect(afterAccept(promised, { ballot: ballot(2, 9), value: 'a' })).toBeUndefined();
@@ -47,7 +47,7 @@ type Said = { readonly from: number; readonly to: number } & (
   | { readonly kind: 'accepted'; readonly ballot: Ballot }
 );
 
-/** Whatever proposers and acceptors say arrives in any order, late, twice or never. */
+/** One Paxos instance whose messages may be reordered, delayed, duplicated or lost. */
 class Instance {
   readonly chosen = new Set<number>();
   private readonly said: Said[] = [];
@@ -93,7 +93,7 @@ class Instance {
   }
 }
 
-test('whatever becomes of messages, and whoever proposes at once, one value is chosen', () => {
+test('at most one value is chosen, despite network faults and concurrent proposers', () => {
   const step = fc.oneof(
     {
       weight: 1,

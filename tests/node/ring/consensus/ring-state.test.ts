@@ -37,7 +37,7 @@ const kept: fc.Arbitrary<PersistedRing> = fc.record({
   isVoter: fc.boolean(),
 });
 
-test('what is stored is read as it was', () => {
+test('a persisted ring round-trips', () => {
   fc.assert(
     fc.property(kept, (each) => {
       expect(decodePersistedRing(encodePersistedRing(each))).toEqual(each);
@@ -46,7 +46,7 @@ test('what is stored is read as it was', () => {
   );
 });
 
-test('what is damaged is nothing, or something else that can be stored', () => {
+test('a corrupted ring is rejected or decodes to a state that round-trips', () => {
   const text = encodePersistedRing({
     state: firstState(INITIAL),
     vote: { promised: NO_ONE },
@@ -69,7 +69,7 @@ test('what is damaged is nothing, or something else that can be stored', () => {
   );
 });
 
-test('a name is that of the rings, whoever else waits for their turn', () => {
+test('a version name ignores queued changes', () => {
   const state = { ...firstState(INITIAL), epoch: 5, since: 5, moving: [6] };
   const later = { ...state, epoch: 7, coordinator: 3, boot: 2, moving: [6, 2] };
   expect(encodeVersionName(later)).toBe(encodeVersionName(state));
@@ -81,7 +81,7 @@ test('a name is that of the rings, whoever else waits for their turn', () => {
   });
 });
 
-/** After each command its movement ends. */
+/** Applies each command and completes its movement. */
 function afterAll(commands: readonly (readonly [number, number])[]): RingState {
   return commands.reduce((state, [member, replaced]) => {
     const isThere = [...addressesIn(state.owners)].includes(member);
@@ -94,7 +94,7 @@ function afterAll(commands: readonly (readonly [number, number])[]): RingState {
   }, firstState(INITIAL));
 }
 
-test('whoever came, went or took whose place: each place is of one owner, and a difference tells all', () => {
+test('after any changes, token assignments are unique and the difference reproduces the owners', () => {
   const member = fc.integer({ min: 1, max: 8 });
   fc.assert(
     fc.property(fc.array(fc.tuple(member, member), { maxLength: 30 }), (commands) => {
@@ -112,7 +112,7 @@ test('whoever came, went or took whose place: each place is of one owner, and a 
   );
 });
 
-test('a state grows with the owners that there are, not with those that have come and gone', () => {
+test('the size of a state depends on the current owners, not on past changes', () => {
   const members = Array.from({ length: 1000 }, (_, i) => i + 5);
   const last = members.reduce((state, member) => {
     const come = stateAfterMovement(moves.applyCommand(state, { kind: 'addOwner', member }).state);
@@ -124,7 +124,7 @@ test('a state grows with the owners that there are, not with those that have com
   expect(ringMessages.size({ kind: 'ringState', ...last })).toBeLessThan(80);
 });
 
-test('a command is refused where the ring would not fit a message, and nothing changes', () => {
+test('a command is rejected without effect if the ring would not fit in a message', () => {
   const full = new ChangeQueue(3, ({ moving }) => moving.length < 2);
   const state = { ...firstState(INITIAL), moving: [6] };
   expect(full.applyCommand(state, { kind: 'addOwner', member: 7 })).toEqual({

@@ -12,7 +12,7 @@ import { tries } from '../../../support/trials';
 const WORD = 0xffff_ffff_ffff_ffffn;
 const MUL = 0xc6a4a7935bd1e995n;
 
-/** MurmurHash64A as libstdc++ has it, word for word, on BigInt. */
+/** A direct BigInt port of libstdc++'s MurmurHash64A. */
 function murmurHash64A(bytes: Uint8Array, seed = 0xc70f6907n): bigint {
   const mix = (value: bigint) => value ^ (value >> 47n);
   const load = (at: number, count: number) => {
@@ -44,7 +44,7 @@ describe('the position of a key', () => {
     ['123456789abcdef', 107],
     ['user:7', 101],
     ['héllo', 246],
-  ])('of %j is %i, as libstdc++ has it', (key, position) => {
+  ])('%j is %i, as in libstdc++', (key, position) => {
     expect(positionOfKey(key)).toBe(position);
   });
 
@@ -67,7 +67,7 @@ describe('the position of a key', () => {
 });
 
 describe('the position of a node', () => {
-  test('of ids 1 to 10 is the course’s', () => {
+  test("matches the course's implementation for ids 1 to 10", () => {
     const ids = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
     expect(ids.map(positionOfNode)).toEqual([73, 99, 368, 53, 67, 0, 413, 494, 272, 240]);
   });
@@ -78,7 +78,7 @@ describe('the position of a node', () => {
     [256, 110],
     [257, 510],
     [1000, 98],
-  ])('of id %i is %i', (id, position) => {
+  ])('with id %i is %i', (id, position) => {
     expect(positionOfNode(id)).toBe(position);
   });
 
@@ -98,7 +98,7 @@ describe('the position of a node', () => {
     );
   });
 
-  test('is the empty text’s for every multiple of 256', () => {
+  test('equals that of the empty string for every multiple of 256', () => {
     expect([256, 512, 65_536, 0x7fff_ff00].map(positionOfNode)).toEqual([110, 110, 110, 110]);
   });
 });

@@ -1,6 +1,6 @@
 import { murmur3, murmur3OfBytes } from '../../../../src/node/ring/placement/murmur3';
 
-/** Published vectors: SMHasher's verification value, and those that its ports share. */
+/** Published test vectors, shared by ports of MurmurHash3. */
 const VECTORS: readonly (readonly [text: string, seed: number, hash: number])[] = [
   ['', 0, 0],
   ['', 1, 0x514e28b7],
@@ -22,12 +22,12 @@ test.each(VECTORS)('%j with seed %d', (text, seed, hash) => {
   expect(murmur3(text, seed)).toBe(hash);
 });
 
-test('bytes above 127 are not negative', () => {
+test('bytes above 127 are treated as unsigned', () => {
   expect(murmur3OfBytes([0xff, 0xff, 0xff, 0xff])).toBe(0x76293b50);
   expect(murmur3OfBytes([0x21, 0x43, 0x65, 0x87], 0x5082edee)).toBe(0x2362f9de);
 });
 
-test('SMHasher’s verification value', () => {
+test("matches SMHasher's verification value", () => {
   // Hash keys of 0..n-1 with seed 256 - n, then hash those hashes, as its VerificationTest does.
   const hashes: number[] = [];
   for (let n = 0; n < 256; n++) {

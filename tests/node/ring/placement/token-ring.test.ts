@@ -27,7 +27,7 @@ interface World {
   readonly tokens: ReadonlyMap<number, readonly number[]>;
 }
 
-/** A small ring, on which many tokens are of several nodes. */
+/** A small ring on which tokens often collide. */
 const worldWith = (ties: RingTies): fc.Arbitrary<World> =>
   fc
     .array(fc.array(fc.nat(SIZE - 1), { minLength: 1, maxLength: 5 }), {
@@ -50,7 +50,7 @@ const anyOwners = fc
     ),
   ) as fc.Arbitrary<Owner[]>;
 
-/** What a walk over all positions, one by one, finds; `owners` in the order in which they came. */
+/** Computes a preference list by visiting every position. `owners` must be in join order. */
 function walk({ space, tokens }: World, owners: readonly Owner[], from: number, count: number) {
   const order =
     space.ties === 'address' ? [...owners].sort((a, b) => a.address - b.address) : owners;
@@ -63,7 +63,7 @@ function walk({ space, tokens }: World, owners: readonly Owner[], from: number, 
   return [...found].slice(0, count);
 }
 
-/** The owners after a change, in the order in which they came. */
+/** The owners after a change, in join order. */
 function ownersAfter(owners: readonly Owner[], { joined = [], left = [] }: OwnerChanges): Owner[] {
   const kept = owners.filter(({ address }) => !left.includes(address));
   const renewed = kept.map(
@@ -85,7 +85,7 @@ function positionsOf(arcs: readonly TokenRange[]): number[] {
 }
 
 describe('a preference list', () => {
-  test('is what a walk over all positions finds, none twice', () => {
+  test('matches a brute-force walk and has no duplicates', () => {
     fc.assert(
       fc.property(anyWorld, anyOwners, fc.nat(SIZE - 1), fc.nat(9), (world, owners, at, count) => {
         const list = TokenRing.of(world.space, owners).preferenceListAt(at, count);
@@ -96,7 +96,7 @@ describe('a preference list', () => {
     );
   });
 
-  test('of a key is that of its position', () => {
+  test('for a key equals the list for its position', () => {
     const ring = ringOf(
       createTokenSpace({ hash: 'murmur3', tokens: 20, ties: 'address' }),
       range(1, 30),
@@ -107,7 +107,7 @@ describe('a preference list', () => {
     }
   });
 
-  test('on 2^32 goes round after the last token', () => {
+  test('wraps around after the last token of a 2^32 ring', () => {
     const space = createTokenSpace({ hash: 'murmur3', tokens: 1, ties: 'address' });
     const ring = ringOf(space, [1, 2, 3]);
     const first = Math.min(...[1, 2, 3].map((node) => space.tokensOf(node)[0]!));
@@ -127,16 +127,16 @@ describe('ties on a token', () => {
     return list.map(({ address }) => address);
   };
 
-  test('go to the lower address, whoever came first', () => {
+  test('go to the lower address, regardless of join order', () => {
     expect(listOf('address', 3, 1, 2)).toEqual([1, 2, 3]);
   });
 
-  test('go, where so set, to whoever came first: so nodes need not agree', () => {
+  test('go to the earlier node if broken by arrival, so nodes may disagree', () => {
     expect(listOf('arrival', 3, 1, 2)).toEqual([3, 1, 2]);
     expect(listOf('arrival', 2, 3, 1)).toEqual([2, 3, 1]);
   });
 
-  test('an owner that comes under another incarnation keeps its place', () => {
+  test('are not affected by a new incarnation of an owner', () => {
     const ring = ringOf({ ...placedSpace(tokens, 'arrival'), size: SIZE }, [3, 1]);
     const list = ring
       .withChanges({ joined: [{ address: 3, incarnation: 1 }] })
@@ -146,7 +146,7 @@ describe('ties on a token', () => {
 });
 
 describe('a changed ring', () => {
-  test('is that of the owners it has now, made at once', () => {
+  test('equals a ring built directly from its owners', () => {
     fc.assert(
       fc.property(
         anyWorld,
@@ -171,7 +171,7 @@ describe('a changed ring', () => {
     );
   });
 
-  test('is the same ring for all who make the same change of the same ring, and no other', () => {
+  test('is shared only between identical changes to the same ring', () => {
     const space = createTokenSpace({ hash: 'murmur3', tokens: 5, ties: 'address' });
     const ring = ringOf(space, [1, 2, 3]);
     const four = { address: 4, incarnation: 0 };
@@ -189,7 +189,7 @@ describe('a changed ring', () => {
     expect(ring.withChanges({})).toBe(ring);
   });
 
-  test('leaves the former as it was', () => {
+  test('leaves the original ring unchanged', () => {
     const ring = ringOf(
       createTokenSpace({ hash: 'murmur3', tokens: 5, ties: 'address' }),
       [1, 2, 3],
@@ -203,7 +203,7 @@ describe('a changed ring', () => {
 describe('the checksum', () => {
   const space = createTokenSpace({ hash: 'murmur3', tokens: 8, ties: 'address' });
 
-  test('is the same for the same owners, whatever their incarnations and their order', () => {
+  test('ignores incarnations and the order of owners', () => {
     const ring = ringOf(space, [1, 2, 3]);
     expect(ringOf(space, [3, 1, 2]).checksum).toBe(ring.checksum);
     expect(ring.withChanges({ joined: [{ address: 2, incarnation: 7 }] }).checksum).toBe(
@@ -211,7 +211,7 @@ describe('the checksum', () => {
     );
   });
 
-  test('differs between sets of owners, and is 0 for none alone', () => {
+  test('differs between sets of owners, and is 0 only for the empty ring', () => {
     const sums = range(1, 200).map((nodes) => ringOf(space, range(1, nodes)).checksum);
     const others = range(1, 200).map((gone) => {
       return ringOf(
@@ -219,13 +219,13 @@ describe('the checksum', () => {
         range(1, 200).filter((node) => node !== gone),
       ).checksum;
     });
-    // The last of the former is of all; the last of the latter is the last but one of the former.
+    // One ring, that of nodes 1 to 199, is in both lists.
     expect(new Set([...sums, ...others]).size).toBe(399);
     expect([...sums, ...others]).not.toContain(0);
     expect(ringOf(space, []).checksum).toBe(0);
   });
 
-  test('tells who comes first on a token apart', () => {
+  test('depends on which owner wins a token tie', () => {
     const tokens = new Map([
       [1, [7]],
       [2, [7]],
@@ -235,8 +235,8 @@ describe('the checksum', () => {
   });
 });
 
-describe('arcs', () => {
-  test('of an owner are the positions in whose lists it is', () => {
+describe('token ranges', () => {
+  test('rangesOf() returns the positions whose preference list contains the owner', () => {
     fc.assert(
       fc.property(
         anyWorld,
@@ -258,7 +258,7 @@ describe('arcs', () => {
     );
   });
 
-  test('that changed are the positions whose lists are others', () => {
+  test('changedRanges() returns the positions whose preference list changed', () => {
     fc.assert(
       fc.property(
         anyWorld,
@@ -281,7 +281,7 @@ describe('arcs', () => {
     );
   });
 
-  test('gainers are those who are in a list in which they were not', () => {
+  test('gainersOf() returns the nodes that are new in some preference list', () => {
     fc.assert(
       fc.property(
         anyWorld,
@@ -305,7 +305,7 @@ describe('arcs', () => {
     );
   });
 
-  test('of a ring of 2^32 are whole where everybody has everything', () => {
+  test('cover the whole 2^32 ring if every node is a replica of every key', () => {
     const ring = ringOf(createTokenSpace({ hash: 'murmur3', tokens: 3, ties: 'address' }), [1, 2]);
     expect(ring.rangesOf(1, 2)).toEqual([{ first: 0, last: 2 ** 32 - 1 }]);
     expect(countPositions([...ring.rangesOf(1, 1), ...ring.rangesOf(2, 1)])).toBe(2 ** 32);

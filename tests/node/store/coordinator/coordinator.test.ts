@@ -25,7 +25,7 @@ const OPTIONS: CoordinatorOptions = {
   operationTimeoutTicks: 20,
 };
 const REPLICAS = [11, 12, 13] as const;
-const STRANGER = 14;
+const NON_REPLICA = 14;
 
 /** A ring on which the first three addresses are the replicas of 'abcde', at 305. */
 function ringOf(...addresses: readonly number[]): RingVersion {
@@ -33,7 +33,7 @@ function ringOf(...addresses: readonly number[]): RingVersion {
   return placedVersion(1, owners);
 }
 
-const FOUR = ringOf(...REPLICAS, STRANGER);
+const FOUR = ringOf(...REPLICAS, NON_REPLICA);
 
 function operationOf(operation: OperationName, request = 1): Operation {
   const value = operation === 'read' || operation === 'delete' ? '' : 'new value';
@@ -51,7 +51,7 @@ function replyOf(ok: boolean, found?: StoredRecord, request = 1): ReplicaReply {
   return { kind: 'replicaReply', client: 7, request, ok, reason, found: list };
 }
 
-/** A write was carried out, as the version of this time. */
+/** The reply to a write that was applied with the given timestamp. */
 function madeAt(timestamp: number): ReplicaReply {
   return replyOf(true, { ...recordOf(timestamp), value: '' });
 }
@@ -63,7 +63,7 @@ function coordinate(ring: RingVersion = FOUR) {
   return { host, coordinator, completed };
 }
 
-/** All orders of some things, those that are equal not told apart. */
+/** All distinct permutations of a list that may contain duplicates. */
 function orders<T>(things: readonly T[]): T[][] {
   if (things.length === 0) return [[]];
   return [...new Set(things)].flatMap((first) => {
@@ -73,7 +73,7 @@ function orders<T>(things: readonly T[]): T[][] {
   });
 }
 
-/** What a replica can answer, by operation. */
+/** The possible replies of a replica to a write and to a read. */
 const WRITE_ANSWERS = { ok: replyOf(true), refuse: replyOf(false) };
 const READ_ANSWERS = {
   absent: replyOf(false),
@@ -85,7 +85,7 @@ const READ_ANSWERS = {
 
 type Answers = readonly (ReplicaReply | undefined)[];
 
-/** Every choice of three answers, `undefined` for a replica that never answers. */
+/** Every combination of three replies. `undefined` is a replica that never replies. */
 function choices(of: Readonly<Record<string, ReplicaReply>>): Answers[] {
   const each = [undefined, ...Object.values(of)];
   return each.flatMap((a) => each.flatMap((b) => each.map((c) => [a, b, c])));
@@ -93,7 +93,7 @@ function choices(of: Readonly<Record<string, ReplicaReply>>): Answers[] {
 
 type Step = 0 | 1 | 2 | 'deadline';
 
-/** Every order in which answers, each of them twice, and the deadline can come; by who answers. */
+/** Caches every order of the deadline and two copies of each reply, by the replicas that reply. */
 const SEQUENCES = new Map<string, readonly Step[][]>();
 
 function sequencesOf(answers: Answers): readonly Step[][] {
@@ -107,11 +107,11 @@ function sequencesOf(answers: Answers): readonly Step[][] {
 interface Ending {
   readonly outcome: Outcome;
   readonly value: string;
-  /** The step that brought it about. */
+  /** The index of the step that completes the operation. */
   readonly at: number;
 }
 
-/** The rule, in its plainest form: look at the first answer of each replica, in order. */
+/** The reference model, which considers the first reply of each replica in order. */
 function expected(operation: OperationName, answers: Answers, sequence: readonly Step[]): Ending {
   const first = new Map<Step, ReplicaReply>();
   for (const [at, step] of sequence.entries()) {
@@ -139,35 +139,35 @@ function expected(operation: OperationName, answers: Answers, sequence: readonly
   throw new Error('the deadline ends every operation');
 }
 
-/** Runs one interleaving; says what is wrong with it, if anything. */
-function flawOf(operation: OperationName, answers: Answers, sequence: readonly Step[]): string {
+/** Runs one interleaving and returns a description of the problem, or '' if there is none. */
+function problemOf(operation: OperationName, answers: Answers, sequence: readonly Step[]): string {
   const { host, coordinator, completed } = coordinate();
   coordinator.onOperation(operationOf(operation));
   const ending = expected(operation, answers, sequence);
   const [timer] = host.timers as [Timer];
   for (const [at, step] of sequence.entries()) {
-    // Somebody who was not asked says yes all the time.
-    coordinator.onReply(STRANGER, replyOf(true, recordOf(9)));
+    // A node that was not contacted keeps sending acknowledgments.
+    coordinator.onReply(NON_REPLICA, replyOf(true, recordOf(9)));
     if (step === 'deadline') coordinator.onTimer(timer.kind, timer.data);
     else if (answers[step] !== undefined) coordinator.onReply(REPLICAS[step], answers[step]);
     const ended = completed().length;
-    if (ended !== (at < ending.at ? 0 : 1)) return `${ended} endings after step ${at}`;
+    if (ended !== (at < ending.at ? 0 : 1)) return `${ended} completions after step ${at}`;
   }
   const { outcome, value } = completed()[0]!;
   if (outcome !== ending.outcome) return `${outcome} instead of ${ending.outcome}`;
   if (value !== ending.value) return `'${value}' instead of '${ending.value}'`;
   if (host.timers.length > 0) return 'the deadline is still set';
-  return JSON.stringify(coordinator.inspect()) === '[]' ? '' : 'something is remembered';
+  return JSON.stringify(coordinator.inspect()) === '[]' ? '' : 'the operation is still tracked';
 }
 
 describe('a coordinator, under every interleaving, duplicate and loss of three replies', () => {
   test.each(['create', 'read', 'update', 'delete', 'put'] as const)(
-    'ends each %s as it must',
+    'completes each %s as the reference model does',
     (name) => {
       const flaws: unknown[] = [];
       for (const answers of choices(name === 'read' ? READ_ANSWERS : WRITE_ANSWERS)) {
         for (const sequence of sequencesOf(answers)) {
-          const flaw = flawOf(name, answers, sequence);
+          const flaw = problemOf(name, answers, sequence);
           if (flaw !== '') flaws.push({ flaw, answers, sequence });
         }
       }
@@ -175,7 +175,7 @@ describe('a coordinator, under every interleaving, duplicate and loss of three r
     },
   );
 
-  test('there are 630 orders where all three answer', () => {
+  test('there are 630 interleavings if all three replicas reply', () => {
     const { ok } = WRITE_ANSWERS;
     expect(sequencesOf([ok, ok, ok])).toHaveLength(630);
   });
@@ -185,7 +185,7 @@ describe('a coordinator', () => {
   const requestsOf = (host: FakeHost) =>
     host.take().map(({ to, message }) => ({ to, message: message as ReplicaRequest }));
 
-  test('asks the three replicas of the key, with one and the same message', () => {
+  test('sends the same message to the three replicas of the key', () => {
     const { host, coordinator } = coordinate();
     host.now = 42;
     coordinator.onOperation(operationOf('update'));
@@ -195,7 +195,7 @@ describe('a coordinator', () => {
     expect(sent[0]!.message).toMatchObject({ ...operationOf('update'), kind: 'replicaRequest' });
   });
 
-  test('takes versions from the wall clock, its storage and a counter never used twice', () => {
+  test('builds versions from the wall clock, its storage id and a unique counter', () => {
     const { host, coordinator } = coordinate();
     const versions = new Set<string>();
     host.wallAhead = 1000;
@@ -216,7 +216,7 @@ describe('a coordinator', () => {
     expect(second.every(({ timestamp }) => timestamp === 1000)).toBe(true);
   });
 
-  test('gives counters above those of the boot before', () => {
+  test('uses counters above those of the previous boot', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('create', 1));
     const [before] = requestsOf(host);
@@ -226,7 +226,7 @@ describe('a coordinator', () => {
     expect(after!.message.version.counter).toBeGreaterThan(before!.message.version.counter);
   });
 
-  test('notes an operation when it takes it on', () => {
+  test('records an event when it accepts an operation', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('delete'));
     expect(host.recorded<StoreInvokedEvent>('invoked')).toEqual([
@@ -234,7 +234,7 @@ describe('a coordinator', () => {
     ]);
   });
 
-  test('takes no notice of a retry while the operation is in progress', () => {
+  test('ignores a retry while the operation is in progress', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('update'));
     host.take();
@@ -244,7 +244,7 @@ describe('a coordinator', () => {
     expect(host.recorded('invoked')).toHaveLength(1);
   });
 
-  test('asks again when a client tries again after the end', () => {
+  test('contacts the replicas again if a client retries after completion', () => {
     const { host, coordinator, completed } = coordinate();
     for (let round = 0; round < 2; round++) {
       coordinator.onOperation(operationOf('update'));
@@ -255,16 +255,31 @@ describe('a coordinator', () => {
   });
 
   test.each<[string, OperationName, readonly ReplicaReply[], number | undefined]>([
-    ['that was read', 'read', [replyOf(true, recordOf(2)), replyOf(true, recordOf(3))], 3],
+    [
+      'of the newest value read',
+      'read',
+      [replyOf(true, recordOf(2)), replyOf(true, recordOf(3))],
+      3,
+    ],
     ['of a tombstone', 'read', [replyOf(true, recordOf(2)), replyOf(false, recordOf(4, true))], 4],
-    ['of nothing', 'read', [replyOf(false), replyOf(false)], undefined],
+    ['NO_VERSION for a missing key', 'read', [replyOf(false), replyOf(false)], undefined],
     ['that was written', 'update', [madeAt(5), madeAt(5)], 5],
-    // One replica remembers what it did for an attempt before this one.
-    ['that all have', 'update', [madeAt(5), madeAt(2)], 2],
-    ['that all have', 'delete', [madeAt(2), madeAt(5)], 2],
-    ['of none', 'update', [replyOf(false), replyOf(false), replyOf(false)], undefined],
-    ['of one', 'update', [replyOf(false), madeAt(5), replyOf(false)], 5],
-  ])('tells the version %s', (_, operation, replies, timestamp) => {
+    // One replica replies from its cache with the version of an earlier attempt.
+    ['that all acknowledging replicas have', 'update', [madeAt(5), madeAt(2)], 2],
+    ['that all acknowledging replicas have', 'delete', [madeAt(2), madeAt(5)], 2],
+    [
+      'NO_VERSION if all replicas reject the write',
+      'update',
+      [replyOf(false), replyOf(false), replyOf(false)],
+      undefined,
+    ],
+    [
+      'of the only replica that applied the write',
+      'update',
+      [replyOf(false), madeAt(5), replyOf(false)],
+      5,
+    ],
+  ])('reports the version %s', (_, operation, replies, timestamp) => {
     const { coordinator, completed } = coordinate();
     coordinator.onOperation(operationOf(operation));
     for (const [i, reply] of replies.entries()) coordinator.onReply(REPLICAS[i]!, reply);
@@ -285,7 +300,7 @@ describe('a coordinator', () => {
     ['no quorum', 'update', ['', 'full', 'full']],
     ['no quorum', 'update', ['full', 'full']],
     ['no quorum', 'read', ['no such key']],
-  ])('says why: %j, of a %s of which replicas say %j', (reason, operation, said) => {
+  ])('reports reason %j for a %s if the replicas reply %j', (reason, operation, said) => {
     const { host, coordinator, completed } = coordinate();
     coordinator.onOperation(operationOf(operation));
     for (const [i, each] of said.entries()) {
@@ -295,7 +310,7 @@ describe('a coordinator', () => {
     expect(completed().map((end) => end.reason)).toEqual([reason]);
   });
 
-  test('never sends again by itself', () => {
+  test('never resends a request by itself', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('read'));
     host.take();
@@ -305,14 +320,14 @@ describe('a coordinator', () => {
     expect(host.take()).toEqual([]);
   });
 
-  test('gives up after the time for an operation', () => {
+  test('sets the deadline to the operation timeout', () => {
     const { host, coordinator } = coordinate();
     host.now = 100;
     coordinator.onOperation(operationOf('read'));
     expect(host.timers.map(({ due }) => due)).toEqual([120]);
   });
 
-  test('keeps operations apart', () => {
+  test('tracks concurrent operations separately', () => {
     const { host, coordinator, completed } = coordinate();
     const requests = [1, 2, 3, 4, 5];
     for (const request of requests) coordinator.onOperation(operationOf('update', request));
@@ -333,7 +348,7 @@ describe('a coordinator', () => {
     expect(coordinator.inspect()).toEqual([]);
   });
 
-  test('tells clients’ equal request numbers apart', () => {
+  test('distinguishes equal request numbers from different clients', () => {
     const { coordinator, completed } = coordinate();
     coordinator.onOperation(operationOf('update'));
     coordinator.onOperation({ ...operationOf('update'), client: 8 });
@@ -342,7 +357,7 @@ describe('a coordinator', () => {
     expect(completed().map(({ client }) => client)).toEqual([8]);
   });
 
-  test('fails at once, asking nobody, where the ring is too small for a quorum', () => {
+  test('fails immediately, without sending, if the ring is too small for a quorum', () => {
     for (const ring of [ringOf(), ringOf(11)]) {
       const { host, coordinator, completed } = coordinate(ring);
       coordinator.onOperation(operationOf('create'));
@@ -353,7 +368,7 @@ describe('a coordinator', () => {
     }
   });
 
-  test('makes do with two replicas where the ring has no more', () => {
+  test('uses two replicas if the ring has only two owners', () => {
     const { coordinator, completed } = coordinate(ringOf(11, 12));
     coordinator.onOperation(operationOf('create'));
     coordinator.onReply(11, replyOf(true));
@@ -361,20 +376,20 @@ describe('a coordinator', () => {
     expect(completed().map(({ outcome }) => outcome)).toEqual(['unknown']);
   });
 
-  test('goes by the ring as it was when the operation began', () => {
+  test('uses the ring version from the start of the operation', () => {
     const host = new FakeHost(1);
     let ring = FOUR;
     const coordinator = coordinatorOn(host, OPTIONS, () => ring);
     coordinator.onOperation(operationOf('update'));
-    ring = ringOf(STRANGER, 11, 12);
-    coordinator.onReply(STRANGER, replyOf(true));
+    ring = ringOf(NON_REPLICA, 11, 12);
+    coordinator.onReply(NON_REPLICA, replyOf(true));
     coordinator.onReply(12, replyOf(true));
     expect(host.recorded('completed')).toEqual([]);
     coordinator.onReply(13, replyOf(true));
     expect(host.recorded('completed')).toHaveLength(1);
   });
 
-  test('leaves other timers and unknown deadlines alone', () => {
+  test('ignores unrelated timers and unknown deadlines', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('read'));
     const [timer] = host.timers as [Timer];
@@ -384,7 +399,7 @@ describe('a coordinator', () => {
   });
 });
 
-describe('what clients ask beside', () => {
+describe('operation options', () => {
   const requestsOf = (host: FakeHost) =>
     host.take().map(({ message }) => message as ReplicaRequest);
   const optionsOf = (more: Partial<OperationOptions>): { options: OperationOptions } => ({
@@ -402,7 +417,7 @@ describe('what clients ask beside', () => {
     ['read', 3],
     ['put', 1],
     ['put', 3],
-  ] as const)('a %s that %i replicas have to answer', (operation, quorum) => {
+  ] as const)('a %s with quorum %i waits for that many replies', (operation, quorum) => {
     const { host, coordinator, completed } = setUp();
     coordinator.onOperation({ ...operationOf(operation), ...optionsOf({ quorum }) });
     for (const [i, replica] of REPLICAS.entries()) {
@@ -413,7 +428,7 @@ describe('what clients ask beside', () => {
     expect(host.recorded<StoreInvokedEvent>('invoked')).toMatchObject([optionsOf({ quorum })]);
   });
 
-  test('a value that is to stay for a while expires so long after its version', () => {
+  test('a TTL is counted from the timestamp of the write', () => {
     for (const operation of ['create', 'update', 'put'] as const) {
       const { host, coordinator } = setUp();
       host.wallAhead = 100;
@@ -425,7 +440,7 @@ describe('what clients ask beside', () => {
     expect(requestsOf(host)[0]!.options).toBeUndefined();
   });
 
-  test('a version that the client stamped is the same for every attempt, wherever', () => {
+  test('a client-assigned version is the same on every coordinator', () => {
     const version: Version = { timestamp: 50, storageId: 7, counter: 3 };
     const versions = [1, 2].map((self) => {
       const host = new FakeHost(self);
@@ -437,7 +452,7 @@ describe('what clients ask beside', () => {
     expect(versions.flat()).toEqual(Array(6).fill([version, 59]));
   });
 
-  test('by a hybrid clock writes are newer than what their client or the coordinator saw', () => {
+  test('a hybrid clock assigns versions above those that the client or coordinator has seen', () => {
     const stampedBy = (clock: 'wall' | 'hybrid', seen: number, found: number, seenLogical = 1) => {
       const { host, coordinator } = setUp({ clock });
       coordinator.onOperation(operationOf('read', 1));
@@ -457,9 +472,9 @@ describe('what clients ask beside', () => {
     ['nothing', [[], []], []],
     ['one value', [[recordOf(3)], []], ['value of 3']],
     ['the newest of two', [[recordOf(3)], [recordOf(4)]], ['value of 4']],
-    ['a tombstone, and a value older than that', [[recordOf(3)], [recordOf(4, true)]], []],
-    ['what has expired', [[{ ...recordOf(3), expiresAt: 0 }], []], []],
-  ])('a put tells what it took the place of: %s', (_, found, replaced) => {
+    ['a tombstone and an older value', [[recordOf(3)], [recordOf(4, true)]], []],
+    ['an expired value', [[{ ...recordOf(3), expiresAt: 0 }], []], []],
+  ])('a put reports the value it replaced when the replicas had %s', (_, found, replaced) => {
     const { coordinator, completed } = setUp();
     coordinator.onOperation(operationOf('put'));
     for (const [i, before] of found.entries()) {
@@ -469,12 +484,12 @@ describe('what clients ask beside', () => {
   });
 
   test.each([
-    // A copy of what the first attempt made came there before the second, which made it anew.
+    // A copy from the first attempt reached the replica before the retry, which got a new version.
     ['its own value', { ...madeAt(9), replaced: [recordOf(8)] }],
-    ['the same write, before a restart', { ...madeAt(8), replaced: [recordOf(8)] }],
-    ['something newer', { ...madeAt(8), replaced: [recordOf(10)] }],
-    ['what a replica did not tell of', madeAt(9)],
-  ])('a put that is tried again is not told of what was there before %s', (_, reply) => {
+    ['the same write from before a restart', { ...madeAt(8), replaced: [recordOf(8)] }],
+    ['a newer value', { ...madeAt(8), replaced: [recordOf(10)] }],
+    ['nothing about it', madeAt(9)],
+  ])('a retried put omits the replaced value if a replica reports %s', (_, reply) => {
     const { coordinator, completed } = setUp();
     coordinator.onOperation(operationOf('put'));
     coordinator.onReply(11, { ...madeAt(8), replaced: [recordOf(3)] });
@@ -483,7 +498,7 @@ describe('what clients ask beside', () => {
     expect(completed()[0]!.replaced).toBeUndefined();
   });
 
-  test('what expires between two attempts at a put was there for both', () => {
+  test('a value that expires between two attempts at a put counts as replaced in both', () => {
     for (const wallAhead of [0, 1000]) {
       const { host, coordinator, completed } = setUp();
       host.wallAhead = wallAhead;
@@ -494,7 +509,7 @@ describe('what clients ask beside', () => {
     }
   });
 
-  test('a put of unknown end tells nothing', () => {
+  test('a put with an unknown outcome reports no replaced value', () => {
     const { host, coordinator, completed } = setUp();
     coordinator.onOperation(operationOf('put'));
     coordinator.onReply(11, { ...madeAt(9), replaced: [recordOf(3)] });
@@ -504,8 +519,8 @@ describe('what clients ask beside', () => {
   });
 });
 
-describe('where rings are compared', () => {
-  test('requests say by which one they were made', () => {
+describe('with the epoch check', () => {
+  test('requests carry the checksum of the ring', () => {
     const host = new FakeHost(1);
     const coordinator = coordinatorOn(host, OPTIONS, () => FOUR, { epochCheck: true });
     coordinator.onOperation(operationOf('read'));
@@ -522,19 +537,22 @@ describe('where rings are compared', () => {
     ['unknown', 'wrong epoch', 'read', ['', 'wrong epoch', 'wrong epoch']],
     ['fail', 'stale', 'put', ['stale', 'stale', 'stale']],
     ['unknown', 'stale', 'put', ['', 'stale', 'stale']],
-  ])('%s, because %j, ends a %s of which replicas say %j', (outcome, reason, operation, said) => {
-    const { coordinator, completed } = coordinate();
-    coordinator.onOperation(operationOf(operation));
-    for (const [i, each] of said.entries()) {
-      const found = each === '' ? recordOf(1) : undefined;
-      coordinator.onReply(REPLICAS[i]!, { ...replyOf(each === '', found), reason: each });
-    }
-    expect(completed()).toMatchObject([{ outcome, reason }]);
-  });
+  ])(
+    'reports %s with reason %j for a %s if the replicas reply %j',
+    (outcome, reason, operation, said) => {
+      const { coordinator, completed } = coordinate();
+      coordinator.onOperation(operationOf(operation));
+      for (const [i, each] of said.entries()) {
+        const found = each === '' ? recordOf(1) : undefined;
+        coordinator.onReply(REPLICAS[i]!, { ...replyOf(each === '', found), reason: each });
+      }
+      expect(completed()).toMatchObject([{ outcome, reason }]);
+    },
+  );
 });
 
-describe('hints of a coordinator', () => {
-  /** What is kept for whom, of a write that replicas answer so; undefined is silence. */
+describe('coordinator hints', () => {
+  /** Returns the hints stored for a write, given each replica's reply. Undefined is no reply. */
   const hintsOf = (
     operation: OperationName,
     said: readonly (Reason | undefined)[],
@@ -561,33 +579,43 @@ describe('hints of a coordinator', () => {
     const before = kept.length;
     for (const { kind, data } of host.timers.splice(0)) coordinator.onTimer(kind, data);
     expect(coordinator.inspect()).toEqual([]);
-    // Only who was silent until the deadline is known to be.
+    // A replica counts as unresponsive only after the deadline.
     if (said.includes(undefined)) expect(before).toBe(0);
     return kept;
   };
 
   test.each<[string, OperationName, readonly (Reason | undefined)[], readonly number[]]>([
-    ['nobody, where all have it', 'put', ['', '', ''], []],
-    ['who was silent', 'put', ['', '', undefined], [13]],
-    ['who was silent, though it came to nothing yet', 'put', ['', undefined, undefined], [12, 13]],
-    ['who had no room, or lacked the key', 'update', ['', '', 'no such key'], [13]],
-    ['who had no room, or lacked the key', 'update', ['', 'full', ''], [12]],
-    // It is not known to have happened: nobody is made to have what they refused.
-    ['the silent alone', 'create', ['', 'exists', undefined], [13]],
-    ['nobody, where all refused', 'create', ['exists', 'exists', 'exists'], []],
-    ['nobody, where nobody is known to have it', 'create', ['exists', 'exists', undefined], []],
-    ['nobody, where nobody answers', 'put', [undefined, undefined, undefined], []],
-  ])('are for %s', (_, operation, said, homes) => {
+    ['no replica if all applied the write', 'put', ['', '', ''], []],
+    ['a replica that did not reply', 'put', ['', '', undefined], [13]],
+    [
+      'replicas that did not reply, even without a quorum',
+      'put',
+      ['', undefined, undefined],
+      [12, 13],
+    ],
+    ['a replica that lacked the key', 'update', ['', '', 'no such key'], [13]],
+    ['a replica with a full disk', 'update', ['', 'full', ''], [12]],
+    // The outcome is unknown, so a replica that rejected the write gets no hint.
+    [
+      'only the unresponsive replica if another rejected the write',
+      'create',
+      ['', 'exists', undefined],
+      [13],
+    ],
+    ['no replica if all rejected the write', 'create', ['exists', 'exists', 'exists'], []],
+    ['no replica if none acknowledged the write', 'create', ['exists', 'exists', undefined], []],
+    ['no replica if none replied', 'put', [undefined, undefined, undefined], []],
+  ])('are stored for %s', (_, operation, said, homes) => {
     const { value } = operationOf(operation);
     expect(hintsOf(operation, said)).toEqual(homes.map((home) => `abcde for ${home}: ${value}`));
   });
 
-  test('are none of a read, nor for the node itself', () => {
+  test('are not stored for reads or for the local node', () => {
     expect(hintsOf('read', ['', undefined, undefined])).toEqual([]);
     expect(hintsOf('put', [undefined, '', ''], { self: 11 })).toEqual([]);
   });
 
-  test('are for the replica whose stand-in did not take it either', () => {
+  test('are stored for a replica whose stand-in did not reply either', () => {
     const sloppy = { isSloppy: true, down: [12] };
     expect(hintsOf('put', ['', '', ''], sloppy)).toEqual([]);
     expect(hintsOf('put', ['', undefined, ''], sloppy)).toEqual(['abcde for 12: new value']);
@@ -603,11 +631,11 @@ describe('a sloppy quorum', () => {
     return { host, coordinator, completed: () => host.recorded<StoreCompletedEvent>('completed') };
   };
 
-  test('asks the next on the ring for one that is down, and tells all whose write it is', () => {
+  test('sends to the next node on the ring in place of a down replica, and names that replica', () => {
     const { host, coordinator } = sloppy(false, 12);
     coordinator.onOperation(operationOf('put'));
     const sent = host.take();
-    expect(sent.map(({ to }) => to)).toEqual([11, STRANGER, 13]);
+    expect(sent.map(({ to }) => to)).toEqual([11, NON_REPLICA, 13]);
     const requests = sent.map(({ message }) => message as ReplicaRequest);
     expect(requests.map(({ options }) => options?.home)).toEqual([undefined, 12, undefined]);
     for (const { replicas } of requests) {
@@ -618,17 +646,17 @@ describe('a sloppy quorum', () => {
   test.each([
     [false, 'unknown'],
     [true, 'ok'],
-  ])('counts a hint: %j, and the write is %s', (countHints, outcome) => {
+  ])('with countHints %j the write is %s', (countHints, outcome) => {
     const { host, coordinator, completed } = sloppy(countHints, 12);
     coordinator.onOperation(operationOf('put'));
     coordinator.onReply(11, madeAt(1));
-    coordinator.onReply(STRANGER, madeAt(1));
+    coordinator.onReply(NON_REPLICA, madeAt(1));
     for (const { kind, data } of [...host.timers]) coordinator.onTimer(kind, data);
     expect(completed()).toMatchObject([{ outcome }]);
   });
 });
 
-test('answers that come after the deadline count no more, though its timer is late', () => {
+test('replies after the deadline are ignored even if the timer has not fired yet', () => {
   const { host, coordinator, completed } = coordinate();
   coordinator.onOperation(operationOf('put'));
   coordinator.onReply(REPLICAS[0], madeAt(1));

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/node/store/coordinator/quorum';
 import { placedSpace } from '../../../support/placed-ring';
 
-/** Where the key of the tests is, with nodes 11, 12, ... in the slots from there on. */
+/** The test key. Nodes 11, 12 and so on occupy consecutive slots from its position. */
 const KEY = 'abcde';
 const SPACE = placedSpace(new Map([11, 12, 13, 14, 15, 16].map((node, i) => [node, [305 + i]])));
 const OPTIONS = { replicas: 3, readQuorum: 2, writeQuorum: 2, operationTimeoutTicks: 20 };
@@ -27,7 +27,7 @@ function ringOf(nodes: readonly number[], next?: readonly number[]): RingVersion
 
 const FIVE = ringOf([11, 12, 13, 14, 15]);
 
-/** Who is asked, and for whom: `14 for 12`. */
+/** Formats each target. A stand-in is shown with its replica, as `14 for 12`. */
 function asked(targets: Quorum['targets']): string[] {
   return targets.map(({ address, home }) => {
     return home === undefined ? `${address}` : `${address} for ${home.address}`;
@@ -39,11 +39,14 @@ const upBut =
   (node: number) =>
     !down.includes(node);
 
-describe('whom a coordinator asks', () => {
-  test.each([undefined, 'strict'] as const)('quorum %s: the replicas, be they down', (quorum) => {
-    const options = quorum === undefined ? OPTIONS : { ...OPTIONS, quorum };
-    expect(asked(targetsOf(FIVE, KEY, options, upBut(11, 12)))).toEqual(['11', '12', '13']);
-  });
+describe('targetsOf()', () => {
+  test.each([undefined, 'strict'] as const)(
+    'quorum %s targets the replicas even if they are down',
+    (quorum) => {
+      const options = quorum === undefined ? OPTIONS : { ...OPTIONS, quorum };
+      expect(asked(targetsOf(FIVE, KEY, options, upBut(11, 12)))).toEqual(['11', '12', '13']);
+    },
+  );
 
   test.each<[readonly number[], readonly string[]]>([
     [[], ['11', '12', '13']],
@@ -52,12 +55,12 @@ describe('whom a coordinator asks', () => {
       [11, 13],
       ['14 for 11', '12', '15 for 13'],
     ],
-    // The next on the ring is down as well.
+    // The next node on the ring is also down.
     [
       [12, 14],
       ['11', '15 for 12', '13'],
     ],
-    // There are not enough to stand in for all: the last is asked itself.
+    // There are too few stand-ins, so the last replica is contacted directly.
     [
       [11, 12, 13],
       ['14 for 11', '15 for 12', '13'],
@@ -66,11 +69,11 @@ describe('whom a coordinator asks', () => {
       [11, 12, 14, 15],
       ['11', '12', '13'],
     ],
-  ])('sloppy, %j being down: %j', (down, targets) => {
+  ])('a sloppy quorum with %j down targets %j', (down, targets) => {
     expect(asked(targetsOf(FIVE, KEY, SLOPPY, upBut(...down)))).toEqual(targets);
   });
 
-  test('in the life that the ring knows', () => {
+  test('targets carry the incarnations from the ring', () => {
     const [first, second] = targetsOf(FIVE, KEY, SLOPPY, upBut(12));
     expect(first).toMatchObject({ address: 11, incarnation: 11 });
     expect(second).toEqual({
@@ -81,13 +84,13 @@ describe('whom a coordinator asks', () => {
   });
 });
 
-describe('when enough have answered', () => {
+describe('quorumOf()', () => {
   const RULES: QuorumRules = { pending: 'none', countHints: false };
   const write = (ring: RingVersion, rules: Partial<QuorumRules>, ...down: number[]) => {
     const targets = targetsOf(ring, KEY, down.length > 0 ? SLOPPY : OPTIONS, upBut(...down));
     return quorumOf(ring, KEY, 3, targets, 2, { ...RULES, ...rules });
   };
-  /** Of all sets of those who may answer the smallest that are enough. */
+  /** The minimal sets of targets that meet the quorum. */
   const enough = (quorum: Quorum): string[] => {
     const nodes = quorum.targets.map(({ address }) => address);
     const sets = Array.from({ length: 2 ** nodes.length }, (_, bits) => {
@@ -100,7 +103,7 @@ describe('when enough have answered', () => {
     return met.filter(isLeast).map((set) => set.join());
   };
 
-  test('a read: any R of those who were asked, stand-ins too', () => {
+  test('a read needs any R targets, including stand-ins', () => {
     const targets = targetsOf(FIVE, KEY, SLOPPY, upBut(12));
     const rules = { ...RULES, countHints: true };
     const read = (required: number) => quorumOf(FIVE, KEY, 3, targets, required, rules);
@@ -109,23 +112,23 @@ describe('when enough have answered', () => {
     expect(read(3).required).toBe(3);
   });
 
-  test('a write: any W of the replicas', () => {
+  test('a write needs any W replicas', () => {
     expect(enough(write(FIVE, {}))).toEqual(['11,12', '11,13', '12,13']);
   });
 
-  test('a write in a sloppy quorum: those who stand in count only where hints do', () => {
+  test('stand-ins count toward a write quorum only if hints count', () => {
     expect(enough(write(FIVE, {}, 12))).toEqual(['11,13']);
     expect(enough(write(FIVE, { countHints: true }, 12))).toEqual(['11,14', '11,13', '14,13']);
   });
 
-  // 16 takes the place of 13 when 13 leaves, in slot 310, and of nobody else.
+  // When 13 leaves, 16 (in slot 310) replaces it.
   const MOVING = ringOf([11, 12, 13, 16], [11, 12, 16]);
 
   test.each<[PendingRule, number, readonly string[]]>([
     ['inflate', 3, ['11,12,13', '11,12,16', '11,13,16', '12,13,16']],
-    // The replaced and the pending replica are one slot, which needs both.
+    // The outgoing and the pending replica share one vote, which needs both acknowledgments.
     ['slot', 2, ['11,12', '11,13,16', '12,13,16']],
-  ])('while a range moves, pending %s', (pending, required, sets) => {
+  ])('the quorums during a movement with pending rule %s', (pending, required, sets) => {
     const quorum = write(MOVING, { pending });
     expect(asked(quorum.targets)).toEqual(['11', '12', '13', '16']);
     expect(quorum.required).toBe(required);
@@ -133,7 +136,7 @@ describe('when enough have answered', () => {
   });
 
   test.each(['inflate', 'slot'] as const)(
-    'while a range moves, pending %s: a quorum is one of either ring, which it meets',
+    'with pending rule %s, quorums during a movement intersect those of both rings',
     (pending) => {
       const meet = (sets: readonly string[], others: readonly string[]) => {
         return sets.every((set) => {
@@ -154,20 +157,20 @@ describe('when enough have answered', () => {
     },
   );
 
-  test('pending replicas of a ring that had too few take nobody’s place', () => {
+  test('a pending replica replaces no node if the ring had too few owners', () => {
     const growing = ringOf([11, 12], [11, 12, 13]);
     expect(enough(write(growing, { pending: 'slot' }))).toEqual(['11,12']);
     expect(enough(write(growing, { pending: 'inflate' }))).toEqual(['11,12,13']);
   });
 
-  test('who stands in for a replica that is replaced is one slot with the pending one', () => {
+  test('the stand-in for an outgoing replica shares one vote with the pending replica', () => {
     const moving = ringOf([11, 12, 13, 15, 16], [11, 12, 14, 15, 16]);
     const rules = { pending: 'slot', countHints: true } as const;
     expect(asked(write(moving, rules, 13).targets)).toEqual(['11', '12', '15 for 13', '14']);
     expect(enough(write(moving, rules, 13))).toEqual(['11,12', '11,15,14', '12,15,14']);
   });
 
-  test('a pending replica stands in for nobody: it is asked once', () => {
+  test('a pending replica is never also a stand-in', () => {
     const quorum = write(MOVING, { pending: 'slot', countHints: true }, 13);
     expect(asked(quorum.targets)).toEqual(['11', '12', '16']);
     expect(enough(quorum)).toEqual(['11,12']);

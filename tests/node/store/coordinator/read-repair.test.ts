@@ -59,7 +59,7 @@ function reading(
       return `${outcome} '${value}'`;
     });
   };
-  /** Whom copies were sent to since the last look. */
+  /** The nodes that were sent a copy since the last call. */
   const repaired = () => {
     const sent = host.take();
     const told = host.events.filter(({ kind }) => kind === 'repairing');
@@ -77,18 +77,21 @@ function reading(
   return { host, coordinator, ends, repaired, expire, held };
 }
 
-test.each(['none', undefined] as const)('%s: who has less keeps it', (readRepair) => {
-  const { host, coordinator, ends, repaired } = reading(readRepair);
-  coordinator.onReply(11, replyOf(recordOf(5)));
-  coordinator.onReply(12, replyOf(recordOf(3)));
-  expect(ends()).toEqual(["ok 'value of 5'"]);
-  expect([coordinator.inspect(), host.timers]).toEqual([[], []]);
-  coordinator.onReply(13, replyOf());
-  expect(repaired()).toEqual([]);
-});
+test.each(['none', undefined] as const)(
+  'read repair %s leaves stale replicas unrepaired',
+  (readRepair) => {
+    const { host, coordinator, ends, repaired } = reading(readRepair);
+    coordinator.onReply(11, replyOf(recordOf(5)));
+    coordinator.onReply(12, replyOf(recordOf(3)));
+    expect(ends()).toEqual(["ok 'value of 5'"]);
+    expect([coordinator.inspect(), host.timers]).toEqual([[], []]);
+    coordinator.onReply(13, replyOf());
+    expect(repaired()).toEqual([]);
+  },
+);
 
 describe('async', () => {
-  test('who has less, or nothing, has the newest once all have answered', () => {
+  test('repairs stale and empty replicas once all have replied', () => {
     const { host, coordinator, ends, repaired } = reading('async');
     coordinator.onReply(11, replyOf(recordOf(5)));
     coordinator.onReply(12, replyOf(recordOf(3)));
@@ -107,7 +110,7 @@ describe('async', () => {
     expect([coordinator.inspect(), host.timers]).toEqual([[], []]);
   });
 
-  test('a late answer that is newer goes to those who answered before it', () => {
+  test('a late reply with a newer version repairs the replicas that replied earlier', () => {
     const { coordinator, ends, repaired } = reading('async');
     coordinator.onReply(11, replyOf(recordOf(5)));
     coordinator.onReply(12, replyOf(recordOf(5)));
@@ -116,7 +119,7 @@ describe('async', () => {
     expect(ends()).toEqual(["ok 'value of 5'"]);
   });
 
-  test('where one stays silent, what is known by the deadline is mended', () => {
+  test('repairs known stale replicas at the deadline if one replica does not reply', () => {
     const { coordinator, repaired, expire, ends } = reading('async');
     coordinator.onReply(11, replyOf(recordOf(5, true)));
     coordinator.onReply(12, replyOf(recordOf(3)));
@@ -127,7 +130,7 @@ describe('async', () => {
     expect(repaired()).toEqual([]);
   });
 
-  test('nobody is told where all have the same, or none has anything', () => {
+  test('sends nothing if all replicas agree or none has the key', () => {
     for (const found of [recordOf(5), undefined]) {
       const { coordinator, repaired } = reading('async');
       for (const replica of REPLICAS) coordinator.onReply(replica, replyOf(found));
@@ -135,7 +138,7 @@ describe('async', () => {
     }
   });
 
-  test('who refused the request by its ring is none that has less', () => {
+  test('does not repair a replica that rejected the request with the wrong epoch', () => {
     const { coordinator, repaired } = reading('async');
     coordinator.onReply(11, replyOf(undefined, 'wrong epoch'));
     coordinator.onReply(12, replyOf(recordOf(5)));
@@ -145,7 +148,7 @@ describe('async', () => {
 });
 
 describe('blocking', () => {
-  test('a read ends when those who answered with less have the newest', () => {
+  test('a read completes when the stale replicas have acknowledged the repair', () => {
     const { coordinator, ends, repaired, held } = reading('blocking');
     coordinator.onReply(11, replyOf(recordOf(5)));
     expect(repaired()).toEqual([]);
@@ -159,7 +162,7 @@ describe('blocking', () => {
     expect(ends()).toEqual(["ok 'value of 5'"]);
   });
 
-  test('at once where they agree', () => {
+  test('a read completes immediately if the replicas agree', () => {
     const { coordinator, ends, repaired } = reading('blocking');
     coordinator.onReply(11, replyOf(recordOf(5)));
     coordinator.onReply(12, replyOf(recordOf(5)));
@@ -167,14 +170,14 @@ describe('blocking', () => {
     expect(repaired()).toEqual([]);
   });
 
-  test('of nothing at all', () => {
+  test('a read completes immediately if no replica has the key', () => {
     const { coordinator, ends } = reading('blocking');
     coordinator.onReply(11, replyOf());
     coordinator.onReply(12, replyOf());
     expect(ends()).toEqual(["fail ''"]);
   });
 
-  test('nobody is mended twice; whoever answers later is, after the end', () => {
+  test('repairs each replica once, and repairs late replicas after the read completes', () => {
     const { coordinator, ends, repaired, held } = reading('blocking');
     coordinator.onReply(11, replyOf(recordOf(5)));
     coordinator.onReply(12, replyOf(recordOf(3)));
@@ -186,7 +189,7 @@ describe('blocking', () => {
     expect(coordinator.inspect()).toEqual([]);
   });
 
-  test('it waits for nobody once a quorum has what it found', () => {
+  test('stops waiting once a quorum has the returned version', () => {
     const { coordinator, ends, repaired } = reading('blocking');
     coordinator.onReply(11, replyOf(recordOf(5)));
     coordinator.onReply(12, replyOf(recordOf(3)));
@@ -197,7 +200,7 @@ describe('blocking', () => {
     expect(coordinator.inspect()).toEqual([]);
   });
 
-  test('an answer that comes while it waits changes nothing of what it gives', () => {
+  test('a newer reply during the repair does not change the result', () => {
     const { coordinator, ends, repaired } = reading('blocking');
     coordinator.onReply(11, replyOf(recordOf(5)));
     coordinator.onReply(12, replyOf(recordOf(3)));
@@ -207,7 +210,7 @@ describe('blocking', () => {
     expect(repaired()).toEqual([11, 12]);
   });
 
-  test('a repair that is lost leaves the read unknown at its deadline', () => {
+  test('a lost repair makes the outcome unknown at the deadline', () => {
     const { coordinator, ends, repaired, expire, held } = reading('blocking');
     coordinator.onReply(11, replyOf(recordOf(5)));
     coordinator.onReply(12, replyOf(recordOf(3)));
@@ -221,26 +224,26 @@ describe('blocking', () => {
   });
 });
 
-function replyOfForgotten(timestamp: number): ReplicaReply {
+function replyOfPurged(timestamp: number): ReplicaReply {
   return { ...replyOf(), replaced: [recordOf(timestamp, true)] };
 }
 
-test('a tombstone is not given to those who have forgotten it, or a newer one', () => {
+test('a tombstone is not sent to replicas that have purged it or a newer one', () => {
   for (const readRepair of ['async', 'blocking'] as const) {
     const { coordinator, ends, repaired } = reading(readRepair);
     coordinator.onReply(11, replyOf(recordOf(5, true)));
-    coordinator.onReply(12, replyOfForgotten(5));
-    coordinator.onReply(13, replyOfForgotten(6));
+    coordinator.onReply(12, replyOfPurged(5));
+    coordinator.onReply(13, replyOfPurged(6));
     expect(repaired()).toEqual([]);
     expect(ends()).toEqual(["fail ''"]);
   }
 });
 
 test.each([
-  ['have something older', replyOf(recordOf(3))],
-  ['have forgotten an older one', replyOfForgotten(3)],
-  ['never had anything', replyOf()],
-])('a tombstone goes to those who %s', (_, reply) => {
+  ['has an older value', replyOf(recordOf(3))],
+  ['has purged an older tombstone', replyOfPurged(3)],
+  ['never had the key', replyOf()],
+])('a tombstone is sent to a replica that %s', (_, reply) => {
   const { coordinator, ends, repaired, held } = reading('blocking');
   coordinator.onReply(11, replyOf(recordOf(5, true)));
   coordinator.onReply(12, reply);
@@ -250,20 +253,17 @@ test.each([
   expect(ends()).toEqual(["fail ''"]);
 });
 
-test.each(['async', 'blocking'] as const)(
-  '%s: who stands in for a replica is not mended',
-  (how) => {
-    const isUp = (node: number) => node !== 12;
-    const { coordinator, ends, repaired } = reading(how, { isUp }, { quorum: 'sloppy' });
-    coordinator.onReply(11, replyOf(recordOf(5)));
-    coordinator.onReply(14, replyOf());
-    expect(ends()).toEqual(["ok 'value of 5'"]);
-    coordinator.onReply(13, replyOf());
-    expect(repaired()).toEqual([13]);
-  },
-);
+test.each(['async', 'blocking'] as const)('%s read repair skips stand-ins', (how) => {
+  const isUp = (node: number) => node !== 12;
+  const { coordinator, ends, repaired } = reading(how, { isUp }, { quorum: 'sloppy' });
+  coordinator.onReply(11, replyOf(recordOf(5)));
+  coordinator.onReply(14, replyOf());
+  expect(ends()).toEqual(["ok 'value of 5'"]);
+  coordinator.onReply(13, replyOf());
+  expect(repaired()).toEqual([13]);
+});
 
-test('what only a stand-in has is found, and given to the replicas', () => {
+test('a value that only a stand-in has is returned and copied to the replicas', () => {
   const isUp = (node: number) => node !== 12;
   const { coordinator, ends, repaired } = reading('async', { isUp }, { quorum: 'sloppy' });
   coordinator.onReply(14, replyOf(recordOf(5)));
@@ -273,7 +273,7 @@ test('what only a stand-in has is found, and given to the replicas', () => {
   expect(repaired()).toEqual([11, 13]);
 });
 
-test('what has expired is read as nothing, whatever replicas say', () => {
+test('an expired value is read as missing even if a replica returns it', () => {
   const { host, coordinator } = reading('none');
   host.now = 20;
   const expired = { ...recordOf(5), expiresAt: 20 };
@@ -284,7 +284,7 @@ test('what has expired is read as nothing, whatever replicas say', () => {
   ]);
 });
 
-test('a read that nobody but other rings answered is unknown', () => {
+test('a read is unknown if all replicas reject it with the wrong epoch', () => {
   const { host, coordinator } = reading('none');
   for (const replica of REPLICAS) coordinator.onReply(replica, replyOf(undefined, 'wrong epoch'));
   expect(host.recorded<StoreCompletedEvent>('completed')).toMatchObject([

@@ -11,14 +11,14 @@ const COURSE = createTokenSpace(COURSE_RING);
 const MURMUR = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 4 });
 const ALL = { first: 0, last: TOKEN_COUNT - 1 };
 
-/** What is done to an index: keys that are added, if they are not there, and taken out. */
+/** Random insertions and removals of keys. */
 const keys = fc.nat(200).map((number) => `key ${number}`);
 const changes = fc.array(fc.record({ key: keys, isAdded: fc.boolean() }), { maxLength: 600 });
-/** Arcs as a fraction of the circle, so that many of them go past its end. */
+/** Range ends in thousandths of the ring. Many of the ranges wrap around. */
 const fraction = fc.integer({ min: 0, max: 999 });
 const stretches = fc.array(fc.tuple(fraction, fraction), { minLength: 1, maxLength: 4 });
 
-/** The same keys in a plain list, in the order in which they were added. */
+/** Applies the changes to `index` and returns the expected keys in insertion order. */
 function listAfter(done: readonly { key: string; isAdded: boolean }[], index: KeyIndex): string[] {
   const list: string[] = [];
   for (const { key, isAdded } of done) {
@@ -34,8 +34,8 @@ function listAfter(done: readonly { key: string; isAdded: boolean }[], index: Ke
 describe.each([
   ['of 512 positions', COURSE],
   ['of 2^32 positions', MURMUR],
-] as const)('the index of keys on a ring %s', (_, space) => {
-  test('finds the keys of arcs, past the end of the ring too, in the order of their coming', () => {
+] as const)('the key index on a ring %s', (_, space) => {
+  test('finds the keys in token ranges in insertion order, including ranges that wrap around', () => {
     fc.assert(
       fc.property(changes, stretches, (done, chosen) => {
         const index = new KeyIndex(space);
@@ -55,7 +55,7 @@ describe.each([
     );
   });
 
-  test('shows the keys of any arc of points, each once, with its point', () => {
+  test('visits each key in a range once, with its token', () => {
     fc.assert(
       fc.property(changes, fraction, fraction, (done, a, b) => {
         const index = new KeyIndex(space);
@@ -79,12 +79,12 @@ describe.each([
     );
   });
 
-  test('loses none of many keys as it grows and shrinks', () => {
+  test('keeps every key as it grows and shrinks', () => {
     const index = new KeyIndex(space);
     const many = Array.from({ length: 20_000 }, (_, i) => `${i}`);
     for (const key of many) index.add(key);
     const whole = [ALL];
-    // No list of so many: what differs would take minutes to print.
+    // Avoid toEqual: printing the diff of such long lists would take minutes.
     const found = index.keysIn(whole);
     expect(found.length).toBe(many.length);
     expect(found.find((key, i) => key !== many[i])).toBeUndefined();
@@ -92,7 +92,7 @@ describe.each([
     expect(index.keysIn(whole)).toEqual(many.slice(0, 100));
   });
 
-  test('has the points of keys spread over the circle, those of a position in its arc', () => {
+  test('spreads tokens over the token space, each within the range of its ring position', () => {
     const index = new KeyIndex(space);
     const points = Array.from({ length: 10_000 }, (_, i) => index.tokenOf(`key ${i}`));
     expect(new Set(points).size).toBeGreaterThan(9990);

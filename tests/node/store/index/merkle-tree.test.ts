@@ -8,7 +8,7 @@ import {
 } from '../../../../src/node/store/index/merkle-tree';
 import { tries } from '../../../support/trials';
 
-/** How often a point was asked for. */
+/** Counts reads of `Item.point`. */
 let looks = 0;
 
 class Item {
@@ -23,7 +23,7 @@ class Item {
   }
 }
 
-/** Points that lie close together, so that parts are cut down to single ones, and anywhere. */
+/** Clustered tokens, which force leaves to split down to one token, and arbitrary tokens. */
 const points = fc.oneof(
   fc.nat(9),
   fc.nat(9).map((i) => TOKEN_COUNT - 1 - i),
@@ -37,7 +37,7 @@ const arcs = fc
   .tuple(points, points)
   .map(([a, b]): TokenRange => ({ first: Math.min(a, b), last: Math.max(a, b) }));
 const word = fc.integer({ min: -0x8000_0000, max: 0x7fff_ffff });
-/** Items are added, then each step takes out one, or adds it again, or gives it other words. */
+/** Each step removes an item, adds it again or changes its hash. */
 const steps = fc.array(fc.record({ which: fc.nat(), low: word, high: word }), { maxLength: 300 });
 
 function sumsOf(items: readonly Item[]): HashSums {
@@ -45,8 +45,8 @@ function sumsOf(items: readonly Item[]): HashSums {
   return { count: items.length, low: add('low'), high: add('high') };
 }
 
-describe('a tree of points', () => {
-  test('has in any arc what was put there, and its sums, whatever came and went', () => {
+describe('MerkleTree', () => {
+  test('returns the correct items and hash sums for any range after random changes', () => {
     fc.assert(
       fc.property(
         somePoints,
@@ -94,32 +94,32 @@ describe('a tree of points', () => {
     );
   });
 
-  test('looks at a few hundred of many items at most, whatever it is asked', () => {
+  test('examines fewer than 200 of 20,000 items per operation', () => {
     const tree = new MerkleTree<Item>();
     const items = Array.from(
       { length: 20_000 },
       (_, i) => new Item((i * 0x9e37_79b1) % TOKEN_COUNT),
     );
-    const looksOf = (action: () => void) => {
+    const readsOf = (action: () => void) => {
       looks = 0;
       action();
       return looks;
     };
     const added = items.map((item) =>
-      looksOf(() => {
+      readsOf(() => {
         tree.add(item);
       }),
     );
     expect(Math.max(...added)).toBeLessThan(200);
-    const sums = looksOf(() => tree.sumsOf({ first: 1_000, last: TOKEN_COUNT - 1_000 }));
+    const sums = readsOf(() => tree.sumsOf({ first: 1_000, last: TOKEN_COUNT - 1_000 }));
     expect(sums).toBeGreaterThan(0);
     expect(sums).toBeLessThan(200);
-    const stopped = looksOf(() => {
+    const stopped = readsOf(() => {
       tree.visit({ first: 1_000, last: TOKEN_COUNT - 1_000 }, () => false);
     });
     expect(stopped).toBeLessThan(200);
     const removed = items.slice(0, 19_990).map((item) =>
-      looksOf(() => {
+      readsOf(() => {
         tree.remove(item);
       }),
     );

@@ -11,7 +11,7 @@ import { closeVersion } from '../../../support/protocol-arbitraries';
 import { tries } from '../../../support/trials';
 
 const COURSE = createTokenSpace(COURSE_RING);
-/** Keys at the very ends of what leaves have. */
+/** Places keys exactly on leaf boundaries. */
 const EVEN: TokenSpace = {
   ...createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 1 }),
   positionOf: (key) => Number(key.slice(4)) * STEP,
@@ -19,7 +19,7 @@ const EVEN: TokenSpace = {
 const STEP = 0x100_0000;
 const ALL: TokenRange = { first: 0, last: TOKEN_COUNT - 1 };
 
-/** Records that come, in place of what there is, and go. */
+/** Random writes and removals. An undefined version is a removal. */
 const keys = fc.nat(150).map((number) => `key ${number}`);
 const changes = fc.array(
   fc.record({ key: keys, version: fc.option(closeVersion, { nil: undefined }) }),
@@ -33,7 +33,7 @@ const arcs = fc
   .tuple(points, points)
   .map(([a, b]): TokenRange => ({ first: Math.min(a, b), last: Math.max(a, b) }));
 
-/** A replica's keys and their digests, as it keeps them. */
+/** A key index and its digests, maintained as a replica does. */
 class Records {
   readonly index: KeyIndex;
   readonly digests: RangeDigests;
@@ -56,8 +56,8 @@ class Records {
     return this;
   }
 
-  /** Digests of nothing but what is in an arc, made anew, the last key first. */
-  anew(arc: TokenRange): RangeDigest {
+  /** Computes the digest of a range from scratch, inserting its keys in reverse order. */
+  recompute(arc: TokenRange): RangeDigest {
     const fresh = new Records(this.space);
     for (const [key, version] of [...this.versions].reverse()) {
       const point = this.index.tokenOf(key);
@@ -67,20 +67,20 @@ class Records {
   }
 }
 
-describe('digests of arcs', () => {
-  test('are those of what is there, whatever was there before and in whatever order it came', () => {
+describe('range digests', () => {
+  test('depend only on the current records, not on history or insertion order', () => {
     fc.assert(
       fc.property(changes, arcs, fc.constantFrom(COURSE, EVEN), (done, arc, space) => {
         const records = new Records(space);
         for (const { key, version } of done) records.set(key, version);
-        expect(records.digests.of(arc)).toEqual(records.anew(arc));
+        expect(records.digests.of(arc)).toEqual(records.recompute(arc));
         expect(records.digests.of(ALL).count).toBe(records.versions.size);
       }),
       { seed: 1, numRuns: tries(1000) },
     );
   });
 
-  test('of the parts of an arc sum up to that of the whole', () => {
+  test('of subranges sum to the digest of the whole range', () => {
     const records = new Records();
     for (let i = 0; i < 5000; i++) {
       records.set(`key ${i}`, { timestamp: i % 7, storageId: 1, counter: i });
@@ -103,7 +103,7 @@ describe('digests of arcs', () => {
     );
   });
 
-  test('take in what is at the very ends of an arc', () => {
+  test('include keys at both ends of a range', () => {
     const records = new Records(EVEN);
     const version = { timestamp: 1, storageId: 1, counter: 1 };
     for (let i = 0; i < 256; i++) records.set(`key ${i}`, version);
@@ -114,7 +114,7 @@ describe('digests of arcs', () => {
     }
   });
 
-  test('tell apart what differs in one key, in any part of a version, or in whose it is', () => {
+  test('depend on every key, every version field, and which key has which version', () => {
     const version = { timestamp: 1, storageId: 2, counter: 3 };
     const sets: [string, Version][][] = [
       [],
@@ -137,14 +137,14 @@ describe('digests of arcs', () => {
       const records = new Records();
       for (const [key, of] of set) records.set(key, of);
       const { low, high } = records.digests.of(ALL);
-      // Each of the sums alone.
+      // Each of the two sums must distinguish the sets by itself.
       return [low, high];
     });
     expect(new Set(digests.map(([low]) => low)).size).toBe(sets.length);
     expect(new Set(digests.map(([, high]) => high)).size).toBe(sets.length);
   });
 
-  test('are zero where nothing is', () => {
+  test('are zero for an empty range', () => {
     const records = new Records().set('a', { timestamp: 1, storageId: 2, counter: 3 });
     const point = records.index.tokenOf('a');
     const nothing = { count: 0, low: 0, high: 0 };

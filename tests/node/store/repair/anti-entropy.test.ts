@@ -24,14 +24,14 @@ interface Setting {
   readonly more?: Partial<StoreOptions>;
 }
 
-/** Stores that compare what they have, in a ring that everybody knows. */
+/** Starts stores with anti-entropy that all use the same ring. */
 function comparing({ kind, everyTicks = 5, nodes = [1, 6], ...rest }: Setting): Stores {
   const { seed = 'comparing', space = SIXTEENTHS, more = {} } = rest;
   const options = { antiEntropy: { kind, everyTicks }, ...more };
   return new Stores(seed, options, space).start(...nodes).see();
 }
 
-/** Node 1 and another one with the same keys, which nobody has said anything about. */
+/** Starts stores that all hold the same records. */
 function same(setting: Setting, keys: readonly string[], record = recordOf(1)): Stores {
   const stores = comparing(setting);
   for (const node of stores.world.programs.keys()) {
@@ -45,7 +45,10 @@ function keysUpTo(count: number): string[] {
   return Array.from({ length: count }, (_, i) => `key ${i}`);
 }
 
-/** The kinds of what was said; digests of whole arcs, which nobody answered yet, are a `begin`. */
+/**
+ * The distinct message kinds sent since `before`. The initial digests of an exchange count as
+ * `begin`.
+ */
 function saidSince(stores: Stores, before: number): string[] {
   const kinds = stores.world.history.slice(before).map(({ message }) => {
     const said = message as StoreMessage;
@@ -56,7 +59,7 @@ function saidSince(stores: Stores, before: number): string[] {
   return [...new Set(kinds)];
 }
 
-/** What each node has of each key. */
+/** The records of each node. */
 type State = Map<number, Readonly<Record<string, StoredRecord>>>;
 
 function stateOf(stores: Stores): State {
@@ -66,18 +69,18 @@ function stateOf(stores: Stores): State {
   return new Map(found);
 }
 
-/** Per key, which of its owners has which of its versions at first; 0 is none. */
+/** The initial version of each key on each of its replicas. 0 means that the key is missing. */
 const divergence = fc.array(fc.array(fc.nat(3), { minLength: 3, maxLength: 3 }), {
   minLength: 1,
   maxLength: 60,
 });
 
-/** Versions of which every third is a tombstone. */
+/** Version 2 is a tombstone. */
 function versionOf(timestamp: number): StoredRecord {
   return recordOf(timestamp, timestamp === 2);
 }
 
-/** For each key the timestamps of what is stored, one for each node that has any. */
+/** The timestamps of each key on the nodes that store it. */
 function timesOf(stores: Stores, keys: readonly string[]): number[][] {
   const { stored } = stores;
   return keys.map((key) => {
@@ -85,7 +88,7 @@ function timesOf(stores: Stores, keys: readonly string[]): number[][] {
   });
 }
 
-/** The keys of which a node has nothing any more, or something older. */
+/** The keys that some node has lost or reverted to an older version. */
 function lowered(before: State, after: State): string[] {
   return [...before].flatMap(([node, records]) => {
     const now = after.get(node)!;
@@ -105,7 +108,7 @@ function diverge(stores: Stores, held: readonly (readonly number[])[]): void {
   }
 }
 
-/** Of all keys the owners, each with the newest of the versions that owners had at first. */
+/** The converged state, in which every replica has the newest initial version of each key. */
 function newestOf(stores: Stores, held: readonly (readonly number[])[]): State {
   const { ring } = stores;
   const state = new Map([...stores.world.programs.keys()].map((node) => [node, {}]));
@@ -123,8 +126,8 @@ function newestOf(stores: Stores, held: readonly (readonly number[])[]): State {
 describe.each(KINDS)('anti-entropy, %s', (kind) => {
   test.each([
     ['the course’s ring', SIXTEENTHS],
-    ['eight tokens a node', TOKENS],
-  ])('makes all owners equal, the newest winning, whatever is lost or doubled: %s', (_, space) => {
+    ['eight tokens per node', TOKENS],
+  ])('converges on the newest versions despite loss and duplication: %s', (_, space) => {
     const networks = fc.record({ lost: fc.nat(40), doubled: fc.nat(40), seed: fc.string() });
     fc.assert(
       fc.property(divergence, fc.integer({ min: 2, max: 5 }), networks, (held, count, network) => {
@@ -141,12 +144,14 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
           return keyed.sort((a, b) => a.key - b.key).map(({ sent }) => sent);
         };
         let before = stateOf(stores);
+        const reverted: string[] = [];
         for (let tick = 0; tick < 200; tick++) {
           stores.run(1);
           const after = stateOf(stores);
-          expect(lowered(before, after)).toEqual([]);
+          reverted.push(...lowered(before, after));
           before = after;
         }
+        expect(reverted).toEqual([]);
         stores.world.fate = () => 1;
         stores.run(100);
         expect(stateOf(stores)).toEqual(newestOf(stores, held));
@@ -155,21 +160,21 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
     );
   });
 
-  test('says nothing of keys that are the same, but what compares them', () => {
+  test('sends only comparison messages if the replicas are in sync', () => {
     const stores = same({ kind }, keysUpTo(50));
     const before = stores.sentSoFar;
     stores.run(50);
     expect(saidSince(stores, before)).toEqual([kind === 'full' ? 'syncKeys' : 'begin']);
   });
 
-  test('brings what only the one that is asked has, and what only the one that asks has', () => {
+  test('repairs missing keys in both directions', () => {
     for (const [asking, other] of [
       [1, 6],
       [6, 1],
     ] as const) {
       const stores = same({ kind }, keysUpTo(50));
       stores.give(1, 'only here', recordOf(2)).give(6, 'only there', recordOf(3));
-      // Of the two only one begins.
+      // Let only one node initiate exchanges.
       stores.world.host(other).timers = [];
       expect(stores.run(20).holders('only here').size).toBe(2);
       expect(stores.holders('only there').size).toBe(2);
@@ -178,7 +183,7 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
     }
   });
 
-  test('compares the arcs that both own, and no others', () => {
+  test('compares only the ranges that both nodes own', () => {
     const nodes = [1, 4, 7, 10, 13];
     const stores = comparing({ kind, nodes });
     const { ring } = stores;
@@ -189,34 +194,36 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
     const before = stores.sentSoFar;
     stores.run(60);
     const asked = new Set<string>();
+    const unshared: string[] = [];
     for (const { from, to, message } of stores.world.history.slice(before)) {
       const said = message as StoreMessage;
-      // What was equal everywhere is so in the arcs that are compared, and in no others.
+      // Shared ranges are in sync, so any repair would mean that other ranges were compared.
       expect(COMPARING).toContain(said.kind);
       asked.add(`${from}>${to}`);
       if (said.kind !== 'syncKeys') continue;
       for (const { key } of said.lists.flatMap(({ entries }) => entries)) {
         const owners = ring.preferenceList(key, 3).map(({ address }) => address);
-        expect(owners).toEqual(expect.arrayContaining([from, to]));
+        if (!owners.includes(from) || !owners.includes(to)) unshared.push(key);
       }
     }
-    // In a ring of five each shares something with each.
+    expect(unshared).toEqual([]);
+    // On a ring of five nodes, every pair shares a range.
     expect(asked.size).toBe(20);
   });
 
-  test('goes on where what it said was lost, and does not wait for copies for ever', () => {
+  test('times out requests for lost copies and retries them', () => {
     const forgetting = jest.spyOn(RecordExchange.prototype, 'pruneTimedOut');
     const stores = same({ kind }, keysUpTo(20)).give(1, 'new', recordOf(2));
     stores.world.fate = ({ message }) => (message.kind === 'copy' ? 0 : 1);
     expect(stores.run(30).holders('new').size).toBe(1);
-    // Each of two each time, beside the change of the ring that both saw first.
+    // Each node prunes once per round, and once for the initial ring change.
     expect(forgetting.mock.calls.length).toBeGreaterThanOrEqual(2 + 2 * (30 / 5));
     forgetting.mockRestore();
     stores.world.fate = () => 1;
     expect(stores.run(20).holders('new').size).toBe(2);
   });
 
-  test('has messages that fit, however small they are and long the keys', () => {
+  test('respects a small message limit with long keys', () => {
     const keys = keysUpTo(60).map((key, i) => key.repeat(1 + (i % 4)));
     const stores = comparing({ kind });
     for (const host of stores.world.hosts.values()) host.maxMessageBytes = 100;
@@ -233,7 +240,7 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
     expect(Math.max(...sizes)).toBeLessThanOrEqual(100);
   });
 
-  test('stands more keys at one point of the ring than a message can list', () => {
+  test('handles more keys on one token than fit in a message', () => {
     const onePoint = { ...TOKENS, positionOf: () => 77 };
     const stores = comparing({ kind, space: onePoint });
     const keys = keysUpTo(300);
@@ -244,18 +251,18 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
     expect(timesOf(stores, keys)).toEqual(expected);
   });
 
-  test('asks nobody anew while an exchange may be under way', () => {
+  test('does not start an exchange while another may be in flight', () => {
     const stores = same({ kind, everyTicks: 1 }, keysUpTo(20));
     stores.world.fate = () => 0;
     const before = stores.sentSoFar;
     stores.run(50);
-    // Each of two begins once in the five ticks in which an answer may come.
+    // Each node starts one exchange per five-tick response timeout.
     const begun = stores.world.history.length - before;
     expect(begun).toBeGreaterThanOrEqual(18);
     expect(begun).toBeLessThanOrEqual(22);
   });
 
-  test('neither asks nor answers before it has read back its storage', () => {
+  test('neither sends nor responds before storage is recovered', () => {
     const stores = same({ kind }, keysUpTo(20));
     stores.world.diskWorks = false;
     stores.crash(6).start(6);
@@ -268,7 +275,7 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
     expect(stores.misplaced(keysUpTo(20), recordOf(1))).toEqual([]);
   });
 
-  test('does not ask for keys that it does not own, whatever others think', () => {
+  test('does not request keys that it does not own', () => {
     const stores = comparing({ kind, nodes: [1, 4, 7, 10] });
     const [key] = keysUpTo(1);
     const list = stores.ring.preferenceList(key!, 4).map(({ address }) => address);
@@ -281,8 +288,8 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
   });
 });
 
-test('merges are idempotent and commutative: a copy again, or before another, changes nothing', () => {
-  /** Copies, and the same again, each twice, in another order. */
+test('merges are idempotent and commutative', () => {
+  /** A list of copies, and a shuffled list that contains each of them twice. */
   const copies = fc.array(fc.tuple(fc.nat(5), fc.nat(9)), { maxLength: 30 }).chain((once) => {
     const twice = [...once, ...once];
     const all = { minLength: twice.length, maxLength: twice.length };
@@ -301,7 +308,7 @@ test('merges are idempotent and commutative: a copy again, or before another, ch
   );
 });
 
-test('both kinds end in the same state', () => {
+test('full and Merkle anti-entropy reach the same state', () => {
   fc.assert(
     fc.property(divergence, (held) => {
       const ends = KINDS.map((kind) => {
@@ -315,7 +322,7 @@ test('both kinds end in the same state', () => {
   );
 });
 
-test('lists in many messages leave no point of an arc out', () => {
+test('key lists that span several messages cover the range without gaps', () => {
   const stores = same({ kind: 'full' }, keysUpTo(200));
   stores.world.host(6).timers = [];
   const before = stores.sentSoFar;
@@ -333,15 +340,15 @@ test('lists in many messages leave no point of an arc out', () => {
 });
 
 /**
- * Two nodes with so many keys, of which some differ: the bytes that each kind takes to find and mend
- * that, and how far the digests were followed.
+ * Repairs two nodes with `count` keys, of which `differing` differ. Returns the bytes sent and the
+ * ranges whose digests were compared.
  */
 function cost(kind: AntiEntropyOptions['kind'], count: number, differing: number) {
   const stores = same({ kind, everyTicks: 1000 }, keysUpTo(count));
   const changed = Array.from({ length: differing }, (_, i) => `key ${(i * count) / differing}`);
   for (const key of changed) stores.give(1, key, recordOf(2));
   const before = stores.sentSoFar;
-  // Of the two only one begins.
+  // Let only one node initiate exchanges.
   stores.world.host(6).timers = [];
   stores.run(1020);
   const sent = stores.world.history.slice(before);
@@ -353,15 +360,15 @@ function cost(kind: AntiEntropyOptions['kind'], count: number, differing: number
   return { bytes: stores.bytesOf([...COMPARING, 'offer', 'want', 'copy', 'held'], before), ranges };
 }
 
-describe('the bytes of an exchange', () => {
+describe('the cost of an exchange', () => {
   const [count, differing, share] = trials.share === 1 ? [100_000, 10, 0.01] : [5000, 2, 0.015];
 
-  test(`are with Merkle trees under ${100 * share} % of all, for ${differing} of ${count} keys`, () => {
+  test(`Merkle trees need under ${100 * share}% of the bytes of a full exchange if ${differing} of ${count} keys differ`, () => {
     const full = cost('full', count, differing);
     const merkle = cost('merkle', count, differing);
     expect(full.bytes).toBeGreaterThan(count * 30);
     expect(merkle.bytes / full.bytes).toBeLessThan(share);
-    // Sixteen parts a step: that is how deep a tree of so many keys with sixteen a leaf is.
+    // The depth of a tree with a fan-out of 16 and 16 keys per leaf.
     const depth = Math.ceil(Math.log2(count / 16) / 4);
     expect(merkle.ranges.length).toBeLessThanOrEqual(1 + differing * depth);
   });

@@ -74,14 +74,14 @@ function setUp(host = new FakeHost(1), more: { readonly graceTicks?: number } = 
   };
   storage.recover();
   settle();
-  /** The keys of the hints that there are. */
+  /** The keys of the current hints. */
   const kept = () => (hints.inspect() as { keys: string[] }[]).flatMap(({ keys }) => keys);
   const of = { host, hints, side, up, retired, records };
   return { ...of, settle, passUntil, copies, told, keep, held, kept };
 }
 
 describe('a hint', () => {
-  test('that is delivered before it is stored is not told of as kept', () => {
+  test('that is delivered before it is persisted is not reported as stored', () => {
     const { hints, settle, told } = setUp();
     hints.onMissed(HOME, 'k', recordOf(5));
     hints.onHeld(HOME, [{ key: 'k', version: recordOf(5).version }]);
@@ -89,7 +89,7 @@ describe('a hint', () => {
     expect(told()).toEqual(['hintDelivered']);
   });
 
-  test('is told of once it is stored, and not handed over to one that is down', () => {
+  test('is reported once it is persisted, and is not sent while the replica is down', () => {
     const { host, hints, settle, passUntil, copies, told } = setUp();
     hints.onMissed(HOME, 'k', recordOf(5));
     expect(told()).toEqual([]);
@@ -102,7 +102,7 @@ describe('a hint', () => {
     expect(hints.inspect()).toEqual([{ home: HOME, keys: ['k'] }]);
   });
 
-  test('goes over when its replica returns, and again until that says that it has it', () => {
+  test('is sent when its replica returns, and resent until it is acknowledged', () => {
     const { host, hints, up, passUntil, copies, told, keep, held } = setUp();
     keep(5);
     up.add(HOME);
@@ -121,7 +121,7 @@ describe('a hint', () => {
     expect([copies(), host.timers]).toEqual([[], []]);
   });
 
-  test('is the newest that was to be kept, whatever the order', () => {
+  test('keeps the newest version, regardless of arrival order', () => {
     for (const order of [
       [5, 7, 6],
       [7, 5, 6],
@@ -136,20 +136,20 @@ describe('a hint', () => {
     }
   });
 
-  test('is made for a replica until that has been down for the window, and stays', () => {
+  test('is created only within the hint window, but is kept afterward', () => {
     const { host, hints, up, passUntil, copies, keep, kept } = setUp();
     up.add(HOME);
     passUntil(500);
     up.delete(HOME);
     hints.onDown(HOME);
     passUntil(500 + WINDOW);
-    // One that is suspected is removed later: it is down since then all the same.
+    // Removal follows suspicion. The second notification must not restart the window.
     hints.onDown(HOME);
     keep(1, 'early');
     passUntil(501 + WINDOW);
     keep(1, 'late');
     expect(kept()).toEqual(['early']);
-    // For one that is down there is nothing to do.
+    // No timer runs while the replica is down.
     expect(host.timers).toEqual([]);
     passUntil(100_000);
     up.add(HOME);
@@ -159,7 +159,7 @@ describe('a hint', () => {
     expect(kept()).toEqual(['early', 'late']);
   });
 
-  test('of one that was never up is made as if it went down when this node started', () => {
+  test('for a replica that was never up has its window counted from startup', () => {
     const host = new FakeHost(1);
     host.now = 50;
     const { passUntil, keep, kept } = setUp(host);
@@ -170,7 +170,7 @@ describe('a hint', () => {
     expect(kept()).toEqual(['early']);
   });
 
-  test('is given up when a tombstone of its write would be, and told of', () => {
+  test('expires after the tombstone grace period, which is reported', () => {
     const { host, hints, up, passUntil, copies, told, keep, kept } = setUp(undefined, {
       graceTicks: GRACE,
     });
@@ -194,7 +194,7 @@ describe('a hint', () => {
     expect(host.timers).toEqual([]);
   });
 
-  test('is given up where its replica leaves the ring, and made for none that has', () => {
+  test('is dropped if its replica leaves the ring, and is not created afterward', () => {
     const { host, hints, retired, settle, told, keep, kept } = setUp();
     keep(5);
     hints.onRing();
@@ -208,7 +208,7 @@ describe('a hint', () => {
     expect(kept()).toEqual([]);
   });
 
-  test('outlives a restart, and is then no record', () => {
+  test('survives a restart and is not loaded as a regular record', () => {
     const { host, keep } = setUp();
     const long = 'k'.repeat(KEY_BYTES_MAX);
     keep(5);
@@ -228,7 +228,7 @@ describe('a hint', () => {
     expect(told()).toEqual(['hintDelivered']);
   });
 
-  test('that was kept before storage was read is not undone by an older one', () => {
+  test('is not overwritten by an older hint loaded during recovery', () => {
     const { host, keep } = setUp();
     keep(5);
     host.restart();
@@ -239,7 +239,7 @@ describe('a hint', () => {
     expect(again.copies()).toEqual(['k of 7 to n9']);
   });
 
-  test('that storage has no room for is none; what was there before it is', () => {
+  test('is discarded if the disk is full, and the previous hint is kept', () => {
     const { host, hints, side, told, copies, keep } = setUp();
     host.full = true;
     keep(5);
@@ -252,7 +252,7 @@ describe('a hint', () => {
     expect(copies()).toEqual(['k of 5 to n9']);
   });
 
-  test('has other timers and names than others', () => {
+  test('is not confused with unrelated timers or keys', () => {
     const { hints } = setUp();
     expect(hints.onTimer({ name: 'offer', layer: 'store' })).toBe(false);
     expect(hints.onRecovered('hint 9 k', recordOf(1))).toBe(false);
@@ -262,7 +262,7 @@ describe('a hint', () => {
 describe('many hints', () => {
   const KEYS = Array.from({ length: 2_500 }, (_, i) => `key ${i}`);
 
-  test('are handed over some at a time, others once those have arrived or it is time to try again', () => {
+  test('are sent in batches, each after the previous one is acknowledged or times out', () => {
     const { host, hints, up, keep, passUntil } = setUp();
     for (const key of KEYS) keep(5, key);
     const given = () => {
@@ -283,7 +283,7 @@ describe('many hints', () => {
     held(first.slice(0, 1));
     const second = given();
     expect(second).toHaveLength(1_000);
-    // Nothing of them arrives.
+    // The second batch is lost.
     passUntil(host.now + RETRY + 1);
     const third = given();
     expect(new Set([...first, ...second, ...third])).toEqual(new Set(KEYS));
@@ -291,7 +291,7 @@ describe('many hints', () => {
     expect(given()).toHaveLength(1_000);
   });
 
-  test('are given up some at a time', () => {
+  test('expire in batches', () => {
     const { host, hints, retired, keep, kept } = setUp();
     for (const key of KEYS) keep(5, key);
     host.events.length = 0;
@@ -307,7 +307,7 @@ describe('many hints', () => {
   });
 });
 
-describe('who stands in for a replica', () => {
+describe('a stand-in for a replica', () => {
   const requestOf = (operation: OperationName, timestamp = 5): ReplicaRequest => ({
     kind: 'replicaRequest',
     client: 1,
@@ -327,7 +327,7 @@ describe('who stands in for a replica', () => {
     return sent[0]!.message;
   };
 
-  test('stores a write for it before it answers, and reads it back', () => {
+  test('persists a write before it replies, and returns it to reads', () => {
     const all = setUp();
     all.hints.onRequest(COORDINATOR, requestOf('update'));
     expect(all.host.take()).toEqual([]);
@@ -345,21 +345,21 @@ describe('who stands in for a replica', () => {
     });
   });
 
-  test('does so however long that has been down', () => {
+  test('accepts writes even after the hint window has passed', () => {
     const all = setUp();
     all.passUntil(3 * WINDOW);
     expect(ask(all, requestOf('put'))).toMatchObject({ ok: true });
     expect(all.kept()).toEqual(['k']);
   });
 
-  test('knows nothing of what it was not asked to store, nor of other replicas', () => {
+  test('does not return a hint that it stores for a different replica', () => {
     const all = setUp();
     ask(all, requestOf('put'));
     const elsewhere = { ...requestOf('read', 6), options: { expiresAt: 0, home: 7, ring: 0 } };
     expect(ask(all, elsewhere)).toMatchObject({ ok: false, reason: 'no such key', found: [] });
   });
 
-  test('does not give what has expired', () => {
+  test('does not return an expired value', () => {
     const all = setUp();
     const put = { ...requestOf('put'), options: { expiresAt: 30, home: HOME, ring: 0 } };
     ask(all, put);
@@ -368,7 +368,7 @@ describe('who stands in for a replica', () => {
     expect(ask(all, requestOf('read', 7))).toMatchObject({ ok: false, reason: 'no such key' });
   });
 
-  test('refuses what its storage has no room for', () => {
+  test('rejects a write if its disk is full', () => {
     const all = setUp();
     all.host.full = true;
     expect(ask(all, requestOf('put'))).toMatchObject({ ok: false, reason: 'full' });
@@ -376,7 +376,7 @@ describe('who stands in for a replica', () => {
   });
 });
 
-test('the name of a hint is longer than its key by no more than storage takes', () => {
+test('the storage key of a hint stays within the limit for system keys', () => {
   const { host, hints, settle } = setUp();
   const key = 'é'.repeat(KEY_BYTES_MAX / 2);
   hints.onMissed(ADDRESS_MAX, key, recordOf(5));

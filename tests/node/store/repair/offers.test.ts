@@ -7,7 +7,7 @@ import { FakeHost } from '../../../support/protocol-host';
 const RETRY = 5;
 const RECORD = { version: { timestamp: 1, storageId: 1, counter: 1 }, deleted: false, value: 'v' };
 
-/** Offers of a replica that has whatever key it is asked for. */
+/** Creates `Offers` for a replica that has every key. */
 function setUp() {
   const host = new FakeHost(1);
   host.maxMessageBytes = 1_000_000;
@@ -19,14 +19,14 @@ function setUp() {
     host,
     down,
     offers,
-    /** The keys that were offered since, as `k to n2`. */
+    /** The keys offered since the last call, as `k to n2`. */
     offered: () => {
       return host.take().flatMap(({ to, message }) => {
         const { entries } = message as unknown as { readonly entries: readonly KeyVersion[] };
         return entries.map(({ key }) => `${key} to n${to}`);
       });
     },
-    /** Timers that are due now fire, and no others. */
+    /** Fires the timers that are due, and returns whether there were any. */
     fire: () => {
       const due = host.dueTimers('store');
       for (const { kind } of due) expect(offers.onTimer(kind)).toBe(true);
@@ -35,7 +35,7 @@ function setUp() {
   };
 }
 
-test('go to those who lack a key and are there, and to the others once they are', () => {
+test('offers go to live nodes that lack a key, and to down nodes once they return', () => {
   const { host, down, offers, offered, fire } = setUp();
   down.add(3);
   offers.set('a', [2, 3]);
@@ -52,7 +52,7 @@ test('go to those who lack a key and are there, and to the others once they are'
   expect(offered()).toEqual(['a to n3', 'b to n3']);
 });
 
-test('of many keys are made some at a time, and no more than a few thousand are unanswered', () => {
+test('offers are sent in batches, with at most a few thousand unanswered', () => {
   const { host, offers, offered, fire } = setUp();
   const keys = Array.from({ length: 20_000 }, (_, i) => `key ${i}`);
   for (const key of keys) offers.set(key, [2]);
@@ -70,7 +70,7 @@ test('of many keys are made some at a time, and no more than a few thousand are 
   expect(Math.max(...sizes)).toBe(1_000);
   expect(seen.size).toBeGreaterThan(3_000);
   expect(seen.size).toBeLessThan(6_000);
-  // What is answered makes room for others, and so does time.
+  // Both responses and timeouts allow more offers to be sent.
   offers.onAnswered(seen.size);
   const before = seen.size;
   while (fire()) note();

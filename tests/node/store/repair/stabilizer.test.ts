@@ -9,14 +9,14 @@ import { keyOf, recordOf, SIXTEENTHS, Stores } from '../../../support/store-worl
 
 const KEYS = Array.from({ length: 100 }, (_, i) => `key ${i}`);
 
-/** Six nodes with all keys on their owners, and nothing left to say. */
+/** Six quiescent nodes with every key on its replicas. */
 function settled(seed?: string): Stores {
   const stores = new Stores(seed).start(1, 3, 5, 7, 9, 11).see();
   return stores.fill(KEYS, recordOf(1)).reload().run(20);
 }
 
 describe('stabilization', () => {
-  test('has nothing to say where everything is in place', () => {
+  test('sends nothing if every key is on its replicas', () => {
     const stores = settled();
     const before = stores.sentSoFar;
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
@@ -26,7 +26,7 @@ describe('stabilization', () => {
     expect(stores.sentSoFar).toBe(before);
   });
 
-  test('restores three replicas after a crash, copying each key once to the one that lacks it', () => {
+  test('restores three replicas after a crash, copying each key once', () => {
     const stores = settled();
     const before = stores.sentSoFar;
     const expected = KEYS.flatMap((key) => {
@@ -39,7 +39,7 @@ describe('stabilization', () => {
     expect(stores.unacknowledged).toBe(0);
   });
 
-  test('restores them from the one that is left of three', () => {
+  test('restores three replicas from a single survivor', () => {
     const stores = settled();
     const before = stores.sentSoFar;
     stores.crash(5, 7).remove(5, 7).see().run(10);
@@ -48,7 +48,7 @@ describe('stabilization', () => {
     expect(new Set(copies).size).toBe(copies.length);
   });
 
-  test('copies to a newcomer what it owns now, once, and takes it from whom it displaced', () => {
+  test('copies each key once to a new owner and drops it from the displaced one', () => {
     const stores = settled().start(6);
     const before = stores.sentSoFar;
     stores.see().run(10);
@@ -60,7 +60,7 @@ describe('stabilization', () => {
     expect(stores.unacknowledged).toBe(0);
   });
 
-  test('does so too when the nodes learn of the newcomer one after the other', () => {
+  test('copies each key once even if nodes learn of the new owner at different times', () => {
     for (const first of [1, 3, 5, 7, 9, 11]) {
       const stores = settled().start(6);
       const before = stores.sentSoFar;
@@ -71,7 +71,7 @@ describe('stabilization', () => {
     }
   });
 
-  test('brings a restarted and wiped node its copies again, and no others', () => {
+  test('sends a wiped node exactly the keys that it owns', () => {
     const stores = settled();
     stores.crash(5).world.host(5).wipe();
     const owned = KEYS.filter((key) =>
@@ -102,10 +102,10 @@ describe('stabilization', () => {
 });
 
 describe('merging', () => {
-  /** The owners of KEY among six nodes, and a node that is none. */
+  /** A key whose three replicas and one non-owner are looked up below. */
   const key = 'key 1';
   const everyone = new Stores().start(1, 3, 5, 7, 9, 11).ring.preferenceList(key, 6);
-  const [primary, secondary, tertiary, stranger] = everyone.map(({ address }) => address) as [
+  const [primary, secondary, tertiary, nonOwner] = everyone.map(({ address }) => address) as [
     number,
     number,
     number,
@@ -113,7 +113,7 @@ describe('merging', () => {
   ];
   const six = () => new Stores().start(1, 3, 5, 7, 9, 11).see();
 
-  test('goes both ways: all end with the newest of three different records', () => {
+  test('converges on the newest of three different records', () => {
     for (const [a, b, c] of [
       [1, 2, 3],
       [3, 1, 2],
@@ -135,28 +135,31 @@ describe('merging', () => {
     expect([...revived.holders(key).values()]).toEqual(Array(3).fill(recordOf(3)));
   });
 
-  test('brings what only a stranger holds to the owners, and then takes it from the stranger', () => {
-    const stores = six().put(stranger, key, recordOf(1)).reload().run(30);
+  test('moves a key from a non-owner to its replicas', () => {
+    const stores = six().put(nonOwner, key, recordOf(1)).reload().run(30);
     expect(stores.misplaced([key], recordOf(1))).toEqual([]);
     const copies = stores.copies().map((copy) => copy.split('>')[1]);
     expect(copies.sort()).toEqual([primary, secondary, tertiary].map(String).sort());
   });
 
-  test('never sends a stranger what is newer than what it has to give away', () => {
-    const stores = six().fill([key], recordOf(2)).put(stranger, key, recordOf(1)).reload().run(30);
+  test('never sends a newer record to a non-owner', () => {
+    const stores = six().fill([key], recordOf(2)).put(nonOwner, key, recordOf(1)).reload().run(30);
     expect(stores.misplaced([key], recordOf(2))).toEqual([]);
     expect(stores.copies()).toEqual([]);
   });
 
-  test.each([1, 2])('ends with a write that one owner got %i ticks after an offer', (ticks) => {
-    const stores = six().put(primary, key, recordOf(1)).put(secondary, key, recordOf(1)).reload();
-    stores.run(ticks);
-    const write = { kind: 'copy', key, record: recordOf(5) };
-    stores.world.program(tertiary).onMessage(stranger, write);
-    stores.run(40);
-    expect(stores.misplaced([key], recordOf(5))).toEqual([]);
-    expect(stores.unacknowledged).toBe(0);
-  });
+  test.each([1, 2])(
+    'converges on a write that reached one replica %i ticks after an offer',
+    (ticks) => {
+      const stores = six().put(primary, key, recordOf(1)).put(secondary, key, recordOf(1)).reload();
+      stores.run(ticks);
+      const write = { kind: 'copy', key, record: recordOf(5) };
+      stores.world.program(tertiary).onMessage(nonOwner, write);
+      stores.run(40);
+      expect(stores.misplaced([key], recordOf(5))).toEqual([]);
+      expect(stores.unacknowledged).toBe(0);
+    },
+  );
 });
 
 describe('a key that is no longer owned', () => {
@@ -176,7 +179,7 @@ describe('a key that is no longer owned', () => {
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
   });
 
-  test('is not given up for an acknowledgement of an older record', () => {
+  test('is not dropped on an acknowledgment of an older version', () => {
     const stores = new Stores().start(1, 3, 5, 7).see();
     const [key] = KEYS;
     const [a, b, c, d] = stores.ring.preferenceList(key!, 4).map(({ address }) => address);
@@ -190,18 +193,18 @@ describe('a key that is no longer owned', () => {
     expect(stores.holders(key!).get(d!)).toEqual(recordOf(2));
   });
 
-  test('does not come back by a late copy of it', () => {
+  test('is not restored by a late copy', () => {
     const stores = settled().start(6).see().run(20);
     const [given] = stores.world.sentOf('copy') as [Sent];
     const key = keyOf(given.message);
-    const stranger = [1, 3, 5, 6, 7, 9, 11].find((node) => !stores.holders(key).has(node))!;
-    stores.world.program(stranger).onMessage(given.from, given.message);
+    const nonOwner = [1, 3, 5, 6, 7, 9, 11].find((node) => !stores.holders(key).has(node))!;
+    stores.world.program(nonOwner).onMessage(given.from, given.message);
     stores.run(20);
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
   });
 });
 
-test('a change of the ring costs a node a look at the keys that move, and at no others', () => {
+test('a ring change examines only the keys that move', () => {
   let looks = 0;
   const positionOf = (key: string) => {
     looks++;
@@ -225,21 +228,21 @@ test('a change of the ring costs a node a look at the keys that move, and at no 
   });
   for (const cost of costs) {
     expect(cost.looks).toBeGreaterThanOrEqual(cost.moved);
-    // Before and after, and again on its way out.
+    // A moving key is looked up on the old and the new ring, and again when it is handed off.
     expect(cost.looks).toBeLessThanOrEqual(4 * cost.moved);
   }
   expect(costs.some(({ moved }) => moved === 0)).toBe(true);
   expect(costs.some(({ moved }) => moved > 10)).toBe(true);
 });
 
-test('a tombstone that is forgotten is offered no more', () => {
+test('a purged tombstone is no longer offered', () => {
   const stores = new Stores('purged', { graceTicks: 20 }).start(1, 3).see();
   stores.put(1, 'key 1', recordOf(5, true)).reload().run(50);
   expect(stores.holders('key 1').size).toBe(0);
   expect(stores.start(5).see().unacknowledged).toBe(0);
 });
 
-describe('stabilization under trouble', () => {
+describe('stabilization under faults', () => {
   const lossy = (seed: string, share: number, doubled: number) => {
     const draw = new RandomRoot(seed).stream('trouble');
     return () => (draw.below(100) < share ? 0 : draw.below(100) < doubled ? 2 : 1);
@@ -250,8 +253,8 @@ describe('stabilization under trouble', () => {
     [50, 0],
     [0, 100],
     [30, 50],
-  ])('with %i %% lost and %i %% doubled', (lost, doubled) => {
-    test.seeds(5)('comes to the same end', ({ seed }) => {
+  ])('with %i%% loss and %i%% duplication', (lost, doubled) => {
+    test.seeds(5)('converges', ({ seed }) => {
       const stores = settled();
       const draw = new RandomRoot(seed).stream('order');
       stores.world.fate = lossy(seed, lost, doubled);
@@ -268,7 +271,7 @@ describe('stabilization under trouble', () => {
     });
   });
 
-  test('goes on asking for a copy that the first to offer never sent', () => {
+  test('requests a copy again if it is lost', () => {
     const stores = settled().start(6);
     let lost = 0;
     stores.world.fate = ({ message }) => (message.kind === 'copy' && lost++ < 500 ? 0 : 1);
@@ -277,7 +280,7 @@ describe('stabilization under trouble', () => {
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
   });
 
-  test('waits with a full disk, and goes on when there is room', () => {
+  test('waits while a disk is full and resumes when there is space', () => {
     const stores = settled().start(6);
     stores.world.host(6).full = true;
     stores.see().run(30);
@@ -287,7 +290,7 @@ describe('stabilization under trouble', () => {
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
   });
 
-  test('a node that is reading its storage back asks for nothing', () => {
+  test('requests nothing while storage is being recovered', () => {
     const stores = settled().crash(5);
     stores.world.diskWorks = false;
     stores.start(5);
@@ -303,7 +306,7 @@ describe('stabilization under trouble', () => {
 describe('many keys', () => {
   const many = Array.from({ length: 600 }, (_, i) => `${'long '.repeat(i % 30)}${i}`);
 
-  test('are offered, asked for and acknowledged in messages that fit', () => {
+  test('are offered, requested and acknowledged within the message limit', () => {
     const stores = new Stores().start(1, 3, 5).see().fill(many, recordOf(1)).reload().run(20);
     const before = stores.sentSoFar;
     stores.start(7, 9).see().run(40);
@@ -315,7 +318,7 @@ describe('many keys', () => {
     }
   });
 
-  test('however small the messages are', () => {
+  test('are transferred with a message limit of 100 bytes', () => {
     const stores = new Stores().start(1, 3, 5).see().fill(KEYS, recordOf(1)).reload().run(20);
     stores.start(7);
     for (const host of stores.world.hosts.values()) host.maxMessageBytes = 100;
@@ -326,7 +329,7 @@ describe('many keys', () => {
     expect(Math.max(...sizes)).toBeLessThanOrEqual(100);
   });
 
-  test('in large messages stay within what a list may count', () => {
+  test('do not overflow the length field of a list in large messages', () => {
     const short = Array.from({ length: 28_000 }, (_, i) => i.toString(36)).filter(
       (key) => positionOfKey(key) < 96,
     );

@@ -24,7 +24,7 @@ function setUp(graceTicks?: number) {
     expire: (key: string) => told.push(`${host.now}: ${key} expires`),
     graceEnded: (key: string) => told.push(`${host.now}: ${key} is over`),
   };
-  const lifetimes = new ExpiryScheduler(
+  const scheduler = new ExpiryScheduler(
     host,
     graceTicks === undefined ? {} : { graceTicks },
     clock,
@@ -32,54 +32,54 @@ function setUp(graceTicks?: number) {
   );
   const put = (key: string, record: StoredRecord) => {
     stored.set(key, record);
-    lifetimes.onStored(key, record);
+    scheduler.onStored(key, record);
   };
   const remove = (key: string) => {
     stored.delete(key);
-    lifetimes.onRemoved(key);
+    scheduler.onRemoved(key);
   };
-  /** Until a tick, tick by tick; timers that are due at once fire at once. */
+  /** Advances tick by tick, and also fires timers that are set with no delay. */
   const runUntil = (tick: number) => {
     for (; host.now <= tick; host.now++) {
       for (let i = 0; i < 3; i++) {
-        for (const { kind, data } of host.dueTimers('store')) lifetimes.onTimer(kind, data);
+        for (const { kind, data } of host.dueTimers('store')) scheduler.onTimer(kind, data);
       }
     }
     return told.splice(0);
   };
-  return { host, state, lifetimes, put, remove, runUntil };
+  return { host, state, scheduler, put, remove, runUntil };
 }
 
-test('a value without an end, and a tombstone without a grace, stay', () => {
+test('a value without a TTL and a tombstone without a grace period set no timer', () => {
   const { host, put } = setUp();
   put('k', valueOf(1));
   put('l', tombstoneOf(1));
   expect(host.timers).toEqual([]);
 });
 
-test('a value ends when it expires', () => {
+test('a value expires at its expiry time', () => {
   const { put, runUntil } = setUp();
   put('k', valueOf(1, 30));
   put('l', valueOf(1, 20));
   expect(runUntil(100)).toEqual(['20: l expires', '30: k expires']);
 });
 
-test('the grace of a tombstone counts from its delete, not from when it came', () => {
+test('the grace period of a tombstone starts at its timestamp, not at its arrival', () => {
   const { host, put, runUntil } = setUp(50);
   host.now = 30;
   put('k', tombstoneOf(10));
   expect(runUntil(100)).toEqual(['60: k is over']);
 });
 
-test('that of a value that expires counts from its write, too', () => {
+test('the grace period of an expiring value also starts at its timestamp', () => {
   const { put, runUntil } = setUp(50);
   put('k', valueOf(10, 59));
   put('l', valueOf(10, 90));
-  // What is left of k is a tombstone: it ends with the grace, at 60.
+  // k expires just before its grace period ends at 60. The grace period of l has already ended.
   expect(runUntil(200)).toEqual(['59: k expires', '90: l is over']);
 });
 
-test('what is stored in its place, or removed, ends it no more', () => {
+test('overwriting or removing a record cancels its expiry', () => {
   const { host, put, remove, runUntil } = setUp(50);
   put('k', valueOf(1, 10));
   put('k', valueOf(2, 20));
@@ -91,7 +91,7 @@ test('what is stored in its place, or removed, ends it no more', () => {
   expect(runUntil(200)).toEqual(['20: k expires']);
 });
 
-test('a clock that was set back makes it later, one that was set forward as late as it was', () => {
+test('setting the clock back delays expiry, but setting it forward does not advance the timer', () => {
   const { host, put, runUntil } = setUp(50);
   put('k', valueOf(1, 30));
   put('l', tombstoneOf(0));
@@ -104,21 +104,21 @@ test('a clock that was set back makes it later, one that was set forward as late
 });
 
 test.each([
-  ['a tombstone whose grace is over is', tombstoneOf(10), true],
-  ['one whose grace is not over is not', tombstoneOf(11), false],
-  ['what expired is, when its grace is over', valueOf(10, 20), true],
-  ['but no sooner', valueOf(11, 20), false],
-  ['nor before it expires', valueOf(10, 61), false],
-])('%s to be passed on no more', (_, record, isOver) => {
-  const { host, lifetimes } = setUp(50);
+  ['a tombstone after its grace period', tombstoneOf(10), true],
+  ['a tombstone within its grace period', tombstoneOf(11), false],
+  ['an expired value after its grace period', valueOf(10, 20), true],
+  ['an expired value within its grace period', valueOf(11, 20), false],
+  ['a value that has not expired', valueOf(10, 61), false],
+])('isPurgeable() for %s', (_, record, isOver) => {
+  const { host, scheduler } = setUp(50);
   host.now = 60;
-  expect(lifetimes.isPurgeable(record)).toBe(isOver);
-  expect(setUp().lifetimes.isPurgeable(record)).toBe(false);
+  expect(scheduler.isPurgeable(record)).toBe(isOver);
+  expect(setUp().scheduler.isPurgeable(record)).toBe(false);
 });
 
-test('other timers are not its own', () => {
-  const { lifetimes } = setUp();
-  expect(lifetimes.onTimer({ name: 'offer', layer: 'store' }, 1)).toBe(false);
+test('unrelated timers are not handled', () => {
+  const { scheduler } = setUp();
+  expect(scheduler.onTimer({ name: 'offer', layer: 'store' }, 1)).toBe(false);
 });
 
 test('mass expiry shares timers, runs in batches and waits for storage', () => {
@@ -133,7 +133,7 @@ test('mass expiry shares timers, runs in batches and waits for storage', () => {
   expect(host.timers).toEqual([]);
 });
 
-test('distant expiries share few timers, and are neither early nor a second late', () => {
+test('distant expiries share timers and fire less than a second late, never early', () => {
   const { host, put, runUntil } = setUp();
   for (let i = 0; i < 2000; i++) put(`k${i}`, valueOf(1, 1e9 + 1000 * i));
   expect(host.timers.length).toBeLessThan(1005);

@@ -46,14 +46,14 @@ test('overwrites, expiry, failed writes and purges release all their memory', ()
   expect(world.run(1100).store(1).memory.usedBytes).toBe(0);
 });
 
-test('writes that wait for the disk count', () => {
+test('pending disk writes count toward the limit', () => {
   const world = limitedTo(1);
   world.diskWorks = false;
   world.put(1, 'a', VALUE);
   expect(world.put(1, 'b', VALUE)).toMatchObject(OOM);
 });
 
-test('a replica with room does not collect the writes that a quorum rejects', () => {
+test('a replica with free memory does not accumulate writes that a quorum rejects', () => {
   const world = fill(limitedTo(100, 10, 10), 10);
   expect(world.put(1, 'a', VALUE).outcome).toBe('unknown');
   expect(world.get(2, 'a')).toBe(VALUE);
@@ -65,7 +65,7 @@ test('a replica with room does not collect the writes that a quorum rejects', ()
   expect(world.sentOf('replicaRequest', since)).toHaveLength(3);
 });
 
-test('repair stops at the limit and resumes when there is room', () => {
+test('repair stops at the limit and resumes when memory is freed', () => {
   const world = fill(limitedTo(100, 100, 10), 14).run(100);
   const since = world.history.length;
   expect(world.run(100).sentOf('copy', since)).toHaveLength(0);

@@ -100,20 +100,20 @@ function setUp(
     storage.onDisk(token, result);
     checkIndex();
   };
-  /** What comes next does not fit on the disk, and all that comes after does. */
-  const refuseOne = () => {
+  /** Fails the next disk operation with a full disk, then completes the rest. */
+  const failOneWrite = () => {
     host.files.isFull = true;
     completeOne();
     host.files.isFull = false;
     settle();
   };
-  /** Lets the store's timers that are due by then fire. */
+  /** Advances to `now` and fires the store timers that are due. */
   const passUntil = (now: number) => {
     host.now = now;
     for (const { kind, data } of host.dueTimers('store')) replica.onTimer(kind, data);
     settle();
   };
-  /** Has a request carried out to the end; returns the one reply. */
+  /** Runs a request to completion and returns its only reply. */
   const ask = (request: ReplicaRequest): ReplicaReply => {
     replica.onRequest(COORDINATOR, request);
     settle();
@@ -121,7 +121,7 @@ function setUp(
     expect(sent.map(({ to }) => to)).toEqual([COORDINATOR]);
     return sent[0]!.message as ReplicaReply;
   };
-  return { host, replica, told, start, settle, completeOne, refuseOne, ask, passUntil };
+  return { host, replica, told, start, settle, completeOne, failOneWrite, ask, passUntil };
 }
 
 function started(
@@ -139,13 +139,13 @@ const ALIVE = [['k', recordOf(5)]] as const;
 const DELETED = [['k', recordOf(5, true)]] as const;
 const EXPIRED: StoredRecord = { ...recordOf(5), expiresAt: 7 };
 
-describe('what a full disk refuses', () => {
-  test('is not stored for what is older and came meanwhile', () => {
-    const { replica, host, refuseOne, told } = started(ALIVE);
+describe('older writes that arrive while a newer one is being stored', () => {
+  test('are applied if a full disk rejects the newer write', () => {
+    const { replica, host, failOneWrite, told } = started(ALIVE);
     replica.onRequest(COORDINATOR, requestOf('update', 9));
     replica.onCopy(OTHER, 'k', recordOf(7, true));
     replica.onRequest(OTHER, requestOf('update', 8));
-    refuseOne();
+    failOneWrite();
     expect(host.take()).toMatchObject([
       { to: COORDINATOR, message: { reason: 'full' } },
       { to: OTHER, message: { reason: 'no such key' } },
@@ -157,7 +157,7 @@ describe('what a full disk refuses', () => {
     expect(told).toEqual(['copy of k from n9']);
   });
 
-  test('but what is older is told of as soon as what is newer is stored', () => {
+  test('are acknowledged as soon as the newer write is stored', () => {
     const { replica, host, completeOne } = started(ALIVE);
     replica.onCopy(OTHER, 'k', recordOf(9));
     replica.onRequest(COORDINATOR, requestOf('update', 8));
@@ -168,7 +168,7 @@ describe('what a full disk refuses', () => {
   });
 });
 
-describe('what a replica carries out', () => {
+describe('request handling', () => {
   test.each([
     ['create', 'nothing', [], true],
     ['create', 'a value', ALIVE, false],
@@ -185,7 +185,7 @@ describe('what a replica carries out', () => {
     ['put', 'nothing', [], true],
     ['put', 'a value', ALIVE, true],
     ['put', 'a tombstone', DELETED, true],
-  ] as const)('%s where there is %s', (operation, _, stored, ok) => {
+  ] as const)('%s on a key that has %s', (operation, _, stored, ok) => {
     const { ask, replica, host } = started(stored);
     const request = requestOf(operation, 9);
     const reply = ask(request);
@@ -203,7 +203,7 @@ describe('what a replica carries out', () => {
     expect(served!.version).toEqual(replica.get('k')?.version ?? NO_VERSION);
   });
 
-  test('is refused for what is stored, not for what may yet fail to be', () => {
+  test('a precondition fails only after the conflicting write is stored', () => {
     const { replica, host, completeOne } = started(ALIVE);
     replica.onRequest(COORDINATOR, requestOf('delete', 6));
     replica.onRequest(OTHER, requestOf('delete', 7));
@@ -215,18 +215,18 @@ describe('what a replica carries out', () => {
     ]);
   });
 
-  test('is carried out after all where what it would be refused for does not fit', () => {
-    const { replica, host, refuseOne } = started(ALIVE);
+  test('a request succeeds if a full disk rejects the conflicting write', () => {
+    const { replica, host, failOneWrite } = started(ALIVE);
     replica.onRequest(COORDINATOR, requestOf('delete', 6));
     replica.onRequest(OTHER, requestOf('delete', 7));
-    refuseOne();
+    failOneWrite();
     expect(host.take()).toMatchObject([
       { to: COORDINATOR, message: { reason: 'full' } },
       { to: OTHER, message: { ok: true } },
     ]);
   });
 
-  test('is recorded once for each request, with what was read or written', () => {
+  test('each request is recorded once, with the value read or written', () => {
     const { ask, host } = started();
     ask(requestOf('create', 1));
     ask(requestOf('read', 2));
@@ -239,7 +239,7 @@ describe('what a replica carries out', () => {
     ]);
   });
 
-  test('leaves a newer record in place, and acknowledges what it was asked for', () => {
+  test('an older write is acknowledged but does not replace a newer record', () => {
     const { ask, replica, host } = started(ALIVE);
     expect(ask(requestOf('update', 3))).toMatchObject({ ok: true, found: [{ version: at(3) }] });
     expect(ask(requestOf('delete', 4))).toMatchObject({ ok: true, found: [{ version: at(4) }] });
@@ -256,7 +256,7 @@ describe('the newest record wins', () => {
     minLength: 1,
   });
 
-  test('whatever the order of updates, deletes and copies, and of their storage', () => {
+  test('in any order of updates, deletes, copies and disk completions', () => {
     fc.assert(
       fc.property(writes, fc.array(fc.boolean()), (all, completes) => {
         const { replica, host, completeOne, settle } = started([['k', recordOf(-1)]]);
@@ -267,7 +267,7 @@ describe('the newest record wins', () => {
           if (copy) replica.onCopy(OTHER, 'k', { version, deleted, value });
           else
             replica.onRequest(8, requestOf(deleted ? 'delete' : 'update', 0, { version, value }));
-          // An update or delete of what is deleted is refused.
+          // An update or delete of a deleted key is rejected.
           if (copy || !before!.deleted) expected = newest(before, { version, deleted, value });
           if (completes[i] === true && host.submitted.length > 0) completeOne();
         }
@@ -279,7 +279,7 @@ describe('the newest record wins', () => {
     );
   });
 
-  test('and what is stored never becomes older meanwhile', () => {
+  test('and the stored version never decreases', () => {
     fc.assert(
       fc.property(writes, (all) => {
         const { replica, host, completeOne } = started();
@@ -300,7 +300,7 @@ describe('the newest record wins', () => {
 
 describe('a reply', () => {
   test.each(['create', 'update', 'delete'] as const)(
-    'to a %s waits for the storage, as does the event',
+    'to a %s and its event wait until the write is stored',
     (operation) => {
       const { replica, host, settle, told } = started(operation === 'create' ? [] : ALIVE);
       replica.onRequest(COORDINATOR, requestOf(operation, 9));
@@ -312,7 +312,7 @@ describe('a reply', () => {
     },
   );
 
-  test('to a read shows only what is stored for certain', () => {
+  test('to a read contains only durable data', () => {
     const { replica, host, settle } = started(ALIVE);
     replica.onRequest(COORDINATOR, requestOf('update', 9));
     replica.onRequest(COORDINATOR, requestOf('read', 9));
@@ -323,7 +323,7 @@ describe('a reply', () => {
     expect((host.take()[1]!.message as ReplicaReply).found).toEqual([recordOf(9)]);
   });
 
-  test('of a write is repeated to a duplicate, and nothing else happens', () => {
+  test('to a duplicate write is repeated without side effects', () => {
     for (const operation of ['create', 'put', 'update', 'delete'] as const) {
       for (const stored of [[], ALIVE]) {
         const { replica, host, ask, told } = started(stored);
@@ -339,7 +339,7 @@ describe('a reply', () => {
     }
   });
 
-  test('of a write stays the same though the record has changed since', () => {
+  test('to a duplicate write is unchanged even if the record has changed', () => {
     const { ask } = started(ALIVE);
     const create = requestOf('create', 6);
     const first = ask(create);
@@ -347,7 +347,7 @@ describe('a reply', () => {
     expect(ask(create)).toEqual(first);
   });
 
-  test('of a write whose key was given up since comes once that is stored again', () => {
+  test('to a duplicate write of a dropped key is sent after the key is stored again', () => {
     const { replica, ask, settle } = started(ALIVE);
     const put = requestOf('put', 9);
     const first = ask(put);
@@ -356,7 +356,7 @@ describe('a reply', () => {
     expect([ask(put), replica.get('k')]).toEqual([first, recordOf(9)]);
   });
 
-  test('is not given where others may have deleted and forgotten the key since', () => {
+  test('is not sent if other replicas may have deleted and purged the dropped key', () => {
     const { replica, host, ask, settle } = started(ALIVE, { graceTicks: 20 });
     const put = requestOf('put', 9);
     ask(put);
@@ -367,7 +367,7 @@ describe('a reply', () => {
     expect([host.submitted, host.take(), replica.get('k')]).toEqual([[], [], undefined]);
   });
 
-  test('stays the same once the key was deleted and forgotten here', () => {
+  test('to a duplicate write is unchanged after the key was deleted and purged locally', () => {
     const { replica, ask, settle } = started(ALIVE);
     const put = requestOf('put', 9);
     const first = ask(put);
@@ -377,7 +377,7 @@ describe('a reply', () => {
     expect([ask(put), replica.get('k')]).toEqual([first, undefined]);
   });
 
-  test('to a read that comes again tells what is here by then', () => {
+  test('to a duplicate read contains the current record', () => {
     const { ask } = started(ALIVE);
     const read = requestOf('read', 6);
     expect(ask(read).found).toEqual([recordOf(5)]);
@@ -385,7 +385,7 @@ describe('a reply', () => {
     expect(ask(read).found).toEqual([recordOf(9)]);
   });
 
-  test('goes to everyone who asked while the write was in progress', () => {
+  test('goes to every coordinator that sent the request while the write was in progress', () => {
     const { replica, host, settle } = started();
     const request = requestOf('create', 9);
     replica.onRequest(COORDINATOR, request);
@@ -399,13 +399,13 @@ describe('a reply', () => {
     expect(host.recorded('served')).toHaveLength(1);
   });
 
-  test('tells equal numbers of two clients apart', () => {
+  test('is not shared between clients that use the same request number', () => {
     const { ask } = started();
     expect(ask(requestOf('create', 1, { client: 1, request: 5 })).ok).toBe(true);
     expect(ask(requestOf('create', 2, { client: 2, request: 5 })).ok).toBe(false);
   });
 
-  test('is a refusal where the storage is full, and the record as before', () => {
+  test('rejects the write and leaves the record unchanged if storage is full', () => {
     const { ask, host, replica, told } = started(ALIVE);
     host.full = true;
     const refusal = { ok: false, reason: 'full', found: [] };
@@ -417,7 +417,7 @@ describe('a reply', () => {
     expect(ask(requestOf('create', 10, { key: 'new' })).ok).toBe(true);
   });
 
-  test('is forgotten when there are very many, and told', () => {
+  test('is evicted from a full cache, which is recorded', () => {
     const { host, replica } = started(ALIVE);
     const all = Array.from({ length: 2 * 16_384 }, () => requestOf('create', 6));
     for (const request of all) replica.onRequest(COORDINATOR, request);
@@ -430,7 +430,7 @@ describe('a reply', () => {
     expect(host.recorded('served')).toHaveLength(served);
   });
 
-  test('that is not given yet cannot be forgotten', () => {
+  test('that is still pending is never evicted', () => {
     const { host, replica, settle } = started();
     const slow = requestOf('create', 9);
     replica.onRequest(COORDINATOR, slow);
@@ -446,13 +446,13 @@ describe('a reply', () => {
 });
 
 describe('a copy', () => {
-  test('of what a forgotten tombstone outdated is left alone, however late it comes', () => {
+  test('that a purged tombstone supersedes is ignored', () => {
     const { replica, host, settle } = started([['k', recordOf(5, true)]]);
     replica.purge('k');
     settle();
     replica.onCopy(OTHER, 'k', recordOf(4));
     expect(host.submitted).toEqual([]);
-    // Whoever tells of the tombstone again waits until it is here.
+    // The tombstone itself is stored again, because its sender waits for an acknowledgment.
     replica.onCopy(OTHER, 'k', recordOf(5, true));
     settle();
     expect(replica.get('k')).toEqual(recordOf(5, true));
@@ -462,7 +462,7 @@ describe('a copy', () => {
     expect(replica.get('k')).toEqual(recordOf(6));
   });
 
-  test('is stored, then announced, once', () => {
+  test('is stored and then reported once', () => {
     const { replica, host, settle, told } = started();
     replica.onCopy(OTHER, 'k', recordOf(5));
     expect(told).toEqual([]);
@@ -472,7 +472,7 @@ describe('a copy', () => {
     expect(host.events).toEqual([{ kind: 'copied', key: 'k', from: OTHER, version: at(5) }]);
   });
 
-  test('that is no news is acknowledged without a write', () => {
+  test('that is not newer is acknowledged without a write', () => {
     for (const timestamp of [4, 5]) {
       const { replica, host, told } = started(ALIVE);
       replica.onCopy(OTHER, 'k', recordOf(timestamp));
@@ -482,7 +482,7 @@ describe('a copy', () => {
     }
   });
 
-  test('that the storage has no room for is not announced', () => {
+  test('is not acknowledged if storage is full', () => {
     const { replica, host, settle, told } = started();
     host.full = true;
     replica.onCopy(OTHER, 'k', recordOf(5));
@@ -492,13 +492,13 @@ describe('a copy', () => {
   });
 });
 
-describe('a key given up', () => {
-  test('is here for nobody, but stored until storage has removed it', () => {
+describe('a dropped key', () => {
+  test('is hidden immediately but stays on disk until the removal completes', () => {
     const { replica, host, completeOne, told } = started(ALIVE);
     replica.drop('k');
     expect([replica.get('k'), [...replica.keys()], host.events]).toEqual([undefined, [], []]);
     expect(replica.inspect()).toEqual({ k: recordOf(5) });
-    // A copy of what is to be removed is one that is needed.
+    // A copy of a key that is being removed must be written again.
     replica.onCopy(OTHER, 'k', recordOf(5));
     expect([told, host.submitted.length]).toEqual([[], 2]);
     completeOne();
@@ -509,7 +509,7 @@ describe('a key given up', () => {
     expect(told).toEqual(['copy of k from n9']);
   });
 
-  test('is no key to a client', () => {
+  test('is missing for clients', () => {
     const { replica, ask, host } = started(ALIVE);
     replica.drop('k');
     expect(ask(requestOf('update', 9)).reason).toBe('no such key');
@@ -518,7 +518,7 @@ describe('a key given up', () => {
     expect(host.stored.get('k')).toEqual(recordOf(9));
   });
 
-  test('is gone from memory and storage, and recorded', () => {
+  test('is removed from memory and storage, which is recorded', () => {
     const { replica, host, settle } = started(ALIVE);
     expect(replica.drop('k')).toBe(true);
     settle();
@@ -548,7 +548,7 @@ describe('a key given up', () => {
 });
 
 describe('after a restart', () => {
-  test('a replica meets everything with silence until its storage is read', () => {
+  test('a replica ignores all requests until storage is recovered', () => {
     const { replica, host, start, settle, told } = setUp(ALIVE);
     start();
     replica.onRequest(COORDINATOR, requestOf('read', 9));
@@ -560,7 +560,7 @@ describe('after a restart', () => {
     expect(host.take()).toEqual([]);
   });
 
-  test('it has what the storage had acknowledged, tombstones too', () => {
+  test('a replica has every acknowledged record, including tombstones', () => {
     const stored = [...ALIVE, ['gone', recordOf(3, true)]] as const;
     const { replica, ask } = started(stored);
     expect([...replica.keys()]).toEqual(['k', 'gone']);
@@ -572,16 +572,19 @@ describe('after a restart', () => {
     ['create', []],
     ['update', ALIVE],
     ['delete', ALIVE],
-  ] as const)('it says of a %s that it had stored that it was carried out', (operation, before) => {
-    const { replica, host, settle } = started(before);
-    const request = requestOf(operation, 9);
-    replica.onRequest(COORDINATOR, request);
-    settle();
-    const again = started([...host.stored]);
-    expect(again.ask(request)).toMatchObject({ ok: true, found: [{ version: at(9) }] });
-  });
+  ] as const)(
+    'a replica acknowledges a retried %s that it had already stored',
+    (operation, before) => {
+      const { replica, host, settle } = started(before);
+      const request = requestOf(operation, 9);
+      replica.onRequest(COORDINATOR, request);
+      settle();
+      const again = started([...host.stored]);
+      expect(again.ask(request)).toMatchObject({ ok: true, found: [{ version: at(9) }] });
+    },
+  );
 
-  test('it carries out what it never had on its disk', () => {
+  test('a replica applies a retried write that never reached its disk', () => {
     const { replica, host } = started();
     const request = requestOf('create', 9);
     replica.onRequest(COORDINATOR, request);
@@ -596,8 +599,8 @@ describe('a put', () => {
     ['nothing', [], []],
     ['a value', ALIVE, [recordOf(5)]],
     ['a tombstone', DELETED, [recordOf(5, true)]],
-    ['what has expired', [['k', EXPIRED]], [EXPIRED]],
-  ] as const)('tells what was there before: %s', (_, stored, replaced) => {
+    ['an expired value', [['k', EXPIRED]], [EXPIRED]],
+  ] as const)('reports the record that it replaced: %s', (_, stored, replaced) => {
     const { ask, host } = started(stored);
     host.now = 7;
     const request = requestOf('put', 9);
@@ -606,7 +609,7 @@ describe('a put', () => {
     expect(ask(request)).toEqual(reply);
   });
 
-  test('tells of what was under way when it came', () => {
+  test('reports a write that was still in flight as replaced', () => {
     const { replica, host, settle } = started();
     replica.onRequest(COORDINATOR, requestOf('put', 8));
     replica.onRequest(COORDINATOR, requestOf('put', 9));
@@ -615,26 +618,26 @@ describe('a put', () => {
     expect(replies.map(({ replaced }) => replaced)).toEqual([[], [recordOf(8)]]);
   });
 
-  test('no other operation tells it', () => {
+  test('is the only operation that reports the replaced record', () => {
     const { ask } = started(ALIVE);
     expect(ask(requestOf('update', 9)).replaced).toBeUndefined();
     expect(ask(requestOf('delete', 9)).replaced).toBeUndefined();
   });
 
-  test('tells nothing of it where nobody judges that', () => {
+  test('omits the replaced record if tellsReplaced is false', () => {
     const { ask } = started(ALIVE, { tellsReplaced: false });
     expect(ask(requestOf('put', 9))).toMatchObject({ ok: true, replaced: undefined });
   });
 });
 
-describe('what expires', () => {
+describe('a value with a TTL', () => {
   const expiring = (timestamp: number, expiresAt: number) => ({
     ...recordOf(timestamp),
     expiresAt,
   });
   const options = (expiresAt: number) => ({ options: { expiresAt, home: 0, ring: 0 } });
 
-  test('is no value from then on, and a tombstone of the same version', () => {
+  test('becomes a tombstone with the same version when it expires', () => {
     const { host, replica, ask, passUntil } = started();
     ask(requestOf('create', 3, options(20)));
     expect(replica.get('k')).toEqual(expiring(3, 20));
@@ -649,7 +652,7 @@ describe('what expires', () => {
     expect(host.timers).toEqual([]);
   });
 
-  test('is gone for writers before its timer fires', () => {
+  test('is missing for writes once expired, even before its timer fires', () => {
     const { host, ask } = started([['k', expiring(5, 20)]]);
     host.now = 20;
     expect(ask(requestOf('update', 9)).reason).toBe('no such key');
@@ -657,7 +660,7 @@ describe('what expires', () => {
     expect(ask(requestOf('create', 9)).ok).toBe(true);
   });
 
-  test('does not undo what was written since, whoever hears of it when', () => {
+  test('does not affect a later write when it expires, locally or on another replica', () => {
     const { replica, settle, passUntil } = started([['k', expiring(5, 20)]]);
     replica.onCopy(OTHER, 'k', recordOf(6));
     settle();
@@ -668,7 +671,7 @@ describe('what expires', () => {
     expect(replica.get('k')).toEqual(recordOf(6));
   });
 
-  test('expires on each replica that has it, those that were down after their return', () => {
+  test('expires after a restart if the replica was down at its expiry time', () => {
     const { host, replica, start, settle, passUntil } = setUp([['k', expiring(5, 20)]]);
     host.now = 70;
     start();
@@ -677,7 +680,7 @@ describe('what expires', () => {
     expect(replica.get('k')).toEqual(recordOf(5, true));
   });
 
-  test('is removed with its grace, counted from when it was written', () => {
+  test('is purged after the grace period, counted from the write', () => {
     const { host, replica, passUntil } = started([['k', expiring(5, 20)]], { graceTicks: 25 });
     passUntil(20);
     passUntil(29);
@@ -688,7 +691,7 @@ describe('what expires', () => {
   });
 });
 
-test('what expires after its grace is over at once', () => {
+test('a value that outlives its grace period is purged as soon as it expires', () => {
   const expiring = { ...recordOf(5), expiresAt: 20 };
   const { replica, passUntil } = started([['k', expiring]], { graceTicks: 10 });
   passUntil(19);
@@ -697,8 +700,8 @@ test('what expires after its grace is over at once', () => {
   expect(replica.get('k')).toBeUndefined();
 });
 
-describe('a tombstone whose grace is over', () => {
-  test('is gone', () => {
+describe('a tombstone whose grace period has ended', () => {
+  test('is purged', () => {
     const { host, replica, settle, passUntil } = started([], { graceTicks: 10 });
     host.now = 5;
     replica.onCopy(OTHER, 'k', recordOf(5, true));
@@ -712,7 +715,7 @@ describe('a tombstone whose grace is over', () => {
     expect(replica.get('k')).toEqual(recordOf(6));
   });
 
-  test('is told to reads until storage has removed it', () => {
+  test('is returned to reads until storage has removed it', () => {
     const { host, replica, settle, ask } = started(DELETED, { graceTicks: 10 });
     host.now = 15;
     for (const { kind, data } of host.dueTimers('store')) replica.onTimer(kind, data);
@@ -733,7 +736,7 @@ describe('a tombstone whose grace is over', () => {
     expect(replica.get('k')).toEqual(recordOf(12));
   });
 
-  test('is gone at once where the replica was down for longer', () => {
+  test('is purged right after a restart', () => {
     const { host, replica, start, settle, passUntil } = setUp(DELETED, { graceTicks: 10 });
     host.now = 70;
     start();
@@ -744,7 +747,7 @@ describe('a tombstone whose grace is over', () => {
   });
 });
 
-describe('settings for showing why not', () => {
+describe('unsafe settings that demonstrate anomalies', () => {
   const twin = (storageId: number): StoredRecord => ({
     version: { timestamp: 5, storageId, counter: 1 },
     deleted: false,
@@ -756,21 +759,21 @@ describe('settings for showing why not', () => {
     ['actor', [2, 1], 'by 2'],
     ['arrival', [1, 2], 'by 2'],
     ['arrival', [2, 1], 'by 1'],
-  ] as const)('ties by %s, %j in this order', (ties, order, value) => {
+  ] as const)('ties broken by %s, with writes in the order %j', (ties, order, value) => {
     const { replica, settle } = started([], { ties });
     for (const each of order) replica.onCopy(OTHER, 'k', twin(each));
     settle();
     expect(replica.get('k')?.value).toBe(value);
   });
 
-  test('ties by arrival leave an older write alone', () => {
+  test('ties broken by arrival still ignore an older timestamp', () => {
     const { replica, settle } = started(ALIVE, { ties: 'arrival' });
     replica.onCopy(OTHER, 'k', recordOf(4));
     settle();
     expect(replica.get('k')).toEqual(recordOf(5));
   });
 
-  test('without dedupe a request that comes again is another write', () => {
+  test('without dedupe a retried request is a new write', () => {
     const { ask, replica } = started(ALIVE, { dedupe: false });
     const request = requestOf('update', 6);
     ask(request);
@@ -780,34 +783,34 @@ describe('settings for showing why not', () => {
   });
 });
 
-describe('by a hybrid clock', () => {
-  test('a write that is older than what is here is refused, and tells what is', () => {
+describe('with a hybrid clock', () => {
+  test('a stale write is rejected with the stored version', () => {
     const { ask, replica, host } = started(ALIVE, { clock: 'hybrid' });
     const request = requestOf('update', 4);
     const refusal = { ok: false, reason: 'stale', found: [{ ...recordOf(5), value: '' }] };
     expect(ask(request)).toMatchObject(refusal);
     expect(replica.get('k')).toEqual(recordOf(5));
     expect(host.recorded('served')).toMatchObject([{ outcome: 'fail', reason: 'stale' }]);
-    // With a newer stamp the same request is carried out, and then remembered.
+    // With a newer version the same request is applied, and its reply is cached.
     const again = { ...request, version: at(6) };
     expect(ask(again)).toMatchObject({ ok: true, found: [{ version: at(6) }] });
     expect(ask({ ...request, version: at(7) })).toMatchObject({ found: [{ version: at(6) }] });
   });
 
-  test.each(['put', 'delete'] as const)('so is a %s', (operation) => {
+  test.each(['put', 'delete'] as const)('a stale %s is rejected', (operation) => {
     const { ask } = started(ALIVE, { clock: 'hybrid' });
     expect(ask(requestOf(operation, 4)).reason).toBe('stale');
     expect(ask(requestOf(operation, 5)).ok).toBe(true);
   });
 
-  test('so is one that comes when what outdates it may be forgotten', () => {
+  test('a write older than the grace period is rejected, because a newer tombstone may be purged', () => {
     const { ask, host } = started([], { clock: 'hybrid', graceTicks: 10 });
     host.now = 15;
     expect(ask(requestOf('create', 5))).toMatchObject({ reason: 'stale', found: [] });
     expect(ask(requestOf('create', 6)).ok).toBe(true);
   });
 
-  test('and a create, of what is deleted', () => {
+  test('a create that is older than the tombstone is rejected', () => {
     const { ask } = started(DELETED, { clock: 'hybrid' });
     expect(ask(requestOf('create', 4)).reason).toBe('stale');
     expect(ask(requestOf('create', 6)).ok).toBe(true);
@@ -815,7 +818,7 @@ describe('by a hybrid clock', () => {
 });
 
 describe('merges', () => {
-  /** What may come to a replica, of one key; what expires has one time for each write. */
+  /** A version that is generated often, so that duplicates occur. */
   const often = fc.record({
     timestamp: fc.constant(2),
     storageId: fc.constant(2),
@@ -828,7 +831,8 @@ describe('merges', () => {
   });
   const arrivals = fc.array(arrival, { minLength: 1, maxLength: 8 });
   const recordFor = ({ version, as }: { version: Version; as: string }): StoredRecord => {
-    // One write is one record: an even counter deletes, others expire or do not by their storage.
+    // The version determines the record: an even counter deletes, and a nonzero storage id adds a
+    // TTL.
     const deleted = version.counter % 2 === 0;
     const record = { version, deleted, value: deleted ? '' : JSON.stringify(version) };
     if (deleted || version.storageId === 0) return record;
@@ -836,7 +840,7 @@ describe('merges', () => {
     return as === 'tombstone' ? { ...expiring, deleted: true, value: '' } : expiring;
   };
 
-  /** What is stored in the end, having seen to it that no version was lowered on the way. */
+  /** Applies the writes and returns the final record. Asserts that the version never decreases. */
   function merged(all: readonly { version: Version; as: string; isTwice: boolean }[], end: number) {
     const { replica, host, settle, passUntil } = started();
     let before: StoredRecord | undefined;
@@ -864,9 +868,9 @@ describe('merges', () => {
     return replica.get('k');
   }
 
-  test('of copies and writes come to the same in any order, however often, and never to less', () => {
+  test('of copies and writes are commutative, idempotent and monotonic', () => {
     const two = arrivals.chain((all) => {
-      // A delete of what is not there is refused: those come as copies.
+      // A delete of a missing key is rejected, so deliver deletes as copies.
       const safe = all.map((each) => ({
         ...each,
         as: each.version.counter % 2 === 0 ? 'copy' : each.as,
@@ -882,7 +886,7 @@ describe('merges', () => {
     );
   });
 
-  test('with refused deletes among them never lower a version', () => {
+  test('never decrease a version, even if deletes are rejected', () => {
     fc.assert(
       fc.property(arrivals, (all) => {
         merged(all, 200);
@@ -892,15 +896,15 @@ describe('merges', () => {
   });
 });
 
-describe('what waits for all that is being stored', () => {
-  test('goes on at once where nothing is', () => {
+describe('afterWrites()', () => {
+  test('calls back immediately if no write is in flight', () => {
     const { replica } = started();
     let isOver = false;
     replica.afterWrites(() => (isOver = true));
     expect(isOver).toBe(true);
   });
 
-  test('waits for each write that was under way, and for none that came later', () => {
+  test('waits for the writes in flight, but not for later ones', () => {
     const { replica, completeOne } = started();
     const ends: string[] = [];
     replica.onRequest(COORDINATOR, requestOf('put', 1));
@@ -913,7 +917,7 @@ describe('what waits for all that is being stored', () => {
     expect(ends).toEqual(['two']);
   });
 
-  test('and for what is stored in the place of what did not fit', () => {
+  test('also waits for an older write that is applied after a full disk rejects a newer one', () => {
     const { host, replica, completeOne } = started();
     const ends: string[] = [];
     replica.onCopy(OTHER, 'k', recordOf(2));

@@ -9,7 +9,7 @@ interface Reply {
 const MANY = 16_384;
 const MEGABYTE = 1024 * 1024;
 
-/** Gives replies of so many characters each, and returns the requests that are forgotten meanwhile. */
+/** Caches `count` replies of the given size and reports which requests were evicted. */
 function remembering(count: number, characters: number) {
   const replies = new ReplyCache<Reply>((reply) => reply.characters);
   const forgotten: number[] = [];
@@ -23,19 +23,19 @@ function remembering(count: number, characters: number) {
   return { isKnown, forgotten };
 }
 
-test('the latest are remembered, however many there are', () => {
+test('recent replies are kept', () => {
   const { isKnown, forgotten } = remembering(2 * MANY - 1, 100);
   expect(forgotten).toEqual([]);
   expect([isKnown(1), isKnown(2 * MANY - 1)]).toEqual([true, true]);
 });
 
-test('what is older is forgotten, and told', () => {
+test('older replies are evicted and returned to the caller', () => {
   const { isKnown, forgotten } = remembering(2 * MANY, 100);
   expect(forgotten.sort((a, b) => a - b)).toEqual(Array.from({ length: MANY }, (_, i) => i + 1));
   expect([isKnown(MANY), isKnown(MANY + 1)]).toEqual([false, true]);
 });
 
-test('fewer are remembered where they are large, for they would take all memory', () => {
+test('fewer replies are kept if they are large', () => {
   const { isKnown, forgotten } = remembering(100, MEGABYTE);
   expect(forgotten).toHaveLength(64);
   expect([isKnown(64), isKnown(65), isKnown(100)]).toEqual([false, true, true]);

@@ -1,4 +1,4 @@
-/** How tombstones are forgotten: by all, and only when each replica has heard of them. */
+/** Tombstone GC: all replicas purge a tombstone, but only after each has acknowledged it. */
 
 import fc from 'fast-check';
 import type { StoreOptions } from '../../../../src/node/store/store';
@@ -19,7 +19,7 @@ function holdersOf(world: Stores, key = KEY): (readonly [number, boolean])[] {
   return [...world.holders(key)].map(([node, { deleted }]) => [node, deleted]);
 }
 
-test('a tombstone that all replicas have is forgotten by all, a moment after its grace', () => {
+test('a tombstone that all replicas have is purged everywhere soon after its grace period', () => {
   const world = stores().start(1, 3, 5).see().fill([KEY], recordOf(1, true)).reload();
   world.run(GRACE - 5);
   expect(holdersOf(world)).toHaveLength(3);
@@ -29,7 +29,7 @@ test('a tombstone that all replicas have is forgotten by all, a moment after its
   expect(world.run(100).sentSoFar).toBe(before);
 });
 
-test('of many whose grace is over at one time each is told of once, and forgotten once', () => {
+test('each of many tombstones is replicated once and purged once', () => {
   const keys = Array.from({ length: 300 }, (_, i) => `key ${i}`);
   const world = stores().start(1, 3, 5).see().fill(keys, recordOf(1, true)).reload();
   world.run(GRACE + 4 * RETRY);
@@ -38,11 +38,11 @@ test('of many whose grace is over at one time each is told of once, and forgotte
     const sent = world.world.sentOf(kind).map(({ message }) => message as TombstoneMessage);
     return sent.reduce((sum, { entries }) => sum + entries.length, 0);
   };
-  // Two replicas beside the first.
+  // The primary sends each key to two other replicas.
   expect([entriesOf('tombstones'), entriesOf('forget')]).toEqual([600, 600]);
 });
 
-test('one that a replica has not heard of stays, however old, until that is back', () => {
+test('a tombstone is kept until a replica that missed it returns', () => {
   const world = stores().start(1, 3, 5).see().fill([KEY], recordOf(1)).reload();
   world.crash(5);
   for (const node of [1, 3]) world.give(node, KEY, recordOf(2, true));
@@ -59,7 +59,7 @@ test('one that a replica has not heard of stays, however old, until that is back
   expect(holdersOf(world)).toEqual([]);
 });
 
-test('without that the deleted value is back (S08)', () => {
+test('purging unacknowledged tombstones resurrects the deleted value (S08)', () => {
   const world = stores({ forgetUnheard: true }).start(1, 3, 5).see();
   world.fill([KEY], recordOf(1)).reload().crash(5);
   for (const node of [1, 3]) world.give(node, KEY, recordOf(2, true));
@@ -71,8 +71,8 @@ test('without that the deleted value is back (S08)', () => {
   expect(holdersOf(world)).toContainEqual([1, false]);
 });
 
-test('a replica that never had the key is told of its tombstone, too, so that it takes no value later', () => {
-  // Nobody else brings replicas what they lack.
+test('a replica that never had the key also receives the tombstone', () => {
+  // Disable rebalancing, so that only GC can deliver the tombstone.
   const world = stores({ rebalance: false }).start(1, 3, 5).see();
   const [first, second, third] = world.ring.preferenceList(KEY, 3).map(({ address }) => address);
   world
@@ -82,7 +82,7 @@ test('a replica that never had the key is told of its tombstone, too, so that it
   expect(holdersOf(world)).toContainEqual([second, true]);
 });
 
-test('who becomes the first replica goes on with it', () => {
+test('a new primary takes over GC', () => {
   const world = stores().start(1, 3, 5, 7).see().fill([KEY], recordOf(1, true)).reload();
   const [first] = world.ring.preferenceList(KEY, 1);
   world.crash(first!.address).run(5 * GRACE);
@@ -94,7 +94,7 @@ test('who becomes the first replica goes on with it', () => {
   expect(holdersOf(world)).toEqual([]);
 });
 
-test('what is written meanwhile stays', () => {
+test('a write during GC is kept', () => {
   const world = stores().start(1, 3, 5).see().fill([KEY], recordOf(1, true)).reload();
   world.run(GRACE);
   for (const node of [1, 3, 5]) world.give(node, KEY, recordOf(9));
@@ -102,15 +102,15 @@ test('what is written meanwhile stays', () => {
   expect(holdersOf(world).map(([, deleted]) => deleted)).toEqual([false, false, false]);
 });
 
-test('whatever is lost and whoever restarts, no deleted value is back and all is forgotten in the end', () => {
+test('despite loss and restarts, no deleted value returns and every tombstone is eventually purged', () => {
   const trouble = fc.record({
     seed: fc.nat(1_000_000).map(String),
     lossPercent: fc.constantFrom(0, 20, 50),
-    /** Who is away, and for how long. */
+    /** The nodes that go down, and for how many ticks. */
     away: fc.array(fc.tuple(fc.constantFrom(1, 3, 5), fc.integer({ min: 1, max: 100 })), {
       maxLength: 4,
     }),
-    /** Who has heard of the delete. */
+    /** The nodes that received the delete. */
     heard: fc.subarray([1, 3, 5], { minLength: 2 }),
   });
   const property = fc.property(trouble, ({ seed, lossPercent, away, heard }) => {
@@ -139,7 +139,7 @@ test.each([[[1]], [[1, 2]]])('a large purge on nodes %j runs in paced batches', 
     .reload();
   const { stored } = world.world.host(1);
   let largestBatch = 0;
-  for (let tick = 0; tick < 5000; tick++) {
+  for (let tick = 0; tick < 5000 && stored.size > 0; tick++) {
     const before = stored.size;
     world.run(1);
     largestBatch = Math.max(largestBatch, before - stored.size);

@@ -44,7 +44,7 @@ function replacedOn(version: RingVersion, position: number, self: number): numbe
   return own?.replaced?.address;
 }
 
-test('a newcomer has each arc from the replica whose place it takes', () => {
+test('a joining node streams each range from the replica that it replaces', () => {
   const { fake, streamed, streaming: node } = streaming(5, 'replaced');
   node.onRing(JOIN);
   expect(fake.open.length).toBeGreaterThan(1);
@@ -61,7 +61,7 @@ test('a newcomer has each arc from the replica whose place it takes', () => {
   expect(streamed).toEqual([2]);
 });
 
-test('or from the first that is up, whoever that is', () => {
+test('with streamFrom any, it streams from the first replica that is up', () => {
   const { fake, streaming: node } = streaming(5, 'any', [1]);
   node.onRing(JOIN);
   expect(fake.sources).not.toContain(1);
@@ -73,7 +73,7 @@ test('or from the first that is up, whoever that is', () => {
   }
 });
 
-test('it asks for what it gains, neither more nor less', () => {
+test('a node requests exactly the ranges that it gains', () => {
   const { fake, streaming: node } = streaming(2, 'replaced');
   const leave = moving(4, [1, 2, 3, 4, 5], [1, 2, 3, 4]);
   node.onRing(leave);
@@ -88,7 +88,7 @@ test('it asks for what it gains, neither more nor less', () => {
   }
 });
 
-test('who gains nothing says so at once, and without a movement nothing is said', () => {
+test('a node that gains nothing reports completion immediately, but only during a movement', () => {
   const { fake, streamed, streaming: node } = streaming(5, 'replaced');
   node.onRing(new RingVersion(1, JOIN.current));
   expect(streamed).toEqual([]);
@@ -96,7 +96,7 @@ test('who gains nothing says so at once, and without a movement nothing is said'
   expect([streamed, fake.open]).toEqual([[2], []]);
 });
 
-test('a version of another epoch ends what is under way; one of the same goes on', () => {
+test('a new epoch cancels the streams, and the same version does not restart them', () => {
   const { fake, streamed, streaming: node } = streaming(5, 'replaced');
   node.onRing(JOIN);
   const { length } = fake.open;
@@ -107,7 +107,7 @@ test('a version of another epoch ends what is under way; one of the same goes on
   expect(streamed).toEqual([]);
 });
 
-test('where the replaced one is down, as many others are heard as any write of it is with', () => {
+test('if the replaced replica is down, the node streams from enough others to cover every write', () => {
   const { fake, streamed, streaming: node } = streaming(5, 'replaced', [3]);
   node.onRing(JOIN);
   expect(fake.sources).not.toContain(3);
@@ -118,12 +118,17 @@ test('where the replaced one is down, as many others are heard as any write of i
   expect(streamed).toEqual([2]);
 });
 
-test('who dies while it brings something is asked no more', () => {
-  const { fake, streaming: node } = streaming(5, 'replaced');
+test('a source that goes down is replaced, and other failures are ignored', () => {
+  const down: number[] = [];
+  const { fake, streaming: node } = streaming(5, 'replaced', down);
   node.onRing(JOIN);
   const [first] = fake.sources as [number];
+  const open = [...fake.open];
   node.onDown(9);
-  expect(fake.sources).toContain(first);
+  expect(fake.open).toEqual(open);
+  down.push(first);
+  node.onDown(first);
+  expect(fake.sources).toEqual([1, 2, 3, 4].filter((source) => source !== first));
 });
 
 test.each([
@@ -131,10 +136,10 @@ test.each([
   [{ replicas: 4, readQuorum: 3, writeQuorum: 3 }, 3],
   [{ replicas: 4, readQuorum: 3, writeQuorum: 2 }, 3],
 ])(
-  'so many, too, that too few are left for a read, or a rebuild, by an older ring: %j',
+  'fallback sources also intersect every read or rebuild quorum of an older ring: %j',
   (quorums, heard) => {
     const { fake, streamed, streaming: node } = streaming(5, 'replaced', [3], quorums);
-    // All are replicas of all, and 5 takes the place of 3 everywhere.
+    // Every node replicates every key, and n5 replaces n3 everywhere.
     node.onRing(moving(2, [1, 2, 3, 4], [1, 2, 4, 5]));
     expect(fake.sources).toEqual([1, 2, 4]);
     for (const source of fake.sources.slice(0, heard)) {
@@ -149,19 +154,16 @@ test.each([
   [1, 3],
   [3, 1],
   [2, 3],
-])(
-  'where one alone may know, or take back (R = %i, W = %i) nobody can be heard in its place',
-  (r, w) => {
-    const quorums = { readQuorum: r, writeQuorum: w };
-    const { fake, streamed, streaming: node } = streaming(5, 'replaced', [3], quorums);
-    node.onRing(JOIN);
-    expect(fake.sources).toContain(3);
-    for (const source of fake.sources) if (source !== 3) fake.bring(source);
-    expect(streamed).toEqual([]);
-  },
-);
+])('no other node can substitute for the replaced replica if R = %i and W = %i', (r, w) => {
+  const quorums = { readQuorum: r, writeQuorum: w };
+  const { fake, streamed, streaming: node } = streaming(5, 'replaced', [3], quorums);
+  node.onRing(JOIN);
+  expect(fake.sources).toContain(3);
+  for (const source of fake.sources) if (source !== 3) fake.bring(source);
+  expect(streamed).toEqual([]);
+});
 
-test('of two versions of one epoch the other begins anew', () => {
+test('a different version with the same epoch restarts the streams', () => {
   const { fake, streaming: node } = streaming(5, 'replaced');
   node.onRing(JOIN);
   const { open } = fake;

@@ -20,7 +20,7 @@ function versionOf(epoch: number, nodes: number): RingVersion {
 
 function listening(self: number, replicas: number, writeQuorum: number, fake: FakeStreams) {
   const ends: string[] = [];
-  /** What it has said last that it lacks. */
+  /** The ranges most recently reported as missing. */
   const lacking: TokenRange[] = [];
   const rebuild = new Rebuild(self, { replicas, writeQuorum }, fake.streams, {
     onRangesMissing: (arcs) => {
@@ -42,7 +42,7 @@ function rebuilding(nodes: number, replicas: number, writeQuorum: number) {
   return { fake, rebuild, ends, lacking };
 }
 
-test('of three replicas with W = 2 both others have to have brought all', () => {
+test('with three replicas and W = 2, a rebuild needs both other replicas', () => {
   const { fake, ends } = rebuilding(3, 3, 2);
   expect(fake.sources).toEqual([2, 3]);
   expect(fake.open.every(({ partial, epoch }) => partial && epoch === 1)).toBe(true);
@@ -53,7 +53,7 @@ test('of three replicas with W = 2 both others have to have brought all', () => 
   expect(fake.open).toEqual([]);
 });
 
-test('of five replicas with W = 3 any three of the others do, and the fourth is not waited for', () => {
+test('with five replicas and W = 3, a rebuild needs any three other replicas', () => {
   const { fake, ends } = rebuilding(5, 5, 3);
   expect(fake.sources).toEqual([2, 3, 4, 5]);
   fake.bring(2);
@@ -64,7 +64,7 @@ test('of five replicas with W = 3 any three of the others do, and the fourth is 
   expect(fake.open).toEqual([]);
 });
 
-test('who has lost something, too, does not count while there are others', () => {
+test('a source that has also lost data does not count while intact sources remain', () => {
   const { fake, ends } = rebuilding(5, 5, 3);
   for (const source of [2, 3]) fake.bring(source);
   fake.bring(4, false);
@@ -73,18 +73,18 @@ test('who has lost something, too, does not count while there are others', () =>
   expect(ends).toEqual(['end']);
 });
 
-test('what the others have is enough where they have all lost something', () => {
+test('a rebuild completes if all sources have finished, even if all have lost data', () => {
   const { fake, ends } = rebuilding(3, 3, 2);
   for (const source of [2, 3]) fake.bring(source, false);
   expect(ends).toEqual(['end']);
 });
 
-test('who is alone, or the only replica, has nothing to wait for', () => {
+test('a rebuild completes immediately on a single node or the only replica', () => {
   expect(rebuilding(1, 3, 2).ends).toEqual(['end']);
   expect(rebuilding(4, 1, 1).ends).toEqual(['end']);
 });
 
-test('each arc is asked of those who have it: on a ring of many, not of everyone', () => {
+test('each range is requested only from its replicas', () => {
   const { fake, ends } = rebuilding(6, 2, 2);
   for (const { arcs, source } of fake.open) {
     for (const { last } of arcs) {
@@ -99,7 +99,7 @@ test('each arc is asked of those who have it: on a ring of many, not of everyone
   expect(ends).toEqual(['end']);
 });
 
-test('another ring begins it anew', () => {
+test('a new ring version restarts the rebuild', () => {
   const { fake, rebuild, ends } = rebuilding(3, 3, 2);
   fake.bring(2);
   rebuild.onRing(versionOf(2, 4));
@@ -110,13 +110,13 @@ test('another ring begins it anew', () => {
   expect(ends).toEqual(['begin', 'end']);
 });
 
-test('after its end another ring brings only what was not there', () => {
+test('after a rebuild, a ring change streams only the missing ranges', () => {
   const { fake, rebuild, ends, lacking } = rebuilding(3, 3, 2);
   for (const source of [2, 3]) fake.bring(source);
-  // Of four it owns less than of three, where it owned everything.
+  // With four nodes, n1 owns a subset of what it owned with three.
   rebuild.onRing(versionOf(2, 4));
   expect([fake.open, ends]).toEqual([[], ['end', 'end']]);
-  // 4 is to go again: what it had comes here, and nothing else is asked for.
+  // n4 leaves again, so n1 requests only the ranges that it gains.
   const [after, before] = [versionOf(3, 3).current, versionOf(3, 4).current];
   rebuild.onRing(new RingVersion(3, before, after));
   const gained = countPositions(after.rangesOf(1, 3)) - countPositions(before.rangesOf(1, 3));
@@ -128,14 +128,14 @@ test('after its end another ring brings only what was not there', () => {
   expect([fake.open, ends.slice(2)]).toEqual([[], ['begin', 'end', 'end']]);
 });
 
-test('of two versions of one epoch the other counts, too', () => {
+test('a different version with the same epoch counts as a ring change', () => {
   const { fake, rebuild, ends } = rebuilding(4, 3, 2);
   for (const source of [2, 3, 4]) fake.bring(source);
   rebuild.onRing(versionOf(1, 3));
   expect(ends).toEqual(['end', 'begin']);
 });
 
-test('in a later boot it goes on from the version by which all was there', () => {
+test('after a restart, a rebuild resumes from the last version that it completed', () => {
   const resumed = (before: number, nodes: number) => {
     const { rebuild, ends, lacking } = listening(1, 3, 2, new FakeStreams());
     rebuild.resume(versionOf(before, nodes), versionOf(2, 4));
@@ -145,7 +145,7 @@ test('in a later boot it goes on from the version by which all was there', () =>
   expect(same.ends).toEqual([]);
   same.rebuild.onRing(versionOf(3, 5));
   expect(same.ends).toEqual(['end']);
-  // By another version it has all that it is to have by both.
+  // The earlier version already covered every range that the node owns now.
   expect(resumed(1, 3).ends).toEqual(['end']);
   const { ends, lacking } = resumed(1, 6);
   expect(ends).toEqual(['begin']);
@@ -153,7 +153,7 @@ test('in a later boot it goes on from the version by which all was there', () =>
   expect([countPositions(lacking) > 0, intersectRanges(lacking, had)]).toEqual([true, []]);
 });
 
-test('while a range moves enough of either ring have to have brought all', () => {
+test('during a movement, a rebuild needs enough sources from both rings', () => {
   const { fake, rebuild, ends } = rebuilding(3, 3, 2);
   rebuild.onRing(new RingVersion(2, ringOf(SPACE, [1, 2, 3]), ringOf(SPACE, [1, 2, 4])));
   expect(fake.sources).toEqual([2, 3, 4]);
@@ -163,7 +163,7 @@ test('while a range moves enough of either ring have to have brought all', () =>
   expect(ends).toEqual(['begin', 'end']);
 });
 
-test('who owns nothing, as far as it knows, waits to hear of a ring in which it does', () => {
+test('a node that owns no ranges waits for a ring in which it does', () => {
   const fake = new FakeStreams();
   const { rebuild, ends, lacking } = listening(4, 3, 2, fake);
   rebuild.begin(versionOf(1, 3));
@@ -175,7 +175,7 @@ test('who owns nothing, as far as it knows, waits to hear of a ring in which it 
   expect(ends).toEqual(['begin', 'begin', 'end']);
 });
 
-test('what was never lost is never rebuilt', () => {
+test('a node that has lost no data never rebuilds', () => {
   const fake = new FakeStreams();
   const { rebuild, ends } = listening(1, 3, 2, fake);
   rebuild.onRing(versionOf(2, 4));

@@ -22,23 +22,24 @@ import { RandomRoot } from '../../../../src/simulation/random';
 import { FakeHost } from '../../../support/protocol-host';
 import { tries } from '../../../support/trials';
 
-/** A key says where it is: `7:a` at point 7. */
+/** The prefix of a key is its token: `7:a` is at token 7. */
 const SPACE = { size: TOKEN_COUNT, positionOf: (key: string) => parseInt(key) };
 const ALL = [{ first: 0, last: TOKEN_COUNT - 1 }];
 const RETRY = 10;
 const RECORD = { version: { timestamp: 1, storageId: 1, counter: 1 }, deleted: false, value: 'v' };
-/** A list of two keys of three letters takes as much. */
+/** A message limit that fits a list of two three-character keys. */
 const TWO_KEYS = 90;
 
-/** The streams of a node that stores what it is told to. */
+/** The stream sessions of one node, backed by a fake replica. */
 class Node {
   readonly host: FakeHost;
   isWhole = true;
   readonly keys = new Set<string>();
-  /** Of the ring that it goes by, and those it has found to go by another. */
+  /** The epoch of the node's ring. */
   epoch = 1;
+  /** The peers that the node has asked to sync rings with. */
   readonly compared: number[] = [];
-  /** What is to be called once all is stored that it is storing; undefined where it is storing nothing. */
+  /** Callbacks that wait for the writes in flight, or undefined if there are no such writes. */
   storing: (() => void)[] | undefined;
   readonly streams: StreamSessions;
   private readonly index = new KeyIndex(SPACE);
@@ -79,16 +80,17 @@ class Node {
     this.index.remove(key);
   }
 
-  /** What it has said since, all of which fits. */
+  /** The messages sent since the last call. Asserts that each fits the message limit. */
   said(): StoreMessage[] {
     return this.host.take().map(({ message }) => {
-      expect(storeMessages.size(message)).toBeLessThanOrEqual(this.host.maxMessageBytes);
+      const size = storeMessages.size(message);
+      if (size > this.host.maxMessageBytes) throw new Error(`${message.kind} has ${size} bytes`);
       return message as StoreMessage;
     });
   }
 }
 
-/** A node, 1, that streams another's keys, and what it has come to know. */
+/** Starts a stream from n2, which holds `keys`, to n1. */
 function streaming(keys: readonly string[], arcs: readonly TokenRange[] = ALL, bytes = TWO_KEYS) {
   const source = new Node(2, bytes);
   source.store(...keys);
@@ -102,21 +104,21 @@ function streaming(keys: readonly string[], arcs: readonly TokenRange[] = ALL, b
     source,
     node,
     ends,
-    /** What the node has asked for since. */
+    /** The stream requests sent since the last call. */
     requests: () => take(node, 'streamRequest'),
     /** The source's answer to a request. */
     list: (request: StreamRequest) => {
       source.streams.onRequest(1, request);
       return take(source, 'streamKeys');
     },
-    /** Lists come, and then the copies that they make the node ask for, as far as there are such. */
+    /** Delivers key lists, then the requested copies that the source still has. */
     hear: (...messages: readonly StreamKeys[]) => {
       for (const message of messages) node.streams.onKeys(2, message);
       for (const want of take(node, 'want')) {
         node.store(...want.keys.filter((key) => source.keys.has(key)));
       }
     },
-    /** Nothing has come for so long that the node asks again. */
+    /** Advances time by one retry interval. */
     wait: () => {
       node.host.now += RETRY;
       for (const { kind } of node.host.dueTimers('store')) node.streams.onTimer(kind);
@@ -124,7 +126,7 @@ function streaming(keys: readonly string[], arcs: readonly TokenRange[] = ALL, b
   };
 }
 
-/** A network in which messages are lost, doubled and delayed, as a test chooses. */
+/** A network in which the test can drop, duplicate and delay messages. */
 function exchanging(pair: ReturnType<typeof streaming>) {
   const { source, node } = pair;
   let mail: Message[] = [];
@@ -138,8 +140,8 @@ function exchanging(pair: ReturnType<typeof streaming>) {
     }
   };
   return {
-    /** All that is under way; what is put in its place is what is left. */
-    underWay: () => (mail = [...mail, ...source.said(), ...node.said()]),
+    /** The messages in flight. The caller may modify the returned array. */
+    inFlight: () => (mail = [...mail, ...source.said(), ...node.said()]),
     deliver: (message: Message) => {
       deliver(message as StoreMessage);
     },
@@ -151,7 +153,7 @@ const SIX = ['1:a', '1:b', '2:c', '3:d', '9:e', '9:f'];
 const keysOf = ({ lists }: StreamKeys) =>
   lists.map(({ entries }) => entries.map(({ key }) => key).join(' ')).join(', ');
 
-test('a stream is done when all its arcs are told, in any order, and the copies have come', () => {
+test('a stream completes when all ranges are listed, in any order, and all copies have arrived', () => {
   const { node, ends, requests, list, hear } = streaming(SIX);
   const told = list(requests()[0]!);
   expect(told.map(keysOf)).toEqual(['1:a 1:b', '2:c 3:d', '9:e 9:f']);
@@ -162,13 +164,13 @@ test('a stream is done when all its arcs are told, in any order, and the copies 
   expect([...node.keys].sort()).toEqual(SIX);
 });
 
-test('only what was not heard of is asked for again, of any of its answers', () => {
+test('a retry requests only unlisted ranges, and late replies still count', () => {
   const { source, node, ends, requests, list, hear, wait } = streaming(SIX);
   const told = list(requests()[0]!);
   hear(told[0]!);
   wait();
   wait();
-  // A key more: otherwise cut.
+  // An extra key changes where the lists are split.
   source.store('5:x');
   const again = list(requests()[0]!);
   expect(again.map(keysOf)).toEqual(['2:c 3:d', '5:x', '9:e 9:f']);
@@ -179,7 +181,7 @@ test('only what was not heard of is asked for again, of any of its answers', () 
   expect([...node.keys].sort()).toEqual([...SIX, '5:x'].sort());
 });
 
-test('of many keys some are told at a time, and others are asked for once those are here', () => {
+test('keys are listed page by page, each after the previous page is stored', () => {
   const keys = Array.from({ length: 2_500 }, (_, i) => `${i}:k`);
   const { node, ends, requests, list, hear } = streaming(keys, ALL, 3983);
   const told: number[] = [];
@@ -195,7 +197,7 @@ test('of many keys some are told at a time, and others are asked for once those 
   expect(Math.max(...told)).toBeLessThan(1_100);
 });
 
-test('keys that share a point are told together', () => {
+test('keys that share a token are listed together', () => {
   const { ends, requests, list, hear } = streaming(['1:a', '2:b', '2:c', '3:d']);
   const told = list(requests()[0]!);
   expect(told.map(keysOf)).toEqual(['1:a', '2:b 2:c', '3:d']);
@@ -203,7 +205,7 @@ test('keys that share a point are told together', () => {
   expect(ends).toEqual([true]);
 });
 
-test('or, where they do not fit, in several lists, not to be mixed with those of another set', () => {
+test('keys of one token may span several lists, which are not mixed with those of a changed set', () => {
   const { source, node, ends, requests, list, hear } = streaming(['7:a', '7:b', '7:c', '7:d']);
   const [request] = requests();
   const before = list(request!);
@@ -212,7 +214,7 @@ test('or, where they do not fit, in several lists, not to be mixed with those of
   source.drop('7:a');
   source.store('7:e');
   const after = list(request!);
-  // The index puts the last in the place of one that goes.
+  // The index moves its last key into the slot of a removed key.
   expect(after.map(keysOf)).toEqual(['7:d 7:b', '7:c 7:e']);
   hear(after[1]!);
   expect(ends).toEqual([]);
@@ -221,7 +223,7 @@ test('or, where they do not fit, in several lists, not to be mixed with those of
   expect([...node.keys].sort()).toEqual(['7:a', '7:b', '7:c', '7:d', '7:e']);
 });
 
-test('an arc without keys is told as well, and arcs that go past the end of the ring', () => {
+test('empty ranges and ranges that wrap around are listed too', () => {
   const { ends, requests, list, hear } = streaming(
     [],
     rangesBetween(TOKEN_COUNT - 9, 4, TOKEN_COUNT),
@@ -234,7 +236,7 @@ test('an arc without keys is told as well, and arcs that go past the end of the 
   expect(ends).toEqual([true]);
 });
 
-test('many arcs are asked for by several messages where one has no room for them', () => {
+test('a request with many ranges is split to fit the message limit', () => {
   const arcs = Array.from({ length: 30 }, (_, i) => ({ first: 2 * i, last: 2 * i }));
   const { node, ends, requests, list, hear } = streaming(['0:a', '7:b', '58:c'], arcs);
   const asked = requests();
@@ -244,7 +246,7 @@ test('many arcs are asked for by several messages where one has no room for them
   expect([...node.keys]).toEqual(['0:a', '58:c']);
 });
 
-test('each source is asked once, however many streams begin', () => {
+test('starting several streams sends one request per source and shares one timer', () => {
   const node = new Node(1, TWO_KEYS);
   for (const source of [2, 3, 4]) {
     node.streams.begin({ source, epoch: 1, partial: false, onDone: () => undefined }, ALL);
@@ -253,7 +255,7 @@ test('each source is asked once, however many streams begin', () => {
   expect(node.host.timers).toHaveLength(1);
 });
 
-test('what was told and is there no more is not waited for', () => {
+test('a listed key that the source has since dropped does not block completion', () => {
   const { source, ends, requests, list, hear, wait } = streaming(SIX);
   const told = list(requests()[0]!);
   source.drop('3:d');
@@ -267,7 +269,7 @@ test('what was told and is there no more is not waited for', () => {
   expect(ends).toEqual([true]);
 });
 
-test('a source was whole only if it was so each time that it told something', () => {
+test('a source counts as intact only if it was intact in every reply', () => {
   const { source, ends, requests, list, hear } = streaming(SIX);
   const [request] = requests();
   const whole = list(request!);
@@ -277,14 +279,14 @@ test('a source was whole only if it was so each time that it told something', ()
   expect(ends).toEqual([false]);
 });
 
-test('lists of hundreds of messages come to an end though one in twenty is lost', () => {
+test('a stream of hundreds of lists completes despite 5% loss', () => {
   const keys = Array.from({ length: 2000 }, (_, i) => `${i * 1_000_003}:k`);
   const pair = streaming(keys, ALL, 400);
-  const { underWay, deliver } = exchanging(pair);
+  const { inFlight, deliver } = exchanging(pair);
   const random = new RandomRoot('lossy').stream('network');
   let [messages, rounds] = [0, 0];
   for (; pair.ends.length === 0 && rounds < 40; rounds++) {
-    for (let mail = underWay(); mail.length > 0; mail = underWay()) {
+    for (let mail = inFlight(); mail.length > 0; mail = inFlight()) {
       for (const message of mail.splice(0)) {
         if (message.kind === 'streamKeys') messages++;
         if (random.below(20) > 0) deliver(message);
@@ -295,12 +297,12 @@ test('lists of hundreds of messages come to an end though one in twenty is lost'
   expect(pair.ends).toEqual([true]);
   expect(pair.node.keys.size).toBe(2000);
   expect(rounds).toBeLessThanOrEqual(16);
-  // Those of one answer, and little more.
+  // Barely more lists than a stream without loss needs.
   expect(messages).toBeGreaterThan(180);
   expect(messages).toBeLessThan(300);
 });
 
-/** Few points, so that many keys share one. */
+/** Few tokens, so that many keys share one. */
 const point = fc.constantFrom(0, 1, 2, 40, 2 ** 31, TOKEN_COUNT - 2, TOKEN_COUNT - 1);
 const someKeys = fc.uniqueArray(
   fc
@@ -309,7 +311,7 @@ const someKeys = fc.uniqueArray(
   { maxLength: 40 },
 );
 
-test('it ends, having all that was there all the time, whatever is lost, doubled, late or changed', () => {
+test('a stream delivers every unchanged key despite loss, duplication, delay and concurrent changes', () => {
   const arcs = fc.array(fc.tuple(point, point), { minLength: 1, maxLength: 3 }).map((ends) => {
     return mergeRanges(ends.flatMap(([after, upTo]) => rangesBetween(after, upTo, TOKEN_COUNT)));
   });
@@ -320,12 +322,12 @@ test('it ends, having all that was there all the time, whatever is lost, doubled
       const [asked, most, troubled, seed] = setting;
       const pair = streaming(keys, asked, most);
       const { source, node, ends } = pair;
-      const { underWay, deliver } = exchanging(pair);
+      const { inFlight, deliver } = exchanging(pair);
       const random = new RandomRoot(seed).stream('network');
       const had = new Set(keys);
       for (let i = 0; ends.length === 0; i++) {
-        expect(i).toBeLessThan(3000);
-        const mail = underWay();
+        if (i === 3000) throw new Error('the stream did not complete');
+        const mail = inFlight();
         const [message] = mail.splice(random.below(mail.length + 1), 1);
         const chance = i < troubled ? random.below(10) : 9;
         if (message === undefined || chance === 0) pair.wait();
@@ -346,7 +348,7 @@ test('it ends, having all that was there all the time, whatever is lost, doubled
   );
 });
 
-test('a source that goes by a newer ring than this node is not heard: what is to be had is not what was asked for', () => {
+test('lists from a source with a newer ring are ignored and trigger a ring sync', () => {
   const { source, node, ends, requests, list, hear } = streaming(SIX);
   const [request] = requests();
   source.epoch = 2;
@@ -357,7 +359,7 @@ test('a source that goes by a newer ring than this node is not heard: what is to
   expect(ends).toEqual([true]);
 });
 
-test('a source that has not heard of the ring yet answers as soon as it has', () => {
+test('a source with an older ring defers its reply until it learns the new ring', () => {
   const { source, ends, requests, list, hear } = streaming(SIX);
   const [request] = requests();
   source.epoch = 0;
@@ -370,7 +372,7 @@ test('a source that has not heard of the ring yet answers as soon as it has', ()
   expect(source.said()).toEqual([]);
 });
 
-test('and once it has stored what it was storing when it heard of the ring', () => {
+test('a source also defers its reply until the writes from before the ring change are stored', () => {
   const { source, ends, requests, list, hear } = streaming(SIX);
   const [request] = requests();
   const [first, second] = [[], []] as (() => void)[][];

@@ -8,7 +8,7 @@ import {
 } from '../../../../../src/node/membership/swim/table/members';
 import { RandomRoot } from '../../../../../src/simulation/random';
 
-test('finds what was added, by indices in the order of learning', () => {
+test('finds added members, indexed in insertion order', () => {
   const members = new MemberColumns();
   const model = new Map<number, number>();
   const draws = new RandomRoot('columns').stream('addresses');
@@ -27,7 +27,7 @@ test('finds what was added, by indices in the order of learning', () => {
   }
 });
 
-test('counts those that are alive or suspected', () => {
+test('viewSize counts alive and suspected members', () => {
   const members = MemberColumns.converged([1, 2, 3]);
   const counts = [SUSPECT, DEAD, DEAD, LEFT, ALIVE].map((state) => {
     members.set(1, state, 5);
@@ -37,10 +37,10 @@ test('counts those that are alive or suspected', () => {
   expect(members.incarnationAt(1)).toBe(5);
 });
 
-describe('a draw', () => {
+describe('sampleMembers()', () => {
   const members = MemberColumns.converged([11, 12, 13, 14, 15]);
 
-  test('has nobody twice, nobody unacceptable, and all where so many are wanted', () => {
+  test('returns distinct eligible members, or all of them if more are requested', () => {
     const { random } = { random: new RandomRoot('draw').stream('some') };
     for (let i = 0; i < 50; i++) {
       const drawn = sampleMembers(members, random, 3, (index) => index !== 2);
@@ -50,7 +50,7 @@ describe('a draw', () => {
     expect(sampleMembers(members, random, 9, () => true).sort()).toEqual([0, 1, 2, 3, 4]);
   });
 
-  test('takes each with equal chances', () => {
+  test('samples uniformly', () => {
     const random = new RandomRoot('draw').stream('one');
     const counts = [0, 0, 0, 0, 0];
     for (let i = 0; i < 5000; i++) counts[sampleMembers(members, random, 1, () => true)[0]!]!++;

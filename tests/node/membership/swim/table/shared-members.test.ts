@@ -1,10 +1,9 @@
-/** Views stored once for many nodes: what each node knows is what it would know by itself. */
+/** Shared view storage must give each node the same view as separate storage. */
 
 import fc from 'fast-check';
 
 import { Application } from '../../../../../src/experiment/application';
 import type { FaultStep } from '../../../../../src/scenario/model/fault-plan';
-import { protocolOf } from '../../../../../src/node/membership/protocols';
 import { SeparateMembers } from '../../../../../src/node/membership/swim/table/member-store';
 import {
   ALIVE,
@@ -17,7 +16,7 @@ import { SharedMembers } from '../../../../../src/node/membership/swim/table/sha
 import { cluster } from '../../../../../src/scenario/builder/cluster';
 import { tries } from '../../../../support/trials';
 
-/** Few, so that all come to know the same now and then. */
+/** A small number, so that all views occasionally agree. */
 const NODES = 5;
 const ADDRESSES = 7;
 const STATES = [ALIVE, SUSPECT, DEAD, LEFT];
@@ -45,7 +44,7 @@ const change: fc.Arbitrary<Change> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ does: fc.constantFrom('restarts', 'goes'), node }) },
 );
 
-/** A state and, in steps of four, an incarnation. */
+/** `what` encodes the state in its low two bits and the incarnation in the rest. */
 function learn(members: Members, member: number, what: number): void {
   const known = members.find(member);
   const index = known < 0 ? members.add(member, 0) : known;
@@ -61,7 +60,7 @@ function contents(members: Members): unknown[] {
   return [members.size, members.viewSize, ...rows];
 }
 
-test('a shared store gives back, to each node, what it was told', () => {
+test('a shared store gives each node the same view as separate stores', () => {
   const converged: fc.Arbitrary<readonly number[]> = fc.constantFrom([], [1, 2, 3]);
   fc.assert(
     fc.property(converged, fc.array(change, { maxLength: 300, size: 'max' }), (first, changes) => {
@@ -89,7 +88,7 @@ test('a shared store gives back, to each node, what it was told', () => {
   );
 });
 
-test('what all nodes that are up know is a fact no more, nor what nobody holds', () => {
+test('a fact is freed once all running nodes hold it or none does', () => {
   const store = new SharedMembers([1, 2, 3]);
   const views = [1, 2, 3].map((each) => store.firstView(each));
   expect(store.facts).toBe(0);
@@ -105,7 +104,7 @@ test('what all nodes that are up know is a fact no more, nor what nobody holds',
   expect(store.facts).toBe(0);
 });
 
-test('a newcomer knows nobody, and holds up nothing that it has not heard of', () => {
+test('a new view is empty and does not delay freeing facts about members unknown to it', () => {
   const store = new SharedMembers([1, 2]);
   const views = [1, 2].map((each) => store.firstView(each));
   const newcomer = store.newView(9);
@@ -137,7 +136,7 @@ const fault = fc.oneof(
 
 describe.each(['swim', 'lifeguard'] as const)('a run of %s', (protocol) => {
   test.each(['converged', 'joining'] as const)(
-    'that is %s is the same without sharing',
+    'that starts %s is identical with and without shared views',
     (start) => {
       const runs = fc.record({
         plan: fc.array(fault, { maxLength: 12, size: 'max' }),
@@ -180,35 +179,4 @@ describe.each(['swim', 'lifeguard'] as const)('a run of %s', (protocol) => {
       );
     },
   );
-});
-
-test('a long run of nodes that come and go leaves no facts behind', () => {
-  const scenario = cluster({
-    nodes: 10,
-    start: 'converged',
-    durationTicks: 2000 * SECOND,
-    tickMicros: 1000,
-    membership: { protocol: 'swim' },
-    faults: Array.from({ length: 90 }, (_, i) => ({
-      id: `f${i}`,
-      at: (1 + 20 * i) * SECOND,
-      restartAfter: 10 * SECOND,
-      crash: { nodes: [1 + (i % 10)] },
-    })),
-  });
-  const store = new SharedMembers(Array.from({ length: 10 }, (_, i) => i + 1));
-  const views = jest.spyOn(protocolOf(scenario.cluster.membership), 'views').mockReturnValue(store);
-  let most = 0;
-  const application = new Application(scenario, '1');
-  views.mockRestore();
-  for (let tick = 0; tick < scenario.durationTicks; tick += SECOND) {
-    application.advanceTo(tick);
-    most = Math.max(most, store.facts);
-  }
-  application.advance();
-  expect(application.run().plan.faults).toHaveLength(180);
-  expect(most).toBeGreaterThan(0);
-  // A node has two of them at a time at most, and those of so many nodes that are open.
-  expect(most).toBeLessThan(20);
-  expect(store.facts).toBe(0);
 });

@@ -10,10 +10,11 @@ numbers(
 );
 
 /**
- * memberlist itself, with 100 nodes and no loss, removes a crashed one after 9.6 s, and all know after 10.0 s. What
- * differs from crash to crash is the first ping, after 0.7 s in the median; the rest is as good as constant.
+ * For reference, memberlist with 100 nodes and no loss first removes a crashed node after 9.6 s,
+ * and all nodes have removed it after 10.0 s. Only the time to the first ping varies much between
+ * crashes (median 0.7 s).
  */
-test('of 100 nodes the first removes a crashed one 9 s after a ping to it, and all in half a second', () => {
+test('among 100 nodes, the first removal comes 9 s after the first ping, and the rest within 0.5 s', () => {
   const found = Array.from({ length: 5 }, (_, i) => detect(100, `crash ${i}`));
   const median = (values: readonly number[]) => [...values].sort((a, b) => a - b)[2]!;
   expect(median(found.map(({ firstPing, firstRemoval }) => firstRemoval - firstPing))).toBe(9000);
