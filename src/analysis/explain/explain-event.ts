@@ -35,7 +35,7 @@ export function* explainEvent(
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };
   const stale = ledger.staleReads.find((read) => read.event === id);
-  // `ruledOutBy` is 0 if the value was never written, so there is no newer write to explain.
+  // `supersededBy` is 0 if the value was never written, so there is no newer write to explain.
   const newer = stale === undefined || stale.supersededBy === 0 ? undefined : stale.supersededBy;
   const hintTracker = 'key' in event ? yield* collectHints(scenario, event.key) : undefined;
   const explainer =

@@ -105,7 +105,7 @@ export class MissingMemberExplainer implements Explainer {
 
   /**
    * Finds when the two could first have reconnected: at the event, or when the partition between
-   * them healed. `turn` is an introductory phrase for the second case.
+   * them healed. `prefix` is an introductory phrase for the second case.
    */
   private findReconnectTime(context: ExplainContext): {
     readonly prefix: string;

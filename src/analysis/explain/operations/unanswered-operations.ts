@@ -34,7 +34,8 @@ export class UnansweredOperations {
     const nodes = where.slice(0, NAMED_MAX).map(([node, count]) => `${count} at ${node}`);
     const more = where.length > NAMED_MAX ? ['the rest at other nodes'] : [];
     const next = this.first.slice(1).map((event) => {
-      return `  client ${event.client}'s ${describeOperation(event)} at ${timeOf(event.time, tickLength)}: --event ${event.id}`;
+      const owner = event.client === 0 ? 'the' : `client ${event.client}'s`;
+      return `  ${owner} ${describeOperation(event)} at ${timeOf(event.time, tickLength)}: --event ${event.id}`;
     });
     return [
       `${this.count} operation${this.count === 1 ? ' was' : 's were'} not answered: ${joinWithAnd([...nodes, ...more])}.`,
