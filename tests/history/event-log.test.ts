@@ -19,11 +19,11 @@ function linesOf(maxLog: number): string[] {
   return lines;
 }
 
-test('the last level has every kind of event that there is', () => {
+test('the messages level includes every event kind', () => {
   expect([...EVENT_LEVELS.messages].sort()).toEqual([...ALL_KINDS].sort());
 });
 
-test('a line for each event, as the library gives it, between header and footer', () => {
+test('the log has a header, one line per event and a footer', () => {
   const lines = linesOf(Infinity);
   expect(readHeader('file', lines[0]!)).toEqual({ format: 'ringsim events', version: 4, ...named });
   const { events } = runScenario(EVERY_ACTION, { seed: '3', events: 'messages' });
@@ -34,7 +34,7 @@ test('a line for each event, as the library gives it, between header and footer'
   expect(lines.filter((line) => /[\p{Cc}\p{Bidi_Control}]/u.test(line))).toEqual([]);
 });
 
-test('events beyond the most that are to be written are counted', () => {
+test('events beyond the limit are counted but not written', () => {
   const all = linesOf(Infinity);
   const some = linesOf(10);
   expect(some.slice(0, 11)).toEqual(all.slice(0, 11));
@@ -42,14 +42,14 @@ test('events beyond the most that are to be written are counted', () => {
   expect(some).toHaveLength(12);
 });
 
-test('a newer version is refused in a line that names both', () => {
+test('a newer format version is rejected with both version numbers', () => {
   const header = JSON.stringify({ format: 'ringsim events', version: 7, ...named });
   expect(() => readHeader('file', header)).toThrow(
-    'file: version 7 of the format "ringsim events" is newer than what this ringsim reads: 4',
+    'file: version 7 of the format "ringsim events" is too new for this ringsim, which uses version 4; upgrade ringsim',
   );
 });
 
-/** What comparing a run with lines comes to. */
+/** Reruns the scenario and compares its events with a saved log. */
 function compared(lines: readonly string[]): EventLogComparer {
   let at = 0;
   const next = () => {
@@ -62,7 +62,7 @@ function compared(lines: readonly string[]): EventLogComparer {
   return recorded;
 }
 
-test('a run is compared with its lines, as far as they go', () => {
+test('a rerun is compared with a saved log, even a truncated one', () => {
   const lines = linesOf(Infinity);
   expect(compared(lines).difference).toBeUndefined();
   expect(compared(linesOf(10)).difference).toBeUndefined();
@@ -77,7 +77,7 @@ const view = (kind: string, id: number, cause: number, time: number): EventView 
   return { kind, id, cause, time, node: 1, a: 2, b: 4, c: 3, data: undefined };
 };
 
-test('a message that has arrived stays so, whatever becomes of its second copy', () => {
+test('a delivered message stays delivered when its duplicate is dropped', () => {
   const messages = new MessageTracker();
   const message = messages.track(view('sent', 5, 0, 1), 0)!;
   expect(messages.recordFate(view('delivered', 6, 5, 3))).toBe(message);
@@ -87,7 +87,7 @@ test('a message that has arrived stays so, whatever becomes of its second copy',
   expect(messages.recordFate(view('dropped', 9, 8, 1))).toMatchObject({ fate: 'cut' });
 });
 
-test('lines of version 3 are read, whose messages do not say what they said', () => {
+test('version 3 logs are readable, although they lack message contents', () => {
   const header = {
     format: 'ringsim events',
     version: 3,
@@ -111,7 +111,7 @@ test('lines of version 3 are read, whose messages do not say what they said', ()
   expect(readEventLine('file', JSON.stringify(renamed))).toMatchObject({ kind: 'clientStarted' });
 });
 
-test('versions of the ring are read, those of releases that knew no places, too', () => {
+test('ringChanged events are readable with or without replacement fields', () => {
   const changed = {
     kind: 'ringChanged',
     id: 1,
@@ -132,10 +132,10 @@ test('versions of the ring are read, those of releases that knew no places, too'
   expect(readEventLine('file', JSON.stringify(changed))).toEqual(without);
   expect(readEventLine('file', JSON.stringify(placed))).toEqual(placed);
   const wrong = JSON.stringify({ ...placed, places: ['n4'] });
-  expect(() => readEventLine('file', wrong)).toThrow('neither an event nor');
+  expect(() => readEventLine('file', wrong)).toThrow('expected an event or the footer');
 });
 
-test('at the level of messages a sending tells what was said, nodes by name', () => {
+test('sent events include the message contents, with node names', () => {
   const membership = { protocol: 'swim' } as const;
   const scenario = cluster({ nodes: 3, durationTicks: 3000, membership, store: true });
   const { events } = runScenario(scenario, { seed: '1', events: 'messages' });

@@ -3,7 +3,7 @@ import { toSimulationEvent } from '../../src/history/event';
 import type { EventView } from '../../src/node/events';
 import { eventsOf } from '../support/course-runs';
 
-/** A network and a disk so small that messages and writes are refused. */
+/** The network is small and lossy, so that some messages are dropped or lost. */
 const SCENARIO = cluster({
   nodes: 8,
   store: true,
@@ -35,7 +35,7 @@ function view(kind: string, node: number, rest: Partial<EventView> = {}): EventV
   return { id: 5, time: 7, node, kind, cause: 3, a: 0, b: 0, c: 0, data: undefined, ...rest };
 }
 
-test('ids, times, causes and nodes are those of the run', () => {
+test('public events keep the IDs, times, causes and nodes of the raw events', () => {
   const recorded = eventsOf(SCENARIO, '1');
   expect(events.map(({ id, time, kind, cause }) => [id, time, kind, cause])).toEqual(
     recorded.map(({ id, time, kind, cause }) => [id, time, kind, cause]),
@@ -45,13 +45,13 @@ test('ids, times, causes and nodes are those of the run', () => {
   );
 });
 
-test('an arrival is caused by its sending, and mirrors it', () => {
+test('a delivered event matches the sent event that caused it', () => {
   for (const { cause, node, from, type } of some('delivered')) {
     expect(byId.get(cause)).toMatchObject({ kind: 'sent', node: from, to: node, type });
   }
 });
 
-test('so are losses and refusals, which are told of the sender', () => {
+test('lost and dropped events match their sent event and belong to the sender', () => {
   for (const event of [...some('lost'), ...some('dropped')]) {
     const { cause, node, to, type } = event;
     expect(byId.get(cause)).toMatchObject({ kind: 'sent', node, to, type });
@@ -60,7 +60,7 @@ test('so are losses and refusals, which are told of the sender', () => {
   expect([...reasons].sort()).toEqual(['network full', 'nobody there']);
 });
 
-test('messages have the names of their kinds, and a length', () => {
+test('sent events have a message type name and a size', () => {
   const types = new Set(some('sent').map(({ type }) => type));
   expect([...types]).toEqual(
     expect.arrayContaining(['gossip', 'joinRequest', 'joinReply', 'replicaRequest']),
@@ -68,7 +68,7 @@ test('messages have the names of their kinds, and a length', () => {
   expect(some('sent').every(({ bytes }) => bytes > 0 && bytes <= 3983)).toBe(true);
 });
 
-test('what protocols record has nodes by name, and no field of its own for its kind', () => {
+test('protocol events use node names and have flat fields', () => {
   expect(some('joined')[0]).toEqual({
     kind: 'joined',
     time: 0,
@@ -90,7 +90,7 @@ test('what protocols record has nodes by name, and no field of its own for its k
   expect(some('completed')[0]).toMatchObject({ key: expect.any(String) as string, request: 1 });
 });
 
-test('timers and storage', () => {
+test('timer and storage events identify the timer and the disk operation', () => {
   expect(new Set(some('timer').map(({ timer }) => timer))).toContain('period');
   expect(some('stored').every(({ token }) => Number.isInteger(token))).toBe(true);
   expect(toSimulationEvent(view('timer', 3, { data: 'deadline', a: 9 }))).toEqual({
@@ -104,7 +104,7 @@ test('timers and storage', () => {
   });
 });
 
-test('every reason for which a message is dropped has its words', () => {
+test('every drop reason has a name', () => {
   const reasons = [0, 1, 2, 3, 4, 5].map((b) =>
     toSimulationEvent(view('dropped', 1, { a: 2, b, c: 1 })),
   );
@@ -118,13 +118,13 @@ test('every reason for which a message is dropped has its words', () => {
   ]);
 });
 
-test('a message of a kind that the catalogue lacks shows its number', () => {
+test('an unknown message type is shown as its number', () => {
   expect(toSimulationEvent(view('sent', 1, { a: 2, b: 10, c: 250 }))).toMatchObject({
     type: '#250',
   });
 });
 
-test('a copy tells where it came from', () => {
+test('a copied event names the source node', () => {
   const data = { kind: 'copied', key: 'k', from: 4 };
   expect(toSimulationEvent(view('copied', 3, { data }))).toEqual({
     kind: 'copied',
@@ -137,6 +137,6 @@ test('a copy tells where it came from', () => {
   });
 });
 
-test('events are plain values that JSON keeps', () => {
+test('events survive a JSON round trip', () => {
   expect(JSON.parse(JSON.stringify(events))).toEqual(events);
 });

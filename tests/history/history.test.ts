@@ -34,8 +34,8 @@ function kindsOf(level: EventLevel): Set<EventKind> {
   return new Set([...runs.get(level)!.events].map(({ kind }) => kind));
 }
 
-describe('what is kept', () => {
-  test('does not change what happens', () => {
+describe('the event level', () => {
+  test('does not affect the run', () => {
     const fingerprints = [...runs.values()].map(({ fingerprint }) => fingerprint);
     expect(new Set(fingerprints).size).toBe(1);
     for (const { operations, verdicts } of runs.values()) {
@@ -46,14 +46,14 @@ describe('what is kept', () => {
     }
   });
 
-  test('is every event, with messages', () => {
+  test('messages records every event', () => {
     expect(all.events).toHaveLength(all.counts.events);
     expect([...all.events].map(({ id }) => id)).toEqual(
       Array.from({ length: all.counts.events }, (_, i) => i + 1),
     );
   });
 
-  test('is less on each level, and the rest is the same', () => {
+  test('selects a subset of the same events', () => {
     for (const level of LEVELS) {
       const kinds = kindsOf(level);
       const { events } = runs.get(level)!;
@@ -67,11 +67,11 @@ describe('what is kept', () => {
     expect(kindsOf('outcomes')).not.toContain('timer');
   });
 
-  test('is the outcomes where nothing is said', () => {
+  test('defaults to outcomes', () => {
     expect(runScenario(SCENARIO).events.kinds).toEqual(runs.get('outcomes')!.events.kinds);
   });
 
-  test('may be changed by nobody who is given it', () => {
+  test('does not expose recorded events to mutation', () => {
     const { events } = runs.get('outcomes')!;
     const [first] = events;
     (first as { kind: string }).kind = 'changed';
@@ -82,11 +82,11 @@ describe('what is kept', () => {
 describe('where', () => {
   const everything = [...all.events];
 
-  test('without conditions gives all events', () => {
+  test('returns all events for an empty filter', () => {
     expect(all.events.where({})).toEqual(everything);
   });
 
-  test('picks a kind, or several', () => {
+  test('filters by one or more kinds', () => {
     expect(all.events.where({ kind: 'joined' })).toEqual(
       everything.filter(({ kind }) => kind === 'joined'),
     );
@@ -96,20 +96,20 @@ describe('where', () => {
     expect(all.events.where({ kind: [] })).toEqual([]);
   });
 
-  test('refuses a kind that is not kept: it cannot tell that there is none', () => {
+  test('rejects a kind that was not recorded instead of returning no events', () => {
     const { events } = runs.get('outcomes')!;
     for (const kind of ['lost', ['joined', 'timer'], 'vanished'] as never[]) {
       expect(() => events.where({ kind })).toThrow(InputError);
       expect(() => events.where({ kind })).toThrow(
-        'is not kept; kept are started, crashed, stopped,',
+        'events are not recorded; use one of started, crashed, stopped,',
       );
     }
     expect(() => events.where({ kind: 'lost' })).toThrow(
-      "or give the simulation events: 'messages'",
+      "or create the simulation with events: 'messages'",
     );
   });
 
-  test('picks a node, notes of the scenario belonging to none', () => {
+  test('filters by node; scenario notes have no node', () => {
     const found = all.events.where({ node: 'n3' });
     expect(found).toEqual(everything.filter(({ node }) => node === 'n3'));
     expect(found.length).toBeGreaterThan(100);
@@ -118,7 +118,7 @@ describe('where', () => {
     expect(said).toMatchObject([{ text: 'said', time: 30 }]);
   });
 
-  test('picks a key', () => {
+  test('filters by key', () => {
     const found = all.events.where({ key: 'k' });
     expect(found).toEqual(everything.filter((event) => 'key' in event && event.key === 'k'));
     const kinds = new Set(found.map(({ kind }) => kind));
@@ -128,7 +128,7 @@ describe('where', () => {
     expect(all.events.where({ key: 'none' })).toEqual([]);
   });
 
-  test('picks what fits all conditions', () => {
+  test('combines conditions with AND', () => {
     const [completed] = all.events.where({ kind: 'completed', key: 'l' });
     const { node } = completed!;
     expect(all.events.where({ kind: 'completed', key: 'l', node })).toEqual([completed]);
@@ -136,7 +136,7 @@ describe('where', () => {
     expect(all.events.where({ kind: 'completed', key: 'l', node: other })).toEqual([]);
   });
 
-  test('gives what its types say', () => {
+  test('narrows the result type by kind', () => {
     // The assignments are the test: `make lint` checks types.
     const members: NodeName[] = all.events.where({ kind: 'joined' }).map(({ member }) => member);
     expect(new Set(members).size).toBe(6);
@@ -161,12 +161,12 @@ describe('where', () => {
   });
 });
 
-describe('the bound', () => {
+describe('the event limit', () => {
   function history(keptMax: number): History {
     return new Story(new History('outcomes', keptMax)).startsTogether(1, 2).sink;
   }
 
-  test('keeps the first events and counts the others', () => {
+  test('keeps the first events and counts the rest', () => {
     const all6 = history(6);
     expect([all6.length, all6.leftOut]).toEqual([6, 0]);
     const bounded = history(4);
@@ -174,7 +174,7 @@ describe('the bound', () => {
     expect([...bounded]).toEqual([...all6].slice(0, 4));
   });
 
-  test('does not count what is of no kept kind', () => {
+  test('does not count kinds that the level excludes', () => {
     const bounded = history(6);
     expect(bounded.kinds).not.toContain('sent');
     expect(bounded.leftOut).toBe(0);

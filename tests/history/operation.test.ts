@@ -3,7 +3,7 @@ import { shipped } from '../support/course-runs';
 
 const SCENARIO = cluster({ nodes: 6, store: true, durationTicks: 120 });
 
-test('operations come in the order in which they were asked for, with what became of them', () => {
+test('operations are listed in invocation order with their outcomes', () => {
   const sim = simulation(SCENARIO).runUntil(30);
   sim.node('n3').create('k', 'v');
   sim.runUntil(40).node('n2').read('k');
@@ -41,7 +41,7 @@ test('operations come in the order in which they were asked for, with what becam
   ] satisfies ClientOperation[]);
 });
 
-test('until one has ended its value is what was asked for, its outcome unknown', () => {
+test('an in-flight operation has the requested value and an unknown outcome', () => {
   const sim = simulation(SCENARIO).runUntil(30);
   sim.node('n3').create('k', 'v');
   expect(sim.operations).toEqual([]);
@@ -55,7 +55,7 @@ test('until one has ended its value is what was asked for, its outcome unknown',
   expect(before!.outcome).toBe('unknown');
 });
 
-test('without a quorum what becomes of an operation is unknown when its time is up', () => {
+test('an operation that times out without a quorum has an unknown outcome', () => {
   const sim = simulation(SCENARIO).runUntil(30);
   for (const node of ['n1', 'n2', 'n4', 'n5', 'n6']) sim.crash(node);
   sim.node('n3').create('k', 'v');
@@ -66,7 +66,7 @@ test('without a quorum what becomes of an operation is unknown when its time is 
   ]);
 });
 
-describe('clients of the workload', () => {
+describe('workload client operations', () => {
   const clients = {
     count: 2,
     loop: 'open',
@@ -82,7 +82,7 @@ describe('clients of the workload', () => {
   const workload = { announcements: [], operations: [], clients };
   const scenario = cluster({ nodes: 6, store: true, durationTicks: 120, workload });
 
-  test('have their operations among those of steps, which have the same numbers', () => {
+  test('are listed alongside scripted operations with the same request numbers', () => {
     const sim = simulation(scenario);
     sim.runUntil(30).node('n3').create('own', 'v');
     sim.runUntil(50).node('n3').read('own');
@@ -93,7 +93,7 @@ describe('clients of the workload', () => {
     expect(operations[0]).not.toHaveProperty('client');
     const own = operations.filter(({ client }) => client !== undefined);
     expect(own.length).toBe(operations.length - 2);
-    // For its client each ended as the events tell.
+    // Each operation matches the response that its client received.
     const answers = events.where({ kind: 'answered' });
     expect(answers.length).toBeGreaterThan(20);
     for (const { client, request, operation, key, value, outcome, time } of answers) {
@@ -102,7 +102,7 @@ describe('clients of the workload', () => {
       const end = { value, outcome, completedAt: time };
       expect(found).toMatchObject([{ client, request, operation, key, ...end }]);
     }
-    // A put tells what it took the place of: what the client before had put there.
+    // A put reports the value that it replaced.
     const [first, second] = own.filter(({ operation, key }) => operation === 'put' && key === 'k1');
     expect(second).toMatchObject({
       replaced: first!.value,
@@ -111,7 +111,7 @@ describe('clients of the workload', () => {
     });
   });
 
-  test('went through the node that answered, or else through nobody', () => {
+  test('name the coordinator that responded, if any', () => {
     const sim = simulation(scenario).runUntil(25);
     sim.crash('n1');
     const { operations } = sim.finish();
@@ -125,7 +125,7 @@ describe('clients of the workload', () => {
   });
 });
 
-test("the course's operations have the names of its tests", () => {
+test("course operations are named after the course's tests", () => {
   const run = runScenario(shipped('read'), { seed: '3' });
   const tests = run.operations.slice(100);
   expect(tests.map(({ id }) => id)).toEqual(['T1', 'T2', 'T3 part 1', 'T3 part 2', 'T4', 'T5']);
@@ -137,6 +137,6 @@ test("the course's operations have the names of its tests", () => {
   );
 });
 
-test('a membership run has none', () => {
+test('a membership-only run has no operations', () => {
   expect(runScenario(shipped('singlefailure')).operations).toEqual([]);
 });

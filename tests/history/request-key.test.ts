@@ -1,7 +1,7 @@
 import { requestKey } from '../../src/history/request-key';
 import { CLIENTS_MAX } from '../../src/node/address';
 
-test('no two requests have one name, however large their numbers are', () => {
+test('request keys are unique even for the largest client and request numbers', () => {
   const clients = [0, 1, CLIENTS_MAX, CLIENTS_MAX + 1, 0xffff_ffff];
   const requests = [0, 1, 2, 0x1_0000_0001, Number.MAX_SAFE_INTEGER - 1, Number.MAX_SAFE_INTEGER];
   const names = clients.flatMap((client) =>

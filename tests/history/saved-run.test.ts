@@ -12,7 +12,7 @@ import { keptRun, throughJson } from '../support/random-plans';
 
 const saved = keptRun(EVERY_ACTION, '3');
 
-/** What is said of the run once it was changed. */
+/** Modifies the saved run and returns the error from reading it back. */
 function problemWith(change: (run: Record<string, never>) => void): string {
   const copy = throughJson(saved);
   change(copy as unknown as Record<string, never>);
@@ -25,16 +25,16 @@ function problemWith(change: (run: Record<string, never>) => void): string {
 }
 
 test.each([
-  ['a bit of everything', EVERY_ACTION],
-  ['every setting of the store', EVERY_STORE_SETTING],
-])('a run with %s reads back as it was written, and knows that nobody edited it', (_, scenario) => {
+  ['every fault action', EVERY_ACTION],
+  ['every store setting', EVERY_STORE_SETTING],
+])('a saved run with %s round-trips and is not reported as edited', (_, scenario) => {
   const kept = keptRun(scenario, '3');
   const back = readSavedRun('run.json', JSON.stringify(kept, null, 2));
   expect(back).toEqual(kept);
   expect(detectEdits(back)).toEqual({ world: false, plan: false });
 });
 
-test('what was edited is known, be it the world or the plan', () => {
+test('edits to the scenario and to the plan are detected separately', () => {
   const plan: SavedRun = { ...saved, plan: { ...saved.plan, faults: saved.plan.faults.slice(1) } };
   expect(detectEdits(plan)).toEqual({ world: false, plan: true });
   expect(detectEdits({ ...saved, seed: '4' })).toEqual({ world: true, plan: false });
@@ -42,7 +42,7 @@ test('what was edited is known, be it the world or the plan', () => {
   expect(detectEdits(JSON.parse(sorted) as SavedRun)).toEqual({ world: false, plan: false });
 });
 
-test('a run that was kept before a protocol had some of its parameters is as it was then', () => {
+test('a run saved before a protocol parameter existed gets the legacy value', () => {
   const kept = keptRun(
     cluster({ nodes: 3, durationTicks: 50, membership: { protocol: 'swim' } }),
     '3',
@@ -58,12 +58,12 @@ test('a run that was kept before a protocol had some of its parameters is as it 
   const back = readSavedRun('run.json', JSON.stringify(old));
   const before = { reliablePingTicks: 0, healLimitTicks: 0x7fff_ffff, wire: 'own' };
   expect(back.scenario.cluster.membership).toMatchObject(before);
-  // Its digest was made without them.
+  // The old digest did not include these parameters.
   const digests = createSavedRun(old as never, { ...kept }, '').digests;
   expect(detectEdits({ ...back, digests })).toEqual({ world: false, plan: false });
 });
 
-/** An object with every name of a field there is, for JSON to sort by. */
+/** Collects all nested field names, for use as a `JSON.stringify` key list. */
 function flat(value: unknown): Record<string, true> {
   if (typeof value !== 'object' || value === null) return {};
   const own = Object.keys(value).map((name) => [name, true] as const);
@@ -80,21 +80,24 @@ test.each<[(run: never) => unknown, string]>([
   ],
   [
     (run: SavedRun) => Object.assign(run.plan.faults[0]!, { at: 120 }),
-    'at: cannot be 120: a whole number from 0 to 119',
+    'at: cannot be 120: expected an integer from 0 to 119',
   ],
   [
     (run: SavedRun) => Object.assign(run.plan.operations[0]!, { coordinator: 7 }),
-    'run.json: workload.operations, first: node: cannot be 7: a whole number from 1 to 6',
+    'run.json: workload.operations, first: node: cannot be 7: expected an integer from 1 to 6',
   ],
   [
     (run: SavedRun) => Object.assign(run.scenario.cluster, { nodes: 100_000 }),
-    'run.json: expect: viewsAgree needs to know who knows whom, for 2000 nodes at most',
+    "run.json: expect: viewsAgree tracks every node's view and supports at most 2000 nodes",
   ],
   [
     (run: SavedRun) => Object.assign(run, { version: RUN_VERSION + 1 }),
-    `run.json: version ${RUN_VERSION + 1} of the format "ringsim run" is newer than what this ringsim reads: ${RUN_VERSION}`,
+    `run.json: version ${RUN_VERSION + 1} of the format "ringsim run" is too new for this ringsim, which uses version ${RUN_VERSION}; upgrade ringsim`,
   ],
-  [(run: SavedRun) => Object.assign(run, { fingerprint: 'x' }), 'needs 16 hexadecimal digits'],
-])('a run that could not be run is refused: %#', (change, expected) => {
+  [
+    (run: SavedRun) => Object.assign(run, { fingerprint: 'x' }),
+    'run.fingerprint: must be 16 hexadecimal digits',
+  ],
+])('an invalid saved run is rejected: case %#', (change, expected) => {
   expect(problemWith(change as (run: Record<string, never>) => void)).toContain(expected);
 });

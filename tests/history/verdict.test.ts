@@ -1,4 +1,5 @@
-import { reportProblems, pass } from '../../src/history/verdict';
+import { finalizeVerdict, pass, reportProblems } from '../../src/history/verdict';
+import { failureSignature } from '../../src/search/failure-signature';
 
 test('a passed check has no evidence', () => {
   expect(pass('c', 'why')).toEqual({ check: 'c', verdict: 'pass', reason: 'why', evidence: [] });
@@ -9,14 +10,47 @@ test.each([
   [3, 'p1; p2; p3'],
   [4, 'p1; p2; p3; and 1 more'],
   [12, 'p1; p2; p3; and 9 more'],
-])('of %i problems three are named and ten shown', (count, reason) => {
-  const ids = Array.from({ length: count }, (_, i) => i + 1);
-  const problems = ids.map((id) => `p${id}`);
-  expect(reportProblems('c', 'fail', problems, ids)).toEqual({
-    check: 'c',
-    verdict: 'fail',
-    reason,
-    evidence: ids.slice(0, 10),
-  });
-  expect(reportProblems('c', 'unknown', problems, ids).verdict).toBe('unknown');
+])(
+  'with %i problems, a verdict describes at most three and cites at most ten events',
+  (count, reason) => {
+    const ids = Array.from({ length: count }, (_, i) => i + 1);
+    const problems = ids.map((id) => `p${id}`);
+    expect(reportProblems('c', 'fail', problems, ids)).toEqual({
+      check: 'c',
+      verdict: 'fail',
+      reason,
+      evidence: ids.slice(0, 10),
+    });
+    expect(reportProblems('c', 'unknown', problems, ids).verdict).toBe('unknown');
+  },
+);
+
+function printed(reason: string, tickMicros?: number): string {
+  return finalizeVerdict(reportProblems('check', 'fail', [reason], []), tickMicros).reason;
+}
+
+function generalized(reason: string): string | undefined {
+  const shortfall = { name: 'check', verb: 'failed', reason, line: '', index: 0 };
+  return failureSignature({ unmet: [{ ...shortfall, isUndecided: false, isExplainable: true }] })
+    ?.reason;
+}
+
+test.each([
+  [undefined, 'n1 failed at tick 10072 and stayed for 250 ticks'],
+  [1000, 'n1 failed at 10.072 s and stayed for 250 ms'],
+  [2, 'n1 failed at 20.144 ms and stayed for 500 us'],
+])('with tickMicros %s a reason reads "%s"', (tickMicros, expected) => {
+  expect(printed('n1 failed at tick 10072 and stayed for 250 ticks', tickMicros)).toBe(expected);
+});
+
+test('keys and values that look like times are not converted', () => {
+  const read = 'a read of "tick 5" returned "a \\" 7 ticks"';
+  expect(printed(`${read} at tick 9`, 1000)).toBe(`${read} at 9 ms`);
+});
+
+test.each([undefined, 1, 1000])('with tickMicros %s failures group across units', (tickMicros) => {
+  for (const ticks of [0, 1, 900, 1200]) {
+    const reason = printed(`n1 failed at tick ${ticks} and stayed for ${ticks} ticks`, tickMicros);
+    expect(generalized(reason)).toBe('… failed at … and stayed for …');
+  }
 });

@@ -1,4 +1,4 @@
-/** A day of virtual time: what a run keeps does not grow with its length. */
+/** Simulates 24 hours to verify that memory use does not grow with the length of a run. */
 
 import { Application } from '../../src/experiment/application';
 import { OperationCounter } from '../../src/analysis/measures/operation-counts';
@@ -22,12 +22,12 @@ expect:
   - deletesStayDeleted
 `;
 
-/** What nodes remember within bounds, such as the replies to their last requests, has filled up by then. */
+/** By this time, bounded caches such as the reply cache are full. */
 const EARLY = 8 * HOUR;
-/** The folds remember 10,000 writes of unknown end each, which fill up in the course of the day. */
+/** Each tracker retains up to 10,000 writes with unknown outcomes, and fills up during the day. */
 const SLACK_BYTES = 8_000_000;
 
-test('24 hours of ten nodes and steady clients', () => {
+test('memory stays bounded over 24 hours with ten nodes and a steady workload', () => {
   const seed = '1';
   const scenario = readYaml('day.yaml', Buffer.from(DAY)).scenarioFor(seed);
   const judge = new RunEvaluator(scenario);

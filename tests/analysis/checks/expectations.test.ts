@@ -1,4 +1,4 @@
-/** Each check that a scenario can name, in a run in which it holds and in its bent twin. */
+/** Runs each check on a scenario that passes it and on a misconfigured variant that fails it. */
 
 import '../../../src/jest';
 import { Expectations } from '../../../src/analysis/checks/expectations';
@@ -14,14 +14,14 @@ import { tries } from '../../support/trials';
 
 const DURATION = 400;
 const CRASH: FaultStep = { id: 'c', at: 60, crash: { nodes: [3] } };
-/** Cut off from 60 to 110, for 50 ticks. */
+/** Partitions the cluster from tick 60 to tick 110. */
 const PARTITION: FaultStep = {
   id: 'p',
   at: 60,
   for: 50,
   partition: [{ nodes: [1, 2] }, { nodes: [3, 4, 5] }],
 };
-/** Each half has clients of its own, who cannot go to the other. */
+/** Also partitions the clients, so that each can reach only one side. */
 const APART: FaultStep = {
   ...PARTITION,
   for: 70,
@@ -43,7 +43,7 @@ const BUSY: ClientsOptions = {
   lastTick: DURATION - 20,
 };
 
-/** A key is deleted once, and each is another chance to see it again. */
+/** Each key is deleted once, so more keys give more chances of resurrection. */
 const MANY_KEYS = { count: 60, distribution: 'uniform' } as const;
 const READERS = { read: 0.7, update: 0.15, delete: 0.15 };
 const MOSTLY_READ = { read: 0.6, update: 0.4, delete: 0 };
@@ -62,7 +62,7 @@ function run(options: Options, seed: string) {
   return runScenario(cluster({ nodes: 5, durationTicks: DURATION, ...options }), { seed });
 }
 
-/** What one check comes to, and why. */
+/** Returns the check's name and verdict. */
 function verdictOf(expectation: Expectation, options: Options, seed: string): string {
   const [expected] = run({ ...options, expect: [expectation] }, seed).expected;
   return `${expected!.verdict.check} ${expected!.verdict.verdict}`;
@@ -77,7 +77,7 @@ const write = (id: string, at: number, coordinator: number): OperationStep => ({
   coordinator,
 });
 
-/** A check, options with which it holds, and what is to be wrong that it fails. */
+/** Each entry has a check, options that pass it, and overrides that make it fail. */
 const TWINS: readonly (readonly [Expectation, Options, Options])[] = [
   [
     { check: 'viewsAgree', withinTicks: 60 },
@@ -102,7 +102,7 @@ const TWINS: readonly (readonly [Expectation, Options, Options])[] = [
       membership: { removeTicks: 100 },
       workload: clients({ mix: MOSTLY_READ, retries: 1 }),
     },
-    // Each half goes on as if it were the whole.
+    // Each side removes the other and continues alone (split brain).
     { membership: { removeTicks: 20 } },
   ],
   [
@@ -151,17 +151,17 @@ const TWINS: readonly (readonly [Expectation, Options, Options])[] = [
 ];
 
 describe.each(TWINS)('%j', (expectation, good, wrong) => {
-  test.seeds(tries(20))('holds', ({ seed }) => {
+  test.seeds(tries(20))('passes', ({ seed }) => {
     expect(verdictOf(expectation, good, seed)).toBe(`${expectation.check} pass`);
   });
 
-  test.seeds(tries(20))('fails where one setting is wrong', ({ seed }) => {
+  test.seeds(tries(20))('fails when misconfigured', ({ seed }) => {
     const options = { ...good, ...wrong };
     expect(verdictOf(expectation, options, seed)).toBe(`${expectation.check} fail`);
   });
 });
 
-describe('what is expected to fail', () => {
+describe('expectFailure', () => {
   const one = (expectation: Expectation, isToFail: boolean, options: Options = {}) => {
     const expect_ = isToFail ? { expectFailure: [expectation] } : { expect: [expectation] };
     const [expected] = run({ ...options, ...expect_ }, '1').expected;
@@ -170,14 +170,14 @@ describe('what is expected to fail', () => {
   };
   const load = (atMost: number): Expectation => ({ check: 'messageLoad', atMost });
 
-  test('passes where it fails, and the other way about', () => {
+  test('inverts the result of a check', () => {
     expect(one(load(1), false)).toEqual([false, 'fail', 'fail']);
     expect(one(load(1), true)).toEqual([true, 'fail', 'pass']);
     expect(one(load(1e6), false)).toEqual([false, 'pass', 'pass']);
     expect(one(load(1e6), true)).toEqual([true, 'pass', 'fail']);
   });
 
-  test('is not known where the check is not', () => {
+  test('leaves an undecided check undecided', () => {
     const late = { faults: [{ ...CRASH, at: DURATION - 5 }] };
     for (const isToFail of [false, true]) {
       expect(one({ check: 'viewsAgree' }, isToFail, late)).toEqual([
@@ -193,14 +193,14 @@ describe('what is expected to fail', () => {
     ]);
   });
 
-  test('comes after what is to hold, each in its order', () => {
+  test('results follow the expect results, in declaration order', () => {
     const scenario = { expect: [load(1), load(2)], expectFailure: [load(3)] };
     const { expected } = run(scenario, '1');
     expect(expected.map(({ expectation }) => expectation)).toEqual([load(1), load(2), load(3)]);
   });
 });
 
-test('no expectations, nothing to say; and the run is the same with and without', () => {
+test('checks do not affect the run', () => {
   const plain = run({ store: true, workload: clients() }, '7');
   expect(plain.expected).toEqual([]);
   const expecting = run(
@@ -210,7 +210,7 @@ test('no expectations, nothing to say; and the run is the same with and without'
   expect(expecting.fingerprint).toBe(plain.fingerprint);
 });
 
-test('reasons are in words', () => {
+test('reasons include the measured figures', () => {
   const { expected } = run(
     {
       store: true,
@@ -224,10 +224,10 @@ test('reasons are in words', () => {
   );
   const [available, load] = expected.map(({ verdict }) => verdict.reason);
   expect(available).toMatch(/^\d+ of \d+ operations were answered$/);
-  expect(load).toMatch(/^\d+\.\d messages a node in a thousand ticks, more than 1$/);
+  expect(load).toMatch(/^\d+\.\d messages per node every 1000 ticks \(limit: 1\)$/);
 });
 
-test('the window of a check is its own, or what the settings of the scenario ask for', () => {
+test('withinTicks overrides the settle time derived from the scenario', () => {
   const at = (withinTicks?: number) => {
     const faults = [{ ...CRASH, at: DURATION - 50 }];
     const expectation = {
@@ -244,7 +244,7 @@ test('the window of a check is its own, or what the settings of the scenario ask
   ]);
 });
 
-test('a fold watches the run only where a check needs it', () => {
+test('only the trackers that the checks need are attached', () => {
   const kindsFor = (...expect: Expectation[]) => {
     const { sinks } = new Expectations(
       cluster({ nodes: 5, store: true, durationTicks: 9, expect }),
@@ -253,18 +253,18 @@ test('a fold watches the run only where a check needs it', () => {
   };
   expect(kindsFor()).toEqual([]);
   expect(kindsFor({ check: 'messageLoad', atMost: 1 })).toEqual([]);
-  expect(kindsFor({ check: 'viewsAgree' }, { check: 'failedRemoved' })).toEqual(['Views']);
+  expect(kindsFor({ check: 'viewsAgree' }, { check: 'failedRemoved' })).toEqual(['ViewTracker']);
   expect(kindsFor(...TWINS.map(([expectation]) => expectation)).sort()).toEqual([
-    'Availability',
-    'Copies',
-    'Ledger',
+    'AvailabilityCheck',
+    'ReplicaTracker',
     'ScriptedOutcomes',
-    'Views',
+    'StaleReadDetector',
+    'ViewTracker',
   ]);
   expect(kindsFor({ check: 'replicated' }, { check: 'replicated', copies: 2 })).toHaveLength(2);
   expect(kindsFor({ check: 'replicasAgree' }, { check: 'replicated' })).toEqual([
-    'Copies',
-    'Forgotten',
+    'ReplicaTracker',
+    'PurgeTracker',
   ]);
   expect(
     kindsFor(
@@ -280,7 +280,7 @@ test('a fold watches the run only where a check needs it', () => {
   ).toEqual([
     'ReadsWereWritten',
     'WritesReachQuorum',
-    'Forgotten',
+    'PurgeTracker',
     'ReadsAreMonotone',
     'VersionsNeverFall',
     'QuorumsMeet',
@@ -290,7 +290,7 @@ test('a fold watches the run only where a check needs it', () => {
   ]);
 });
 
-test('copies are counted for each number that is asked for', () => {
+test('each replicated check uses its own number of copies', () => {
   const scenario: Options = {
     store: true,
     workload: { announcements: [], operations: [write('w', 30, 1)] },

@@ -1,4 +1,4 @@
-/** What the ledger does where more writes ended, nobody knows how, than it remembers. */
+/** Tests `StaleReadDetector` with more unknown-outcome writes than it can retain. */
 
 import { acknowledgedWritesSurvive } from '../../../src/analysis/checks/store/acknowledged-writes-survive';
 import { deletesStayDeleted } from '../../../src/analysis/checks/store/deletes-stay-deleted';
@@ -9,12 +9,14 @@ import {
 import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import { ClientStory } from '../../support/client-histories';
 
-describe('the ledger', () => {
-  /** Key `k` holds `new`; then so many writes of it end nobody knows how, `lost 0` the first. */
+describe('the limit on writes with unknown outcomes', () => {
+  /**
+   * Writes `new` to `k`, followed by `count` writes with unknown outcomes, starting with `lost 0`.
+   */
   function lost(count: number): ClientStory<StaleReadDetector> {
-    const told = new ClientStory(new StaleReadDetector()).writes(1, 2, 'k', 'new');
-    for (let i = 0; i < count; i++) told.writes(3, 4, 'k', `lost ${i}`, 'unknown');
-    return told;
+    const trace = new ClientStory(new StaleReadDetector()).writes(1, 2, 'k', 'new');
+    for (let i = 0; i < count; i++) trace.writes(3, 4, 'k', `lost ${i}`, 'unknown');
+    return trace;
   }
 
   function verdicts({ sink }: ClientStory<StaleReadDetector>): string[] {
@@ -22,41 +24,41 @@ describe('the ledger', () => {
     return judged.map((one) => finalizeDefaultVerdict(one).verdict);
   }
 
-  test('knows every value up to the limit', () => {
-    const told = lost(UNKNOWN_MAX).reads(5, 6, 'k', 'lost 0').reads(5, 6, 'k', 'new');
-    expect(verdicts(told)).toEqual(['pass', 'pass']);
-    expect(verdicts(told.reads(5, 6, 'k', 'never written'))).toEqual(['fail', 'pass']);
+  test('every value is retained up to the limit', () => {
+    const trace = lost(UNKNOWN_MAX).reads(5, 6, 'k', 'lost 0').reads(5, 6, 'k', 'new');
+    expect(verdicts(trace)).toEqual(['pass', 'pass']);
+    expect(verdicts(trace.reads(5, 6, 'k', 'never written'))).toEqual(['fail', 'pass']);
   });
 
-  test('cannot tell a value that it has forgotten from one that nobody wrote', () => {
-    const told = lost(UNKNOWN_MAX + 1).reads(5, 6, 'k', 'lost 1');
-    expect(verdicts(told)).toEqual(['pass', 'pass']);
-    told.reads(5, 6, 'k', 'lost 0');
-    expect(acknowledgedWritesSurvive(told.sink)).toMatchObject({
+  test('a read of an evicted value is undecided', () => {
+    const trace = lost(UNKNOWN_MAX + 1).reads(5, 6, 'k', 'lost 1');
+    expect(verdicts(trace)).toEqual(['pass', 'pass']);
+    trace.reads(5, 6, 'k', 'lost 0');
+    expect(acknowledgedWritesSurvive(trace.sink)).toMatchObject({
       verdict: 'unknown',
       reason: expect.stringContaining(`more than ${UNKNOWN_MAX} writes`) as string,
     });
-    expect(told.sink.undecidedCounts).toEqual({ byWrite: 1, byDelete: 0 });
+    expect(trace.sink.undecidedCounts).toEqual({ byWrite: 1, byDelete: 0 });
   });
 
-  test('is as sure as ever of other keys, and that there must be something', () => {
-    const told = lost(UNKNOWN_MAX + 1).reads(5, 6, 'l', 'never written');
-    expect(verdicts(told)).toEqual(['fail', 'pass']);
+  test('eviction does not hide stale reads of other keys or missing values', () => {
+    const trace = lost(UNKNOWN_MAX + 1).reads(5, 6, 'l', 'never written');
+    expect(verdicts(trace)).toEqual(['fail', 'pass']);
     expect(verdicts(lost(UNKNOWN_MAX + 1).reads(5, 6, 'k', undefined))).toEqual(['fail', 'pass']);
   });
 
-  test('after a delete it is the delete that may have been undone', () => {
-    const told = lost(UNKNOWN_MAX + 1)
+  test('after a delete, a read of an evicted value leaves deletesStayDeleted undecided', () => {
+    const trace = lost(UNKNOWN_MAX + 1)
       .deletes(7, 8, 'k')
       .reads(9, 10, 'k', 'lost 0');
-    expect(verdicts(told)).toEqual(['pass', 'unknown']);
+    expect(verdicts(trace)).toEqual(['pass', 'unknown']);
   });
 
-  test('remembers a delete of unknown end whatever else is forgotten', () => {
-    const told = new ClientStory(new StaleReadDetector())
+  test('a delete with an unknown outcome is never evicted', () => {
+    const trace = new ClientStory(new StaleReadDetector())
       .writes(1, 2, 'k', 'v')
       .deletes(3, 4, 'k', 'unknown');
-    for (let i = 0; i <= UNKNOWN_MAX; i++) told.writes(5, 6, 'k', `lost ${i}`, 'unknown');
-    expect(verdicts(told.reads(7, 8, 'k', undefined))).toEqual(['pass', 'pass']);
+    for (let i = 0; i <= UNKNOWN_MAX; i++) trace.writes(5, 6, 'k', `lost ${i}`, 'unknown');
+    expect(verdicts(trace.reads(7, 8, 'k', undefined))).toEqual(['pass', 'pass']);
   });
 });

@@ -1,16 +1,16 @@
-/** Each check in a run in which nothing could have failed it, and in one in which something could have. */
+/** A check is undecided if nothing in the run could have failed it. */
 
 import { runScenario } from '../../../src/experiment/run-scenario';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { scenarioOf } from '../../support/yaml-files';
 
-/** Three nodes that clients write to, each key once. */
+/** Three nodes with a write-only workload. */
 const WRITTEN = `duration: 20s
 cluster: { nodes: 3, replication: {} }
 workload: { clients: 2, ratePerClient: 2/s, keys: 5, mix: { put: 100% } }
 `;
-/** Nobody asks them for anything. */
+/** The same cluster without a workload. */
 const IDLE = WRITTEN.replace(/workload.*\n/, '');
 const ALONE = IDLE.replace('nodes: 3, replication: {}', 'nodes: 1');
 const READ = WRITTEN.replace('put: 100%', 'read: 60%, put: 20%, delete: 20%');
@@ -28,15 +28,15 @@ function verdictOf(file: string, check: string): string {
   return `${verdict?.verdict}: ${verdict?.reason}`;
 }
 
-/** A file that names an operation has it, and one run is no judge of what happens sometimes. */
+/** `outcome` always has an operation to check, and a single run cannot decide `sometimes`. */
 type Check = Exclude<Expectation['check'], 'outcome' | 'sometimes'>;
 
-/** Of each check: a run without anything to judge, what there was none of, and a run with it. */
+/** For each check: a scenario with nothing to check, what it lacks, and a scenario that passes. */
 const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>> = {
-  viewsAgree: [ALONE + GONE.replace('n3', 'n1'), 'node up', IDLE],
+  viewsAgree: [ALONE + GONE.replace('n3', 'n1'), 'live nodes', IDLE],
   failedRemoved: [IDLE, 'failure', FAILED],
   noFalseRemovals: [ALONE, 'view', IDLE],
-  falseSuspicions: [ALONE, 'node to suspect', IDLE, '{ atMost: 0 }'],
+  falseSuspicions: [ALONE, 'nodes to suspect', IDLE, '{ atMost: 0 }'],
   detectionTime: [IDLE, 'failure', FAILED, '{ first: 40s }'],
   disseminationTime: [IDLE, 'failure', FAILED, '{ atMost: 40s }'],
   messageLoad: [ALONE, 'message', IDLE, '{ atMost: 99/s }'],
@@ -51,27 +51,30 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   quorumsKeepAcknowledged: [IDLE, 'acknowledged write', WRITTEN],
   versionsNeverFall: [IDLE, 'version', WRITTEN],
   oneVersionPerRequest: [IDLE, 'write', WRITTEN],
-  storageKeepsAcknowledged: [LOGS, 'log', LOGS + CRASH],
+  storageKeepsAcknowledged: [LOGS, 'recoveries', LOGS + CRASH],
   availability: [IDLE, 'operation', WRITTEN, '{ atLeast: 50% }'],
 };
 
-test.each(Object.entries(CASES))('%s', (check, [empty, what, full, parameters]) => {
-  const asked = parameters === undefined ? check : `{ ${check}: ${parameters} }`;
-  expect(verdictOf(empty, asked)).toMatch(`unknown: no ${what}`);
-  expect(verdictOf(full, asked)).toMatch(/^pass: /);
-});
+test.each(Object.entries(CASES))(
+  '%s is undecided if there is nothing to check',
+  (check, [empty, what, full, parameters]) => {
+    const asked = parameters === undefined ? check : `{ ${check}: ${parameters} }`;
+    expect(verdictOf(empty, asked)).toMatch(`unknown: no ${what}`);
+    expect(verdictOf(full, asked)).toMatch(/^pass: /);
+  },
+);
 
-test('a healthy run passes the checks that nobody asked for, which say what they judged', () => {
+test('default checks pass on an idle cluster and report what they checked', () => {
   const { verdicts } = runScenario(scenarioOf(IDLE));
   expect(verdicts.map(({ check, verdict, reason }) => `${check} ${verdict}: ${reason}`)).toEqual([
-    'viewsAgree pass: the views of all 3 nodes up agree',
-    'failedRemoved pass: no failure to judge',
-    'noFalseRemovals pass: no node that was up was removed',
-    'replicated pass: no key to judge: none has an acknowledged value',
+    'viewsAgree pass: the views of all 3 live nodes agree',
+    'failedRemoved pass: no failures to check',
+    'noFalseRemovals pass: no live node was removed',
+    'replicated pass: no keys to check: no key has an acknowledged value',
   ]);
 });
 
-test('a check that is there to fail is undecided, too', () => {
+test('an expected failure is also undecided if there is nothing to check', () => {
   const scenario = { ...expecting(IDLE), expectFailure: [{ check: 'failedRemoved' } as const] };
   expect(runScenario(scenario).expected.map(({ result }) => result)).toEqual(['unknown']);
 });

@@ -6,18 +6,18 @@ function settleTicks(changes: Partial<ClusterOptions> = {}): number {
   return settleTicksOf(cluster({ nodes: 5, ...changes }));
 }
 
-test('is twice the removal, a new request, a period and ten exchanges', () => {
+test('the settle time is twice the sum of the removal timeout, join retry, period and ten message delays', () => {
   expect(settleTicks()).toBe(2 * (20 + 5 + 1 + 10));
   const membership = { periodTicks: 10, failTicks: 50, removeTicks: 300, joinRetryTicks: 40 };
   expect(settleTicks({ membership })).toBe(2 * (300 + 40 + 10 + 10));
 });
 
-test('takes the repair of a store into account', () => {
+test('the settle time includes the repair retry interval of a store', () => {
   expect(settleTicks({ store: true })).toBe(settleTicks() + 2 * 5);
   expect(settleTicks({ store: { offerRetryTicks: 50 } })).toBe(settleTicks() + 2 * 50);
 });
 
-test('grows with slow networks and disks', () => {
+test('the settle time grows with network and disk latency', () => {
   const constant = { distribution: 'constant', ticks: 7 } as const;
   expect(settleTicks({ network: { delay: constant } })).toBe(settleTicks() + 20 * 6);
   const uniform = { distribution: 'uniform', minTicks: 1, maxTicks: 9 } as const;
@@ -31,7 +31,7 @@ function mergeTicks(membership: ClusterOptions['membership']): number {
   return mergeTicksOf(cluster({ nodes: 5, ...(membership === undefined ? {} : { membership }) }));
 }
 
-test('a merge takes as long as the protocol’s parameters say, where it has ways of its own', () => {
+test("the merge time follows from the protocol's partition healing parameters", () => {
   expect(mergeTicks(undefined)).toBe(0);
   const swim = { protocol: 'swim', healIntervalTicks: 700 } as const;
   expect(mergeTicks(swim)).toBe(10 * 700);
@@ -40,7 +40,7 @@ test('a merge takes as long as the protocol’s parameters say, where it has way
   expect(mergeTicks({ protocol: 'phi', periodTicks: 300 })).toBe(10 * 5 * 300);
 });
 
-/** What viewsAgree says so long after a partition that had its halves remove each other. */
+/** Returns the `viewsAgree` verdict `ticks` after the end of a partition that split the views. */
 function afterSplit(
   membership: ClusterOptions['membership'] & object,
   ticks: number,
@@ -52,13 +52,16 @@ function afterSplit(
   return verdicts.find(({ check }) => check === 'viewsAgree')?.verdict;
 }
 
-test('a partition that healed is no failure before it could merge', () => {
+test('viewsAgree is undecided until a healed partition has had time to merge', () => {
   const swim = { protocol: 'swim', healIntervalTicks: 3_000_000 } as const;
   expect(afterSplit(swim, 100_000)).toBe('unknown');
   expect(afterSplit({ ...swim, heal: false }, 100_000)).toBe('fail');
 });
 
-test.each(['swim', 'lifeguard', 'phi'] as const)('after that time %s has merged', (protocol) => {
-  const scenario = cluster({ nodes: 5, membership: { protocol } });
-  expect(afterSplit({ protocol }, settleTicksOf(scenario) + mergeTicksOf(scenario))).toBe('pass');
-});
+test.each(['swim', 'lifeguard', 'phi'] as const)(
+  '%s merges within the settle time plus the merge time',
+  (protocol) => {
+    const scenario = cluster({ nodes: 5, membership: { protocol } });
+    expect(afterSplit({ protocol }, settleTicksOf(scenario) + mergeTicksOf(scenario))).toBe('pass');
+  },
+);

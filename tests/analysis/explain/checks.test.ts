@@ -24,7 +24,7 @@ function textOf(scenario: Scenario, name: string): string[] {
   });
 }
 
-test('of several expectations the failing ones are explained in turn', () => {
+test('each failing check with the given name is explained in order', () => {
   const scenario = scenarioOf(
     [],
     [
@@ -34,12 +34,12 @@ test('of several expectations the failing ones are explained in turn', () => {
     ],
   );
   const [first, second, ...others] = textOf(scenario, 'outcome');
-  expect(first).toContain('n1 ended create "k" (request 1): ok');
-  expect(second).toContain('n1 ended create "k" (request 2): fail');
+  expect(first).toContain('n1\'s create of "k" (request 1) succeeded');
+  expect(second).toContain('n1\'s create of "k" (request 2) failed');
   expect(others).toEqual([]);
 });
 
-test('a check that passes says no more than that', () => {
+test('a passing check has no explanation', () => {
   const [{ verdict, lines } = { verdict: undefined, lines: [''] }] = explainedCheck(
     scenarioOf([], []),
     '1',
@@ -49,7 +49,7 @@ test('a check that passes says no more than that', () => {
   expect(lines).toEqual([]);
 });
 
-test('availability: the first without an answer, and the next', () => {
+test('availability: explains the first unanswered operation and lists the next', () => {
   const alone: Scenario['faults'] = [
     { id: 'alone', at: 40, partition: [{ nodes: [1] }, { nodes: [2, 3, 4] }] },
   ];
@@ -57,54 +57,65 @@ test('availability: the first without an answer, and the next', () => {
   const [text] = textOf(scenario, 'availability');
   const { events } = runScenario(scenario, { seed: '1' });
   const [, next] = events.where({ kind: 'completed' });
-  expect(text).toMatch(/^n1 ended create "k" \(request 1\): unknown/);
-  expect(text).toContain('was cut off at tick 50 (step "alone")');
+  expect(text).toMatch(/^At .*, n1's create of "k" \(request 1\) ended with outcome unknown/);
+  expect(text).toContain('was blocked at tick 50 (link cut by step "alone")');
   expect(text).toContain('2 operations were not answered: 2 at n1.');
-  expect(text).toContain(`client 0 at tick ${next!.time}: --event ${next!.id}`);
+  expect(text).toContain(
+    `Next unanswered operations: the create of "k" (request 2) at tick ${next!.time}: --event ${next!.id}`,
+  );
 });
 
-test('availability: what a full disk refused was not answered', () => {
+test('availability: an operation rejected by full disks counts as unanswered', () => {
   const full: Scenario['faults'] = [{ id: 'f', at: 10, disk: { nodes: [1, 2, 3, 4] }, full: true }];
   const [text] = textOf(
     scenarioOf(full, [{ check: 'availability', atLeast: 0.9 }]),
     'availability',
   );
-  expect(text).toMatch(/^n1 ended create "k" \(request 1\): fail/);
+  expect(text).toMatch(/^At .*, n1's create of "k" \(request 1\) failed/);
   expect(text).toContain('2 operations were not answered: 2 at n1.');
 });
 
-test('availability in a window: the operations that began in it', () => {
+test('availability: a window includes only the operations that began in it', () => {
   const alone: Scenario['faults'] = [
     { id: 'alone', at: 40, partition: [{ nodes: [1] }, { nodes: [2, 3, 4] }] },
   ];
   const late = { check: 'availability', atLeast: 0.9, firstTick: 52 } as const;
   const [text] = textOf(scenarioOf(alone, [late]), 'availability');
-  expect(text).toMatch(/^n1 ended create "k" \(request 2\): unknown/);
+  expect(text).toMatch(/^At .*, n1's create of "k" \(request 2\) ended with outcome unknown/);
   expect(text).toContain('1 operation was not answered: 1 at n1.');
 });
 
-test('message load: who sent what', () => {
+test('messageLoad: breaks messages down by type and by sender', () => {
   const scenario = scenarioOf([], [{ check: 'messageLoad', atMost: 1 }]);
   const { events } = runScenario(scenario, { seed: '1', events: 'messages' });
   const sent = events.where({ kind: 'sent' });
   const gossip = sent.filter(({ type }) => type === 'gossip').length;
   const [text] = textOf(scenario, 'messageLoad');
-  expect(text).toContain(`Of ${sent.length} messages, gossip ${gossip} (`);
-  expect(text).toMatch(/n\d \d+ \(\d+(\.\d)? %\), .*, by their senders/);
+  expect(text).toContain(`Messages sent: ${sent.length}.\nBy type: gossip ${gossip} (`);
+  expect(text).toMatch(/By sender: n\d \d+ \(\d+(\.\d)?%\), /);
 });
 
-test.each(['failedRemoved', 'viewsAgree'])('%s: why a failed node is still in view', (name) => {
-  const crash: Scenario['faults'] = [{ id: 'late', at: 100, crash: { nodes: [3] } }];
-  const [text] = textOf(scenarioOf(crash, []), name);
-  expect(text).toMatch(/^n3 crashed at tick 100 \(event \d+, step "late"\), and n1 still has n3/);
-  expect(text).toMatch(/it had suspected it, .*: n1 suspected n3 at tick 10\d \(event \d+\)/);
-  expect(text).toContain('A member is suspected 5 ticks after the last news of it, and removed');
-});
+test.each(['failedRemoved', 'viewsAgree'])(
+  '%s: explains why a failed node is still in a view',
+  (name) => {
+    const crash: Scenario['faults'] = [{ id: 'late', at: 100, crash: { nodes: [3] } }];
+    const [text] = textOf(scenarioOf(crash, []), name);
+    expect(text).toMatch(
+      /^At tick 100 \(event \d+, step "late"\), n3 crashed\. .* n3 was still in n1's view/,
+    );
+    expect(text).toMatch(/timeout had not yet expired: n1 suspected n3 at tick 10\d \(event \d+\)/);
+    expect(text).toContain(
+      'A member is suspected after 5 ticks without a new heartbeat and removed after 20 ticks.',
+    );
+  },
+);
 
-test('viewsAgree: who is missing was removed', () => {
+test('viewsAgree: traces a missing member to its removal', () => {
   const split: Scenario['faults'] = [
     { id: 'split', at: 60, partition: [{ nodes: [1, 2] }, { nodes: [3, 4] }] },
   ];
   const [text] = textOf(scenarioOf(split, []), 'viewsAgree');
-  expect(text).toMatch(/^n1 removed n[34] at tick 8\d .*all cut off \(step "split"\)/s);
+  expect(text).toMatch(
+    /^At tick 8\d \(event \d+\), n1 removed n[34]\..*all blocked \(link cut by step "split"\)/s,
+  );
 });

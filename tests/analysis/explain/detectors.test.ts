@@ -1,6 +1,7 @@
-/** Why members are suspected and removed where they are probed, and where each watches all others. */
+/** Explanations of suspicions and removals under SWIM, Lifeguard and phi accrual. */
 
 import { cluster, type ClusterOptions, runScenario, type Scenario } from '../../../src/index';
+import { formatTime } from '../../../src/common/time-format';
 import { explained, explainedCheck } from '../../support/explained-runs';
 
 type Protocol = 'swim' | 'lifeguard' | 'phi';
@@ -23,10 +24,13 @@ const lossy = (protocol: Protocol) =>
     durationTicks: 120_000,
   });
 
-/** Prose without its line breaks. */
+/** Joins wrapped lines, but keeps the lines of a section apart. */
 function prose(lines: readonly string[]): string {
-  return lines.join('\n').replace(/\n {4,}(?=\S)/g, ' ');
+  const [headline, ...sections] = lines.join('\n').split('\n\n');
+  return [headline!.replace(/\n +/g, ' '), ...sections].join('\n\n').replace(/\n {4,}(?=\S)/g, ' ');
 }
+
+const timeOf = (tick: number) => formatTime(tick, 1000);
 
 function explainedFirst(scenario: Scenario, kind: 'suspected' | 'removed', node?: string): string {
   const { events } = runScenario(scenario);
@@ -36,7 +40,7 @@ function explainedFirst(scenario: Scenario, kind: 'suspected' | 'removed', node?
   return prose(explained(scenario, '1', found!.id));
 }
 
-/** From tick 10,000 on nothing gets to n4 but from n3, and nothing of n3 to n1. */
+/** From 10 s on, only n3 can reach n4, and n3 cannot reach n1. */
 const noWay = (protocol: Protocol) =>
   scenarioOf(protocol, {
     faults: [
@@ -45,28 +49,33 @@ const noWay = (protocol: Protocol) =>
     ],
   });
 
-test.each(['swim', 'lifeguard'] as const)('%s: each way of a probe is told to its end', (name) => {
-  const text = explainedFirst(noWay(name), 'suspected', 'n1');
-  const [, tick] = /n1 pinged n4 at tick (\d+)/.exec(text) ?? [];
-  const at = Number(tick);
-  expect(text).toMatch(
-    /^n1 suspected n4 at tick \d+ \(event \d+\), because n4 did not answer its probe\./,
-  );
-  expect(text).toContain(`the ping was lost at tick ${at} (step "deaf" loses 100 %).`);
-  expect(text).toMatch(RegExp(`At tick ${at + 500} it asked (n2 and n3|n3 and n2) to ping n4:`));
-  const request = `the request arrived at tick ${at + 501}`;
-  expect(text).toContain(
-    `n2: ${request}; its ping was lost at tick ${at + 501} (step "deaf" loses 100 %).`,
-  );
-  expect(text).toContain(
-    `n3: ${request}; its ping arrived at tick ${at + 502}; ` +
-      `the ack of n4 arrived at tick ${at + 503}; ` +
-      `its own ack was lost at tick ${at + 503} (step "mute" loses 100 %).`,
-  );
-});
+test.each(['swim', 'lifeguard'] as const)(
+  '%s: traces the direct and indirect paths of a failed probe',
+  (name) => {
+    const text = explainedFirst(noWay(name), 'suspected', 'n1');
+    const [, seconds] = /n1 pinged n4 at ([\d.]+) s/.exec(text) ?? [];
+    const after = (ticks: number) => timeOf(Math.round(1000 * Number(seconds)) + ticks);
+    expect(text).toMatch(
+      /^At [\d.]+ s \(event \d+\), n1 suspected n4\. n4 did not answer its probe in time\./,
+    );
+    expect(text).toContain(`the ping was lost at ${after(0)} (100% loss set by step "deaf").`);
+    expect(text).toMatch(
+      RegExp(`At ${after(500)}, n1 asked (n2 and n3|n3 and n2) to ping n4 on its behalf:`),
+    );
+    const request = `the request arrived at ${after(501)}`;
+    expect(text).toContain(
+      `n2: ${request}; its ping was lost at ${after(501)} (100% loss set by step "deaf").`,
+    );
+    expect(text).toContain(
+      `n3: ${request}; its ping arrived at ${after(502)}; ` +
+        `n4's ack arrived at ${after(503)}; ` +
+        `the forwarded ack was lost at ${after(503)} (100% loss set by step "mute").`,
+    );
+  },
+);
 
 test.each(['swim', 'lifeguard'] as const)(
-  '%s: a suspicion by hearsay goes back to the probe',
+  '%s: traces a gossiped suspicion back to the failed probe',
   (name) => {
     const scenario = lossy(name);
     const { events } = runScenario(scenario);
@@ -76,20 +85,20 @@ test.each(['swim', 'lifeguard'] as const)(
       .map(({ id }) => {
         return prose(explained(scenario, '1', id));
       });
-    const told = texts.filter((text) => /, because n\d told it so\./.test(text));
-    const found = told.filter((text) => text.includes('The node that found out by itself:\n'));
-    expect(told.length).toBeGreaterThan(5);
-    expect(found.length).toBeGreaterThan(0.8 * told.length);
+    const gossiped = texts.filter((text) => /It learned of the suspicion from n\d\./.test(text));
+    const found = gossiped.filter((text) => text.includes('Origin of the suspicion:\n'));
+    expect(gossiped.length).toBeGreaterThan(5);
+    expect(found.length).toBeGreaterThan(0.8 * gossiped.length);
     for (const text of found) {
       expect(text).toMatch(
-        /\n {2}(n\d) suspected (n\d) at tick .*, after a probe of its own; no suspicion still in force is older/,
+        /\n {2}n\d suspected n\d at [\d.]+ s .*, after its own probe failed\. This is the oldest unrefuted suspicion\./,
       );
-      expect(text).toMatch(/\n {2}n\d pinged n\d at tick \d+ \(event \d+\): /);
+      expect(text).toMatch(/\n {2}n\d pinged n\d at [\d.]+ s \(event \d+\): /);
     }
   },
 );
 
-/** What is to be said of the first node that cleared its suspicion before the removal. */
+/** Returns the expected line about the first node that cleared its suspicion before the removal. */
 function refutationOf(protocol: Protocol, member: string, observer: string): string {
   const { events } = runScenario(lossy(protocol));
   const about = events
@@ -101,27 +110,34 @@ function refutationOf(protocol: Protocol, member: string, observer: string): str
   const heard = before.slice(begin).find(({ kind }) => kind === 'aliveAgain');
   if (heard === undefined) return `No node cleared its suspicion of ${member} after that.`;
   const { node, time, id } = heard;
-  return `${node} cleared its suspicion of ${member} at tick ${time} (event ${id}), which had refuted it.`;
+  return `${node} cleared its suspicion of ${member} at ${timeOf(time)} (event ${id}), after a refutation.`;
 }
 
-test.each(['swim', 'lifeguard'] as const)('%s: a false removal tells of the refutation', (name) => {
-  const [first] = explainedCheck(lossy(name), '1', 'noFalseRemovals');
-  const text = prose(first!.lines);
-  const [, observer, member, ticks] =
-    /^(n\d) removed (n\d) at tick .* because it heard no refutation in the\s+(\d+) ticks/.exec(
-      text,
-    ) ?? [];
-  expect(Number(ticks)).toBeGreaterThanOrEqual(4000);
-  expect(text).toMatch(
-    RegExp(`\\n  ${observer} suspected ${member} at tick \\d+ .*(told it so|of its own)\\.`),
-  );
-  expect(text).toContain(refutationOf(name, member!, observer!));
-  expect(text).toMatch(
-    RegExp(`Of \\d+ messages sent to ${observer} since tick .* arrived, and none refuted it\\.`),
-  );
-});
+test.each(['swim', 'lifeguard'] as const)(
+  '%s: a false removal reports which nodes saw a refutation',
+  (name) => {
+    const [first] = explainedCheck(lossy(name), '1', 'noFalseRemovals');
+    const text = prose(first!.lines);
+    const [, observer, member, seconds] =
+      /^At .*, (n\d) removed (n\d)\. No refutation reached \1 during the ([\d.]+) s that it suspected \2\./.exec(
+        text,
+      ) ?? [];
+    expect(Number(seconds)).toBeGreaterThanOrEqual(4);
+    expect(text).toMatch(
+      RegExp(
+        `\\n  ${observer} suspected ${member} at [\\d.]+ s .*(based on gossip from n\\d|after its own probe failed)\\.`,
+      ),
+    );
+    expect(text).toContain(refutationOf(name, member!, observer!));
+    expect(text).toMatch(
+      RegExp(
+        `\\d+ messages were sent to ${observer} since .* arrived\\. None carried a refutation\\.`,
+      ),
+    );
+  },
+);
 
-test('phi: a removal tells of each beat since the last that came', () => {
+test('phi: a removal accounts for every heartbeat since the last one that arrived', () => {
   const cut = { from: { nodes: [4] }, to: { nodes: [1] }, link: { loss: 1 } };
   const scenario = scenarioOf('phi', { faults: [{ id: 'mute', at: 10_500, ...cut }] });
   const { events } = runScenario(scenario, { events: 'messages' });
@@ -132,29 +148,31 @@ test('phi: a removal tells of each beat since the last that came', () => {
     .where({ kind: 'lost', node: 'n4' })
     .filter((one) => one.to === 'n1' && one.type === 'beat');
   const text = prose(explained(scenario, '1', id));
-  expect(text).toContain(`because it had heard nothing new of n4\n  since tick ${last}.`);
+  expect(text).toContain(`n1 had seen no new heartbeat from n4 since ${timeOf(last)}.`);
   const count = lost.filter((beat) => beat.time < time).length;
   expect(count).toBeGreaterThan(10);
   expect(text).toContain(
-    `Of ${count} messages sent by n4 to n1 itself since tick ${last}, all lost (step "mute" loses 100 %).`,
+    `${count} messages were sent directly from n4 to n1 since ${timeOf(last)}: all lost (100% loss set by step "mute").`,
   );
-  expect(text).toMatch(/n1 suspected n4 at tick \d+/);
+  expect(text).toMatch(/n1 suspected n4 at [\d.]+ s/);
 });
 
 test.each(['swim', 'lifeguard', 'phi'] as const)(
-  '%s: why one that crashed is in a view to the end',
+  '%s: explains why a crashed node is still in a view at the end',
   (protocol) => {
     const faults = [{ id: 'crash', at: 55_500, crash: { nodes: [2] } }];
     const [found] = explainedCheck(scenarioOf(protocol, { faults }), '1', 'failedRemoved');
     const text = prose(found!.lines);
-    expect(text).toMatch(
-      /and n1 still has n2 in its\s+view at the end, tick 60000, because it had/,
-    );
-    expect(text).toContain('n2 crashed at tick 55500');
-    if (protocol === 'phi') expect(text).toContain('No message was sent by n2 to n1 itself');
-    else
+    expect(text).toContain("When the run ended at 60 s, n2 was still in n1's view.");
+    expect(text).toContain('n2 crashed at 55.5 s');
+    if (protocol === 'phi') {
+      expect(text).toContain("n1's failure detector had not yet timed out.");
+      expect(text).toContain('No messages were sent directly from n2 to n1');
+    } else {
+      expect(text).toContain('The removal timeout had not yet expired: n1 suspected n2');
       expect(text).toMatch(
-        /n\d pinged n2 at tick \d+ .*: the ping was dropped at tick \d+: n2 crashed/,
+        /n\d pinged n2 at [\d.]+ s .*: the ping was dropped at [\d.]+ s because n2 crashed/,
       );
+    }
   },
 );

@@ -10,12 +10,12 @@ function readBack(saved: object): SavedRun {
   return readSavedRun('run.json', JSON.stringify(saved));
 }
 
-describe('a step that was added by hand', () => {
+describe('a step added to a saved plan by hand', () => {
   const saved = keptRun(EVERY_ACTION, '3');
   const added = (step: object): SavedRun =>
     readBack({ ...saved, plan: { ...saved.plan, faults: [...saved.plan.faults, step] } });
 
-  test('is its own rule, whichever way it is written', () => {
+  test('uses its own action as its rule unless it specifies one', () => {
     const crash = { crash: { nodes: [2] }, restartAfter: 5 };
     const step = { id: 'mine', at: 70, announce: ['now'], ...crash };
     const { faults } = added(step).plan;
@@ -25,7 +25,7 @@ describe('a step that was added by hand', () => {
     expect(added({ ...step, rule }).plan.faults.at(-1)).toEqual({ ...step, rule });
   });
 
-  test('happens', () => {
+  test('is executed on replay', () => {
     const again = runWith(
       replayScenario(added({ id: 'mine', at: 70, crash: { nodes: [2] } })),
       '3',
@@ -35,16 +35,18 @@ describe('a step that was added by hand', () => {
     expect(mine).toMatchObject({ at: 70, crash: { nodes: [2] } });
   });
 
-  test('has a rule that is one, where it has one at all', () => {
+  test('is rejected if its rule is invalid', () => {
     const step = { id: 'mine', at: 70, crash: { nodes: [2] } };
-    expect(() => added({ ...step, rule: null })).toThrow('.rule: cannot be null: an object');
+    expect(() => added({ ...step, rule: null })).toThrow(
+      '.rule: cannot be null: expected an object',
+    );
     expect(() => added({ ...step, rule: { crsh: 1 } })).toThrow(
       '.rule: needs exactly one of crash',
     );
   });
 });
 
-test('an operation keeps the node that it was asked of, although that one was down', () => {
+test('a saved operation keeps its requested coordinator even if that node was down', () => {
   const down: FaultStep = { id: 'down', at: 20, crash: { nodes: [2] } };
   const read = { operation: 'read', key: 'k', value: '' } as const;
   const scenario = cluster({
@@ -67,26 +69,26 @@ test('an operation keeps the node that it was asked of, although that one was do
   expect([second?.coordinator, second?.asked]).toEqual([3, 3]);
   expect(drawn?.coordinator).toBeGreaterThan(0);
   expect(drawn?.asked).toBeUndefined();
-  // Whatever the scenario said of it: the plan alone is what is run again.
+  // Replay uses only the plan, not the scenario's workload.
   const bare = { ...saved.scenario, workload: { announcements: [], operations: [] } };
   const again = runWith(replayScenario({ ...saved, scenario: bare }), '1', []);
   expect(again.fingerprint).toBe(saved.fingerprint);
-  // With the crash taken away it goes where it was asked to go.
+  // Without the crash, the operation goes to the requested coordinator.
   const faults: ResolvedFault[] = [];
   const other = runWith(replayScenario({ ...saved, plan: { ...saved.plan, faults } }), '1', []);
   expect(other.plan.operations[0]?.coordinator).toBe(2);
 });
 
-test('a run of another version is refused in a line that names both', () => {
+test('a saved run in another format version is rejected with both version numbers', () => {
   const saved = throughJson(keptRun(cluster({ nodes: 2, durationTicks: 20 }), '1'));
   expect(RUN_VERSION).toBe(4);
-  const reads = `what this ringsim reads: ${RUN_VERSION}`;
-  for (const [version, age] of [
-    [RUN_VERSION + 1, 'is newer than'],
-    [3, 'is none of'],
+  const uses = `for this ringsim, which uses version ${RUN_VERSION}`;
+  for (const [version, problem] of [
+    [RUN_VERSION + 1, `is too new ${uses}; upgrade ringsim`],
+    [3, `is too old ${uses}; run the scenario again`],
   ] as const) {
     expect(() => readBack({ ...saved, version })).toThrow(
-      `run.json: version ${version} of the format "ringsim run" ${age} ${reads}`,
+      `run.json: version ${version} of the format "ringsim run" ${problem}`,
     );
   }
   expect(saved.scenario.cluster.ring.policy).toBe('auto');

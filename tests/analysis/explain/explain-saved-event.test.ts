@@ -8,24 +8,31 @@ const scenario = cluster({
   faults: [{ id: 'crash', at: 50, crash: { nodes: [3] } }],
 });
 
-function told(level: 'outcomes' | 'messages', find: { kind: 'removed' } | { kind: 'timer' }) {
+function explainFirst(
+  level: 'outcomes' | 'messages',
+  find: { kind: 'removed' } | { kind: 'timer' },
+) {
   const all = runScenario(scenario, { seed: '1', events: 'messages' });
   const { id } = all.events.where(find)[0]!;
   const { events } = runScenario(scenario, { seed: '1', events: level });
   return explainSavedEvent({ events, level, plan: all.plan }, id).join('\n');
 }
 
-test('with all events kept the whole chain is told, to its beginning', () => {
-  const text = told('messages', { kind: 'removed' });
+test('a complete log yields the whole causal chain', () => {
+  const text = explainFirst('messages', { kind: 'removed' });
   expect(text).toMatch(
-    /^n\d removed n3 at tick \d+ \(event \d+\)\.\n\nIts causes, latest first:\n/,
+    /^At tick \d+ \(event \d+\), n\d removed n3\.\n\nCausal chain, latest first:\n/,
   );
-  expect(text).toMatch(/'s timer "period" fired, as \d+ times before, from tick \d+ on/);
+  expect(text).toMatch(/'s timer "period" fired \(\d+ times since tick \d+\)/);
   expect(text).toMatch(/n\d started$/);
 });
 
-test('with some, what is there, and what is missing', () => {
-  const text = told('outcomes', { kind: 'removed' });
-  expect(text).toMatch(/\nEvent \d+, which led to it, was not kept\. .* level outcomes were kept/);
-  expect(told('outcomes', { kind: 'timer' })).toMatch(/^Event \d+ was not kept\. /);
+test('a partial log yields the recorded part and names the first missing event', () => {
+  const text = explainFirst('outcomes', { kind: 'removed' });
+  expect(text).toMatch(
+    /\nThe preceding cause, event \d+, is not in the saved log\. .* saved at level outcomes/,
+  );
+  expect(explainFirst('outcomes', { kind: 'timer' })).toMatch(
+    /^Event \d+ is not in the saved log\. /,
+  );
 });

@@ -1,2 +1,2 @@
 import '../../support/all-trials';
-import './explanation.test';
+import './explanation.integration';

@@ -1,12 +1,9 @@
-import fc from 'fast-check';
 import { cluster, type EventKind, runScenario, type Scenario } from '../../../src/index';
 import { EVERY_ACTION } from '../../support/every-action';
-import { EVERY_STORE_SETTING } from '../../support/every-store-setting';
 import { explained } from '../../support/explained-runs';
-import { randomScenario, seeds } from '../../support/random-plans';
-import { tries } from '../../support/trials';
+import { expectEveryKindToFit } from './screen-fit';
 
-/** The id of the first event of a kind of which the rest holds, too. */
+/** Returns the ID of the first event with this kind and these fields. */
 function idOf(scenario: Scenario, seed: string, kind: EventKind, fields: object): number {
   const { events } = runScenario(scenario, { seed });
   const found = [...events].find((event) => {
@@ -20,12 +17,12 @@ function textOf(scenario: Scenario, seed: string, id: number): string {
   return textIn(explained(scenario, seed, id));
 }
 
-/** Without the ends of lines. */
+/** Joins wrapped and indented lines. */
 function textIn(lines: readonly string[]): string {
   return lines.join('\n').replace(/\n +/g, ' ');
 }
 
-/** One in which a node that is up is removed. */
+/** With this seed, `lossy` has a false removal. */
 const SEED = '1';
 const lossy = cluster({
   name: 'most messages are lost',
@@ -34,26 +31,26 @@ const lossy = cluster({
   network: { loss: { probability: 0.8, firstTick: 50, lastTick: 199 } },
 });
 
-test('a false removal: what was sent to the observer, and what became of it', () => {
+test('a false removal accounts for the messages sent to the observer', () => {
   const { events } = runScenario(lossy, { seed: SEED, events: 'messages' });
   const [removed] = events.where({ kind: 'removed' });
   const { id, node, member, time } = removed!;
   const text = textOf(lossy, SEED, id);
   const since = time - 20;
   expect(text).toContain(
-    `${node} removed ${member} at tick ${time} (event ${id}), because it had heard nothing new of ${member} since tick ${since}.`,
+    `At tick ${time} (event ${id}), ${node} removed ${member}. ${node} had seen no new heartbeat from ${member} since tick ${since}.`,
   );
-  // Counted once more, from the events themselves.
+  // Recompute the counts independently from the events.
   const before = [...events].filter((event) => event.id < id && event.time >= since);
   const sent = before.flatMap((event) => {
     return event.kind === 'sent' && event.to === node ? event.id : [];
   });
   const count = (kind: EventKind) =>
     before.filter((event) => event.kind === kind && sent.includes(event.cause)).length;
-  const lost = `Of ${sent.length} messages sent to ${node} since tick ${since}, ${count('lost')} lost (the network loses 80 %)`;
+  const lost = `${sent.length} messages were sent to ${node} since tick ${since}: ${count('lost')} lost (80% network loss)`;
   expect(text).toContain(lost);
   expect(text).toContain(`${count('delivered')} arrived`);
-  expect(text).toContain(`${member} was up all the time since tick ${since}.`);
+  expect(text).toContain(`${member} had been up continuously since tick ${since}.`);
 });
 
 test('a removal after a crash names the step that crashed the member', () => {
@@ -65,24 +62,26 @@ test('a removal after a crash names the step that crashed the member', () => {
   const id = idOf(scenario, '1', 'removed', { member: 'n2' });
   const text = textOf(scenario, '1', id);
   expect(text).toMatch(/n2 crashed at tick 60 \(event \d+, step "the crash"\)\./);
-  expect(text).toContain('No message was sent by n2 to');
-  // Before all that was awaited, and shown all the same.
+  expect(text).toContain('No messages were sent directly from n2 to');
+  // The diagram shows the crash even if it precedes the timeout window.
   const removed = runScenario(scenario, { seed: '1' }).events.where({ kind: 'removed' });
   const late = removed.findLast(({ member }) => member === 'n2')!;
   expect(late.time - 20).toBeGreaterThan(60);
   expect(explained(scenario, '1', late.id).join('\n')).toMatch(/^60 .* CRASH/m);
 });
 
-test('a removal across a cut names the cut, and counts what it cut off', () => {
+test('a removal across a partition names the partition and counts the blocked messages', () => {
   const groups = [{ nodes: [1, 2] }, { nodes: [3, 4, 5] }];
   const faults = [{ id: 'split', at: 60, partition: groups }];
   const scenario = cluster({ nodes: 5, durationTicks: 120, faults });
   const id = idOf(scenario, '1', 'removed', { node: 'n1', member: 'n4' });
   const text = textOf(scenario, '1', id);
   expect(text).toMatch(
-    /n1 n2 \| n3 n4 n5 are cut off .*: step "split", since tick 60 \(event \d+\)/,
+    /network partition n1 n2 \| n3 n4 n5, since tick 60 \(event \d+, step "split"\)/,
   );
-  expect(text).toMatch(/sent by n4 to n1 itself, (all|\d+) cut off \(step "split"\)/);
+  expect(text).toMatch(
+    /sent directly from n4 to n1: (all|\d+) blocked \(link cut by step "split"\)/,
+  );
   expect(explained(scenario, '1', id).join('\n')).toMatch(/^60 +CUT .*CUT/m);
 });
 
@@ -102,19 +101,21 @@ describe('an operation', () => {
       },
     });
 
-  test('that nobody hears of: its requests were cut off', () => {
+  test('whose requests are blocked by a partition', () => {
     const groups = [{ nodes: [1] }, { nodes: [2, 3, 4, 5] }];
     const scenario = store([{ id: 'alone', at: 79, partition: groups }]);
     const text = textOf(scenario, '1', idOf(scenario, '1', 'completed', {}));
-    expect(text).toMatch(/it needs 2 acknowledgements, but of .*, 0 had answered/);
-    expect(text.match(/the request was cut off at tick 80 \(step "alone"\)/g)).toHaveLength(3);
+    expect(text).toContain('It needed 2 acknowledgments but received 0.');
+    expect(
+      text.match(/the request was blocked at tick 80 \(link cut by step "alone"\)/g),
+    ).toHaveLength(3);
   });
 
   test('whose replies are lost', () => {
     const scenario = store([], true);
     const text = textOf(scenario, '1', idOf(scenario, '1', 'completed', {}));
     expect(text).toMatch(
-      /stored at tick 81; its reply was lost at tick 81 \(the network loses 100 %\)/,
+      /at tick 81 and applied it; its reply was lost at tick 81 \(100% network loss\)/,
     );
   });
 
@@ -124,14 +125,14 @@ describe('an operation', () => {
     expect(text).toMatch(/n\d: the request was still in flight\./);
   });
 
-  test('that went well', () => {
+  test('that succeeds', () => {
     const scenario = store([]);
     const text = textOf(scenario, '1', idOf(scenario, '1', 'completed', {}));
-    expect(text).toMatch(/; stored at tick 81; its reply came at tick 82\./);
+    expect(text).toContain('at tick 81 and applied it; its reply arrived at tick 82.');
   });
 });
 
-test('a client that was never told: all that became of its operation', () => {
+test('a client operation with an unknown outcome lists every attempt', () => {
   const clients = {
     count: 1,
     loop: 'closed',
@@ -154,64 +155,30 @@ test('a client that was never told: all that became of its operation', () => {
   });
   const text = textOf(scenario, '1', idOf(scenario, '1', 'answered', { outcome: 'unknown' }));
   expect(text).toMatch(
-    /client 1's create "k1" .* ended unknown at .*, because it needs 2 acknowledgements, but of n1, n2 and n3, asked at tick 74, 1 had answered\./,
+    /client 1's create of "k1" .* ended with outcome unknown\. It needed 2 acknowledgments but received 1\. The coordinator contacted n1, n2 and n3 at tick 74\./,
   );
   expect(text).toMatch(
-    /attempt 1: n1 began to coordinate it at tick 61 \(event \d+\), ended unknown at tick 71 \(event \d+\)/,
+    /Attempt 1: n1 began coordinating at tick 61 \(event \d+\) and finished with outcome unknown at tick 71 \(event \d+\)/,
   );
   expect(text).toMatch(
-    /Of 3 requests, 2 cut off \(step "alone"\) and 1 arrived; of 1 replies, 1 arrived/,
+    /Replica requests: 2 blocked \(link cut by step "alone"\) and 1 arrived\. Replies: 1 arrived/,
   );
-  expect(text).toMatch(/attempt 2: n2 began to coordinate it at tick 74/);
-  expect(text).toMatch(/--event \d+ goes on from there/);
+  expect(text).toMatch(/Attempt 2: n2 began coordinating at tick 74/);
+  expect(text).toMatch(/Use --event \d+ for the coordinator's side/);
 });
 
-/** A screen is 80 columns wide, and a diagram takes no more than 25 of its lines. */
-function expectToFit(lines: readonly string[]): void {
-  const from = lines.findIndex((line) => /^tick( +[nc]\d+)+$/.test(line));
-  const drawing = from < 0 ? [] : lines.slice(from);
-  expect(drawing.length).toBeLessThanOrEqual(25);
-  expect(lines.filter((line) => line.length > 80)).toEqual([]);
-  expect(drawing.filter((line) => /[^\x20-\x7e]/.test(line))).toEqual([]);
-}
-
-test('any event of any run has an explanation, with a diagram of at most 25 lines', () => {
-  const kinds = new Set<string>();
-  fc.assert(
-    fc.property(randomScenario, seeds, fc.nat(), (scenario, seed, pick) => {
-      const { events } = runScenario(scenario, { seed, events: 'messages' });
-      const of = [...new Set([...events].map(({ kind }) => kind))];
-      // The kinds of which there are few have their turn as those have of which there are many.
-      const all = events.where({ kind: of[pick % of.length]! });
-      const event = all[Math.floor(pick / of.length) % all.length]!;
-      kinds.add(event.kind);
-      const lines = explained(scenario, seed, event.id);
-      expect(lines[0]).toMatch(/^\S/);
-      expectToFit(lines);
-    }),
-    { numRuns: tries(300) },
-  );
-  expect(kinds.size).toBeGreaterThan(12);
+test('every event kind in a run with every fault action has an explanation that fits the screen', () => {
+  expectEveryKindToFit(EVERY_ACTION, 20);
 });
 
-test.each([
-  ['a bit of everything', EVERY_ACTION, 20],
-  ['every setting of the store', EVERY_STORE_SETTING, 35],
-])('every kind of event of a run with %s has one, too', (_, scenario, least) => {
-  const { events } = runScenario(scenario, { seed: '3', events: 'messages' });
-  const kinds = new Map([...events].map((event) => [event.kind, event]));
-  expect(kinds.size).toBeGreaterThan(least);
-  for (const { id } of kinds.values()) expectToFit(explained(scenario, '3', id));
-});
-
-test('whatever a step did to a node names the step', () => {
+test('a lifecycle event names the step that caused it', () => {
   const { events } = runScenario(EVERY_ACTION, { seed: '3' });
   const kinds = ['crashed', 'stopped', 'paused', 'resumed', 'started'] as const;
   const lines = kinds.map((kind) => {
     const event = [...events].findLast((one) => one.kind === kind)!;
     return explained(EVERY_ACTION, '3', event.id)[0]!;
   });
-  expect(lines.map((line) => /step "([^"]+)"\)\.$/.exec(line)?.[1])).toEqual([
+  expect(lines.map((line) => /^At [^(]+\(event \d+, step "([^"]+)"\), /.exec(line)?.[1])).toEqual([
     'crash',
     'leave',
     'pause #3',
@@ -220,7 +187,7 @@ test('whatever a step did to a node names the step', () => {
   ]);
 });
 
-describe('a message that did not arrive', () => {
+describe('an undelivered message', () => {
   const faults: Scenario['faults'] = [
     {
       id: 'rule',
@@ -248,25 +215,25 @@ describe('a message that did not arrive', () => {
     return textOf(scenario, '1', event.id);
   }
 
-  test('was lost because the network loses some', () => {
-    expect(lineOf('lost', 20, {})).toContain(', because the network loses 50 %.');
+  test('is attributed to network-wide loss', () => {
+    expect(lineOf('lost', 20, {})).toContain('Cause: 50% network loss.');
   });
 
-  test('was lost by the rule of a link', () => {
+  test('is attributed to a link rule', () => {
     const text = lineOf('lost', 60, { node: 'n2', to: 'n1' });
-    expect(text).toContain(', because step "rule" loses 100 %.');
+    expect(text).toContain('Cause: 100% loss set by step "rule".');
     expect(text).toMatch(
-      /n2 to n1 loses 100 % for gossip and joinReply: step "rule", since tick 60 \(event \d+\)/,
+      /100% loss from n2 to n1 for gossip and joinReply, since tick 60 \(event \d+, step "rule"\)/,
     );
   });
 
-  test('was lost because the plan names it', () => {
+  test('is attributed to a lose step', () => {
     const text = lineOf('lost', 80, { node: 'n1', to: 'n3' });
-    expect(text).toContain('at tick 80');
-    expect(text).toContain(', because step "lose" names it.');
+    expect(text).toContain('At tick 80');
+    expect(text).toContain('Cause: targeted by step "lose".');
   });
 
-  test('was named, of two on the same link in the same tick, by its order', () => {
+  test('is matched to a lose step by its send order within the tick', () => {
     const operation = { at: 80, operation: 'read', key: 'k', value: '', coordinator: 1 } as const;
     const two = cluster({
       nodes: 3,
@@ -284,39 +251,39 @@ describe('a message that did not arrive', () => {
     });
     const { events } = runScenario(two, { seed: '1', events: 'messages' });
     const lost = events.where({ kind: 'lost', node: 'n1' }).filter(({ to }) => to === 'n3');
-    const why = lost.map(({ id }) => /because (.*)\./.exec(textOf(two, '1', id))?.[1]);
+    const why = lost.map(({ id }) => /Cause: (.*)\./.exec(textOf(two, '1', id))?.[1]);
     expect(why.length).toBeGreaterThan(1);
-    expect(why.map((reason) => reason === 'step "second" names it')).toEqual(
+    expect(why.map((reason) => reason === 'targeted by step "second"')).toEqual(
       why.map((_, order) => order === 1),
     );
   });
 
-  test('was cut off', () => {
+  test('is attributed to a partition', () => {
     const text = lineOf('dropped', 70, { node: 'n1', to: 'n2' });
-    expect(text).toContain(', because step "split" cuts it off.');
+    expect(text).toContain('Cause: link cut by step "split".');
     expect(text).toMatch(/^70 +CUT +CUT/m);
   });
 
-  test('dropped, as its receiver was down: that is a column, with its end', () => {
+  test('is attributed to a crashed receiver, whose crash appears in the diagram', () => {
     const text = lineOf('dropped', 90, { to: 'n3' });
     expect(text).toMatch(/n3 crashed at tick 90 \(event \d+, step "crash"\)/);
     expect(text).toMatch(/^90 .*CRASH/m);
   });
 
-  test('found its link full', () => {
+  test('is attributed to a full link', () => {
     const full = { ...scenario, network: { ...scenario.network, linkCapacity: 1 } };
     const slow = { ...full, network: { ...full.network, delay: DELAY } };
     const { events } = runScenario(slow, { seed: '1', events: 'messages' });
     const event = events.where({ kind: 'dropped' }).find(({ reason }) => reason === 'link full')!;
     expect(textOf(slow, '1', event.id)).toContain(
-      ', because its link is full: the network has room for 1 at once on a link.',
+      'Cause: link full: the network sets an in-flight limit of 1 per link.',
     );
   });
 });
 
 const DELAY = { distribution: 'constant', ticks: 15 } as const;
 
-test('a change that is undone is no longer told, nor one between others, nor itself', () => {
+test('active faults exclude healed faults, unrelated links and the explained event itself', () => {
   const scenario = cluster({
     nodes: 4,
     durationTicks: 120,
@@ -329,8 +296,9 @@ test('a change that is undone is no longer told, nor one between others, nor its
   });
   const crashed = textOf(scenario, '1', idOf(scenario, '1', 'crashed', {}));
   expect(crashed).toContain(
-    'the clock of n2 and n3 runs 2 % fast and was set 5 ticks back: step "theirs"',
+    'clock on n2 and n3 runs 2% fast and was set 5 ticks back, since tick 50',
   );
+  expect(crashed).toContain('step "theirs")');
   expect(crashed).not.toContain('over');
   expect(crashed).not.toContain('others');
   const changed = textOf(
@@ -338,5 +306,5 @@ test('a change that is undone is no longer told, nor one between others, nor its
     '1',
     idOf(scenario, '1', 'changed', { step: 'theirs', node: 'n3' }),
   );
-  expect(changed).not.toContain('step "theirs", since');
+  expect(changed).not.toContain('step "theirs")');
 });

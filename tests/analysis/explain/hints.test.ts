@@ -1,4 +1,4 @@
-/** Hinted handoff: what is told of writes that were kept for replicas that did not take them. */
+/** Explanations that involve hinted handoff. */
 
 import { cluster, type EventKind, runScenario, type Scenario } from '../../../src/index';
 import { HintTracker } from '../../../src/analysis/explain/hints/hint-tracker';
@@ -9,7 +9,7 @@ import { scenarioOf } from '../../support/yaml-files';
 
 const write = { operation: 'create', key: 'k', value: 'old', coordinator: 1 } as const;
 
-/** n1 writes while the others are cut off, and n2 reads. */
+/** n1 writes while it is partitioned from the other nodes, and then n2 reads. */
 function handedOff(graceTicks: number, steps: Scenario['faults'] = []): Scenario {
   return cluster({
     nodes: 3,
@@ -40,13 +40,13 @@ function handedOff(graceTicks: number, steps: Scenario['faults'] = []): Scenario
 
 const plain = (lines: readonly string[]) => lines.join('\n').replace(/\n +(?=\S)/g, ' ');
 
-/** The first, or the given, event of a kind, explained. */
+/** Explains the nth event of a kind. */
 function textOf(scenario: Scenario, kind: EventKind, which = 0): string {
   const { events } = runScenario(scenario, { seed: '1' });
   return plain(explained(scenario, '1', events.where({ kind })[which]!.id));
 }
 
-test('a stale read: who kept the write for whom, and that it came too late', () => {
+test('a stale read lists the hints that were delivered too late', () => {
   const [{ lines } = { lines: [] }] = explainedCheck(
     handedOff(1000),
     '1',
@@ -54,50 +54,50 @@ test('a stale read: who kept the write for whom, and that it came too late', () 
   );
   const text = plain(lines);
   expect(text).toMatch(
-    /Hints for this write: n1 kept the write as a hint for n3 at tick 7\d \(event \d+\), and delivered it at tick 1\d\d \(event \d+\), after the read\. n1 kept .* for n2/,
+    /Hinted handoff: n1 stored a hint for n3 at tick 7\d \(event \d+\) and delivered it at tick 1\d\d \(event \d+\), after the read\. n1 stored a hint for n2/,
   );
   expect(lines.find((line) => /^7\d .*~3 ~2/.test(line))).toBeDefined();
   expect(lines.at(-3)).toContain('~3 hint for n3');
 });
 
-test('a write: that its hints were delivered, or not, or lost', () => {
+test('a write reports whether its hints were delivered, expired, lost or still pending', () => {
   const written = (scenario: Scenario) => textOf(scenario, 'completed', 1);
   expect(written(handedOff(1000))).toMatch(
-    /n1 kept the write as a hint for n3 at tick 7\d .*, and delivered it at tick 1\d\d \(event \d+\)\.\n/,
+    /n1 stored a hint for n3 at tick 7\d .* and delivered it at tick 1\d\d \(event \d+\)\.\n/,
   );
   expect(written(handedOff(20))).toMatch(
-    /hint for n2 at .*, and discarded it undelivered at tick 95 \(/,
+    /hint for n2 at .* and discarded it undelivered at tick 95 \(/,
   );
   const wipe = { id: 'wipe', at: 90, crash: { nodes: [1] }, restartAfter: 20, wipe: true };
   expect(written(handedOff(1000, [wipe]))).toMatch(
-    /hint for n2 at .*, and had lost it with all its data when it restarted at tick 110 \(/,
+    /hint for n2 at .* and lost it by restarting with an empty disk at tick 110 \(/,
   );
   const gone = { id: 'gone', at: 80, crash: { nodes: [2] } };
   const text = written(handedOff(1000, [gone]));
-  expect(text).toMatch(/hint for n2 at .*, and had not delivered it by the end of the run\.\n/);
+  expect(text).toMatch(/hint for n2 at .* and had not delivered it by the end of the run\.\n/);
 });
 
-test('the events of a hint: whose write it is, and what its keeper sent', () => {
+test('a hint event names the write and the delivery attempts', () => {
   const kept = textOf(handedOff(1000), 'hinted');
-  expect(kept).toMatch(/^n1 kept "k" as a hint for n3 at tick 7\d/);
-  expect(kept).toContain('It is of the update "k" (request 2) to "new". n1');
+  expect(kept).toMatch(/^At tick 7\d \(event \d+\), n1 stored "k" as a hint for n3\./);
+  expect(kept).toContain('The hint carries the update of "k" (request 2) with value "new". n1');
   expect(kept).toMatch(/ n1 delivered it at tick 1\d\d \(event/);
   const delivered = textOf(handedOff(1000), 'hintDelivered');
-  expect(delivered).toMatch(/, because n\d said that it has it\./);
-  expect(delivered).toMatch(/n1 sent n\d .* since then: .*arrived/);
+  expect(delivered).toMatch(/\. n\d acknowledged the write\./);
+  expect(delivered).toMatch(/n1 then sent (a copy|\d+ copies) to n\d: .*arrived/);
   const expired = textOf(handedOff(20), 'hintExpired');
   expect(expired).toMatch(
-    /because hints are kept for as long as tombstones, 20 ticks from the write on, and n3 had not said since tick 7\d that it has it\./,
+    /Hints expire with the tombstone grace period, 20 ticks after the write, and n3 had not acknowledged this one since it was stored at tick 7\d\./,
   );
-  expect(expired).toMatch(/n1 sent n3 no copy in that time: .* n3 was up all the time/);
-  expect(expired).toMatch(/~3 over/);
+  expect(expired).toMatch(/n1 never tried to deliver it: .* n3 had been up continuously/);
+  expect(expired).toMatch(/~3 expired/);
 });
 
 describe('a sloppy quorum', () => {
   const sloppy = (side: 'fault' | 'cure') =>
     scenarioOf(ANOMALIES.find(({ name }) => name.startsWith('S10'))![side]);
 
-  test('who stood in kept a hint, and is not said to have done nothing', () => {
+  test('a fallback node is reported as holding a hint', () => {
     const [{ lines } = { lines: [] }] = explainedCheck(
       sloppy('fault'),
       '1',
@@ -105,26 +105,34 @@ describe('a sloppy quorum', () => {
     );
     const text = plain(lines);
     expect(text).toMatch(
-      /n4: the request came at tick (\d+); kept as a hint for n1 from tick \1 on; its reply came/,
+      /n4: received the request at ([\d.]+ s) and held a hint for n1 \(stored at \1\); its reply arrived/,
     );
-    expect(text).toContain('n1 was not asked for it, but n4 in its place; no copy');
-    expect(text).not.toContain('nothing came of it');
+    expect(text).toContain(
+      'n1 was not sent the write, which went to fallback node n4 instead. No other replica had repaired n1.',
+    );
+    expect(text).not.toContain('did not process it');
   });
 
   test.each([
-    ['fault', /because n4 \(as a hint\) and n3 had acknowledged it, and it needs 2\./],
-    ['cure', /it needs 2 .*, 1 had answered, 2 kept it as a hint, which does not count/],
-  ] as const)('the write of %s says which hints count', (side, reason) => {
-    expect(textOf(sloppy(side), 'completed', 1)).toMatch(reason);
-  });
+    ['fault', /The quorum of 2 was met by n4 \(as a hint\) and n3\./],
+    [
+      'cure',
+      /It needed 2 acknowledgments but received 1\. .*; 2 stored a hint, which does not count toward the quorum/,
+    ],
+  ] as const)(
+    'a write in the %s scenario says whether hints count toward the quorum',
+    (side, reason) => {
+      expect(textOf(sloppy(side), 'completed', 1)).toMatch(reason);
+    },
+  );
 });
 
-describe('hints of a key', () => {
+describe('HintTracker', () => {
   const version = { timestamp: 3, storageId: 1, counter: 1 };
   const newer = { ...version, timestamp: 4 };
   let id = 0;
 
-  function told(events: readonly StoreEvent[]): HintTracker {
+  function trackerAfter(events: readonly StoreEvent[]): HintTracker {
     const kept = new HintTracker('k');
     id = 0;
     for (const data of events) {
@@ -147,24 +155,24 @@ describe('hints of a key', () => {
     version,
   };
 
-  test('one that is asked for anew is the same, a newer one takes its place', () => {
-    const { all } = told([hinted, hinted, { ...hinted, version: newer }]);
+  test('a repeated hint is the same hint, and a newer one replaces it', () => {
+    const { all } = trackerAfter([hinted, hinted, { ...hinted, version: newer }]);
     expect(all.map(({ id, end }) => [id, end?.how, end?.time])).toEqual([
       [1, 'replaced', 30],
       [3, undefined, undefined],
     ]);
   });
 
-  test('belongs to whose version it has, or may be anybody else’s', () => {
-    const kept = told([served, hinted, { ...hinted, home: 4, version: newer }]);
+  test('a hint belongs to the write with its version, or to any write if that is unknown', () => {
+    const kept = trackerAfter([served, hinted, { ...hinted, home: 4, version: newer }]);
     const [known, open] = kept.all;
     expect(kept.mayBelongTo(known!, { client: 0, request: 7 })).toBe(true);
     expect(kept.mayBelongTo(known!, { client: 0, request: 8 })).toBe(false);
     expect(kept.mayBelongTo(open!, { client: 0, request: 8 })).toBe(true);
   });
 
-  test('is there from its event to its end', () => {
-    const kept = told([hinted, served, { kind: 'hintDelivered', key: 'k', home: 3 }]);
+  test('a hint is held from when it is stored until it is delivered', () => {
+    const kept = trackerAfter([hinted, served, { kind: 'hintDelivered', key: 'k', home: 3 }]);
     expect([1, 2, 3].map((event) => kept.heldAt('n2', event)?.home)).toEqual([
       undefined,
       'n3',

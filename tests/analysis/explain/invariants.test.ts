@@ -1,4 +1,4 @@
-/** The invariants of a store: what is told of a run that does not keep them, from its first event on. */
+/** Explanations of violated store invariants. */
 
 import { cluster, type Scenario } from '../../../src/index';
 import type { FileOperation } from '../../../src/node/host';
@@ -29,7 +29,7 @@ const READ: Operations[number] = {
   value: '',
   coordinator: 3,
 };
-/** n3 is cut off, and stays in view. */
+/** Partitions n3 from the others. The long removal timeout keeps it in their views. */
 const CUT: Scenario['faults'][number] = {
   id: 'cut',
   at: 60,
@@ -42,7 +42,7 @@ interface Setting {
   readonly storage?: { readonly kind: 'log'; readonly fsync: 'always' };
 }
 
-/** What is said of a check that fails, on lines that are not wrapped. */
+/** Returns the explanation of a failed check, with wrapped lines joined. */
 function textOf(check: Check, { operations, faults = [], storage }: Setting): string {
   const scenario = cluster({
     nodes: 3,
@@ -67,30 +67,30 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-test('quorumsMeet: what the read was told, and who took the write', () => {
+test('quorumsMeet: shows the stale read and the write that it missed', () => {
   const text = textOf('quorumsMeet', { operations: [WRITE, UPDATE, READ], faults: [CUT] });
-  expect(text).toMatch(/^n3 ended read "k" \(request 3\): ok, "old" at tick 8\d \(event \d+\)/);
-  expect(text).toContain('because it did not see that n1\'s update "k" (request 2) to "new"');
-  expect(text).toContain('n3 did not get it: the request was cut off');
+  expect(text).toMatch(/^At tick 8\d \(event \d+\), n3's read of "k" \(request 3\) returned "old"/);
+  expect(text).toContain('it missed n1\'s update of "k" (request 2) with value "new"');
+  expect(text).toContain('n3 had not received the write: the request was blocked');
 });
 
-test('readsAreMonotone: the read that gave less', () => {
+test('readsAreMonotone: shows the read that returned the older value', () => {
   const first = { ...READ, id: 'first', at: 70, coordinator: 1 };
   const text = textOf('readsAreMonotone', {
     operations: [WRITE, UPDATE, first, READ],
     faults: [CUT],
   });
-  expect(text).toMatch(/^n3 ended read "k" \(request 4\): ok, "old" at tick 8\d/);
-  expect(text).toMatch(/See also event \d+ \(--event explains it\)\./);
+  expect(text).toMatch(/^At tick 8\d \(event \d+\), n3's read of "k" \(request 4\) returned "old"/);
+  expect(text).toMatch(/Related event: \d+\. Use --event ID for details\./);
 });
 
-test('replicasAgree: the write that not all have', () => {
+test('replicasAgree: shows the write that a replica lacks', () => {
   const text = textOf('replicasAgree', { operations: [WRITE, UPDATE], faults: [CUT] });
-  expect(text).toMatch(/^n1 ended update "k" \(request 2\): ok at tick 6\d/);
-  expect(text).toContain('was cut off at tick 65 (step "cut")');
+  expect(text).toMatch(/^At tick 6\d \(event \d+\), n1's update of "k" \(request 2\) succeeded/);
+  expect(text).toContain('was blocked at tick 65 (link cut by step "cut")');
 });
 
-test('readsWereWritten: the read', () => {
+test('readsWereWritten: shows the read and where each replica got its value', () => {
   // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its object
   const { get } = Replica.prototype;
   bend(
@@ -103,28 +103,32 @@ test('readsWereWritten: the read', () => {
       },
   );
   const text = textOf('readsWereWritten', { operations: [WRITE, READ] });
-  expect(text).toMatch(/^n3 ended read "k" \(request 2\): ok, "invented" at tick 8\d/);
-  expect(text).toContain('Its causes, latest first:');
-  expect(text).toMatch(/Where they got it from: n3 stored it at tick \d+ \(event \d+\)\. n1/);
-});
-
-test('readsWereWritten: what was read back from a disk, and when its node had gone down', () => {
-  const { fault } = ANOMALIES.find((each) => each.fault.includes('name: a torn entry that is'))!;
-  const scenario = scenarioOf(fault, '1');
-  const [{ lines } = { lines: [] }] = explainedCheck(scenario, '1', 'readsWereWritten');
-  expect(lines.join('\n')).toMatch(
-    /Where they got it from:\n {2}n\d read it back from its disk at tick \d+ \(event \d+\), after it had gone\n {4}down at tick \d+ \(event \d+\)\.\n/,
+  expect(text).toMatch(
+    /^At tick 8\d \(event \d+\), n3's read of "k" \(request 2\) returned "invented"/,
+  );
+  expect(text).toContain('Causal chain, latest first:');
+  expect(text).toMatch(
+    /Where each replica got its value: n3 stored it at tick \d+ \(event \d+\)\. n1/,
   );
 });
 
-test('writesReachQuorum: who had answered', () => {
-  bend(Replica, 'store', () => () => undefined);
-  const text = textOf('writesReachQuorum', { operations: [WRITE] });
-  expect(text).toMatch(/^n1 ended create "k" \(request 1\): ok at tick 5\d/);
-  expect(text).toContain('Its causes, latest first:');
+test('readsWereWritten: traces a corrupt value to a recovery from disk', () => {
+  const { fault } = ANOMALIES.find(({ name }) => name === 'S17-torn-log')!;
+  const scenario = scenarioOf(fault, '1');
+  const [{ lines } = { lines: [] }] = explainedCheck(scenario, '1', 'readsWereWritten');
+  expect(lines.join('\n')).toMatch(
+    /Where each replica got its value:\n {2}n\d recovered it from disk at [\d.]+ s \(event \d+\), after going down at\n {4}[\d.]+ s \(event \d+\)\.\n/,
+  );
 });
 
-test('versionsNeverFall: what brought the older version', () => {
+test('writesReachQuorum: shows the acknowledged write', () => {
+  bend(Replica, 'store', () => () => undefined);
+  const text = textOf('writesReachQuorum', { operations: [WRITE] });
+  expect(text).toMatch(/^At tick 5\d \(event \d+\), n1's create of "k" \(request 1\) succeeded/);
+  expect(text).toContain('Causal chain, latest first:');
+});
+
+test('versionsNeverFall: shows the write that stored the older version', () => {
   bend(Replica, 'wins', () => () => true);
   const late: Scenario['faults'] = [
     {
@@ -142,10 +146,12 @@ test('versionsNeverFall: what brought the older version', () => {
     ],
     faults: late,
   });
-  expect(text).toMatch(/^n\d carried out put "k" \(request 1\): ok at tick 7\d/);
+  expect(text).toMatch(
+    /^At tick 7\d \(event \d+\), n\d executed the put of "k" \(request 1\), which succeeded/,
+  );
 });
 
-test('storageKeepsAcknowledged: how the node came to read back what it has', () => {
+test('storageKeepsAcknowledged: shows the recovery and the restart that caused it', () => {
   bend(WalStorage, 'run', (original) => {
     return function (operations: readonly FileOperation[], then: unknown) {
       const unsynced = operations.filter(({ kind }) => kind !== 'fsync');
@@ -159,11 +165,11 @@ test('storageKeepsAcknowledged: how the node came to read back what it has', () 
       { id: 'power', at: 90, crash: { nodes: [1, 2, 3] }, restartAfter: 20, unsynced: 'lost' },
     ],
   });
-  expect(text).toMatch(/^n\d recovered 0 records at tick 110/);
+  expect(text).toMatch(/^At tick 110 \(event \d+\), n\d recovered 0 records/);
   expect(text).toContain('n1 restarted (boot 2)');
 });
 
-test('oneVersionPerRequest: the answer that says otherwise, and the one before', () => {
+test('oneVersionPerRequest: shows the conflicting attempt and the earlier one', () => {
   const { fault } = ANOMALIES.find(({ name }) => name.startsWith('S15'))!;
   const [{ lines } = { lines: [] }] = explainedCheck(
     scenarioOf(fault),
@@ -171,9 +177,11 @@ test('oneVersionPerRequest: the answer that says otherwise, and the one before',
     'oneVersionPerRequest',
   );
   const text = lines.join('\n').replace(/\n +(?=\S)/g, ' ');
-  expect(text).toMatch(/^n\d ended put "k1" \(request \d+\): ok, replacing "v1.\d+" at tick/);
   expect(text).toMatch(
-    /Its other coordinators: n2 began to coordinate it at tick \d+ \(event \d+\), ended ok at tick/,
+    /^At [\d.]+ s \(event \d+\), n\d's put of "k1" \(request \d+\) succeeded, replacing "v1.\d+"/,
   );
-  expect(text).toMatch(/See also events \d+(, \d+)+ \(--event explains each\)\./);
+  expect(text).toMatch(
+    /Other attempts: n2 began coordinating at [\d.]+ s \(event \d+\) and finished with outcome ok at/,
+  );
+  expect(text).toMatch(/Related events: \d+(, \d+)+\. Use --event ID for details\./);
 });

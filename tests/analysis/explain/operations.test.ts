@@ -4,7 +4,7 @@ import { explained } from '../../support/explained-runs';
 type Steps = Scenario['faults'];
 type Operations = Extract<Scenario['workload'], { operations: unknown }>['operations'];
 
-/** Three nodes, all of them replicas, of which one is enough. */
+/** Three nodes that replicate every key. R and W default to 1. */
 function storeOf(operations: Operations, faults: Steps = [], quorum = 1): Scenario {
   return cluster({
     nodes: 3,
@@ -27,7 +27,7 @@ const READ: Operations[number] = {
   coordinator: 2,
 };
 
-/** The last event of a kind, explained. */
+/** Explains the last event of a kind. */
 function textOf(scenario: Scenario, kind: EventKind = 'completed'): string {
   const { events } = runScenario(scenario, { seed: '1' });
   const { id } = [...events].findLast((event) => event.kind === kind)!;
@@ -36,26 +36,27 @@ function textOf(scenario: Scenario, kind: EventKind = 'completed'): string {
     .replace(/\n +(?=\S)/g, ' ');
 }
 
-describe('an operation that fails says why', () => {
-  test('there is no such key', () => {
+describe('a failed operation gives the reason', () => {
+  test('the key does not exist', () => {
     const missing = storeOf([{ ...NEW, key: 'other' }]);
-    expect(textOf(missing)).toContain('because all 3 answered fail: no such key.');
+    expect(textOf(missing)).toContain('All 3 replicas rejected it (key not found).');
   });
 
-  test('it exists already', () => {
+  test('the key already exists', () => {
     const twice = storeOf([OLD, { ...OLD, id: 'again', at: 70 }]);
-    expect(textOf(twice)).toContain('because all 3 answered fail: exists already.');
+    expect(textOf(twice)).toContain('All 3 replicas rejected it (key already exists).');
   });
 
   test('every disk is full', () => {
     const full = storeOf([OLD], [{ id: 'full', at: 40, disk: { nodes: [1, 2, 3] }, full: true }]);
     const text = textOf(full);
-    expect(text).toContain('because all 3 answered fail: disk full.');
-    expect(text).toContain('the disk of n1, n2 and n3 is full: step "full", since tick 40');
+    expect(text).toContain('All 3 replicas rejected it (disk full).');
+    expect(text).toContain('disk on n1, n2 and n3 is full, since tick 40');
+    expect(text).toContain('step "full"');
   });
 
-  test('a read finds nothing', () => {
-    expect(textOf(storeOf([READ]))).toMatch(/because n\d had answered, and no value is there\./);
+  test('a read finds no value', () => {
+    expect(textOf(storeOf([READ]))).toMatch(/n\d replied, and the key was not found\./);
   });
 });
 
@@ -64,31 +65,35 @@ describe('a stale read', () => {
     { id: 'split', at: 60, partition: [{ nodes: [1] }, { nodes: [2, 3] }], for: 10 },
   ];
 
-  test('names the write that it missed, who took that, and what became of it', () => {
+  test('names the missed write, the replicas that applied it and why the others did not', () => {
     const text = textOf(storeOf([OLD, NEW, READ], split));
-    expect(text).toMatch(/n2 ended read "k" \(request 3\): ok, "old" at tick 8\d/);
     expect(text).toMatch(
-      /because it did not see that n1's update "k" \(request 2\) to "new" had been acknowledged at tick 6\d/,
+      /At tick 8\d \(event \d+\), n2's read of "k" \(request 3\) returned "old"/,
     );
     expect(text).toMatch(
-      /Who took the newer update:.* n1: the request came .*; stored at tick 66/s,
+      /it missed n1's update of "k" \(request 2\) with value "new", which was acknowledged at tick 6\d/,
     );
-    expect(text).toContain('n2: the request was cut off at tick 65 (step "split")');
     expect(text).toMatch(
-      /Why these did not have it: n[23] did not get it: the request was cut off at tick 65 \(step "split"\); no copy of it had come/,
+      /Write path of the newer update:.* n1: received the request at tick 66 and applied it/,
+    );
+    expect(text).toContain('n2: the request was blocked at tick 65 (link cut by step "split")');
+    expect(text).toMatch(
+      /Why the read missed the update: n[23] had not received the write: the request was blocked at tick 65 \(link cut by step "split"\)\. No other replica had repaired/,
     );
     expect(text).toMatch(/^60 +CUT +CUT/m);
   });
 
-  test('of a replica that had stored it says what happened to that since', () => {
+  test('explains how a replica lost the write after applying it', () => {
     const cut: Steps = [{ id: 'split', at: 60, partition: [{ nodes: [1] }, { nodes: [2, 3] }] }];
     const wipe = { id: 'wipe', at: 70, crash: { nodes: [1] }, restartAfter: 2, wipe: true };
     const text = textOf(storeOf([OLD, NEW, { ...READ, coordinator: 1 }], [...cut, wipe]));
-    expect(text).toMatch(/n1 had stored it at tick 66\. n1 crashed at tick 70 .*step "wipe"\)/);
+    expect(text).toMatch(/n1 applied it at tick 66\. n1 crashed at tick 70 .*step "wipe"\)/);
     expect(text).toMatch(/n1 restarted \(boot 2\) at tick 72 .*step "wipe restart"\)/);
   });
 
-  test('a read that may give what it gives is explained as any other', () => {
-    expect(textOf(storeOf([OLD, READ]))).toMatch(/, because n\d had answered, and it needs 1\./);
+  test('is not reported if the read returned the latest value', () => {
+    expect(textOf(storeOf([OLD, READ]))).toMatch(
+      /returned "old"\. The quorum of 1 was met by n\d\./,
+    );
   });
 });

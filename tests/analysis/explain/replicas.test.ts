@@ -1,4 +1,4 @@
-/** Replicas that do not agree: what each has, and why those that are behind had not heard of the newest. */
+/** Explanations of divergent replicas. */
 
 import { cluster, type Scenario } from '../../../src/index';
 import { ANOMALIES } from '../../support/anomalies';
@@ -25,7 +25,7 @@ const UPDATE: Operations[number] = {
   value: 'new',
 };
 const DELETE: Operations[number] = { ...CREATE, id: 'd', at: 65, operation: 'delete', value: '' };
-/** n3 is cut off, and stays in view. */
+/** Partitions n3 from the others. The long removal timeout keeps it in their views. */
 const CUT: Steps = [{ id: 'cut', at: 60, partition: [{ nodes: [1, 2] }, { nodes: [3] }] }];
 
 function linesOf(operations: Operations, faults: Steps, store: Partial<Store> = {}): string[] {
@@ -54,61 +54,63 @@ function ofCheck(scenario: Scenario): string[] {
 
 const plain = (lines: readonly string[]) => lines.join('\n').replace(/\n +(?=\S)/g, ' ');
 
-test('what each has, since when, and when it last heard of the key', () => {
+test("lists each replica's version, when it was stored and when the replica last saw the key", () => {
   const lines = linesOf([CREATE, UPDATE], CUT);
   const text = plain(lines);
   expect(text).toMatch(
-    /^n1 ended update "k" \(request 2\): ok at tick 6\d \(event \d+\), and at the end, tick 300, n3 did not have that\./,
+    /^At tick 6\d \(event \d+\), n1's update of "k" \(request 2\) succeeded\. When the run ended at tick 300, n3 did not have this version\./,
   );
-  expect(text).toContain('What each has of "k":');
+  expect(text).toContain('Final state of "k":');
   expect(text).toMatch(
-    /n1: "new", by update "k" \(request 2\), version 65, since tick (6\d) \(event (\d+)\); it last heard of the key at tick \1 \(event \2\)\./,
+    /n1: "new" from the update of "k" \(request 2\), version 65, stored at tick (6\d) \(event (\d+)\)\. It last saw the key at tick \1 \(event \2\)\./,
   );
-  expect(text).toMatch(/n3: "old", by create "k" \(request 1\), version 50, since tick 5\d /);
+  expect(text).toMatch(
+    /n3: "old" from the create of "k" \(request 1\), version 50, stored at tick 5\d /,
+  );
 });
 
-test('why it had not heard of the newest, and a diagram that ends with what each has', () => {
+test("explains the missed write and ends the diagram with each replica's value", () => {
   const lines = linesOf([CREATE, UPDATE], CUT);
   expect(plain(lines)).toMatch(
-    /Why these do not have it: n3 did not get it: the request was cut off at tick 65 \(step "cut"\); no copy of it had come/,
+    /Why the replicas diverged: n3 had not received the write: the request was blocked at tick 65 \(link cut by step "cut"\)\. No other replica had repaired n3/,
   );
   const row = lines.findIndex((line) => /^300 +"new" +"new" +"old"$/.test(line));
   expect(row).toBe(lines.length - 2);
 });
 
-test('a delete is told as one, and of several keys that this is the first', () => {
+test('shows tombstones and counts the other divergent keys', () => {
   const other = { ...CREATE, id: 'o', at: 70, key: 'other' };
   const text = plain(linesOf([CREATE, DELETE, other], CUT));
-  expect(text).toContain('What each has of "k", the first of 2 keys that differ:');
-  expect(text).toMatch(/n2: deleted, by delete "k" \(request 2\), version 65,/);
+  expect(text).toContain('Final state of "k" (the first of 2 divergent keys):');
+  expect(text).toMatch(/n2: a tombstone from the delete of "k" \(request 2\), version 65,/);
   expect(text).toMatch(/^300 +deleted +deleted +"old"$/m);
 });
 
-test('who has nothing, because it never had it or because it is gone', () => {
+test('distinguishes a replica that never had the key from one that lost it', () => {
   const created = { ...CREATE, at: 65 };
-  expect(plain(linesOf([created], CUT))).toContain('n3: nothing; it never heard of the key.');
+  expect(plain(linesOf([created], CUT))).toContain('n3: no value. It never saw the key.');
   const wipe = { id: 'wipe', at: 80, crash: { nodes: [3] }, restartAfter: 5, wipe: true };
   const text = plain(linesOf([CREATE], [...CUT, wipe]));
   expect(text).toMatch(
-    /n3: nothing: what it had stored was destroyed, at tick 85 \(event \d+\); it last heard of the key at tick 5\d/,
+    /n3: no value; it restarted with an empty disk at tick 85 \(event \d+\)\. It last saw the key at tick 5\d/,
   );
-  expect(text).toMatch(/n3 had it at tick 5\d, but what it had stored was destroyed, at tick 85/);
+  expect(text).toMatch(
+    /n3 had the newest version at tick 5\d but restarted with an empty disk at tick 85/,
+  );
 });
 
-test('who had the newest, and took an older one in its place; ties are told apart', () => {
+test('shows an overwrite of the newest version, and storage IDs for timestamp ties', () => {
   const { fault } = ANOMALIES.find(({ name }) => name.startsWith('S05'))!;
   const text = plain(ofCheck(scenarioOf(fault)));
   expect(text).toMatch(
-    /n2 had it at tick \d+, but it stored "x", by update "cart" \(request 2\), at tick 8050/,
+    /n2 had the newest version at [\d.]+ s but overwrote it with "x" from the update of "cart" \(request 2\) at 8\.05 s/,
   );
-  expect(text).toMatch(/n1: "y", .*, version 8000 of storage 131072,/);
-  expect(text).toMatch(/n2: "x", .*, version 8000 of storage 65536,/);
+  expect(text).toMatch(/n1: "y" from .*, version 8000 \(storage ID 131072\),/);
+  expect(text).toMatch(/n2: "x" from .*, version 8000 \(storage ID 65536\),/);
 });
 
-test('hints that came to nothing', () => {
+test('lists hints that expired undelivered', () => {
   const hints = { windowTicks: 50, countTowardW: false };
   const hinted = plain(linesOf([CREATE, UPDATE], CUT, { hints, graceTicks: 50 }));
-  expect(hinted).toMatch(
-    /n1 kept the write as a hint for n3 at .*, and discarded it undelivered at/,
-  );
+  expect(hinted).toMatch(/n1 stored a hint for n3 at .* and discarded it undelivered at/);
 });

@@ -1,4 +1,4 @@
-/** What the store's events say, in words and as lines. */
+/** Store events as prose and as event log lines. */
 
 import { EventLogWriter, readEventLine } from '../../../src/history/event-log';
 import { describeEvent } from '../../../src/analysis/explain/format/describe-event';
@@ -20,35 +20,26 @@ function wordsOf(data: StoreEvent): string {
 const PUT = { client: 0, request: 7, operation: 'put', key: 'k', value: 'new' } as const;
 
 test.each<[StoreEvent, string]>([
-  [{ kind: 'hinted', key: 'k', home: 3, version }, 'n2 kept "k" as a hint for n3'],
-  [{ kind: 'hintDelivered', key: 'k', home: 3 }, 'n2 delivered the hint "k" to n3'],
-  [{ kind: 'hintExpired', key: 'k', home: 3 }, 'n2 discarded the hint "k" for n3'],
-  [
-    { kind: 'repairing', key: 'k', to: 3, version },
-    'n2 sent n3 the "k" that it had read, which is newer',
-  ],
-  [{ kind: 'purged', key: 'k', version }, 'n2 purged the tombstone of "k"'],
-  [
-    { kind: 'synced', with: 3, differing: 1 },
-    'n2 compared its keys with those of n3: 1 key differs',
-  ],
-  [
-    { kind: 'synced', with: 3, differing: 0 },
-    'n2 compared its keys with those of n3: 0 keys differ',
-  ],
+  [{ kind: 'hinted', key: 'k', home: 3, version }, 'n2 stored "k" as a hint for n3'],
+  [{ kind: 'hintDelivered', key: 'k', home: 3 }, 'n2 delivered its hint for "k" to n3'],
+  [{ kind: 'hintExpired', key: 'k', home: 3 }, 'n2 discarded the hint for "k" that it held for n3'],
+  [{ kind: 'repairing', key: 'k', to: 3, version }, 'n2 sent a read repair for "k" to n3'],
+  [{ kind: 'purged', key: 'k', version }, 'n2 purged the tombstone for "k"'],
+  [{ kind: 'synced', with: 3, differing: 1 }, 'n2 ran anti-entropy with n3 (1 key differs)'],
+  [{ kind: 'synced', with: 3, differing: 0 }, 'n2 ran anti-entropy with n3 (0 keys differ)'],
   [
     { kind: 'completed', ...PUT, outcome: 'ok', reason: '', version, replaced: ['old'] },
-    'n2 ended put "k" (request 7): ok, replacing "old"',
+    'n2\'s put of "k" (request 7) succeeded, replacing "old"',
   ],
   [
     { kind: 'completed', ...PUT, outcome: 'ok', reason: '', version, replaced: [] },
-    'n2 ended put "k" (request 7): ok',
+    'n2\'s put of "k" (request 7) succeeded',
   ],
-])('%j in words', (event, words) => {
+])('describes %j', (event, words) => {
   expect(wordsOf(event)).toBe(words);
 });
 
-/** A replica is away for a while, values expire, tombstones go. */
+/** A scenario with replica outages, expiring values and tombstone purges. */
 const BUSY = cluster({
   name: 'busy',
   nodes: 5,
@@ -84,7 +75,7 @@ const BUSY = cluster({
   },
 });
 
-test('lines hold all of them, with what was said beside operations', () => {
+test('store events and operation options round-trip through the event log', () => {
   const lines: string[] = [];
   const named = { scenario: 'busy', seed: '1', level: 'outcomes' } as const;
   runWith(BUSY, '1', [new EventLogWriter(named, Infinity, (line) => lines.push(line))]);
@@ -106,7 +97,7 @@ test.each([
   ['options', 3],
   ['replaced', [3]],
   ['replaced', { 0: 'a' }],
-])('a line whose %s is %j is refused', (field, value) => {
+])('an event line whose %s field is %j is rejected', (field, value) => {
   const line = JSON.stringify({
     kind: 'completed',
     id: 1,
@@ -115,5 +106,5 @@ test.each([
     ...PUT,
     [field]: value,
   });
-  expect(() => readEventLine('f', line)).toThrow('neither an event nor the counts');
+  expect(() => readEventLine('f', line)).toThrow('expected an event or the footer');
 });

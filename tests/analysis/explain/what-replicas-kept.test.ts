@@ -1,6 +1,7 @@
-/** Writes that replicas acknowledged and did not keep, and answers that did not count. */
+/** Explanations of acknowledged writes that replicas did not keep, and of uncounted replies. */
 
 import { explainedCheck } from '../../support/explained-runs';
+import { ANOMALIES } from '../../support/anomalies';
 import { scenarioOf } from '../../support/yaml-files';
 
 function textOf(file: string, check: string): string {
@@ -8,7 +9,7 @@ function textOf(file: string, check: string): string {
   return lines.join('\n').replace(/\n +(?=\S)/g, ' ');
 }
 
-/** The clock of the first writer is ahead. */
+/** The first writer's clock is 20 s ahead. */
 function clockAhead(first: string, second: string): string {
   return `duration: 20s
 cluster: { nodes: 3, replication: {} }
@@ -24,28 +25,48 @@ expect: [acknowledgedWritesSurvive, deletesStayDeleted]
 `;
 }
 
-test('a write that an older one outlives by its timestamp', () => {
+test('a write that loses to an earlier write with a higher timestamp', () => {
   const file = clockAhead('operation: put, value: one', 'operation: put, value: two');
   const text = textOf(file, 'acknowledgedWritesSurvive');
   expect(text).toMatch(
-    /ok, "one" at tick \d+ \(event \d+\), because n2's put "k" \(request 4\) to "two", acknowledged at tick \d+ \(event \d+\), did not replace "one", whose timestamp \(27000\) is higher\./,
+    /returned "one"\. The read is stale: n2's put of "k" \(request 4\) with value "two" was acknowledged at [\d.]+ s \(event \d+\) but lost to "one", which has a higher timestamp \(27000\)\./,
   );
   expect(
-    text.match(/n\d: the request came at tick \d+; at tick \d+ it kept "one", whose/g),
+    text.match(/n\d: received the request at [\d.]+ s and ignored it in favor of "one", which/g),
   ).toHaveLength(3);
-  expect(text).not.toContain('; stored at');
+  expect(text).not.toContain('applied it');
 });
 
-test('or a delete', () => {
+test('a delete that loses, or wins, because of clock skew', () => {
   const file = clockAhead('operation: put, value: one', 'operation: delete');
-  expect(textOf(file, 'deletesStayDeleted')).toContain('it kept "one", whose timestamp (27000)');
+  expect(textOf(file, 'deletesStayDeleted')).toContain(
+    'ignored it in favor of "one", which has a higher timestamp (27000)',
+  );
   const other = clockAhead('operation: delete', 'operation: put, value: two');
   expect(textOf(other, 'acknowledgedWritesSurvive')).toContain(
-    'did not replace the delete of request 3, whose timestamp (27000) is higher',
+    'lost to a delete (request 3), which has a higher timestamp (27000)',
   );
 });
 
-/** n4 is to take the place of n1 as a replica of `k80`, and one of them hears nothing. */
+function anomalyText(name: string, check: string): string {
+  return textOf(ANOMALIES.find((anomaly) => anomaly.name === name)!.fault, check);
+}
+
+test('a tombstone that is purged before an older copy arrives', () => {
+  expect(anomalyText('S08-resurrection', 'deletesStayDeleted')).toMatch(
+    /n1 applied it at [\d.]+ s but purged the tombstone at [\d.]+ s \(event \d+\), when the grace period expired\. It then received an older copy from n3 at [\d.]+ s \(event \d+\)\./,
+  );
+});
+
+test('an acknowledged write that every replica loses in a power failure', () => {
+  const text = anomalyText('S16-power-loss', 'acknowledgedWritesSurvive');
+  expect(text).toMatch(
+    /it missed n\d's create of "k" \(request 1\) with value "first", which was acknowledged at [\d.]+ s/,
+  );
+  expect(text).toMatch(/n\d applied it at [\d.]+ s\. n\d crashed at [\d.]+ s .*; n\d restarted/);
+});
+
+/** n4 is replacing n1 as a replica of `k80`, and the links to one of them are cut. */
 function moving(pending: string, cut: string): string {
   return `duration: 70s
 cluster:
@@ -63,17 +84,17 @@ expect: [{ outcome: { operation: w, is: ok } }]
 `;
 }
 
-test('a pending replica and the one whose place it takes count as one', () => {
+test('a pending replica and the replica that it replaces count as one acknowledgment', () => {
   expect(textOf(moving('slot', 'to: n4'), 'outcome')).toContain(
-    '2 had answered, of which n1 counts only together with n4, its pending replacement.',
+    'but received 2, of which n1 counts only together with n4, its pending replacement.',
   );
   expect(textOf(moving('slot', 'to: n1'), 'outcome')).toContain(
-    '2 had answered, of which n4 counts only together with n1, which it is replacing.',
+    'but received 2, of which n4 counts only together with n1, which it is replacing.',
   );
 });
 
-test('pending replicas that raise the quorum are counted in', () => {
+test('a quorum raised by pending replicas is explained', () => {
   expect(textOf(moving('inflate', 'to: n4'), 'outcome')).toContain(
-    'it needs 3 acknowledgements (2, and 1 for each pending replica: n4), but of ',
+    'It needed 3 acknowledgments (2, plus 1 for each pending replica: n4) but received 2.',
   );
 });

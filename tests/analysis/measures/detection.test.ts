@@ -5,7 +5,7 @@ function story(followedMax?: number): Story<DetectionTracker> {
   return new Story(new DetectionTracker(followedMax));
 }
 
-/** Five nodes that know each other; the third fails at 100. */
+/** Five nodes with complete views. n3 fails at tick 100. */
 function failing(): Story<DetectionTracker> {
   return story().startsTogether(1, 2, 3, 4, 5).at(100).crashes(3);
 }
@@ -16,10 +16,10 @@ function only({ sink }: Story<DetectionTracker>): MeasuredFailure {
   return failure!;
 }
 
-test('the first observer and all, for suspicion and removal', () => {
-  const told = failing().at(105).suspects(1, 3).at(106).suspects(4, 3).at(107).suspects(2, 3);
-  told.suspects(5, 3).at(120).removes(4, 3).at(121).removes(1, 3).at(124).removedBy(3, 2, 5);
-  expect(only(told)).toEqual({
+test('measures the time until the first and the last observer suspect and remove a node', () => {
+  const trace = failing().at(105).suspects(1, 3).at(106).suspects(4, 3).at(107).suspects(2, 3);
+  trace.suspects(5, 3).at(120).removes(4, 3).at(121).removes(1, 3).at(124).removedBy(3, 2, 5);
+  expect(only(trace)).toEqual({
     node: 3,
     at: 100,
     observers: 4,
@@ -28,100 +28,100 @@ test('the first observer and all, for suspicion and removal', () => {
   });
 });
 
-test('until all have noticed there is no time for all', () => {
-  const told = failing().at(120).removedBy(3, 1, 2, 4);
-  expect(only(told).removed).toEqual({ by: 3, missing: 1, first: 20, all: undefined });
+test('the time for all observers is undefined until the last one detects the failure', () => {
+  const trace = failing().at(120).removedBy(3, 1, 2, 4);
+  expect(only(trace).removed).toEqual({ by: 3, missing: 1, first: 20, all: undefined });
 });
 
-test('what nobody noticed', () => {
+test('an undetected failure has no detection times', () => {
   const nobody = { by: 0, missing: 4, first: undefined, all: undefined };
   expect(only(failing())).toMatchObject({ suspected: nobody, removed: nobody });
 });
 
-test('an observer that goes down first is none', () => {
-  const told = failing().at(120).removedBy(3, 1, 2, 4).at(130).crashes(5);
-  expect(told.sink.failures()[0]!.removed).toEqual({ by: 3, missing: 0, first: 20, all: 20 });
-  expect(told.sink.failures()[1]).toMatchObject({ node: 5, observers: 3 });
+test('an observer that fails before detecting is excluded', () => {
+  const trace = failing().at(120).removedBy(3, 1, 2, 4).at(130).crashes(5);
+  expect(trace.sink.failures()[0]!.removed).toEqual({ by: 3, missing: 0, first: 20, all: 20 });
+  expect(trace.sink.failures()[1]).toMatchObject({ node: 5, observers: 3 });
 });
 
-test('one that left, or came up later, is none, either', () => {
-  const told = failing().at(101).leaves(4).starts(6).joins(6, 3).at(120).removedBy(3, 6, 1, 2, 5);
-  expect(only(told).removed).toEqual({ by: 3, missing: 0, first: 20, all: 20 });
+test('nodes that leave or start after the failure are not observers', () => {
+  const trace = failing().at(101).leaves(4).starts(6).joins(6, 3).at(120).removedBy(3, 6, 1, 2, 5);
+  expect(only(trace).removed).toEqual({ by: 3, missing: 0, first: 20, all: 20 });
 });
 
-test('and in its next life it is not again', () => {
-  const told = failing().at(101).crashes(4).at(102).starts(4).joins(4, 3).at(110).removes(4, 3);
-  expect(told.sink.failures()[0]!.removed).toMatchObject({ by: 0, missing: 3 });
+test('an excluded observer stays excluded after it restarts', () => {
+  const trace = failing().at(101).crashes(4).at(102).starts(4).joins(4, 3).at(110).removes(4, 3);
+  expect(trace.sink.failures()[0]!.removed).toMatchObject({ by: 0, missing: 3 });
 });
 
-test('who fails together does not observe each other', () => {
-  const told = story().startsTogether(1, 2, 3).at(50).crashes(2, 3).at(70).removes(1, 2, 3);
-  expect(told.sink.failures().map(({ removed }) => removed)).toEqual([
+test('nodes that fail together do not observe each other', () => {
+  const trace = story().startsTogether(1, 2, 3).at(50).crashes(2, 3).at(70).removes(1, 2, 3);
+  expect(trace.sink.failures().map(({ removed }) => removed)).toEqual([
     { by: 1, missing: 0, first: 20, all: 20 },
     { by: 1, missing: 0, first: 20, all: 20 },
   ]);
 });
 
-test('a node that comes back is noticed no more', () => {
-  const told = failing().at(110).removes(1, 3).at(115).starts(3).at(130).removes(2, 3);
-  expect(only(told)).toMatchObject({
+test('detection stops when the failed node restarts', () => {
+  const trace = failing().at(110).removes(1, 3).at(115).starts(3).at(130).removes(2, 3);
+  expect(only(trace)).toMatchObject({
     returnedAt: 115,
     removed: { by: 1, missing: 3, first: 10, all: undefined },
   });
 });
 
-test('each of its failures is one', () => {
-  const told = failing().at(110).removedBy(3, 1, 2, 4, 5).at(115).starts(3).at(118);
-  for (const node of [1, 2, 4, 5]) told.joins(node, 3);
-  told.at(200).crashes(3).at(215).removedBy(3, 1, 2, 4, 5);
-  expect(told.sink.failures().map(({ at, removed }) => [at, removed.all])).toEqual([
+test('repeated failures of a node are measured separately', () => {
+  const trace = failing().at(110).removedBy(3, 1, 2, 4, 5).at(115).starts(3).at(118);
+  for (const node of [1, 2, 4, 5]) trace.joins(node, 3);
+  trace.at(200).crashes(3).at(215).removedBy(3, 1, 2, 4, 5);
+  expect(trace.sink.failures().map(({ at, removed }) => [at, removed.all])).toEqual([
     [100, 10],
     [200, 15],
   ]);
-  expect(told.sink.falseRemovals).toBe(0);
+  expect(trace.sink.falseRemovals).toBe(0);
 });
 
-test('who leaves did not fail', () => {
-  const told = story().startsTogether(1, 2).at(9).leaves(2).at(30).suspects(1, 2).removes(1, 2);
-  expect(told.sink.failures()).toEqual([]);
-  expect([told.sink.falseSuspicions, told.sink.falseRemovals]).toEqual([0, 0]);
+test('a graceful leave is not a failure', () => {
+  const trace = story().startsTogether(1, 2).at(9).leaves(2).at(30).suspects(1, 2).removes(1, 2);
+  expect(trace.sink.failures()).toEqual([]);
+  expect([trace.sink.falseSuspicions, trace.sink.falseRemovals]).toEqual([0, 0]);
 });
 
-test('a removal without a suspicion is one', () => {
-  const told = failing().at(110).suspects(1, 3).at(120).removedBy(3, 1, 2, 4, 5);
-  expect(only(told).suspected).toEqual({ by: 4, missing: 0, first: 10, all: 20 });
+test('a removal without a prior suspicion also counts as a suspicion', () => {
+  const trace = failing().at(110).suspects(1, 3).at(120).removedBy(3, 1, 2, 4, 5);
+  expect(only(trace).suspected).toEqual({ by: 4, missing: 0, first: 10, all: 20 });
 });
 
-test('who suspects or removes a node that is up is wrong', () => {
-  const told = story().startsTogether(1, 2, 3).at(10).suspects(1, 2).suspects(3, 2);
-  told.at(20).removes(1, 2).at(25).joins(1, 2).at(40).suspects(1, 2);
-  expect([told.sink.falseSuspicions, told.sink.falseRemovals]).toEqual([3, 1]);
+test('suspecting or removing a live node is a false positive', () => {
+  const trace = story().startsTogether(1, 2, 3).at(10).suspects(1, 2).suspects(3, 2);
+  trace.at(20).removes(1, 2).at(25).joins(1, 2).at(40).suspects(1, 2);
+  expect([trace.sink.falseSuspicions, trace.sink.falseRemovals]).toEqual([3, 1]);
 });
 
-test('but not who means its earlier life', () => {
-  const told = failing().at(103).starts(3).at(106).suspects(1, 3).suspects(2, 3).removes(2, 3);
-  expect([told.sink.falseSuspicions, told.sink.falseRemovals]).toEqual([0, 0]);
-  // Node 1 hears of the new life, node 2 takes it in: from now on they mean that one.
-  told.at(110).hearsOfReturn(1, 3).joins(2, 3).at(120).suspects(1, 3).suspects(2, 3);
-  expect(told.sink.falseSuspicions).toBe(2);
-  told.at(125).removes(1, 3).removes(4, 3);
-  expect(told.sink.falseRemovals).toBe(1);
+test('suspecting or removing an earlier boot of a live node is not a false positive', () => {
+  const trace = failing().at(103).starts(3).at(106).suspects(1, 3).suspects(2, 3).removes(2, 3);
+  expect([trace.sink.falseSuspicions, trace.sink.falseRemovals]).toEqual([0, 0]);
+  // n1 and n2 learn of the new boot, so their later suspicions refer to it.
+  trace.at(110).hearsOfReturn(1, 3).joins(2, 3).at(120).suspects(1, 3).suspects(2, 3);
+  expect(trace.sink.falseSuspicions).toBe(2);
+  trace.at(125).removes(1, 3).removes(4, 3);
+  expect(trace.sink.falseRemovals).toBe(1);
 });
 
-test('failures beyond those that are followed are counted', () => {
-  const told = story(2).startsTogether(1, 2, 3, 4, 5).at(10).crashes(3).crashes(4).crashes(5);
-  expect(told.sink.failures().map(({ node }) => node)).toEqual([3, 4]);
-  expect(told.sink.untracked).toBe(1);
+test('failures beyond the tracking limit are only counted', () => {
+  const trace = story(2).startsTogether(1, 2, 3, 4, 5).at(10).crashes(3).crashes(4).crashes(5);
+  expect(trace.sink.failures().map(({ node }) => node)).toEqual([3, 4]);
+  expect(trace.sink.untracked).toBe(1);
 });
 
-test('what all have noticed makes room', () => {
-  const told = story(1).startsTogether(1, 2, 3, 4).at(10).crashes(3).at(20).removedBy(3, 1, 2, 4);
-  told.crashes(4);
-  expect(told.sink.failures().map(({ node }) => node)).toEqual([3, 4]);
-  expect(told.sink.untracked).toBe(0);
+test('a fully detected failure frees its tracking slot', () => {
+  const trace = story(1).startsTogether(1, 2, 3, 4).at(10).crashes(3).at(20).removedBy(3, 1, 2, 4);
+  trace.crashes(4);
+  expect(trace.sink.failures().map(({ node }) => node)).toEqual([3, 4]);
+  expect(trace.sink.untracked).toBe(0);
 });
 
-test('a hundred thousand nodes, a hundred failures: bits, and no table of pairs', () => {
+test('tracks 100 failures among 100,000 nodes in under 8 MB', () => {
   const nodes = 100_000;
   const failures = 100;
   const detection = new DetectionTracker();

@@ -1,13 +1,13 @@
 import { computeMessageLoad, UpTime } from '../../../src/analysis/measures/message-load';
 import { Story } from '../../support/hand-made-events';
 
-test('nodes count for as long as they are up', () => {
-  const told = new Story(new UpTime()).starts(1, 2).at(10).crashes(2).at(15).starts(3);
-  told.at(20).leaves(1).at(30).starts(2);
-  expect(told.sink.nodeTicks(100)).toBe(20 + 10 + 85 + 70);
+test('node time counts only while a node is up', () => {
+  const trace = new Story(new UpTime()).starts(1, 2).at(10).crashes(2).at(15).starts(3);
+  trace.at(20).leaves(1).at(30).starts(2);
+  expect(trace.sink.nodeTicks(100)).toBe(20 + 10 + 85 + 70);
 });
 
-test('messages and bytes a node and second, in all and by kind', () => {
+test('computes messages and bytes per node per second, in total and by kind', () => {
   const sent = [
     { kind: 'ping', sent: 300, bytes: 6000 },
     { kind: 'ack', sent: 200, bytes: 1000 },
@@ -23,7 +23,7 @@ test('messages and bytes a node and second, in all and by kind', () => {
   ]);
 });
 
-test('a tick of the course stands for a second; where nobody was up there is nothing', () => {
+test('a course tick counts as one second, and zero uptime gives zero load', () => {
   const sent = [{ kind: 'ping', sent: 300, bytes: 6000 }];
   expect(computeMessageLoad(sent, 100).perNodeSecond).toEqual({ messages: 3, bytes: 60 });
   expect(computeMessageLoad([], 0, 1000).perNodeSecond).toEqual({ messages: 0, bytes: 0 });

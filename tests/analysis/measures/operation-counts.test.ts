@@ -3,8 +3,14 @@ import { OperationCounter } from '../../../src/analysis/measures/operation-count
 import type { Outcome } from '../../../src/node/store/events';
 
 const OF = { client: 0, operation: 'read', key: 'k', value: '' } as const;
+const NONE = { count: 0, latencyTicks: undefined };
 
-function told(outcomes: OperationCounter) {
+/** Returns the expected `fail` entry if no failure is due to a missing or existing key. */
+function failures(other: object): object {
+  return { ...other, byReason: { notFound: NONE, alreadyExists: NONE, other } };
+}
+
+function emitterFor(outcomes: OperationCounter) {
   const show = (kind: string, node: number, time: number, data: unknown) => {
     outcomes.on({ kind, node, time, data, id: 1, cause: 0, a: 0, b: 0, c: 0 });
   };
@@ -27,7 +33,7 @@ function told(outcomes: OperationCounter) {
   };
 }
 
-/** By counting: the smallest latency that at least `percent` of a hundred do not exceed. */
+/** Finds by brute force the smallest latency that at least `percent`% of samples do not exceed. */
 function nearestRank(latencies: readonly number[], percent: number): number {
   const reached = latencies.filter(
     (each) => latencies.filter((other) => other <= each).length * 100 >= percent * latencies.length,
@@ -35,16 +41,19 @@ function nearestRank(latencies: readonly number[], percent: number): number {
   return Math.min(...reached);
 }
 
-test('nothing happened', () => {
-  const none = { count: 0, latencyTicks: undefined };
-  expect(new OperationCounter().finish()).toEqual({ ok: none, fail: none, unknown: none });
+test('all counts start at zero', () => {
+  expect(new OperationCounter().finish()).toEqual({
+    ok: NONE,
+    fail: failures(NONE),
+    unknown: NONE,
+  });
 });
 
-test('percentiles are by nearest rank, for each outcome by itself', () => {
+test('percentiles use the nearest rank, separately for each outcome', () => {
   const latency = fc.array(fc.nat({ max: 50 }), { maxLength: 250 });
   const property = fc.property(latency, latency, latency, (ok, fail, unknown) => {
     const outcomes = new OperationCounter();
-    const tell = told(outcomes);
+    const tell = emitterFor(outcomes);
     let request = 0;
     const all = Object.entries({ ok, fail, unknown }) as [Outcome, number[]][];
     for (const [outcome, latencies] of all) {
@@ -57,7 +66,8 @@ test('percentiles are by nearest rank, for each outcome by itself', () => {
     for (const [outcome, latencies] of all) {
       const [p50, p95, p99] = [50, 95, 99].map((percent) => nearestRank(latencies, percent));
       const latencyTicks = latencies.length === 0 ? undefined : { p50, p95, p99 };
-      expect(result[outcome]).toEqual({ count: latencies.length, latencyTicks });
+      const expected = { count: latencies.length, latencyTicks };
+      expect(result[outcome]).toEqual(outcome === 'fail' ? failures(expected) : expected);
     }
   });
   fc.assert(property, { seed: 6, numRuns: 60 });
@@ -65,7 +75,7 @@ test('percentiles are by nearest rank, for each outcome by itself', () => {
 
 test('latencies are sorted as numbers', () => {
   const outcomes = new OperationCounter();
-  const tell = told(outcomes);
+  const tell = emitterFor(outcomes);
   for (const [request, ticks] of [100, 9, 20].entries()) {
     tell.invoked(request, 0);
     tell.completed(request, ticks, 'ok');
@@ -73,9 +83,9 @@ test('latencies are sorted as numbers', () => {
   expect(outcomes.finish().ok.latencyTicks).toEqual({ p50: 20, p95: 100, p99: 100 });
 });
 
-test('an operation whose coordinator died before it could tell counts as unknown', () => {
+test('an unfinished operation counts as unknown and has no latency', () => {
   const outcomes = new OperationCounter();
-  const tell = told(outcomes);
+  const tell = emitterFor(outcomes);
   tell.invoked(1, 10);
   tell.invoked(2, 10);
   tell.completed(2, 12, 'ok');
@@ -89,9 +99,9 @@ test('an operation whose coordinator died before it could tell counts as unknown
   expect(outcomes.finish().unknown).toEqual({ count: 2, latencyTicks });
 });
 
-test('an operation whose coordinator died is unknown, and those of others go on', () => {
+test('a coordinator crash makes only its own operations unknown', () => {
   const outcomes = new OperationCounter();
-  const tell = told(outcomes);
+  const tell = emitterFor(outcomes);
   tell.invoked(1, 0, 1);
   tell.invoked(2, 0, 2);
   tell.crashed(1, 5);
@@ -100,9 +110,9 @@ test('an operation whose coordinator died is unknown, and those of others go on'
   expect(outcomes.finish()).toMatchObject({ ok: { count: 1 }, unknown: { count: 1 } });
 });
 
-test('operations are told apart by client and request', () => {
+test('operations are identified by client and request number', () => {
   const outcomes = new OperationCounter();
-  const tell = told(outcomes);
+  const tell = emitterFor(outcomes);
   tell.invoked(1, 0);
   tell.asked(1, 5, 2);
   tell.asked(1, 9, 3);
@@ -110,14 +120,14 @@ test('operations are told apart by client and request', () => {
   tell.answered(1, 10, 'fail', 3);
   expect(outcomes.finish()).toEqual({
     ok: { count: 1, latencyTicks: { p50: 5, p95: 5, p99: 5 } },
-    fail: { count: 1, latencyTicks: { p50: 1, p95: 1, p99: 1 } },
+    fail: failures({ count: 1, latencyTicks: { p50: 1, p95: 1, p99: 1 } }),
     unknown: { count: 1, latencyTicks: undefined },
   });
 });
 
-test('what a client asked counts once, as the client saw it, however many coordinators it took', () => {
+test("a client operation counts once, with the client's outcome and latency, regardless of retries", () => {
   const outcomes = new OperationCounter();
-  const tell = told(outcomes);
+  const tell = emitterFor(outcomes);
   tell.asked(1, 10, 2);
   tell.invoked(1, 10, 1, 2);
   tell.crashed(1, 15);
@@ -130,7 +140,7 @@ test('what a client asked counts once, as the client saw it, however many coordi
   tell.completed(1, 50, 'ok', 2, 2);
   expect(outcomes.finish()).toEqual({
     ok: { count: 1, latencyTicks: { p50: 37, p95: 37, p99: 37 } },
-    fail: { count: 0, latencyTicks: undefined },
+    fail: failures(NONE),
     unknown: { count: 0, latencyTicks: undefined },
   });
 });

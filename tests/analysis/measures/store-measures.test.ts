@@ -1,4 +1,4 @@
-/** What is measured of a store's runs, and what a summary tells of it. */
+/** Store measures and their summary rows. */
 
 import {
   cluster,
@@ -33,13 +33,13 @@ function crash(at: number, node: number, more: object = {}): FaultStep {
   return { id: `c${at} ${node}`, at, crash: { nodes: [node] }, restartAfter: 5, ...more };
 }
 
-describe('damage', () => {
+describe('storage damage', () => {
   const storage = { kind: 'log' } as const;
   const rot = (at: number, node: number): FaultStep => {
     return { id: `r${at} ${node}`, at, disk: { nodes: [node] }, rot: 'log', bytes: [0, 50] };
   };
 
-  test('is who found which file damaged when it was read back, and who is complete again', () => {
+  test('records corrupt files and the nodes that were rebuilt', () => {
     const faults = [rot(80, 2), crash(100, 2), crash(150, 1, { wipe: true })];
     const { damage } = measured({ storage, workload: writes(50, 51), faults });
     expect(damage.damagedFiles).toEqual([{ node: 2, at: 105, file: 'log' }]);
@@ -48,7 +48,7 @@ describe('damage', () => {
     expect(damage.rebuilt[1]!.at).toBeGreaterThan(155);
   });
 
-  test('is disks that failed, with what they failed to do', () => {
+  test('records disk failures and the failed operation', () => {
     const disk = { nodes: [2] };
     const faults: FaultStep[] = [
       { id: 'f', at: 45, disk, fails: ['sync'], restartAfter: 10 },
@@ -58,7 +58,7 @@ describe('damage', () => {
     expect(damage.failedDisks).toEqual([{ node: 2, at: 51, operation: 'fsync' }]);
   });
 
-  test('is torn tails that were cut off', () => {
+  test('records truncated torn tails', () => {
     const faults = [1, 2, 3].map((node) => crash(160, node, { unsynced: 'torn' }));
     const disk = { latencyTicks: 1, fsyncTicks: 20 };
     const { damage } = measured({ storage, disk, workload: writes(40, 150), faults });
@@ -70,14 +70,14 @@ describe('damage', () => {
     }
   });
 
-  test('is nothing where nothing is wrong', () => {
+  test('is empty after a clean restart', () => {
     const nothing = { failedDisks: [], damagedFiles: [], tornTails: [], rebuilt: [] };
     const faults = [crash(100, 2)];
     expect(measured({ storage, workload: writes(50), faults }).damage).toEqual(nothing);
   });
 });
 
-test("an operator's commands that were refused", () => {
+test('rejected ring changes are recorded with their reasons', () => {
   const faults: FaultStep[] = [
     { id: 'add', at: 60, addOwner: 2, by: 1 },
     { id: 'remove', at: 70, removeOwner: 2, by: 3 },
@@ -91,7 +91,7 @@ test("an operator's commands that were refused", () => {
 });
 
 describe('hints', () => {
-  /** Tells the fold of hints of one key, kept by n1 unless told otherwise. */
+  /** Emits hint events for one key. The hints are stored on n1 by default. */
   function hints() {
     const fates = new HintCounter();
     const tell = (kind: string, data: object = {}, node = 1, storage = 1) => {
@@ -105,7 +105,7 @@ describe('hints', () => {
   }
   const none = { delivered: 0, expired: 0, replaced: 0, lost: 0, left: 0 };
 
-  test('are delivered, expire, are replaced, or are left', () => {
+  test('are counted as delivered, expired, replaced or left', () => {
     const { fates, tell, keep } = hints();
     keep(1);
     keep(2);
@@ -120,14 +120,14 @@ describe('hints', () => {
     expect(fates.counts()).toEqual({ stored: 7, ...counts });
   });
 
-  test('of another attempt at the same write are one', () => {
+  test('from a retry of the same write count once', () => {
     const { fates, keep } = hints();
     keep(1);
     keep(1);
     expect(fates.counts()).toEqual({ ...none, stored: 1, left: 1 });
   });
 
-  test('outlive a restart, and are lost with the disk', () => {
+  test('survive a restart but are lost with the disk', () => {
     const { fates, tell, keep } = hints();
     tell('started');
     tell('started', {}, 2);
@@ -142,7 +142,7 @@ describe('hints', () => {
   });
 
   test.each(['5ms', '300ms'] as const)(
-    'are those that nodes keep in the end, synced in %s',
+    'left at the end match those on the nodes, with an fsync latency of %s',
     (fsync) => {
       const options: TimedOptions = {
         nodes: 5,
@@ -184,7 +184,7 @@ describe('hints', () => {
   );
 });
 
-test('who was still to join the ring at the end', () => {
+test('nodes still joining the ring at the end are recorded', () => {
   const add = (node: number): FaultStep => ({ id: `add ${node}`, at: 60, addOwner: node, by: 1 });
   const crash: FaultStep = { id: 'c', at: 61, crash: { nodes: [4] } };
   const store = { replicas: 2 };
@@ -197,7 +197,7 @@ test('who was still to join the ring at the end', () => {
   expect(measured({ ...later, faults: [starts, add(4), add(5)] }).pendingMoves).toEqual([]);
 });
 
-test('a node that lags behind does not bring an ended change of the ring back', () => {
+test('an old ring version from a lagging node does not reopen a completed ring change', () => {
   const moves = new PendingMoves();
   for (const data of [
     { epoch: 2, moving: [4] },
@@ -209,7 +209,7 @@ test('a node that lags behind does not bring an ended change of the ring back', 
   expect(moves.all).toEqual([]);
 });
 
-test('without a store nothing of it is measured, nor watched', () => {
+test('store measures are not collected without a store', () => {
   const scenario = cluster({ nodes: 3, durationTicks: 20 });
   expect(runScenario(scenario).measures).not.toHaveProperty('store');
   expect(new MeasureCollector(scenario).sinks.flatMap(({ kinds }) => kinds)).not.toContain(
@@ -228,11 +228,11 @@ describe('in a summary', () => {
   };
   const at = 7;
 
-  test('there is nothing where there was nothing', () => {
+  test('an uneventful run has no store rows', () => {
     expect(storeRows(nothing)).toEqual([]);
   });
 
-  test('damage is counted, and its nodes are named', () => {
+  test('storage damage is counted and the nodes are named', () => {
     const damage = {
       failedDisks: [{ node: 3, at, operation: 'fsync' as const }],
       damagedFiles: [{ node: 2, at, file: 'log' as const }],
@@ -240,14 +240,14 @@ describe('in a summary', () => {
       rebuilt: [{ node: 2, at }],
     };
     expect(storeRows({ ...nothing, damage })).toEqual([
-      ['disk errors', '1 ended their node: n3'],
-      ['damage', '1 log set aside: n2'],
-      ['torn tails', '3 cut off: n2 and n1'],
+      ['disk errors', '1 fatal: n3'],
+      ['corruption', '1 log quarantined: n2'],
+      ['torn tails', '3 truncated: n2 and n1'],
       ['rebuilt', 'once from other replicas: n2'],
     ]);
   });
 
-  test('of many nodes three are named', () => {
+  test('at most three nodes are named', () => {
     const nodes = [101, 102, 103, 104, 105];
     const damage = {
       failedDisks: [],
@@ -258,29 +258,29 @@ describe('in a summary', () => {
       rebuilt: nodes.slice(2).map((node) => ({ node, at })),
     };
     expect(storeRows({ ...nothing, damage })).toEqual([
-      ['damage', '4 logs and 1 snapshot set aside: n101, n102, n103 and 2 more'],
+      ['corruption', '4 logs and 1 snapshot quarantined: n101, n102, n103 and 2 more'],
       ['rebuilt', '3 times from other replicas: n103, n104 and n105'],
     ]);
   });
 
-  test('of commands that were refused the first is told', () => {
+  test('rejected ring changes are counted and the first is described', () => {
     const refused = { node: 1, member: 5, reason: 'it is on the ring' as const, at: 60 };
     expect(storeRows({ ...nothing, refusedMoves: [refused] })).toEqual([
-      ['moves', "1 refused, n5's at tick 60: it is on the ring"],
+      ['ring changes', '1 rejected for n5 at tick 60: the node is already on the ring'],
     ]);
     const refusedMoves = [refused, { ...refused, member: 4, at: 70 }];
     expect(storeRows({ ...nothing, refusedMoves })).toEqual([
-      ['moves', "2 refused, first n5's at tick 60: it is on the ring"],
+      ['ring changes', '2 rejected, the first for n5 at tick 60: the node is already on the ring'],
     ]);
   });
 
-  test('changes of the ring that did not end are told', () => {
+  test('unfinished ring changes are listed', () => {
     expect(storeRows({ ...nothing, pendingMoves: [4, 5] })).toEqual([
       ['unfinished', 'ring changes at the end of the run: n4 and n5'],
     ]);
   });
 
-  test('hints are told with what became of them', () => {
+  test('hints are broken down by outcome', () => {
     const hints = { stored: 9, delivered: 4, expired: 3, replaced: 0, lost: 0, left: 2 };
     expect(storeRows({ ...nothing, hints })).toEqual([
       ['hints', '9 stored: 4 delivered, 3 expired, 2 left'],

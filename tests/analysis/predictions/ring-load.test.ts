@@ -7,7 +7,7 @@ import {
   shareQuantile,
 } from '../../../src/analysis/predictions/ring-load';
 
-test('the deviation of shares is as published', () => {
+test('the standard deviation of ring shares matches published values', () => {
   const percents = [3, 5, 10, 32, 100].map((nodes) => 100 * shareDeviation(nodes, 150));
   expect(percents.map((percent) => percent.toFixed(1))).toEqual([
     '6.7',
@@ -18,11 +18,11 @@ test('the deviation of shares is as published', () => {
   ]);
 });
 
-test('the largest of N shares of one token is, on average, the N-th harmonic number of means', () => {
+test('with one token, the expected peak-to-mean ratio is the N-th harmonic number', () => {
   expect([1, 2, 4].map(meanPeakOfOneToken)).toEqual([1, 1.5, 1 + 1 / 2 + 1 / 3 + 1 / 4]);
 });
 
-test('of one token a share has the distribution of a spacing', () => {
+test('with one token, a share follows the uniform spacing distribution', () => {
   for (const nodes of [2, 3, 10, 100]) {
     for (const probability of [0.05, 0.5, 0.95]) {
       const spacing = 1 - (1 - probability) ** (1 / (nodes - 1));
@@ -31,7 +31,7 @@ test('of one token a share has the distribution of a spacing', () => {
   }
 });
 
-test('of two nodes the shares are mirrored, with any tokens', () => {
+test('with two nodes, the share distribution is symmetric for any token count', () => {
   for (const tokens of [1, 7, 150, 1024]) {
     expect(shareQuantile(2, tokens, 0.5)).toBeCloseTo(0.5, 10);
     const [low, high] = [0.05, 0.95].map((share) => shareQuantile(2, tokens, share));
@@ -39,20 +39,20 @@ test('of two nodes the shares are mirrored, with any tokens', () => {
   }
 });
 
-test('many tokens give a share that is about normal', () => {
+test('with many tokens, a share is approximately normal', () => {
   const [nodes, tokens] = [10, 1024];
   const sigma = shareDeviation(nodes, tokens);
   expect(nodes * shareQuantile(nodes, tokens, 0.95)).toBeCloseTo(1 + 1.645 * sigma, 2);
 });
 
-test('a node that is alone has it all', () => {
+test('a single node owns the whole ring', () => {
   expect(shareDeviation(1, 150)).toBe(0);
   expect(shareQuantile(1, 150, 0.5)).toBe(1);
   expect(peakBand(1, 150).map((end) => Math.round(1e9 * end) / 1e9)).toEqual([1, 1]);
 });
 
 test.each([2, 3, 10, 100])(
-  'of one token the ends for %i nodes are those of spacings: of their product, and of their sum',
+  'with one token and %i nodes, the peak band follows the product and union bounds on spacings',
   (nodes) => {
     const quantile = (above: number) => nodes * (1 - above ** (1 / (nodes - 1)));
     const [low, high] = peakBand(nodes, 1);
@@ -69,16 +69,16 @@ test.each([
   [100, 1, 3.78, 7.32],
   [100, 150, 1.16, 1.29],
 ])(
-  'the band of the largest of %i nodes with %i tokens holds what was measured, %d to %d',
+  'the peak band for %i nodes with %i tokens matches the measured range %d to %d',
   (nodes, tokens, from, to) => {
     const [low, high] = peakBand(nodes, tokens);
     expect(low).toBeLessThan(from + 0.005);
-    // Measured over some thousand rings: 2.61 is exact where 2.58 was.
+    // The measurements sampled a few thousand rings; for example, 2.58 is exactly 2.61.
     expect(Math.abs(high - to)).toBeLessThan(0.015 * to);
   },
 );
 
-test('a node that joins has its share of all, and of copies as many as there are', () => {
+test('a joining node takes an equal share of the keys and of their replicas', () => {
   expect([movedByJoin(3), movedByJoin(10)]).toEqual([1 / 4, 1 / 11]);
   expect([copiedByJoin(3, 3), copiedByJoin(10, 3), copiedByJoin(1, 3)]).toEqual([3 / 4, 3 / 11, 1]);
 });

@@ -2,7 +2,7 @@ import { placements } from '../../../src/analysis/summary/placement';
 import { range } from '../../support/course-logs';
 import { courseRing } from '../../support/course-plan';
 
-/** As a C++ program prints it with libstdc++'s std::hash<std::string>, for 10, 300, 2 and 1 nodes. */
+/** Reference placements from a C++ program that uses libstdc++'s `std::hash<std::string>`. */
 const PLACED: [nodes: number, key: string, position: number, ...on: (string | null)[]][] = [
   [10, 'abcde', 305, '3:0', '7:0', '8:0'],
   [10, 'invalidKey', 33, '4:0', '5:0', '1:0'],
@@ -19,15 +19,18 @@ const PLACED: [nodes: number, key: string, position: number, ...on: (string | nu
   [1, 'abcde', 305, '1:0', null, null],
 ];
 
-test.each(PLACED)('of %i nodes, %j at %i is kept by %s, %s, %s', (nodes, key, position, ...on) => {
-  const [primary, secondary, tertiary] = on;
-  expect(placements([key], courseRing(range(1, nodes)), 3)).toEqual([
-    { key, position, primary, secondary, tertiary },
-  ]);
-});
+test.each(PLACED)(
+  'with %i nodes, %j at position %i is placed on %s, %s, %s',
+  (nodes, key, position, ...on) => {
+    const [primary, secondary, tertiary] = on;
+    expect(placements([key], courseRing(range(1, nodes)), 3)).toEqual([
+      { key, position, primary, secondary, tertiary },
+    ]);
+  },
+);
 
-test('the course’s ten nodes stand where its programs place them', () => {
-  // A key is at its slot: the primary of the one before a node's slot, or at it, is that node.
+test("the course's ten nodes have the same ring positions as in the course's programs", () => {
+  // A key's primary is the first node at or after the key's slot, clockwise.
   const slots = [73, 99, 368, 53, 67, 0, 413, 494, 272, 240];
   const keys = Array.from({ length: 5000 }, (_, i) => `key ${i}`);
   for (const { position, primary } of placements(keys, courseRing(range(1, 10)), 3)) {
@@ -37,7 +40,7 @@ test('the course’s ten nodes stand where its programs place them', () => {
   }
 });
 
-test('keys stay in the order in which they were given', () => {
+test('keys keep their input order', () => {
   const keys = ['b', 'a', 'b'];
   expect(placements(keys, courseRing(range(1, 10)), 3).map(({ key }) => key)).toEqual(keys);
 });

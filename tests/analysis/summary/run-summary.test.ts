@@ -1,6 +1,7 @@
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import { summaryLines, formatTitle } from '../../../src/analysis/summary/run-summary';
 import { runScenario } from '../../../src/experiment/application';
+import type { Reason } from '../../../src/node/store/messages';
 import { confOf, quiet, shipped } from '../../support/course-runs';
 
 function summary(scenario = shipped('create'), seed = '7') {
@@ -9,12 +10,12 @@ function summary(scenario = shipped('create'), seed = '7') {
   return { run, lines: summaryLines(run, outcomes.finish(), 1.23456) };
 }
 
-test('the title says what runs', () => {
+test('the title gives the scenario name, node count and components', () => {
   expect(formatTitle(shipped('read'))).toBe('read: 10 nodes, membership and store');
   expect(formatTitle(quiet(1, 10))).toBe('some: 1 node, membership');
 });
 
-test('a run in figures, a line each', () => {
+test('the summary has one line per figure', () => {
   const { run, lines } = summary();
   const { sent, dropped } = run.counts.network;
   expect(dropped['nobody there']).toBe(0);
@@ -30,7 +31,7 @@ test('a run in figures, a line each', () => {
   ]);
 });
 
-test('operations are told by outcome, those without one never completed', () => {
+test('operations are grouped by outcome, and unfinished ones are marked as never completed', () => {
   const faults = [{ id: 'all', at: 102, crash: { nodes: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10] } }];
   const lost = { ...shipped('create'), faults, durationTicks: 110 };
   const late = lost.faults.map((fault) => ({ ...fault, at: 101 }));
@@ -38,37 +39,75 @@ test('operations are told by outcome, those without one never completed', () => 
   expect(summary({ ...lost, faults: late }).lines).toContain('ops unknown   100, never completed');
 });
 
-test('a membership run says nothing of operations', () => {
+test('a membership-only run has no operation rows', () => {
   expect(summary(quiet(3, 20)).lines.filter((line) => line.startsWith('ops'))).toEqual([]);
 });
 
 test.each([
   [164, 'nodes         164'],
-  [200, 'nodes         200, started 5 a tick instead of 4: all are up by tick 40'],
-])('%d nodes: a faster start is told', (nodes, line) => {
+  [200, 'nodes         200, started 5 per tick instead of 4, so that all are up by tick 40'],
+])('%d nodes: the start rate is reported only if it was raised', (nodes, line) => {
   const scenario = { ...confOf(`MAX_NNB: ${nodes}\nSINGLE_FAILURE: 1`), durationTicks: 2 };
   expect(summary(scenario).lines[0]).toBe(line);
 });
 
-test('no line is one that a grader looks for', () => {
+test("no line matches a pattern that the course's graders search for", () => {
   for (const line of summary(shipped('read')).lines) {
     expect(line).not.toMatch(/joined|removed|failed|success|fail at|operation/i);
   }
 });
 
-test('what was dropped is named with its reason', () => {
+test('dropped messages are listed with their reason', () => {
   const { run, lines } = summary(shipped('singlefailure'));
   const nobody = run.counts.network.dropped['nobody there'];
   expect(nobody).toBeGreaterThan(0);
   const messages = lines.find((line) => line.startsWith('messages'));
-  expect(messages).toContain(`${nobody} dropped (${nobody} nobody there)`);
+  expect(messages).toContain(`${nobody} dropped (${nobody} receiver down)`);
 });
 
-test('second copies are told where there are some', () => {
+test('duplicates are reported if there are any', () => {
   const { network } = quiet(10, 30);
   const { run, lines } = summary({ ...quiet(10, 30), network: { ...network, duplicate: 0.5 } });
   const { sent, duplicated } = run.counts.network;
   expect(duplicated).toBeGreaterThan(0);
   const messages = lines.find((line) => line.startsWith('messages'));
   expect(messages).toContain(`${sent} sent, plus ${duplicated} duplicates, of which 0`);
+});
+
+/** Counts one failed client operation per `[reason, latency]` pair. */
+function countFailures(...failures: [Reason, number][]) {
+  const outcomes = new OperationCounter();
+  const event = { node: 1, id: 1, cause: 0, a: 0, b: 0, c: 0 };
+  for (const [request, [reason, time]] of failures.entries()) {
+    const data = { client: 1, request, outcome: 'fail', reason };
+    outcomes.on({ ...event, kind: 'asked', time: 0, data });
+    outcomes.on({ ...event, kind: 'answered', time, data });
+  }
+  return outcomes.finish();
+}
+
+function operationRows(...failures: [Reason, number][]): string[] {
+  const lines = summaryLines(runScenario(quiet(1, 2), '1', []), countFailures(...failures), 0);
+  return lines.filter((line) => /^(ops|key) /.test(line));
+}
+
+test('the summary lists missing and existing keys apart from real failures', () => {
+  expect(operationRows(['no such key', 2], ['no such key', 2], ['exists', 3], ['full', 9])).toEqual(
+    [
+      'key not found 2, p50 2, p95 2, p99 2 ticks',
+      'key exists    1, p50 3, p95 3, p99 3 ticks',
+      'ops fail      1, p50 9, p95 9, p99 9 ticks',
+    ],
+  );
+});
+
+test('a healthy cluster has no row of failures', () => {
+  expect(operationRows(['no such key', 2])).toEqual(['key not found 1, p50 2, p95 2, p99 2 ticks']);
+});
+
+test('fail.count still includes every reason', () => {
+  expect(countFailures(['no such key', 2], ['exists', 3], ['full', 9]).fail).toMatchObject({
+    count: 3,
+    latencyTicks: { p50: 3, p99: 9 },
+  });
 });

@@ -5,18 +5,22 @@ import {
 import { DetectionTracker } from '../../../../src/analysis/measures/detection';
 import { Story } from '../../../support/hand-made-events';
 
-/** Node 3 fails at 100, is suspected 5 and 6 ticks later, removed 20 and 24 ticks later. */
+/** n3 fails at tick 100. n1 and n2 suspect it 5 and 6 ticks later. */
 function failing(): Story<DetectionTracker> {
-  const told = new Story(new DetectionTracker()).startsTogether(1, 2, 3).at(100).crashes(3).at(105);
-  return told.suspects(1, 3).at(106).suspects(2, 3);
+  const trace = new Story(new DetectionTracker())
+    .startsTogether(1, 2, 3)
+    .at(100)
+    .crashes(3)
+    .at(105);
+  return trace.suspects(1, 3).at(106).suspects(2, 3);
 }
 
 const removed = () => failing().at(120).removes(1, 3).at(124).removes(2, 3);
 
 type Limits = Omit<Parameters<typeof detectionTime>[2], 'check'>;
 
-function detected(told: Story<DetectionTracker>, now: number, limits: Limits) {
-  return detectionTime(told.sink, now, { check: 'detectionTime', ...limits });
+function detected(trace: Story<DetectionTracker>, now: number, limits: Limits) {
+  return detectionTime(trace.sink, now, { check: 'detectionTime', ...limits });
 }
 
 test.each([
@@ -32,40 +36,40 @@ test.each([
   expect(detected(removed(), 200, limits).verdict).toBe(verdict);
 });
 
-test('it is open until the time is up', () => {
+test('is undecided until the deadline passes', () => {
   expect(detected(failing(), 120, { firstTicks: 20 })).toEqual({
     check: 'detectionTime',
     verdict: 'unknown',
     evidence: [],
-    reason: 'n3, which failed at tick 100: the first removal is not over, 20 at most',
+    reason: 'n3 failed at tick 100: the first removal did not finish (limit: 20 ticks)',
     neededTicks: 121,
   });
   expect(detected(failing(), 121, { firstTicks: 20 }).verdict).toBe('fail');
 });
 
-test('what came of it, in words', () => {
+test('the reason gives the measured time and any exceeded limit', () => {
   expect(detected(removed(), 200, { firstTicks: 30, allTicks: 30 }).reason).toBe(
-    'removal by all took 24 ticks at most',
+    'removal by all nodes took at most 24 ticks',
   );
   expect(detected(removed(), 200, { allTicks: 23 }).reason).toBe(
-    'n3, which failed at tick 100: removal by all took 24 ticks, 23 at most',
+    'n3 failed at tick 100: removal by all nodes took 24 ticks (limit: 23 ticks)',
   );
 });
 
-test('a node that is back before its time is up says nothing, later it does', () => {
+test('ignores a node that restarts before the deadline, but not one that restarts later', () => {
   const back = () => failing().at(110).starts(3);
-  expect(detected(back(), 200, { firstTicks: 20 }).reason).toBe('no failure to judge');
+  expect(detected(back(), 200, { firstTicks: 20 }).reason).toBe('no failures to check');
   expect(detected(back(), 200, { firstTicks: 9 }).verdict).toBe('fail');
 });
 
-test('where nobody failed nothing can be told', () => {
-  const told = new Story(new DetectionTracker()).startsTogether(1, 2);
-  expect(detected(told, 200, { firstTicks: 20 }).verdict).toBe('unknown');
+test('is undecided if no node failed', () => {
+  const trace = new Story(new DetectionTracker()).startsTogether(1, 2);
+  expect(detected(trace, 200, { firstTicks: 20 }).verdict).toBe('unknown');
 });
 
-test('dissemination counts from the first removal', () => {
-  const of = (told: Story<DetectionTracker>, now: number, atMost: number) =>
-    disseminationTime(told.sink, now, atMost).verdict;
+test('dissemination time is measured from the first removal', () => {
+  const of = (trace: Story<DetectionTracker>, now: number, atMost: number) =>
+    disseminationTime(trace.sink, now, atMost).verdict;
   expect([of(removed(), 200, 4), of(removed(), 200, 3)]).toEqual(['pass', 'fail']);
   const half = failing().at(120).removes(1, 3);
   expect([of(half, 124, 4), of(half, 125, 4), of(failing(), 200, 4)]).toEqual([

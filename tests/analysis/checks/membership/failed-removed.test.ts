@@ -9,20 +9,20 @@ function verdictOf(story: Story<ViewTracker>, now: number): Verdict {
   return failedRemoved(story.sink, now, SETTLE);
 }
 
-test('has nothing to judge where nobody failed', () => {
+test('is undecided if no node failed', () => {
   expect(verdictOf(new Story(new ViewTracker()).startsTogether(1, 2), 700)).toMatchObject({
     verdict: 'unknown',
-    reason: 'no failure to judge',
+    reason: 'no failures to check',
   });
 });
 
-test('passes where all who are up removed whoever failed', () => {
+test('passes if every live node removed every failed node', () => {
   const story = new Story(new ViewTracker()).startsTogether(1, 2, 3, 4).at(100).crashes(3, 4);
   story.at(120).removedBy(3, 1, 2).removedBy(4, 1, 2);
   expect(verdictOf(story, 121).verdict).toBe('pass');
 });
 
-test('names who failed, when, and how many still have it; the failure is the evidence', () => {
+test('reports the failed node, the failure time and the nodes that have not removed it', () => {
   const story = new Story(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(2);
   const failure = story.id;
   story.at(120).removes(1, 2);
@@ -30,25 +30,25 @@ test('names who failed, when, and how many still have it; the failure is the evi
     check: 'failedRemoved',
     verdict: 'fail',
     evidence: [failure],
-    reason: '1 of 2, n3 the first, have not removed n2, which failed at tick 100',
+    reason: '1 of 2 live nodes, including n3, have not removed n2, which failed at tick 100',
   });
 });
 
-test('is open until a failure had time to be noticed, and then decided', () => {
+test('is undecided until the settle time has passed', () => {
   const story = new Story(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2);
   expect(verdictOf(story, 101).verdict).toBe('unknown');
   expect(verdictOf(story, 100 + SETTLE).verdict).toBe('unknown');
   expect(verdictOf(story, 101 + SETTLE).verdict).toBe('fail');
 });
 
-test('one old failure decides it, whatever failed lately', () => {
+test('fails on an old undetected failure even if there is a recent one', () => {
   const story = () => new Story(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(2);
   expect(verdictOf(story().at(690).crashes(3), 700).verdict).toBe('fail');
   const noticed = story().at(110).removes(1, 2).at(690).crashes(3);
   expect(verdictOf(noticed, 700).verdict).toBe('unknown');
 });
 
-test('who is removed too late, or is back before anybody noticed, was not removed in time', () => {
+test('fails if the removal or restart comes after the settle time', () => {
   const story = () => new Story(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2);
   expect(
     verdictOf(
@@ -65,7 +65,9 @@ test('who is removed too late, or is back before anybody noticed, was not remove
     700,
   );
   expect(late.verdict).toBe('fail');
-  expect(late.reason).toBe(`n1 kept n2, which failed at tick 100, for ${SETTLE + 1} ticks`);
+  expect(late.reason).toBe(
+    `n1 kept n2 in its view for ${SETTLE + 1} ticks after the failure at tick 100`,
+  );
   expect(
     verdictOf(
       story()
@@ -84,7 +86,7 @@ test('who is removed too late, or is back before anybody noticed, was not remove
   ).toBe('fail');
 });
 
-test('nobody need remove a node that they never had, or that is up again', () => {
+test('does not require removing a node that was never in the view or has restarted', () => {
   const stranger = new Story(new ViewTracker()).startsTogether(1, 2).at(5).starts(3).crashes(3);
   expect(verdictOf(stranger, 700).verdict).toBe('pass');
   const again = new Story(new ViewTracker())
@@ -96,13 +98,13 @@ test('nobody need remove a node that they never had, or that is up again', () =>
   expect(verdictOf(again, 700).verdict).toBe('pass');
 });
 
-test('a second life is not in the views that the first was removed from', () => {
+test('passes if a removed node restarts and fails again before rejoining', () => {
   const story = new Story(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2).at(120);
   story.removes(1, 2).at(130).starts(2).at(140).crashes(2);
   expect(verdictOf(story, 700).verdict).toBe('pass');
 });
 
-test('the views of those who are down, or started afterwards, are not asked', () => {
+test('ignores observers that are down or started after the failure', () => {
   const dead = new Story(new ViewTracker())
     .startsTogether(1, 2)
     .at(100)
@@ -113,7 +115,7 @@ test('the views of those who are down, or started afterwards, are not asked', ()
   expect(verdictOf(dead.at(200).starts(1), 700).verdict).toBe('pass');
 });
 
-test('a member that was removed by mistake and then failed is removed', () => {
+test('accepts a false removal that precedes the failure', () => {
   const story = new Story(new ViewTracker()).startsTogether(1, 2).at(90).removes(1, 2).at(100);
   expect(verdictOf(story.crashes(2), 700).verdict).toBe('pass');
 });

@@ -5,13 +5,13 @@ function story(subject: number): Story<JoinTracker> {
   return new Story(new JoinTracker(subject));
 }
 
-test('a node that never started', () => {
+test('a node that never started has no start or join times', () => {
   const { sink } = story(3).startsTogether(1, 2);
   expect(sink).toMatchObject({ startedAt: undefined, failedAt: undefined });
   expect([sink.joinedAt.size, [...sink.others.keys()]]).toEqual([0, [1, 2]]);
 });
 
-test('who took it in, and when, itself included', () => {
+test('records when each node, including the subject, added the subject to its view', () => {
   const { sink } = story(2).at(0).starts(1, 2, 3).at(2).joins(1, 2).joins(3, 1).at(5).joins(3, 2);
   expect(sink.startedAt).toBe(0);
   expect([...sink.others]).toEqual([
@@ -25,12 +25,12 @@ test('who took it in, and when, itself included', () => {
   ]);
 });
 
-test('the first time counts: neither its removal nor its return changes it', () => {
+test('keeps the first join time after a removal and rejoin', () => {
   const { sink } = story(2).startsTogether(1, 2).at(30).removes(1, 2).at(33).joins(1, 2);
   expect(sink.joinedAt.get(1)).toBe(1);
 });
 
-test('a late starter, and late others', () => {
+test('tracks nodes that start late', () => {
   const { sink } = story(2).at(0).starts(1).at(100).starts(2).at(104).joins(1, 2).at(200).starts(3);
   expect(sink.startedAt).toBe(100);
   expect(sink.others.get(3)).toBe(200);
@@ -38,27 +38,27 @@ test('a late starter, and late others', () => {
   expect(sink.joinedAt.has(3)).toBe(false);
 });
 
-test('its failure is kept, and undoes nothing', () => {
+test("records the subject's failure and keeps the join times", () => {
   const { sink } = story(2).startsTogether(1, 2).at(50).crashes(2).at(70).removes(1, 2);
   expect(sink).toMatchObject({ startedAt: 0, failedAt: 50 });
   expect(sink.joinedAt.get(1)).toBe(1);
 });
 
-test('in a new life it must be taken in anew, be that as a return', () => {
-  const told = story(2).startsTogether(1, 2, 3).at(50).crashes(2).at(60).starts(2);
-  expect(told.sink).toMatchObject({ startedAt: 60, failedAt: undefined });
-  expect([...told.sink.joinedAt]).toEqual([[2, 60]]);
-  told.at(63).hearsOfReturn(1, 2).at(64).joins(3, 2);
-  expect(told.sink.joinedAt.get(1)).toBe(63);
-  expect(told.sink.joinedAt.get(3)).toBe(64);
+test('resets the join times when the subject restarts', () => {
+  const trace = story(2).startsTogether(1, 2, 3).at(50).crashes(2).at(60).starts(2);
+  expect(trace.sink).toMatchObject({ startedAt: 60, failedAt: undefined });
+  expect([...trace.sink.joinedAt]).toEqual([[2, 60]]);
+  trace.at(63).hearsOfReturn(1, 2).at(64).joins(3, 2);
+  expect(trace.sink.joinedAt.get(1)).toBe(63);
+  expect(trace.sink.joinedAt.get(3)).toBe(64);
 });
 
-test('who fails is asked no more, and in a new life has to take it in anew', () => {
-  const told = story(2).startsTogether(1, 2, 3).at(50).crashes(3);
-  expect([...told.sink.others.keys()]).toEqual([1]);
-  expect(told.sink.joinedAt.has(3)).toBe(false);
-  told.at(55).starts(3);
-  expect(told.sink.others.get(3)).toBe(55);
-  expect(told.sink.joinedAt.has(3)).toBe(false);
-  expect(told.at(57).joins(3, 2).sink.joinedAt.get(3)).toBe(57);
+test('drops a failed observer, which must add the subject again after restarting', () => {
+  const trace = story(2).startsTogether(1, 2, 3).at(50).crashes(3);
+  expect([...trace.sink.others.keys()]).toEqual([1]);
+  expect(trace.sink.joinedAt.has(3)).toBe(false);
+  trace.at(55).starts(3);
+  expect(trace.sink.others.get(3)).toBe(55);
+  expect(trace.sink.joinedAt.has(3)).toBe(false);
+  expect(trace.at(57).joins(3, 2).sink.joinedAt.get(3)).toBe(57);
 });

@@ -2,7 +2,7 @@ import { noFalseRemovals } from '../../../../src/analysis/checks/membership/no-f
 import { ViewTracker } from '../../../../src/analysis/checks/membership/view-tracker';
 import { Story } from '../../../support/hand-made-events';
 
-test('passes where only the dead were removed', () => {
+test('passes if only failed nodes were removed', () => {
   const story = new Story(new ViewTracker())
     .startsTogether(1, 2)
     .at(40)
@@ -13,22 +13,22 @@ test('passes where only the dead were removed', () => {
     check: 'noFalseRemovals',
     verdict: 'pass',
     evidence: [],
-    reason: 'no node that was up was removed',
+    reason: 'no live node was removed',
   });
 });
 
-test('fails for good, even where the member returned', () => {
+test('fails even if the removed node rejoins', () => {
   const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
   const removal = story.id;
   expect(noFalseRemovals(story.at(45).joins(1, 2).sink)).toEqual({
     check: 'noFalseRemovals',
     verdict: 'fail',
     evidence: [removal],
-    reason: 'n1 removed n2, which was up, at tick 40',
+    reason: 'n1 removed the live node n2 at tick 40',
   });
 });
 
-test('does not mind those that may be removed, or so many', () => {
+test('tolerates the removals allowed by except and atMost', () => {
   const story = new Story(new ViewTracker())
     .startsTogether(1, 2, 3)
     .at(40)
@@ -40,16 +40,16 @@ test('does not mind those that may be removed, or so many', () => {
   expect(verdict({ atMost: 1 })).toBe('fail');
   expect(verdict({ atMost: 2 })).toBe('pass');
   expect(noFalseRemovals(story.sink, { except: [2], atMost: 1 }).reason).toBe(
-    '1 times a node that was up was removed, but for n2',
+    '1 false removal, not counting n2',
   );
 });
 
-test('names three of them, and shows ten', () => {
+test('describes three removals and cites ten events', () => {
   const story = new Story(new ViewTracker()).startsTogether(1, 2);
   for (let tick = 20; tick < 35; tick++) story.at(tick).removes(1, 2).joins(1, 2);
   const { reason, evidence } = noFalseRemovals(story.sink);
   expect(reason).toBe(
-    [20, 21, 22].map((tick) => `n1 removed n2, which was up, at tick ${tick}; `).join('') +
+    [20, 21, 22].map((tick) => `n1 removed the live node n2 at tick ${tick}; `).join('') +
       'and 12 more',
   );
   expect(evidence).toHaveLength(10);

@@ -5,24 +5,24 @@ function members(views: ViewTracker, node: number): number[] {
   return [...views.boots.get(node)!.view.keys()].sort((a, b) => a - b);
 }
 
-test('nothing happened', () => {
+test('starts empty', () => {
   const views = new ViewTracker();
   expect(views.up()).toEqual([]);
   expect([views.lastChange, views.falseRemovalCount, views.falseRemovals]).toEqual([0, 0, []]);
 });
 
-test('nodes that are up are told in the order of their numbers, whenever they started', () => {
+test('lists live nodes in numeric order, regardless of start time', () => {
   const { sink } = new Story(new ViewTracker()).at(0).starts(10, 9, 2).at(7).starts(1).crashes(9);
   expect(sink.up()).toEqual([1, 2, 10]);
 });
 
-test('a view holds whom its node took in and did not take out', () => {
+test('a view contains the members that were added and not removed', () => {
   const { sink } = new Story(new ViewTracker()).startsTogether(1, 2, 3).at(30).removes(1, 3);
   expect(members(sink, 1)).toEqual([1, 2]);
   expect(members(sink, 2)).toEqual([1, 2, 3]);
 });
 
-test('a life tells when it began and ended, and by which event', () => {
+test('a boot records its start time, failure time and latest lifecycle event', () => {
   const story = new Story(new ViewTracker()).at(4).starts(1);
   expect(story.sink.boots.get(1)).toMatchObject({ startedAt: 4, failedAt: undefined });
   expect(story.sink.boots.get(1)!.changedBy).toBe(1);
@@ -31,7 +31,7 @@ test('a life tells when it began and ended, and by which event', () => {
   expect(story.sink.lastChange).toBe(9);
 });
 
-test('a node that starts again knows nobody but itself', () => {
+test("a restarted node's view contains only itself", () => {
   const story = new Story(new ViewTracker()).startsTogether(1, 2).at(5).crashes(2).at(8).starts(2);
   expect(members(story.sink, 2)).toEqual([2]);
   expect(members(story.sink, 1)).toEqual([1, 2]);
@@ -40,20 +40,20 @@ test('a node that starts again knows nobody but itself', () => {
 });
 
 describe('a removal is false', () => {
-  test('where the member was up all the time', () => {
+  test('if the member was up the whole time', () => {
     const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
     const removal = { event: story.id, time: 40, observer: 1, member: 2 };
     expect(story.sink.falseRemovals).toEqual([removal]);
     expect(story.sink.falseRemovalCount).toBe(1);
   });
 
-  test('where it returned, and is taken out once more', () => {
+  test('each time a live member is removed again after rejoining', () => {
     const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
     story.at(45).joins(1, 2).at(90).removes(1, 2);
     expect(story.sink.falseRemovals.map(({ time }) => time)).toEqual([40, 90]);
   });
 
-  test('where the observer knows of its new life', () => {
+  test('if the member restarted and the observer knows its new boot', () => {
     const story = new Story(new ViewTracker())
       .startsTogether(1, 2)
       .at(40)
@@ -64,30 +64,30 @@ describe('a removal is false', () => {
     expect(story.sink.falseRemovalCount).toBe(1);
   });
 
-  test('where it fails a tick after', () => {
+  test('even if the member fails one tick later', () => {
     const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
     story.at(41).crashes(2);
     expect(story.sink.falseRemovalCount).toBe(1);
   });
 
-  test('by an observer that dies of it', () => {
+  test('even if the observer then crashes', () => {
     const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2).crashes(1);
     expect(story.sink.falseRemovalCount).toBe(1);
   });
 });
 
-describe('a removal is right', () => {
-  test('where the member failed', () => {
+describe('a removal is correct', () => {
+  test('if the member failed', () => {
     const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).crashes(2);
     expect(story.at(60).removes(1, 2).sink.falseRemovalCount).toBe(0);
   });
 
-  test('where it failed in the same tick', () => {
+  test('if the member failed in the same tick', () => {
     const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).crashes(2).removes(1, 2);
     expect(story.sink.falseRemovalCount).toBe(0);
   });
 
-  test('where it started again, and the observer knows its earlier life only', () => {
+  test('if the member restarted and the observer knows only its earlier boot', () => {
     const story = new Story(new ViewTracker())
       .startsTogether(1, 2)
       .at(40)
@@ -98,7 +98,7 @@ describe('a removal is right', () => {
   });
 });
 
-test('of very many false removals the first thousand are kept, and all are counted', () => {
+test('keeps the first 1,000 false removals and counts all of them', () => {
   const story = new Story(new ViewTracker()).startsTogether(1, 2);
   for (let tick = 2; tick < 1203; tick++) story.at(tick).removes(1, 2).joins(1, 2);
   const { falseRemovals, falseRemovalCount } = story.sink;

@@ -4,8 +4,8 @@ import type { Outcome } from '../../../../src/node/store/events';
 import type { OperationName, Reason } from '../../../../src/node/store/messages';
 import { cluster, type ClusterOptions } from '../../../../src/scenario/builder/cluster';
 
-/** Tells of operations, the first of them number 1. */
-class Told {
+/** Feeds operation events to an `AvailabilityCheck`. Request numbers start at 1. */
+class AvailabilityStory {
   readonly availability: AvailabilityCheck;
   private requests = 0;
 
@@ -20,19 +20,25 @@ class Told {
   }
 
   begins(client: number, node = 1): object {
-    const told = { client, request: ++this.requests, operation: 'update', key: 'k', value: '' };
-    this.tell(client > 0 ? 'asked' : 'invoked', node, told);
-    return told;
+    const operation = {
+      client,
+      request: ++this.requests,
+      operation: 'update',
+      key: 'k',
+      value: '',
+    };
+    this.tell(client > 0 ? 'asked' : 'invoked', node, operation);
+    return operation;
   }
 
-  /** A coordinator comes to the end of what it was asked. */
-  completes(told: object, outcome: Outcome, reason: Reason): this {
-    return this.tell('completed', 1, { ...told, outcome, reason });
+  /** The coordinator completes the operation. */
+  completes(operation: object, outcome: Outcome, reason: Reason): this {
+    return this.tell('completed', 1, { ...operation, outcome, reason });
   }
 
-  /** A client has its answer. */
-  answers(told: object, outcome: Outcome, reason: Reason = ''): this {
-    return this.tell('answered', 1, { ...told, outcome, reason });
+  /** The client receives a response. */
+  answers(operation: object, outcome: Outcome, reason: Reason = ''): this {
+    return this.tell('answered', 1, { ...operation, outcome, reason });
   }
 
   get reason(): string {
@@ -49,36 +55,36 @@ const ENDS: readonly (readonly [Outcome, Reason, number])[] = [
   ['unknown', 'no quorum', 0],
 ];
 
-describe.each(ENDS)('an operation that ends %s, for %j', (outcome, reason, answered) => {
-  const told = `${answered} of 1 operations were answered`;
+describe.each(ENDS)('an operation with outcome %s and reason %j', (outcome, reason, answered) => {
+  const expected = `${answered} of 1 operations were answered`;
 
-  test('counts so for a script', () => {
-    const story = new Told();
-    expect(story.completes(story.begins(0), outcome, reason).reason).toBe(told);
+  test('is classified when a scripted operation completes', () => {
+    const story = new AvailabilityStory();
+    expect(story.completes(story.begins(0), outcome, reason).reason).toBe(expected);
   });
 
-  test('counts so for a client, once', () => {
-    const story = new Told();
+  test('is counted once for a client, regardless of retries', () => {
+    const story = new AvailabilityStory();
     const begun = story.begins(3);
     story.tell('invoked', 1, begun).tell('invoked', 2, begun);
     story.completes(begun, 'unknown', 'no quorum');
-    expect(story.reason).toBe('no operation ended');
+    expect(story.reason).toBe('no operations finished');
     story.completes(begun, outcome, reason).completes(begun, 'fail', 'exists');
-    expect(story.answers(begun, outcome, reason).reason).toBe(told);
-    expect(story.completes(begun, outcome, reason).reason).toBe(told);
+    expect(story.answers(begun, outcome, reason).reason).toBe(expected);
+    expect(story.completes(begun, outcome, reason).reason).toBe(expected);
   });
 });
 
-test('a client that nobody answered, or that was refused once it had asked again, has no answer', () => {
-  const story = new Told();
+test('a client operation is unanswered if it times out or is rejected on a retry', () => {
+  const story = new AvailabilityStory();
   const [silent, refused] = [story.begins(1), story.begins(1)];
   story.answers(silent, 'unknown');
   story.completes(refused, 'fail', 'no such key').answers(refused, 'unknown', 'no such key');
   expect(story.reason).toBe('0 of 2 operations were answered');
 });
 
-test('scripted operations end with their coordinator, without an answer; clients’ go on', () => {
-  const story = new Told();
+test('a coordinator crash ends scripted operations unanswered, but not client operations', () => {
+  const story = new AvailabilityStory();
   const [, , clients] = [story.begins(0, 1), story.begins(0, 2), story.begins(5, 1)];
   story.tell('crashed', 1);
   expect(story.reason).toBe('0 of 1 operations were answered');
@@ -86,9 +92,9 @@ test('scripted operations end with their coordinator, without an answer; clients
   expect(story.tell('stopped', 2).reason).toBe('1 of 3 operations were answered');
 });
 
-test('the share is what is asked for, or more', () => {
+test('passes if the answered fraction reaches the threshold', () => {
   const verdictOf = (atLeast: number, ends = ENDS) => {
-    const story = new Told(atLeast);
+    const story = new AvailabilityStory(atLeast);
     for (const [outcome, reason] of ends) story.completes(story.begins(0), outcome, reason);
     return story.availability.verdict().verdict;
   };
@@ -96,7 +102,7 @@ test('the share is what is asked for, or more', () => {
   expect(verdictOf(0, [])).toBe('unknown');
 });
 
-test('in a window those count that began in it, whenever they end', () => {
+test('a window includes the operations that began in it, whenever they finish', () => {
   const availability = new AvailabilityCheck({ atLeast: 1, firstTick: 10, lastTick: 20 });
   const tell = (kind: string, time: number, data: object) => {
     availability.on({ id: 1, time, node: 1, kind, cause: 0, a: 0, b: 0, c: 0, data });
@@ -105,13 +111,13 @@ test('in a window those count that began in it, whenever they end', () => {
     tell('asked', time, { client: 1, request });
     tell('invoked', time, { client: 0, request });
   }
-  expect(availability.verdict().reason).toBe('no operation ended');
+  expect(availability.verdict().reason).toBe('no operations finished');
   for (const [request, outcome] of ['unknown', 'ok', 'unknown', 'unknown'].entries()) {
     tell('answered', 30, { client: 1, request, outcome });
     tell('completed', 30, { client: 0, request, outcome });
   }
   expect(availability.verdict().reason).toBe(
-    '2 of 4 operations that began from tick 10 to 20 were answered',
+    '2 of 4 operations that began between tick 10 and tick 20 were answered',
   );
 });
 
@@ -144,9 +150,9 @@ describe('in a run', () => {
     ['delete', {}, 'no such key, no such key: 2 of 2'],
     ['create', full, 'full, full: 0 of 2'],
     ['update', full, 'no such key, no such key: 2 of 2'],
-    // First nobody answers in time, then too few are in view.
+    // The first operation times out. By the second, the view is too small for a quorum.
     ['create', alone, 'no quorum, no quorum: 0 of 2'],
-  ])('%s, %j', (operation, options, told) => {
-    expect(reasonOf(operation, options)).toBe(told);
+  ])('%s, %j', (operation, options, expected) => {
+    expect(reasonOf(operation, options)).toBe(expected);
   });
 });

@@ -22,7 +22,7 @@ test.each([
 ])(
   'a value due at 100 and missing at %i gives %i stale and %i undecided reads',
   (at, stale, undecided) => {
-    const ledger = new StaleReadDetector(40);
+    const detector = new StaleReadDetector(40);
     const put = {
       client: 1,
       request: 1,
@@ -40,7 +40,10 @@ test.each([
       ['answered', at, { ...read, outcome: 'fail' }],
     ] as const;
     for (const [kind, time, data] of events)
-      ledger.on({ id: 1, node: 1, kind, time, data } as EventView);
-    expect([ledger.staleReads.length, ledger.undecidedByClockFaults]).toEqual([stale, undecided]);
+      detector.on({ id: 1, node: 1, kind, time, data } as EventView);
+    expect([detector.staleReads.length, detector.undecidedByClockFaults]).toEqual([
+      stale,
+      undecided,
+    ]);
   },
 );

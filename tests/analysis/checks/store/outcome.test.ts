@@ -22,8 +22,8 @@ const FAULTS: readonly FaultStep[] = [
   { id: 'd', at: 71, crash: { nodes: [3] } },
 ];
 
-/** What comes of an expectation, in words. */
-function told(expectation: Outcome): string {
+/** Returns the verdict and reason of an `outcome` check. */
+function verdictOf(expectation: Outcome): string {
   const run = runScenario(
     cluster({
       nodes: 5,
@@ -40,28 +40,34 @@ function told(expectation: Outcome): string {
 }
 
 test.each<[Outcome, string]>([
-  [{ operation: 'create', is: 'ok' }, 'pass: create came to ok (v)'],
-  [{ operation: 'create', is: 'fail' }, 'fail: create came to ok (v)'],
-  [{ operation: 'read', is: 'ok', value: 'v' }, 'pass: read came to ok (v)'],
-  [{ operation: 'read', is: 'ok', value: 'w' }, 'fail: read came to ok (v)'],
-  [{ operation: 'gone', is: 'fail' }, 'pass: gone came to fail (no such key)'],
-  [{ operation: 'gone', is: 'ok' }, 'fail: gone came to fail (no such key)'],
-  // Its coordinator was down: nothing was done.
-  [{ operation: 'nobody', is: 'fail' }, 'pass: nobody came to fail'],
-  [{ operation: 'nobody', is: 'unknown' }, 'fail: nobody came to fail'],
-  // No quorum in time.
-  [{ operation: 'cut off', is: 'unknown' }, 'pass: cut off came to unknown (no quorum)'],
-  // Its coordinator died; the run was over.
-  [{ operation: 'lost', is: 'unknown' }, 'pass: lost came to unknown'],
-  [{ operation: 'lost', is: 'fail' }, 'fail: lost came to unknown'],
-  [{ operation: 'too late', is: 'unknown' }, 'pass: too late came to unknown'],
-  [{ operation: 'too late', is: 'unknown', value: 'v' }, 'fail: too late came to unknown'],
-  [{ operation: 'no such', is: 'fail' }, 'unknown: no operation "no such" was begun'],
+  [{ operation: 'create', is: 'ok' }, 'pass: operation "create" had outcome ok ("v")'],
+  [{ operation: 'create', is: 'fail' }, 'fail: operation "create" had outcome ok ("v")'],
+  [{ operation: 'read', is: 'ok', value: 'v' }, 'pass: operation "read" had outcome ok ("v")'],
+  [{ operation: 'read', is: 'ok', value: 'w' }, 'fail: operation "read" had outcome ok ("v")'],
+  [{ operation: 'gone', is: 'fail' }, 'pass: operation "gone" had outcome fail (no such key)'],
+  [{ operation: 'gone', is: 'ok' }, 'fail: operation "gone" had outcome fail (no such key)'],
+  // The coordinator was down, so the operation never started.
+  [{ operation: 'nobody', is: 'fail' }, 'pass: operation "nobody" had outcome fail'],
+  [{ operation: 'nobody', is: 'unknown' }, 'fail: operation "nobody" had outcome fail'],
+  // The operation timed out without a quorum.
+  [
+    { operation: 'cut off', is: 'unknown' },
+    'pass: operation "cut off" had outcome unknown (no quorum)',
+  ],
+  // The coordinator crashed, or the run ended first.
+  [{ operation: 'lost', is: 'unknown' }, 'pass: operation "lost" had outcome unknown'],
+  [{ operation: 'lost', is: 'fail' }, 'fail: operation "lost" had outcome unknown'],
+  [{ operation: 'too late', is: 'unknown' }, 'pass: operation "too late" had outcome unknown'],
+  [
+    { operation: 'too late', is: 'unknown', value: 'v' },
+    'fail: operation "too late" had outcome unknown',
+  ],
+  [{ operation: 'no such', is: 'fail' }, 'unknown: no operation "no such" was started'],
 ])('%j', (expectation, expected) => {
-  expect(told(expectation)).toBe(expected);
+  expect(verdictOf(expectation)).toBe(expected);
 });
 
-test('the evidence is the end of the operation', () => {
+test("a failed check cites the operation's completed event", () => {
   const run = runScenario(
     cluster({
       nodes: 5,

@@ -5,17 +5,17 @@ import { StoreHistory } from '../../../support/store-history';
 
 /** Tombstones are kept for 50 ticks. */
 function story(): StoreHistory<ReadsAreMonotone> {
-  const forgotten = new PurgeTracker(50);
-  return new StoreHistory(new ReadsAreMonotone(forgotten), forgotten);
+  const purges = new PurgeTracker(50);
+  return new StoreHistory(new ReadsAreMonotone(purges), purges);
 }
 
 function verdictOf({ sink }: StoreHistory<ReadsAreMonotone>): string {
   return finalizeDefaultVerdict(sink.verdict()).verdict;
 }
 
-test('reads that give the same or newer, and reads of other keys', () => {
-  const told = story().does('read', 'k', 0, '').does('read', 'k', 3).does('read', 'k', 3);
-  expect(told.does('read', 'k', 4).does('read', 'other', 1).sink.verdict()).toEqual({
+test('passes if each read of a key returns the same version or a newer one', () => {
+  const trace = story().does('read', 'k', 0, '').does('read', 'k', 3).does('read', 'k', 3);
+  expect(trace.does('read', 'k', 4).does('read', 'other', 1).sink.verdict()).toEqual({
     check: 'readsAreMonotone',
     verdict: 'pass',
     evidence: [],
@@ -26,64 +26,64 @@ test('reads that give the same or newer, and reads of other keys', () => {
 test.each([
   [2, 'v2', '"v2"'],
   [0, '', 'nothing'],
-])('one that gives version %d after 3 is told, with both', (version, value, what) => {
-  const told = story().does('read', 'k', 3);
-  const before = told.id;
-  expect(told.at(9).does('read', 'k', version, value).sink.verdict()).toEqual({
+])('reading version %d after version 3 fails and cites both reads', (version, value, what) => {
+  const trace = story().does('read', 'k', 3);
+  const before = trace.id;
+  expect(trace.at(9).does('read', 'k', version, value).sink.verdict()).toEqual({
     check: 'readsAreMonotone',
     verdict: 'fail',
-    evidence: [told.id, before],
-    reason: `a read of "k" returned ${what} at tick 9, which is older than what an earlier read returned`,
+    evidence: [trace.id, before],
+    reason: `a read of "k" returned ${what} at tick 9, which is older than the result of an earlier read`,
   });
 });
 
-test('of two reads that find nothing neither gives less', () => {
-  const told = story().does('read', 'k', 3, '').does('read', 'k', 0, '');
-  expect(verdictOf(told)).toBe('pass');
-  expect(verdictOf(told.does('read', 'k', 2))).toBe('fail');
+test('two reads that find no value are not ordered', () => {
+  const trace = story().does('read', 'k', 3, '').does('read', 'k', 0, '');
+  expect(verdictOf(trace)).toBe('pass');
+  expect(verdictOf(trace.does('read', 'k', 2))).toBe('fail');
 });
 
-test('what a write put there, and nobody has read, is no matter', () => {
+test('ignores a newer write that no read has returned', () => {
   expect(verdictOf(story().does('put', 'k', 5).does('read', 'k', 3))).toBe('pass');
 });
 
-test('of reads that overlap either may give more', () => {
-  const told = story();
-  const long = told.wants(0, 'read', 'k');
-  told.invokes(1, long).does('read', 'k', 3).completes(1, long, { version: 2, value: 'v2' });
-  expect(verdictOf(told)).toBe('pass');
-  // It tells nobody less than was known.
-  expect(verdictOf(told.does('read', 'k', 2))).toBe('fail');
+test('concurrent reads may return versions in either order', () => {
+  const trace = story();
+  const long = trace.wants(0, 'read', 'k');
+  trace.invokes(1, long).does('read', 'k', 3).completes(1, long, { version: 2, value: 'v2' });
+  expect(verdictOf(trace)).toBe('pass');
+  // The older result does not lower the version that later reads must return.
+  expect(verdictOf(trace.does('read', 'k', 2))).toBe('fail');
 });
 
-test("a client's read lasts until it has its answer; what comes later tells nobody anything", () => {
-  const told = story();
-  const read = told.wants(1, 'read', 'k');
-  told.asks(read).invokes(1, read).completes(1, read, { version: 3 });
-  expect(verdictOf(told.completes(2, read, { version: 5 }).does('read', 'k', 2))).toBe('pass');
-  told.answers(read).completes(3, read, { version: 7 });
-  expect(verdictOf(told.does('read', 'k', 3))).toBe('pass');
-  expect(verdictOf(told.does('read', 'k', 2))).toBe('fail');
+test('a client read ends with its response, and later attempts are ignored', () => {
+  const trace = story();
+  const read = trace.wants(1, 'read', 'k');
+  trace.asks(read).invokes(1, read).completes(1, read, { version: 3 });
+  expect(verdictOf(trace.completes(2, read, { version: 5 }).does('read', 'k', 2))).toBe('pass');
+  trace.answers(read).completes(3, read, { version: 7 });
+  expect(verdictOf(trace.does('read', 'k', 3))).toBe('pass');
+  expect(verdictOf(trace.does('read', 'k', 2))).toBe('fail');
 });
 
-test('and its answer is that of the first attempt that has one', () => {
-  const told = story();
-  const read = told.wants(1, 'read', 'k');
-  told.asks(read).invokes(1, read).completes(1, read, { outcome: 'unknown' });
-  told.completes(2, read, { outcome: 'fail', reason: 'wrong epoch' });
-  told.completes(2, read, { version: 3 }).answers(read);
-  expect(verdictOf(told.does('read', 'k', 2))).toBe('fail');
+test('a client read uses the result of the first attempt that produced one', () => {
+  const trace = story();
+  const read = trace.wants(1, 'read', 'k');
+  trace.asks(read).invokes(1, read).completes(1, read, { outcome: 'unknown' });
+  trace.completes(2, read, { outcome: 'fail', reason: 'wrong epoch' });
+  trace.completes(2, read, { version: 3 }).answers(read);
+  expect(verdictOf(trace.does('read', 'k', 2))).toBe('fail');
 });
 
-test('once a tombstone is forgotten, what was read before it need not be there', () => {
-  const told = story().does('read', 'k', 3).purges(2, 'k', 4);
-  expect(verdictOf(told.does('read', 'k', 0, ''))).toBe('pass');
+test('a read may find no value after a newer tombstone is purged', () => {
+  const trace = story().does('read', 'k', 3).purges(2, 'k', 4);
+  expect(verdictOf(trace.does('read', 'k', 0, ''))).toBe('pass');
   const tooOld = story().does('read', 'k', 3).purges(2, 'k', 2).purges(2, 'other', 9);
   expect(verdictOf(tooOld.does('read', 'k', 0, ''))).toBe('fail');
 });
 
-test('or once its grace is over, when replicas may be about to forget it', () => {
-  const told = () => story().does('read', 'k', 3).does('delete', 'k', 4);
-  expect(verdictOf(told().at(53).does('read', 'k', 0, ''))).toBe('fail');
-  expect(verdictOf(told().at(54).does('read', 'k', 0, ''))).toBe('pass');
+test("a read may find no value after a tombstone's grace period", () => {
+  const trace = () => story().does('read', 'k', 3).does('delete', 'k', 4);
+  expect(verdictOf(trace().at(53).does('read', 'k', 0, ''))).toBe('fail');
+  expect(verdictOf(trace().at(54).does('read', 'k', 0, ''))).toBe('pass');
 });

@@ -10,25 +10,25 @@ const SETTLE = 50;
 
 class Both implements EventSink {
   readonly copies = new ReplicaTracker(3, COURSE_PLAN);
-  readonly forgotten = new PurgeTracker(Infinity);
+  readonly purges = new PurgeTracker(Infinity);
   readonly kinds = [...this.copies.kinds];
 
   on(event: EventView): void {
     this.copies.on(event);
-    if (event.kind === 'purged') this.forgotten.on(event);
+    if (event.kind === 'purged') this.purges.on(event);
   }
 }
 
-/** Of four nodes 3, 4 and 1 are to hold the key `k`; without 3 it is 4, 1 and 2. */
+/** With four nodes, the replicas of `k` are n3, n4 and n1. Without n3, they are n4, n1 and n2. */
 function nodes(...up: number[]): Story<Both> {
   return new Story(new Both()).startsTogether(...up).at(10);
 }
 
 function verdictOf({ sink }: Story<Both>, now = 700, mergeTicks = 0): Verdict {
-  return replicasAgree(sink.copies, sink.forgotten, now, SETTLE, mergeTicks);
+  return replicasAgree(sink.copies, sink.purges, now, SETTLE, mergeTicks);
 }
 
-/** The reason, where that is found. */
+/** Returns the reason if the check fails, and the verdict otherwise. */
 function problem(story: Story<Both>): string {
   const { verdict, reason } = verdictOf(story);
   return verdict === 'fail' ? reason : verdict;
@@ -36,57 +36,57 @@ function problem(story: Story<Both>): string {
 
 const REPLICAS = [3, 4, 1];
 
-test('passes where all have the same, tombstones and keys that nobody has included', () => {
+test('passes if all replicas have the same version, including tombstones and absent keys', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', REPLICAS);
   story.operates(2, 'delete', 'k', REPLICAS).operates(2, 'read', 'other', REPLICAS);
   expect(verdictOf(story)).toEqual({
     check: 'replicasAgree',
     verdict: 'pass',
     evidence: [],
-    reason: 'the replicas of every key (1) agree',
+    reason: 'the replicas of every key agree (1 checked)',
   });
 });
 
-test('who has another version is named, with the write that was acknowledged', () => {
+test('reports replicas with different versions and cites the acknowledged write', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', REPLICAS);
   story.operates(2, 'update', 'k', [3, 4]);
   expect(verdictOf(story)).toEqual({
     check: 'replicasAgree',
     verdict: 'fail',
     evidence: [story.id],
-    reason: 'n3, n4 had another version of "k" than n1',
+    reason: 'n3, n4 had a different version of "k" than n1',
   });
 });
 
-test('who has nothing, be it that the others have a tombstone', () => {
+test('reports a replica without a copy, even if the others have a tombstone', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [3, 4]);
-  expect(problem(story)).toBe('n1 had nothing under "k"');
-  expect(problem(story.operates(2, 'delete', 'k', [3, 4]))).toBe('n1 had nothing under "k"');
+  expect(problem(story)).toBe('n1 had no copy of "k"');
+  expect(problem(story.operates(2, 'delete', 'k', [3, 4]))).toBe('n1 had no copy of "k"');
 });
 
-test('who keeps what is not to be there', () => {
+test('reports a node that stores a key it does not own', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [3, 4, 1, 2]);
-  expect(problem(story)).toBe('n2 kept "k", though not a replica of it');
+  expect(problem(story)).toBe('n2 stored "k" despite not owning it');
   expect(problem(story.handsOff(2, 'k'))).toBe('pass');
   const alone = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [2]);
-  expect(problem(alone)).toBe('n2 kept "k", though not a replica of it');
+  expect(problem(alone)).toBe('n2 stored "k" despite not owning it');
 });
 
-test('whoever is down has no part in it', () => {
+test('ignores nodes that are down', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [4, 1, 2]).at(100).crashes(3);
   expect(problem(story)).toBe('pass');
 });
 
-test('a tombstone may be forgotten by one before another, what it deleted not be there', () => {
+test('replicas may purge a tombstone at different times, but none may keep the deleted value', () => {
   const deleted = nodes(1, 2, 3, 4).operates(2, 'create', 'k', REPLICAS);
   deleted.operates(2, 'delete', 'k', REPLICAS).at(200).purges(3, 'k');
   expect(problem(deleted)).toBe('pass');
   const missed = nodes(1, 2, 3, 4).operates(2, 'create', 'k', REPLICAS);
   missed.operates(2, 'delete', 'k', [3, 4]).at(200).purges(3, 'k').purges(4, 'k');
-  expect(problem(missed)).toBe('n3, n4 had nothing under "k"');
+  expect(problem(missed)).toBe('n3, n4 had no copy of "k"');
 });
 
-test('is open until the replicas had time since the key, or a node, has changed', () => {
+test('is undecided for the settle time after a write or a fault', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [3, 4]);
   const changed = story.now;
   expect(verdictOf(story, changed + SETTLE).verdict).toBe('unknown');
@@ -98,7 +98,7 @@ test('is open until the replicas had time since the key, or a node, has changed'
   }
 });
 
-test('where rings follow views and nodes that were up were removed, until these merged', () => {
+test('on a view-based ring, allows the merge time after a false removal', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [3, 4]).at(100).removes(1, 4);
   expect(verdictOf(story, SETTLE + 200, 200).verdict).toBe('unknown');
   expect(verdictOf(story, SETTLE + 300, 200).verdict).toBe('fail');

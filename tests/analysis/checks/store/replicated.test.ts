@@ -7,7 +7,7 @@ import { COURSE_PLAN } from '../../../support/course-plan';
 
 const SETTLE = 50;
 
-/** Of four nodes 3, 4 and 1 are to hold the keys `k` and `old`; without 3 it is 4, 1 and 2. */
+/** With four nodes, `k` and `old` belong on n3, n4 and n1. Without n3, on n4, n1 and n2. */
 function nodes(...up: number[]): Story<ReplicaTracker> {
   return new Story(new ReplicaTracker(3, COURSE_PLAN)).startsTogether(...up).at(10);
 }
@@ -16,20 +16,20 @@ function verdictOf({ sink }: Story<ReplicaTracker>, now: number): Verdict {
   return replicated(sink, now, SETTLE);
 }
 
-test('has nothing to judge where nothing was written', () => {
+test('is undecided if nothing was written', () => {
   expect(verdictOf(nodes(1, 2, 3), 700)).toMatchObject({
     verdict: 'unknown',
-    reason: 'no key to judge: none has an acknowledged value',
+    reason: 'no keys to check: no key has an acknowledged value',
   });
 });
 
-test('passes where every key is on its nodes, deleted ones aside', () => {
+test('passes if every key that is not deleted is on all its replicas', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [3, 4, 1]);
   story.operates(2, 'create', 'gone', [3, 4, 1]).operates(2, 'delete', 'gone', [3, 4]);
-  expect(verdictOf(story, 700).reason).toBe('every key (1) is on its nodes');
+  expect(verdictOf(story, 700).reason).toBe('every key is fully replicated (1 checked)');
 });
 
-test('names the key, who lacks and who has it; the write that lacks them is the evidence', () => {
+test('reports the key and the nodes that lack and hold it, and cites the write', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'other', [3, 4, 1]);
   story.operates(2, 'create', 'k', [1, 3]);
   const write = story.id;
@@ -41,7 +41,7 @@ test('names the key, who lacks and who has it; the write that lacks them is the 
   });
 });
 
-test('as many copies on other nodes are not enough', () => {
+test('copies on non-replicas do not count', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [1, 2, 3]);
   expect(verdictOf(story, 700)).toMatchObject({
     verdict: 'fail',
@@ -49,7 +49,7 @@ test('as many copies on other nodes are not enough', () => {
   });
 });
 
-test('is open until a lost copy had time to be made again, and then decided', () => {
+test('is undecided for the settle time after a copy is lost', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [3, 4, 1]).at(100).crashes(3);
   expect(verdictOf(story, 101).verdict).toBe('unknown');
   expect(verdictOf(story, 100 + SETTLE).verdict).toBe('unknown');
@@ -57,7 +57,7 @@ test('is open until a lost copy had time to be made again, and then decided', ()
   expect(verdictOf(story.at(125).copies(2, 'k', 4), 101 + SETTLE).verdict).toBe('pass');
 });
 
-test('where rings follow views and nodes that were up were removed, it is open until these merged', () => {
+test('on a view-based ring, allows the merge time after a false removal', () => {
   const at = (now: number, operators?: readonly number[]) => {
     const story = new Story(new ReplicaTracker(3, { ...COURSE_PLAN, owners: operators }))
       .startsTogether(1, 2, 3, 4)
@@ -70,7 +70,7 @@ test('where rings follow views and nodes that were up were removed, it is open u
   expect(at(SETTLE + 200, [1, 2, 3, 4])).toBe('fail');
 });
 
-test('a key that lacks a copy for long decides it, whatever else is on its way', () => {
+test('fails on a long under-replicated key even if another key is still replicating', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'old', [3, 4]).at(690);
   story.operates(2, 'create', 'k', [1]);
   expect(verdictOf(story, 700)).toMatchObject({
@@ -79,7 +79,7 @@ test('a key that lacks a copy for long decides it, whatever else is on its way',
   });
 });
 
-test('where fewer nodes are up than copies are wanted, one on each is enough', () => {
+test('with fewer live nodes than replicas, one copy per node is enough', () => {
   const two = nodes(1, 2).operates(1, 'create', 'k', [1, 2]);
   expect(verdictOf(two, 700).verdict).toBe('pass');
   expect(verdictOf(two.at(400).crashes(1), 700).verdict).toBe('pass');
@@ -92,20 +92,20 @@ test('where fewer nodes are up than copies are wanted, one on each is enough', (
 });
 
 test.each<[string, (story: Story<ReplicaTracker>) => void]>([
-  ['a node that has only just started', (story) => void story.starts(4)],
+  ['a node start', (story) => void story.starts(4)],
   [
-    'a node that has only just gone on',
+    'a node resuming',
     ({ sink }) => {
       sink.on(event('resumed'));
     },
   ],
   [
-    'a link that has only just healed',
+    'a link change',
     ({ sink }) => {
       sink.on(event('changed'));
     },
   ],
-])('%s has its time until it holds, or gives, a copy', (_, returns) => {
+])('%s restarts the settle time', (_, returns) => {
   const story = nodes(1, 2, 3).operates(1, 'create', 'k', [1, 2]).at(300);
   returns(story);
   expect(verdictOf(story, 301).verdict).toBe('unknown');
@@ -113,15 +113,15 @@ test.each<[string, (story: Story<ReplicaTracker>) => void]>([
   expect(verdictOf(story, 301 + SETTLE).verdict).toBe('fail');
 });
 
-test('a key that is lost with its holders is short, not gone', () => {
+test('fails if every node that held a key is down', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', [3, 4, 1]).at(50).crashes(1, 3, 4);
   expect(verdictOf(story, 700)).toMatchObject({
     verdict: 'fail',
-    reason: 'n2 lacks "k", which nobody has',
+    reason: 'n2 lacks "k", which no live node has',
   });
 });
 
-test('keys are shown as JSON', () => {
+test('keys are quoted as JSON', () => {
   const story = nodes(1, 2, 3).operates(3, 'create', 'a "b"\n', [1, 2]);
   expect(verdictOf(story, 700).reason).toBe('n3 lacks "a \\"b\\"\\n", which n1, n2 have');
 });
@@ -130,13 +130,13 @@ function event(kind: string): EventView {
   return { kind, id: 1, time: 300, node: 1, cause: 0, a: 0, b: 0, c: 0, data: undefined };
 }
 
-test('what was to stay for a while need not be there when that is over', () => {
+test('expired keys are not checked', () => {
   const story = nodes(1, 2, 3, 4).operatesFor(200, 2, 'put', 'k', [1, 3]);
   expect(verdictOf(story, 100).verdict).toBe('fail');
-  expect(verdictOf(story, 210).reason).toMatch(/^no key to judge/);
+  expect(verdictOf(story, 210).reason).toMatch(/^no keys to check/);
 });
 
-test('nor is it decided before, where clocks were changed', () => {
+test('keys with a TTL are undecided after a clock fault', () => {
   const story = nodes(1, 2, 3, 4).operatesFor(200, 2, 'put', 'k', [1, 3]).changes(2);
   expect(verdictOf(story, 150).verdict).toBe('unknown');
   story.operates(2, 'put', 'l', [1, 3]);

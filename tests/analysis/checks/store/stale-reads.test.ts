@@ -8,9 +8,9 @@ function story(): ClientStory<StaleReadDetector> {
   return new ClientStory(new StaleReadDetector());
 }
 
-test('both pass where only what may be was read', () => {
-  const told = story().writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'a').deletes(5, 6, 'k');
-  const { sink } = told.reads(7, 8, 'k', undefined);
+test('both checks pass if no read is stale', () => {
+  const trace = story().writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'a').deletes(5, 6, 'k');
+  const { sink } = trace.reads(7, 8, 'k', undefined);
   const passed = { verdict: 'pass', reason: 'no read was stale', evidence: [] };
   expect(acknowledgedWritesSurvive(sink)).toEqual({
     check: 'acknowledgedWritesSurvive',
@@ -19,81 +19,81 @@ test('both pass where only what may be was read', () => {
   expect(deletesStayDeleted(sink)).toEqual({ check: 'deletesStayDeleted', ...passed });
 });
 
-test('each needs a read that came after an acknowledged write of its key, or a delete', () => {
-  const told = story()
+test('each check is undecided until a read follows an acknowledged write or delete of its key', () => {
+  const trace = story()
     .reads(1, 2, 'k', undefined)
     .writes(3, 4, 'k', 'a')
     .reads(5, 6, 'l', undefined);
-  told.writes(5, 6, 'l', 'b', 'unknown').reads(7, 8, 'l', 'b');
+  trace.writes(5, 6, 'l', 'b', 'unknown').reads(7, 8, 'l', 'b');
   const verdicts = () =>
-    [acknowledgedWritesSurvive, deletesStayDeleted].map((of) => of(told.sink).verdict);
+    [acknowledgedWritesSurvive, deletesStayDeleted].map((of) => of(trace.sink).verdict);
   expect(verdicts()).toEqual(['unknown', 'unknown']);
-  told.reads(9, 10, 'k', 'a');
+  trace.reads(9, 10, 'k', 'a');
   expect(verdicts()).toEqual(['pass', 'unknown']);
-  told.deletes(11, 12, 'k').reads(13, 14, 'k', undefined);
+  trace.deletes(11, 12, 'k').reads(13, 14, 'k', undefined);
   expect(verdicts()).toEqual(['pass', 'pass']);
 });
 
-test('an older value than an acknowledged one is the first, with both events', () => {
-  const told = story().writes(1, 2, 'k "1"', 'a').writes(3, 4, 'k "1"', 'b');
-  const newer = told.id;
-  told.reads(5, 6, 'k "1"', 'a');
-  expect(acknowledgedWritesSurvive(told.sink)).toEqual({
+test('an outdated value fails acknowledgedWritesSurvive and cites the read and the write', () => {
+  const trace = story().writes(1, 2, 'k "1"', 'a').writes(3, 4, 'k "1"', 'b');
+  const newer = trace.id;
+  trace.reads(5, 6, 'k "1"', 'a');
+  expect(acknowledgedWritesSurvive(trace.sink)).toEqual({
     check: 'acknowledgedWritesSurvive',
     verdict: 'fail',
     reason:
       'a read of "k \\"1\\"" returned "a" at tick 6, though a newer write had been acknowledged',
-    evidence: [told.id, newer],
+    evidence: [trace.id, newer],
   });
-  expect(finalizeDefaultVerdict(deletesStayDeleted(told.sink)).verdict).toBe('pass');
+  expect(finalizeDefaultVerdict(deletesStayDeleted(trace.sink)).verdict).toBe('pass');
 });
 
-test('nothing, where there is to be something, is the first', () => {
-  const told = story().writes(1, 2, 'k', 'a').reads(3, 4, 'k', undefined);
-  expect(acknowledgedWritesSurvive(told.sink)).toMatchObject({
+test('a missing value fails acknowledgedWritesSurvive', () => {
+  const trace = story().writes(1, 2, 'k', 'a').reads(3, 4, 'k', undefined);
+  expect(acknowledgedWritesSurvive(trace.sink)).toMatchObject({
     verdict: 'fail',
     reason: 'a read of "k" returned nothing at tick 4, though a newer write had been acknowledged',
   });
 });
 
-test('a value from before a delete is the second', () => {
-  const told = story().writes(1, 2, 'k', 'a').deletes(3, 4, 'k');
-  const deleted = told.id;
-  told.reads(5, 6, 'k', 'a');
-  expect(deletesStayDeleted(told.sink)).toEqual({
+test('a deleted value fails deletesStayDeleted', () => {
+  const trace = story().writes(1, 2, 'k', 'a').deletes(3, 4, 'k');
+  const deleted = trace.id;
+  trace.reads(5, 6, 'k', 'a');
+  expect(deletesStayDeleted(trace.sink)).toEqual({
     check: 'deletesStayDeleted',
     verdict: 'fail',
     reason: 'a read of "k" returned "a" at tick 6, though a delete had been acknowledged',
-    evidence: [told.id, deleted],
+    evidence: [trace.id, deleted],
   });
-  expect(finalizeDefaultVerdict(acknowledgedWritesSurvive(told.sink)).verdict).toBe('pass');
+  expect(finalizeDefaultVerdict(acknowledgedWritesSurvive(trace.sink)).verdict).toBe('pass');
 });
 
-test('a value that nobody wrote, of a key that nobody wrote, has one event to show', () => {
-  const told = story().reads(1, 2, 'k', 'from nowhere');
-  const { verdict, evidence } = acknowledgedWritesSurvive(told.sink);
-  expect([verdict, evidence]).toEqual(['fail', [told.id]]);
+test('a value for a key that was never written cites only the read', () => {
+  const trace = story().reads(1, 2, 'k', 'from nowhere');
+  const { verdict, evidence } = acknowledgedWritesSurvive(trace.sink);
+  expect([verdict, evidence]).toEqual(['fail', [trace.id]]);
 });
 
-test('three are named, the others counted', () => {
-  const told = story().writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b');
-  for (let tick = 5; tick < 15; tick++) told.reads(tick, tick, 'k', 'a');
-  const { reason, evidence } = acknowledgedWritesSurvive(told.sink);
+test('describes three stale reads and counts the rest', () => {
+  const trace = story().writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b');
+  for (let tick = 5; tick < 15; tick++) trace.reads(tick, tick, 'k', 'a');
+  const { reason, evidence } = acknowledgedWritesSurvive(trace.sink);
   expect(reason.split('; ')).toHaveLength(4);
   expect(reason).toMatch(/; and 7 more$/);
   expect(evidence).toHaveLength(10);
 });
 
-test('nothing, where what there is to be may have expired by a clock that was changed, is open', () => {
-  const told = story();
-  told
+test('a missing value with a TTL is undecided after a clock fault', () => {
+  const trace = story();
+  trace
     .at(2)
-    .ends(told.at(1).puts('k', 'a', 30))
+    .ends(trace.at(1).puts('k', 'a', 30))
     .does('changed', 2)
     .reads(5, 6, 'k', undefined);
-  expect(acknowledgedWritesSurvive(told.sink)).toMatchObject({
+  expect(acknowledgedWritesSurvive(trace.sink)).toMatchObject({
     verdict: 'unknown',
-    reason: '1 read cannot be judged: values expire by clocks, and clocks were changed',
+    reason: '1 read cannot be checked: a clock fault may have expired values early',
   });
-  expect(finalizeDefaultVerdict(deletesStayDeleted(told.sink)).verdict).toBe('pass');
+  expect(finalizeDefaultVerdict(deletesStayDeleted(trace.sink)).verdict).toBe('pass');
 });

@@ -4,54 +4,54 @@ import { StoreHistory } from '../../../support/store-history';
 
 /** n1 has version 5 of k. */
 function story(): StoreHistory<VersionsNeverFall> {
-  const told = new StoreHistory(new VersionsNeverFall()).starts([1, 2]);
-  return told.serves([1], told.wants(0, 'put', 'k', 'v'), { version: 5 });
+  const trace = new StoreHistory(new VersionsNeverFall()).starts([1, 2]);
+  return trace.serves([1], trace.wants(0, 'put', 'k', 'v'), { version: 5 });
 }
 
 function verdictOf({ sink }: StoreHistory<VersionsNeverFall>): string {
   return finalizeDefaultVerdict(sink.verdict()).verdict;
 }
 
-test('versions that rise, or stay, and other nodes and keys', () => {
-  const told = story().copies(1, 'k', 5).copies(1, 'k', 7).copies(2, 'k', 3).copies(1, 'l', 3);
-  expect(told.sink.verdict()).toEqual({
+test("passes if each replica's version of each key stays the same or increases", () => {
+  const trace = story().copies(1, 'k', 5).copies(1, 'k', 7).copies(2, 'k', 3).copies(1, 'l', 3);
+  expect(trace.sink.verdict()).toEqual({
     check: 'versionsNeverFall',
     verdict: 'pass',
     evidence: [],
-    reason: "no replica's version of a key fell",
+    reason: "no replica's version of a key decreased",
   });
 });
 
-test('one that falls is told, with what told of the one before', () => {
-  const told = story();
-  const before = told.id;
-  expect(told.at(9).copies(1, 'k', 4).sink.verdict()).toEqual({
+test('a decrease fails and cites both versions', () => {
+  const trace = story();
+  const before = trace.id;
+  expect(trace.at(9).copies(1, 'k', 4).sink.verdict()).toEqual({
     check: 'versionsNeverFall',
     verdict: 'fail',
-    evidence: [told.id, before],
-    reason: 'n1\'s version of "k" fell at tick 9',
+    evidence: [trace.id, before],
+    reason: 'n1\'s version of "k" decreased at tick 9',
   });
 });
 
 test.each(['put', 'read'] as const)(
-  'a %s tells it, refused or not; nothing is no version',
+  'a %s reveals the stored version even if it fails, unless there is none',
   (of) => {
     for (const outcome of ['ok', 'fail'] as const) {
-      const told = story();
-      const request = told.wants(0, of, 'k', 'v');
-      expect(verdictOf(told.serves([1], request, { outcome, version: 0 }))).toBe('pass');
-      expect(verdictOf(told.serves([1], request, { outcome, version: 4 }))).toBe('fail');
+      const trace = story();
+      const request = trace.wants(0, of, 'k', 'v');
+      expect(verdictOf(trace.serves([1], request, { outcome, version: 0 }))).toBe('pass');
+      expect(verdictOf(trace.serves([1], request, { outcome, version: 4 }))).toBe('fail');
     }
   },
 );
 
-test('a key that was given up, or a tombstone forgotten, may come again as it was before', () => {
+test('an older version may return after a handoff or a tombstone purge', () => {
   expect(verdictOf(story().tells('handedOff', 1, { key: 'k' }).copies(1, 'k', 4))).toBe('pass');
   expect(verdictOf(story().purges(1, 'k', 5).copies(1, 'k', 4))).toBe('pass');
   expect(verdictOf(story().purges(1, 'l', 5).copies(1, 'k', 4))).toBe('fail');
 });
 
-test('after a start storage says what is there', () => {
+test('a restart resets the tracked versions of that node only', () => {
   expect(verdictOf(story().starts([1]).copies(1, 'k', 4))).toBe('pass');
   expect(verdictOf(story().starts([2]).copies(1, 'k', 4))).toBe('fail');
 });

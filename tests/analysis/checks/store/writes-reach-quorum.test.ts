@@ -2,7 +2,7 @@ import { WritesReachQuorum } from '../../../../src/analysis/checks/store/writes-
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
 import { StoreHistory } from '../../../support/store-history';
 
-/** Two nodes are a quorum. */
+/** W is 2. */
 function story(): StoreHistory<WritesReachQuorum> {
   return new StoreHistory(new WritesReachQuorum(2));
 }
@@ -11,69 +11,70 @@ function verdictOf({ sink }: StoreHistory<WritesReachQuorum>): string {
   return finalizeDefaultVerdict(sink.verdict()).verdict;
 }
 
-test('two nodes that have it, or something newer, are enough', () => {
-  const told = story();
-  const write = told.wants(0, 'put', 'k', 'v');
-  told.invokes(1, write).serves([2], write, { version: 5 }).serves([3], write, { version: 9 });
-  expect(told.completes(1, write, { version: 5 }).sink.verdict()).toEqual({
+test('passes if W nodes store the write or a newer version', () => {
+  const trace = story();
+  const write = trace.wants(0, 'put', 'k', 'v');
+  trace.invokes(1, write).serves([2], write, { version: 5 }).serves([3], write, { version: 9 });
+  expect(trace.completes(1, write, { version: 5 }).sink.verdict()).toEqual({
     check: 'writesReachQuorum',
     verdict: 'pass',
     evidence: [],
-    reason: 'every acknowledged write (1) was stored by its quorum',
+    reason: 'every acknowledged write reached its quorum (1 checked)',
   });
 });
 
-test('one is not, told with the acknowledgement', () => {
-  const told = story();
-  const write = told.wants(0, 'put', 'k', 'v');
-  told.invokes(1, write).serves([2, 2], write, { version: 5 });
-  told.serves([3], write, { outcome: 'fail', version: 5 });
-  expect(told.at(7).completes(1, write, { version: 5 }).sink.verdict()).toEqual({
+test('fails if fewer than W nodes store the write, and cites the acknowledgment', () => {
+  const trace = story();
+  const write = trace.wants(0, 'put', 'k', 'v');
+  trace.invokes(1, write).serves([2, 2], write, { version: 5 });
+  trace.serves([3], write, { outcome: 'fail', version: 5 });
+  expect(trace.at(7).completes(1, write, { version: 5 }).sink.verdict()).toEqual({
     check: 'writesReachQuorum',
     verdict: 'fail',
-    evidence: [told.id],
-    reason: 'a put of "k" was acknowledged at tick 7, stored by 1 of 2 nodes',
+    evidence: [trace.id],
+    reason:
+      'the put of "k" was acknowledged at tick 7, but only 1 of the required 2 nodes had stored it',
   });
 });
 
-test('whoever says that it did it, and does not have it, does not count', () => {
-  const told = story();
-  const write = told.wants(0, 'put', 'k', 'v');
-  told.invokes(1, write).serves([2], write, { version: 5 }).serves([3], write, { version: 4 });
-  expect(verdictOf(told.completes(1, write, { version: 5 }))).toBe('fail');
+test('a replica that acknowledges but holds an older version does not count', () => {
+  const trace = story();
+  const write = trace.wants(0, 'put', 'k', 'v');
+  trace.invokes(1, write).serves([2], write, { version: 5 }).serves([3], write, { version: 4 });
+  expect(verdictOf(trace.completes(1, write, { version: 5 }))).toBe('fail');
 });
 
-test('a write that fails, or of unknown end, needs nobody; nor does a read', () => {
-  const told = story();
+test('ignores reads and writes that fail or have an unknown outcome', () => {
+  const trace = story();
   for (const outcome of ['fail', 'unknown'] as const) {
-    const write = told.wants(0, 'create', 'k', 'v');
-    told.invokes(1, write).completes(1, write, { outcome });
+    const write = trace.wants(0, 'create', 'k', 'v');
+    trace.invokes(1, write).completes(1, write, { outcome });
   }
-  expect(verdictOf(told.does('read', 'k', 1))).toBe('pass');
+  expect(verdictOf(trace.does('read', 'k', 1))).toBe('pass');
 });
 
-test('an operation may ask for a quorum of its own', () => {
+test("uses the operation's own quorum if it has one", () => {
   for (const [quorum, nodes, verdict] of [
     [1, [2], 'pass'],
     [3, [2, 3], 'fail'],
   ] as const) {
-    const told = story();
-    const write = told.wants(0, 'put', 'k', 'v', quorum);
-    told.invokes(1, write).serves(nodes, write, { version: 5 });
-    expect(verdictOf(told.completes(1, write, { version: 5 }))).toBe(verdict);
+    const trace = story();
+    const write = trace.wants(0, 'put', 'k', 'v', quorum);
+    trace.invokes(1, write).serves(nodes, write, { version: 5 });
+    expect(verdictOf(trace.completes(1, write, { version: 5 }))).toBe(verdict);
   }
 });
 
-test("what a client's attempts reached counts together, until it has its answer", () => {
-  const told = story();
-  const write = told.wants(1, 'put', 'k', 'v');
-  told.asks(write).invokes(1, write).serves([2], write, { version: 5 });
-  told.completes(1, write, { outcome: 'unknown' });
-  told.invokes(3, write).serves([4], write, { version: 8 }).completes(3, write, { version: 5 });
-  // Nobody asks any more, and nothing is kept.
-  told.answers(write).completes(1, write, { version: 9 });
-  expect(told.sink.verdict()).toMatchObject({
+test("combines replicas across a client's attempts until the client gets a response", () => {
+  const trace = story();
+  const write = trace.wants(1, 'put', 'k', 'v');
+  trace.asks(write).invokes(1, write).serves([2], write, { version: 5 });
+  trace.completes(1, write, { outcome: 'unknown' });
+  trace.invokes(3, write).serves([4], write, { version: 8 }).completes(3, write, { version: 5 });
+  // Attempts that complete after the response are ignored.
+  trace.answers(write).completes(1, write, { version: 9 });
+  expect(trace.sink.verdict()).toMatchObject({
     verdict: 'pass',
-    reason: 'every acknowledged write (1) was stored by its quorum',
+    reason: 'every acknowledged write reached its quorum (1 checked)',
   });
 });

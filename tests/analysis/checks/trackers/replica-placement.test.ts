@@ -13,7 +13,7 @@ function rightOn(nodes: readonly number[]): (readonly number[])[] {
 
 const all = (right: ReplicaPlacement) => KEYS.map((key) => right.replicasOf(key));
 
-test('by views they are of the nodes that are up, whoever came and went before', () => {
+test('on a view-based ring, replicas depend only on the current live nodes', () => {
   const right = new ReplicaPlacement(3, { space: SPACE, owners: undefined });
   expect(right.replicasOf('k1')).toEqual([]);
   for (const up of [[1], [1, 2, 3, 4], [1, 4, 5], [5, 4, 3, 2, 1], [2]]) {
@@ -22,9 +22,9 @@ test('by views they are of the nodes that are up, whoever came and went before',
   }
 });
 
-test('on the operator’s ring they are those of its newest version, whoever is up', () => {
+test('on an operator-managed ring, replicas follow the newest ring version regardless of liveness', () => {
   const right = new ReplicaPlacement(3, { space: SPACE, owners: [1, 2, 3, 4] });
-  const told = {
+  const change = {
     kind: 'ringChanged',
     checksum: 1,
     coordinator: 1,
@@ -35,13 +35,13 @@ test('on the operator’s ring they are those of its newest version, whoever is 
   } as const;
   right.onLiveNodesChanged([1, 2]);
   expect(all(right)).toEqual(rightOn([1, 2, 3, 4]));
-  // While 5 is to come it is not to hold anything.
-  right.onRingChanged({ ...told, epoch: 2, added: [], taken: [], moving: [5] });
+  // A pending node is not yet a replica.
+  right.onRingChanged({ ...change, epoch: 2, added: [], taken: [], moving: [5] });
   expect(all(right)).toEqual(rightOn([1, 2, 3, 4]));
-  right.onRingChanged({ ...told, epoch: 3, added: [5], taken: [] });
+  right.onRingChanged({ ...change, epoch: 3, added: [5], taken: [] });
   expect(all(right)).toEqual(rightOn([1, 2, 3, 4, 5]));
-  right.onRingChanged({ ...told, epoch: 5, added: [5], taken: [2] });
-  // Whoever lags behind tells nothing new.
-  right.onRingChanged({ ...told, epoch: 3, added: [5], taken: [] });
+  right.onRingChanged({ ...change, epoch: 5, added: [5], taken: [2] });
+  // An older ring version from a lagging node is ignored.
+  right.onRingChanged({ ...change, epoch: 3, added: [5], taken: [] });
   expect(all(right)).toEqual(rightOn([1, 3, 4, 5]));
 });

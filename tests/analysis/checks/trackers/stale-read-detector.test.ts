@@ -4,59 +4,59 @@ import type { Outcome } from '../../../../src/node/store/events';
 import { ClientStory } from '../../../support/client-histories';
 import { tries } from '../../../support/trials';
 
-type Told = ClientStory<StaleReadDetector>;
+type Trace = ClientStory<StaleReadDetector>;
 
-function story(): Told {
+function story(): Trace {
   return new ClientStory(new StaleReadDetector());
 }
 
-/** What each stale read gave, `-` for nothing. */
-function stale({ sink }: Told): string[] {
+/** Lists the stale reads as `key=value`, with `-` for no value. */
+function stale({ sink }: Trace): string[] {
   return sink.staleReads.map(({ value, key }) => `${key}=${value ?? '-'}`);
 }
 
-describe('a read may give', () => {
-  test.each<[string, (told: Told) => Told]>([
-    ['nothing, where nothing was written', (told) => told.reads(1, 2, 'k', undefined)],
-    ['what was written last', (told) => told.writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'a')],
+describe('a read may return', () => {
+  test.each<[string, (trace: Trace) => Trace]>([
+    ['no value if nothing was written', (trace) => trace.reads(1, 2, 'k', undefined)],
+    ['the latest value', (trace) => trace.writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'a')],
     [
-      'either of two values that were written at once, and the other later',
-      (told) => {
-        const a = told.at(1).begins('update', 'k', 'a');
-        told.writes(2, 4, 'k', 'b').at(5).ends(a);
-        return told.reads(6, 7, 'k', 'a').reads(8, 9, 'k', 'b').reads(10, 11, 'k', 'a');
+      'either of two concurrently written values, in any order',
+      (trace) => {
+        const a = trace.at(1).begins('update', 'k', 'a');
+        trace.writes(2, 4, 'k', 'b').at(5).ends(a);
+        return trace.reads(6, 7, 'k', 'a').reads(8, 9, 'k', 'b').reads(10, 11, 'k', 'a');
       },
     ],
     [
-      'the value before a write that is under way, or its own',
-      (told) => {
-        told.writes(1, 2, 'k', 'a').at(3).begins('update', 'k', 'b');
-        return told.reads(4, 5, 'k', 'a').reads(6, 7, 'k', 'b').reads(8, 9, 'k', 'a');
+      'the old or the new value while a write is in flight',
+      (trace) => {
+        trace.writes(1, 2, 'k', 'a').at(3).begins('update', 'k', 'b');
+        return trace.reads(4, 5, 'k', 'a').reads(6, 7, 'k', 'b').reads(8, 9, 'k', 'a');
       },
     ],
     [
-      'the value before a write that ended while it read',
-      (told) => {
-        told.writes(1, 2, 'k', 'a');
-        const read = told.at(3).begins('read', 'k');
-        return told.writes(4, 5, 'k', 'b').at(6).ends(read, 'ok', 'a');
+      'the old value if a write completed during the read',
+      (trace) => {
+        trace.writes(1, 2, 'k', 'a');
+        const read = trace.at(3).begins('read', 'k');
+        return trace.writes(4, 5, 'k', 'b').at(6).ends(read, 'ok', 'a');
       },
     ],
     [
-      'the value of a write that began while it read',
-      (told) => {
-        const read = told.writes(1, 2, 'k', 'a').at(3).begins('read', 'k');
-        return told.writes(4, 5, 'k', 'b').at(6).ends(read, 'ok', 'b');
+      'the value of a write that began during the read',
+      (trace) => {
+        const read = trace.writes(1, 2, 'k', 'a').at(3).begins('read', 'k');
+        return trace.writes(4, 5, 'k', 'b').at(6).ends(read, 'ok', 'b');
       },
     ],
     [
-      'a value whose write ended in the tick in which the next began',
-      (told) => told.writes(1, 3, 'k', 'a').writes(3, 5, 'k', 'b').reads(6, 7, 'k', 'a'),
+      'a value whose write completed in the tick in which the next write began',
+      (trace) => trace.writes(1, 3, 'k', 'a').writes(3, 5, 'k', 'b').reads(6, 7, 'k', 'a'),
     ],
     [
-      'the value of a write that nobody knows the end of, however late',
-      (told) =>
-        told
+      'the value of a write with an unknown outcome, at any later time',
+      (trace) =>
+        trace
           .writes(1, 2, 'k', 'a', 'unknown')
           .writes(3, 4, 'k', 'b')
           .writes(5, 6, 'k', 'c')
@@ -64,18 +64,18 @@ describe('a read may give', () => {
           .reads(9, 10, 'k', 'a'),
     ],
     [
-      'nothing after a delete of unknown end, and what it may not have deleted',
-      (told) =>
-        told
+      'no value or the old value after a delete with an unknown outcome',
+      (trace) =>
+        trace
           .writes(1, 2, 'k', 'a')
           .deletes(3, 4, 'k', 'unknown')
           .reads(5, 6, 'k', undefined)
           .reads(7, 8, 'k', 'a'),
     ],
     [
-      'nothing after a delete, and what was created then',
-      (told) =>
-        told
+      'no value after a delete, and the new value after a later write',
+      (trace) =>
+        trace
           .writes(1, 2, 'k', 'a')
           .deletes(3, 4, 'k')
           .reads(5, 6, 'k', undefined)
@@ -84,59 +84,59 @@ describe('a read may give', () => {
     ],
     [
       'a value that was written again',
-      (told) =>
-        told
+      (trace) =>
+        trace
           .writes(1, 2, 'k', 'a')
           .writes(3, 4, 'k', 'b')
           .writes(5, 6, 'k', 'a')
           .reads(7, 8, 'k', 'a'),
     ],
     [
-      'what a failed write did not change',
-      (told) => told.writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b', 'fail').reads(5, 6, 'k', 'a'),
+      'the old value after a failed write',
+      (trace) => trace.writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b', 'fail').reads(5, 6, 'k', 'a'),
     ],
     [
-      'anything, where its end is not known',
-      (told) => {
-        const read = told.writes(1, 2, 'k', 'a').at(3).begins('read', 'k');
-        return told.at(4).ends(read, 'unknown', 'never written');
+      'anything if its own outcome is unknown',
+      (trace) => {
+        const read = trace.writes(1, 2, 'k', 'a').at(3).begins('read', 'k');
+        return trace.at(4).ends(read, 'unknown', 'never written');
       },
     ],
     [
-      'what another key never held',
-      (told) => told.writes(1, 2, 'k', 'a').writes(3, 4, 'l', 'b').reads(5, 6, 'k', 'a'),
+      "its key's value after a write to another key",
+      (trace) => trace.writes(1, 2, 'k', 'a').writes(3, 4, 'l', 'b').reads(5, 6, 'k', 'a'),
     ],
   ])('%s', (_name, tell) => {
-    const told = tell(story());
-    expect(stale(told)).toEqual([]);
-    expect(told.sink.staleCounts).toEqual({ byWrite: 0, byDelete: 0 });
+    const trace = tell(story());
+    expect(stale(trace)).toEqual([]);
+    expect(trace.sink.staleCounts).toEqual({ byWrite: 0, byDelete: 0 });
   });
 });
 
-describe('a read must not give', () => {
-  test.each<[string, (told: Told) => Told, string, boolean]>([
+describe('a read must not return', () => {
+  test.each<[string, (trace: Trace) => Trace, string, boolean]>([
     [
-      'an older value than was acknowledged before it began',
-      (told) => told.writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b').reads(5, 6, 'k', 'a'),
+      'a value superseded before the read began',
+      (trace) => trace.writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b').reads(5, 6, 'k', 'a'),
       'k=a',
       false,
     ],
     [
-      'nothing, where a write was acknowledged',
-      (told) => told.writes(1, 2, 'k', 'a').reads(3, 4, 'k', undefined),
+      'no value after an acknowledged write',
+      (trace) => trace.writes(1, 2, 'k', 'a').reads(3, 4, 'k', undefined),
       'k=-',
       false,
     ],
     [
       'a value that was deleted',
-      (told) => told.writes(1, 2, 'k', 'a').deletes(3, 4, 'k').reads(5, 6, 'k', 'a'),
+      (trace) => trace.writes(1, 2, 'k', 'a').deletes(3, 4, 'k').reads(5, 6, 'k', 'a'),
       'k=a',
       true,
     ],
     [
-      'nothing, where it was created anew after a delete',
-      (told) =>
-        told
+      'no value after a deleted key was written again',
+      (trace) =>
+        trace
           .writes(1, 2, 'k', 'a')
           .deletes(3, 4, 'k')
           .writes(5, 6, 'k', 'b')
@@ -145,115 +145,120 @@ describe('a read must not give', () => {
       false,
     ],
     [
-      'a value that nobody wrote',
-      (told) => told.writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'z'),
+      'a value that was never written',
+      (trace) => trace.writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'z'),
       'k=z',
       false,
     ],
     [
       'the value of another key',
-      (told) => told.writes(1, 2, 'k', 'a').writes(1, 2, 'l', 'b').reads(3, 4, 'l', 'a'),
+      (trace) => trace.writes(1, 2, 'k', 'a').writes(1, 2, 'l', 'b').reads(3, 4, 'l', 'a'),
       'l=a',
       false,
     ],
     [
       'a value before its write began',
-      (told) => told.reads(1, 2, 'k', 'a').writes(3, 4, 'k', 'a'),
+      (trace) => trace.reads(1, 2, 'k', 'a').writes(3, 4, 'k', 'a'),
       'k=a',
       false,
     ],
     [
-      'the value of a write that failed',
-      (told) => told.writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b', 'fail').reads(5, 6, 'k', 'b'),
+      'the value of a failed write',
+      (trace) => trace.writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b', 'fail').reads(5, 6, 'k', 'b'),
       'k=b',
       false,
     ],
     [
-      'either of two values that were written at once, after a third',
-      (told) => {
-        const a = told.at(1).begins('update', 'k', 'a');
-        told.writes(2, 3, 'k', 'b').at(4).ends(a);
-        return told.writes(5, 6, 'k', 'c').reads(7, 8, 'k', 'a');
+      'one of two concurrent values after a third write',
+      (trace) => {
+        const a = trace.at(1).begins('update', 'k', 'a');
+        trace.writes(2, 3, 'k', 'b').at(4).ends(a);
+        return trace.writes(5, 6, 'k', 'c').reads(7, 8, 'k', 'a');
       },
       'k=a',
       false,
     ],
   ])('%s', (_name, tell, found, byDelete) => {
-    const told = tell(story());
-    expect(stale(told)).toEqual([found]);
-    expect(told.sink.staleReads[0]).toMatchObject({ byDelete });
+    const trace = tell(story());
+    expect(stale(trace)).toEqual([found]);
+    expect(trace.sink.staleReads[0]).toMatchObject({ byDelete });
   });
 
-  test('what is ruled out, with the event that tells and the one that rules it out', () => {
-    const told = story().writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b');
-    const acknowledged = told.id;
-    told.reads(5, 6, 'k', 'a');
-    expect(told.sink.staleReads).toEqual([
+  test('a superseded value; the report cites the read and the superseding write', () => {
+    const trace = story().writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b');
+    const acknowledged = trace.id;
+    trace.reads(5, 6, 'k', 'a');
+    expect(trace.sink.staleReads).toEqual([
       {
-        event: told.id,
+        event: trace.id,
         time: 6,
         key: 'k',
         value: 'a',
-        ruledOutBy: acknowledged,
+        supersededBy: acknowledged,
         byDelete: false,
       },
     ]);
   });
 
-  test('a value that was never written: no write rules it out', () => {
-    const told = story().writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'z');
-    expect(told.sink.staleReads).toMatchObject([{ value: 'z', ruledOutBy: 0, byDelete: false }]);
+  test('a fabricated value; the report cites no superseding write', () => {
+    const trace = story().writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'z');
+    expect(trace.sink.staleReads).toMatchObject([{ value: 'z', supersededBy: 0, byDelete: false }]);
   });
 
-  test('a write that was asked for first and acknowledged last rules out less', () => {
-    const told = story();
-    const a = told.at(1).begins('update', 'k', 'a');
-    told.writes(2, 3, 'k', 'b').writes(5, 6, 'k', 'c').at(7).ends(a);
-    // Both a and c may be the last; b ended before c began.
-    told.reads(8, 9, 'k', 'a').reads(8, 9, 'k', 'c').reads(8, 9, 'k', 'b');
-    expect(stale(told)).toEqual(['k=b']);
+  test('a value superseded by the second of two writes that overlap a longer one', () => {
+    const trace = story();
+    const a = trace.at(1).begins('update', 'k', 'a');
+    trace.writes(2, 3, 'k', 'b').writes(5, 6, 'k', 'c').at(7).ends(a);
+    // Either a or c may be the latest, but b completed before c began.
+    trace.reads(8, 9, 'k', 'a').reads(8, 9, 'k', 'c').reads(8, 9, 'k', 'b');
+    expect(stale(trace)).toEqual(['k=b']);
   });
 });
 
-describe('whose word counts', () => {
-  test('for a client its own, not that of coordinators it asked', () => {
-    const told = story();
-    const write = told.at(1).begins('update', 'k', 'a');
+describe('operation outcomes', () => {
+  test("a client operation uses the client's outcome, not a coordinator's", () => {
+    const trace = story();
+    const write = trace.at(1).begins('update', 'k', 'a');
     const attempt = { ...write, kind: 'completed', outcome: 'ok' };
-    told.does('invoked', 2, write).at(2).does('completed', 2, attempt).at(3).ends(write, 'unknown');
-    told.reads(4, 5, 'k', undefined).reads(6, 7, 'k', 'a');
-    expect(stale(told)).toEqual([]);
+    trace
+      .does('invoked', 2, write)
+      .at(2)
+      .does('completed', 2, attempt)
+      .at(3)
+      .ends(write, 'unknown');
+    trace.reads(4, 5, 'k', undefined).reads(6, 7, 'k', 'a');
+    expect(stale(trace)).toEqual([]);
   });
 
-  test('for a scripted operation that of its coordinator', () => {
-    const told = story();
-    const a = told.at(1).begins('create', 'k', 'a', 0);
-    const b = told.at(2).ends(a).at(3).begins('update', 'k', 'b', 0);
-    const read = told.at(4).ends(b).at(5).begins('read', 'k', '', 0);
-    told.at(6).ends(read, 'ok', 'a');
-    expect(stale(told)).toEqual(['k=a']);
+  test("a scripted operation uses its coordinator's outcome", () => {
+    const trace = story();
+    const a = trace.at(1).begins('create', 'k', 'a', 0);
+    const b = trace.at(2).ends(a).at(3).begins('update', 'k', 'b', 0);
+    const read = trace.at(4).ends(b).at(5).begins('read', 'k', '', 0);
+    trace.at(6).ends(read, 'ok', 'a');
+    expect(stale(trace)).toEqual(['k=a']);
   });
 
-  test('an end without a beginning is none', () => {
-    const told = story().at(3);
-    told.ends({ client: 1, request: 9, operation: 'read', key: 'k', value: '' }, 'ok', 'x');
-    expect(stale(told)).toEqual([]);
+  test('a response without a request is ignored', () => {
+    const trace = story().at(3);
+    trace.ends({ client: 1, request: 9, operation: 'read', key: 'k', value: '' }, 'ok', 'x');
+    expect(stale(trace)).toEqual([]);
   });
 });
 
-describe('beside a naive account', () => {
+describe('compared with a brute-force model', () => {
   interface Operation {
     readonly operation: 'update' | 'delete' | 'read';
     readonly key: string;
     readonly value: string;
     readonly from: number;
     readonly to: number;
-    /** `open` for one that never ends. */
+    /** `open` if the operation never completes. */
     readonly outcome: Outcome | 'open';
   }
 
   interface Placed extends Operation {
-    /** Places among all events. */
+    /** IDs of the operation's start and end events. */
     readonly begun: number;
     readonly ended: number;
   }
@@ -269,27 +274,27 @@ describe('beside a naive account', () => {
     } as const)
     .map(({ ticks, ...rest }) => ({ ...rest, to: rest.from + ticks }));
 
-  /** Tells a history in the order of time, and where each operation stands in it. */
-  function tell(operations: readonly Operation[]): { told: Told; placed: Placed[] } {
-    const told = story();
+  /** Replays operations in time order and records the event IDs of each. */
+  function tell(operations: readonly Operation[]): { trace: Trace; placed: Placed[] } {
+    const trace = story();
     const places = operations.map(() => ({ begun: -1, ended: Infinity }));
     const moments = operations.flatMap((each, i) => [
       { time: each.from, i, isEnd: false },
       ...(each.outcome === 'open' ? [] : [{ time: each.to, i, isEnd: true }]),
     ]);
-    const begun = new Map<number, ReturnType<Told['begins']>>();
+    const begun = new Map<number, ReturnType<Trace['begins']>>();
     for (const { time, i, isEnd } of moments.sort((x, y) => x.time - y.time)) {
       const { operation: name, key, value, outcome } = operations[i]!;
-      told.at(time);
-      if (!isEnd) begun.set(i, told.begins(name, key, name === 'update' ? value : ''));
-      else if (name === 'read') told.ends(begun.get(i)!, outcome as Outcome, value);
-      else told.ends(begun.get(i)!, outcome as Outcome);
-      places[i] = isEnd ? { ...places[i]!, ended: told.id } : { ...places[i]!, begun: told.id };
+      trace.at(time);
+      if (!isEnd) begun.set(i, trace.begins(name, key, name === 'update' ? value : ''));
+      else if (name === 'read') trace.ends(begun.get(i)!, outcome as Outcome, value);
+      else trace.ends(begun.get(i)!, outcome as Outcome);
+      places[i] = isEnd ? { ...places[i]!, ended: trace.id } : { ...places[i]!, begun: trace.id };
     }
-    return { told, placed: operations.map((each, i) => ({ ...each, ...places[i]! })) };
+    return { trace, placed: operations.map((each, i) => ({ ...each, ...places[i]! })) };
   }
 
-  /** The events of reads that no write, nor the time before any, can explain. */
+  /** Returns the event IDs of reads that neither a write nor the initial state can explain. */
   function unexplained(all: readonly Placed[]): number[] {
     const reads = all.filter((each) => each.operation === 'read' && each.ended < Infinity);
     const wrong = reads.filter((read) => {
@@ -316,148 +321,148 @@ describe('beside a naive account', () => {
     return wrong.map(({ ended }) => ended).sort((a, b) => a - b);
   }
 
-  test('the same reads are stale', () => {
+  test('finds the same stale reads', () => {
     let found = 0;
     let reads = 0;
     const property = fc.property(fc.array(operation, { maxLength: 14 }), (operations) => {
-      const { told, placed } = tell(operations);
+      const { trace, placed } = tell(operations);
       const expected = unexplained(placed);
-      expect(told.sink.staleReads.map(({ event }) => event)).toEqual(expected);
+      expect(trace.sink.staleReads.map(({ event }) => event)).toEqual(expected);
       found += expected.length;
       reads += operations.filter((each) => each.operation === 'read').length;
     });
     fc.assert(property, { seed: 21, numRuns: tries(3000) });
-    // Neither none nor nearly all.
+    // The generated histories must mix stale and valid reads.
     expect(found).toBeGreaterThan(reads / 10);
     expect(found).toBeLessThan((9 * reads) / 10);
   });
 });
 
 describe('memory', () => {
-  /** How many values it remembers of a key. */
-  function remembered({ sink }: Told, key: string): number {
+  /** Returns the number of values retained for a key. */
+  function remembered({ sink }: Trace, key: string): number {
     const { keys } = sink as unknown as {
       keys: ReadonlyMap<string, { readonly writes: ReadonlyMap<unknown, unknown> }>;
     };
     return keys.get(key)!.writes.size;
   }
 
-  test('holds what may still be read, however much was written', () => {
-    const told = story();
+  test('retains only the values that a read may still return', () => {
+    const trace = story();
     for (let i = 0; i < 5000; i++) {
-      told.writes(10 * i, 10 * i + 2, 'k', `v${i}`);
-      if (i % 7 === 0) told.writes(10 * i + 3, 10 * i + 4, 'k', `f${i}`, 'fail');
-      if (i % 10 === 0) told.deletes(10 * i + 5, 10 * i + 6, 'k');
-      told.reads(10 * i + 7, 10 * i + 8, 'k', i % 10 === 0 ? undefined : `v${i}`);
+      trace.writes(10 * i, 10 * i + 2, 'k', `v${i}`);
+      if (i % 7 === 0) trace.writes(10 * i + 3, 10 * i + 4, 'k', `f${i}`, 'fail');
+      if (i % 10 === 0) trace.deletes(10 * i + 5, 10 * i + 6, 'k');
+      trace.reads(10 * i + 7, 10 * i + 8, 'k', i % 10 === 0 ? undefined : `v${i}`);
     }
-    expect(remembered(told, 'k')).toBeLessThanOrEqual(4);
-    expect(stale(told)).toEqual([]);
+    expect(remembered(trace, 'k')).toBeLessThanOrEqual(4);
+    expect(stale(trace)).toEqual([]);
   });
 
-  test('holds what a long read may still give, until it ended', () => {
-    const told = story().writes(1, 2, 'k', 'old');
-    const read = told.at(3).begins('read', 'k');
-    for (let i = 1; i < 100; i++) told.writes(10 * i, 10 * i + 2, 'k', `v${i}`);
-    expect(remembered(told, 'k')).toBeGreaterThan(90);
-    told.at(2000).ends(read, 'ok', 'old');
-    expect(stale(told)).toEqual([]);
-    told.writes(2001, 2002, 'k', 'new');
-    expect(remembered(told, 'k')).toBe(1);
-    expect(stale(told.reads(2003, 2004, 'k', 'old'))).toEqual(['k=old']);
+  test('retains old values while a long read is in flight', () => {
+    const trace = story().writes(1, 2, 'k', 'old');
+    const read = trace.at(3).begins('read', 'k');
+    for (let i = 1; i < 100; i++) trace.writes(10 * i, 10 * i + 2, 'k', `v${i}`);
+    expect(remembered(trace, 'k')).toBeGreaterThan(90);
+    trace.at(2000).ends(read, 'ok', 'old');
+    expect(stale(trace)).toEqual([]);
+    trace.writes(2001, 2002, 'k', 'new');
+    expect(remembered(trace, 'k')).toBe(1);
+    expect(stale(trace.reads(2003, 2004, 'k', 'old'))).toEqual(['k=old']);
   });
 
-  test('is bounded though a scripted operation never ends, its coordinator being gone', () => {
+  test('stays bounded if a coordinator crash leaves a scripted operation unfinished', () => {
     for (const operation of ['read', 'update'] as const) {
-      const told = story();
-      told.at(0).begins(operation, 'k', 'x', 0);
-      told.at(1).does('crashed', 1);
-      for (let i = 1; i < 3000; i++) told.writes(10 * i, 10 * i + 2, 'k', `v${i}`);
-      expect(remembered(told, 'k')).toBeLessThan(10);
+      const trace = story();
+      trace.at(0).begins(operation, 'k', 'x', 0);
+      trace.at(1).does('crashed', 1);
+      for (let i = 1; i < 3000; i++) trace.writes(10 * i, 10 * i + 2, 'k', `v${i}`);
+      expect(remembered(trace, 'k')).toBeLessThan(10);
       const isUnknown = operation === 'update';
-      expect(stale(told.reads(40_000, 40_001, 'k', 'x'))).toEqual(isUnknown ? [] : ['k=x']);
+      expect(stale(trace.reads(40_000, 40_001, 'k', 'x'))).toEqual(isUnknown ? [] : ['k=x']);
     }
   });
 
-  test('of stale reads holds the first thousand of each kind, and counts all', () => {
-    const told = story().writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b');
-    for (let i = 0; i < 1200; i++) told.reads(5, 6, 'k', 'a');
-    told.deletes(7, 8, 'k').reads(9, 10, 'k', 'b');
-    expect(told.sink.staleCounts).toEqual({ byWrite: 1200, byDelete: 1 });
-    // Of each kind.
-    expect(told.sink.staleReads).toHaveLength(1001);
-    expect(told.sink.staleReads.at(-1)).toMatchObject({ value: 'b', byDelete: true });
+  test('keeps the first 1,000 stale reads of each kind and counts all of them', () => {
+    const trace = story().writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b');
+    for (let i = 0; i < 1200; i++) trace.reads(5, 6, 'k', 'a');
+    trace.deletes(7, 8, 'k').reads(9, 10, 'k', 'b');
+    expect(trace.sink.staleCounts).toEqual({ byWrite: 1200, byDelete: 1 });
+    // 1,000 missed a write, and one missed a delete.
+    expect(trace.sink.staleReads).toHaveLength(1001);
+    expect(trace.sink.staleReads.at(-1)).toMatchObject({ value: 'b', byDelete: true });
   });
 });
 
-describe('puts are writes', () => {
-  test('that rule out what was before them, and fail without effect', () => {
-    const told = story().writes(1, 2, 'k', 'a');
-    const put = told.at(3).begins('put', 'k', 'b');
-    told.at(4).ends(put).reads(5, 6, 'k', 'b').reads(7, 8, 'k', 'a');
-    expect(stale(told)).toEqual(['k=a']);
-    const refused = told.at(9).begins('put', 'k', 'c');
-    told.at(10).ends(refused, 'fail').reads(11, 12, 'k', 'b');
-    expect(stale(told)).toEqual(['k=a']);
-    told.reads(13, 14, 'k', 'c');
-    expect(stale(told)).toEqual(['k=a', 'k=c']);
+describe('a put', () => {
+  test('supersedes earlier values unless it fails', () => {
+    const trace = story().writes(1, 2, 'k', 'a');
+    const put = trace.at(3).begins('put', 'k', 'b');
+    trace.at(4).ends(put).reads(5, 6, 'k', 'b').reads(7, 8, 'k', 'a');
+    expect(stale(trace)).toEqual(['k=a']);
+    const refused = trace.at(9).begins('put', 'k', 'c');
+    trace.at(10).ends(refused, 'fail').reads(11, 12, 'k', 'b');
+    expect(stale(trace)).toEqual(['k=a']);
+    trace.reads(13, 14, 'k', 'c');
+    expect(stale(trace)).toEqual(['k=a', 'k=c']);
   });
 
-  test('of unknown end may take effect at any later time', () => {
-    const told = story().writes(1, 2, 'k', 'a');
-    const put = told.at(3).begins('put', 'k', 'b');
-    told.at(4).ends(put, 'unknown').reads(5, 6, 'k', 'a').reads(7, 8, 'k', 'b');
-    expect(stale(told)).toEqual([]);
+  test('with an unknown outcome may take effect at any later time', () => {
+    const trace = story().writes(1, 2, 'k', 'a');
+    const put = trace.at(3).begins('put', 'k', 'b');
+    trace.at(4).ends(put, 'unknown').reads(5, 6, 'k', 'a').reads(7, 8, 'k', 'b');
+    expect(stale(trace)).toEqual([]);
   });
 });
 
-describe('what was to stay for a while', () => {
-  /** `a` is written from tick 1 to 2, to stay for 30. */
+describe('a value with a TTL', () => {
+  /** Writes `a` between ticks 1 and 2 with a TTL of 30 ticks. */
   const put = (outcome: Outcome = 'ok') => {
-    const told = story();
-    return told.at(2).ends(told.at(1).puts('k', 'a', 30), outcome);
+    const trace = story();
+    return trace.at(2).ends(trace.at(1).puts('k', 'a', 30), outcome);
   };
 
   test.each<[number, readonly string[]]>([
-    // A read that ends in the tick in which it expires may have missed it.
+    // The value may be missing from tick 31 on.
     [30, ['k=-']],
     [31, []],
     [90, []],
-  ])('may be gone when that is over: a read that ends at tick %i', (end, found) => {
+  ])('may be missing only after it expires: a read that ends at tick %i', (end, found) => {
     expect(stale(put().reads(20, end, 'k', undefined))).toEqual(found);
   });
 
-  test('is not gone where it was written again for good', () => {
-    const told = put().writes(5, 6, 'k', 'b').reads(80, 90, 'k', undefined);
-    expect(stale(told)).toEqual(['k=-']);
+  test('does not excuse a missing value once overwritten without a TTL', () => {
+    const trace = put().writes(5, 6, 'k', 'b').reads(80, 90, 'k', undefined);
+    expect(stale(trace)).toEqual(['k=-']);
   });
 
-  test('may be the later of two writes at once', () => {
-    const told = story();
-    const a = told.at(1).puts('k', 'a', 30);
-    told.writes(2, 3, 'k', 'b').at(4).ends(a);
-    expect(stale(told.reads(20, 30, 'k', undefined).reads(80, 90, 'k', undefined))).toEqual([
+  test('may win over a concurrent write and then expire', () => {
+    const trace = story();
+    const a = trace.at(1).puts('k', 'a', 30);
+    trace.writes(2, 3, 'k', 'b').at(4).ends(a);
+    expect(stale(trace.reads(20, 30, 'k', undefined).reads(80, 90, 'k', undefined))).toEqual([
       'k=-',
     ]);
   });
 
-  test('of unknown end may come, and go, at any time', () => {
-    const told = put('unknown').writes(3, 4, 'k', 'b').writes(5, 6, 'k', 'c');
-    expect(stale(told.reads(20, 30, 'k', undefined))).toEqual(['k=-']);
-    expect(stale(told.reads(80, 90, 'k', undefined))).toEqual(['k=-']);
+  test('and an unknown outcome does not excuse a missing value after later writes', () => {
+    const trace = put('unknown').writes(3, 4, 'k', 'b').writes(5, 6, 'k', 'c');
+    expect(stale(trace.reads(20, 30, 'k', undefined))).toEqual(['k=-']);
+    expect(stale(trace.reads(80, 90, 'k', undefined))).toEqual(['k=-']);
   });
 
-  test('does not bring back what was before it', () => {
-    const told = story().writes(1, 2, 'k', 'old');
-    told.at(4).ends(told.at(3).puts('k', 'a', 30));
-    expect(stale(told.reads(80, 90, 'k', 'old'))).toEqual(['k=old']);
+  test('does not restore the previous value when it expires', () => {
+    const trace = story().writes(1, 2, 'k', 'old');
+    trace.at(4).ends(trace.at(3).puts('k', 'a', 30));
+    expect(stale(trace.reads(80, 90, 'k', 'old'))).toEqual(['k=old']);
   });
 
-  test('cannot be judged where clocks were changed', () => {
-    const told = put().does('changed', 0).reads(3, 4, 'k', undefined);
-    expect([stale(told), told.sink.undecidedByClockFaults]).toEqual([['k=-'], 0]);
-    told.does('changed', 2).reads(5, 6, 'k', undefined);
-    expect([stale(told), told.sink.undecidedByClockFaults]).toEqual([['k=-'], 1]);
-    told.writes(7, 8, 'k', 'b').reads(9, 10, 'k', undefined);
-    expect([stale(told), told.sink.undecidedByClockFaults]).toEqual([['k=-', 'k=-'], 1]);
+  test('makes a read of no value undecided after a clock fault', () => {
+    const trace = put().does('changed', 0).reads(3, 4, 'k', undefined);
+    expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-'], 0]);
+    trace.does('changed', 2).reads(5, 6, 'k', undefined);
+    expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-'], 1]);
+    trace.writes(7, 8, 'k', 'b').reads(9, 10, 'k', undefined);
+    expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-', 'k=-'], 1]);
   });
 });

@@ -8,7 +8,7 @@ function lone(): { writes: UncontendedWrites; ask: (name: string, key?: string) 
   return { writes, ask };
 }
 
-test('a write that has its key to itself', () => {
+test('the only in-flight write to a key is uncontended', () => {
   const { writes, ask } = lone();
   ask('a');
   writes.onAnswered('a', { key: 'k', outcome: 'ok' });
@@ -22,7 +22,7 @@ test('a write that has its key to itself', () => {
   ]);
 });
 
-test('two at once have not, whichever came first', () => {
+test('overlapping writes to a key are all contended', () => {
   const { writes, ask } = lone();
   ask('a');
   ask('b');
@@ -35,16 +35,19 @@ test('two at once have not, whichever came first', () => {
   expect(writes.has('d')).toBe(true);
 });
 
-test.each(['fail', 'unknown'] as const)('nor has any after one that ended %s', (outcome) => {
-  const { writes, ask } = lone();
-  ask('a');
-  writes.onAnswered('a', { key: 'k', outcome });
-  ask('b');
-  ask('other', 'l');
-  expect([writes.has('b'), writes.has('other')]).toEqual([false, true]);
-});
+test.each(['fail', 'unknown'] as const)(
+  'writes are contended after a write to the key with outcome %s',
+  (outcome) => {
+    const { writes, ask } = lone();
+    ask('a');
+    writes.onAnswered('a', { key: 'k', outcome });
+    ask('b');
+    ask('other', 'l');
+    expect([writes.has('b'), writes.has('other')]).toEqual([false, true]);
+  },
+);
 
-test('nor any of a key that a script writes, or that expires, then and later', () => {
+test('a scripted write or a TTL makes all current and later writes to the key contended', () => {
   const quorum = { quorum: 0, seen: 0, version: { timestamp: 0, storageId: 0, counter: 0 } };
   for (const other of [
     { client: 0, key: 'k' },

@@ -12,7 +12,7 @@ function chainOf(events: readonly SimulationEvent[]): string[] {
   );
 }
 
-test('a message is one line, and a timer that set itself anew is one', () => {
+test('a message and a repeating timer each collapse into one line', () => {
   const base = { type: 'gossip' } as const;
   expect(
     chainOf([
@@ -25,24 +25,24 @@ test('a message is one line, and a timer that set itself anew is one', () => {
       { kind: 'started', id: 1, time: 1, cause: 0, node: 'n1', boot: 1 },
     ]),
   ).toEqual([
-    'tick 9 event 9 n2 received a gossip of n1, sent at tick 7',
-    `tick 7 event 7 n1's timer "period" fired, as 2 times before, from tick 5 on`,
+    'tick 9 event 9 n2 received gossip from n1, sent at tick 7',
+    `tick 7 event 7 n1's timer "period" fired (3 times since tick 5)`,
     `tick 4 event 4 n1's timer "contact" fired`,
     'tick 1 event 1 n1 started',
   ]);
 });
 
-test('of a long chain both ends are shown, and what is between is counted', () => {
+test('a long chain shows both ends and counts the events in between', () => {
   const names = (id: number) => `t${id}`;
   const lines = chainOf(Array.from({ length: 50 }, (_, i) => timer(50 - i, names(50 - i))));
   expect(lines).toHaveLength(13);
   expect(lines[9]).toContain('"t41"');
-  expect(lines[10]).toBe('... and 38 causes between');
+  expect(lines[10]).toBe('... 38 events omitted');
   expect(lines.at(-1)).toContain('"t1"');
 });
 
-test('causes that were not kept are counted, too', () => {
+test('causes that were not retained are counted as omitted', () => {
   const causes = new Map([timer(50), timer(1, 'x')].map((event) => [event.id, event]));
   const ids = Array.from({ length: 50 }, (_, i) => 50 - i);
-  expect(formatCausalChain(ids, causes, { faults: [] }).join('\n')).toContain('48 causes between');
+  expect(formatCausalChain(ids, causes, { faults: [] }).join('\n')).toContain('48 events omitted');
 });

@@ -10,6 +10,6 @@ test.each([
     'a long story '.repeat(20),
     `"${'a long story '.repeat(20).slice(0, 99)}... (262 characters) ...${'a long story '.repeat(4).slice(-39)}"`,
   ],
-])('%j is told as %s', (text, told) => {
-  expect(quoteValue(text)).toBe(told);
+])('%j is quoted as %s', (text, quoted) => {
+  expect(quoteValue(text)).toBe(quoted);
 });

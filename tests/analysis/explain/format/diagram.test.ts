@@ -3,7 +3,7 @@ import type { DiagramMark } from '../../../../src/analysis/explain/types';
 
 const up = () => '|';
 
-test('a column a node, a row a tick, what happened in their cells', () => {
+test('a diagram has a column per node, a row per tick and a legend', () => {
   const marks: DiagramMark[] = [
     { time: 5, node: 'n10', text: 'x2', weight: 2 },
     { time: 7, node: 'n2', text: '-10', weight: 3 },
@@ -14,11 +14,11 @@ test('a column a node, a row a tick, what happened in their cells', () => {
     'tick    n2            n10',
     '5       |             x2',
     '7       -10 <3        |',
-    '<3 came from n3, x3 to n3, lost, -3 removed n3',
+    '<3 received from n3, x3 message to n3 lost, -3 removed n3',
   ]);
 });
 
-test('of too many ticks the weightiest and latest are shown, the rest counted', () => {
+test('with too many rows, keeps the most important and most recent and counts the rest', () => {
   const marks = Array.from({ length: 60 }, (_, time): DiagramMark => {
     return { time, node: 'n1', text: '<2', weight: time === 3 ? 2 : 1 };
   });
@@ -27,10 +27,10 @@ test('of too many ticks the weightiest and latest are shown, the rest counted', 
   expect(lines[1]).toBe('3       <2');
   expect(lines.length).toBe(14);
   expect(lines.at(-2)).toBe('59      <2');
-  expect(lines.at(-1)).toBe('<3 came from n3, 48 ticks left out');
+  expect(lines.at(-1)).toBe('<3 received from n3, 48 rows omitted');
 });
 
-test('of too many nodes the first are shown, and cells are cut to their width', () => {
+test('with too many nodes, keeps the first columns and truncates the cells', () => {
   const nodes = Array.from({ length: 12 }, (_, i) => `n${i + 1}`);
   const marks = nodes.flatMap((node) =>
     [1, 2, 3, 4].map((i): DiagramMark => ({ time: 1, node, text: `<${i}0${i}`, weight: 1 })),
@@ -41,7 +41,7 @@ test('of too many nodes the first are shown, and cells are cut to their width', 
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
 });
 
-test('with every sign and too many ticks to count on a hand, 25 lines are enough', () => {
+test('fits in 25 lines with the full legend and a five-digit count of omitted rows', () => {
   const signs = ['<2', '>2', 'x2', '/2', '!2', '-2', '?2', '+2', '=ok', '*'];
   const marks = Array.from({ length: 99_999 }, (_, time): DiagramMark => {
     return { time, node: 'n1', text: signs[time % signs.length]!, weight: 4 };
@@ -49,10 +49,10 @@ test('with every sign and too many ticks to count on a hand, 25 lines are enough
   const lines = renderDiagram({ nodes: ['n1'], marks, stateAt: up });
   expect(lines.length).toBe(25);
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
-  expect(lines.at(-1)).toContain(' ticks left out');
+  expect(lines.at(-1)).toMatch(/\b\d{5} rows omitted$/);
 });
 
-test('what must be seen is, however much else there is and however long ago it was', () => {
+test('always shows marks of the highest weight, however old', () => {
   const later = Array.from({ length: 60 }, (_, i): DiagramMark => {
     return { time: 100 + i, node: 'n1', text: 'x2', weight: 3 };
   });
@@ -60,7 +60,7 @@ test('what must be seen is, however much else there is and however long ago it w
   expect(renderDiagram({ nodes: ['n1', 'n2'], marks, stateAt: up })[1]).toMatch(/^1 +\| +CRASH$/);
 });
 
-test('what several say of a moment is shown once', () => {
+test('shows duplicate marks once', () => {
   const mark: DiagramMark = { time: 1, node: 'n1', text: 'CRASH', weight: 4 };
   expect(
     renderDiagram({ nodes: ['n1'], marks: [mark, { ...mark, weight: 3 }], stateAt: up })[1],

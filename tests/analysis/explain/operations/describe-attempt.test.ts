@@ -16,7 +16,10 @@ import type { OperationName, Reason } from '../../../../src/node/store/messages'
 const version = NO_VERSION;
 const SCENE = { scenario: cluster({ nodes: 5, store: true }) } as unknown as ExplainContext;
 
-/** An attempt at an operation that n1, n2, ... answer so; undefined is a refusal by another ring. */
+/**
+ * Explains an attempt, given the replies of n1, n2 and so on. An undefined reply is a rejection for
+ * a ring epoch mismatch.
+ */
 function reason(
   operation: OperationName,
   outcome: Outcome,
@@ -50,32 +53,32 @@ function reason(
 }
 
 test.each([
-  ['no such key', 'no such key'],
-  ['exists', 'exists already'],
+  ['no such key', 'key not found'],
+  ['exists', 'key already exists'],
   ['full', 'disk full'],
-  ['stale', 'has a newer version'],
-] as const)('%s is said as %j', (why, words) => {
+  ['stale', 'a newer version exists'],
+] as const)('the rejection reason "%s" is described as %j', (why, words) => {
   const served = { id: 1, time: 1, outcome: 'fail', value: '', reason: why, version } as const;
   expect(describeRejection(served)).toBe(words);
 });
 
-test('who uses another ring has refused, writes and reads', () => {
+test('a ring epoch mismatch counts as a rejection of a write or a read', () => {
   expect(reason('put', 'fail', [undefined, undefined, undefined])).toBe(
-    'all 3 answered fail: uses another ring',
+    'All 3 replicas rejected it (ring epoch mismatch).',
   );
   expect(reason('read', 'unknown', ['', undefined, undefined])).toBe(
-    'it needs 2 replies, but of n1, n2 and n3, asked at tick 5, 1 had answered, 2 refused (uses another ring)',
+    'It needed 2 replies but received 1. The coordinator contacted n1, n2 and n3 at tick 5; 2 rejected it (ring epoch mismatch).',
   );
 });
 
-test('so has who has a newer version', () => {
+test('a replica with a newer version counts as a rejection', () => {
   expect(reason('put', 'fail', ['stale', 'stale', 'stale'])).toBe(
-    'all 3 answered fail: has a newer version',
+    'All 3 replicas rejected it (a newer version exists).',
   );
 });
 
-test('as many have to answer as the client said', () => {
-  expect(reason('put', 'ok', ['', '', ''])).toContain('and it needs 2');
-  expect(reason('put', 'ok', ['', '', ''], 3)).toContain('and it needs 3');
-  expect(reason('read', 'ok', ['', '', ''], 1)).toContain('and it needs 1');
+test("the required quorum is the operation's own, if it has one", () => {
+  expect(reason('put', 'ok', ['', '', ''])).toContain('The quorum of 2 was met');
+  expect(reason('put', 'ok', ['', '', ''], 3)).toContain('The quorum of 3 was met');
+  expect(reason('read', 'ok', ['', '', ''], 1)).toContain('The quorum of 1 was met');
 });

@@ -1,4 +1,4 @@
-/** Folds over the operations of clients: what they keep does not grow with the length of a run. */
+/** The memory use of operation trackers must not grow with the length of a run. */
 
 import { AvailabilityCheck } from '../../src/analysis/checks/store/availability';
 import { ReplicaTracker } from '../../src/analysis/checks/trackers/replica-tracker';
@@ -10,7 +10,7 @@ import type { EventSink } from '../../src/node/events';
 import { liveBytes } from '../support/heap';
 import { COURSE_PLAN } from '../support/course-plan';
 
-/** One write of each end and a read, over and over, with now and then a coordinator that dies. */
+/** Repeatedly emits writes with every outcome, and writes whose coordinator crashes. */
 class Busy {
   private id = 0;
   private request = 0;
@@ -23,34 +23,34 @@ class Busy {
       this.write('update', 'unknown');
       this.write('update', 'fail');
       this.write('delete', 'ok');
-      this.dieAtWork();
+      this.crashDuringWrite();
     }
   }
 
   private write(operation: OperationName, outcome: Outcome): void {
-    const told = this.ask(operation);
-    this.tell('invoked', 1, told);
+    const data = this.ask(operation);
+    this.tell('invoked', 1, data);
     const version = { timestamp: this.request, storageId: 1, counter: this.request };
-    const end = { ...told, version, reason: '' };
+    const end = { ...data, version, reason: '' };
     if (outcome !== 'fail') this.tell('served', 2, { ...end, kind: 'served', outcome: 'ok' });
     this.tell('completed', 1, { ...end, kind: 'completed', outcome });
-    this.tell('answered', 1, { ...told, outcome });
+    this.tell('answered', 1, { ...data, outcome });
   }
 
-  private dieAtWork(): void {
+  private crashDuringWrite(): void {
     this.tell('started', 3, undefined);
-    const told = this.ask('update');
-    this.tell('invoked', 3, told);
+    const data = this.ask('update');
+    this.tell('invoked', 3, data);
     this.tell('crashed', 3, undefined);
-    this.tell('answered', 1, { ...told, outcome: 'unknown' });
+    this.tell('answered', 1, { ...data, outcome: 'unknown' });
   }
 
   private ask(operation: OperationName): object {
     const request = ++this.request;
     const value = `v1.${request}`;
-    const told = { client: 1, request, operation, key: `k${request % 7}`, value };
-    this.tell('asked', 1, told);
-    return told;
+    const data = { client: 1, request, operation, key: `k${request % 7}`, value };
+    this.tell('asked', 1, data);
+    return data;
   }
 
   private tell(kind: string, node: number, data: unknown): void {
@@ -59,16 +59,16 @@ class Busy {
   }
 }
 
-/** Enough to fill whatever is remembered up to a limit: two writes of unknown end each. */
+/** Enough rounds to fill every bounded table; each round adds two writes with unknown outcomes. */
 const ROUNDS = 6_000;
 
-/** With the bytes that its tables may still grow by: a part of what it is to let go by then. */
+// The last column is the heap growth allowed, in bytes.
 test.each<[string, () => EventSink, number]>([
-  ['the ledger', () => new StaleReadDetector(), 500_000],
-  ['copies', () => new ReplicaTracker(3, COURSE_PLAN), 100_000],
-  ['availability', () => new AvailabilityCheck({ atLeast: 0 }), 50_000],
-  ['outcomes of operations', () => new OperationCounter(), 50_000],
-])('%s', (_name, make, slack) => {
+  ['StaleReadDetector', () => new StaleReadDetector(), 500_000],
+  ['ReplicaTracker', () => new ReplicaTracker(3, COURSE_PLAN), 100_000],
+  ['AvailabilityCheck', () => new AvailabilityCheck({ atLeast: 0 }), 50_000],
+  ['OperationCounter', () => new OperationCounter(), 50_000],
+])('%s uses bounded memory', (_name, make, slack) => {
   const busy = new Busy([make()]);
   busy.operate(ROUNDS);
   const early = liveBytes();

@@ -1,6 +1,7 @@
 /**
- * The invariants of a store (I1-I4, I6-I10), each in a run in which all of them hold, and in the same run
- * of a protocol that is bent in one place: there the one fails that names it, and no other.
+ * Mutation tests for the store's invariants. Each scenario runs once with the real protocol, which
+ * must satisfy every invariant, and once with an injected bug, which must violate only the expected
+ * ones.
  */
 
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
@@ -70,7 +71,7 @@ function clients(changes: Partial<ClientsOptions>): NonNullable<ClusterOptions['
   return { announcements: [], operations: [], clients: { ...CLIENTS, ...changes } };
 }
 
-/** n3 loses power in between, and what it had not synced. */
+/** n3 loses power mid-run, along with its unsynced writes. */
 const POWER_LOSS: FaultStep = {
   id: 'power',
   at: 150,
@@ -81,7 +82,7 @@ const POWER_LOSS: FaultStep = {
 
 type Changes = Omit<Partial<ClusterOptions>, 'store'> & { readonly store?: Partial<StoreOptions> };
 
-/** Three nodes, all of them replicas on a static ring, with logs. */
+/** Three replicas on a static ring, each with a WAL. */
 function settingOf({ store = {}, ...changes }: Changes = {}) {
   return cluster({
     nodes: 3,
@@ -97,7 +98,7 @@ function settingOf({ store = {}, ...changes }: Changes = {}) {
   });
 }
 
-/** The invariants that a run does not keep. */
+/** Returns the invariants that a run violates. */
 function broken(changes: Changes | undefined, seed: string): string[] {
   const { expected } = runScenario(settingOf(changes), { seed });
   return expected.flatMap(({ verdict: { check, verdict } }) => (verdict === 'fail' ? check : []));
@@ -107,7 +108,7 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-/** Slow messages, so that writes are under way for long. */
+/** Delays some messages, so that writes stay in flight for a long time. */
 const SLOW: Changes = {
   network: {
     delay: {
@@ -120,16 +121,16 @@ const SLOW: Changes = {
   },
 };
 
-/** What two replicas lack nobody else writes soon. */
+/** With many keys, a lost write is unlikely to be masked by a later one. */
 const MANY_KEYS: Partial<ClientsOptions> = {
   count: 6,
   intervalTicks: 2,
   keys: { count: 150, distribution: 'uniform' },
-  // Coordinators stamp each attempt anew, and a newcomer does not remember those before.
+  // Each retry gets a new version, and a joining node has no record of earlier attempts.
   retries: 0,
 };
 
-/** n4 comes to be an owner while clients write: what it takes from another it has to have before it counts. */
+/** n4 joins the ring during writes. It must finish streaming before it counts toward quorums. */
 const NEWCOMER: Changes = {
   nodes: 4,
   later: [4],
@@ -157,13 +158,13 @@ interface Bend {
   readonly breaks: Invariant;
   readonly where: string;
   readonly bend: () => void;
-  /** What of the run is otherwise, bent or not. */
+  /** Scenario overrides for both the correct and the buggy run. */
   readonly changes?: Changes;
-  /** What cannot but fail as well. */
+  /** Other invariants that the bug necessarily violates. */
   readonly also?: readonly Invariant[];
 }
 
-function saysThatItHasAll(): void {
+function skipStreaming(): void {
   bend(RangeStreamer, 'begin', () => {
     return function ({ name }: RingVersion) {
       // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
@@ -175,8 +176,8 @@ function saysThatItHasAll(): void {
 const BENDS: readonly Bend[] = [
   {
     breaks: 'readsWereWritten',
-    where: 'a replica answers reads with a value of its own',
-    // Of a key that was deleted such a value is there after all.
+    where: 'a replica returns a fabricated value',
+    // No deletes: a fabricated value would also violate deletesStayDeleted.
     changes: { workload: clients({ mix: { ...MOSTLY_READ, put: 0.2 } }) },
     bend: () => {
       bend(Replica, 'reply', (original) => {
@@ -188,21 +189,21 @@ const BENDS: readonly Bend[] = [
           before: unknown,
         ) {
           const isFound = (request as ReplicaRequest).operation === 'read' && record !== undefined;
-          const told = isFound ? { ...record, value: 'invented' } : record;
-          original.call(this, asker, request, reason, told, before);
+          const returned = isFound ? { ...record, value: 'invented' } : record;
+          original.call(this, asker, request, reason, returned, before);
         };
       });
     },
   },
   {
     breaks: 'writesReachQuorum',
-    where: 'a coordinator counts one acknowledgement less than W, which is 3',
+    where: 'a coordinator waits for only two of W=3 acknowledgments',
     changes: { store: { writeQuorum: 3 } },
     bend: () => {
       const original = quorum.quorumOf;
       jest.spyOn(quorum, 'quorumOf').mockImplementation((...args) => {
         const [ring, key, replicas, asked, required, rules] = args;
-        // Of reads whoever stands in for a replica counts, too.
+        // Only reads set `countHints`, so this affects only writes.
         const needed = rules.countHints ? required : required - 1;
         return original(ring, key, replicas, asked, needed, rules);
       });
@@ -218,23 +219,23 @@ const BENDS: readonly Bend[] = [
   },
   {
     breaks: 'readsAreMonotone',
-    where: 'a read does not wait for its repair',
+    where: 'a read does not wait for read repair',
     changes: {
       ...SLOW,
       workload: clients({ count: 8, keys: ONE_KEY, mix: { ...MOSTLY_READ, put: 0.2 } }),
     },
     bend: () => {
       bend(Coordinator, 'startBlockingRepair', () => {
-        return function (progress: { answers: readonly ReceivedReply[] }) {
+        return function (progress: { replies: readonly ReceivedReply[] }) {
           // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
-          this.endRead(progress, newestFound(progress.answers));
+          this.endRead(progress, newestFound(progress.replies));
         };
       });
     },
   },
   {
     breaks: 'deletesStayDeleted',
-    where: 'tombstones are forgotten at once',
+    where: 'tombstones are purged immediately',
     changes: {
       store: { forgetUnheard: true },
       workload: clients({ mix: { ...MOSTLY_READ, put: 0.15, delete: 0.05 } }),
@@ -242,14 +243,14 @@ const BENDS: readonly Bend[] = [
     bend: () => {
       bend(
         ExpiryScheduler,
-        'isOver',
+        'isPurgeable',
         () =>
           ({ deleted }: StoredRecord) =>
             deleted,
       );
       bend(
         ExpiryScheduler,
-        'endOf',
+        'deadlineOf',
         () =>
           ({ deleted }: StoredRecord) =>
             deleted ? 0 : undefined,
@@ -259,7 +260,7 @@ const BENDS: readonly Bend[] = [
   },
   {
     breaks: 'versionsNeverFall',
-    where: 'one replica takes whatever copy comes for the newest',
+    where: 'a replica overwrites newer versions with older ones',
     changes: {
       store: { readQuorum: 3, writeQuorum: 3 },
       network: { ...SLOW.network, duplicate: 0.3 },
@@ -275,7 +276,7 @@ const BENDS: readonly Bend[] = [
   },
   {
     breaks: 'quorumsMeet',
-    where: 'a coordinator takes the first answer for R of them',
+    where: 'a coordinator completes a read after one reply instead of R',
     changes: { ...SLOW, workload: clients({ mix: { ...MOSTLY_READ, put: 0.2 } }) },
     bend: () => {
       const original = quorum.quorumOf;
@@ -289,23 +290,23 @@ const BENDS: readonly Bend[] = [
   },
   {
     breaks: 'quorumsMeet',
-    where: 'a newcomer to the ring says that it has all before it has',
+    where: 'a joining node skips streaming',
     changes: NEWCOMER,
-    bend: saysThatItHasAll,
+    bend: skipStreaming,
     also: ['quorumsKeepAcknowledged'],
   },
   {
     breaks: 'quorumsKeepAcknowledged',
-    where: 'it does so, and nobody reads',
+    where: 'a joining node skips streaming and there are no reads',
     changes: {
       ...NEWCOMER,
       workload: clients({ ...MANY_KEYS, mix: { ...MOSTLY_READ, read: 0, put: 1 } }),
     },
-    bend: saysThatItHasAll,
+    bend: skipStreaming,
   },
   {
     breaks: 'oneVersionPerRequest',
-    where: 'a coordinator stamps anew what its client has stamped',
+    where: 'a coordinator replaces a client-supplied version',
     changes: {
       ...SLOW,
       faults: [],
@@ -323,7 +324,7 @@ const BENDS: readonly Bend[] = [
   },
   {
     breaks: 'storageKeepsAcknowledged',
-    where: 'storage acknowledges what it has not synced',
+    where: 'storage acknowledges writes without fsync',
     bend: () => {
       bend(WalStorage, 'run', (original) => {
         return function (operations: readonly FileOperation[], then: unknown) {
@@ -337,12 +338,12 @@ const BENDS: readonly Bend[] = [
 
 const SEEDS = ['1', '2', '3', '4', '5', '6'];
 
-describe.each(BENDS)('$breaks, where $where', ({ breaks, bend: bent, changes, also = [] }) => {
-  test('all invariants hold', () => {
+describe.each(BENDS)('$breaks: $where', ({ breaks, bend: bent, changes, also = [] }) => {
+  test('all invariants hold without the bug', () => {
     expect(SEEDS.map((seed) => broken(changes, seed))).toEqual(SEEDS.map(() => []));
   });
 
-  test('bent so, it does not, and the others do', () => {
+  test('the bug violates only the expected invariants', () => {
     bent();
     const found = SEEDS.map((seed) => broken(changes, seed));
     expect(new Set(found.flat())).toEqual(new Set([breaks, ...also]));

@@ -1,18 +1,18 @@
-/** Runs and events as anybody may have written them, for as many as a test wants. */
+/** Fuzz tests for the readers of saved runs and event logs. */
 
 import fc from 'fast-check';
-import { Application } from '../../../src/experiment/application';
-import { readEventLine, readHeader } from '../../../src/history/event-log';
-import { readSavedRun } from '../../../src/history/saved-run';
-import { replayScenario } from '../../../src/history/replay-scenario';
-import { describeEventWithTime } from '../../../src/analysis/explain/format/describe-event';
-import { toSimulationEvent } from '../../../src/history/event';
-import { InputError } from '../../../src/common/input-error';
-import { anyCharacter } from '../../support/any-character';
-import { EVERY_ACTION } from '../../support/every-action';
-import { EVERY_STORE_SETTING } from '../../support/every-store-setting';
-import { eventsOf } from '../../support/course-runs';
-import { keptRun } from '../../support/random-plans';
+import { Application } from '../../src/experiment/application';
+import { readEventLine, readHeader } from '../../src/history/event-log';
+import { readSavedRun } from '../../src/history/saved-run';
+import { replayScenario } from '../../src/history/replay-scenario';
+import { describeEventWithTime } from '../../src/analysis/explain/format/describe-event';
+import { toSimulationEvent } from '../../src/history/event';
+import { InputError } from '../../src/common/input-error';
+import { anyCharacter } from '../support/any-character';
+import { EVERY_ACTION } from '../support/every-action';
+import { EVERY_STORE_SETTING } from '../support/every-store-setting';
+import { eventsOf } from '../support/course-runs';
+import { keptRun } from '../support/random-plans';
 
 const junk: fc.Arbitrary<unknown> = fc.oneof(
   fc.constantFrom<unknown[]>(
@@ -35,9 +35,9 @@ const junk: fc.Arbitrary<unknown> = fc.oneof(
   fc.jsonValue({ maxDepth: 3 }),
 );
 const change = fc.record({
-  /** Where to look: in all of it, or in what is run. */
+  /** The top-level field to corrupt, or empty for the whole document. */
   part: fc.constantFrom('', 'scenario', 'plan'),
-  /** Which of all the fields there are. */
+  /** Selects one of the nested fields. */
   field: fc.nat(),
   what: fc.constantFrom('replace', 'remove', 'add'),
   junk,
@@ -70,20 +70,20 @@ function changed(text: string, changes: readonly Change[]): string {
   return JSON.stringify(value);
 }
 
-/** One line that names the file, or the value. */
+/** Returns the parsed value, or undefined if it is rejected with one line that names the file. */
 function read<T>(reads: () => T): T | undefined {
   try {
     return reads();
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     if (!/^[^\n]{1,600}$/.test(error.message) || !error.message.startsWith('a file')) {
-      throw new Error('not one line that names the file', { cause: error });
+      throw new Error('the error is not a single line that names the file', { cause: error });
     }
     return undefined;
   }
 }
 
-export function testHostileFiles(numRuns: number): void {
+export function testCorruptFiles(numRuns: number): void {
   const timeout = 3_600_000;
   const wholes = [EVERY_ACTION, EVERY_STORE_SETTING].map((each) => {
     return JSON.stringify(keptRun(each, '3'));
@@ -91,7 +91,7 @@ export function testHostileFiles(numRuns: number): void {
   const [whole] = wholes as [string];
 
   test(
-    `${numRuns} damaged runs are refused in a line, or run`,
+    `${numRuns} corrupted runs either replay or are rejected with a one-line error`,
     () => {
       let refused = 0;
       const one = fc.array(change, { minLength: 1, maxLength: 3 });
@@ -99,7 +99,7 @@ export function testHostileFiles(numRuns: number): void {
         fc.property(fc.constantFrom(...wholes), one, (kept, changes) => {
           const saved = read(() => readSavedRun('a file', changed(kept, changes)));
           if (saved === undefined) refused++;
-          // What was let through must not break the simulator: the beginning will do.
+          // An accepted run must not crash the simulator. Running its start is enough.
           else new Application(replayScenario(saved), saved.seed).advance(3000);
         }),
         { numRuns },
@@ -111,7 +111,7 @@ export function testHostileFiles(numRuns: number): void {
   );
 
   test(
-    `${numRuns} texts that are no run are refused in a line`,
+    `${numRuns} arbitrary texts are rejected with a one-line error`,
     () => {
       const cut = fc.nat({ max: whole.length - 1 }).map((length) => whole.slice(0, length));
       const texts = fc.oneof(
@@ -131,7 +131,7 @@ export function testHostileFiles(numRuns: number): void {
   );
 
   test(
-    `${numRuns} damaged lines of events are refused in a line, or put in words`,
+    `${numRuns} corrupted event lines are either described or rejected with a one-line error`,
     () => {
       const views = [EVERY_ACTION, EVERY_STORE_SETTING].flatMap((each) => eventsOf(each, '3'));
       const lines = views.map((view) => JSON.stringify(toSimulationEvent(view)));
@@ -151,18 +151,18 @@ export function testHostileFiles(numRuns: number): void {
         { weight: 1, arbitrary: fc.string({ unit: anyCharacter }) },
         { weight: 1, arbitrary: fc.constantFrom('null', '[]', '7', '"x"', '[['.repeat(1e5)) },
       );
-      let told = 0;
+      let described = 0;
       fc.assert(
         fc.property(texts, (line) => {
           const event = read(() => readEventLine('a file', line));
           if (event !== undefined && describeEventWithTime(event, { faults: [] }).length > 0)
-            told++;
+            described++;
           const found = read(() => readHeader('a file', line));
           if (found !== undefined) JSON.stringify(found);
         }),
         { numRuns },
       );
-      expect(told).toBeGreaterThan(numRuns / 20);
+      expect(described).toBeGreaterThan(numRuns / 20);
     },
     timeout,
   );

@@ -1,13 +1,13 @@
-/** What holds of any plan, for as many as a test wants. */
+/** Property tests of determinism and replay over random fault plans. */
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { EventLogWriter } from '../../../src/history/event-log';
-import { readSavedRun } from '../../../src/history/saved-run';
-import { replayScenario } from '../../../src/history/replay-scenario';
-import { type EventLevel } from '../../../src/history/history';
-import { ENVIRONMENT, ROOT } from '../../support/cli-program';
+import { EventLogWriter } from '../../src/history/event-log';
+import { readSavedRun } from '../../src/history/saved-run';
+import { replayScenario } from '../../src/history/replay-scenario';
+import { type EventLevel } from '../../src/history/history';
+import { ENVIRONMENT, ROOT } from '../support/cli-program';
 import {
   type Fate,
   fatesOf,
@@ -15,11 +15,11 @@ import {
   randomScenario,
   runWith,
   seeds,
-} from '../../support/random-plans';
+} from '../support/random-plans';
 
 const LEVELS: readonly EventLevel[] = ['outcomes', 'protocol', 'messages'];
 
-/** Prints the fingerprint of each scenario, by the package as it is built. */
+/** A script that prints each scenario's fingerprint using the built package. */
 const ELSEWHERE = `
 const { runScenario } = require(process.argv[1]);
 let text = '';
@@ -28,13 +28,13 @@ process.stdin.on('end', () => {
   for (const { scenario, seed } of JSON.parse(text)) console.log(runScenario(scenario, { seed }).fingerprint);
 });`;
 
-/** What a step does in the end, its end included, goes by its name. */
+/** Whether a step ID refers to this fault or to its heal step. */
 function isOf({ id }: { readonly id: string }, step: string): boolean {
   return step === id || step === `${id} heal`;
 }
 
 export function testRandomPlans(numRuns: number): void {
-  test(`${numRuns} random plans: here and in another process the same, whatever is written`, () => {
+  test(`${numRuns} random plans have the same fingerprint in another process, at any log level`, () => {
     const stories = fc.sample(fc.record({ scenario: randomScenario, seed: seeds }), {
       numRuns,
       seed: 4,
@@ -58,7 +58,7 @@ export function testRandomPlans(numRuns: number): void {
     expect(new Set(here).size).toBeGreaterThan(numRuns * 0.9);
   }, 600_000);
 
-  test(`${numRuns} random plans survive the round trip through a file, and replay`, () => {
+  test(`${numRuns} random plans replay after being saved and read back`, () => {
     fc.assert(
       fc.property(randomScenario, seeds, (scenario, seed) => {
         const kept = keptRun(scenario, seed);
@@ -72,7 +72,7 @@ export function testRandomPlans(numRuns: number): void {
     );
   }, 600_000);
 
-  test(`${numRuns} random plans: without a step, chance decides the rest as before`, () => {
+  test(`${numRuns} random plans: removing a step does not change other random outcomes`, () => {
     let compared = 0;
     fc.assert(
       fc.property(randomScenario, seeds, fc.nat(), (scenario, seed, pick) => {
@@ -86,13 +86,13 @@ export function testRandomPlans(numRuns: number): void {
         const before = fatesOf(replayScenario(kept), seed);
         const plan = { ...kept.plan, faults: rest };
         const after = fatesOf(replayScenario({ ...kept, plan }), seed);
-        // A link that the step itself changed is touched by it from then on.
+        // A step that changes links legitimately affects all later messages.
         const isOfLinks =
           'link' in removed || 'partition' in removed || 'heal' in removed || 'lose' in removed;
-        // Who is paused, or whose link is held, takes a message when that is over.
+        // Pauses and held links delay delivery, so latencies are not comparable.
         const isOnTime = faults.every((fault) => !('link' in fault || 'pause' in fault));
-        // Which message of a tick is the first on its link is the consequences' business: one that is sent
-        // when another step has changed the links is another message than one sent before.
+        // Messages are matched by link, tick and send order. Two messages are different if
+        // different steps fired before them in that tick.
         const byOthers = ({ changedBy }: Fate) => changedBy.filter((step) => !isOf(removed, step));
         const others: string[] = [];
         for (const [message, fate] of before) {

@@ -1,3 +1,0 @@
-import { testHostileFiles } from './hostile-runs';
-
-testHostileFiles(100_000);

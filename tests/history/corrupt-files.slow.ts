@@ -1,0 +1,3 @@
+import { testCorruptFiles } from './corrupt-files';
+
+testCorruptFiles(100_000);
