@@ -1,4 +1,4 @@
-/** What npm makes of a repository and of a folder, in which nothing is built: minutes, and the network. */
+/** Installs from an unbuilt git repository and directory. Takes minutes and needs the network. */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { ROOT } from '../support/cli-program';
 import { InstalledPackage } from '../support/installed-package';
 
-/** The sources as they are here, committed or not, in a repository of their own. */
+/** A copy of the working tree, including uncommitted files, in its own repository. */
 const checkout = mkdtempSync(join(tmpdir(), 'ringsim-checkout-'));
 
 function git(folder: string, ...args: string[]): string {
@@ -33,9 +33,9 @@ afterAll(() => {
 
 test.each([
   ['a repository', `git+file://${checkout}`],
-  ['a folder', checkout],
+  ['a directory', checkout],
 ])(
-  '%s gives the program, the library and their types',
+  'installing from %s provides the CLI, the library and the types',
   (_, from) => {
     const project = new InstalledPackage(from);
     try {

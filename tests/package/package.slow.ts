@@ -1,4 +1,4 @@
-/** Every way that jest finds the matchers by, and every kind of script that the types are for. */
+/** Every way to register the matchers with jest, and every module format that the types support. */
 
 import '../../src/jest';
 import { InstalledPackage, TYPED, TYPED_MATCHERS } from '../support/installed-package';
@@ -13,7 +13,7 @@ afterAll(() => {
   project.remove();
 });
 
-/** What the matchers' own tests cover in full: here, that they are found and work. */
+/** Checks only that the matchers load and work. Their own tests cover them in full. */
 const JEST_BODY = `
 test('n4 is removed', () => {
   const sim = simulation(cluster({ nodes: 5, durationTicks: 150 })).runUntil(60);
@@ -51,28 +51,28 @@ test.each([
     { setupFilesAfterEnv: ['ringsim/jest'], transform: {} },
   ],
   [
-    'without globals',
+    'used without globals',
     'noglobals.test.js',
     `const { expect } = require('@jest/globals');
     const { test } = require('ringsim/jest');
     const { cluster, runScenario, simulation } = require('ringsim');${JEST_BODY}`,
     { injectGlobals: false, transform: {} },
   ],
-])('the matchers are there %s', (_, file, content, config) => {
+])('the matchers work when %s', (_, file, content, config) => {
   project.write(file, content);
   const { code, stderr } = project.runJest(file, config);
   expect(stderr).toContain('Tests:       4 passed, 4 total');
   expect(code).toBe(0);
 });
 
-test('strict TypeScript compiles, as a script of each kind', () => {
+test('strict TypeScript compiles in each module format', () => {
   const files = ['typed.ts', 'typed.mts', 'typed.cts'];
   for (const file of files) project.write(file, TYPED);
   expect(project.compile(files, [])).toMatchObject({ code: 0, stdout: '' });
 });
 
-test('the matchers have types with those of @jest/globals', () => {
-  // jest's own types lean on node's.
+test('the matchers are typed for @jest/globals', () => {
+  // jest's types depend on Node's.
   project.link('expect', '@jest/globals', '@types/node');
   project.write(
     'globals.ts',
@@ -86,7 +86,7 @@ test('the matchers have types with those of @jest/globals', () => {
   expect(project.compile(['globals.ts'], ['node'])).toMatchObject({ code: 0, stdout: '' });
 });
 
-test('the matchers have types with those of vitest', () => {
+test('the matchers are typed for vitest', () => {
   project.link('vitest', '@types/node');
   project.write(
     'vitest.mts',
@@ -101,7 +101,7 @@ test('the matchers have types with those of vitest', () => {
   expect(project.compile(['vitest.mts'], ['node'])).toMatchObject({ code: 0, stdout: '' });
 });
 
-test('strict TypeScript compiles, the matchers with the types of @types/jest', () => {
+test('the matchers are typed for @types/jest', () => {
   project.link('expect', '@types/jest');
   project.write('typed.ts', TYPED);
   project.write(

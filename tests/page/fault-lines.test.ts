@@ -30,7 +30,7 @@ function faultsOf(text: string): readonly string[] {
   return scenario!.faults.map(({ id }) => id);
 }
 
-test('a step is taken out as a comment, and put back as it was', () => {
+test('toggling a fault step comments it out, and toggling it again restores it', () => {
   expect(faultsOf(TEXT)).toEqual(['crash at 5s', 'crash at 6s']);
   const without = withToggled(TEXT, 1);
   expect(without).toContain('  # - at: 6s\n  #   # of three\n  #   crash:\n  #     - n2\n');
@@ -40,7 +40,7 @@ test('a step is taken out as a comment, and put back as it was', () => {
   expect(faultsOf(withToggled(without, 0))).toEqual([]);
 });
 
-test('a list that is all in a line is taken out as a whole', () => {
+test('a fault list on a single line is toggled as a whole', () => {
   const list = 'faults: [{ at: 5s, crash: n1 }, { at: 6s, crash: n2 }]';
   const text = `duration: 20s\ncluster: { nodes: 3 }\n${list}\nexpect:\n  - viewsAgree\n`;
   expect(faultsOf(text)).toHaveLength(2);
@@ -49,7 +49,7 @@ test('a list that is all in a line is taken out as a whole', () => {
   expect(withToggled(without, 0)).toBe(text);
 });
 
-test('other lists have no check boxes', () => {
+test('lists other than faults get no checkboxes', () => {
   expect(
     findFaultLines(['expect: [viewsAgree]', 'workload:', '  operations:', '    - { at: 5s }']),
   ).toEqual([]);

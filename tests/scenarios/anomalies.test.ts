@@ -3,17 +3,17 @@ import { ANOMALIES, misfits, verdictsOf } from '../support/anomalies';
 import { differences } from '../support/differences';
 import { problemsIn, scenarioOf } from '../support/yaml-files';
 
-/** A hundred are in anomalies.slow.ts. */
+/** anomalies.slow.ts runs 100 seeds. */
 const SEEDS = 2;
 
-/** Where what is to differ may stand in a scenario. */
+/** The parts of a scenario in which a fault and its cure may differ. */
 const SETTINGS = /^cluster\.(membership|store|ring|storage)\./;
 
 function faultOf(name: string): string {
   return ANOMALIES.find((anomaly) => anomaly.name.startsWith(name))!.fault;
 }
 
-test('all of the catalogue are there', () => {
+test('the catalog is complete', () => {
   expect([...new Set(ANOMALIES.map(({ name }) => name.slice(0, 3)))]).toEqual([
     'S01',
     'S02',
@@ -41,7 +41,7 @@ test('all of the catalogue are there', () => {
 describe.each(ANOMALIES)('$name', (anomaly) => {
   const { fault, cure } = anomaly;
 
-  test('differs in one setting', () => {
+  test('differs from its cure in one setting', () => {
     const wrong = scenarioOf(fault);
     const right = scenarioOf(cure);
     const changed = differences({ ...wrong, name: '' }, { ...right, name: '' });
@@ -50,40 +50,40 @@ describe.each(ANOMALIES)('$name', (anomaly) => {
     const settings = changed.map((path) => path.replace(/\.\d+$/, ''));
     if (isOther) {
       expect(changed).toContain('cluster.membership.protocol');
-      // Another protocol has other defaults.
+      // A different protocol also has different defaults.
       for (const path of changed) expect(path).toMatch(/^cluster\.membership\./);
     } else expect(settings).toEqual([expect.stringMatching(SETTINGS)]);
     expect([wrong.expect.length, wrong.expectFailure.length]).toEqual([1, 0]);
   });
 
-  test('says what it shows', () => {
+  test('starts with the schema line and a description', () => {
     for (const text of [fault, cure]) {
       const [first, second] = text.split('\n');
       expect(first).toBe('# yaml-language-server: $schema=../../scenario.schema.json');
-      expect(second).toMatch(/^# [A-Z]/);
+      expect(second).toMatch(/^# ([A-Z]|n\d)/);
     }
   });
 
-  test('survives as a file that is written', () => {
+  test('round-trips through YAML', () => {
     const scenario = scenarioOf(cure, '7');
     expect(scenarioOf(toYaml(scenario), 'another')).toEqual(scenario);
   });
 
-  test('fails with the fault, and not without', () => {
+  test('fails with the fault and passes with the cure', () => {
     expect(misfits(anomaly, SEEDS)).toEqual([]);
   });
 });
 
-describe('an undead node lives', () => {
+describe('a restarted node rejoins', () => {
   const undead = faultOf('S18');
   const knowing = (incarnations: string) =>
     undead.replace('incarnations: forgotten', `incarnations: ${incarnations}`);
 
-  test.each(['kept', 'clock', 'learned'])('where its incarnations are %s', (incarnations) => {
+  test.each(['kept', 'clock', 'learned'])('with incarnations: %s', (incarnations) => {
     expect(verdictsOf(knowing(incarnations), '1')).toEqual(['viewsAgree: pass']);
   });
 
-  test('where its clock stepped back, because it is told', () => {
+  test('after its clock steps back, because its peers report its removal', () => {
     const stepped = knowing('clock').replace(
       'faults:',
       'faults:\n  - { at: 50s, clock: { nodes: n3, step: -40s } }',
@@ -92,25 +92,25 @@ describe('an undead node lives', () => {
   });
 });
 
-describe('quorums of two rings meet', () => {
+describe('quorums of two ring versions', () => {
   const fault = faultOf('S12-ring-changes-at-once');
 
-  test('where every pending replica has to acknowledge, too', () => {
+  test('intersect if every pending replica must also acknowledge', () => {
     expect(verdictsOf(fault.replace('pending: none', 'pending: inflate'), '1')).toEqual([
       'quorumsMeet: pass',
     ]);
   });
 
-  test('not where replicas only refuse requests by another ring than theirs', () => {
+  test('do not intersect with only the epoch check', () => {
     expect(verdictsOf(fault.replace('pending: none', 'epochCheck: on'), '1')).toEqual([
       'quorumsMeet: fail',
     ]);
   });
 });
 
-test('keys that are not to move are not pending', () => {
+test('pending replicas are rejected if rebalancing is disabled', () => {
   const text = faultOf('S23').replace('preset: dstore', 'preset: dstore, pending: slot');
   expect(problemsIn(text)).toEqual([
-    expect.stringContaining('nothing moves while a movement is pending: needs pending none'),
+    expect.stringContaining('rebalance: cannot be false unless ring.pending is none'),
   ]);
 });

@@ -1,4 +1,4 @@
-/** Clients are on the network: what is lost, cut or slow for all else is so for them. */
+/** Simulated clients use the network, so network faults affect them too. */
 
 import { runScenario } from '../../src/index';
 import type { StoreAnsweredEvent, StoreServedEvent } from '../../src/node/store/events';
@@ -22,14 +22,14 @@ const outcomes = (answered: readonly Pick<StoreAnsweredEvent, 'outcome'>[]) => [
   ...new Set(answered.map(({ outcome }) => outcome)),
 ];
 
-test('with all messages lost no operation is carried out, and all end unknown', () => {
+test('if all messages are lost, no operation is applied and every outcome is unknown', () => {
   const { answered, served } = runOf('network: { loss: { probability: 100%, from: 4s } }');
   expect(answered.length).toBeGreaterThan(200);
   expect(served).toEqual([]);
   expect(outcomes(answered)).toEqual(['unknown']);
 });
 
-test('with the answers alone lost each write is carried out, and ends unknown', () => {
+test('if only responses are lost, writes are applied but their outcome is unknown', () => {
   const faults = [1, 2, 3].map((client) => `{ at: 4s, link: { to: c${client}, loss: 100% } }`);
   const { answered, served } = runOf(`faults: [${faults.join(', ')}]`);
   expect(outcomes(answered)).toEqual(['unknown']);
@@ -45,17 +45,17 @@ function idOf({ client, request }: Pick<StoreServedEvent, 'client' | 'request'>)
   return `${client} ${request}`;
 }
 
-test('a client is on the side of a partition that names it, and else reaches all', () => {
+test('a client is partitioned only if the partition names it', () => {
   const groups = 'groups: [[n1, c1], [n2, n3, n4, n5]]';
   const split = `faults: [{ at: 4s, partition: { ${groups} } }]`;
   const { answered } = runOf(split, '{ read: 50%, put: 50% }');
   const of = (number: number) => answered.filter(({ client }) => client === number);
   expect(outcomes(of(1))).toEqual(['unknown']);
-  // n2 and n3 are with the majority, and so are their clients.
+  // c2 and c3 use n2 and n3, which are in the majority.
   for (const client of [2, 3]) expect(outcomes(of(client))).not.toContain('unknown');
 });
 
-test('a client that crashed has no answers, and begins again', () => {
+test('a crashed client gets no responses and resumes after its restart', () => {
   const { answered, events } = runOf(
     'faults: [{ at: 7s, crash: { nodes: c1, restartAfter: 4s } }]',
   );
@@ -65,7 +65,7 @@ test('a client that crashed has no answers, and begins again', () => {
   expect(times.some((time) => time > 11_000)).toBe(true);
 });
 
-test('what a client asks after a restart is not taken for what it asked before', () => {
+test("a restarted client's requests are not mistaken for duplicates", () => {
   const faults = 'faults: [{ at: 7s, crash: { nodes: c1, restartAfter: 100ms } }]';
   const { answered, events } = runOf(faults, '{ put: 100% }');
   const later = answered.filter(({ node, time }) => node === 'c1' && time > 7000);
@@ -77,7 +77,7 @@ test('what a client asks after a restart is not taken for what it asked before',
   }
 });
 
-test('what clients and nodes say to each other is counted as all else', () => {
+test('client requests and responses are recorded like other messages', () => {
   const { events, answered } = runOf('');
   const sent = [...events.where({ kind: 'sent' })];
   const asked = sent.filter(({ type }) => type === 'operation');

@@ -3,7 +3,7 @@ import { courseScenario } from '../support/cli-course';
 import { SCENARIOS } from '../support/cli-program';
 import { expectGolden } from '../support/golden';
 
-const WHY = 'If this change is meant: `make golden`, and say why in the commit.';
+const WHY = 'If this change is intended, run `make golden` and explain why in the commit message.';
 
 test('the fingerprints of the seven scenarios with seed 1 never change', () => {
   const fingerprints = Object.fromEntries(
@@ -12,7 +12,7 @@ test('the fingerprints of the seven scenarios with seed 1 never change', () => {
   expectGoldenBecause(fingerprints);
 });
 
-/** The difference as jest shows it, and what to do about it. */
+/** Like `expectGolden`, but appends instructions to the failure message. */
 function expectGoldenBecause(actual: Readonly<Record<string, unknown>>): void {
   try {
     expectGolden('course', actual);

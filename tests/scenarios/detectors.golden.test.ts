@@ -6,7 +6,7 @@ const group = (first: number, last: number) => ({
   nodes: Array.from({ length: last - first + 1 }, (_, i) => first + i),
 });
 
-/** Ten nodes join and one comes later, one crashes and comes back, one leaves, a partition heals. */
+/** Runs a scenario with a late join, a crash and restart, a graceful leave and a partition. */
 function fingerprintOf(protocol: 'swim' | 'lifeguard' | 'phi'): string {
   const scenario = cluster({
     nodes: 11,

@@ -1,11 +1,13 @@
-/** What a cluster promises when nodes fail, over many seeds. */
+/** Cluster guarantees under node failures, checked over many seeds. */
 
 import '../../src/jest';
 import { cluster, simulation } from '../../src/index';
+import { tries } from '../support/trials';
 
+const SEEDS = tries(20);
 const LOSS = { probability: 0.1, firstTick: 20, lastTick: 300 };
 
-test.seeds(20)('whoever fails is removed by all, and nobody else', ({ seed }) => {
+test.seeds(SEEDS)('every node removes the failed nodes and no others', ({ seed }) => {
   const sim = simulation(cluster({ nodes: 10, durationTicks: 200 }), { seed });
   sim.runUntil(100).crash('n4');
   sim.runUntil(103).crash('n1');
@@ -17,7 +19,7 @@ test.seeds(20)('whoever fails is removed by all, and nobody else', ({ seed }) =>
   expect(run.verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass']);
 });
 
-test.seeds(20)('so it is where every tenth message is lost', ({ seed }) => {
+test.seeds(SEEDS)('only the failed node is removed under 10 % message loss', ({ seed }) => {
   const sim = simulation(cluster({ nodes: 10, durationTicks: 200, network: { loss: LOSS } }), {
     seed,
   });
@@ -27,7 +29,7 @@ test.seeds(20)('so it is where every tenth message is lost', ({ seed }) => {
   expect(run).not.toHaveFalseRemovals();
 });
 
-test.seeds(20)('a value outlives a failure of each of its replicas in turn', ({ seed }) => {
+test.seeds(SEEDS)('a value survives the failure of each of its replicas in turn', ({ seed }) => {
   const sim = simulation(cluster({ nodes: 10, store: true, durationTicks: 300 }), { seed });
   sim.runUntil(50);
   const create = sim.node('n9').create('key', 'value');

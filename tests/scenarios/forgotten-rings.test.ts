@@ -1,4 +1,6 @@
-/** Whoever loses its disk forgets which ring it went by, too: it is not to be rebuilt by one that is over. */
+/**
+ * A node that loses its disk also loses its ring version. It must not rebuild from an outdated one.
+ */
 
 import { runScenario } from '../../src/index';
 import { verdictsOf } from '../support/anomalies';
@@ -8,11 +10,12 @@ import { scenarioOf } from '../support/yaml-files';
 const RING = 'hash: murmur3, tokens: 1, pending: slot, streamFrom: replaced, epochCheck: on';
 
 /**
- * The ring is n6 n5 n2 n3 n1 n4, and n7 comes before n2. Of those who have the keys between n5 and n7 it hears n2
- * and n3 alone. n2 loses its disk and is then among those who have not heard of the movement.
+ * The ring is n6 n5 n2 n3 n1 n4, and n7 joins before n2. Of the replicas of the range from n5 to
+ * n7, it can reach only n2 and n3. Then n2 loses its disk and is partitioned with the nodes that do
+ * not know about the ring change.
  */
 const DEAD_REPLACED = `
-name: few are heard in the place of the dead
+name: a joining node reaches too few replicas
 duration: 80s
 cluster:
   nodes: 7
@@ -30,12 +33,13 @@ faults:
 ${workload('n3', 31, 'n1', 45, 60)}`;
 
 /**
- * The ring is n8 n2 n1 n6 n5 n7 and four more, by whom most owners agree on all that follows: n4 comes behind n1,
- * then n3 before n1. Those around n1 do not hear that n4 has come. n1 loses its disk and is then among them, who all
- * go by the version in which n4 is coming.
+ * The ring is n8 n2 n1 n6 n5 n7, plus four owners that provide a majority for the ring changes. n4
+ * joins after n1, and then n3 joins before n1. The neighbors of n1 do not learn that n4's join has
+ * finished. Then n1 loses its disk and is partitioned with them, so they all use the ring version
+ * in which n4 is still pending.
  */
 const MOVING = `
-name: rebuilt by a version that is over
+name: a rebuild from an outdated ring version
 duration: 80s
 cluster:
   nodes: 18
@@ -70,19 +74,20 @@ expect: [acknowledgedWritesSurvive, quorumsMeet]
 
 const PASSES = ['acknowledgedWritesSurvive: pass', 'quorumsMeet: pass'];
 
-test('a movement does not end by the word of so few that one who forgets it is rebuilt by the rest', () => {
+test('a ring change waits for enough replicas to survive one of them losing its disk', () => {
   expect(verdictsOf(DEAD_REPLACED, '1')).toEqual(PASSES);
   const { events } = runScenario(scenarioOf(DEAD_REPLACED, '1'), { seed: '1' });
   const changes = [...events.where({ kind: 'ringChanged', node: 'n7' })];
-  // It ends when those who were cut off are heard.
+  // The change finishes only after the partition heals.
   const ofEnd = changes.filter(({ moving }) => moving.length === 0);
   expect(changes[0]).toMatchObject({ epoch: 2, moving: ['n7'] });
   expect(ofEnd.map(({ time }) => time > 52_000)).toEqual([true]);
 });
 
-test('while a range moves, who forgets that this is over is not rebuilt by those before it alone', () => {
+test('a wiped node that sees a pending ring change does not rebuild from the old replicas alone', () => {
   expect(verdictsOf(MOVING, '1')).toEqual(PASSES);
-  // It is put to the test: writes were acknowledged by the last ring, and n1 goes by that in which n4 is coming.
+  // Check the setup: writes succeeded on the newest ring, and n1 fell back to the one with n4
+  // pending.
   const { events } = runScenario(scenarioOf(MOVING, '1'), { seed: '1' });
   const puts = [...events.where({ kind: 'completed', node: 'n7' })];
   expect(puts.some((put) => put.operation === 'put' && put.outcome === 'ok')).toBe(true);

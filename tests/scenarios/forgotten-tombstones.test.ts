@@ -1,4 +1,4 @@
-/** What is deleted stays so while its tombstone is being forgotten, and after. */
+/** A deleted key must stay deleted during and after tombstone GC. */
 
 import { verdictsOf } from '../support/anomalies';
 
@@ -16,7 +16,9 @@ workload:
   ratePerClient: 1/50 ticks
 `;
 
-/** n5 is to create a key, and pauses: by the time it does, that was created by another, deleted and forgotten. */
+/**
+ * n5 pauses while coordinating a create. Before it resumes, the key is created, deleted and purged.
+ */
 const LATE = `
 name: a coordinator that was paused
 duration: 3s
@@ -42,9 +44,9 @@ faults:
 expect: [deletesStayDeleted]
 `;
 
-/** Only one replica has heard of a delete, and says so past the grace. */
+/** Only one replica has a tombstone, and a read finds it after the grace period. */
 const UNHEARD = `
-name: replicas that have not heard of a delete
+name: replicas that missed a delete
 duration: 2s
 cluster:
   nodes: 5
@@ -63,9 +65,9 @@ faults:
 expect: [readsAreMonotone]
 `;
 
-/** Disks take long to forget what is read meanwhile. */
+/** Slow disks let reads overlap with the purge of a tombstone. */
 const SLOW = `
-name: tombstones that are being forgotten
+name: tombstones that are being purged
 duration: 4s
 cluster:
   nodes: 3
@@ -82,7 +84,10 @@ faults:
 expect: [quorumsMeet]
 `;
 
-/** n3 has no room for the ring that takes back the removal of n1, nor for the next that begins the same again. */
+/**
+ * n3's disk is full, so it can store neither the ring that cancels n1's removal nor the one that
+ * repeats it.
+ */
 const LEFT_BEHIND = `
 name: a full disk keeps a node on an old ring
 duration: 3s
@@ -103,9 +108,9 @@ faults:
 expect: [deletesStayDeleted]
 `;
 
-/** Hints of n1 for n2 are under way until what they are of was deleted, and that forgotten. */
+/** Hints from n1 to n2 are delayed until their keys have been deleted and purged. */
 const HELD = `
-name: hints that come late
+name: delayed hints
 duration: 3s
 cluster:
   nodes: 5
@@ -123,11 +128,11 @@ expect: [quorumsKeepAcknowledged]
 `;
 
 test.each([
-  ['a write that comes when its tombstone is forgotten is refused', LATE, '12443'],
-  ['a read gives it to those who have something older', UNHEARD, '16430'],
-  ['a read hears of it until it is gone', SLOW, '233'],
-  ['a node on an old ring brings nothing back', LEFT_BEHIND, '18230'],
-  ['a hint that comes late brings nothing back', HELD, '12678'],
+  ['a write that arrives after its tombstone is purged is rejected', LATE, '12443'],
+  ['read repair sends an expired tombstone to replicas with an older value', UNHEARD, '16430'],
+  ['reads see a tombstone until its purge is durable', SLOW, '233'],
+  ['a node on an old ring does not resurrect a deleted key', LEFT_BEHIND, '18230'],
+  ['a delayed hint does not resurrect a deleted key', HELD, '12678'],
 ])('%s', (_, text, seed) => {
   expect(verdictsOf(text, seed)).toEqual([expect.stringMatching(/: pass$/)]);
 });

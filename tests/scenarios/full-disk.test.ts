@@ -1,10 +1,10 @@
-/** A replica that has no room keeps what is old, and nobody waits for it. */
+/** A replica with a full disk keeps its old data and does not block other nodes. */
 
 import { verdictsOf } from '../support/anomalies';
 
-/** The replica of n3 is one of the first two to answer: it is to be repaired, and cannot be. */
+/** n3 is one of the first two replicas to respond, but its read repair fails. */
 const READ = `
-name: a read by way of a node whose disk is full
+name: a read coordinated by a node whose disk is full
 duration: 30s
 cluster:
   nodes: 3
@@ -20,11 +20,11 @@ workload:
 expect: [{ outcome: { operation: read, is: ok, value: v1 } }]
 `;
 
-test('a read needs a quorum that has what it found, not each that answered', () => {
+test('blocking read repair needs only a quorum with the newest value, not every responder', () => {
   expect(verdictsOf(READ, '1')).toEqual(['outcome: pass']);
 });
 
-/** What n1 reads back was never synced, and there is no room to write the log anew. */
+/** n1 replays WAL entries that were never synced, and has no disk space to rewrite them. */
 const UNSYNCED = `
 name: a disk that fails to sync, and then is full
 duration: 5s
@@ -40,6 +40,6 @@ faults:
 expect: [storageKeepsAcknowledged]
 `;
 
-test('what was not synced before a start is so after it, though the disk is full', () => {
+test('unsynced entries become durable at startup, even if the disk is full', () => {
   expect(verdictsOf(UNSYNCED, '1')).toEqual(['storageKeepsAcknowledged: pass']);
 });

@@ -1,2 +1,2 @@
 import '../support/all-trials';
-import './gap-tails.test';
+import './gap-tails.integration';

@@ -1,10 +1,10 @@
-/** Values as large as they may be, of any bytes, over a network whose messages are far smaller. */
+/** Binary values of the maximum size, on a network with a much smaller message limit. */
 
 import { cluster, type FaultStep, InputError, simulation } from '../../src/index';
 
 const MEGABYTE = 1024 * 1024;
 
-/** Each byte there is, over and over. */
+/** All 256 byte values. */
 const BYTES = Array.from({ length: 256 }, (_, code) => String.fromCharCode(code)).join('');
 const LARGEST = BYTES.repeat(MEGABYTE / 256);
 
@@ -16,7 +16,7 @@ const scenario = cluster({
   storage: { kind: 'log', fsync: 'always', snapshotEvery: 2 },
 });
 
-test('the largest value is stored, outlives a restart of all, and is read whole', () => {
+test('a value of the maximum size survives a restart of all nodes', () => {
   const nodes = [1, 2, 3, 4];
   const restart: FaultStep = { id: 'power', at: 100, crash: { nodes }, restartAfter: 10 };
   const sim = simulation({ ...scenario, faults: [restart] }, { seed: '1' });
@@ -30,7 +30,7 @@ test('the largest value is stored, outlives a restart of all, and is read whole'
 test.each([
   ['a value', 'k', `${LARGEST}v`],
   ['a key', 'k'.repeat(1025), 'v'],
-])('%s that is larger is refused', (_, key, value) => {
+])('%s over the size limit is rejected', (_, key, value) => {
   const sim = simulation(scenario, { seed: '1' });
   const node = sim.runUntil(50).node('n1');
   expect(() => node.put(key, value)).toThrow(InputError);

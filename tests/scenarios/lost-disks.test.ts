@@ -1,4 +1,4 @@
-/** One disk is lost, which is promised to be survived, when that is awkward. */
+/** The cluster must survive the loss of one disk, even at the worst moment. */
 
 import { runScenario } from '../../src/index';
 import { verdictsOf } from '../support/anomalies';
@@ -7,7 +7,7 @@ import { scenarioOf } from '../support/yaml-files';
 const SETTINGS = 'n: 3, r: 2, w: 2, quorum: strict, clock: hybrid, timeout: 100ms';
 
 const NEWCOMER = `
-name: a newcomer that lost its disk
+name: a recently joined node loses its disk
 duration: 30s
 cluster:
   nodes: 4
@@ -52,7 +52,7 @@ workload:
 expect: [acknowledgedWritesSurvive, quorumsMeet]
 `;
 
-/** n3 has no room for the note that it lacks something, and later for copies of n2, which lacks it, too. */
+/** n3's disk is too full to persist its rebuild marker, and n2 also lacks the latest write. */
 const FULL = `
 name: a rebuild on a full disk that a crash interrupts
 duration: 60s
@@ -74,7 +74,9 @@ workload:
 expect: [acknowledgedWritesSurvive, quorumsMeet]
 `;
 
-/** n3 has no room to note that it has all again; much later it restarts, when n1 is gone for good. */
+/**
+ * n3's disk is too full to record that its rebuild finished. It restarts later, after n1 has died.
+ */
 const FULL_AT_END = `
 name: a rebuild that ends on a full disk
 duration: 60s
@@ -94,11 +96,11 @@ expect: [{ outcome: { operation: late, is: ok } }, quorumsMeet]
 `;
 
 /**
- * n3 was rebuilt long ago. It crashes when it has heard that n4 comes, before it has noted that this brings it
- * nothing; and n1 is gone for good.
+ * n3 was rebuilt earlier, and n1 is dead. n3 crashes after it learns that n4 is joining, but before
+ * it records that it gains no ranges from that change.
  */
 const OTHER_RING = `
-name: a crash between a new ring and the note of it
+name: a crash right after a ring change
 duration: 60s
 cluster:
   nodes: 4
@@ -120,9 +122,12 @@ workload:
 expect: [{ outcome: { operation: late, is: ok } }, replicated, quorumsMeet]
 `;
 
-/** n3 has stored an update, and loses it before the others have it; its answer still counts for the update. */
+/**
+ * n3 acknowledges an update and loses it before the others have it. Its reply still counts toward
+ * W.
+ */
 const ANSWERED = `
-name: an answer from before the loss
+name: an acknowledgment from before the disk loss
 duration: 30s
 cluster: { nodes: 3, replication: { ${SETTINGS} }, ring: operator }
 network: { latency: 1ms }
@@ -141,7 +146,7 @@ workload:
 expect: [{ outcome: { operation: counted, is: ok } }, acknowledgedWritesSurvive, quorumsMeet]
 `;
 
-/** n3 is gone for good, and n4 takes its place: it cannot be had from n3 what n3 had. */
+/** n4 replaces n3, which is dead and cannot stream its data. */
 const REPLACED = `
 name: a dead owner is replaced
 duration: 60s
@@ -163,29 +168,64 @@ workload:
 expect: [replicasAgree, replicated, quorumsMeet]
 `;
 
-/** As before, but n2 has lost its disk once, and been rebuilt: it can speak for n3 all the same. */
+/** Like REPLACED, but n2 was rebuilt earlier. It must still qualify as a source for n3's ranges. */
 const REPLACED_LATER = REPLACED.replace(
   '  - { at: 12s, crash: n3 }\n',
   '  - { at: 9s, crash: { nodes: [n2], restartAfter: 300ms, wipe: true } }\n  - { at: 12s, crash: n3 }\n',
 );
 
 test.each([
-  ['by a node that came to the ring later', NEWCOMER],
-  ['by a node that goes down again before it is rebuilt', INTERRUPTED],
-  ['by a node that does so, and had no room to note that it lacks something', FULL],
-  ['by a node that has no room to note that it has all again', FULL_AT_END],
-  ['by a node that then crashes while it changes its ring', OTHER_RING],
-  ['by a node whose word for an update still counts', ANSWERED],
-  ['by a node that never comes back', REPLACED],
-  ['long before another never comes back', REPLACED_LATER],
-])('%s', (_, text) => {
+  ['on a node that joined the ring later', NEWCOMER],
+  ['on a node that crashes again during its rebuild', INTERRUPTED],
+  ['on a node that cannot persist its rebuild marker and crashes again', FULL],
+  ['on a node that cannot record the end of its rebuild', FULL_AT_END],
+  ['on a node that later crashes during a ring change', OTHER_RING],
+  ['on a node whose acknowledgment of an update is in flight', ANSWERED],
+  ['on a node that never returns', REPLACED],
+  ['long before another node dies', REPLACED_LATER],
+])('the cluster survives a disk loss %s', (_, text) => {
   for (const seed of ['1', '2', '3', '4', '5']) {
     const verdicts = verdictsOf(text, seed);
     expect(verdicts.filter((verdict) => !verdict.endsWith(': pass'))).toEqual([]);
   }
 });
 
-test('keys that a movement brings to who lost its disk once are no second rebuilding', () => {
+test('streaming to a previously rebuilt node is not reported as a second rebuild', () => {
   const { events } = runScenario(scenarioOf(REPLACED_LATER, '1'), { seed: '1' });
   expect([...events.where({ kind: 'rebuilt' })].map(({ node }) => node)).toEqual(['n2']);
+});
+
+/** The founding node falls back to the initial ring, in which it owns every key. */
+const FOUNDER = `
+name: the founding node restarts with an empty disk
+duration: 60s
+cluster:
+  nodes: 3
+  later: [n2, n3]
+  storage: { kind: log, fsync: always }
+  replication:
+    { n: 3, r: 2, w: 2, quorum: strict, clock: hybrid, readRepair: blocking, startsSmall: true }
+  ring: { hash: murmur3, pending: slot, streamFrom: replaced, epochCheck: on }
+faults:
+  - { at: 3s, start: [n2, n3] }
+  - { at: 6s, addOwner: { node: n2, by: n1 } }
+  - { at: 10s, addOwner: { node: n3, by: n1 } }
+  - { at: 30s, crash: { nodes: n1, restartAfter: 1s, wipe: true } }
+workload:
+  operations:
+    - { at: 25s, operation: put, key: cart, value: v0, coordinator: n2 }
+    - { id: early, at: 31001ms, operation: read, key: cart, coordinator: n1 }
+    - { id: late, at: 50s, operation: read, key: cart, coordinator: n1 }
+expect:
+  - outcome: { operation: early, is: unknown }
+  - outcome: { operation: late, is: ok, value: v0 }
+  - replicasAgree
+`;
+
+test('a wiped founder serves no reads until it has learned the ring and rebuilt its data', () => {
+  expect(verdictsOf(FOUNDER, '1')).toEqual([
+    'outcome: pass',
+    'outcome: pass',
+    'replicasAgree: pass',
+  ]);
 });

@@ -1,10 +1,10 @@
-/** Nodes that are away for a while: what is kept for them meanwhile, and what they know when they return. */
+/** Nodes that are temporarily down: the hints stored for them, and their state when they return. */
 
 import { runScenario } from '../../src/index';
 import { scenarioOf, unmetOf } from '../support/yaml-files';
 
 test.each(['operator', 'auto'])(
-  'a hint is made for a replica until it has been down for the window, and waits for it (%s)',
+  'hints are stored only within the hint window and delivered on return (ring: %s)',
   (ring) => {
     const text = `
 duration: 90s
@@ -25,13 +25,13 @@ faults:
     const { events } = runScenario(scenarioOf(text), { seed: '1' });
     const keysOf = (kind: 'hinted' | 'hintDelivered') =>
       [...events.where({ kind })].map(({ key, home }) => [key, home]);
-    // On a ring that follows the view n3 is no replica any more by then.
+    // With `ring: auto`, n3 is no longer a replica by the time of the late write.
     expect(keysOf('hinted')).toEqual([['early', 'n3']]);
     expect(keysOf('hintDelivered')).toEqual([['early', 'n3']]);
   },
 );
 
-/** n3 restarts when nothing is there, and answers with n2 alone; or it comes back without its disk. */
+/** n3 restarts without records. After n1 crashes, a write needs both n2 and n3. */
 function emptyHanded(crash: string, operations: readonly string[] = []): string {
   return `
 duration: 70s
@@ -50,7 +50,7 @@ expect: [{ outcome: { operation: last, is: ok } }]
 test.each([
   ['nothing was stored', emptyHanded('wipe: false'), []],
   [
-    'all was deleted, and forgotten',
+    'all keys were deleted and purged',
     emptyHanded('wipe: false', [
       '{ at: 5s, operation: create, key: k, value: v, coordinator: n1 }',
       '{ at: 6s, operation: delete, key: k, coordinator: n1 }',
@@ -58,13 +58,16 @@ test.each([
     [],
   ],
   ['the disk was lost', emptyHanded('wipe: true'), ['n3']],
-])('who has nothing because %s is whole, or rebuilt', (_, text, rebuilt) => {
+])('a node that restarts empty rebuilds only after a disk loss: %s', (_, text, rebuilt) => {
   const run = runScenario(scenarioOf(text), { seed: '1' });
   expect(unmetOf(run)).toEqual([]);
   expect([...run.events.where({ kind: 'rebuilt' })].map(({ node }) => node)).toEqual(rebuilt);
 });
 
-/** n3 leaves the ring while it is down, and has missed deletes that are long forgotten when it is back. */
+/**
+ * n3 is removed from the ring while it is down, and misses deletes that are purged before it
+ * returns.
+ */
 function missedDeletes(faults: readonly string[]): string {
   const keys = ['a', 'b', 'c', 'd'];
   const operations = keys.flatMap((key) => [
@@ -90,9 +93,9 @@ expect: [deletesStayDeleted, replicasAgree]
 }
 
 test.each([
-  ['stays off it', []],
-  ['is to come back to it', ['{ at: 57s, addOwner: { node: n3, by: n1 } }']],
-])('what an owner has that was taken off the ring is no news when it %s', (_, faults) => {
+  ['stays off the ring', []],
+  ['rejoins the ring', ['{ at: 57s, addOwner: { node: n3, by: n1 } }']],
+])('a removed owner does not resurrect deleted keys when it returns and %s', (_, faults) => {
   const run = runScenario(scenarioOf(missedDeletes(faults)), { seed: '1' });
   expect(unmetOf(run)).toEqual([]);
 });

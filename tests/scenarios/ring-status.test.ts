@@ -1,4 +1,4 @@
-/** What operators are told of the ring while it changes. */
+/** The node status that operators see during ring changes. */
 
 import { simulation } from '../../src/index';
 import { scenarioOf } from '../support/yaml-files';
@@ -17,7 +17,7 @@ faults:
   - { at: 16s, addOwner: { node: n5, replaces: n3, by: n1 } }
 `;
 
-test('a status says who comes and goes, and whom that waits for', () => {
+test('status reports the current and queued ring changes, and the nodes that they wait for', () => {
   const sim = simulation(scenarioOf(SCENARIO));
   const ringAt = (tick: number) => sim.runUntil(tick).node('n1').status()?.ring;
   expect(ringAt(14_000)).toMatchObject({ owners: ['n1', 'n2', 'n3', 'n4'], next: [] });
@@ -30,7 +30,7 @@ test('a status says who comes and goes, and whom that waits for', () => {
   expect(after).toMatchObject({ owners: ['n1', 'n4', 'n5'], next: [] });
 });
 
-test('and what a node has, with its view', () => {
+test("status reports a node's members and store state", () => {
   const sim = simulation(scenarioOf(SCENARIO));
   sim.runUntil(8000).node('n1').create('k', 'v');
   const { members, store } = sim.runUntil(9000).node('n1').status()!;

@@ -5,7 +5,7 @@ const SEEDS = 200;
 const TIMEOUT_MS = 600_000;
 
 test.each([...SHIPPED_YAML, ...SHIPPED_TWINS])(
-  '%s comes out as it expects with every seed',
+  '%s meets its expectations with every seed',
   (_, text) => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       expect({ seed, unmet: unmet(text, String(seed)) }).toEqual({ seed, unmet: [] });

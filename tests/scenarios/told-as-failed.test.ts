@@ -1,10 +1,10 @@
-/** A write that is said to have failed had no effect, and has none later. */
+/** A write that is reported as failed must never take effect. */
 
 import { verdictsOf } from '../support/anomalies';
 
-/** A full disk refuses an update; what is older comes to that replica while it does. */
+/** A full disk rejects an update while an older write arrives at the same replica. */
 const REFUSED = `
-name: a full disk refuses an update
+name: a full disk rejects an update
 duration: 2s
 cluster:
   nodes: 5
@@ -26,13 +26,13 @@ faults:
 expect: [deletesStayDeleted]
 `;
 
-test('what a full disk refused is not stored for what came meanwhile', () => {
+test('an update rejected by a full disk is not stored along with a concurrent write', () => {
   expect(verdictsOf(REFUSED, '3307')).toEqual(['deletesStayDeleted: pass']);
 });
 
-/** A delete is stored, and nobody hears of it before the power fails. */
+/** Replicas store a delete, and the power fails before they acknowledge it. */
 const UNHEARD = `
-name: replicas that crash before they say that they have deleted
+name: replicas crash before they acknowledge a delete
 duration: 3s
 cluster:
   nodes: 4
@@ -58,6 +58,6 @@ faults:
 expect: [quorumsMeet]
 `;
 
-test('a delete is not refused for what it has deleted itself', () => {
+test('a retried delete is not rejected because of its own tombstone', () => {
   expect(verdictsOf(UNHEARD, '1618')).toEqual(['quorumsMeet: pass']);
 });

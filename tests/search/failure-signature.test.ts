@@ -10,7 +10,7 @@ function reasonOf(reason: string): string | undefined {
   return failureSignature({ unmet: [shortfall('check', reason)] })?.reason;
 }
 
-test('a run failed by the first check that fell short, not by one that is undecided', () => {
+test('the signature is the first failed check, ignoring undecided checks', () => {
   const unmet = [
     shortfall('viewsAgree', 'too early', true),
     shortfall('replicated', 'why'),
@@ -24,7 +24,7 @@ test.each([
   [
     'a read of "cart" returned "v0" at tick 10072, though a newer write had been acknowledged',
     'a read of "a; \\"b" returned "v17; n3" at tick 9, though a newer write had been acknowledged',
-    'a read of … returned … at tick …, though a newer write had been acknowledged',
+    'a read of … returned … at …, though a newer write had been acknowledged',
   ],
   [
     'n3 lacks "k1", which n1, n2 have; n3 lacks "k2", which n1 has',
@@ -32,22 +32,23 @@ test.each([
     '… lack …, which … have',
   ],
   [
-    'a node that was up was suspected 1 time, more than 0',
-    'a node that was up was suspected 12 times, more than 0',
-    'a node that was up was suspected … times, more than …',
+    'a live node was suspected 1 time, more than 0',
+    'a live node was suspected 12 times, more than 0',
+    'a live node was suspected … times, more than …',
   ],
-  ['41.5 messages a node', '7 messages a node', '… messages a node'],
-])('%s is the same as %s', (one, other, inGeneral) => {
+  ['41.5 messages per node', '7 messages per node', '… messages per node'],
+  ['n2 removed n1 at 950 ms', 'n4 removed n3 at 10.072 s', '… removed … at …'],
+])('%s has the same signature as %s', (one, other, inGeneral) => {
   expect(reasonOf(one)).toBe(inGeneral);
   expect(reasonOf(other)).toBe(inGeneral);
 });
 
-test('what differs in more than that is another failure', () => {
+test('reasons that differ in more than names and numbers have different signatures', () => {
   const stale = reasonOf('a read of "k" returned "v" at tick 7, which was never written');
   expect(stale).not.toBe(reasonOf('a read of "k" returned nothing at tick 7'));
 });
 
-test('a run that threw failed by what a node threw, whichever and whenever', () => {
+test("a crash signature is the node's error, without the node, tick or event", () => {
   const cause = new TypeError('no entry 17');
   const thrown = new ProgramError('node n3, tick 8, event 90: TypeError: no entry 17', { cause });
   const failure = { check: 'crash', reason: 'TypeError: no entry …' };

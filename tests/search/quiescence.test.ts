@@ -8,11 +8,11 @@ import { tries } from '../support/trials';
 import { scenarioOf } from '../support/yaml-files';
 
 const TEXT = readFileSync(`${__dirname}/planted/store.yaml`, 'utf8');
-/** Where reads and writes need not meet. */
+/** Settings in which read and write quorums need not intersect. */
 const UNSAFE = `${TEXT.replace('strict', 'sloppy').replace('r: 2', 'r: 1').replace('w: 2', 'w: 1')}
 expect: [acknowledgedWritesSurvive]`;
 
-test('a run that ends at rest comes to what it would have come to later', () => {
+test('stopping at quiescence gives the same results as a full run', () => {
   const judged = Array.from({ length: tries(12) }, (_, i) => {
     const seed = String(i + 1);
     const written = scenarioOf(i % 2 === 0 ? TEXT : UNSAFE, seed);
@@ -22,12 +22,12 @@ test('a run that ends at rest comes to what it would have come to later', () => 
     expect(runUntilQuiescent(scenario, seed, written.durationTicks)).toEqual(whole);
     return whole.result;
   });
-  // There were some of either kind.
+  // The seeds must include both passing and failing runs.
   expect(new Set(judged).size).toBeGreaterThan(1);
 });
 
 test.each(ANOMALIES.filter(({ fault }) => /^ {2}- (replicasAgree|viewsAgree)$/m.test(fault)))(
-  '$name goes on until it is plain that it never comes to rest',
+  '$name never quiesces, so it runs to the end and fails',
   ({ fault }) => {
     const scenario = scenarioOf(fault);
     const judge = new RunEvaluator(scenario);

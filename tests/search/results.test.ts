@@ -1,4 +1,4 @@
-/** Failures of the store that a search has found, as it has cut them down: each is mended. */
+/** Regression tests: shrunk scenarios for store bugs that a search found. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { verdictsOf } from '../support/anomalies';
 
 const FOUND = join(__dirname, 'found');
 
-test.each(readdirSync(FOUND))('%s holds on the seed that found it', (file) => {
+test.each(readdirSync(FOUND))('%s passes with the seed that exposed the bug', (file) => {
   const text = readFileSync(join(FOUND, file), 'utf8');
   const [, seed] = /--seed (\d+)/.exec(text)!;
   expect(verdictsOf(text, seed!)).toEqual([expect.stringMatching(/: pass$/)]);

@@ -1,4 +1,4 @@
-/** One changed byte of a message changes the fingerprint: with certainty, not by the odds. */
+/** Changing any single bit of a message must change the fingerprint. */
 
 import { Digest } from '../../src/node/fields';
 import { nodeMessages } from '../../src/node/node';
@@ -33,17 +33,20 @@ const messages: (Message & Record<string, unknown>)[] = [
   { kind: 'copy', key: 'k1', record: { version, deleted: false, value: 'value7' } },
 ];
 
-test.each(messages)('every single bit of a $kind message counts, and each by itself', (message) => {
-  const bytes = nodeMessages.encode(message);
-  const seen = new Map([[fingerprintOf(message), 'none']]);
-  for (let bit = 0; bit < 8 * bytes.length; bit++) {
-    const changed = bytes.slice();
-    changed[bit >> 3]! ^= 1 << (bit & 7);
-    const decoded = nodeMessages.decode(changed);
-    if (decoded === undefined) continue;
-    const fingerprint = fingerprintOf(decoded);
-    expect([bit, seen.get(fingerprint)]).toEqual([bit, undefined]);
-    seen.set(fingerprint, `bit ${bit}`);
-  }
-  expect(seen.size).toBeGreaterThan(bytes.length);
-});
+test.each(messages)(
+  'flipping each bit of a $kind message gives a distinct fingerprint',
+  (message) => {
+    const bytes = nodeMessages.encode(message);
+    const seen = new Map([[fingerprintOf(message), 'none']]);
+    for (let bit = 0; bit < 8 * bytes.length; bit++) {
+      const changed = bytes.slice();
+      changed[bit >> 3]! ^= 1 << (bit & 7);
+      const decoded = nodeMessages.decode(changed);
+      if (decoded === undefined) continue;
+      const fingerprint = fingerprintOf(decoded);
+      expect([bit, seen.get(fingerprint)]).toEqual([bit, undefined]);
+      seen.set(fingerprint, `bit ${bit}`);
+    }
+    expect(seen.size).toBeGreaterThan(bytes.length);
+  },
+);

@@ -10,7 +10,7 @@ function write(key: string, value: unknown) {
 
 const scan = { kind: 'scan' } as const;
 
-test('a scan lists every record, in the order of first writing', () => {
+test('a scan lists every record in insertion order', () => {
   const storage = disk();
   for (const key of ['b', 'a', 'c']) storage.perform(write(key, `${key}1`));
   storage.perform(write('b', 'b2'));
@@ -25,14 +25,14 @@ test('a scan lists every record, in the order of first writing', () => {
   expect(storage.perform(scan)).toEqual({ ok: true, entries });
 });
 
-test('a scan is of its moment: later writes do not change it', () => {
+test('a scan result is not affected by later writes', () => {
   const storage = disk();
   const before = storage.perform(scan);
   storage.perform(write('a', 1));
   expect(before).toEqual({ ok: true, entries: [] });
 });
 
-test('a write of one record too many fails and changes nothing; one over an old record does not', () => {
+test('at the record limit, inserts fail and overwrites succeed', () => {
   const storage = disk(1, 2);
   storage.perform(write('a', 1));
   storage.perform(write('b', 1));
@@ -48,7 +48,7 @@ test('a write of one record too many fails and changes nothing; one over an old 
   expect(storage.perform(write('c', 1)).ok).toBe(true);
 });
 
-test('a wipe empties it and gives a storageId that no other disk ever has', () => {
+test('a wipe empties the disk and assigns a unique storageId', () => {
   const disks = [disk(1), disk(2), disk(65_536)];
   const ids = new Set(disks.map((each) => each.storageId));
   for (const each of disks) {
@@ -63,7 +63,7 @@ test('a wipe empties it and gives a storageId that no other disk ever has', () =
   expect([...ids].every(Number.isSafeInteger)).toBe(true);
 });
 
-test('a slow disk takes so many ticks on top of its latency, until it does not', () => {
+test('slowTicks adds to the latency until it is reset', () => {
   const storage = new SimulatedDisk(1, { latencyTicks: 3, maxRecords: 9 });
   expect(storage.latencyTicks).toBe(3);
   storage.slowTicks = 4;
@@ -72,7 +72,7 @@ test('a slow disk takes so many ticks on top of its latency, until it does not',
   expect(storage.latencyTicks).toBe(3);
 });
 
-test('a full one takes nothing, old records and new, but can be read and removed from', () => {
+test('a full disk rejects all writes but allows scans and removals', () => {
   const storage = disk();
   storage.perform(write('a', 1));
   storage.isFull = true;
@@ -85,7 +85,7 @@ test('a full one takes nothing, old records and new, but can be read and removed
   expect(storage.perform(write('a', 2)).ok).toBe(true);
 });
 
-test('a wipe makes room, and mends neither slowness nor fullness', () => {
+test('a wipe frees space but does not clear the slow and full faults', () => {
   const storage = disk(1, 1);
   storage.perform(write('a', 1));
   storage.slowTicks = 2;

@@ -1,4 +1,4 @@
-/** What chance does to messages: how often, and that nothing changes what it does to others. */
+/** Random network faults: their rates, and their independence from each other. */
 
 import fc from 'fast-check';
 import type { Delay } from '../../src/simulation/network/delay';
@@ -12,7 +12,7 @@ import { tries } from '../support/trials';
 const MESSAGES = 100_000;
 const UNIFORM: Delay = { distribution: 'uniform', minTicks: 11, maxTicks: 20 };
 
-/** Sends 100,000 messages from node 1 to node 2, ten a tick. */
+/** Sends 100,000 messages from node 1 to node 2, ten per tick. */
 function many(options: Partial<NetworkOptions>, rules: readonly LinkRule[] = []) {
   const world = network(options);
   rules.forEach((rule, i) => {
@@ -25,7 +25,9 @@ function many(options: Partial<NetworkOptions>, rules: readonly LinkRule[] = [])
   return world;
 }
 
-/** Three deviations of a count with this share: under 3 % of it for shares of 0.1 and more. */
+/**
+ * Three standard deviations of a binomial count. Under 3 % of the mean for rates of 0.1 or more.
+ */
 function tolerance(share: number): number {
   return 3 * Math.sqrt(MESSAGES * share * (1 - share));
 }
@@ -34,19 +36,19 @@ function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-describe('shares', () => {
-  test.each([0.1, 0.5, 0.9])('%d lost by a rule', (share) => {
+describe('fault rates', () => {
+  test.each([0.1, 0.5, 0.9])('a loss rule drops %d of the messages', (share) => {
     const { net } = many({}, [{ from: [1], to: [2], loss: share }]);
     expect(Math.abs(net.counts.lost - share * MESSAGES)).toBeLessThan(tolerance(share));
   });
 
-  test.each([0.1, 0.5, 0.9])('%d arrive twice', (share) => {
+  test.each([0.1, 0.5, 0.9])('duplication delivers %d of the messages twice', (share) => {
     const { net, carried } = many({ duplicate: share });
     expect(carried.length).toBe(MESSAGES + net.counts.duplicated);
     expect(Math.abs(net.counts.duplicated - share * MESSAGES)).toBeLessThan(tolerance(share));
   });
 
-  test.each([0.1, 0.5, 0.9])('%d wait for a second delay', (share) => {
+  test.each([0.1, 0.5, 0.9])('reordering delays %d of the messages twice', (share) => {
     const { carried } = many({ reorder: share, delay: constant(7) });
     const late = carried.filter(({ ticks }) => ticks === 14).length;
     expect(carried.filter(({ ticks }) => ticks === 7).length).toBe(MESSAGES - late);
@@ -55,7 +57,7 @@ describe('shares', () => {
 });
 
 describe('delays', () => {
-  test('are those of the distribution, one a message', () => {
+  test('follow the distribution, with one sample per message', () => {
     const ticks = many({ delay: UNIFORM }).carried.map((each) => each.ticks);
     for (let value = 11; value <= 20; value++) {
       const count = ticks.filter((each) => each === value).length;
@@ -66,7 +68,7 @@ describe('delays', () => {
     ]);
   });
 
-  test('of a link are those of its rule', () => {
+  test("follow a link rule's distribution on that link only", () => {
     const slow: Delay = { distribution: 'exponential', floorTicks: 5, meanTicks: 25 };
     const { net, carried } = network({ delay: UNIFORM });
     net.addRule('slow', { from: [1], to: [2], delay: slow });
@@ -77,40 +79,41 @@ describe('delays', () => {
     expect(Math.abs(meanOf(3) - 15.5)).toBeLessThan(0.05);
   });
 
-  test('of a reordered message are two, independent of each other', () => {
+  test('of a reordered message are the sum of two independent samples', () => {
     const ticks = many({ delay: UNIFORM, reorder: 1 }).carried.map((each) => each.ticks);
-    // Two dice of ten: each extreme is one in a hundred, where one die taken twice makes it ten.
+    // Each extreme has probability 1/100 for two independent samples, but 1/10 for one sample
+    // doubled.
     const extremes = ticks.filter((each) => each === 22 || each === 40).length;
     expect(Math.abs(extremes - MESSAGES / 50)).toBeLessThan(tolerance(0.02));
   });
 
-  test('of the two copies are independent of each other', () => {
+  test('of a message and its duplicate are independent', () => {
     const { carried } = many({ delay: UNIFORM, duplicate: 1 });
     const equal = carried.filter(({ ticks }, i) => i % 2 === 0 && ticks === carried[i + 1]!.ticks);
     expect(Math.abs(equal.length - MESSAGES / 10)).toBeLessThan(tolerance(0.1));
     expect(Math.abs(mean(carried.map(({ ticks }) => ticks)) - 15.5)).toBeLessThan(0.05);
   });
 
-  test('differ by sender, by receiver, by tick and by order', () => {
+  test('vary with the sender, receiver, tick and send order', () => {
     const { net, log, carried } = network({ delay: UNIFORM });
     for (log.time = 0; log.time < 10_000; log.time++) {
       for (const from of [1, 1, 3, 1]) net.send(from, carried.length % 4 === 1 ? 3 : 2, parcel());
     }
     const ticks = carried.map((each) => each.ticks);
-    // In fours by tick: 1 to 2, 1 to 3, 3 to 2, and 1 to 2 again.
+    // Each tick sends four messages: 1 to 2, 1 to 3, 3 to 2, and 1 to 2 again.
     for (const distance of [1, 2, 3, 4]) {
       const equal = ticks.filter((each, i) => i % 4 === 0 && each === ticks[i + distance]).length;
       expect(Math.abs(equal - 1000)).toBeLessThan(100);
     }
   });
 
-  test('a second copy is not reordered', () => {
+  test('of a duplicate are not affected by reordering', () => {
     const { carried } = many({ delay: constant(7), duplicate: 1, reorder: 1 });
     expect(carried.slice(0, 4).map(({ ticks }) => ticks)).toEqual([14, 7, 14, 7]);
   });
 });
 
-test('what happens by chance to one message says nothing of what else does', () => {
+test('duplication and reordering of a message are independent', () => {
   const world = many({ delay: UNIFORM, duplicate: 0.5, reorder: 0.5 });
   const first = new Map<unknown, number>();
   const twice = new Set<unknown>();
@@ -123,7 +126,7 @@ test('what happens by chance to one message says nothing of what else does', () 
   expect(Math.abs(both - 0.5)).toBeLessThan(0.01);
 });
 
-describe('a decision depends on link, tick and order alone', () => {
+describe("a message's fate depends only on its link, tick and send order", () => {
   const ALL: Partial<NetworkOptions> = {
     delay: UNIFORM,
     duplicate: 0.4,
@@ -136,14 +139,14 @@ describe('a decision depends on link, tick and order alone', () => {
     readonly time: number;
     readonly id: number;
   }
-  /** A rule, and the ticks at whose begin it comes and goes. */
+  /** A rule, with the ticks at whose start it is added and removed. */
   interface Ruling {
     readonly rule: LinkRule;
     readonly first: number;
     readonly last: number;
   }
 
-  /** What became of each message: its delays in order, or what took it. */
+  /** Returns each message's delays, or the reason why it was not delivered. */
   function fates(sendings: readonly Sending[], rulings: readonly Ruling[]): Map<number, string> {
     const { net, log, carried, events } = network(ALL);
     const apply = (time: number) => {
@@ -166,7 +169,7 @@ describe('a decision depends on link, tick and order alone', () => {
       found.set(ids.get(sentId)!, `${found.get(ids.get(sentId)!) ?? ''} ${what}`);
     for (const { kind, cause, b } of events) if (kind !== 'sent') add(cause, `${kind} ${b}`);
     for (const { sentId, ticks } of carried) add(sentId, String(ticks));
-    // Ids of events shift with every message that is taken away; what they stand for does not.
+    // Event ids shift when a message is removed, so leave them out of the comparison.
     for (const [id, fate] of found) found.set(id, fate.replace(/lost \d+/, 'lost'));
     return found;
   }
@@ -207,7 +210,7 @@ describe('a decision depends on link, tick and order alone', () => {
     for (const { id } of sent) expect(after.get(id)).toBe(before.get(id));
   }
 
-  test('removing a message changes nothing but for its followers on link and tick', () => {
+  test('removing a message affects only later messages on the same link in the same tick', () => {
     const property = fc.property(sendings, rulings, fc.nat(), (sent, rules, pick) => {
       const victim = sent[pick % sent.length]!;
       const others = sent.filter((each) => each !== victim);
@@ -220,7 +223,7 @@ describe('a decision depends on link, tick and order alone', () => {
     fc.assert(property, { seed: 5, numRuns: tries(200) });
   });
 
-  test('removing a node changes nothing between the others', () => {
+  test('removing a node does not affect messages between other nodes', () => {
     const property = fc.property(sendings, rulings, node, (sent, rules, victim) => {
       const others = sent.filter(({ from, to }) => from !== victim && to !== victim);
       expectSame(others, fates(sent, rules), fates(others, rules));
@@ -228,7 +231,7 @@ describe('a decision depends on link, tick and order alone', () => {
     fc.assert(property, { seed: 6, numRuns: tries(200) });
   });
 
-  test('removing a rule changes nothing on the links it was not about', () => {
+  test('removing a rule does not affect links that it does not match', () => {
     const property = fc.property(sendings, rulings, fc.nat(), (sent, rules, pick) => {
       fc.pre(rules.length > 0);
       const victim = rules[pick % rules.length]!;
@@ -243,7 +246,7 @@ describe('a decision depends on link, tick and order alone', () => {
     fc.assert(property, { seed: 7, numRuns: tries(200) });
   });
 
-  test('removing what a rule changes leaves the other draws of its links as they were', () => {
+  test('disabling duplication does not change delays or reordering', () => {
     const late = (duplicate: number) => {
       const { carried } = many({ delay: UNIFORM, reorder: 0.5, duplicate });
       const seen = new Set<unknown>();
@@ -253,7 +256,7 @@ describe('a decision depends on link, tick and order alone', () => {
     expect(ticks(0.5)).toEqual(ticks(0));
   });
 
-  test('a message that was refused has its number all the same', () => {
+  test('a rejected message still counts toward the send order', () => {
     const loss = { probability: 0.5, firstTick: 0, lastTick: 999 };
     const draw = new RandomRoot(SEED).keyed('loss');
     const narrow = network({ loss, maxInFlight: 1 });
@@ -271,7 +274,7 @@ describe('a decision depends on link, tick and order alone', () => {
     expect(lost).toEqual(expected);
   });
 
-  test('what was sent in the tick before a rule came counts', () => {
+  test('messages sent before a rule is added in the same tick count toward the send order', () => {
     const draw = new RandomRoot(SEED).keyed('loss');
     const { net, log, events } = network();
     for (let time = 0; time < 200; time++) {
@@ -286,7 +289,7 @@ describe('a decision depends on link, tick and order alone', () => {
     expect(lost).toEqual(expected);
   });
 
-  test('a held message keeps its draws, even if nothing was drawn when it was sent', () => {
+  test('a held message gets the delay that it would have had without the hold', () => {
     const free = network({ delay: UNIFORM });
     const held = network();
     held.net.addRule('hold', { from: 'all', to: 'all', hold: true });

@@ -1,4 +1,4 @@
-/** Rules for links, holding, capacity and named losses, on the network alone. */
+/** Link rules, holds, capacity limits and targeted losses, tested without a kernel. */
 
 import { DROP_REASONS } from '../../src/node/events';
 import { bytesOf, network, NODES, parcel, TYPE } from '../support/emulated-network';
@@ -6,13 +6,13 @@ import { constant } from '../support/toy-protocol';
 
 const LINK_12 = { from: [1], to: [2] };
 
-/** The numbers of what is carried, by the size of each parcel. */
+/** The sizes of the in-flight parcels, which the tests use as identifiers. */
 function sizes({ carried }: ReturnType<typeof network>): number[] {
   return carried.map(bytesOf);
 }
 
 describe('a cut', () => {
-  test('drops what is sent, by name, in its direction only, until it is removed', () => {
+  test('drops messages in one direction with reason "cut" until it is removed', () => {
     const world = network();
     const { net, events } = world;
     net.addRule('cut', { ...LINK_12, cut: true });
@@ -28,7 +28,7 @@ describe('a cut', () => {
     expect(drops).toMatchObject([{ node: 1, a: 2, b, c: TYPE, cause: 1 }]);
   });
 
-  test('lets what is under way arrive, and takes no room', () => {
+  test('lets in-flight messages arrive, and its drops use no capacity', () => {
     const { net, carried, arrive } = network({ maxInFlight: 1 });
     net.addRule('cut', { ...LINK_12, cut: true });
     net.send(1, 2, parcel());
@@ -39,7 +39,7 @@ describe('a cut', () => {
     expect(net.counts).toMatchObject({ delivered: 1, dropped: { cut: 1, 'network full': 0 } });
   });
 
-  test('comes before chance: what is cut is not lost', () => {
+  test('takes precedence over random loss', () => {
     const { net } = network({ loss: { probability: 1, firstTick: 0, lastTick: 9 } });
     net.addRule('cut', { ...LINK_12, cut: true });
     net.send(1, 2, parcel());
@@ -48,7 +48,7 @@ describe('a cut', () => {
 });
 
 describe('a rule', () => {
-  test('changes the delay of what is sent from then on, and gives it back', () => {
+  test('changes the delay of messages sent while it is active', () => {
     const { net, carried } = network();
     net.send(1, 2, parcel());
     net.addRule('slow', { ...LINK_12, delay: constant(9) });
@@ -58,7 +58,7 @@ describe('a rule', () => {
     expect(carried.map(({ ticks }) => ticks)).toEqual([1, 9, 1, 1]);
   });
 
-  test('loses all or spares all, whenever the network does otherwise', () => {
+  test("overrides the network's loss rate, inside and outside the loss window", () => {
     const world = network({ loss: { probability: 1, firstTick: 5, lastTick: 9 } });
     const { net, log } = world;
     net.addRule('lossy', { ...LINK_12, loss: 1 });
@@ -80,7 +80,7 @@ describe('a rule', () => {
     expect(net.counts).toMatchObject({ sent: 3, duplicated: 1 });
   });
 
-  test('has a name of its own', () => {
+  test('must have a unique name', () => {
     const { net } = network();
     net.addRule('a', LINK_12);
     expect(() => {
@@ -92,8 +92,8 @@ describe('a rule', () => {
   });
 });
 
-describe('second copies', () => {
-  test('are the same message on the way once more, under the id of its one sending', () => {
+describe('duplicates', () => {
+  test("carry the same content and the original's send id", () => {
     const { net, carried, events, arrive } = network({ duplicate: 1 });
     const given = parcel();
     net.send(1, 2, given);
@@ -113,7 +113,7 @@ describe('second copies', () => {
     expect(told).toEqual(['sent by 0', 'delivered by 1', 'delivered by 1']);
   });
 
-  test('are not made where the network or the link has no room for them', () => {
+  test('are not created if the network or the link is full', () => {
     const small = network({ duplicate: 1, maxInFlight: 3 });
     for (let i = 0; i < 3; i++) small.net.send(1, 2, parcel());
     expect(small.carried.length).toBe(3);
@@ -124,7 +124,7 @@ describe('second copies', () => {
     expect(narrow.net.counts).toMatchObject({ duplicated: 1, dropped: { 'link full': 1 } });
   });
 
-  test('are none of what is lost or cut', () => {
+  test('are not created for lost or cut messages', () => {
     const { net, carried } = network({ duplicate: 1 });
     net.addRule('cut', { from: [1], to: [2], cut: true });
     net.addRule('lossy', { from: [1], to: [3], loss: 1 });
@@ -134,8 +134,8 @@ describe('second copies', () => {
   });
 });
 
-describe('the capacity of a link', () => {
-  test('drops the newest, by name; each arrival and purge makes room for one', () => {
+describe('link capacity', () => {
+  test('drops the newest message; each arrival or purge frees one slot', () => {
     const world = network({ linkCapacity: 2 });
     const { net, carried, events, arrive } = world;
     for (const size of [11, 12, 13]) net.send(1, 2, parcel(size));
@@ -150,7 +150,7 @@ describe('the capacity of a link', () => {
     expect(net.counts.dropped['link full']).toBe(2);
   });
 
-  test('is that of each directed link', () => {
+  test('applies to each directed link separately', () => {
     const world = network({ linkCapacity: 1 });
     for (let from = 1; from <= NODES; from++) {
       for (let to = 1; to <= NODES; to++) world.net.send(from, to, parcel());
@@ -158,7 +158,7 @@ describe('the capacity of a link', () => {
     expect(world.carried.length).toBe(NODES * NODES);
   });
 
-  test('of a rule counts what was under way or held before it', () => {
+  test('set by a rule counts messages that were already in flight or held', () => {
     const world = network();
     const { net, arrive } = world;
     net.send(1, 2, parcel(11));
@@ -179,8 +179,8 @@ describe('the capacity of a link', () => {
   });
 });
 
-describe('holding', () => {
-  test('keeps messages in order until it ends; other links go on', () => {
+describe('a hold', () => {
+  test('queues messages in order until it ends, without affecting other links', () => {
     const world = network();
     const { net, log } = world;
     net.addRule('hold', { from: [1, 3], to: [2], hold: true });
@@ -196,7 +196,7 @@ describe('holding', () => {
     expect(world.carried.map(({ sentId }) => sentId)).toEqual([3, 1, 2, 4, 5]);
   });
 
-  test('is bounded by what may be in flight', () => {
+  test('is limited by maxInFlight', () => {
     const world = network({ maxInFlight: 3 });
     const { net, arrive } = world;
     net.addRule('hold', { ...LINK_12, hold: true });
@@ -209,7 +209,7 @@ describe('holding', () => {
     expect(world.carried.length).toBe(1);
   });
 
-  test('goes on where another rule holds too, and ends for the links of which none does', () => {
+  test('ends only for links that no other rule holds', () => {
     const world = network();
     const { net } = world;
     net.addRule('wide', { from: 'all', to: 'all', hold: true });
@@ -222,7 +222,7 @@ describe('holding', () => {
     expect(sizes(world)).toEqual([12, 11]);
   });
 
-  test('ends under a later rule that lets go', () => {
+  test('is released by a later rule with hold: false', () => {
     const world = network();
     world.net.addRule('hold', { from: 'all', to: 'all', hold: true });
     world.net.send(1, 2, parcel(11));
@@ -231,7 +231,7 @@ describe('holding', () => {
     expect(sizes(world)).toEqual([11]);
   });
 
-  test('gives the boot of the time of sending and the delay of the time of release', () => {
+  test("uses the receiver's boot at send time and the delay at release time", () => {
     const { net, carried, boots } = network();
     net.addRule('hold', { ...LINK_12, hold: true });
     boots.set(2, 4);
@@ -245,7 +245,7 @@ describe('holding', () => {
     ]);
   });
 
-  test('does not save a message from loss or cut, which are decided first', () => {
+  test('does not protect a message from loss or a cut at send time', () => {
     const { net, carried } = network();
     net.addRule('hold', { from: [1], to: 'all', hold: true });
     net.addRule('cut', { ...LINK_12, cut: true });
@@ -255,7 +255,7 @@ describe('holding', () => {
     expect(carried.map(({ to }) => to)).toEqual([4]);
   });
 
-  test('ends with a cut in place: what was sent before it gets through', () => {
+  test('releases its messages even if the link was cut after they were sent', () => {
     const { net, carried } = network();
     net.addRule('hold', { ...LINK_12, hold: true });
     net.send(1, 2, parcel());
@@ -265,7 +265,7 @@ describe('holding', () => {
   });
 });
 
-describe('a named loss', () => {
+describe('a targeted loss', () => {
   /** Sends five messages on every link in ticks 3 to 5 and returns those that are missing. */
   function missing(names: readonly (readonly [number, number, number, number])[]) {
     const { net, log, carried } = network();
@@ -284,14 +284,14 @@ describe('a named loss', () => {
     return { lost: all.filter((each) => !arrived.includes(each)), counts: net.counts };
   }
 
-  test('hits exactly the message of its link, tick and order', () => {
+  test('drops exactly the message with the given link, tick and send order', () => {
     const { lost, counts } = missing([[2, 3, 4, 1]]);
     expect(lost).toEqual(['2 3 4 1']);
     expect(counts).toMatchObject({ lost: 1, dropped: { cut: 0 } });
     expect(missing([[2, 3, 4, 5]]).lost).toEqual([]);
   });
 
-  test('can be of several messages, each once', () => {
+  test('can target several messages, and ignores repeats', () => {
     const { lost } = missing([
       [1, 2, 3, 0],
       [1, 2, 3, 4],
@@ -301,7 +301,7 @@ describe('a named loss', () => {
     expect(lost.sort()).toEqual(['1 2 3 0', '1 2 3 4', '2 1 3 0']);
   });
 
-  test('happens whatever the rules of the link, and is told as a loss', () => {
+  test('takes precedence over link rules and is recorded as a loss', () => {
     const { net, events } = network();
     net.addRule('cut', { ...LINK_12, cut: true, hold: true });
     net.lose(1, 2, 0, 1);
@@ -314,7 +314,7 @@ describe('a named loss', () => {
     ]);
   });
 
-  test('cannot be of a tick that is over', () => {
+  test('cannot target a past tick', () => {
     const { net, log } = network();
     log.time = 5;
     net.lose(1, 2, 5, 0);

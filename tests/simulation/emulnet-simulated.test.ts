@@ -1,4 +1,4 @@
-/** The network as nodes see it: through a simulation, with a toy protocol. */
+/** The network as nodes see it, tested through the kernel with a toy protocol. */
 
 import { cutBetween, type LinkRule } from '../../src/simulation/network/links';
 import type { NetworkOptions } from '../../src/simulation/network/emulnet';
@@ -16,7 +16,7 @@ import {
 
 const LINK_12 = { from: [1], to: [2] };
 
-/** Three nodes, each sending its tick to each other in ticks 1 to 19; not yet advanced. */
+/** Sets up three nodes that send each other the current tick in ticks 1 to 19. */
 function chatter(network: Partial<NetworkOptions> = {}) {
   const heard: { from: number; to: number; sent: number; at: number; boot: number }[] = [];
   const program = scripted({
@@ -38,7 +38,7 @@ function chatter(network: Partial<NetworkOptions> = {}) {
   const at = (time: number, action: () => void) => {
     world.at(time, 'faults', action);
   };
-  /** What went from one node to another: `sent>arrived`. */
+  /** The messages delivered on a link, as `sent>arrived`. */
   const link = (from: number, to: number) =>
     heard
       .filter((each) => each.from === from && each.to === to)
@@ -47,7 +47,7 @@ function chatter(network: Partial<NetworkOptions> = {}) {
   return { world, heard, at, link };
 }
 
-/** Puts rules in place for what is sent after one tick and up to another. */
+/** Applies rules to the messages sent after tick `first`, up to and including tick `last`. */
 function ruleDuring(world: Kernel, first: number, last: number, rules: LinkRule[]): void {
   world.at(first, 'faults', () => {
     rules.forEach((rule, i) => {
@@ -61,7 +61,7 @@ function ruleDuring(world: Kernel, first: number, last: number, rules: LinkRule[
   });
 }
 
-/** The messages of one link, each a tick under way, but for those sent in some ticks. */
+/** The expected deliveries on a one-tick link that drops messages sent from `first` to `last`. */
 function allBut(first: number, last: number): string[] {
   return [...Array(19).keys()]
     .map((i) => i + 1)
@@ -70,7 +70,7 @@ function allBut(first: number, last: number): string[] {
 }
 
 describe('a partition', () => {
-  test('parts its groups until it is healed; within a group nothing changes', () => {
+  test('blocks messages between groups, but not within a group, until it heals', () => {
     const { world, link } = chatter();
     ruleDuring(world, 5, 10, cutBetween([[1, 3], [2]], false));
     world.advance(50);
@@ -81,7 +81,7 @@ describe('a partition', () => {
     expect(world.net.counts).toMatchObject({ lost: 0, dropped: { cut: 20 } });
   });
 
-  test('one way stops the first group only', () => {
+  test('that is one-way blocks only messages from the first group', () => {
     const { world, link } = chatter();
     ruleDuring(world, 5, 10, cutBetween([[1], [2, 3]], true));
     world.advance(50);
@@ -89,14 +89,14 @@ describe('a partition', () => {
     expect([link(2, 1), link(3, 1), link(2, 3)]).toEqual(Array(3).fill(allBut(0, 0)));
   });
 
-  test('lets what is under way arrive', () => {
+  test('lets in-flight messages arrive', () => {
     const { world, link } = chatter({ delay: constant(4) });
     ruleDuring(world, 5, 50, cutBetween([[1], [2]], false));
     world.advance(60);
     expect(link(1, 2)).toEqual(['1>5', '2>6', '3>7', '4>8', '5>9']);
   });
 
-  test('of others that overlaps goes on when one of them ends', () => {
+  test('stays in effect when an overlapping partition heals', () => {
     const { world, link } = chatter();
     ruleDuring(world, 5, 10, cutBetween([[1], [2, 3]], false));
     ruleDuring(world, 8, 12, cutBetween([[1, 3], [2]], false));
@@ -110,7 +110,7 @@ describe('a partition', () => {
 describe('held messages', () => {
   const HOLD = [{ ...LINK_12, hold: true }];
 
-  test('come in order, with their delay from the release on', () => {
+  test('arrive in order, with the delay counted from the release', () => {
     const { world, link } = chatter({ delay: constant(3) });
     ruleDuring(world, 5, 10, HOLD);
     world.advance(50);
@@ -121,7 +121,7 @@ describe('held messages', () => {
     expect(link(2, 1)).toContain('7>10');
   });
 
-  test('are dropped after the release if their receiver went down or restarted meanwhile', () => {
+  test('are dropped on release if their receiver crashed or restarted during the hold', () => {
     for (const restart of [false, true]) {
       const { world, heard, at } = chatter();
       ruleDuring(world, 5, 15, HOLD);
@@ -132,16 +132,16 @@ describe('held messages', () => {
       world.advance(15);
       const before = world.net.counts.dropped['nobody there'];
       world.advance(16);
-      // Sent in ticks 6 to 10, and to a node that is down also in 11 to 15.
+      // Messages sent in ticks 6 to 10 are dropped, and so are 11 to 15 if the node stays down.
       const stale = heard.filter(({ from, to, at: now }) => from === 1 && to === 2 && now === 16);
       expect(stale.map(({ sent }) => sent)).toEqual(restart ? [11, 12, 13, 14, 15] : []);
       const purged = world.net.counts.dropped['nobody there'] - before;
-      // One more to the dead, from node 3.
+      // If node 2 stays down, one message from node 3 is dropped too.
       expect(purged).toBe(restart ? 5 : 11);
     }
   });
 
-  test('wait for a node that was never up', () => {
+  test('reach a node that first starts during the hold', () => {
     const heard: number[] = [];
     const program = scripted({
       start: (host) => {
@@ -163,7 +163,7 @@ describe('held messages', () => {
     expect(heard).toEqual([6]);
   });
 
-  test('are bounded by what may be in flight', () => {
+  test('are limited by maxInFlight', () => {
     const { world } = chatter({ maxInFlight: 30 });
     world.at(0, 'faults', () => {
       world.net.addRule('hold', { from: 'all', to: 'all', hold: true });
@@ -177,18 +177,18 @@ describe('held messages', () => {
   });
 });
 
-describe('the capacity of a link', () => {
-  test('is what is under way on it: of a message a tick, with four ticks of delay, three', () => {
+describe('link capacity', () => {
+  test('limits the number of messages in flight on the link', () => {
     const { world, link } = chatter({ delay: constant(4), linkCapacity: 3 });
     world.advance(50);
-    // Each fourth finds the link full; the first of a tick has arrived when the next is sent.
+    // Every fourth message finds the link full. Within a tick, arrivals come before sends.
     expect(link(1, 2).map((each) => Number.parseInt(each))).toEqual([
       1, 2, 3, 5, 6, 7, 9, 10, 11, 13, 14, 15, 17, 18, 19,
     ]);
     expect(world.net.counts.dropped['link full']).toBe(6 * 4);
   });
 
-  test('counts what was sent before it came, be it under way or waiting for a paused node', () => {
+  test('counts earlier messages that are in flight or queued for a paused node', () => {
     const { world, link, at } = chatter({ delay: constant(3) });
     at(3, () => {
       world.pause(2);
@@ -200,7 +200,7 @@ describe('the capacity of a link', () => {
       world.resume(2);
     });
     world.advance(8);
-    // 1 to 5 were sent before the rule; the sixth fills the link until node 2 goes on.
+    // Messages 1 to 5 predate the rule. The sixth fills the link until node 2 resumes.
     expect(world.net.counts.dropped['link full']).toBe(2);
     world.advance(50);
     expect(link(1, 2).map((each) => Number.parseInt(each))).toEqual([
@@ -209,8 +209,8 @@ describe('the capacity of a link', () => {
   });
 });
 
-describe('second copies', () => {
-  test('reach the program as a message of their own, caused by the one sending', () => {
+describe('duplicates', () => {
+  test('are delivered separately, both caused by the same send event', () => {
     const { world, link } = chatter();
     const keeper = new Keeper(['sent', 'delivered']);
     world.subscribe(keeper);
@@ -228,7 +228,7 @@ describe('second copies', () => {
     expect(sent).toHaveLength(19);
   });
 
-  test('find the node down as any mail does', () => {
+  test('are dropped like any message if the receiver is down', () => {
     const { world, at } = chatter({ duplicate: 1 });
     at(5, () => {
       world.crash(2);
@@ -247,7 +247,7 @@ test('a reordered message is overtaken by the next', () => {
   expect(arrivals.indexOf('7>9')).toBeLessThan(arrivals.indexOf('6>10'));
 });
 
-test('a named loss hits the one message that was named', () => {
+test('a targeted loss affects only the targeted message', () => {
   const run = (lose: boolean) => {
     const { world, heard } = chatter({ duplicate: 0.3, reorder: 0.3 });
     if (lose) world.net.lose(1, 2, 7, 0);
@@ -262,7 +262,7 @@ test('a named loss hits the one message that was named', () => {
   expect(with_.heard.length).toBeLessThan(without.heard.length);
 });
 
-describe('a run with everything', () => {
+describe('a run with every network fault', () => {
   const network: Partial<NetworkOptions> = {
     delay: { distribution: 'exponential', floorTicks: 1, meanTicks: 4 },
     duplicate: 0.1,
@@ -291,14 +291,14 @@ describe('a run with everything', () => {
   }
   const print = (world: Kernel) => world.log.fingerprint.toString();
 
-  test('is the same run each time, and another under another seed', () => {
+  test('is the same for the same seed and differs for another seed', () => {
     expect(print(everything('a'))).toBe(print(everything('a')));
     expect(print(everything('a'))).not.toBe(print(everything('b')));
   });
 
-  test('accounts for every message and copy', () => {
+  test('accounts for every message and duplicate', () => {
     const world = everything('a');
-    // Nobody sends any more once all are down, so the network runs dry.
+    // Crash all nodes, so that the network drains.
     for (const node of world.upNodes()) world.crash(node);
     world.advance(TOY_TICKS + 1000);
     const { sent, duplicated, delivered, lost, dropped } = world.net.counts;
@@ -307,7 +307,7 @@ describe('a run with everything', () => {
     expect(Math.min(duplicated, lost, dropped.cut, dropped['link full'])).toBeGreaterThan(0);
   });
 
-  test('is not changed by a rule about a node that is not there, or that says nothing', () => {
+  test('is not changed by an empty rule or a rule for a nonexistent node', () => {
     const silent = everything('a', (world) => {
       world.net.addRule('nobody', { from: [99], to: 'all', cut: true, capacity: 1 });
       world.net.addRule('nothing', { from: 'all', to: 'all' });

@@ -4,13 +4,13 @@ const bytes = (...of: number[]) => Uint8Array.from(of);
 const drawing = (...drawn: number[]): RandomSource => ({ below: () => drawn.shift()! });
 const NO_DRAWS = drawing();
 
-/** What a file holds. */
+/** Returns a file's contents. */
 function held(files: Files, name = 'f'): number[] | undefined {
   const found = files.read(name);
   return found && [...found];
 }
 
-/** A file whose name and first bytes are on the disk. */
+/** Creates a file whose contents and directory entry are durable. */
 function synced(...of: number[]): Files {
   const files = new Files();
   files.append('f', bytes(...of));
@@ -19,7 +19,7 @@ function synced(...of: number[]): Files {
   return files;
 }
 
-test('what is written is seen at once, and bytes that were read stay as they were', () => {
+test('writes are visible immediately and do not change the result of an earlier read', () => {
   const files = new Files();
   expect(held(files)).toBeUndefined();
   files.append('f', bytes(1, 2));
@@ -35,7 +35,7 @@ test('what is written is seen at once, and bytes that were read stay as they wer
   expect(held(files)).toEqual([9]);
 });
 
-test('a loss of power takes what was not synced', () => {
+test('a power loss discards unsynced changes', () => {
   const files = synced(1, 2);
   files.append('f', bytes(3));
   files.truncate('f', 1);
@@ -43,7 +43,7 @@ test('a loss of power takes what was not synced', () => {
   expect(held(files)).toEqual([1, 2]);
 });
 
-test('a file whose name was not synced is gone, with its content', () => {
+test('a power loss deletes a synced file if its directory was not synced', () => {
   const files = new Files();
   files.append('f', bytes(1));
   files.sync('f');
@@ -51,7 +51,7 @@ test('a file whose name was not synced is gone, with its content', () => {
   expect(held(files)).toBeUndefined();
 });
 
-test('a rename is all or nothing, and on the disk once names are synced', () => {
+test('a rename is atomic, and durable once the directory is synced', () => {
   const files = synced(1);
   files.append('new', bytes(2));
   files.sync('new');
@@ -67,7 +67,7 @@ test('a rename is all or nothing, and on the disk once names are synced', () => 
   expect([held(files), held(files, 'new')]).toEqual([[2], undefined]);
 });
 
-test('so is the end of a file', () => {
+test('an unlink is durable once the directory is synced', () => {
   const files = synced(1);
   files.unlink('f');
   expect(held(files)).toBeUndefined();
@@ -79,7 +79,7 @@ test('so is the end of a file', () => {
   expect(held(files)).toBeUndefined();
 });
 
-test('a name can be on the disk before the content is', () => {
+test("a directory entry can be durable before the file's contents are", () => {
   const files = new Files();
   files.append('f', bytes(1, 2, 3));
   files.syncDirectory();
@@ -87,9 +87,10 @@ test('a name can be on the disk before the content is', () => {
   expect(held(files)).toEqual([]);
 });
 
-describe('torn', () => {
+describe('a torn power loss', () => {
   test.each([
-    // How many bytes of the changes, a size counting as one, and whether zeros follow.
+    // The random values: how many changed bytes survive (a truncation counts as one), and whether
+    // zeros follow.
     [
       [0, 0],
       [1, 2],
@@ -117,7 +118,7 @@ describe('torn', () => {
       [1, 5, 0],
     ],
     [[5], [1, 5, 6]],
-  ])('of what was not synced a beginning is there, drawn %j', ([kept, zeros], expected) => {
+  ])('keeps a prefix of the unsynced changes, with random values %j', ([kept, zeros], expected) => {
     const files = synced(1, 2);
     files.append('f', bytes(3, 4));
     files.truncate('f', 1);
@@ -126,7 +127,7 @@ describe('torn', () => {
     expect(held(files)).toEqual(expected);
   });
 
-  test('drawn from what is not there yet', () => {
+  test('chooses the prefix length from the unsynced changes only', () => {
     const files = synced(1, 2);
     files.append('f', bytes(3, 4));
     const bounds: number[] = [];
@@ -134,7 +135,7 @@ describe('torn', () => {
     expect(bounds.slice(0, 2)).toEqual([1, 3]);
   });
 
-  test('and of the names, apart from it', () => {
+  test('keeps a prefix of the directory changes, independently of file contents', () => {
     const tornAt = (names: number) => {
       const files = synced(1);
       files.append('new', bytes(2));
@@ -149,14 +150,14 @@ describe('torn', () => {
 });
 
 describe('bit rot', () => {
-  test('turns one bit of what is on the disk', () => {
+  test('flips one bit of the durable contents', () => {
     const files = synced(0, 0, 0);
     files.append('f', bytes(0));
     expect(files.rot('f', [1, 9], drawing(1, 7))).toBe(2);
     expect(held(files)).toEqual([0, 0, 128, 0]);
   });
 
-  test('finds nothing where there is nothing', () => {
+  test('does nothing if the range has no durable bytes', () => {
     const files = synced(0);
     files.append('f', bytes(0));
     expect(files.rot('f', [1, 5], NO_DRAWS)).toBeUndefined();
@@ -164,7 +165,7 @@ describe('bit rot', () => {
   });
 });
 
-test('what nobody syncs goes to the disk when it is too much', () => {
+test('unsynced data is flushed once it exceeds a limit', () => {
   const files = new Files();
   const many = new Uint8Array(1_048_576).fill(1);
   files.append('f', many);
@@ -177,7 +178,7 @@ test('what nobody syncs goes to the disk when it is too much', () => {
   expect(files.read('f')).toHaveLength(5 * many.length);
 });
 
-test('and so do names', () => {
+test('unsynced directory changes are flushed once they exceed a limit', () => {
   const files = new Files();
   for (let i = 1; i <= 64; i++) files.append(`f${i}`, bytes(i));
   files.losePower('lost', NO_DRAWS);

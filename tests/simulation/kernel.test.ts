@@ -19,14 +19,14 @@ import {
 const STORE_TIMER: TimerKind = { name: 'store timer', layer: 'store' };
 const KERNEL_KINDS = ['started', 'crashed', 'sent', 'delivered', 'lost', 'dropped', 'timer'];
 const ALL_KINDS = [...KERNEL_KINDS, 'stored', 'command', 'note', 'held', 'heard'];
-/** The events that say what came of a run, without the traffic that brought it about. */
+/** The event kinds that describe a run's results, as opposed to its message traffic. */
 const OUTCOMES = ['started', 'crashed', 'lost', 'dropped', 'command', 'note', 'held', 'heard'];
 
 const ping = (number: number): ToyMessage => ({ kind: 'ping', number });
 const write = (content: number) =>
   ({ kind: 'write', key: 'key', value: toyRecord(content) }) as const;
 
-/** Runs a script and returns what it wrote down. */
+/** Creates a scripted program and the list of lines that it logs. */
 function journal(make: (write: (line: string) => void) => Script) {
   const lines: string[] = [];
   return { lines, program: scripted(make((line) => lines.push(line))) };
@@ -54,7 +54,7 @@ function fingerprintOf(world: Kernel): string {
 }
 
 describe('the network', () => {
-  test.each([1, 2, 300])('delivers after %d ticks, in the order of sending', (ticks) => {
+  test.each([1, 2, 300])('delivers after %d ticks, in send order', (ticks) => {
     const { lines, program } = journal((note) => ({
       start: (host) => {
         if (host.self === 1) for (const number of [3, 1, 2]) host.send(2, ping(number));
@@ -74,7 +74,7 @@ describe('the network', () => {
     );
   });
 
-  test('drops a message larger than the limit, by the size of its declaration', () => {
+  test('drops a message whose encoded size exceeds the limit', () => {
     const { lines, program } = journal((note) => ({
       start: (host) => {
         for (const size of [10, 11, 12]) {
@@ -86,7 +86,7 @@ describe('the network', () => {
         return true;
       },
     }));
-    // One byte of kind, eight of laps, two of length, then the text.
+    // One byte for the kind, eight for laps, two for the length, then the text.
     const world = simulation(program, { network: { maxMessageBytes: 22 } });
     start(world, 1);
     world.advance(5);
@@ -114,7 +114,7 @@ describe('the network', () => {
     expect(drops.map(({ cause }) => cause)).toEqual(sends.map(({ id }) => id));
   });
 
-  test('purges and counts the mail of a node that is down when it arrives', () => {
+  test('drops and counts messages whose receiver is down when they arrive', () => {
     const { lines, program } = journal((note) => ({
       start: (host) => {
         if (host.self === 1) host.setTimer(4, PING);
@@ -164,7 +164,7 @@ describe('boots', () => {
     },
   });
 
-  test('fence timers, mail and disk results of an earlier boot off', () => {
+  test('do not receive the timers, messages or disk results of an earlier boot', () => {
     const { lines, program } = journal(chatter);
     const slow = { network: { delay: constant(10) }, disk: { latencyTicks: 10 } };
     const world = simulation(program, slow);
@@ -182,10 +182,10 @@ describe('boots', () => {
     expect(world.net.counts.dropped['nobody there']).toBe(1);
   });
 
-  test('count up from 1 and are told to the program and in events', () => {
+  test('are numbered from 1, on the host and in events', () => {
     const { lines, program } = journal((note) => ({
       start: (host) => {
-        note(`${host.self} boots for the ${host.boot}. time`);
+        note(`${host.self} starts boot ${host.boot}`);
       },
     }));
     const world = simulation(program);
@@ -195,7 +195,7 @@ describe('boots', () => {
     restart(world, 2, 3, 3);
     restart(world, 2, 4, 9);
     world.advance(10);
-    expect(lines).toEqual([1, 2, 3].map((boot) => `2 boots for the ${boot}. time`));
+    expect(lines).toEqual([1, 2, 3].map((boot) => `2 starts boot ${boot}`));
     const seen = keeper.seen.map(({ kind, time, a }) => `${time} ${kind} ${a}`);
     expect(seen).toEqual([
       '0 started 1',
@@ -206,7 +206,7 @@ describe('boots', () => {
     ]);
   });
 
-  test('mail sent to a node before it was ever up reaches it, if it is up by then', () => {
+  test("a message sent before its receiver's first boot is delivered if the receiver is up by then", () => {
     const { lines, program } = journal((note) => ({
       start: (host) => {
         if (host.self === 1) host.send(2, ping(1));
@@ -226,7 +226,7 @@ describe('boots', () => {
     expect(world.net.counts.dropped['nobody there']).toBe(0);
   });
 
-  test('mail that arrives before its receiver was ever up is dropped', () => {
+  test("a message that arrives before its receiver's first boot is dropped", () => {
     const world = simulation(
       scripted({
         start: (host) => {
@@ -239,7 +239,7 @@ describe('boots', () => {
     expect(world.net.counts.dropped['nobody there']).toBe(1);
   });
 
-  test('nodes know who is up; a node cannot start twice, nor crash or be asked while down', () => {
+  test('the kernel tracks which nodes are up and rejects invalid transitions', () => {
     const world = simulation(scripted({}));
     start(world, 3, 1);
     expect(world.upNodes()).toEqual([1, 3]);
@@ -280,7 +280,7 @@ describe('storage', () => {
     },
   });
 
-  test('is acknowledged after its latency and outlives a crash', () => {
+  test('completes after its latency and survives a crash', () => {
     const { lines, program } = journal(scanner);
     const world = simulation(program, { disk: { latencyTicks: 4 } });
     start(world, 1);
@@ -296,7 +296,7 @@ describe('storage', () => {
     ]);
   });
 
-  test('an operation that a crash overtakes never happened', () => {
+  test('discards operations that are pending at a crash', () => {
     const { lines, program } = journal(scanner);
     const world = simulation(program, { disk: { latencyTicks: 4 } });
     start(world, 1);
@@ -308,7 +308,7 @@ describe('storage', () => {
     expect(lines).toEqual(['4 boot 1 disk 1: []', '14 boot 2 disk 1: []']);
   });
 
-  test('a memory acknowledges within the tick, after mail and before timers, never in the call', () => {
+  test('with zero latency completes asynchronously in the same tick, after messages and before timers', () => {
     const { lines, program } = journal((note) => ({
       start: (host) => {
         host.send(1, ping(1));
@@ -361,7 +361,7 @@ describe('storage', () => {
   });
 });
 
-describe('the order of a tick', () => {
+describe('the order within a tick', () => {
   const busy = (note: (line: string) => void): Script => {
     const say = (self: number, what: string) => {
       note(`${what} ${self}`);
@@ -399,7 +399,7 @@ describe('the order of a tick', () => {
     return lines;
   };
 
-  test('is mail, disk, membership, store, faults, application; first come, first served', () => {
+  test('is messages, disk, membership, store, faults, application, each in FIFO order', () => {
     expect(run('arrival')).toEqual([
       ...[1, 2, 3].map((to) => `mail from 2 to ${to}`),
       ...[1, 2, 3].map((to) => `mail from 1 to ${to}`),
@@ -418,7 +418,7 @@ describe('the order of a tick', () => {
     ]);
   });
 
-  test('is the same with the highest node first within each lane where nodes fall', () => {
+  test("puts the highest node first within each lane if nodeOrder is 'falling'", () => {
     expect(run('falling')).toEqual([
       ...[3, 2, 1].flatMap((to) => [3, 2, 1].map((from) => `mail from ${from} to ${to}`)),
       'disk 3',
@@ -437,7 +437,7 @@ describe('the order of a tick', () => {
 });
 
 describe('advance', () => {
-  test('leaves the clock at its limit, and nothing beyond it happens', () => {
+  test('stops the clock at the limit and runs no later events', () => {
     const { lines, program } = journal((note) => ({
       start: (host) => {
         host.setTimer(10, PING);
@@ -455,7 +455,7 @@ describe('advance', () => {
     expect([world.now, lines]).toEqual([5_000_000_000, ['10', '11']]);
   });
 
-  test('in slices gives the same run as in one', () => {
+  test('gives the same run in slices as in one call', () => {
     const whole = fingerprintOf(toyRun());
     for (const slice of [1, 9]) {
       const world = toyRun();
@@ -477,16 +477,16 @@ describe('advance', () => {
     expect(world.now).toBeLessThan(TOY_TICKS);
   });
 
-  test.each([0.5, NaN, Infinity, 2 ** 53])('refuses the limit %d', (limit) => {
+  test.each([0.5, NaN, Infinity, 2 ** 53])('rejects the limit %d', (limit) => {
     const world = simulation(scripted({}));
-    // Something due, so that a limit that is let through cannot search for ever.
+    // Schedule an event, so that the test cannot hang if the limit is accepted.
     world.at(0, 'faults', () => {
       world.note(0, 'due');
     });
     expect(() => world.advance(limit, 1)).toThrow(RangeError);
   });
 
-  test('to a tick that is past does nothing, though something is due now', () => {
+  test('to a past tick does nothing, even if an event is due now', () => {
     const lines: string[] = [];
     const world = simulation(scripted({}));
     world.advance(10);
@@ -497,15 +497,15 @@ describe('advance', () => {
     expect(lines).toEqual(['due']);
   });
 
-  test('nothing can be planned for the past', () => {
+  test('makes it an error to schedule at an earlier tick', () => {
     const world = simulation(scripted({}));
     world.advance(10);
     expect(() => {
       world.at(9, 'faults', () => undefined);
-    }).toThrow('cannot schedule at 9');
+    }).toThrow('cannot schedule at tick 9: the current tick is 10');
   });
 
-  test('puts the leak guard up around programs and takes it down again', () => {
+  test('enables the leak guard while programs run and disables it afterward', () => {
     const world = simulation(
       scripted({ timer: () => Math.random(), start: (host) => host.setTimer(1, PING) }),
     );
@@ -527,14 +527,14 @@ describe('causes', () => {
     return [...new Set(causes.map((cause) => cause?.kind ?? 'the scenario'))].sort();
   };
 
-  test('ids count up without gaps, times never fall and a cause comes before its effect', () => {
+  test('ids are consecutive, time never decreases and causes precede their effects', () => {
     expect(events.map(({ id }) => id)).toEqual(events.map((_, i) => i + 1));
     expect(events.length).toBe(world.log.count);
     expect(events.every(({ time }, i) => time >= (events[i - 1]?.time ?? 0))).toBe(true);
     expect(events.every(({ id, cause }) => cause >= 0 && cause < id)).toBe(true);
   });
 
-  test('each kind has the causes it can have', () => {
+  test('each event kind has only the expected kinds of cause', () => {
     expect(kindsOfCauses('delivered')).toEqual(['sent']);
     expect(kindsOfCauses('lost')).toEqual(['sent']);
     expect(kindsOfCauses('dropped')).toEqual(['sent']);
@@ -548,7 +548,7 @@ describe('causes', () => {
     }
   });
 
-  test('a delivery is caused by its own sending, two ticks before, and nothing arrives twice', () => {
+  test('each delivery is caused by its own send event two ticks earlier', () => {
     const deliveries = events.filter(({ kind }) => kind === 'delivered');
     for (const delivery of deliveries) {
       const sent = causeOf(delivery)!;
@@ -558,14 +558,14 @@ describe('causes', () => {
     expect(new Set(deliveries.map(({ cause }) => cause)).size).toBe(deliveries.length);
   });
 
-  test('what a node does is caused by an event of its own', () => {
+  test("a node's actions are caused by events on the same node", () => {
     const own = events.filter(({ kind }) =>
       ['sent', 'held', 'heard', 'stored', 'timer'].includes(kind),
     );
     expect(own.every((event) => causeOf(event)!.node === event.node)).toBe(true);
   });
 
-  test('every message ends once: delivered, lost, dropped or under way', () => {
+  test('every message is delivered, lost, dropped or still in flight', () => {
     const { sent, delivered, lost, dropped } = world.net.counts;
     const ends = delivered + lost + dropped['nobody there'];
     expect(dropped['nobody there'] * lost).toBeGreaterThan(0);
@@ -577,7 +577,7 @@ describe('causes', () => {
   });
 });
 
-describe('a message that is changed after it was sent', () => {
+describe('mutating a message after sending it', () => {
   const mutable = { kind: 'ping' as const, number: 1 };
   const sender: Script = {
     start: (host) => {
@@ -588,7 +588,7 @@ describe('a message that is changed after it was sent', () => {
     },
   };
 
-  test('is caught where messages are checked', () => {
+  test('is detected if checkMessages is on', () => {
     const world = simulation(scripted(sender), { checkMessages: true });
     expect(() => {
       start(world, 1);
@@ -596,7 +596,7 @@ describe('a message that is changed after it was sent', () => {
     }).toThrow('a ping message was changed after it was sent');
   });
 
-  test('is caught when the receiver changes what another will get', () => {
+  test('is detected when one receiver mutates a message shared with another', () => {
     const message = { kind: 'ping' as const, number: 1 };
     const program = scripted({
       start: (host) => {
@@ -612,7 +612,7 @@ describe('a message that is changed after it was sent', () => {
     expect(() => world.advance(5)).toThrow('a ping message was changed');
   });
 
-  test('is caught when it is sent once more, changed, after another one', () => {
+  test('is detected when the mutated message is sent again', () => {
     const message = { kind: 'ping' as const, number: 1 };
     const pong = { kind: 'pong' as const, number: 1 };
     const program = scripted({
@@ -630,7 +630,7 @@ describe('a message that is changed after it was sent', () => {
     }).toThrow('a ping message was changed after it was sent');
   });
 
-  test('is not looked at where they are not', () => {
+  test('is not detected if checkMessages is off', () => {
     const world = simulation(scripted(sender));
     start(world, 1);
     expect(world.advance(5)).toBe(true);
@@ -660,7 +660,7 @@ describe('a program that throws', () => {
     ],
   ];
 
-  test.each(failing)('%s is named with node, tick and event', (_name, script, where) => {
+  test.each(failing)('%s is reported with its node, tick and event', (_name, script, where) => {
     const world = simulation(scripted(script));
     start(world, 2);
     let thrown: unknown;
@@ -675,10 +675,10 @@ describe('a program that throws', () => {
   });
 
   test.each<readonly [string, Script]>([
-    ['at its start', { start: boom }],
-    ['while it is made', { create: boom }],
+    ['on start', { start: boom }],
+    ['in its constructor', { create: boom }],
     ['on a command', { command: boom }],
-  ])('%s is named, where the fault plan or workload called it', (_name, script) => {
+  ])('%s is reported when called by the fault plan or the workload', (_name, script) => {
     const world = simulation(scripted(script));
     world.at(4, 'faults', () => {
       world.start(2);
@@ -689,7 +689,7 @@ describe('a program that throws', () => {
     expect(() => world.advance(9)).toThrow(/^node n2, tick 4, event \d: TypeError: boom$/);
   });
 
-  test('an error of the scenario itself is no program error, even after one', () => {
+  test("does not turn a later error in the scenario's code into a ProgramError", () => {
     const world = simulation(scripted({ start: (host) => host.setTimer(1, PING), timer: boom }));
     start(world, 2);
     expect(() => world.advance(2)).toThrow(ProgramError);
@@ -701,7 +701,7 @@ describe('a program that throws', () => {
 });
 
 describe('the fingerprint of a run', () => {
-  test('changes with one byte of one delivered message, though no outcome does', () => {
+  test('changes with one byte of one message, even if no outcome changes', () => {
     const run = (changed: boolean) => {
       const padding = (laps: number) => (changed && laps === 9 ? 'nothinG' : 'nothing');
       const world = toyRun({ padding });
@@ -728,7 +728,7 @@ describe('the fingerprint of a run', () => {
     expect(other.fingerprint).not.toBe(one.fingerprint);
   });
 
-  test('is the same after other runs in the same process, and beside them', () => {
+  test('is not affected by earlier or interleaved runs in the same process', () => {
     const first = fingerprintOf(toyRun());
     for (const seed of ['a', 'b', 'c']) expect(fingerprintOf(toyRun({ seed }))).not.toBe(first);
     const [one, other] = [toyRun(), toyRun({ seed: 'a' })];
@@ -739,13 +739,13 @@ describe('the fingerprint of a run', () => {
     expect(fingerprintOf(one)).toBe(first);
   });
 
-  test('does not depend on who watches, nor on whether messages are checked', () => {
+  test('does not depend on event subscribers', () => {
     const watched = toyRun();
     watched.subscribe(new Keeper(ALL_KINDS));
     expect(fingerprintOf(watched)).toBe(fingerprintOf(toyRun()));
   });
 
-  test('holds what timers, commands, records and notes say', () => {
+  test('covers the contents of timers, commands, recorded events and notes', () => {
     const print = (change: Script, end?: (world: Kernel) => void) => {
       const world = simulation(scripted(change));
       start(world, 1);
@@ -778,7 +778,7 @@ describe('the fingerprint of a run', () => {
     expect(new Set(prints).size).toBe(prints.length);
   });
 
-  test("holds all 53 bits of a timer's data", () => {
+  test("covers all 53 bits of a timer's data", () => {
     const print = (data: number) => {
       const world = simulation(scripted({ start: (host) => host.setTimer(1, PING, data) }));
       start(world, 1);
@@ -788,7 +788,7 @@ describe('the fingerprint of a run', () => {
   });
 });
 
-test('the toy run is worth its name: laps, losses, purges and unknown mail all occur', () => {
+test('the toy run exercises deliveries, losses, down receivers and unknown message kinds', () => {
   const world = toyRun();
   world.advance(TOY_TICKS);
   const { lost, delivered, dropped } = world.net.counts;

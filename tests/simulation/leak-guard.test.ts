@@ -1,6 +1,6 @@
 import { LeakError, withLeakGuard } from '../../src/simulation/leak-guard';
 
-/** Every way into the machine, by the name that the guard must give it. */
+/** Each source of nondeterminism, with the name that the guard must report. */
 const LEAKS: readonly (readonly [string, () => unknown])[] = [
   ['Date', () => new Date()],
   ['Date', () => Date()],
@@ -67,7 +67,7 @@ const all = [
   ...APPROXIMATED.map((name) => [`Math.${name}`, () => Math[name](1, 1)] as const),
 ];
 
-/** Every property of whatever the guard touches, as it stands now. */
+/** Takes a snapshot of the property descriptors of every object that the guard patches. */
 function properties(): Map<string, unknown> {
   const found = new Map<string, unknown>();
   const owners = {
@@ -104,7 +104,7 @@ function leakOf(action: () => unknown): LeakError {
   throw new Error('nothing was thrown');
 }
 
-test.each(all)('%s throws and names itself and its caller', (name, use) => {
+test.each(all)('%s throws an error that names it and its caller', (name, use) => {
   const { message } = leakOf(function theCaller() {
     return use();
   });
@@ -113,14 +113,14 @@ test.each(all)('%s throws and names itself and its caller', (name, use) => {
   expect(message.split('\n').length).toBe(1);
 });
 
-test('the caller is the function that used it, not one around it', () => {
+test('the error names the innermost caller', () => {
   function culprit() {
     return Math.random();
   }
   expect(leakOf(() => culprit()).message).toContain('by culprit (');
 });
 
-test('a Date that a module had hold of before cannot tell the time', () => {
+test('Date.now is blocked on a reference to Date saved before the guard', () => {
   const Held = Date;
   expect(leakOf(() => Held.now()).message).toContain('Date.now was used');
 });
@@ -131,11 +131,11 @@ test.each<readonly [string, () => unknown]>([
   ['Date', () => Date.parse('2020-01-01')],
   ['Date', () => Date.UTC(2020, 0)],
   ['process.hrtime', () => process.hrtime.bigint()],
-])('the functions of %s are named too', (name, use) => {
+])('static methods of %s are reported too', (name, use) => {
   expect(leakOf(use).message).toContain(name);
 });
 
-test('gives what the slice gives, and lets exact arithmetic through', () => {
+test("returns the callback's result and allows exact arithmetic", () => {
   const exact = () =>
     Math.floor(2.5) + Math.imul(3, 5) + Math.clz32(1) + Math.sqrt(16) + 'ab'.length;
   expect(withLeakGuard(exact)).toBe(2 + 15 + 31 + 4 + 2);
@@ -144,8 +144,8 @@ test('gives what the slice gives, and lets exact arithmetic through', () => {
   );
 });
 
-describe('afterwards everything is as it was', () => {
-  test('when the slice ends well', () => {
+describe('the guard restores all globals', () => {
+  test('when the callback returns', () => {
     const before = properties();
     withLeakGuard(() => undefined);
     expect(changedSince(before)).toEqual([]);
@@ -157,7 +157,7 @@ describe('afterwards everything is as it was', () => {
     expect(changedSince(before)).toEqual([]);
   });
 
-  test('when it throws something of its own', () => {
+  test('when the callback throws its own error', () => {
     const before = properties();
     expect(() =>
       withLeakGuard(() => {
@@ -169,7 +169,7 @@ describe('afterwards everything is as it was', () => {
     expect(Math.sin(0)).toBe(0);
   });
 
-  test('when guards are nested, and an inner one ends or throws', () => {
+  test('when guards are nested and an inner one returns or throws', () => {
     const before = properties();
     const thrown = withLeakGuard(() => [
       withLeakGuard(() => 'nothing'),
@@ -195,7 +195,7 @@ describe('afterwards everything is as it was', () => {
   });
 });
 
-/** Without `expect`, which needs the machine itself. */
+/** Avoids `expect`, which itself uses guarded globals. */
 function nameOfThrown(action: () => unknown): string {
   try {
     action();

@@ -10,7 +10,7 @@ interface Word {
 const words = Catalog.of<Word>({ word: { number: 224, fields: { value: counter } } });
 const CHANGED = 'a word message was changed after it was sent';
 
-/** A message as its node sends it. */
+/** Creates a message and registers it as sent. */
 function sendWord(sent: MutationDetector, value: number): Word {
   const message: Word = { kind: 'word', value };
   const digest = new Digest();
@@ -20,7 +20,7 @@ function sendWord(sent: MutationDetector, value: number): Word {
   return message;
 }
 
-test('a message that is as it was sent is given and let go of', () => {
+test('an unchanged message can be delivered and released', () => {
   const sent = new MutationDetector(words);
   const message = sendWord(sent, 1);
   sent.release();
@@ -29,36 +29,39 @@ test('a message that is as it was sent is given and let go of', () => {
   sent.release();
 });
 
-test.each(['sender', 'receiver'])('a change by its %s is found when that node is done', (who) => {
-  const sent = new MutationDetector(words);
-  const message = sendWord(sent, 1);
-  if (who === 'receiver') {
-    sent.release();
-    sent.onDeliver(message);
-  }
-  message.value = 2;
-  expect(() => {
-    sent.release();
-  }).toThrow(CHANGED);
-});
+test.each(['sender', 'receiver'])(
+  "a mutation by the %s is detected when that node's handler returns",
+  (who) => {
+    const sent = new MutationDetector(words);
+    const message = sendWord(sent, 1);
+    if (who === 'receiver') {
+      sent.release();
+      sent.onDeliver(message);
+    }
+    message.value = 2;
+    expect(() => {
+      sent.release();
+    }).toThrow(CHANGED);
+  },
+);
 
-test('each of several that a node had is looked at, and only once', () => {
+test('every message that a node handled is checked exactly once', () => {
   const sent = new MutationDetector(words);
   const [, second] = [sendWord(sent, 1), sendWord(sent, 2), sendWord(sent, 3)];
   second.value = 0;
   expect(() => {
     sent.release();
   }).toThrow(CHANGED);
-  // They were this node's: the next one is not blamed.
+  // The next node must not be blamed for the same mutation.
   sent.release();
 });
 
-test('a change that came later is found where the message is given, or sent again', () => {
+test('a later mutation is detected when the message is delivered or sent again', () => {
   const sent = new MutationDetector(words);
   const message = sendWord(sent, 1);
   sent.release();
   message.value = 2;
-  // Nobody has it in hand.
+  // No node is handling the message, so nothing is checked.
   sent.release();
   expect(() => {
     sent.onDeliver(message);

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { NodeClock } from '../../src/simulation/node-clock';
 
-test('a clock that nobody touched shows the time of the simulation', () => {
+test('by default a clock shows simulation time', () => {
   const clock = new NodeClock();
   expect([clock.monotonic(7), clock.wall(7), clock.wait(3)]).toEqual([7, 7, 3]);
 });
 
-test('a step moves the wall clock alone, forwards or back', () => {
+test('a step moves only the wall clock, forward or backward', () => {
   const clock = new NodeClock();
   clock.step(5000);
   expect([clock.monotonic(10), clock.wall(10)]).toEqual([10, 5010]);
@@ -14,7 +14,7 @@ test('a step moves the wall clock alone, forwards or back', () => {
   expect([clock.monotonic(10), clock.wall(10)]).toEqual([10, -990]);
 });
 
-test('drift counts from when it begins, and ends', () => {
+test('drift accumulates only while it is set', () => {
   const clock = new NodeClock();
   clock.drift(100_000, 1000);
   expect(clock.monotonic(1000)).toBe(1000);
@@ -26,7 +26,7 @@ test('drift counts from when it begins, and ends', () => {
   expect(clock.monotonic(3010)).toBe(3105);
 });
 
-test('a fast clock waits less, a slow one more, never less than it shows', () => {
+test('a fast clock shortens waits and a slow clock lengthens them, rounding up', () => {
   const clock = new NodeClock();
   clock.drift(100_000, 0);
   expect(clock.wait(1100)).toBe(1000);
@@ -36,7 +36,7 @@ test('a fast clock waits less, a slow one more, never less than it shows', () =>
   expect(clock.wait(10)).toBe(20);
 });
 
-test('whatever drifts, the monotonic clock never steps back, and a wait is long enough', () => {
+test('under any drift, the monotonic clock never goes backward and timers do not fire early', () => {
   const changes = fc.array(
     fc.record({
       ppm: fc.integer({ min: -900_000, max: 1_000_000 }),

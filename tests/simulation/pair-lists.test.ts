@@ -15,7 +15,7 @@ const step: fc.Arbitrary<Step> = fc.record({
   times: fc.integer({ min: 1, max: 40 }),
 });
 
-test('any mix of appending, looking and taking out, beside plain arrays', () => {
+test('any sequence of append, peek and shift matches plain arrays', () => {
   const follow = (steps: readonly Step[]) => {
     const lists = new PairLists(LISTS);
     const plain: [number, number][][] = Array.from({ length: LISTS }, () => []);
@@ -27,7 +27,7 @@ test('any mix of appending, looking and taking out, beside plain arrays', () => 
         const count = lists.peek(list, seen);
         expect([...seen.slice(0, count)]).toEqual(expected.slice(0, times).map(([first]) => first));
       }
-      // Expected at once: an `expect` takes longer than what it looks at.
+      // Collect the results and compare once, because `expect` is slower than the code under test.
       const [found, right]: [unknown[], unknown[]] = [[], []];
       for (let i = 0; i < times && what !== 'peek'; i++) {
         if (what === 'append') {
@@ -51,7 +51,7 @@ test('any mix of appending, looking and taking out, beside plain arrays', () => 
   fc.assert(fc.property(fc.array(step, { maxLength: 60, size: 'max' }), follow), runs);
 });
 
-test('the first list that is not empty is found in any range', () => {
+test('firstFilled finds the first nonempty list in any range', () => {
   const filled = [0, 31, 32, 63, 130];
   const lists = new PairLists(140);
   for (const list of filled) lists.append(list, 1, 2);
@@ -63,7 +63,7 @@ test('the first list that is not empty is found in any range', () => {
   }
 });
 
-test('room that lists gave up is used again', () => {
+test('freed chunks are reused', () => {
   const lists = new PairLists(LISTS);
   const room = () => (lists as unknown as { chunks: Int32Array }).chunks.length;
   const before = room();

@@ -18,7 +18,7 @@ const MAILBOX = 10_000;
 
 const ping = (number: number): ToyMessage => ({ kind: 'ping', number });
 
-/** Programs that write down what they are called for. */
+/** Creates a kernel whose programs log every callback. */
 function journal(script: Script = {}, changes: Parameters<typeof simulation>[1] = {}) {
   const lines: string[] = [];
   const note = (self: number, now: number, what: string) => lines.push(`${now}: n${self} ${what}`);
@@ -53,7 +53,7 @@ function paused(world: Kernel, node: number, from: number, to: number): void {
 }
 
 describe('while a node is paused', () => {
-  /** Node 1 has mail, timers of both layers, disk operations and a command come due in ticks 3..5. */
+  /** Gives node 1 messages, timers of both layers, disk results and a command in ticks 3 to 5. */
   function busy(nodeOrder: KernelOptions['nodeOrder']) {
     const start: Script['start'] = (host) => {
       if (host.self === 2) for (const number of [1, 2]) host.send(1, ping(number));
@@ -72,7 +72,7 @@ describe('while a node is paused', () => {
   }
 
   test.each(['arrival', 'falling'] as const)(
-    'what comes due waits, and comes by lane and then as it came due (%s)',
+    'its events are deferred, then run by lane and by due time (%s)',
     (nodeOrder) => {
       const { lines, world } = busy(nodeOrder);
       paused(world, 1, 2, 9);
@@ -95,7 +95,7 @@ describe('while a node is paused', () => {
     },
   );
 
-  test('its mail waits in the order in which it arrived, each sender in turn', () => {
+  test('its messages are queued in arrival order', () => {
     const { lines, world } = journal({
       start: (host) => {
         for (const number of [1, 2]) host.setTimer(number, PING, number);
@@ -114,7 +114,7 @@ describe('while a node is paused', () => {
     );
   });
 
-  test('others go on, and its own mail that is under way arrives', () => {
+  test('other nodes keep running, and the messages that it already sent arrive', () => {
     const { lines, world } = journal({
       start: (host) => {
         host.send(3 - host.self, ping(host.self));
@@ -127,7 +127,7 @@ describe('while a node is paused', () => {
     expect([world.isPaused(1), world.isPaused(2), world.isUp(1)]).toEqual([true, false, true]);
   });
 
-  test('it goes on within the tick: what it sends and times then goes its way', () => {
+  test('its deferred timers run in the tick in which it resumes', () => {
     const { lines, world } = journal({
       start: (host) => {
         if (host.self === 1) host.setTimer(3, PING, 7);
@@ -142,7 +142,7 @@ describe('while a node is paused', () => {
     expect(lines).toEqual(['10: n2 ping 5 from n1']);
   });
 
-  test('what comes due in the very tick of the pause is done; in that of going on it waits for it', () => {
+  test('events due in the tick of the pause still run, and those due in the tick of the resume run last', () => {
     const { lines, world } = journal({
       start: (host) => {
         for (const tick of [5, 6, 8, 9]) host.setTimer(tick, PING, tick);
@@ -154,7 +154,7 @@ describe('while a node is paused', () => {
     expect(lines).toEqual(['5: n1 ping 5', '8: n1 ping 6', '8: n1 ping 8', '9: n1 ping 9']);
   });
 
-  test('a pause of no length holds nothing up', () => {
+  test('a zero-length pause delays nothing', () => {
     const { lines, world } = journal({ start: (host) => void host.setTimer(5, PING, 1) });
     world.start(1);
     at(world, 5, () => {
@@ -165,7 +165,7 @@ describe('while a node is paused', () => {
     expect(lines).toEqual(['5: n1 ping 1']);
   });
 
-  test('paused again before it came to anything, it loses nothing', () => {
+  test('pausing it again right after a resume loses no events', () => {
     const { lines, world } = journal(
       {
         start: (host) => {
@@ -192,7 +192,7 @@ describe('while a node is paused', () => {
     expect(lines).toEqual(['8: n1 ping 2 from n1', '8: n1 disk 1', '8: n1 ping 1', '8: n1 begin']);
   });
 
-  test('its storage takes nothing until it goes on', () => {
+  test('its disk writes do not complete until it resumes', () => {
     const { world } = journal(
       {
         start: (host) => {
@@ -210,7 +210,7 @@ describe('while a node is paused', () => {
     expect(stored()).toMatchObject({ entries: [['k', { content: 1 }]] });
   });
 
-  test('a command is an event when the node takes it on', () => {
+  test('a command is recorded when the node handles it, not when it is queued', () => {
     const { lines, world } = journal();
     const keeper = new Keeper(['command', 'paused', 'resumed']);
     world.subscribe(keeper);
@@ -230,7 +230,7 @@ describe('while a node is paused', () => {
 });
 
 describe('the mailbox', () => {
-  /** Node 2 sends node 1 so many pings in tick 1. */
+  /** Pauses node 1 and has node 2 send it `count` pings. */
   function filled(count: number, timers = 0) {
     const { lines, world } = journal(
       {
@@ -251,7 +251,7 @@ describe('the mailbox', () => {
     [MAILBOX, 0],
     [MAILBOX + 1, 1],
     [MAILBOX + 70, 70],
-  ])('of %i messages drops %i, the newest', (count, dropped) => {
+  ])('given %i messages drops the newest %i', (count, dropped) => {
     const { lines, world } = filled(count);
     const keeper = new Keeper(['dropped']);
     world.subscribe(keeper);
@@ -266,7 +266,7 @@ describe('the mailbox', () => {
     expect(world.net.counts).toMatchObject({ sent: count, delivered: MAILBOX });
   });
 
-  test('that is full drops no timer', () => {
+  test('drops no timers when it is full', () => {
     const { lines, world } = filled(MAILBOX + 5, 3);
     world.advance(3);
     world.resume(1);
@@ -275,7 +275,7 @@ describe('the mailbox', () => {
     expect(world.net.counts.dropped['mailbox full']).toBe(8);
   });
 
-  test('is empty again after it went on', () => {
+  test('is empty again after the node resumes', () => {
     const { world } = filled(MAILBOX);
     world.advance(3);
     world.resume(1);
@@ -288,8 +288,8 @@ describe('the mailbox', () => {
   });
 });
 
-describe('what is under way', () => {
-  /** How many more messages the network takes before it is full. */
+describe('the in-flight limit', () => {
+  /** Returns how many more messages the network accepts before it is full. */
   function room(world: Kernel, limit: number): number {
     const before = world.net.counts.dropped['network full'];
     world.start(3);
@@ -297,7 +297,7 @@ describe('what is under way', () => {
   }
 
   const LIMIT = 10;
-  /** Node 2 sends node 1, which is paused, six messages; node 3 fills the network. */
+  /** Node 2 sends six messages to node 1, which is paused. Starting node 3 fills the network. */
   function waiting() {
     const { world } = journal(
       {
@@ -314,11 +314,11 @@ describe('what is under way', () => {
     return world;
   }
 
-  test('counts mail that waits for a node that is paused', () => {
+  test('counts messages that are queued for a paused node', () => {
     expect(room(waiting(), LIMIT)).toBe(LIMIT - 6);
   });
 
-  test('counts it no more once the node went on', () => {
+  test('stops counting them when the node resumes', () => {
     const world = waiting();
     world.resume(1);
     world.advance(4);
@@ -326,7 +326,7 @@ describe('what is under way', () => {
     expect(world.net.counts).toMatchObject({ delivered: 6 });
   });
 
-  test('counts it no more once the node went down', () => {
+  test('stops counting them when the node crashes', () => {
     const world = waiting();
     world.crash(1);
     expect(room(world, LIMIT)).toBe(LIMIT);
@@ -334,8 +334,8 @@ describe('what is under way', () => {
   });
 });
 
-describe('a crash of a node that is paused', () => {
-  test('loses all that waited: the next boot gets none of it', () => {
+describe('crashing a paused node', () => {
+  test('discards its deferred events', () => {
     const { lines, world } = journal(
       {
         start: (host) => {
@@ -373,7 +373,7 @@ describe('a crash of a node that is paused', () => {
     expect(world.isPaused(1)).toBe(false);
   });
 
-  test('after it went on, but before it came to anything, loses it as well', () => {
+  test('discards them even if the node has just resumed and not yet run them', () => {
     const { lines, world } = journal({
       start: (host) => {
         host.setTimer(3, PING, 1);
@@ -397,7 +397,7 @@ describe('a crash of a node that is paused', () => {
     expect(world.net.counts).toMatchObject({ delivered: 1, dropped: { 'nobody there': 1 } });
   });
 
-  test('its mail that arrives late is for nobody', () => {
+  test('drops messages to the old boot that arrive later', () => {
     const { lines, world } = journal(
       {
         start: (host) => {
@@ -420,7 +420,7 @@ describe('a crash of a node that is paused', () => {
 });
 
 describe('leaving', () => {
-  test('the goodbyes go out before the node is down, and then it is', () => {
+  test("sends the node's final messages and then stops it", () => {
     const { lines, world } = journal({
       leave: (host) => {
         host.send(2, ping(1));
@@ -444,7 +444,7 @@ describe('leaving', () => {
     expect(world.inspect(1)).toEqual({ self: 1, boot: 2 });
   });
 
-  test('an error of it names the node', () => {
+  test('reports an error in the handler with the node name', () => {
     const { world } = journal({
       leave: () => {
         throw new Error('no way out');
@@ -457,7 +457,7 @@ describe('leaving', () => {
   });
 });
 
-test('what cannot be is refused', () => {
+test('invalid pause, resume, leave and start calls throw', () => {
   const { world } = journal();
   world.start(1);
   const refused = (act: () => void, problem: string) => {
@@ -502,7 +502,7 @@ describe('the fingerprint', () => {
     return world.log.fingerprint.toString();
   }
 
-  test('of a run with pauses is the same again, in slices or not', () => {
+  test('of a run with pauses is reproducible, with or without slicing', () => {
     const pauses = (world: Kernel) => {
       paused(world, 2, 30, 60);
       paused(world, 5, 100, 101);
@@ -517,7 +517,7 @@ describe('the fingerprint', () => {
     expect(world.log.fingerprint.toString()).toBe(once);
   });
 
-  test('holds each pause, each end of one, and each change, by its words', () => {
+  test('covers each pause and resume, and the step and text of each fault', () => {
     const short = fingerprintOf((world) => {
       at(world, 299, () => {
         world.pause(2);
@@ -543,8 +543,8 @@ describe('the fingerprint', () => {
   });
 });
 
-describe('a timer that came due while the node was paused', () => {
-  /** A node whose mail cancels a timer of its own. */
+describe('a timer that expired while the node was paused', () => {
+  /** A node that cancels its timer when it receives a message. */
   function cancelling(fired: number[]): Script {
     let timer = 0;
     return {
@@ -560,7 +560,7 @@ describe('a timer that came due while the node was paused', () => {
     };
   }
 
-  test('can be cancelled by what comes before it', () => {
+  test('can be canceled by an earlier deferred event', () => {
     const fired: number[] = [];
     const world = simulation(scripted(cancelling(fired)));
     world.start(1);
@@ -571,7 +571,7 @@ describe('a timer that came due while the node was paused', () => {
     expect(fired).toEqual([]);
   });
 
-  test('so it can where the node was paused again in between', () => {
+  test('can still be canceled after repeated pauses', () => {
     const fired: number[] = [];
     const world = simulation(scripted(cancelling(fired)));
     world.start(1);
@@ -584,5 +584,55 @@ describe('a timer that came due while the node was paused', () => {
     world.resume(1);
     world.advance(20);
     expect(fired).toEqual([]);
+  });
+});
+
+describe('the command queue', () => {
+  const CAPACITY = 10_000;
+
+  /** Pauses node 1 and sends it `count` commands. `done` counts the commands that it has handled. */
+  function waiting(count: number): { readonly world: Kernel; done: number } {
+    const state = {
+      done: 0,
+      world: simulation(scripted({ command: () => state.done++ })),
+    };
+    state.world.start(1);
+    state.world.pause(1);
+    sendCommands(state.world, count);
+    return state;
+  }
+
+  function sendCommands(world: Kernel, count: number): void {
+    for (let i = 0; i < count; i++) world.command(1, { kind: 'begin' });
+  }
+
+  test.each([
+    [CAPACITY, 0],
+    [CAPACITY + 1, 1],
+    [CAPACITY + 70, 70],
+  ])('given %i commands drops %i', (count, dropped) => {
+    const state = waiting(count);
+    const { world } = state;
+    expect(world.commandsDropped).toBe(dropped);
+    world.resume(1);
+    world.advance(1);
+    expect(state.done).toBe(CAPACITY);
+    sendCommands(world, 5);
+    expect(state.done).toBe(CAPACITY + 5);
+  });
+
+  test('is emptied by a resume and by a crash', () => {
+    const { world } = waiting(CAPACITY);
+    world.resume(1);
+    world.advance(1);
+    world.pause(1);
+    sendCommands(world, CAPACITY);
+    world.crash(1);
+    world.start(1);
+    world.pause(1);
+    sendCommands(world, CAPACITY);
+    expect(world.commandsDropped).toBe(0);
+    sendCommands(world, 1);
+    expect(world.commandsDropped).toBe(1);
   });
 });

@@ -3,7 +3,7 @@ import { constant, PING, scripted, simulation } from '../support/toy-protocol';
 
 const NODES = 6000;
 
-/** Everybody sends to its neighbour in each of ten ticks: more is pending than the cache holds. */
+/** Every node sends to its neighbor for ten ticks, so the pending events exceed the CPU cache. */
 function run() {
   const program = scripted({
     start: (host) => {
@@ -26,13 +26,13 @@ function run() {
   return world;
 }
 
-test('looking ahead changes nothing', () => {
-  const looked = run();
-  const { seen } = (looked as unknown as { lookAhead: Prefetcher }).lookAhead;
+test('prefetching does not change the run', () => {
+  const prefetched = run();
+  const { seen } = (prefetched as unknown as { prefetcher: Prefetcher }).prefetcher;
   expect(seen).toBeGreaterThan(0);
   const step = jest.spyOn(Prefetcher.prototype, 'step').mockReturnValue();
-  const blind = run();
+  const plain = run();
   step.mockRestore();
-  expect(blind.net.counts.delivered).toBeGreaterThan(50_000);
-  expect(looked.log.fingerprint.toString()).toBe(blind.log.fingerprint.toString());
+  expect(plain.net.counts.delivered).toBeGreaterThan(50_000);
+  expect(prefetched.log.fingerprint.toString()).toBe(plain.log.fingerprint.toString());
 });

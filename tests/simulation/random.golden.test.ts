@@ -1,7 +1,7 @@
 import { RandomRoot } from '../../src/simulation/random';
 import { expectGolden } from '../support/golden';
 
-test('the first draws of a seed never change', () => {
+test('the first random values of a seed never change', () => {
   const draws = (seed: string) => {
     const root = new RandomRoot(seed);
     const stream = root.stream('node 1');

@@ -7,7 +7,7 @@ function draws(stream: Stream, count: number): number[] {
   return Array.from({ length: count }, () => stream.next());
 }
 
-/** How many standard deviations a chi-squared statistic lies from what uniform counts give. */
+/** The z-score of the chi-squared statistic of the counts against a uniform distribution. */
 function unevenness(counts: readonly number[]): number {
   const mean = counts.reduce((sum, count) => sum + count, 0) / counts.length;
   const chi2 = counts.reduce((sum, count) => sum + (count - mean) ** 2 / mean, 0);
@@ -15,7 +15,7 @@ function unevenness(counts: readonly number[]): number {
   return (chi2 - freedom) / Math.sqrt(2 * freedom);
 }
 
-/** Counts how often each bit is set and gives the worst distance from half, in deviations. */
+/** Counts how often each bit is set, and reports the largest bias in standard deviations. */
 class BitBalance {
   private readonly set = new Array<number>(32).fill(0);
   private words = 0;
@@ -32,7 +32,7 @@ class BitBalance {
 }
 
 describe('a stream', () => {
-  test('is the same whatever else is drawn, and however long', () => {
+  test('is not affected by the use of other streams', () => {
     const alone = draws(new RandomRoot('s').stream('node 1'), 20);
     const busy = new RandomRoot('s');
     const other = busy.stream('node 2');
@@ -64,7 +64,7 @@ describe('a stream', () => {
     expect(Math.abs(unevenness(counts))).toBeLessThan(4);
   });
 
-  test('below gives whole numbers under any bound', () => {
+  test('below returns integers less than any bound', () => {
     const bound = fc.oneof(fc.integer({ min: 1, max: 2 ** 32 }), fc.constantFrom(1, 2 ** 32));
     const property = fc.property(bound, fc.string(), (below, name) => {
       const stream = root.stream(name);
@@ -77,7 +77,7 @@ describe('a stream', () => {
     expect(root.stream('x').below(2 ** 32)).toBe(root.stream('x').next());
   });
 
-  test('has every bit set half of the time, whatever the bits before it', () => {
+  test('has unbiased bits that do not correlate with the previous value or with other streams', () => {
     const [alone, serial, across] = [new BitBalance(), new BitBalance(), new BitBalance()];
     const [one, other] = [root.stream('node 1'), root.stream('node 2')];
     let before = one.next();
@@ -96,7 +96,7 @@ describe('a stream', () => {
 
 type Key = [number, number, number, number];
 
-/** Worst output bit, in deviations from half, over keys that differ in one bit of one part. */
+/** The largest output bit bias, in standard deviations, when one bit of one key part is flipped. */
 function avalanche(draw: KeyedRandom, part: number, bit: number): number {
   const balance = new BitBalance();
   const keys = root.stream(`keys ${part} ${bit}`);
@@ -113,10 +113,10 @@ function flip(value: number, bit: number): number {
   return Math.floor(value / 2 ** bit) % 2 === 1 ? value - 2 ** bit : value + 2 ** bit;
 }
 
-describe('a keyed draw', () => {
+describe('a keyed random value', () => {
   const bits = (count: number) => Array.from({ length: count }, (_, bit) => bit);
 
-  test('belongs to its key alone, in whatever order keys are asked', () => {
+  test('depends only on its key, not on the order of calls', () => {
     const keys: Key[] = bits(200).map((i) => [i % 5, i % 7, i * 1000, i % 3]);
     const expected = keys.map((key) => root.keyed('loss').of(...key));
     const order = fc.shuffledSubarray(bits(200), { minLength: 1 });
@@ -132,14 +132,14 @@ describe('a keyed draw', () => {
     ['b', 1, 31],
     ['time', 2, 53],
     ['order', 3, 31],
-  ])('changes half of its bits with any one bit of %s', (_name, part, width) => {
+  ])('flips half of its bits when any one bit of %s flips', (_name, part, width) => {
     const draw = root.keyed('loss');
     const worst = bits(width).map((bit) => avalanche(draw, part, bit));
-    // 5 deviations of 1,500 samples: any bit within 6.5 % of half.
+    // Five standard deviations at 1,500 samples: every bit flips 50 % ± 6.5 % of the time.
     expect(Math.max(...worst)).toBeLessThan(5);
   });
 
-  test('differs between orders of the same numbers', () => {
+  test("differs between permutations of a key's parts", () => {
     const draw = root.keyed('loss');
     const keys: Key[] = [
       ...([
@@ -177,19 +177,22 @@ describe('a keyed draw', () => {
     }
     expect(Math.abs(unevenness(high))).toBeLessThan(4);
     expect(Math.abs(unevenness(low))).toBeLessThan(4);
-    // 90,000 of 2^32: about one pair is expected to meet.
+    // About one collision is expected among 90,000 32-bit values.
     expect(90_000 - seen.size).toBeLessThan(8);
   });
 
-  test.each([0.001, 0.1, 0.5, 0.9])('chance(%d) is true for that share of keys', (probability) => {
-    const draw = root.keyed('share');
-    let hits = 0;
-    for (let i = 0; i < 100_000; i++) {
-      if (draw.chance(probability, i % 10, i % 7, Math.floor(i / 70), 0)) hits++;
-    }
-    const deviation = Math.sqrt(100_000 * probability * (1 - probability));
-    expect(Math.abs(hits - 100_000 * probability)).toBeLessThan(4 * deviation);
-  });
+  test.each([0.001, 0.1, 0.5, 0.9])(
+    'chance(%d) is true for that fraction of keys',
+    (probability) => {
+      const draw = root.keyed('share');
+      let hits = 0;
+      for (let i = 0; i < 100_000; i++) {
+        if (draw.chance(probability, i % 10, i % 7, Math.floor(i / 70), 0)) hits++;
+      }
+      const deviation = Math.sqrt(100_000 * probability * (1 - probability));
+      expect(Math.abs(hits - 100_000 * probability)).toBeLessThan(4 * deviation);
+    },
+  );
 
   test('chance(0) is never true and chance(1) always', () => {
     const draw = root.keyed('share');
@@ -206,7 +209,7 @@ describe('names and seeds that differ in one bit', () => {
     String.fromCharCode(text.charCodeAt(index) ^ (1 << bit)) +
     text.slice(index + 1);
 
-  test('give streams and keyed draws that differ in half of their bits', () => {
+  test('give streams and keyed values that differ in half of their bits', () => {
     const [streams, keyed] = [new BitBalance(), new BitBalance()];
     for (let i = 0; i < 200; i++) {
       const name = `node ${i * 7}`;
@@ -222,7 +225,7 @@ describe('names and seeds that differ in one bit', () => {
     expect(keyed.worst()).toBeLessThan(4.5);
   });
 
-  test('every bit of a name counts, and every bit of the seed', () => {
+  test('give distinct first values for every bit position', () => {
     const [ofName, ofSeed] = [new Set<number>(), new Set<number>()];
     for (let index = 0; index < 6; index++) {
       for (let bit = 0; bit < 16; bit++) {
@@ -236,7 +239,7 @@ describe('names and seeds that differ in one bit', () => {
     expect(ofSeed.size).toBe(6 * 8);
   });
 
-  test('seeds that count up give unrelated runs', () => {
+  test('consecutive seeds give uncorrelated values', () => {
     const [streams, keyed] = [new BitBalance(), new BitBalance()];
     let before = new RandomRoot('0');
     for (let seed = 1; seed <= 1000; seed++) {
@@ -250,7 +253,7 @@ describe('names and seeds that differ in one bit', () => {
   });
 });
 
-test('a root does not depend on the roots made before it', () => {
+test('a RandomRoot does not depend on the roots created before it', () => {
   const first = draws(new RandomRoot('7').stream('x'), 3);
   for (let i = 0; i < 10; i++) new RandomRoot(`${i}`).stream('x').next();
   expect(draws(new RandomRoot('7').stream('x'), 3)).toEqual(first);

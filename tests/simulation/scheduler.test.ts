@@ -13,12 +13,12 @@ interface Expected {
   readonly rank: number;
 }
 
-/** What the wheel must do, in the plainest way: an unsorted list, searched each time. */
+/** The reference implementation: an unsorted list with a linear search. */
 class PlainQueue {
   now = 0;
   readonly entries: Expected[] = [];
 
-  /** The id of the entry that is due first, or -1. Ids rise in the order of scheduling. */
+  /** Removes the earliest entry and returns its id, or -1. Ids increase in scheduling order. */
   take(limit: number): number {
     const first = this.entries.reduce<Expected | undefined>(
       (best, entry) => (best === undefined || comesBefore(entry, best) ? entry : best),
@@ -47,7 +47,7 @@ function comesBefore(one: Expected, other: Expected): boolean {
   return one.id < other.id;
 }
 
-/** The wheel and the plain queue side by side; every answer is compared. */
+/** Applies each operation to both the timing wheel and the reference, and compares the results. */
 class Pair {
   readonly wheel: Scheduler;
   readonly plain = new PlainQueue();
@@ -108,7 +108,7 @@ class Pair {
   }
 }
 
-/** A time from now on: near, or near a multiple of a span, where levels and windows begin. */
+/** A future time: either soon, or near a boundary between wheel levels or windows. */
 interface When {
   readonly span: number;
   readonly ahead: number;
@@ -170,12 +170,12 @@ function queue(): Scheduler {
   return new Scheduler({ lanes: LANES, ranks: RANKS });
 }
 
-/** Queues an entry that is known by a name. */
+/** Schedules an entry identified by a name. */
 function put(scheduler: Scheduler, time: number, name: string, lane = 0, rank = 0): Handle {
   return scheduler.schedule(time, lane, rank, 0, 0, 0, 0, 0, 0, name);
 }
 
-/** The names of all entries up to the limit, with the times they came out at. */
+/** Takes all entries up to the limit and returns them as `name@time`. */
 function drained(scheduler: Scheduler, limit: number): string[] {
   const names: string[] = [];
   for (let entry = scheduler.take(limit); entry >= 0; entry = scheduler.take(limit)) {
@@ -184,20 +184,20 @@ function drained(scheduler: Scheduler, limit: number): string[] {
   return names;
 }
 
-// With many ranks fewer ticks are near.
-describe.each([RANKS, 20])('the wheel of %i ranks against a plain queue', (ranks) => {
+// More ranks make the innermost wheel cover fewer ticks.
+describe.each([RANKS, 20])('a timing wheel with %i ranks matches the reference', (ranks) => {
   const follow = (steps: readonly Step[]) => {
     followWith(ranks, steps);
   };
 
-  test('any mix of schedule, cancel and take', () => {
+  test('for any sequence of schedule, cancel and take', () => {
     fc.assert(fc.property(fc.array(step, { maxLength: 120, size: 'max' }), follow), {
       seed: 20_250_701,
       numRuns: tries(700),
     });
   });
 
-  test('many entries in few ticks, with inserts while a tick is being emptied', () => {
+  test('for many entries in a few ticks, with inserts while a tick is being drained', () => {
     const at = fc.record({ span: fc.constant(1), ahead: fc.nat(2), offset: fc.constant(0) });
     const nearStep = step.chain<Step>((each) =>
       each.do === 'cancel' ? fc.constant(each) : at.map((soon) => ({ ...each, at: soon })),
@@ -208,7 +208,7 @@ describe.each([RANKS, 20])('the wheel of %i ranks against a plain queue', (ranks
     });
   });
 
-  test('every pair of a clock and a time at the boundaries of levels and windows', () => {
+  test('for every pair of current and scheduled time at level and window boundaries', () => {
     const edges = [0, 1, 255, 256, 257, 511, 512, 65_535, 65_536, 65_537, 2 ** 24 - 1, 2 ** 24];
     edges.push(2 ** 24 + 1, WINDOW - 1, WINDOW, WINDOW + 1, 2 ** 32 - 1, 2 ** 32, 3 * WINDOW);
     edges.push(5 * WINDOW - 1, 2 ** 40, 2 ** 52, Number.MAX_SAFE_INTEGER);
@@ -223,7 +223,7 @@ describe.each([RANKS, 20])('the wheel of %i ranks against a plain queue', (ranks
   });
 });
 
-describe('the order of a tick', () => {
+describe('the order within a tick', () => {
   test('is lane, then rank, then first in, first out', () => {
     const scheduler = queue();
     for (const name of ['a', 'b']) {
@@ -241,7 +241,7 @@ describe('the order of a tick', () => {
     ]);
   });
 
-  test('takes in entries put into earlier lanes and ranks while it is under way', () => {
+  test('includes entries added to earlier lanes and ranks during the tick', () => {
     const scheduler = queue();
     put(scheduler, 5, 'middle', 1, 1);
     put(scheduler, 5, 'end', 2, 0);
@@ -259,7 +259,7 @@ describe('the order of a tick', () => {
     ]);
   });
 
-  test('keeps first in, first out among entries put in at different clocks', () => {
+  test('stays FIFO for entries that were scheduled at different times', () => {
     const scheduler = queue();
     const time = WINDOW + 65_536 + 300;
     put(scheduler, time, 'from the window before');
@@ -279,7 +279,7 @@ describe('the order of a tick', () => {
 });
 
 describe('the clock', () => {
-  test('stands at the limit when nothing is due, however far that is', () => {
+  test('advances to the limit when nothing is due, however far away it is', () => {
     const scheduler = queue();
     put(scheduler, 7 * WINDOW + 5, 'far');
     for (const limit of [0, 1, 300, WINDOW - 1, WINDOW, 3 * WINDOW + 12, 7 * WINDOW + 4]) {
@@ -298,11 +298,13 @@ describe('the clock', () => {
   });
 });
 
-describe('what schedule refuses', () => {
+describe('schedule rejects', () => {
   test('a time before now', () => {
     const scheduler = queue();
     scheduler.take(300);
-    expect(() => put(scheduler, 299, 'late')).toThrow('cannot schedule at 299');
+    expect(() => put(scheduler, 299, 'late')).toThrow(
+      'cannot schedule at tick 299: the current tick is 300',
+    );
     expect(() => put(scheduler, -1, 'late')).toThrow(RangeError);
     expect(scheduler.pending).toBe(0);
   });
@@ -316,7 +318,7 @@ describe('what schedule refuses', () => {
 
 describe('cancel', () => {
   test.each([0, 3, 256, 65_536, 2 ** 24, WINDOW, 5 * WINDOW])(
-    'takes an entry %d ticks ahead out, once',
+    'removes an entry %d ticks ahead, only once',
     (ahead) => {
       const scheduler = queue();
       put(scheduler, ahead, 'before');
@@ -329,7 +331,7 @@ describe('cancel', () => {
     },
   );
 
-  test('does nothing for a fired entry, even where its place is used again', () => {
+  test('does nothing for a fired entry, even if its slot has been reused', () => {
     const scheduler = queue();
     const fired = put(scheduler, 1, 'fired');
     drained(scheduler, 1);
@@ -349,7 +351,7 @@ describe('cancel', () => {
     }
   });
 
-  test('of what is far away frees its place: a program may do so for ever', () => {
+  test('frees the slots of distant entries, so memory stays bounded', () => {
     const scheduler = queue();
     put(scheduler, 1_000_000, 'stays');
     const places = new Set<number>();
@@ -363,7 +365,7 @@ describe('cancel', () => {
     expect(drained(scheduler, 4 * WINDOW)).toEqual(['stays@1000000']);
   });
 
-  test('of many among others, near and far, leaves those in their order', () => {
+  test('of many near and distant entries keeps the order of the others', () => {
     const scheduler = queue();
     const times = Array.from(
       { length: 2500 },
@@ -379,7 +381,7 @@ describe('cancel', () => {
   });
 
   test.each([0, 1, 5, 1030, 1093, 1100, -1, NaN, 2 ** 52])(
-    'does nothing for the handle %d, which was never given',
+    'does nothing for the handle %d, which was never issued',
     (handle) => {
       const scheduler = queue();
       expect(scheduler.cancel(handle)).toBe(false);
@@ -390,7 +392,7 @@ describe('cancel', () => {
   );
 });
 
-test('what is queued can be looked at: near, far and beyond the window, until it comes out', () => {
+test('queued lists all pending entries, including those beyond the window', () => {
   const scheduler = new Scheduler({ lanes: LANES, ranks: RANKS });
   const handles = [0, 1, 300, 70_000, 2 ** 25, 3 * WINDOW].map((time, node) =>
     scheduler.schedule(time, 0, 0, 1, node, 0, 0, 0, 0, undefined),
@@ -403,7 +405,7 @@ test('what is queued can be looked at: near, far and beyond the window, until it
   expect(nodes()).toEqual([1, 3, 4]);
 });
 
-test('it grows, and keeps what it holds', () => {
+test('the scheduler keeps its entries when it grows', () => {
   const scheduler = queue();
   const count = 5000;
   const cancelled = new Set<number>();

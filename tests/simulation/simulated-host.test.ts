@@ -8,7 +8,7 @@ import {
   toyRecord,
 } from '../support/toy-protocol';
 
-/** Starts node 1 (and 2) with a script and hands its host out, as a program would have it. */
+/** Starts nodes 1 and 2 with a script and returns their hosts. */
 function hosted(script: Script = {}, maxMessageBytes = 1000) {
   const hosts: Host[] = [];
   const program = scripted({ ...script, create: (host) => hosts.push(host) });
@@ -18,7 +18,7 @@ function hosted(script: Script = {}, maxMessageBytes = 1000) {
   return { world, host: hosts[0]!, other: hosts[1]! };
 }
 
-test('a host knows itself, its limits and the time', () => {
+test('a host reports its address, boot, limits and time', () => {
   const { world, host, other } = hosted({}, 321);
   world.advance(17);
   expect([host.self, host.boot, host.maxMessageBytes]).toEqual([1, 1, 321]);
@@ -26,7 +26,7 @@ test('a host knows itself, its limits and the time', () => {
   expect(other.storageId).not.toBe(host.storageId);
 });
 
-test('a timer of no delay fires in the same tick, but never during the call', () => {
+test('a zero-delay timer fires in the same tick, but never during the call', () => {
   const lines: string[] = [];
   const { world } = hosted({
     start: (host) => {
@@ -40,7 +40,7 @@ test('a timer of no delay fires in the same tick, but never during the call', ()
   expect(lines.slice(2)).toEqual(['fired at 0', 'fired at 0']);
 });
 
-test('a timer brings its kind and data back; data is 0 unless given', () => {
+test('a timer passes back its kind and its data, which defaults to 0', () => {
   const fired: unknown[] = [];
   const { world, host } = hosted({ timer: (_host, kind, data) => fired.push([kind, data]) });
   host.setTimer(1, PING, 2 ** 53 - 1);
@@ -52,12 +52,12 @@ test('a timer brings its kind and data back; data is 0 unless given', () => {
   ]);
 });
 
-test.each([-1, 0.5, NaN, Infinity])('a delay of %d is refused', (delay) => {
+test.each([-1, 0.5, NaN, Infinity])('a delay of %d is rejected', (delay) => {
   const { host } = hosted();
   expect(() => host.setTimer(delay, PING)).toThrow(RangeError);
 });
 
-test('a cancelled timer does not fire, and cancelling again or too late does nothing', () => {
+test('a canceled timer does not fire, and canceling twice or too late does nothing', () => {
   const fired: number[] = [];
   const { world, host } = hosted({ timer: (_host, _kind, data) => fired.push(data) });
   const timers: TimerId[] = [1, 2, 3].map((data) => host.setTimer(5, PING, data));
@@ -71,7 +71,7 @@ test('a cancelled timer does not fire, and cancelling again or too late does not
   expect(fired).toEqual([1, 3, 4]);
 });
 
-test('disk tokens count up within a boot, and results come with the token of their operation', () => {
+test("disk tokens increase within a boot, and each result carries its operation's token", () => {
   const seen: unknown[] = [];
   const { world, host } = hosted({ disk: (at, token) => seen.push([at.self, token]) });
   expect([1, 2].map(() => host.disk.submit({ kind: 'scan' }))).toEqual([1, 2]);
@@ -82,7 +82,7 @@ test('disk tokens count up within a boot, and results come with the token of the
   ]);
 });
 
-test('what is sent arrives as the very same object, at every receiver', () => {
+test('every receiver gets the same message object, without copying', () => {
   const seen: unknown[] = [];
   const { world, host } = hosted({
     message: (_host, _from, message) => {
@@ -96,17 +96,17 @@ test('what is sent arrives as the very same object, at every receiver', () => {
   expect(seen.map((each) => each === message)).toEqual([true, true]);
 });
 
-test('a message or record of a kind that was never declared is refused by name', () => {
+test('an undeclared message or event kind throws an error that names it', () => {
   const { host } = hosted();
   expect(() => {
-    host.send(1, { kind: 'undeclared' });
-  }).toThrow('kind undeclared is not in the catalogue');
+    host.send(1, { kind: 'gossip' });
+  }).toThrow('message or event kind gossip is not declared');
   expect(() => {
-    host.record({ kind: 'undeclared' });
-  }).toThrow('kind undeclared is not in the catalogue');
+    host.record({ kind: 'gossip' });
+  }).toThrow('message or event kind gossip is not declared');
 });
 
-test("each node's chance is its own", () => {
+test('each node has an independent random stream', () => {
   const draw = (host: Host) => Array.from({ length: 10 }, () => host.random.below(1000));
   const [one, two] = [hosted(), hosted()];
   const first = draw(one.host);
@@ -115,7 +115,7 @@ test("each node's chance is its own", () => {
   expect(draw(one.other)).not.toEqual(first);
 });
 
-describe('clocks that are wrong', () => {
+describe('clock faults', () => {
   const READ: Script = {
     timer: (host, _kind, data) => shown.push([data, host.monotonicNow(), host.wallNow()]),
   };
@@ -125,7 +125,7 @@ describe('clocks that are wrong', () => {
     shown = [];
   });
 
-  test('step the wall clock alone; timers go by the other', () => {
+  test('a step moves only the wall clock, and timers use the monotonic clock', () => {
     const { world, host } = hosted(READ);
     host.setTimer(10, PING, 1);
     world.machineOf(1).clock.step(-100);
@@ -137,7 +137,7 @@ describe('clocks that are wrong', () => {
     expect(shown).toEqual([[1, 10, 910]]);
   });
 
-  test('drift both clocks, and timers with them: each waits as long as it shows', () => {
+  test('drift affects both clocks and timers', () => {
     const { world, host, other } = hosted(READ);
     world.machineOf(1).clock.drift(250_000, 0);
     world.machineOf(2).clock.drift(-500_000, 0);
@@ -153,7 +153,7 @@ describe('clocks that are wrong', () => {
     ]);
   });
 
-  test('a timer waits as it was set, whatever the clock does later', () => {
+  test('a change in drift does not affect timers that are already set', () => {
     const { world, host } = hosted(READ);
     host.setTimer(100, PING, 1);
     world.advance(50);
@@ -168,7 +168,7 @@ describe('clocks that are wrong', () => {
     ]);
   });
 
-  test('are those of one node', () => {
+  test('affect only one node', () => {
     const { world, host, other } = hosted();
     world.machineOf(1).clock.drift(900_000, 0);
     world.machineOf(1).clock.step(7);
@@ -177,7 +177,7 @@ describe('clocks that are wrong', () => {
     expect([other.monotonicNow(), other.wallNow()]).toEqual([10, 10]);
   });
 
-  test('a timer of no delay fires in its tick, however slow the clock', () => {
+  test('a zero-delay timer fires in the same tick, however slow the clock is', () => {
     const { world, host } = hosted(READ);
     world.machineOf(1).clock.drift(-900_000, 0);
     host.setTimer(0, PING, 1);
@@ -194,8 +194,8 @@ describe('clocks that are wrong', () => {
   });
 });
 
-describe('disks that are slow or full', () => {
-  test('a slow one answers so much later, and only what was asked of it while it was', () => {
+describe('disk faults', () => {
+  test('a slow disk delays only the operations submitted while it is slow', () => {
     const seen: number[][] = [];
     const { world, host } = hosted({
       disk: (at, token) => seen.push([at.self, token, at.monotonicNow()]),
@@ -216,7 +216,7 @@ describe('disks that are slow or full', () => {
     ]);
   });
 
-  test('a full one says so, when it would have answered', () => {
+  test('a full disk reports the error in the result of the write', () => {
     const seen: unknown[] = [];
     const { world, host } = hosted({ disk: (_host, token, result) => seen.push([token, result]) });
     world.machineOf(1).disk.isFull = true;
@@ -229,7 +229,7 @@ describe('disks that are slow or full', () => {
     ]);
   });
 
-  test('one that was slow for a while carries out in the order in which it was asked', () => {
+  test('operations complete in submission order after a disk stops being slow', () => {
     const seen: number[][] = [];
     const { world, host } = hosted({
       disk: (at, token) => seen.push([token, at.monotonicNow()]),
@@ -247,7 +247,7 @@ describe('disks that are slow or full', () => {
     ]);
   });
 
-  test('what it was asked for before a restart holds nothing up after it', () => {
+  test('slow operations from before a restart do not delay the next boot', () => {
     const seen: number[][] = [];
     const { world, host } = hosted({
       disk: (at, token) => seen.push([at.boot, token, at.monotonicNow()]),

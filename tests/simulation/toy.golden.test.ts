@@ -5,7 +5,7 @@ import { expectGolden } from '../support/golden';
 test('the toy run never changes', () => {
   const world = toyRun();
   world.advance(TOY_TICKS);
-  // What the network learnt to do and to count later does not happen here, nor stand in the file.
+  // The golden file omits duplicates and the other drop reasons, so they must be zero.
   const { duplicated, dropped, ...counts } = world.net.counts;
   const known = DROP_REASONS.slice(0, 4);
   const all = Object.values(dropped).reduce((sum, count) => sum + count, duplicated);

@@ -9,3 +9,8 @@ export const trials = { share: 0.125 };
 export function tries(count: number): number {
   return Math.ceil(count * trials.share);
 }
+
+/** Returns the seeds from 1 to `count`, scaled down in the same way. */
+export function trialSeeds(count: number): string[] {
+  return Array.from({ length: tries(count) }, (_, i) => String(i + 1));
+}

@@ -13,7 +13,7 @@ const columns = buildColumns(run.events);
 const { at, kind, kinds, cause } = columns;
 const [crash] = run.events.where({ kind: 'crashed' });
 
-test('an event is at the place that its id says, and moments rise', () => {
+test('event indexes match ids, and positions on the time axis strictly increase', () => {
   expect(at).toHaveLength(run.counts.events);
   const event = run.events.at(5000)!;
   expect(event).toMatchObject({ id: 5001, kind: kinds[kind[5000]!], cause: cause[5000]! + 1 });
@@ -22,7 +22,7 @@ test('an event is at the place that its id says, and moments rise', () => {
   expect(indexAfter(at, at[5000]!)).toBe(5001);
 });
 
-test('messages under way are those that were sent and have not ended', () => {
+test('findInFlight returns the messages that were sent but not yet delivered, lost or dropped', () => {
   const place = indexAfter(at, 300.5);
   const open = new Set<number>();
   for (const event of run.events) {
@@ -34,7 +34,7 @@ test('messages under way are those that were sent and have not ended', () => {
   expect(findInFlight(columns, place)).toEqual([...open]);
 });
 
-test('nodes are seen as they were, whichever way one comes to a moment', () => {
+test('node states are correct when seeking forward and backward', () => {
   const { nodes } = run.scenario.cluster;
   const failed = Number(crash!.node.slice(1));
   const state = new ClusterState(columns, nodes);
@@ -50,7 +50,7 @@ test('nodes are seen as they were, whichever way one comes to a moment', () => {
   expect(atEnd()[0]).toBe('down');
 });
 
-test('how many see a node so is what each that is up makes of it', () => {
+test("peerStatus counts the live nodes' views of a member", () => {
   const faults: FaultStep[] = [
     { id: 'crash', at: 40, crash: { nodes: [2] } },
     { id: 'pause', at: 60, pause: { nodes: [3] }, for: 40 },
@@ -85,7 +85,7 @@ test('how many see a node so is what each that is up makes of it', () => {
   expect(seenSo.size).toBe(3);
 });
 
-test('an event is lit with its causes and what came of it', () => {
+test("findHighlight returns an event's causes and effects", () => {
   const arrived = run.events.where({ kind: 'delivered' })[100]!;
   const { causes, effects } = findHighlight(columns, arrived.cause - 1);
   expect(effects).toContain(arrived.id - 1);
@@ -93,8 +93,10 @@ test('an event is lit with its causes and what came of it', () => {
   expect(findHighlight(columns, arrived.id - 1).causes).toContain(arrived.cause - 1);
 });
 
-test('a fault lasts until what undoes it', () => {
-  const { plan, scenario } = runScenario(loadScenario('testcases/minority.yaml', { seed: '7' }));
+test('a fault band lasts until the fault is undone or the run ends', () => {
+  const minority = loadScenario('testcases/minority.yaml', { seed: '7' });
+  const workload = { announcements: [], operations: [] };
+  const { plan, scenario } = runScenario({ ...minority, workload, expect: [] });
   const bands = faultBands(plan.faults, scenario.durationTicks);
   expect(bands.map(({ from, to }) => [from, to])).toEqual([
     [5000, 30_000],

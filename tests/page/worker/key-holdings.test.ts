@@ -8,7 +8,7 @@ const seed = '7';
 const scenario = loadScenario('testcases/anomalies/S01-stale-read.fault.yaml', { seed });
 const { events } = runScenario(scenario, { seed, events: 'messages' });
 
-test('at each moment the nodes have what they had then, whichever way one comes to it', () => {
+test("reports each replica's value when seeking forward and backward", () => {
   const keys = new KeyHoldings(events, scenario);
   const placeOf = (value: string) => {
     return events.where({ kind: 'served', key: 'cart' }).find((event) => event.value === value)!.id;
@@ -33,7 +33,7 @@ test('at each moment the nodes have what they had then, whichever way one comes 
   expect(keys.at(updated.place, 'x').rows).toEqual([]);
 });
 
-test('what has expired is no value any more, though nodes still keep it', () => {
+test('shows an expired value as expired while nodes still store it', () => {
   const sim = simulation(cluster({ nodes: 3, store: true }), { seed, events: 'messages' });
   sim.runUntil(150);
   sim.node('n1').create('k', 'v', { ttlTicks: 100 });
@@ -47,7 +47,7 @@ test('what has expired is no value any more, though nodes still keep it', () => 
   expect(stateAt(300)).toEqual(['expired muted']);
 });
 
-test('answers are about the key of their request, though they do not name it', () => {
+test('replies are attributed to the key of their request', () => {
   const { key, keys, types, subtype, kinds, kind } = buildColumns(events);
   const [reply, heartbeat] = [types.indexOf('replicaReply'), types.indexOf('gossip')];
   const ofType = (type: number) => {

@@ -4,7 +4,7 @@ import { clientAddress } from '../../../src/node/address';
 import { NodeInspector } from '../../../src/page/worker/node-inspector';
 import { cluster } from '../../../src/scenario/builder/cluster';
 
-test('a node has inside what it had then, whichever way one comes to a moment', () => {
+test("returns a node's state when seeking forward and backward", () => {
   const seed = '7';
   const scenario = loadScenario('testcases/anomalies/S01-stale-read.fault.yaml', { seed });
   const sim = simulation(scenario, { seed, events: 'messages' });
@@ -18,7 +18,7 @@ test('a node has inside what it had then, whichever way one comes to a moment', 
   for (const { place, state } of [late!, early!, late!]) expect(states.at(place, 1)).toEqual(state);
 });
 
-test('what a coordinator outside of the cluster has can be handed to the page, too', () => {
+test("a client-side coordinator's state can be cloned for the page", () => {
   const scenario = cluster({
     nodes: 3,
     store: true,

@@ -1,4 +1,4 @@
-/** Minutes, not seconds: `jest --testMatch '**\/*.slow.ts'` runs it, `make test` does not. */
+/** The course scenarios on large clusters. Takes several minutes. */
 
 import { expectMembership, expectOperations, MEMBERSHIP_NAMES } from '../../support/cli-membership';
 
@@ -6,7 +6,7 @@ const TIMEOUT_MS = 20 * 60_000;
 
 describe.each([200, 500, 1000])('at %i nodes', (nodes) => {
   test.each(MEMBERSHIP_NAMES)(
-    '%s joins all, removes the failed at every survivor, and nobody else without loss',
+    '%s: all nodes join, and survivors remove the failed nodes',
     (name) => {
       expectMembership(name, nodes);
     },
@@ -14,7 +14,7 @@ describe.each([200, 500, 1000])('at %i nodes', (nodes) => {
   );
 
   test.each(['CREATE', 'READ', 'UPDATE', 'DELETE'])(
-    '%s keeps its outcomes',
+    '%s earns every point',
     (operation) => {
       expectOperations(operation, nodes);
     },

@@ -1,5 +1,5 @@
-# To be run with --seed 63357
-name: an owner that comes back crashes before it has removed its leftovers
+# Run with --seed 63357
+name: a rejoining owner crashes before it has removed its stale records
 duration: 2s
 cluster:
   nodes: 5

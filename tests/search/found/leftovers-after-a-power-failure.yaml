@@ -1,5 +1,5 @@
-# To be run with --seed 68498
-name: the power fails before an owner that comes back has removed its leftovers
+# Run with --seed 68498
+name: the power fails before a rejoining owner has removed its stale records
 duration: 4s
 cluster:
   nodes: 5

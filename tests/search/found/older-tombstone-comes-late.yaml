@@ -1,5 +1,5 @@
-# To be run with --seed 83002
-name: an older tombstone comes when a newer one is forgotten, and then a write from between the two
+# Run with --seed 83002
+name: an older tombstone arrives after a newer one is purged, followed by a write between the two
 duration: 3s
 cluster:
   nodes: 5

@@ -1,5 +1,5 @@
-# To be run with --seed 3981
-name: a key is to be given up while a full disk refuses a write of it
+# Run with --seed 3981
+name: a full disk rejects a write to a key that is being handed off
 duration: 13s
 cluster:
   nodes: 4

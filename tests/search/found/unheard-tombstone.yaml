@@ -1,4 +1,4 @@
-# To be run with --seed 2782
+# Run with --seed 2782
 name: a read finds an old tombstone that the other replica never had
 duration: 3s
 cluster:

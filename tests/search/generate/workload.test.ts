@@ -3,7 +3,7 @@ import { withGeneratedWorkload } from '../../../src/search/generate/workload';
 import { RandomRoot } from '../../../src/simulation/random';
 import { scenarioOf } from '../../support/yaml-files';
 
-/** What forty seeds make of clients on eight keys. */
+/** Returns the client settings that 40 seeds generate from a workload with eight keys. */
 function drawnWith(mix: string) {
   const scenario = scenarioOf(`
 duration: 10s
@@ -16,7 +16,7 @@ workload: { clients: 2, ratePerClient: 5/s, keys: 8, mix: ${mix} }
   });
 }
 
-test('clients have fewer keys, as many, or more', () => {
+test('the generated key count can be lower, equal or higher', () => {
   const signs = drawnWith('{ read: 100% }').map(({ keys }) => Math.sign(keys.count - 8));
   expect(new Set(signs)).toEqual(new Set([-1, 0, 1]));
 });
@@ -25,7 +25,7 @@ test.each([
   ['{ read: 80%, put: 10%, delete: 10% }', [0.1, 0.4], [0.1, 0.4]],
   ['{ read: 80%, update: 10%, delete: 10% }', [0.1, 0.4], [0]],
   ['{ read: 80%, update: 20% }', [0], [0]],
-])('%s has more deletes and puts only where it has some', (given, deletes, puts) => {
+])('the mix %s gets more deletes and puts only if it already has some', (given, deletes, puts) => {
   const drawn = drawnWith(given);
   expect(new Set(drawn.map(({ mix }) => mix.delete))).toEqual(new Set(deletes));
   expect(new Set(drawn.map(({ mix }) => mix.put ?? 0))).toEqual(new Set(puts));

@@ -1,18 +1,22 @@
 /**
- * Mistakes of kinds that real systems had, each a change of one place in the node's code that `make test` does not
- * notice: whoever writes a test that does takes the mistake off the list.
+ * Bugs of kinds that real systems have had. Each is a small patch to the node code that `make test`
+ * does not catch. If you add a test that catches one, remove it from this list.
  */
 
 import { CLOCK_BUGS } from './clock-bugs';
 import { CLUSTER_BUGS } from './cluster-bugs';
 import type { PlantedBug } from './planted-bug';
 
+const KEEP_FAILED_REMOVALS =
+  'this.failedRemovals = changes.filter(({ record }) => record === undefined)';
+
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...CLOCK_BUGS,
   ...CLUSTER_BUGS,
   {
     name: 'tombstone not stored yet',
-    effect: 'A replica says that it has a tombstone, which it loses if the power fails.',
+    effect:
+      'A replica acknowledges a tombstone before it is durable, and loses it in a power failure.',
     file: 'store/replica/tombstone-gc.ts',
     right: '      } else this.replica.onCopy(from, key, record);',
     wrong:
@@ -20,82 +24,79 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'deleted again',
-    effect: 'A second tombstone is forgotten when the first one was to be, though not all have it.',
+    effect:
+      "A key's second tombstone is purged on the first one's schedule, before all replicas have it.",
     file: 'store/replica/tombstone-gc.ts',
-    right: '    this.steps.delete(key);\n    this.toldAt.delete(key);\n',
+    right: '    this.steps.delete(key);\n    this.replicatedAt.delete(key);\n',
     wrong: '    this.steps.delete(key);\n',
   },
   {
     name: 'late order to forget',
-    effect: 'What was written since the tombstone is forgotten in its place.',
+    effect: 'A late purge request removes a value that was written after the tombstone.',
     file: 'store/replica/tombstone-gc.ts',
-    right:
-      'const isIt = stored?.deleted === true && compareVersions(stored.version, version) === 0;',
-    wrong: 'const isIt = stored !== undefined && compareVersions(stored.version, version) >= 0;',
+    right: 'stored?.deleted === true && compareVersions(stored.version, version) === 0;',
+    wrong: 'stored !== undefined && compareVersions(stored.version, version) >= 0;',
   },
   {
     name: 'offer answered too soon',
-    effect: 'A replica says that it has the newer version of a key while it is still storing it.',
+    effect: 'A replica answers an offer with a version that it has not finished storing.',
     file: 'store/repair/stabilizer.ts',
     right: 'replica.get(key);\n      if (stored === undefined || ',
     wrong: "replica.get(key) && replica['latest'](key);\n      if (stored === undefined || ",
   },
   {
     name: 'older copy streamed',
-    effect: 'A newcomer takes a key for had of which it has something older.',
+    effect: 'A joining node skips streaming a key if it has any version of it, even an older one.',
     file: 'store/streaming/sessions.ts',
     right: 'return stored !== undefined && compareVersions(stored.version, version) >= 0;',
     wrong: 'return stored !== undefined && compareVersions(version, version) >= 0;',
   },
   {
     name: 'any copy will do',
-    effect: 'A newcomer no longer waits for a key once some copy of it has come, be it older.',
+    effect: 'A joining node stops waiting for a key when any copy arrives, even an older one.',
     file: 'store/streaming/sessions.ts',
-    right: 'if (version === undefined || !this.isHere(key, version)) continue;',
+    right: 'if (version === undefined || !this.hasVersion(key, version)) continue;',
     wrong: 'if (version === undefined) continue;',
   },
   {
     name: 'newer tombstone forgotten',
-    effect: 'A late order to forget a tombstone removes a newer one.',
+    effect: 'A late purge request removes a newer tombstone.',
     file: 'store/replica/tombstone-gc.ts',
-    right:
-      'const isIt = stored?.deleted === true && compareVersions(stored.version, version) === 0;',
-    wrong:
-      'const isIt = stored?.deleted === true && compareVersions(stored.version, version) >= 0;',
+    right: 'stored?.deleted === true && compareVersions(stored.version, version) === 0;',
+    wrong: 'stored?.deleted === true && compareVersions(stored.version, version) >= 0;',
   },
   {
     name: 'late removal',
-    effect: 'A removal that did not fit is written after what came since, and undoes it.',
+    effect: 'A removal that failed on a full disk is retried after later writes, and undoes them.',
     file: 'storage/wal-storage.ts',
-    right: '[...this.stuck, ...this.takeGroup()]',
-    wrong: '[...this.takeGroup(), ...this.stuck]',
+    right: '[...this.failedRemovals, ...this.takeGroup()]',
+    wrong: '[...this.takeGroup(), ...this.failedRemovals]',
   },
   {
     name: 'second refusal',
-    effect: 'What is to be removed while an earlier removal waits for room is never removed.',
+    effect: 'A removal that fails while an earlier one is waiting for disk space is never retried.',
     file: 'storage/wal-storage.ts',
-    right: '      this.stuck = changes.filter(({ record }) => record === undefined);',
-    wrong:
-      '      if (this.stuck.length === 0) this.stuck = changes.filter(({ record }) => record === undefined);',
+    right: KEEP_FAILED_REMOVALS,
+    wrong: `if (this.failedRemovals.length === 0) ${KEEP_FAILED_REMOVALS}`,
   },
   {
     name: 'one removal of a batch',
-    effect: 'Of several removals that did not fit one is tried again.',
+    effect: 'If several removals fail on a full disk, only the first is retried.',
     file: 'storage/wal-storage.ts',
-    right: '      this.stuck = changes.filter(({ record }) => record === undefined);',
-    wrong: '      this.stuck = changes.filter(({ record }) => record === undefined).slice(0, 1);',
+    right: KEEP_FAILED_REMOVALS,
+    wrong: `${KEEP_FAILED_REMOVALS}.slice(0, 1)`,
   },
   {
     name: 'given up with others',
-    effect: 'Of what waits behind a write that did not fit all but one is given up.',
+    effect: 'When a commit fails on a full disk, all but the first queued change are discarded.',
     file: 'storage/wal-storage.ts',
-    right: '      this.stuck = changes.filter(({ record }) => record === undefined);',
-    wrong:
-      '      this.waiting = this.waiting.slice(0, 1);\n      this.stuck = changes.filter(({ record }) => record === undefined);',
+    right: KEEP_FAILED_REMOVALS,
+    wrong: `this.waiting = this.waiting.slice(0, 1);\n${KEEP_FAILED_REMOVALS}`,
   },
   {
     name: 'refusals untold',
-    effect: 'Of many writes that did not fit together some are never answered.',
+    effect:
+      'When a group commit fails on a full disk, only its first three changes get a response.',
     file: 'storage/wal-storage.ts',
     right:
       '      for (const { token, record } of changes) {\n        if (record !== undefined) this.listener.done(token, false);',
@@ -104,59 +105,60 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'one of two that wait',
-    effect: 'Of two requests that wait for a write of their key one is forgotten.',
+    effect: 'If two requests wait for a write to the same key, one of them is lost.',
     file: 'store/replica/replica.ts',
-    right: '      this.waiting.set(request, askers);\n      coming.then.push((stored)',
-    wrong: '      this.waiting.set(request, askers);\n      coming.then.splice(0, 1, (stored)',
+    right: 'this.waiting.set(request, coordinators);\n      coming.then.push((stored)',
+    wrong: 'this.waiting.set(request, coordinators);\n      coming.then.splice(0, 1, (stored)',
   },
   {
     name: 'lost wake-up',
-    effect: 'Of many that wait for a write only the first few go on.',
+    effect: 'When a write completes, only the first three of its waiters are resumed.',
     file: 'store/replica/replica.ts',
-    right: 'const goOn of then)',
-    wrong: 'const goOn of then.slice(0, 3))',
+    right: 'const continuation of then)',
+    wrong: 'const continuation of then.slice(0, 3))',
   },
   {
     name: 'time zero',
-    effect: 'A stamp of time 0 is taken for none, so that each attempt is another write.',
+    effect: 'A client version with timestamp 0 is treated as absent, so each retry is a new write.',
     file: 'store/coordinator/coordinator.ts',
     right: 'compareVersions(options.version, NO_VERSION) > 0',
     wrong: 'options.version.timestamp > 0',
   },
   {
     name: 'asked again while storing',
-    effect: 'A replica that is asked again answers by what it is still storing.',
+    effect: 'A replica acknowledges a repeated tombstone that it has not finished storing.',
     file: 'store/replica/tombstone-gc.ts',
-    right: 'this.replica.get(key);\n      // A copy',
-    wrong: "this.replica['latest'](key);\n      // A copy",
+    right: 'this.replica.get(key);\n      // A tombstone',
+    wrong: "this.replica['latest'](key);\n      // A tombstone",
   },
   {
     name: 'bytes not counted',
     effect:
-      'Removals that are tried again do not count in the length of the log, which is later cut too short.',
+      'Retried removals are not added to the WAL size, so a later truncation cuts off committed entries.',
     file: 'storage/wal-storage.ts',
     right: 'this.logBytes += bytes;',
-    wrong: 'if (changes.length > this.stuck.length) this.logBytes += bytes;',
+    wrong: 'if (changes.length > this.failedRemovals.length) this.logBytes += bytes;',
   },
   {
     name: 'numbers used twice',
     effect:
-      'Removals that are tried again alone are not counted, and the log has their numbers twice.',
+      'A commit of only retried removals does not advance the WAL sequence number, so numbers repeat.',
     file: 'storage/wal-storage.ts',
-    right: 'this.number += entries.length;',
-    wrong: 'if (changes.length > this.stuck.length) this.number += entries.length;',
+    right: 'this.lastSequenceNumber += entries.length;',
+    wrong:
+      'if (changes.length > this.failedRemovals.length) this.lastSequenceNumber += entries.length;',
   },
   {
     name: 'newer write forgotten',
     effect:
-      'A write that is refused takes with it the note of a newer one, so that an older one may follow that in the log.',
+      'A failed write clears the in-flight entry of a newer write, so an older version can follow it in the WAL.',
     file: 'store/replica/replica.ts',
     right: 'if (this.accepted.get(key) === write)',
     wrong: 'if (!stored || this.accepted.get(key) === write)',
   },
   {
     name: 'no hints left',
-    effect: 'A hint that did not fit ends the node if nothing is kept for its replica any more.',
+    effect: 'Rolling back a hint on a full disk crashes the node if its replica has no hints left.',
     file: 'store/repair/hinted-handoff.ts',
     right: 'const records = this.hints.get(home)?.records;',
     wrong: 'const { records } = this.hints.get(home)!;',

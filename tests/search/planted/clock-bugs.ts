@@ -1,4 +1,7 @@
-/** Reverts of the clock guard. A search finds them only in a scenario that enables the guard. */
+/**
+ * Bugs that disable parts of the clock guard. A search finds them only in a scenario that enables
+ * it.
+ */
 
 import type { PlantedBug } from './planted-bug';
 
@@ -19,7 +22,7 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
     effect: 'A replica expires values early, and repair spreads its tombstones.',
     scenario,
     file: 'store/replica/replica.ts',
-    right: 'new Lifetimes(host, options, clock, {',
-    wrong: 'new Lifetimes(host, options, unguardedClock(host), {',
+    right: 'new ExpiryScheduler(host, options, clock, {',
+    wrong: 'new ExpiryScheduler(host, options, unguardedClock(host), {',
   },
 ];

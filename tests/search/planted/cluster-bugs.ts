@@ -1,4 +1,4 @@
-/** Reverts of safe bootstrap and rollback detection. */
+/** Bugs that disable safe bootstrap and rollback detection. */
 
 import type { PlantedBug } from './planted-bug';
 
@@ -22,8 +22,8 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     effect: 'A node starts from an old backup and serves it.',
     scenario,
     file: 'cluster/admission.ts',
-    right: "import { type Condition, isRolledBack, recoveryFor } from './rollback';",
-    wrong: `import { type Condition, recoveryFor } from './rollback';
+    right: "import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';",
+    wrong: `import { type PeerCondition, recoveryFor } from './rollback';
       const isRolledBack = (..._: unknown[]) => false;`,
   },
 ];

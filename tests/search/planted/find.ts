@@ -1,6 +1,6 @@
 /**
- * Searches for a failure ten times, each time from another seed on, and says how long that took. It is a program of its
- * own, whose node code may have a bug planted.
+ * Runs ten searches from different starting seeds and prints their median cost. It is bundled as a
+ * separate program, so that a bug can be planted in its copy of the node code.
  */
 
 import { readFileSync } from 'node:fs';
@@ -16,12 +16,12 @@ import { readYaml } from '../../../src/scenario/formats/yaml/read';
 const SEARCHES = 10;
 const SEEDS_MAX = 1_000;
 
-/** What the searches came to: medians, or what they are at least where too few found anything. */
+/** The median cost of the searches. A lower bound if `isFound` is false. */
 export interface Searched {
   readonly isFound: boolean;
   readonly seeds: number;
   readonly cpuSeconds: number;
-  /** Those that failed. */
+  /** The checks that failed. */
   readonly checks: readonly string[];
 }
 
@@ -57,18 +57,18 @@ const searches = Array.from({ length: SEARCHES }, (_, i): Search => {
   return { firstSeed: 1 + i * SEEDS_MAX, seeds: 0, cpuSeconds: 0 };
 });
 
-/** The higher of the two in the middle. */
+/** The upper median. */
 function median(of: 'seeds' | 'cpuSeconds'): number {
   return searches.map((search) => search[of]).sort((a, b) => a - b)[SEARCHES / 2]!;
 }
 
-/** One that is past both medians changes neither, however long it would go on. */
+/** A search that has passed both medians cannot change them, so it can stop. */
 function matters({ failure, seeds, cpuSeconds }: Search): boolean {
   if (failure !== undefined || seeds === SEEDS_MAX) return false;
   return seeds <= median('seeds') || cpuSeconds <= median('cpuSeconds');
 }
 
-// They take turns, so that they share the time in which the engine compiles.
+// Interleave the searches, so that they share the JIT warm-up cost.
 while (searches.some(matters)) searches.filter(matters).forEach(tryNextSeed);
 
 const checks = searches.flatMap(({ failure }) => failure?.check ?? []);

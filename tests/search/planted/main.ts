@@ -1,6 +1,6 @@
 /**
- * `make search-planted`: plants one bug after the other in the node code, and has it searched for ten times, each time
- * from another seed on. `BUG='deleted again'` does so for that one alone.
+ * `make search-planted`: plants each bug in the node code in turn and measures how quickly a search
+ * finds it. Set `BUG='deleted again'` to run only one bug.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -55,12 +55,12 @@ async function main(): Promise<void> {
   const bugs = PLANTED_BUGS.filter(({ name }) => wanted === undefined || name === wanted);
   if (bugs.length === 0) {
     const names = PLANTED_BUGS.map(({ name }) => `'${name}'`).join(', ');
-    console.error(`No planted bug has this name: ${wanted}. There are ${names}.`);
+    console.error(`Unknown planted bug '${wanted}'. Valid names: ${names}.`);
     process.exitCode = 2;
     return;
   }
-  const which = bugs.length === 1 ? '1 planted bug' : `${bugs.length} planted bugs, each`;
-  console.log(`${which} searched for ten times: medians\n`);
+  const which = bugs.length === 1 ? '1 planted bug' : `${bugs.length} planted bugs`;
+  console.log(`${which}, median of ten searches each\n`);
   printRow('bug', 'seeds', 'CPU s', ['found by']);
   let missed = 0;
   for (const bug of bugs) {
@@ -68,7 +68,7 @@ async function main(): Promise<void> {
     if (!isFound) missed++;
     printRow(bug.name, `${isFound ? '' : '>'}${seeds}`, cpuSeconds.toFixed(1), checks);
   }
-  console.log(missed === 0 ? '\nAll were found.' : `\n${missed} were not found.`);
+  console.log(missed === 0 ? '\nAll bugs were found.' : `\nBugs not found: ${missed}.`);
   if (missed > 0) process.exitCode = 1;
 }
 

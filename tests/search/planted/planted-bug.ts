@@ -1,11 +1,11 @@
 /** A deliberate change to one place in the node code, which a search must find. */
 export interface PlantedBug {
   readonly name: string;
-  /** What goes wrong by it. */
+  /** The misbehavior that the bug causes. */
   readonly effect: string;
-  /** Below `src/node`. */
+  /** The file to patch, relative to `src/node`. */
   readonly file: string;
-  /** Stands there once, and is replaced. */
+  /** The source text that `wrong` replaces. It must occur exactly once. */
   readonly right: string;
   readonly wrong: string;
   /** The scenario to search, relative to the project root; `store.yaml` by default. */

@@ -1,5 +1,5 @@
-# The store as a real cluster runs it, for a short while: each seed draws what goes wrong.
-name: the store with what a seed draws
+# A short run of the store with production-like settings. The search generates the faults.
+name: the store under generated faults
 duration: 4s
 cluster:
   nodes: 5

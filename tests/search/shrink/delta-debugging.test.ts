@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { minimize, bisect } from '../../../src/search/shrink/delta-debugging';
 import { tries } from '../../support/trials';
 
-/** What a search comes to, and how often it asked. */
+/** Drives a search with a predicate and returns its result and the number of trials. */
 function answered<T, R>(search: Generator<T, R, boolean>, does: (found: T) => boolean) {
   let asked = 0;
   let next = search.next();
@@ -10,7 +10,7 @@ function answered<T, R>(search: Generator<T, R, boolean>, does: (found: T) => bo
   return { found: next.value, asked };
 }
 
-test('leaves what is needed, in its order, and nothing else', () => {
+test('minimize keeps exactly the required items, in order', () => {
   const items = fc.uniqueArray(fc.nat(500), { minLength: 1 });
   fc.assert(
     fc.property(items, fc.uniqueArray(fc.nat(500)), (all, some) => {
@@ -24,14 +24,14 @@ test('leaves what is needed, in its order, and nothing else', () => {
   );
 });
 
-test('leaves out what was needed only for the sake of another', () => {
-  // Each needs the next but the last: they can go one by one from the first.
+test('minimize removes items that were required only by other removable items', () => {
+  // Each item but the last requires the next, so they can be removed only from the front.
   const isChain = (kept: readonly number[]) =>
     kept.at(-1) === 7 && kept.every((item, i) => item === 8 - kept.length + i);
   expect(answered(minimize([0, 1, 2, 3, 4, 5, 6, 7]), isChain).found).toEqual([7]);
 });
 
-test('finds three of ten thousand with some hundred questions', () => {
+test('minimize finds 3 of 10,000 items in fewer than 150 trials', () => {
   const all = Array.from({ length: 10_000 }, (_, i) => i);
   const needed = [17, 4711, 9999];
   const { found, asked } = answered(minimize(all), (kept) =>
@@ -41,7 +41,7 @@ test('finds three of ten thousand with some hundred questions', () => {
   expect(asked).toBeLessThan(150);
 });
 
-test('finds the least number by halves', () => {
+test('bisect finds the smallest number that satisfies the predicate', () => {
   for (const wanted of [1, 2, 7, 100]) {
     expect(answered(bisect(0, 100), (number) => number >= wanted).found).toBe(wanted);
   }

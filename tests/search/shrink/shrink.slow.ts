@@ -10,7 +10,7 @@ const TIMEOUT_MS = 600_000;
 const FAILING = [...SHIPPED_TWINS, ...ANOMALIES.map(({ name, fault }) => [name, fault] as const)];
 
 test.each(FAILING)(
-  '%s is cut down until nothing can go, with drawn faults added first',
+  '%s shrinks to a minimal scenario after generated faults are added',
   (_, text) => {
     for (const seed of SEEDS) {
       const scenario = withDrawnFaults(scenarioOf(text, seed), seed);

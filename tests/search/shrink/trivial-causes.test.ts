@@ -15,6 +15,9 @@ test.each([
   ['readsAreMonotone', 'none', 'async', false],
   ['readsAreMonotone', 'blocking', 'none', false],
   ['readsWereWritten', 'none', 'blocking', false],
-])('%s is promised by the repair of reads: %s instead of %s', (check, now, before, isLess) => {
-  expect(guaranteesLess(withRepair(now, check), withRepair(before, check))).toBe(isLess);
-});
+])(
+  'guaranteesLess for %s, with readRepair %s instead of %s, is %s',
+  (check, now, before, isLess) => {
+    expect(guaranteesLess(withRepair(now, check), withRepair(before, check))).toBe(isLess);
+  },
+);

@@ -14,7 +14,7 @@ test('constant', () => {
   expect(new Set(sample({ distribution: 'constant', ticks: 7 }, 10))).toEqual(new Set([7]));
 });
 
-test('uniform: every whole number from the least to the most, as often', () => {
+test('uniform: every integer from min to max is equally likely', () => {
   const delays = sample({ distribution: 'uniform', minTicks: 3, maxTicks: 7 });
   for (const ticks of [3, 4, 5, 6, 7]) {
     const share = delays.filter((delay) => delay === ticks).length / delays.length;
@@ -28,7 +28,7 @@ test.each([
   [1, 5],
   [10, 10],
   [2, 1000],
-])('exponential with floor %i has mean %i, and a tail of its kind', (floorTicks, meanTicks) => {
+])('exponential with floor %i has mean %i and a geometric tail', (floorTicks, meanTicks) => {
   const delays = sample({ distribution: 'exponential', floorTicks, meanTicks });
   const beyond = meanTicks - floorTicks;
   expect(Math.min(...delays.slice(0, 1000))).toBeGreaterThanOrEqual(floorTicks);
@@ -39,7 +39,7 @@ test.each([
   if (beyond > 0) expect(Math.abs(share - expected)).toBeLessThan(0.003);
 });
 
-test('the draws at both ends are finite and whole', () => {
+test('exponential: the extreme random values give finite integer delays', () => {
   const delay = { distribution: 'exponential', floorTicks: 1, meanTicks: 1e6 } as const;
   expect(delayOf(delay, 0xffff_ffff)).toBe(1);
   const longest = delayOf(delay, 0);
@@ -48,7 +48,7 @@ test('the draws at both ends are finite and whole', () => {
   expect(longest / 1e6).toBeLessThan(24);
 });
 
-test('a slow tail: a share of the delays lies between the others and the slowest', () => {
+test('tail: slowShare of the delays lie between maxTicks and slowTicks', () => {
   const delays = sample({
     distribution: 'tail',
     minTicks: 1,
@@ -56,7 +56,7 @@ test('a slow tail: a share of the delays lies between the others and the slowest
     slowShare: 0.1,
     slowTicks: 103,
   });
-  // Of the slow ones, one in a hundred takes 4 ticks, as the slowest of the others.
+  // One in a hundred slow delays is exactly maxTicks, so the expected share is 0.099.
   const slow = delays.filter((delay) => delay > 4);
   expect(Math.abs(slow.length / delays.length - 0.099)).toBeLessThan(0.003);
   expect(Math.abs(mean(slow) - 54)).toBeLessThan(1);
@@ -64,7 +64,7 @@ test('a slow tail: a share of the delays lies between the others and the slowest
   expect([Math.min(...delays), Math.max(...delays)]).toEqual([1, 103]);
 });
 
-test.each([0, 1])('a tail with a slow share of %d', (slowShare) => {
+test.each([0, 1])('tail with slowShare %d', (slowShare) => {
   const delays = sample({
     distribution: 'tail',
     minTicks: 2,
@@ -80,13 +80,13 @@ test.each<[Delay, number, number]>([
   [{ distribution: 'uniform', minTicks: 3, maxTicks: 7 }, 7, 0],
   [{ distribution: 'exponential', floorTicks: 1, meanTicks: 9 }, 45, 0.01],
   [{ distribution: 'tail', minTicks: 1, maxTicks: 4, slowShare: 0.1, slowTicks: 99 }, 99, 0],
-])('hardly any delay of %j is above %d', (delay, most, share) => {
+])('delays of %j rarely exceed typicalTicks, which is %d', (delay, most, share) => {
   expect(typicalTicks(delay)).toBe(most);
   const above = sample(delay).filter((ticks) => ticks > most).length;
   expect(above / 100_000).toBeLessThanOrEqual(share);
 });
 
-test('the same draw is the same delay', () => {
+test('a given random value always maps to the same delay', () => {
   const delay = { distribution: 'exponential', floorTicks: 1, meanTicks: 5 } as const;
   const draws = [0, 1, 0x1234_5678, 0x8000_0000, 0xffff_ffff];
   expect(draws.map((draw) => delayOf(delay, draw))).toEqual([103, 98, 12, 4, 1]);

@@ -2,13 +2,13 @@ import { DROP_REASONS } from '../../../src/node/events';
 import { RandomRoot } from '../../../src/simulation/random';
 import { bytesOf, network, NODES, parcel, SEED, TYPE } from '../../support/emulated-network';
 
-/** What a network can have dropped, with only these reasons counted. */
+/** Returns drop counts in which every reason that is not given is 0. */
 function dropped(counts: Partial<Record<(typeof DROP_REASONS)[number], number>> = {}) {
   const none = Object.fromEntries(DROP_REASONS.map((reason) => [reason, 0]));
   return { ...none, ...counts };
 }
 
-test('a message is handed on as it is, once, under the id of its sending', () => {
+test('a message is scheduled once, unchanged, with the id of its send event', () => {
   const { net, carried, events, log } = network();
   const given = parcel();
   log.cause = 77;
@@ -19,7 +19,7 @@ test('a message is handed on as it is, once, under the id of its sending', () =>
   expect(events).toMatchObject([{ kind: 'sent', node: 1, a: 2, b: 10, c: TYPE, cause: 77 }]);
 });
 
-test('an arrival is caused by its sending', () => {
+test('a delivery is caused by its send event', () => {
   const { net, events, log } = network();
   net.send(1, 2, parcel());
   log.cause = 55;
@@ -28,7 +28,7 @@ test('an arrival is caused by its sending', () => {
 });
 
 describe('limits', () => {
-  test('a message of the largest size passes, one of a byte more is dropped', () => {
+  test('a message of the maximum size is sent, and one that is a byte larger is dropped', () => {
     const { net, carried } = network({ maxMessageBytes: 100 });
     net.send(1, 2, parcel(100));
     net.send(1, 2, parcel(101));
@@ -40,7 +40,7 @@ describe('limits', () => {
     });
   });
 
-  test('what may be cut arrives whole, or is lost with any of its parts', () => {
+  test('a divisible message arrives whole, or is lost if any fragment is lost', () => {
     const loss = { probability: 0.1, firstTick: 0, lastTick: 0 };
     const arrivedOf = (bytes: number) => {
       const { net, carried } = network({ maxMessageBytes: 100, maxInFlight: 1000, loss });
@@ -53,7 +53,7 @@ describe('limits', () => {
     expect(arrivedOf(1000)).toBeCloseTo(0.35, 1);
   });
 
-  test('as many messages as fit are under way; each arrival and purge makes room for one', () => {
+  test('maxInFlight limits messages in flight; each arrival or purge frees one slot', () => {
     const { net, carried } = network({ maxInFlight: 3 });
     for (let i = 0; i < 5; i++) net.send(1, 2, parcel());
     expect(carried.length).toBe(3);
@@ -66,7 +66,7 @@ describe('limits', () => {
     expect(net.counts).toMatchObject({ sent: 8, delivered: 1, lost: 0, dropped: counts });
   });
 
-  test('what is dropped or lost takes no room', () => {
+  test('dropped and lost messages use no capacity', () => {
     const loss = { probability: 1, firstTick: 0, lastTick: 0 };
     const { net, carried, log } = network({ maxInFlight: 1, loss });
     net.send(1, 2, parcel(101));
@@ -77,19 +77,22 @@ describe('limits', () => {
     expect(carried.length).toBe(1);
   });
 
-  test.each([0, -1, NODES + 1, 2 ** 31 - 1])('mail to node %d, which does not exist', (to) => {
-    const { net, carried, events, log } = network();
-    log.cause = 9;
-    net.send(1, to, parcel());
-    expect(carried).toEqual([]);
-    expect(net.counts.dropped).toEqual(dropped({ 'nobody there': 1 }));
-    const b = DROP_REASONS.indexOf('nobody there');
-    expect(events[1]).toMatchObject({ kind: 'dropped', node: 1, a: to, b, c: TYPE, cause: 1 });
-    expect(log.cause).toBe(9);
-  });
+  test.each([0, -1, NODES + 1, 2 ** 31 - 1])(
+    'a message to nonexistent node %d is dropped',
+    (to) => {
+      const { net, carried, events, log } = network();
+      log.cause = 9;
+      net.send(1, to, parcel());
+      expect(carried).toEqual([]);
+      expect(net.counts.dropped).toEqual(dropped({ 'nobody there': 1 }));
+      const b = DROP_REASONS.indexOf('nobody there');
+      expect(events[1]).toMatchObject({ kind: 'dropped', node: 1, a: to, b, c: TYPE, cause: 1 });
+      expect(log.cause).toBe(9);
+    },
+  );
 });
 
-test('purged and unknown messages are dropped by name, caused by their sending', () => {
+test('purged and unknown messages are dropped with a reason, caused by their send event', () => {
   const { net, events, log } = network();
   net.send(1, 2, parcel());
   net.send(1, 3, parcel());
@@ -109,7 +112,7 @@ test('purged and unknown messages are dropped by name, caused by their sending',
   ]);
 });
 
-test('what was sent of each type is counted, whatever became of it', () => {
+test('sent messages are counted by type, whether or not they arrive', () => {
   const { net } = network();
   for (const type of [1, 1, 255]) net.send(1, 2, parcel(10, type));
   net.send(2, 1, parcel(10, 1));
@@ -120,7 +123,7 @@ test('what was sent of each type is counted, whatever became of it', () => {
 });
 
 describe('loss', () => {
-  test('takes its share, inside its window only, and says so', () => {
+  test('occurs at the configured rate, only inside its window, and is recorded', () => {
     const loss = { probability: 0.1, firstTick: 100, lastTick: 299 };
     const { net, log, events, carried } = network({ loss });
     for (log.time = 0; log.time < 400; log.time++) {
@@ -129,20 +132,20 @@ describe('loss', () => {
     const losses = events.filter(({ kind }) => kind === 'lost');
     expect(net.counts.lost).toBe(losses.length);
     expect(carried.length + losses.length).toBe(160_000);
-    // 80,000 at 0.1: 8,000 with a deviation of 85.
+    // 80,000 messages at 0.1: a mean of 8,000 and a standard deviation of 85.
     expect(Math.abs(losses.length - 8000)).toBeLessThan(3 * 85);
     expect(losses.every(({ time }) => time >= 100 && time <= 299)).toBe(true);
     expect(losses.every(({ cause, b }) => cause === b)).toBe(true);
   });
 
-  test('of probability 1 takes all from the first tick to the last, both included', () => {
+  test('of probability 1 drops every message from firstTick to lastTick inclusive', () => {
     const { net, log, events } = network({ loss: { probability: 1, firstTick: 5, lastTick: 7 } });
     for (log.time = 3; log.time < 10; log.time++) net.send(1, 2, parcel());
     const times = events.filter(({ kind }) => kind === 'lost').map(({ time }) => time);
     expect(times).toEqual([5, 6, 7]);
   });
 
-  test('is decided by link, time and order alone, over thousands of links in one tick', () => {
+  test('depends only on link, tick and send order, even with thousands of links in one tick', () => {
     const nodes = 100;
     const loss = { probability: 0.5, firstTick: 0, lastTick: 9 };
     const { net, log, carried } = network({ loss }, nodes);
@@ -155,7 +158,7 @@ describe('loss', () => {
     };
     log.time = 8;
     for (let link = 0; link < nodes * nodes; link++) {
-      // Two at once, and a third when thousands of other links have been counted.
+      // Send two messages now, and a third after thousands of other links have been used.
       for (const order of [0, 1]) send(1 + (link % nodes), 1 + Math.floor(link / nodes), order);
     }
     for (let to = 1; to <= nodes; to++) send(3, to, 2);
@@ -166,7 +169,7 @@ describe('loss', () => {
   });
 });
 
-test('what a message holds is in the fingerprint', () => {
+test("a message's digest is part of the fingerprint", () => {
   const print = (digestLow: number, digestHigh: number) => {
     const { net, log } = network();
     net.send(1, 2, { ...parcel(), digestLow, digestHigh });

@@ -22,7 +22,7 @@ const settings: LinkSettings = {
 const PING = { kind: 'ping' };
 const ACK = { kind: 'ack' };
 
-/** The directed links, `12` for 1 to 2, that the groups' rules cut between four nodes. */
+/** Returns the links among four nodes that a partition cuts. `12` is the link from 1 to 2. */
 function cuts(groups: readonly (readonly number[])[], oneWay: boolean): string[] {
   const rules = new LinkRules();
   cutBetween(groups, oneWay).forEach((rule, i) => {
@@ -36,7 +36,7 @@ function cuts(groups: readonly (readonly number[])[], oneWay: boolean): string[]
 }
 
 describe('a rule', () => {
-  test('is about the directed links from its senders to its receivers', () => {
+  test('applies to the directed links from its senders to its receivers', () => {
     const rules = new LinkRules();
     rules.add('slow', { from: [1, 2], to: [2, 3], loss: 0.5 });
     const lossOf = (from: number, to: number) => rules.applyTo(settings, from, to, PING).loss;
@@ -44,7 +44,7 @@ describe('a rule', () => {
     expect([lossOf(2, 1), lossOf(3, 1), lossOf(3, 2), lossOf(1, 1)]).toEqual([0, 0, 0, 0]);
   });
 
-  test('can be about some kinds of messages', () => {
+  test('can be limited to some message kinds', () => {
     const rules = new LinkRules();
     rules.add('deaf', { from: 'all', to: 'all', messages: ['ack'], loss: 1 });
     rules.add('slow', { from: 'all', to: 'all', loss: 0.5 });
@@ -55,7 +55,7 @@ describe('a rule', () => {
     expect([lossOf(PING), lossOf(ACK)]).toEqual([0.5, 0.5]);
   });
 
-  test('can be about all senders or all receivers', () => {
+  test('can apply to all senders or all receivers', () => {
     const rules = new LinkRules();
     rules.add('from all', { from: 'all', to: [1], loss: 0.5 });
     rules.add('to all', { from: [1], to: 'all', duplicate: 0.5 });
@@ -64,7 +64,7 @@ describe('a rule', () => {
     expect(rules.applyTo(settings, 1, 1, PING)).toEqual({ ...settings, loss: 0.5, duplicate: 0.5 });
   });
 
-  test('changes each setting, and none that it leaves out', () => {
+  test('changes only the settings that it specifies', () => {
     const changes: LinkSettings = {
       delay: constant(9),
       loss: 0.1,
@@ -81,7 +81,7 @@ describe('a rule', () => {
     }
   });
 
-  test('leaves other links the very settings they had', () => {
+  test('returns the same settings object for links that it does not match', () => {
     const rules = new LinkRules();
     expect(rules.applyTo(settings, 1, 2, PING)).toBe(settings);
     rules.add('one', { from: [1], to: [2], cut: true });
@@ -89,8 +89,8 @@ describe('a rule', () => {
   });
 });
 
-describe('rules that overlap', () => {
-  test('the later wins, field by field, zero and false included', () => {
+describe('overlapping rules', () => {
+  test('the later rule wins for each field, including values of 0 and false', () => {
     const rules = new LinkRules();
     rules.add('early', { from: 'all', to: 'all', loss: 0.5, cut: true, capacity: 3 });
     rules.add('late', { from: [1], to: 'all', loss: 0, cut: false });
@@ -102,7 +102,7 @@ describe('rules that overlap', () => {
     });
   });
 
-  test('taking the later away brings the earlier back, and the other way round', () => {
+  test('removing either rule leaves the other in effect', () => {
     const rules = new LinkRules();
     rules.add('early', { from: 'all', to: 'all', loss: 0.5, reorder: 0.5 });
     rules.add('late', { from: [1], to: [2], loss: 0.1 });
@@ -115,7 +115,7 @@ describe('rules that overlap', () => {
     expect(rules.applyTo(settings, 1, 2, PING)).toBe(settings);
   });
 
-  test('a rule added again is the latest', () => {
+  test('a rule that is added again becomes the latest', () => {
     const rules = new LinkRules();
     rules.add('a', { from: 'all', to: 'all', loss: 0.1 });
     rules.add('b', { from: 'all', to: 'all', loss: 0.2 });
@@ -125,7 +125,7 @@ describe('rules that overlap', () => {
   });
 });
 
-/** What the rules make of a link, one after the other. */
+/** The reference implementation: applies every matching rule in order. */
 function walked(
   rules: Iterable<LinkRule>,
   from: number,
@@ -144,7 +144,7 @@ function walked(
   );
 }
 
-test('whatever rules come and go, each link has what a walk through all gives it', () => {
+test('matches the reference implementation for any sequence of added and removed rules', () => {
   const many = Array.from({ length: 200 }, (_, i) => i + 1);
   const nodes = fc.constantFrom('all' as const, [1], [2], [1, 2], [2, 3], many);
   const changes = fc.constantFrom<Partial<LinkSettings>>(
@@ -156,7 +156,7 @@ test('whatever rules come and go, each link has what a walk through all gives it
   );
   const messages = fc.constantFrom(undefined, ['ping'], ['ack'], ['ack', 'ping']);
   const rule = fc.record({ from: nodes, to: nodes, messages, changes });
-  // A name that is there is taken away.
+  // A step removes the rule with its name if there is one, and adds it otherwise.
   const steps = fc.array(fc.record({ name: fc.nat({ max: 9 }), rule }), { maxLength: 40 });
   const property = fc.property(steps, (taken) => {
     const rules = new LinkRules();
@@ -184,7 +184,7 @@ test('whatever rules come and go, each link has what a walk through all gives it
   fc.assert(property, { numRuns: tries(800) });
 });
 
-test('only rules that may change something about a link are looked at', () => {
+test('a lookup skips superseded rules and rules for other links', () => {
   const rules = new LinkRules();
   for (let i = 0; i < 1000; i++) {
     rules.add(`superseded ${i}`, { from: [1], to: [2], loss: i / 1000 });
@@ -198,7 +198,7 @@ test('only rules that may change something about a link are looked at', () => {
   expect(looks).toBeLessThan(5);
 });
 
-test('a name is for one rule at a time', () => {
+test('rule names must be unique', () => {
   const rules = new LinkRules();
   rules.add('a', { from: 'all', to: 'all' });
   expect(() => {
@@ -215,11 +215,11 @@ describe('a partition', () => {
     expect(cuts([[1, 2], [3]], false)).toEqual(['13', '23', '31', '32']);
   });
 
-  test('of many groups cuts each from each', () => {
+  test('with more than two groups cuts every pair of groups', () => {
     expect(cuts([[1], [2, 3], [4]], false).join(' ')).toBe('12 13 14 21 24 31 34 41 42 43');
   });
 
-  test('one way: the first group does not reach the others, which reach all', () => {
+  test('that is one-way cuts only the links from the first group', () => {
     expect(cuts([[1, 2], [3], [4]], true)).toEqual(['13', '14', '23', '24']);
   });
 });

@@ -4,7 +4,7 @@ import { dirname, join, normalize } from 'node:path';
 import { ROOT } from '../support/cli-program';
 import { InstalledPackage } from '../support/installed-package';
 
-/** What npx starts. */
+/** The executable that npx runs. */
 const PROGRAM = join('node_modules', '.bin', 'ringsim');
 
 let project: InstalledPackage;
@@ -17,7 +17,7 @@ afterAll(() => {
   project.remove();
 });
 
-test('the tarball holds the bundles, their types, the scenarios, their schema and the documents', () => {
+test('the tarball contains the bundles, types, scenarios, schema and docs', () => {
   const others = project.packed.filter(
     (path) =>
       !/^(types\/.*\.d\.ts|docs\/([a-z]+\/)?[\w-]+\.md|testcases\/([a-z]+\/)?[\w.-]+\.(conf|yaml))$/.test(
@@ -58,7 +58,7 @@ test('the tarball holds the bundles, their types, the scenarios, their schema an
   expect(project.packed).toContain('testcases/minority.yaml');
 });
 
-test('all that package.json names is there, and is built for whoever installs from git', () => {
+test('every entry point in package.json is packed, and is built on installs from git', () => {
   const { bin, exports, scripts } = JSON.parse(project.read('package.json')) as {
     bin: object;
     exports: Record<string, string | object>;
@@ -70,11 +70,11 @@ test('all that package.json names is there, and is built for whoever installs fr
   const files = targets.map((target) => normalize(target));
   expect(files.length).toBeGreaterThan(4);
   expect(files.filter((file) => !project.packed.includes(file))).toEqual([]);
-  // Of all scripts npm runs this one alone for a dependency from git, and for a folder.
+  // `prepare` is the only script that npm runs for git and directory dependencies.
   expect(scripts['prepare']).toBe('make build types');
 });
 
-test('no document points to what the package lacks', () => {
+test('every relative link in the docs points to a packed file', () => {
   const documents = project.packed.filter((path) => path.endsWith('.md'));
   const missing = documents.flatMap((document) => {
     const links = [...project.read(document).matchAll(/\]\(([\w./-]+)(?:#[^)]*)?\)/g)];
@@ -85,7 +85,7 @@ test('no document points to what the package lacks', () => {
   expect(documents).toContain('docs/scenarios.md');
 });
 
-test('npx ringsim does what node Application does', () => {
+test('npx ringsim gives the same run as node Application', () => {
   const conf = 'testcases/create.conf';
   const installed = project.mustRun('npx', '--no-install', 'ringsim', conf);
   const here = project.mustRun(process.execPath, join(ROOT, 'Application'), conf);
@@ -113,7 +113,7 @@ test('require and import give the same library', () => {
   expect(project.mustRun(process.execPath, 'module.mjs').stdout).toBe(common.stdout);
 });
 
-test('scenario files load, and what is wrong with one is an InputError', () => {
+test('scenario files load, and an invalid one throws an InputError', () => {
   project.write('bad.conf', 'MAX_NNB: ten\n');
   project.write(
     'load.cjs',
@@ -130,7 +130,7 @@ test('scenario files load, and what is wrong with one is an InputError', () => {
   ]);
 });
 
-test('what init writes holds and passes', () => {
+test('the scenario and the test that init writes both pass', () => {
   expect(project.mustRun(PROGRAM, 'init').lastLine).toBe(
     'Written. To run it: npx ringsim run scenario.yaml; to test it: npx jest',
   );
@@ -140,7 +140,7 @@ test('what init writes holds and passes', () => {
   expect(code).toBe(0);
 });
 
-test('vitest runs the example of the tutorial, and the command that a failure ends with', () => {
+test("vitest runs the testing guide's example and the replay command of a failure", () => {
   const [, example = ''] = /^```ts vitest\n(.*?)^```$/ms.exec(project.read('docs/jest.md')) ?? [];
   project.write('join.test.ts', example);
   project.write(
@@ -168,7 +168,7 @@ test('vitest runs the example of the tutorial, and the command that a failure en
   expect(again.stdout).toMatch(/^ +Tests +1 failed \| 3 skipped \(4\)$/m);
 });
 
-test('the first commands of the README work in a project that has the package', () => {
+test("the README's first commands work in a project that has installed the package", () => {
   const [, block = ''] = /^```sh\n(.*?)^```$/ms.exec(project.read('README.md')) ?? [];
   const [install, ...commands] = block.trimEnd().split('\n');
   expect(install).toMatch(/^npm install /);
@@ -179,6 +179,6 @@ test('the first commands of the README work in a project that has the package', 
   }
 });
 
-test('the README of the tarball is that of the project', () => {
+test('the tarball contains the current README', () => {
   expect(project.read('README.md')).toBe(readFileSync(join(ROOT, 'README.md'), 'utf8'));
 });

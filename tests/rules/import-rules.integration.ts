@@ -6,7 +6,7 @@ import { ROOT } from '../support/cli-program';
 
 type Tree = Readonly<Record<string, string>>;
 
-/** What the checker says of a tree: how many errors, and `RULE: FROM -> TO` for each violation. */
+/** The number of errors, and `RULE: FROM -> TO` for each violation. */
 interface Report {
   readonly errors: number;
   readonly violations: readonly string[];
@@ -26,76 +26,109 @@ interface Document {
 const USES = (path: string) => `import { x } from '${path}';\nexport const y = x;\n`;
 const LEAF = 'export const x = 1;\n';
 
-/** A tree that keeps all the rules, with one file in each room. */
+/** A source tree that follows all the rules. */
 const CLEAN: Tree = {
+  'src/common/errors.ts': LEAF,
   'src/node/host.ts': LEAF,
-  'src/node/node.ts': USES('./host'),
+  'src/node/node.ts': `${USES('./host')}import '../common/errors';\n`,
   'src/simulation/random.ts':
     "import seedrandom from 'seedrandom';\nexport const x = seedrandom;\n",
   'src/simulation/simulated-host.ts': `${USES('../node/host')}export * from './random';\n`,
-  'src/scenario/formats/conf/read.ts': USES('../simulation/simulated-host'),
-  'src/history/run.ts': "export { y as x } from '../scenario/conf';\n",
-  'src/analysis/measures/operation-counts.ts': "export { x } from '../../history/run';\n",
-  'src/course/log.ts': "export { x } from '../analysis/checks/operations';\n",
+  'src/scenario/model/scenario.ts': USES('../../simulation/simulated-host'),
+  'src/scenario/formats/read.ts': USES('../model/scenario'),
+  'src/history/run.ts': "export { y as x } from '../scenario/formats/read';\n",
+  'src/analysis/counts.ts': "export { x } from '../history/run';\n",
+  'src/course/log.ts': "export { x } from '../analysis/counts';\n",
+  'src/server/serve.ts': `import 'node:net';\n${USES('../node/host')}`,
   'src/experiment/application.ts':
     "export { x } from '../course/log';\nexport { y } from '../node/node';\n",
-  'src/cli/main.ts': `import 'node:fs';\nimport 'chalk';\n${USES('../experiment/application')}`,
+  'src/io/files.ts': `import 'node:fs';\n${USES('../experiment/application')}`,
+  'src/cli/main.ts':
+    "import 'chalk';\nimport '../server/serve';\nexport { y } from '../io/files';\n",
+  'src/index.ts': "export { y } from './io/files';\n",
 };
 
-/** Each of these breaks one rule and no other: the files, and the violation. */
+/** Each case adds files that violate exactly one rule. */
 const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[] = [
   [
-    'a node imports the simulation',
+    'common imports node',
+    { 'src/common/a.ts': USES('../node/host') },
+    'imports-of-common: src/common/a.ts -> src/node/host.ts',
+  ],
+  [
+    'node imports simulation',
     { 'src/node/a.ts': USES('../simulation/random') },
     'imports-of-node: src/node/a.ts -> src/simulation/random.ts',
   ],
   [
-    'a node imports it for its types only',
+    'node imports only types from simulation',
     { 'src/node/b.ts': "export type { x } from '../simulation/random';\n" },
     'imports-of-node: src/node/b.ts -> src/simulation/random.ts',
   ],
   [
-    'a node imports a folder of its own, and the scenario',
-    { 'src/node/store/c.ts': `${USES('../host')}import '../../scenario/conf';\n` },
-    'imports-of-node: src/node/store/c.ts -> src/scenario/formats/conf/read.ts',
+    'a subdirectory of node imports scenario',
+    { 'src/node/store/c.ts': `${USES('../host')}import '../../scenario/formats/read';\n` },
+    'imports-of-node: src/node/store/c.ts -> src/scenario/formats/read.ts',
   ],
   [
-    'the simulation knows a protocol',
-    { 'src/simulation/simulation.ts': "export { y } from '../node/node';\n" },
-    'simulation-knows-no-protocol: src/simulation/simulation.ts -> src/node/node.ts',
+    'simulation imports protocol code',
+    { 'src/simulation/d.ts': "export { y } from '../node/node';\n" },
+    'simulation-knows-no-protocol: src/simulation/d.ts -> src/node/node.ts',
   ],
   [
-    'the simulation imports upwards',
-    { 'src/simulation/simulation.ts': "export { x } from '../history/run';\n" },
-    'imports-of-simulation: src/simulation/simulation.ts -> src/history/run.ts',
+    'simulation imports history',
+    { 'src/simulation/e.ts': "export { x } from '../history/run';\n" },
+    'imports-of-simulation: src/simulation/e.ts -> src/history/run.ts',
   ],
   [
-    'the scenario imports a history',
+    'the scenario model imports a file format',
+    { 'src/scenario/model/f.ts': "export { y } from '../formats/read';\n" },
+    'imports-of-model: src/scenario/model/f.ts -> src/scenario/formats/read.ts',
+  ],
+  [
+    'scenario imports history',
     { 'src/scenario/f.ts': USES('../history/run') },
     'imports-of-scenario: src/scenario/f.ts -> src/history/run.ts',
   ],
   [
-    'a history imports what judges it',
-    { 'src/history/g.ts': USES('../analysis/checks/operations') },
-    'imports-of-history: src/history/g.ts -> src/analysis/measures/operation-counts.ts',
+    'history imports analysis',
+    { 'src/history/g.ts': USES('../analysis/counts') },
+    'imports-of-history: src/history/g.ts -> src/analysis/counts.ts',
   ],
   [
-    'an analysis runs something',
+    'analysis imports experiment',
     { 'src/analysis/h.ts': USES('../experiment/application') },
     'imports-of-analysis: src/analysis/h.ts -> src/experiment/application.ts',
   ],
   [
-    'the course imports cli',
+    'course imports cli',
     { 'src/course/i.ts': "export { y } from '../cli/main';\n" },
     'imports-of-course: src/course/i.ts -> src/cli/main.ts',
   ],
   [
-    'the page imports what real nodes need',
-    {
-      'src/page/page.ts': "import '../server/p';\nexport const x = 1;\n",
-      'src/server/p.ts': LEAF,
-    },
-    'experiment-and-server-are-apart: src/page/page.ts -> src/server/p.ts',
+    'io imports cli',
+    { 'src/io/i.ts': "export { y } from '../cli/main';\n" },
+    'imports-of-io: src/io/i.ts -> src/cli/main.ts',
+  ],
+  [
+    'the jest matchers import cli',
+    { 'src/jest/index.ts': "export { y } from '../cli/main';\n" },
+    'library-does-not-import-cli: src/jest/index.ts -> src/cli/main.ts',
+  ],
+  [
+    'page imports server',
+    { 'src/page/page.ts': "import '../server/serve';\nexport const x = 1;\n" },
+    'experiment-and-server-are-apart: src/page/page.ts -> src/server/serve.ts',
+  ],
+  [
+    'page imports a package other than D3',
+    { 'src/page/p.ts': "import 'chalk';\n" },
+    'page-draws-with-d3: src/page/p.ts -> node_modules/chalk/index.js',
+  ],
+  [
+    'the playground imports a package other than its editor',
+    { 'src/page/playground/q.ts': "import 'chalk';\n" },
+    'playground-has-an-editor: src/page/playground/q.ts -> node_modules/chalk/index.js',
   ],
   [
     'two files import each other',
@@ -106,23 +139,25 @@ const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[
     'no-cycles: src/analysis/j.ts -> src/analysis/k.ts',
   ],
   [
-    'a node imports a module of Node.js',
+    'node imports a Node.js module',
     { 'src/node/l.ts': "import { readFileSync } from 'node:fs';\nexport { readFileSync };\n" },
-    'pure-rooms-use-no-packages: src/node/l.ts -> fs',
+    'pure-layers-use-no-packages: src/node/l.ts -> fs',
   ],
   [
-    'a history imports a package',
+    'history imports a package',
     { 'src/history/m.ts': "import chalk from 'chalk';\nexport { chalk };\n" },
-    'pure-rooms-use-no-packages: src/history/m.ts -> node_modules/chalk/index.js',
+    'pure-layers-use-no-packages: src/history/m.ts -> node_modules/chalk/index.js',
   ],
   [
-    'nobody uses a file',
+    'a file is unused',
     { 'src/course/o.ts': LEAF },
     'no-orphans: src/course/o.ts -> src/course/o.ts',
   ],
 ];
 
-/** Plants a tree in a folder of its own, with dummies of two packages, and checks it. */
+/**
+ * Writes a tree and two stub packages to a temporary directory and runs dependency-cruiser on it.
+ */
 function run(tree: Tree, output: 'err' | 'json'): SpawnSyncReturns<string> {
   const folder = mkdtempSync(join(tmpdir(), 'ringsim-rules-'));
   try {
@@ -151,23 +186,17 @@ function check(tree: Tree): Report {
   return { errors: error, violations: shown };
 }
 
-test('a tree that keeps the rules passes', () => {
+test('a tree that follows the rules passes', () => {
   const { status, stdout } = run(CLEAN, 'err');
   expect(stdout).toContain('no dependency violations found');
   expect(status).toBe(0);
 }, 30_000);
 
-describe('a tree is refused where', () => {
+describe('a violation is reported if', () => {
   let report: Report;
 
   beforeAll(() => {
-    const broken = BROKEN.map(([, tree]) => tree);
-    // Two of them have the same file: its lines together.
-    const all: Record<string, string> = { ...CLEAN };
-    for (const tree of broken) {
-      for (const [path, text] of Object.entries(tree)) all[path] = (all[path] ?? '') + text;
-    }
-    report = check(all);
+    report = check(BROKEN.reduce((all, [, tree]) => ({ ...all, ...tree }), CLEAN));
   }, 30_000);
 
   test.each(BROKEN)('%s', (_, __, violation) => {
@@ -175,7 +204,7 @@ describe('a tree is refused where', () => {
     expect(report.errors).toBe(report.violations.length);
   });
 
-  test('and for nothing else', () => {
+  test('and in no other case', () => {
     const expected = BROKEN.map(([, , violation]) => violation);
     const others = report.violations.filter(
       (shown) => !expected.some((violation) => shown.endsWith(violation)),

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { ROOT } from '../support/cli-program';
 
-const PURE_ROOMS = [
+const PURE_FILES = [
   'src/node/address.ts',
   'src/simulation/random.ts',
   'src/history/run.ts',
@@ -9,17 +9,17 @@ const PURE_ROOMS = [
 ];
 const CLI = 'src/cli/flags/seeds.ts';
 
-/** What the machine could get in by, and the rule that keeps it out. */
+/** Sources of nondeterminism, each with the ESLint rule that forbids it. */
 const FORBIDDEN: readonly (readonly [what: string, text: string, rule: string])[] = [
   ['the clock', 'export const now = Date.now();', 'no-restricted-globals'],
   ['a date', 'export const today = new Date(0);', 'no-restricted-globals'],
-  ['a fine clock', 'export const now = performance.now();', 'no-restricted-globals'],
-  ['chance', 'export const x = Math.random();', 'no-restricted-properties'],
-  ['chance by another name', 'export const { random } = Math;', 'no-restricted-properties'],
+  ['the high-resolution clock', 'export const now = performance.now();', 'no-restricted-globals'],
+  ['Math.random', 'export const x = Math.random();', 'no-restricted-properties'],
+  ['destructured Math.random', 'export const { random } = Math;', 'no-restricted-properties'],
   ['a logarithm', 'export const x = Math.log(2);', 'no-restricted-properties'],
-  ['a power', 'export const x = (n: number) => n ** 2;', 'no-restricted-syntax'],
+  ['exponentiation', 'export const x = (n: number) => n ** 2;', 'no-restricted-syntax'],
   [
-    'a power in place',
+    'exponentiation assignment',
     'export function f(n: number): number {\n  let m = n;\n  m **= 2;\n  return m;\n}',
     'no-restricted-syntax',
   ],
@@ -33,34 +33,46 @@ const FORBIDDEN: readonly (readonly [what: string, text: string, rule: string])[
     'no-restricted-syntax',
   ],
   ['a promise', 'export const x = Promise.resolve(1);', 'no-restricted-globals'],
-  ['the order of a locale', "export const x = 'a'.localeCompare('b');", 'no-restricted-properties'],
-  ['the digits of a locale', 'export const x = (1).toLocaleString();', 'no-restricted-properties'],
+  [
+    'locale-dependent ordering',
+    "export const x = 'a'.localeCompare('b');",
+    'no-restricted-properties',
+  ],
+  [
+    'locale-dependent formatting',
+    'export const x = (1).toLocaleString();',
+    'no-restricted-properties',
+  ],
   ['a formatter', 'export const x = new Intl.NumberFormat();', 'no-restricted-globals'],
-  ['the state of a module', 'let x = 0;\nexport const next = () => ++x;', 'no-restricted-syntax'],
+  ['module-level state', 'let x = 0;\nexport const next = () => ++x;', 'no-restricted-syntax'],
   [
     'exported state',
     'export let x = 0;\nexport const set = () => (x = 1);',
     'no-restricted-syntax',
   ],
-  ['files', "import { rmSync } from 'node:fs';\nexport { rmSync };", 'no-restricted-imports'],
-  ['files by their old name', "import * as fs from 'fs';\nexport { fs };", 'no-restricted-imports'],
-  ['another thread', "export * from 'node:worker_threads';", 'no-restricted-imports'],
+  ['node:fs', "import { rmSync } from 'node:fs';\nexport { rmSync };", 'no-restricted-imports'],
   [
-    'a global by another name',
+    'fs without the node: prefix',
+    "import * as fs from 'fs';\nexport { fs };",
+    'no-restricted-imports',
+  ],
+  ['worker threads', "export * from 'node:worker_threads';", 'no-restricted-imports'],
+  [
+    'the clock through globalThis',
     'export const now = globalThis.Date.now();',
     'no-restricted-globals',
   ],
 ];
 
-/** Texts that stand in one file, one after the other: a type check each would take its time. */
+/** Snippets that are concatenated and linted as one file, which is faster than one run each. */
 interface Case {
   readonly file: string;
   readonly texts: readonly string[];
 }
 
 /**
- * ESLint loads its own modules in a way that jest does not know: it has a process of its own. Without the rules
- * that need types, none of which are these, it takes a tenth of the time.
+ * ESLint runs in a child process, because jest cannot follow its module loading. Disabling the
+ * type-aware rules, which are not under test, makes it ten times faster.
  */
 const LINT = `
   const { ESLint } = require('eslint');
@@ -84,7 +96,7 @@ const LINT = `
   })();
 `;
 
-/** The rules that each text breaks, file by file. */
+/** Returns the rules that each snippet violates, for each file in turn. */
 function rulesBrokenBy(cases: readonly Case[]): string[][] {
   const { stdout, stderr } = spawnSync(process.execPath, ['-e', LINT], {
     cwd: ROOT,
@@ -100,7 +112,7 @@ const ruleOf = new Map(FORBIDDEN.map(([what, , rule]) => [what, rule]));
 const broken = new Map<string, string[]>();
 
 beforeAll(() => {
-  const files = [...PURE_ROOMS, CLI];
+  const files = [...PURE_FILES, CLI];
   const texts = FORBIDDEN.map(([, text]) => text);
   const rules = rulesBrokenBy(files.map((file) => ({ file, texts })));
   for (const [index, what] of files
@@ -110,12 +122,12 @@ beforeAll(() => {
   }
 }, 120_000);
 
-describe.each(PURE_ROOMS)('%s must do without', (file) => {
+describe.each(PURE_FILES)('%s may not use', (file) => {
   test.each(NAMES)('%s', (what) => {
     expect(broken.get(`${what} in ${file}`)).toContain(ruleOf.get(what));
   });
 });
 
-test.each(NAMES)('the command line may use %s', (what) => {
+test.each(NAMES)('the CLI may use %s', (what) => {
   expect(broken.get(`${what} in ${CLI}`)).not.toContain(ruleOf.get(what));
 });

@@ -1,4 +1,4 @@
-/** Owners whose coming, or going, is taken back while it is under way, beneath clients that write. */
+/** Ring changes that are canceled while in progress, with clients writing throughout. */
 
 import { runScenario } from '../../src/index';
 import { scenarioOf, unmetOf } from '../support/yaml-files';
@@ -20,24 +20,24 @@ expect: [acknowledgedWritesSurvive, quorumsMeet, readsAreMonotone, replicasAgree
 `;
 }
 
-/** The newcomer dies before it has what it is to have. */
+/** The joining node dies before it finishes streaming. */
 const COMING = `
   - { at: 20s, link: { to: n5, latency: 400ms, for: 3s } }
   - { at: 20s, addOwner: { node: n5, by: n1 } }
   - { at: 20500ms..21500ms, crash: n5 }
   - { at: 40s, removeOwner: { node: n5, by: n1 } }`;
 
-/** Whoever is to have what n2 had is away, and n2 is to stay after all. */
+/** A node that must take over n2's ranges is down, and the operator cancels n2's removal. */
 const GOING = `
   - { at: 20s, crash: { nodes: n3, restartAfter: 35s } }
   - { at: 25s, removeOwner: { node: n2, by: n1 } }
   - { at: 40s, addOwner: { node: n2, by: n4 } }`;
 
 describe.each([
-  ['a coming', COMING],
-  ['a going', GOING],
-])('%s that is taken back', (_, movement) => {
-  test.each(['inflate', 'slot'])('leaves the ring and what was written (%s)', (pending) => {
+  ['join', COMING],
+  ['removal', GOING],
+])('a canceled %s', (_, movement) => {
+  test.each(['inflate', 'slot'])('preserves the ring and all writes (%s)', (pending) => {
     for (const seed of ['1', '2']) {
       const run = runScenario(scenarioOf(scenario(movement, pending), seed), { seed });
       const changes = [...run.events.where({ kind: 'ringChanged', node: 'n1' })];
@@ -52,7 +52,9 @@ describe.each([
   });
 });
 
-/** The newcomer dies for good, and another is to come meanwhile; the operator tells another node of that. */
+/**
+ * The joining node dies permanently, and the operator requests another join at a different node.
+ */
 const GONE = `
   - { at: 20s, link: { to: n5, latency: 400ms, for: 3s } }
   - { at: 20s, addOwner: { node: n5, by: n1 } }
@@ -60,7 +62,7 @@ const GONE = `
   - { at: 25s, addOwner: { node: n6, by: n2 } }`;
 
 test.each(['inflate', 'slot'])(
-  'a newcomer that dies is taken back, and the next comes (%s)',
+  'the join of a dead node is canceled automatically, and the next join proceeds (%s)',
   (pending) => {
     for (const seed of ['1', '2']) {
       const run = runScenario(scenarioOf(scenario(GONE, pending), seed), { seed });

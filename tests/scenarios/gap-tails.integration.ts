@@ -1,14 +1,14 @@
 /**
- * The fan-out rests on a bound for the tail of heartbeat gaps. Gaps as long as the removal time
- * never occur, so the bound is held against those that do: at the design loss the measured share
- * stays below it at every length.
+ * The gossip fan-out is derived from a tail bound on heartbeat gaps. Gaps as long as the removal
+ * timeout are too rare to observe, so this test checks the bound at the lengths that do occur, at
+ * the design loss rate.
  */
 
 import { gapCounts, tailBound, tailShare } from '../../bench/gap-tails';
 import { DESIGN_LOSS } from '../../src/node/membership/heartbeat/fan-out';
 import { tries } from '../support/trials';
 
-/** A share is taken for known where it comes from so many gaps. */
+/** The minimum number of samples for a gap length to be checked. */
 const ENOUGH = 100;
 
 describe.each([
@@ -21,7 +21,7 @@ describe.each([
     .map((_, gap) => gap)
     .filter((gap) => gap >= 4 && tailShare(counts, gap) * total >= ENOUGH);
 
-  test('are long enough, often enough, to say anything', () => {
+  test('have enough samples at two or more lengths', () => {
     expect(lengths.length).toBeGreaterThanOrEqual(2);
   });
 

@@ -1,6 +1,6 @@
 import { Folder, SCENARIOS } from '../support/cli-program';
 
-/** More seeds: `make grade-full`. */
+/** `make grade-full` runs more seeds. */
 const SEEDS = '1..5';
 const POINTS: Readonly<Record<string, number>> = {
   singlefailure: 30,
@@ -27,7 +27,7 @@ afterAll(() => {
 test.each(SCENARIOS)('%s earns every point with every seed', (name) => {
   const result = here.run('grade', `testcases/${name}.conf`, '--seeds', SEEDS, '--json');
   const { runs, passed, tests, lost } = result.json() as Document;
-  // Each of them holds the command that replays it.
+  // Each entry includes its replay command.
   expect(lost).toEqual([]);
   expect({ runs, passed, code: result.code }).toEqual({ runs: 5, passed: 5, code: 0 });
   expect(tests.reduce((sum, { of }) => sum + of, 0)).toBe(5 * POINTS[name]!);

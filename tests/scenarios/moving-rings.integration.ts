@@ -1,4 +1,4 @@
-/** Owners come and go while nodes that do not know of it, or have forgotten, ask and answer. */
+/** Ring changes while some nodes still serve requests with an older ring version. */
 
 import { scenarioOf } from '../support/yaml-files';
 import { verdictsOf } from '../support/anomalies';
@@ -9,9 +9,9 @@ const SETTINGS = 'quorum: strict, clock: hybrid';
 const RING = 'hash: murmur3, streamFrom: replaced, epochCheck: on';
 
 /**
- * n4 takes places of others. It has all that they had, and all have agreed that the movement ends, when n2 and n3
- * are cut off before they hear so: they go by the ring before, and answer reads together. Meanwhile n1 and n4, on
- * the new ring, acknowledge writes.
+ * n4 joins and finishes streaming. n2 and n3 are partitioned before they learn that the change was
+ * committed, so they keep serving reads with the previous ring. Meanwhile n1 and n4 acknowledge
+ * writes on the new ring.
  */
 function cutOff(pending: string): string {
   const operations = range(1, 8).flatMap((key) => [
@@ -20,7 +20,7 @@ function cutOff(pending: string): string {
     `{ at: 21s, operation: read, key: k${key}, coordinator: n2 }`,
   ]);
   return `
-name: reads by the ring before
+name: reads on the previous ring
 duration: 40s
 cluster:
   nodes: 4
@@ -40,13 +40,13 @@ expect: [acknowledgedWritesSurvive, quorumsMeet]
 }
 
 test.each(['slot', 'inflate'])(
-  'a quorum of the ring before, while ranges move, meets those of the one that comes: %s',
+  'quorums of the transitional ring intersect those of the next ring (pending: %s)',
   (pending) => {
     expect(verdictsOf(cutOff(pending), '1')).toEqual([
       'acknowledgedWritesSurvive: pass',
       'quorumsMeet: pass',
     ]);
-    // It is put to the test: n1 acknowledges writes by the ring that is new, when n2 goes by the one before.
+    // Check the setup: n1 acknowledges writes on the new ring while n2 still uses the previous one.
     const { events } = runScenario(scenarioOf(cutOff(pending), '1'), { seed: '1' });
     const ended = [...events.where({ kind: 'completed', node: 'n1' })];
     const writes = ended.filter(
@@ -59,7 +59,10 @@ test.each(['slot', 'inflate'])(
   },
 );
 
-/** Three owners come and, it may be, three go, one after the other; then the oldest restart, apart from all others. */
+/**
+ * Adds three owners and optionally removes n1 to n3. Then n1 to n3 restart, partitioned from the
+ * rest.
+ */
 function restarted(isReplaced: boolean, r: number, w: number, storage: string): string {
   const starts = [6, 7, 8].flatMap((node, i) => [
     `{ at: 2s, start: n${node}, id: start-${node} }`,
@@ -94,7 +97,7 @@ test.each([
   [true, 2, 2, LOG],
   [true, 1, 3, LOG],
 ])(
-  'whoever restarts goes by no older ring than before: replaced %s, R = %i, W = %i, %s',
+  'a restarted node does not fall back to an older ring: replaced %s, R = %i, W = %i, %s',
   (...of) => {
     for (const seed of ['1', '2']) {
       expect(verdictsOf(restarted(...of), seed)).toEqual([
@@ -106,7 +109,7 @@ test.each([
   },
 );
 
-/** n1 goes by the next version, of which the others hear 40 ms later; what it asks of them comes twice. */
+/** n1 adopts the next ring version 40 ms before the others, and its requests are duplicated. */
 function askedTwice(): string {
   const operations = range(1, 40).flatMap((key) => [
     `{ at: 12s, operation: create, key: k${key}, value: v0, coordinator: n1 }`,
@@ -114,7 +117,7 @@ function askedTwice(): string {
     `{ at: 30s, operation: read, key: k${key}, coordinator: n1 }`,
   ]);
   return `
-name: refused, then carried out
+name: a write is rejected, then applied
 duration: 60s
 cluster:
   nodes: 6
@@ -135,14 +138,14 @@ expect: [acknowledgedWritesSurvive]
 `;
 }
 
-test('a write that was refused for its ring, by all, may yet take effect', () => {
+test('a write that all replicas reject for its ring version may still take effect', () => {
   const verdicts = ['1', '2', '3', '4'].flatMap((seed) => verdictsOf(askedTwice(), seed));
   expect(verdicts).toEqual(Array(4).fill('acknowledgedWritesSurvive: pass'));
 });
 
-/** n2 goes, and tells n1 what it has of "k5" while it is storing more of it. */
+/** n2 is removed, and lists its version of "k5" for n1 while a newer write is in flight. */
 const BEING_STORED = `
-name: a write amid a movement
+name: a write during a ring change
 duration: 1s
 cluster:
   nodes: 5
@@ -160,11 +163,11 @@ faults:
 expect: [quorumsKeepAcknowledged]
 `;
 
-test('what a node was storing when a movement began comes to whoever takes its place', () => {
+test('a write in flight at the start of a ring change reaches the new replica', () => {
   expect(verdictsOf(BEING_STORED, '1033')).toEqual(['quorumsKeepAcknowledged: pass']);
 });
 
-/** n3 stores a write that no other replica has heard of, leaves, comes back, and is asked for that write again. */
+/** Only n3 stores a write. It leaves the ring, rejoins and receives a retry of that write. */
 const ASKED_AGAIN = `
 name: a write from before its replica left
 duration: 1s
@@ -185,11 +188,11 @@ faults:
 expect: [quorumsKeepAcknowledged]
 `;
 
-test('what a replica says again that it stored it has, though it was off the ring', () => {
+test('a replica that rejoined the ring acknowledges a retry only if it has the write', () => {
   expect(verdictsOf(ASKED_AGAIN, '7794')).toEqual(['quorumsKeepAcknowledged: pass']);
 });
 
-/** The same, so long after the write that what deleted it would be forgotten. */
+/** Like ASKED_AGAIN, but the retry arrives after the tombstone grace period. */
 const ASKED_LATE = `
 name: a write from long before its replica left
 duration: 2s
@@ -208,6 +211,6 @@ faults:
 expect: [quorumsKeepAcknowledged]
 `;
 
-test('what a replica cannot know any more it does not say', () => {
+test('a replica does not acknowledge a retry of a dropped write that is older than the grace period', () => {
   expect(verdictsOf(ASKED_LATE, '12989')).toEqual(['quorumsKeepAcknowledged: pass']);
 });

@@ -14,7 +14,7 @@ function failed(text: string, seed: string): string[] {
 test.each([
   ['18', 'acknowledgedWritesSurvive'],
   ['487', 'deletesStayDeleted'],
-])('a retry that is stamped anew can undo what came after it: seed %s, %s', (seed, check) => {
+])('a retry that gets a new version can overwrite a later write: seed %s, %s', (seed, check) => {
   expect(failed(shipped.replace('stamp: client', 'stamp: coordinator'), seed)).toContain(check);
   expect(failed(shipped, seed)).toEqual([]);
 });

@@ -1,11 +1,19 @@
-import { SHIPPED_TWINS, SHIPPED_YAML, scenarioOf } from '../support/yaml-files';
 import { differences } from '../support/differences';
+import { scenarioOf, SHIPPED_TWINS, SHIPPED_YAML } from '../support/yaml-files';
 import { unmet } from '../support/shipped-runs';
 
-/** Two hundred are in shipped-yaml.slow.ts. */
-const SEEDS = ['1', '2', 'another'];
+test('at least 12 scenarios are shipped', () => {
+  expect(SHIPPED_YAML.length).toBeGreaterThanOrEqual(12);
+});
 
-test('there are six', () => {
+// shipped-yaml.slow.ts runs 200 seeds.
+test.each(SHIPPED_YAML)('%s meets its expectations', (_, text) => {
+  expect(unmet(text, '1')).toEqual([]);
+});
+
+const TWIN_SEEDS = ['1', '2', 'another'];
+
+test('at least six twins are shipped', () => {
   expect(SHIPPED_TWINS.length).toBeGreaterThanOrEqual(6);
 });
 
@@ -13,7 +21,7 @@ describe.each(SHIPPED_TWINS)('the twin %s', (name, text) => {
   const wrong = scenarioOf(text);
   const right = scenarioOf(SHIPPED_YAML.find(([of]) => `twins/${of}` === name)![1]);
 
-  test('differs from its namesake in one setting of a protocol', () => {
+  test('differs from the original scenario in one protocol setting', () => {
     const { expect: hold, expectFailure, name: title, ...rest } = right;
     expect([hold.length > 0, expectFailure.length, title]).toEqual([true, 0, expect.any(String)]);
     const changed = differences(rest, {
@@ -26,13 +34,13 @@ describe.each(SHIPPED_TWINS)('the twin %s', (name, text) => {
     expect(changed[0]).toMatch(/^cluster\.(membership|store)\./);
   });
 
-  test('says which of the same checks is there to fail', () => {
+  test("expects exactly one of the original's checks to fail", () => {
     const both = [...wrong.expect, ...wrong.expectFailure];
     expect(wrong.expectFailure).toHaveLength(1);
     for (const expectation of both) expect(right.expect).toContainEqual(expectation);
   });
 
-  test.each(SEEDS)('fails it, and no other, with seed %s', (seed) => {
+  test.each(TWIN_SEEDS)('fails that check and no other with seed %s', (seed) => {
     expect(unmet(text, seed)).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** Operators that do not know of each other change the ring beneath clients that write. */
+/** Independent operators change the ring concurrently while clients write. */
 
 import { runScenario, type SimulationEvent } from '../../src/index';
 import { scenarioOf, unmetOf } from '../support/yaml-files';
@@ -32,7 +32,7 @@ function runOf(faults: string, seed: string) {
   return [...run.events.where({ kind: 'ringChanged' })];
 }
 
-/** The rings that nodes went by under each epoch that they did not agree on. */
+/** Lists the epochs for which nodes adopted different rings. */
 function disagreements(changes: readonly RingChanged[]): string[] {
   const ofEpoch = new Map<number, Set<number>>();
   for (const { epoch, checksum } of changes) {
@@ -42,14 +42,14 @@ function disagreements(changes: readonly RingChanged[]): string[] {
   return others.map(([epoch, checksums]) => `epoch ${epoch}: ${[...checksums].join(', ')}`);
 }
 
-/** What each node went by in the end. */
+/** Each node's final ring. */
 function newest(changes: readonly RingChanged[]): Map<string, object> {
   return new Map(changes.map(({ node, added, taken, moving }) => [node, { added, taken, moving }]));
 }
 
 const ALL = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];
 
-test('two commands at once, at two nodes, are both carried out, one after the other', () => {
+test('concurrent commands at two nodes are both applied, one after the other', () => {
   const faults = `
   - { at: 20s, addOwner: { node: n6, by: n1 } }
   - { at: 20s, addOwner: { node: n7, by: n5 } }
@@ -63,7 +63,7 @@ test('two commands at once, at two nodes, are both carried out, one after the ot
   }
 });
 
-test('of commands on both sides of a split that of fewer owners waits until they meet', () => {
+test('a command on the minority side of a partition waits until it heals', () => {
   const faults = `
   - { at: 20s, partition: { groups: [[n1, n2, n6], [n3, n4, n5, n7]], for: 15s } }
   - { at: 22s, addOwner: { node: n6, by: n1 } }

@@ -1,9 +1,9 @@
-/** Hybrid clocks under many writes, with clocks that are right and with one that is ahead. */
+/** Hybrid clocks under a high write rate, with correct clocks and with one fast clock. */
 
 import { runScenario } from '../../src/index';
 import { scenarioOf } from '../support/yaml-files';
 
-/** Ten clients write three thousand times a second: three times a tick. */
+/** Ten clients write 3,000 times per second, which is three times per tick. */
 function writes(faults: string, more = ''): string {
   return `
 duration: 4s
@@ -22,17 +22,17 @@ faults: ${faults}
 test.each([
   [0, '[]'],
   [300, '[{ at: 1s, clock: { nodes: n2, step: 300ms } }]'],
-])('stamps are ahead of the time by no more than clocks are: %i ms', (apart, faults) => {
+])('timestamps lead true time by at most the clock skew of %i ms', (apart, faults) => {
   const run = runScenario(scenarioOf(writes(faults), '1'), { seed: '1' });
   const ended = [...run.events.where({ kind: 'completed' })];
   expect(ended.length).toBeGreaterThan(1500);
   const ahead = ended.map(({ time, version }) => version.timestamp - time);
   expect(Math.max(...ahead)).toBeLessThanOrEqual(apart);
-  // And by as much, where one has heard of the clock that is.
+  // The bound is nearly reached, because the fast clock's timestamps propagate.
   expect(Math.max(...ahead)).toBeGreaterThan(apart - 10);
 });
 
-test('a clock that is further ahead than clocks may be apart puts no other ahead, and its writes are refused', () => {
+test('a clock beyond maxClockOffset has its writes rejected and does not advance other clocks', () => {
   const ahead = '[{ at: 1s, clock: { nodes: n2, step: 1h } }]';
   const run = runScenario(scenarioOf(writes(ahead, ', maxClockOffset: 50ms'), '1'), { seed: '1' });
   const ended = [...run.events.where({ kind: 'completed' })];
