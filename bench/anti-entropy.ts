@@ -1,4 +1,4 @@
-/** What is measured of repair: how it grows with the keys and with what differs. */
+/** Measures how the cost of repair grows with the number of keys and of differences. */
 
 import { StoreWorld } from './store-world';
 
@@ -8,12 +8,12 @@ const DIFFERENCES = 10;
 interface RepairLine {
   readonly what: string;
   readonly figure: string;
-  readonly beside: string;
+  readonly reference: string;
   readonly ratio: string;
   readonly goal: string;
 }
 
-/** The lines, each when it is measured. */
+/** Yields each result as soon as it is measured. */
 export function* repairLines(): Generator<RepairLine> {
   yield merkleLine();
   yield reReplicationLine();
@@ -34,7 +34,7 @@ interface Cost {
   readonly seconds: number;
 }
 
-/** Two nodes with all keys, of which one has some newer: until both have begun a comparison. */
+/** Runs one anti-entropy round in each direction between two nodes that differ in a few keys. */
 function exchange(kind: 'full' | 'merkle'): Cost {
   const everyTicks = 100;
   const world = filled(new StoreWorld(2, { antiEntropy: { kind, everyTicks } }), KEYS);
@@ -51,15 +51,15 @@ function merkleLine(): RepairLine {
   const full = exchange('full');
   const ms = ({ seconds }: Cost) => `${(1000 * seconds).toFixed(0)} ms`;
   return {
-    what: `Merkle exchange, ${KEYS} keys, ${DIFFERENCES} differences, either node once`,
+    what: `Merkle exchange, ${KEYS} keys, ${DIFFERENCES} differences, one round in each direction`,
     figure: `${merkle.bytes} bytes, ${ms(merkle)}`,
-    beside: `full exchange: ${full.bytes} bytes, ${ms(full)}`,
+    reference: `full exchange: ${full.bytes} bytes, ${ms(full)}`,
     ratio: `${((100 * merkle.bytes) / full.bytes).toFixed(2)} % of the bytes`,
     goal: 'under 1 %',
   };
 }
 
-/** Four nodes with three replicas of each key; one fails. */
+/** Removes one of four nodes, with three replicas per key, and runs until repair is done. */
 function reReplication(keys: number) {
   const world = filled(new StoreWorld(4), keys);
   const startedAt = performance.now();
@@ -77,8 +77,8 @@ function reReplicationLine(): RepairLine {
   return {
     what: `re-replication after a failure, ${KEYS} keys on 4 nodes`,
     figure: `${seconds.toFixed(2)} s, ${messages} messages`,
-    beside: `a quarter of the keys: ${fewer.seconds.toFixed(2)} s`,
-    ratio: `${growth.toFixed(1)} times the time for 4 times the keys`,
+    reference: `a quarter of the keys: ${fewer.seconds.toFixed(2)} s`,
+    ratio: `${growth.toFixed(1)} times as long for 4 times as many keys`,
     goal: 'none',
   };
 }

@@ -1,8 +1,8 @@
 /**
- * Averaging gossip (Jelasity, Montresor and Babaoglu, 2005) as a user would write it: each period
- * a node sends its value to one random peer, who answers with its own, and both take the mean. Run
- * in a process of its own, with the fingerprint on: what a protocol event (a delivered message or
- * a timer) costs the processor, and a node the memory, from small clusters to very large ones.
+ * Averaging gossip (Jelasity, Montresor and Babaoglu, 2005), written as a user would write it. In
+ * each period a node exchanges values with one random peer, and both adopt the mean. Measures CPU
+ * time per protocol event (a delivered message or a timer) and memory per node at several cluster
+ * sizes. Runs in a child process with fingerprinting on.
  */
 
 import type { Address } from '../src/node/address';
@@ -12,7 +12,7 @@ import { Catalog, type Message } from '../src/node/message';
 import { Kernel } from '../src/simulation/kernel';
 import { inChild } from './child';
 
-/** A value, in millionths: below 1,000. */
+/** A value below 1,000, in millionths. */
 interface Value {
   readonly kind: 'value';
   readonly way: 'there' | 'back';
@@ -58,7 +58,7 @@ class Averaging implements Program {
   }
 
   leave(): void {
-    // Nobody keeps a list of members.
+    // This protocol has no membership list.
   }
 
   onDisk(): void {
@@ -79,23 +79,23 @@ class Averaging implements Program {
 }
 
 export interface AveragingFigures {
-  /** Protocol events a second of processor time. */
+  /** Protocol events per second of CPU time. */
   readonly eventsPerSecond: number;
-  /** Peak memory, of the whole process and of what is more than before there were nodes. */
+  /** Peak memory per node, including and excluding the process's baseline. */
   readonly bytesPerNode: number;
   readonly ownBytesPerNode: number;
-  /** From making the cluster to all nodes started, processor time. */
+  /** CPU time to create and start the cluster, per node. */
   readonly startNsPerNode: number;
-  /** The share of the first deviation that is left: nearly 0 where it works. */
+  /** The fraction of the initial deviation that remains. Near 0 if the protocol converged. */
   readonly deviationLeft: number;
 }
 
-/** How it does with so many nodes. */
+/** Runs the benchmark in a child process. */
 export function measureAveraging(nodes: number): AveragingFigures {
   return inChild('averaging', [String(nodes)]) as AveragingFigures;
 }
 
-/** What such a process does. */
+/** The child process's entry point. */
 export function averagingChild(nodes: number): AveragingFigures {
   const bare = process.resourceUsage().maxRSS;
   let mark = process.cpuUsage();
@@ -119,7 +119,7 @@ export function averagingChild(nodes: number): AveragingFigures {
   for (let node = 1; node <= nodes; node++) simulation.start(node);
   const starting = seconds();
   const first = deviation(simulation, nodes);
-  // Long enough for the compiler, and then for four million events and three periods at least.
+  // Warm up the JIT, then measure at least four million events and three periods.
   const warm = PERIOD_TICKS * Math.max(1, Math.ceil(300_000 / nodes));
   simulation.advance(warm);
   const before = simulation.net.counts.delivered;
@@ -138,7 +138,7 @@ export function averagingChild(nodes: number): AveragingFigures {
   };
 }
 
-/** The mean distance of the values from their mean. */
+/** The mean absolute deviation of the nodes' values. */
 function deviation(simulation: Kernel, nodes: number): number {
   const values = Float64Array.from(
     { length: nodes },

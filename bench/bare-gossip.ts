@@ -1,7 +1,7 @@
 /**
- * The reference loop for heartbeat gossip: nothing but tables in typed arrays, rows copied to as
- * many random others each period, and merged by the larger heartbeat. No events, no fingerprint,
- * no failures: what the work itself costs.
+ * A minimal implementation of heartbeat gossip, as a lower bound on its cost. Each period, every
+ * node copies its table to `fanOut` random peers, which keep the higher heartbeats. It has no
+ * events, fingerprint or failures.
  */
 
 export interface BareGossip {

@@ -1,6 +1,6 @@
-/** The reference for the queue: a binary heap by (time, sequence) in typed arrays, no payload. */
+/** The baseline for the scheduler: a binary heap in typed arrays, ordered by (time, sequence). */
 
-/** Nanoseconds to take the first entry and put one in, with so many pending. */
+/** Returns the nanoseconds per pop and push on a heap with `pending` entries. */
 export function bareHeap(pending: number, rounds: number, delays: Int32Array): number {
   const time = new Float64Array(pending + 1);
   const sequence = new Float64Array(pending + 1);

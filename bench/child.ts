@@ -1,10 +1,10 @@
-/** A measurement in a process of its own, so that it neither finds nor leaves anything behind. */
+/** Runs a measurement in a child process, to isolate its heap and JIT state. */
 
 import { spawnSync } from 'node:child_process';
 
 /**
- * What this program measures when it is called with the words; `main.ts` knows them.
- * @param flags for Node.js
+ * Runs the measurement named `what` in `main.ts` and returns its JSON result.
+ * @param flags Node.js options for the child process
  */
 export function inChild(
   what: string,

@@ -1,6 +1,6 @@
 /**
- * The tail of heartbeat gaps as it is, beside the bound from which the fan-out is derived
- * (`src/node/membership/heartbeat/fan-out.ts`).
+ * Compares the measured distribution of heartbeat gaps with the tail bound from which the gossip
+ * fan-out is derived.
  */
 
 import { Application } from '../src/experiment/application';
@@ -9,14 +9,14 @@ import { readConf } from '../src/scenario/formats/conf/read';
 
 interface MemberRow {
   readonly heartbeat: number;
-  /** The observer's heartbeat when this one last rose. */
+  /** The observer's own heartbeat when it last saw this member's heartbeat increase. */
   readonly heardAt: number;
 }
 
-/** Everybody has joined by then, at any size. */
+/** All nodes have joined by this tick, at any cluster size. */
 const SETTLED_TICK = 60;
 
-/** How many (observer, subject, tick) had each gap, over so many seeds and ticks a seed. */
+/** Returns a histogram of gap lengths over all (observer, member, tick) triples and all seeds. */
 export function gapCounts(nodes: number, loss: number, seeds: number, ticks: number): number[] {
   const { scenario } = readConf('gaps.conf', Buffer.from(`MAX_NNB: ${nodes}\nSINGLE_FAILURE: 1\n`));
   const network = {
@@ -31,7 +31,7 @@ export function gapCounts(nodes: number, loss: number, seeds: number, ticks: num
       simulation.advance(tick);
       for (let node = 1; node <= nodes; node++) {
         const { members } = simulation.inspect(node) as { members: readonly MemberRow[] };
-        // Raised after this tick's mail was read.
+        // The node increments its heartbeat after it processes the tick's messages.
         const now = members[0]!.heartbeat - 1;
         for (const { heardAt } of members.slice(1)) {
           const gap = now - heardAt;
@@ -43,13 +43,13 @@ export function gapCounts(nodes: number, loss: number, seeds: number, ticks: num
   return Array.from(counts, (count: number | undefined) => count ?? 0);
 }
 
-/** The share of gaps of `gap` ticks or more. */
+/** The fraction of gaps that last at least `gap` ticks. */
 export function tailShare(counts: readonly number[], gap: number): number {
   const sum = (from: number) => counts.slice(from).reduce((total, count) => total + count, 0);
   return sum(gap) / sum(0);
 }
 
-/** What the rule assumes that share to be at most, at its design loss. */
+/** The upper bound on that fraction that the fan-out rule assumes at its design loss rate. */
 export function tailBound(
   nodes: number,
   failTicks: number,
@@ -60,7 +60,7 @@ export function tailBound(
   return Math.exp(-reachExponent(nodes, fanOut) * Math.max(0, gap - spreadPeriods(nodes, fanOut)));
 }
 
-/** The table of docs/measurements.md: measured share / bound. */
+/** Prints the measured fraction and the bound for each gap length. */
 export function printGapTails(): void {
   const sizes = [
     { nodes: 10, seeds: 200, ticks: 500 },
@@ -70,7 +70,9 @@ export function printGapTails(): void {
   for (const { nodes, seeds, ticks } of sizes) {
     const counts = gapCounts(nodes, 0.1, seeds, ticks);
     const fanOut = fanOutFor(nodes, 5, 20);
-    process.stdout.write(`gaps at ${nodes} nodes, fan-out ${fanOut}, 10 % lost: measured, bound\n`);
+    process.stdout.write(
+      `heartbeat gaps, ${nodes} nodes, fan-out ${fanOut}, 10 % loss (measured, bound):\n`,
+    );
     for (let gap = 4; tailShare(counts, gap) > 0; gap++) {
       const share = tailShare(counts, gap).toExponential(1);
       const bound = tailBound(nodes, 5, 20, gap).toExponential(1);

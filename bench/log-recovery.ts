@@ -1,4 +1,4 @@
-/** How fast a log is read back after a start, beside the same entries as lines of JSON. */
+/** Measures WAL replay speed, compared with parsing the same entries as JSON lines. */
 
 import { type DiskTask, RESUME } from '../src/node/storage/disk-task';
 import { encodeHeader } from '../src/node/storage/file-header';
@@ -12,7 +12,7 @@ const VALUE = 'v'.repeat(100);
 export interface RecoveryLine {
   readonly what: string;
   readonly figure: string;
-  readonly beside: string;
+  readonly reference: string;
   readonly ratio: string;
   readonly goal: string;
 }
@@ -22,11 +22,11 @@ function entryOf(i: number): WalEntry {
   return { number: i + 1, key: `key ${i}`, record: { version, deleted: false, value: VALUE } };
 }
 
-/** The shortest time of an action, in seconds: what else the machine does only adds to it. */
+/** Returns the fastest of several runs in seconds, because other load only adds time. */
 function seconds(action: () => number): number {
   const times = Array.from({ length: ROUNDS }, () => {
     const startedAt = performance.now();
-    if (action() !== ENTRIES) throw new Error('not all of it came back');
+    if (action() !== ENTRIES) throw new Error('not all entries were recovered');
     return (performance.now() - startedAt) / 1000;
   });
   return Math.min(...times);
@@ -67,9 +67,9 @@ export function recoveryLines(): RecoveryLine[] {
   const pace = (took: number) => `${(ENTRIES / took / 1e6).toFixed(2)} M records/s`;
   return [
     {
-      what: `recovery of a log of ${ENTRIES} records, ${(log.length / 1e6).toFixed(1)} MB`,
+      what: `WAL replay, ${ENTRIES} records, ${(log.length / 1e6).toFixed(1)} MB`,
       figure: `${ours.toFixed(2)} s, ${pace(ours)}`,
-      beside: `the same as lines of JSON: ${json.toFixed(2)} s, ${pace(json)}`,
+      reference: `the same records as JSON lines: ${json.toFixed(2)} s, ${pace(json)}`,
       ratio: `${(ours / json).toFixed(1)} times as long`,
       goal: 'none',
     },

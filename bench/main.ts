@@ -1,6 +1,6 @@
 /**
- * `make bench`: where we stand, as ratios to what runs beside us in the same minute. It measures
- * and asserts nothing; the goals are those of docs/measurements.md.
+ * `make bench`: prints the simulator's performance figures, most as ratios to a baseline measured
+ * in the same run. It asserts nothing.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -47,7 +47,7 @@ function membership(nodes: number): Scenario {
   return readConf('bench.conf', Buffer.from(text)).scenario;
 }
 
-/** The whole program beside `node -e 0`, in turn. */
+/** Times the CLI end to end, alternating with `node -e 0`. */
 function wholeProgram(): void {
   const folder = mkdtempSync(join(tmpdir(), 'ringsim-bench-'));
   const time = (args: string[]) => {
@@ -64,13 +64,13 @@ function wholeProgram(): void {
   rmSync(folder, { recursive: true });
   const [a, b] = [median(ours), median(bare)];
   print('./Application testcases/create.conf', `${a.toFixed(0)} ms`, {
-    beside: `node -e 0: ${b.toFixed(0)} ms`,
-    ratio: `+${(a - b).toFixed(0)} ms`,
-    goal: '+30 ms',
+    reference: `node -e 0: ${b.toFixed(0)} ms`,
+    ratio: `${(a / b).toFixed(1)} times as long`,
+    goal: 'at most 3 times as long',
   });
 }
 
-/** Takes the first entry and puts one in, with so many pending. */
+/** Times one scheduler pop and push with `pending` entries queued. */
 function queue(pending: number, published: string, goal: string): void {
   const rounds = 2_000_000;
   const delays = new Int32Array(1 << 16);
@@ -89,14 +89,14 @@ function queue(pending: number, published: string, goal: string): void {
   };
   const ns = median([round(), round(), round(), round(), round()]);
   const heap = bareHeap(pending, rounds, delays);
-  print(`queue, take and put, ${pending} pending`, `${ns.toFixed(0)} ns`, {
-    beside: `bare heap in typed arrays: ${heap.toFixed(0)} ns; a bare wheel, as published: ${published} ns`,
+  print(`scheduler, pop and push, ${pending} pending`, `${ns.toFixed(0)} ns`, {
+    reference: `minimal binary heap: ${heap.toFixed(0)} ns; published figure for a minimal timing wheel: ${published} ns`,
     ratio: (ns / heap).toFixed(2),
     goal,
   });
 }
 
-/** Heartbeat gossip beside the same merges and nothing else. */
+/** Compares heartbeat gossip with a minimal loop that performs the same merges. */
 function gossip(nodes: number, ticks: number): void {
   const { cluster, network } = membership(nodes);
   const { failTicks, removeTicks } = asHeartbeat(cluster.membership)!;
@@ -126,13 +126,13 @@ function gossip(nodes: number, ticks: number): void {
   const ratio = median(pairs.map((pair) => pair.ours.message / pair.bare));
   const bareNs = 1e9 * median(pairs.map((pair) => pair.bare));
   print(`gossip, ${nodes} nodes, fan-out ${fanOut}`, `${(events / 1e6).toFixed(2)} M events/s`, {
-    beside: `bare loop: ${bareNs.toFixed(0)} ns a message`,
-    ratio: `${ratio.toFixed(2)} times that`,
-    goal: '1.5 times',
+    reference: `minimal loop: ${bareNs.toFixed(0)} ns per message`,
+    ratio: `${ratio.toFixed(2)} times as long per message`,
+    goal: '1.5 times as long',
   });
 }
 
-/** Delivered messages and the nodes' periods: what ran protocol code. */
+/** Counts the events that ran protocol code: delivered messages and periodic timers. */
 function protocolEvents({ simulation }: Application): { delivered: number; timers: number } {
   const { delivered } = simulation.net.counts;
   return { delivered, timers: simulation.now * simulation.upNodes().length };
@@ -140,7 +140,7 @@ function protocolEvents({ simulation }: Application): { delivered: number; timer
 
 const CLIENTS_AND_FAULTS = join(ROOT, 'testcases', 'minority.yaml');
 
-/** Clients and faults, by what is done with the events, in turn. */
+/** Measures the cost of each event recording level on a scenario with clients and faults. */
 function events(): void {
   const rounds = Array.from({ length: 3 }, () => {
     const paces = VARIANTS.map((variant) => [variant, measureEvents(CLIENTS_AND_FAULTS, variant)]);
@@ -155,14 +155,14 @@ function events(): void {
       ),
     );
     print(`testcases/minority.yaml, ${variant}`, inMillions(pace), {
-      beside: `no fingerprint: ${inMillions(bare)}`,
+      reference: `no fingerprint: ${inMillions(bare)}`,
       ratio: `${(100 * cost).toFixed(0)} % more time`,
       goal: variant === 'outcomes' ? 'over 1 M events/s and under 20 % more time' : 'none',
     });
   }
 }
 
-/** The same scenario, longer: what an event costs must not depend on how many came before. */
+/** Lengthens the same scenario, to check that the cost per event does not grow with run length. */
 function slope(times: number): void {
   const pairs = Array.from({ length: 3 }, () => ({
     short: measureEvents(CLIENTS_AND_FAULTS, 'outcomes').eventsPerSecond,
@@ -172,41 +172,41 @@ function slope(times: number): void {
   const long = median(pairs.map((pair) => pair.long));
   const short = median(pairs.map((pair) => pair.short));
   print(`testcases/minority.yaml, ${times} times as long, outcomes`, inMillions(long), {
-    beside: `as it is: ${inMillions(short)}`,
-    ratio: `${ratio.toFixed(2)} times its time an event`,
+    reference: `original length: ${inMillions(short)}`,
+    ratio: `${ratio.toFixed(2)} times as long per event`,
     goal: 'none',
   });
 }
 
-/** PeerSim's event-driven averaging gossip, events and bytes a node, on a like machine when quiet. */
+/** Figures for PeerSim's event-driven averaging gossip, measured on a similar idle machine. */
 const PEERSIM = [
-  { nodes: 1_000, beside: 'nothing', goal: 'none' },
-  { nodes: 10_000, beside: '3.2 M events/s, 11,000 bytes a node', goal: 'faster' },
-  { nodes: 100_000, beside: '1.6 M events/s, 1,800 bytes a node', goal: 'faster' },
-  { nodes: 1_000_000, beside: '0.79 M events/s, 548 bytes a node', goal: 'faster, 500 bytes' },
+  { nodes: 1_000, reference: 'no figure', goal: 'none' },
+  { nodes: 10_000, reference: '3.2 M events/s, 11,000 bytes per node', goal: 'faster' },
+  { nodes: 100_000, reference: '1.6 M events/s, 1,800 bytes per node', goal: 'faster' },
+  { nodes: 1_000_000, reference: '0.79 M events/s, 548 bytes per node', goal: 'faster, 500 bytes' },
 ];
 
-/** A user's small protocol on larger and larger clusters. */
+/** Measures a small user-defined protocol at increasing cluster sizes. */
 function averaging(): void {
   let smallest = 0;
-  for (const { nodes, beside, goal } of PEERSIM) {
-    // The largest takes as long as all others together.
+  for (const { nodes, reference, goal } of PEERSIM) {
+    // Run the largest size only once, because it takes as long as all the others together.
     const runs = (nodes < 1_000_000 ? [1, 2, 3] : [1]).map(() => measureAveraging(nodes));
     const pace = median(runs.map(({ eventsPerSecond }) => eventsPerSecond));
     const bytes = median(runs.map(({ bytesPerNode }) => bytesPerNode));
     const own = median(runs.map(({ ownBytesPerNode }) => ownBytesPerNode));
     const start = median(runs.map(({ startNsPerNode }) => startNsPerNode));
     if (smallest === 0) smallest = pace;
-    const memory = `${bytes.toFixed(0)} bytes a node, ${own.toFixed(0)} without Node.js itself`;
+    const memory = `${bytes.toFixed(0)} bytes per node (${own.toFixed(0)} excluding Node.js itself), ${start.toFixed(0)} ns per node start`;
     print(`averaging gossip, ${nodes} nodes, fingerprint on`, `${inMillions(pace)}, ${memory}`, {
-      beside: `PeerSim, as measured elsewhere: ${beside}; a start takes ${start.toFixed(0)} ns here`,
-      ratio: `${(smallest / pace).toFixed(2)} times the time an event of 1,000 nodes`,
+      reference: `PeerSim, measured separately: ${reference}`,
+      ratio: `${(smallest / pace).toFixed(2)} times as long per event as with 1,000 nodes`,
       goal,
     });
   }
 }
 
-/** Many seeds by the whole program. */
+/** Times a seed sweep through the CLI. */
 function seeds(count: number): void {
   const sweep = ['run', CLIENTS_AND_FAULTS, '--seeds', `1..${count}`, '--quiet'];
   const startedAt = performance.now();
@@ -214,7 +214,7 @@ function seeds(count: number): void {
   const seconds = (performance.now() - startedAt) / 1000;
   if (child.status !== 0) throw new Error(child.stderr.toString());
   print(`./Application testcases/minority.yaml --seeds 1..${count}`, `${seconds.toFixed(1)} s`, {
-    beside: 'nothing',
+    reference: 'none',
     ratio: `${(count / seconds).toFixed(1)} seeds/s`,
     goal: 'none',
   });
@@ -224,12 +224,12 @@ function inMillions(eventsPerSecond: number): string {
   return `${(eventsPerSecond / 1e6).toFixed(2)} M events/s`;
 }
 
-/** A whole membership run in a process of its own, logs rendered. */
+/** Times a complete membership scenario, including log formatting, in a child process. */
 function wholeRun(nodes: number, goal: string): void {
   const { seconds, peakKB } = inChild('whole run', [String(nodes)]) as WholeRun;
   const peak = `${(peakKB / 1024).toFixed(0)} MB`;
   print(`700 ticks, ${nodes} nodes`, `${seconds.toFixed(2)} s, ${peak}`, {
-    beside: 'the originals in C++: 1 to 46 s at 100 nodes, not to be had at 1,000',
+    reference: 'the original C++ implementations: 1 to 46 s at 100 nodes, no result at 1,000',
     ratio: '',
     goal,
   });
@@ -238,7 +238,7 @@ function wholeRun(nodes: number, goal: string): void {
 interface WholeRun {
   readonly seconds: number;
   readonly peakKB: number;
-  /** So that the logs are made. */
+  /** The size of the log. Returned so that formatting is not optimized away. */
   readonly characters: number;
 }
 
@@ -253,18 +253,19 @@ function wholeRunChild(nodes: number): WholeRun {
   return { seconds, peakKB, characters };
 }
 
-interface Beside {
-  readonly beside: string;
+interface Comparison {
+  readonly reference: string;
   readonly ratio: string;
   readonly goal: string;
 }
 
-function print(what: string, figure: string, { beside, ratio, goal }: Beside): void {
-  process.stdout.write(`${what}: ${figure}${ratio === '' ? '' : ` (${ratio})`}; goal ${goal}\n`);
-  process.stdout.write(`    beside ${beside}\n`);
+function print(what: string, figure: string, { reference, ratio, goal }: Comparison): void {
+  const target = goal === 'none' ? '' : `; target: ${goal}`;
+  process.stdout.write(`${what}: ${figure}${ratio === '' ? '' : ` (${ratio})`}${target}\n`);
+  if (reference !== 'none') process.stdout.write(`    ${reference}\n`);
 }
 
-/** What `inChild` calls. */
+/** The measurements that `inChild` can run, by name. */
 const CHILDREN: Readonly<Record<string, (words: readonly string[]) => unknown>> = {
   events: scenarioEventsChild,
   'whole run': ([nodes]) => wholeRunChild(Number(nodes)),
@@ -281,8 +282,8 @@ async function main(): Promise<void> {
     return;
   }
   wholeProgram();
-  queue(1_000, '20 to 39', 'twice the wheel');
-  queue(100_000, '15 to 28', 'twice the wheel');
+  queue(1_000, '20 to 39', 'at most twice the published figure');
+  queue(100_000, '15 to 28', 'at most twice the published figure');
   queue(1_000_000, '204', 'none');
   gossip(10, 20_000);
   gossip(100, 1_000);
@@ -290,13 +291,13 @@ async function main(): Promise<void> {
   events();
   slope(8);
   averaging();
-  for (const { what, figure, ...beside } of ringLines()) print(what, figure, beside);
-  for (const { what, figure, ...beside } of swimLines()) print(what, figure, beside);
-  for (const { what, figure, ...beside } of storeLines()) print(what, figure, beside);
-  for (const { what, figure, ...beside } of operationPathLines()) print(what, figure, beside);
-  for (const { what, figure, ...beside } of repairLines()) print(what, figure, beside);
-  for (const { what, figure, ...beside } of recoveryLines()) print(what, figure, beside);
-  for (const { what, figure, ...beside } of millionKeysLines()) print(what, figure, beside);
+  for (const { what, figure, ...reference } of ringLines()) print(what, figure, reference);
+  for (const { what, figure, ...reference } of swimLines()) print(what, figure, reference);
+  for (const { what, figure, ...reference } of storeLines()) print(what, figure, reference);
+  for (const { what, figure, ...reference } of operationPathLines()) print(what, figure, reference);
+  for (const { what, figure, ...reference } of repairLines()) print(what, figure, reference);
+  for (const { what, figure, ...reference } of recoveryLines()) print(what, figure, reference);
+  for (const { what, figure, ...reference } of millionKeysLines()) print(what, figure, reference);
   seeds(40);
   wholeRun(100, 'under 1 s');
   wholeRun(500, 'none');

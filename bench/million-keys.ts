@@ -1,6 +1,6 @@
 /**
- * What a million keys a node cost. One node restarts by itself; of three that each have all keys one is down while
- * some are written, another restarts, and the first comes back; then it loses its disk.
+ * Measures nodes with a million keys each: the restart of a single node, and a three-node cluster
+ * in which one node misses writes, another restarts, and the first returns and then loses its disk.
  */
 
 import { PerformanceObserver } from 'node:perf_hooks';
@@ -23,10 +23,10 @@ import type { StoreLine } from './store';
 
 const KEYS = 1_000_000;
 const WRITES = 5_000;
-/** Entries of a snapshot that are made at a time. */
+/** The number of snapshot entries encoded per chunk. */
 const PART = 10_000;
 const VALUE = 'v'.repeat(80);
-/** Each compares with either of the others. */
+/** The anti-entropy interval. */
 const COMPARE_MS = 10_000;
 
 /** Ticks are milliseconds. */
@@ -50,16 +50,16 @@ const SCENARIO = cluster({
   membership: { periodTicks: 200, failTicks: 1_000, removeTicks: 4_000 },
 });
 
-/** What a part of the run took. */
+/** The measurements of one phase of the run. */
 interface Phase {
   readonly what: string;
-  /** Until nobody had anything more to do, without the time in which others had the machine. */
+  /** The time until all nodes were idle, excluding time spent waiting for a CPU. */
   readonly seconds: number;
-  /** The call into a node that worked longest, without the pauses of garbage collection in it. */
+  /** The longest call into a node, excluding GC pauses. */
   readonly longest: { readonly what: string; readonly ms: number };
-  /** The longest of those pauses. */
+  /** The longest GC pause. */
   readonly pauseMs: number;
-  /** Of all messages of the store but clients' operations. */
+  /** The size of all store messages except those for client operations. */
   readonly bytes: number;
 }
 
@@ -87,7 +87,7 @@ class Phases {
     this.observer.observe({ entryTypes: ['gc'] });
   }
 
-  /** Carries out a phase up to its end, and waits until the pauses that it had are known. */
+  /** Runs a phase until the nodes are idle, then waits for its GC pauses to be reported. */
   async carryOut(what: string, action: () => void): Promise<void> {
     const { world, pauses } = this;
     world.long.length = 0;
@@ -99,7 +99,7 @@ class Phases {
     const tookMs = world.settle() - startedAt;
     const seconds = (tookMs - (ownTime().waited - waited)) / 1000;
     await new Promise((resolve) => setTimeout(resolve, 100));
-    // What others had of the machine meanwhile does not count.
+    // Exclude the time during which other processes had the CPU.
     const calls = world.long.map((call) => ({
       what: call.what,
       ms: Math.min(call.ms - pausesIn(call, pauses), call.ownMs),
@@ -114,7 +114,7 @@ class Phases {
   }
 }
 
-/** How long a call stood still while garbage was collected. */
+/** Returns the total time that a call spent in GC pauses. */
 function pausesIn(call: LongCall, pauses: readonly Pause[]): number {
   const end = call.startedAt + call.ms;
   const common = pauses.map(({ startedAt, ms }) => {
@@ -138,7 +138,7 @@ function recordOf(i: number): StoredRecord {
   return { version, deleted: false, value: `${VALUE} ${i}` };
 }
 
-/** The parts of a snapshot of so many keys, of a node that has lost nothing. */
+/** Encodes the snapshot of a node with `keys` keys and no data loss. */
 function snapshotOf(keys: number): Uint8Array[] {
   const identity = { version: NO_VERSION, deleted: false, value: 'whole' };
   const first = { number: 1, key: `${INTERNAL_KEY_PREFIX}identity`, record: identity };
@@ -151,7 +151,7 @@ function snapshotOf(keys: number): Uint8Array[] {
   return [...parts, encodeTrailer({ number: keys + 1, count: keys + 1 }, true)];
 }
 
-/** Nodes whose disks have all keys. */
+/** Creates nodes whose disks already hold every key. */
 function worldOf(nodes: readonly number[], keys: number): NodeWorld {
   const { cluster: options } = SCENARIO;
   const plan = ringPlan(options);
@@ -161,7 +161,7 @@ function worldOf(nodes: readonly number[], keys: number): NodeWorld {
   return world;
 }
 
-/** One node restarts. */
+/** Measures the restart of a single node. */
 export async function restartChild(keys: number): Promise<Measured> {
   const world = worldOf([1], keys);
   const phases = new Phases(world);
@@ -176,14 +176,14 @@ export async function restartChild(keys: number): Promise<Measured> {
   return { phases: phases.done, bytesPerKey };
 }
 
-/** Three nodes, of which one is away for a while. */
+/** Measures a three-node cluster in which one node is temporarily down. */
 export async function returnChild(keys: number): Promise<readonly Phase[]> {
   const world = worldOf([1, 2, 3], keys);
   const phases = new Phases(world);
   await phases.carryOut('start', () => {
     for (const node of [1, 2, 3]) world.start(node);
   });
-  await phases.carryOut('writes while one is down', () => {
+  await phases.carryOut('writes while n3 is down', () => {
     world.crash(3);
     world.run(COMPARE_MS);
     for (let i = 0; i < WRITES; i++) {
@@ -191,21 +191,21 @@ export async function returnChild(keys: number): Promise<readonly Phase[]> {
       if (i % 10 === 0) world.run(1);
     }
   });
-  await phases.carryOut('restart of another', () => {
+  await phases.carryOut('restart of n2', () => {
     world.crash(2);
     world.start(2);
   });
-  await phases.carryOut('return', () => {
+  await phases.carryOut('return of n3', () => {
     world.start(3);
   });
-  await phases.carryOut('loss of a disk', () => {
+  await phases.carryOut('rebuild of n3', () => {
     world.crash(3);
     world.files.delete(3);
     world.start(3);
   });
   world.bytes.clear();
   world.run(3 * COMPARE_MS);
-  if (world.bytes.has('syncKeys')) throw new Error('the nodes do not have the same');
+  if (world.bytes.has('syncKeys')) throw new Error('the replicas did not converge');
   phases.end();
   return phases.done;
 }
@@ -216,7 +216,7 @@ function writeOf(i: number, keys: number): Operation {
   return { kind: 'operation', client: 0, request: i + 1, operation: 'put', key, value };
 }
 
-/** What the copies take that bring a node so many keys. */
+/** The size of the copy messages needed to transfer `keys` keys. */
 function copyBytes(keys: number): number {
   const i = KEYS / 2;
   const copy: StabilizationMessage = { kind: 'copy', key: keyOf(i), record: recordOf(i) };
@@ -229,26 +229,26 @@ export function* millionKeysLines(): Generator<StoreLine> {
   const [restart] = alone.phases;
   yield {
     what: `restart of a node with ${KEYS} keys of 100 bytes`,
-    figure: `${restart!.seconds.toFixed(1)} s, ${alone.bytesPerKey.toFixed(0)} bytes of memory a key`,
-    beside: 'nothing',
-    ratio: `pauses of garbage collection up to ${restart!.pauseMs.toFixed(0)} ms`,
+    figure: `${restart!.seconds.toFixed(1)} s, ${alone.bytesPerKey.toFixed(0)} bytes of memory per key`,
+    reference: 'none',
+    ratio: `longest GC pause ${restart!.pauseMs.toFixed(0)} ms`,
     goal: 'none',
   };
-  // Marking in steps would be work of the calls in which it happens: so it is all in pauses.
+  // Incremental marking would be charged to the calls it interrupts, so force it into pauses.
   const flags = [...room, '--no-incremental-marking'];
   const phases = inChild('return', [String(KEYS)], flags) as readonly Phase[];
   for (const { what, seconds, longest, pauseMs, bytes } of phases) {
-    const differing = { return: WRITES, 'loss of a disk': KEYS }[what];
+    const differing = { 'return of n3': WRITES, 'rebuild of n3': KEYS }[what];
     const sent = `${(bytes / 1e6).toFixed(1)} MB sent`;
     yield {
       what: `3 nodes with ${KEYS} keys each, ${what}`,
       figure: `longest call ${longest.ms.toFixed(0)} ms (${longest.what}), ${seconds.toFixed(1)} s, ${sent}`,
-      beside: `pauses of garbage collection, of all three in one process: up to ${pauseMs.toFixed(0)} ms`,
+      reference: `longest GC pause, with all three nodes in one process: ${pauseMs.toFixed(0)} ms`,
       ratio:
         differing === undefined
           ? ''
-          : `${(bytes / copyBytes(differing)).toFixed(1)} times the copies of what differs`,
-      goal: '50 ms a call',
+          : `${(bytes / copyBytes(differing)).toFixed(1)} times the size of the missing records`,
+      goal: '50 ms per call',
     };
   }
 }

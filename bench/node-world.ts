@@ -1,6 +1,6 @@
 /**
- * Whole nodes on hosts with files, one after the other on one machine: their clock is the time that their work
- * takes, and leaps to what is next where there is none. Every call into a node is timed.
+ * Runs complete nodes with in-memory files on one thread and times every call into a node. The
+ * clock follows real time while there is work and skips ahead to the next timer when there is none.
  */
 
 import type { Address } from '../src/node/address';
@@ -11,13 +11,13 @@ import { concatBytes } from '../src/node/storage/wal-format';
 import { RandomRoot } from '../src/simulation/random';
 import { ownTime } from './own-time';
 
-/** A call into a node that took a while. */
+/** A call into a node that took at least `LONG_MS`. */
 export interface LongCall {
   readonly what: string;
-  /** When it began, and how long it took, in milliseconds of the process. */
+  /** The start time and the duration, in milliseconds of `performance.now()`. */
   readonly startedAt: number;
   readonly ms: number;
-  /** How much of that the process had a processor for. */
+  /** The CPU time used by the call. */
   readonly ownMs: number;
 }
 
@@ -32,30 +32,29 @@ interface Due {
 
 type Action = () => void;
 
-/** A tick of these hosts is a millisecond. */
+/** The threshold for recording a call. One tick is one millisecond on these hosts. */
 const LONG_MS = 5;
-/** Longer than nodes wait before they repeat anything. */
+/** Longer than any retry interval. */
 const QUIET_MS = 3_000;
 const STORAGE_IDS = 0x1_0000;
 
 export class NodeWorld {
   readonly files = new Map<Address, Map<string, Uint8Array[]>>();
-  /** Calls of some milliseconds. */
   readonly long: LongCall[] = [];
-  /** Of all that was sent, by kind of message. */
+  /** The total bytes sent, by message kind. */
   readonly bytes = new Map<string, number>();
-  /** When a node last had to do with what it stores. */
+  /** When a node last did storage work. */
   private busyAt = 0;
   private readonly nodes = new Map<Address, Node>();
   private readonly boots = new Map<Address, number>();
-  /** What is next, in its order: messages, what disks have done, and timers of 0 ticks. */
+  /** The ready queue: messages, disk completions and expired timers. */
   private readonly soon: Action[] = [];
   private timers: Due[] = [];
   private readonly cancelled = new Set<number>();
   private ids = 0;
-  /** How long this program had worked when the last call ended. */
+  /** The thread's CPU time at the end of the last call. */
   private worked = 0;
-  /** How far the clock has leapt. */
+  /** The total idle time that the clock has skipped. */
   private leapt = 0;
   private readonly root = new RandomRoot('bench');
 
@@ -89,7 +88,7 @@ export class NodeWorld {
     return this.nodes.get(address)!.inspect();
   }
 
-  /** Lets so many milliseconds pass. */
+  /** Advances the clock by `ms` milliseconds. */
   run(ms: number): void {
     const end = this.now + ms;
     while (this.now < end) {
@@ -99,7 +98,9 @@ export class NodeWorld {
     }
   }
 
-  /** Lets time pass until nobody has had anything to do for a while; returns when the last one had. */
+  /**
+   * Runs until all nodes have been idle for `QUIET_MS`, and returns the time of the last activity.
+   */
   settle(): number {
     this.busyAt = this.now;
     do this.run(100);
@@ -107,7 +108,7 @@ export class NodeWorld {
     return this.busyAt;
   }
 
-  /** Has what is next come at once. */
+  /** Skips the clock to the next timer, but not past `end`. */
   private leap(end: number): void {
     const next = this.timers.reduce((first, { at }) => Math.min(first, at), end);
     this.leapt += Math.max(0, next - this.now);
@@ -196,7 +197,7 @@ export class NodeWorld {
         },
       },
       abort: () => {
-        throw new Error(`node ${self} has ended itself`);
+        throw new Error(`node ${self} aborted`);
       },
       record: () => undefined,
     };

@@ -1,4 +1,4 @@
-/** What an operation costs the code of its nodes alone: time, and memory that is given back later. */
+/** Measures the time and allocations of an operation in node code alone, without the simulator. */
 
 import { Session } from 'node:inspector';
 import type { Operation, OperationName } from '../src/node/store/messages';
@@ -7,14 +7,14 @@ import type { StoreLine } from './store';
 
 const NODES = 3;
 const KEYS = 1_000;
-/** So many are under way at once. */
+/** The number of operations in flight. */
 const AT_ONCE = 100;
 const ROUNDS = 5;
 const OPERATIONS = 50_000;
 
 let request = 0;
 
-/** Has each node in turn coordinate so many operations, with R = W = 2 of 3 replicas. */
+/** Runs `count` operations with N = 3 and R = W = 2, rotating the coordinator. */
 function carryOut(world: StoreWorld, operation: OperationName, count: number): void {
   for (let i = 0; i < count; i++) {
     const asked: Operation = {
@@ -44,7 +44,7 @@ interface Sampled {
   readonly children: readonly Sampled[];
 }
 
-/** What an operation allocates, by samples of all that is. */
+/** Returns the bytes allocated per operation, using the sampling heap profiler. */
 function bytes(world: StoreWorld, operation: OperationName): number {
   const session = new Session();
   session.connect();
@@ -72,9 +72,9 @@ export function* operationPathLines(): Generator<StoreLine> {
     const time = microseconds(world, operation);
     const allocated = bytes(world, operation);
     yield {
-      what: `path of a ${operation}, ${NODES} nodes, R = W = 2`,
+      what: `${operation} in node code only, ${NODES} nodes, R = W = 2`,
       figure: `${time.toFixed(1)} us, ${(allocated / 1000).toFixed(1)} kB allocated`,
-      beside: 'nothing',
+      reference: 'none',
       ratio: '',
       goal: 'none',
     };

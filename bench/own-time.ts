@@ -1,11 +1,13 @@
-/** How long this program's main thread worked, and how long it waited while others had the machine, by Linux. */
+/** Reads the main thread's CPU time and run queue wait time. Linux only. */
 
 import { openSync, readSync } from 'node:fs';
 
 const buffer = Buffer.alloc(64);
 let file: number | undefined;
 
-/** Milliseconds since the start of the program; what it worked is known to a few of them. */
+/**
+ * Both times are in milliseconds since process start. CPU time is accurate to a few milliseconds.
+ */
 export function ownTime(): { readonly worked: number; readonly waited: number } {
   file ??= openSync('/proc/self/schedstat', 'r');
   const length = readSync(file, buffer, 0, buffer.length, 0);

@@ -1,14 +1,14 @@
-/** What is measured of the ring: preference lists, and what another owner costs. */
+/** Measures preference list lookups and the cost of adding a ring owner. */
 
 import { ringOf } from '../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../src/node/ring/placement/token-space';
 import { changedRanges } from '../src/node/ring/placement/token-ring';
 
-/** A line of the bench. */
+/** One result line of the benchmark. */
 export interface RingLine {
   readonly what: string;
   readonly figure: string;
-  readonly beside: string;
+  readonly reference: string;
   readonly ratio: string;
   readonly goal: string;
 }
@@ -16,7 +16,7 @@ export interface RingLine {
 const NODES = 1_000;
 const TOKENS = 150;
 const LISTS = 1_000_000;
-/** As many as a store of that size has of them at hand: more than fit the processor's caches. */
+/** Enough keys to exceed the CPU caches, as in a real store of this size. */
 const KEYS = 1 << 16;
 
 export function* ringLines(): Generator<RingLine> {
@@ -30,27 +30,27 @@ export function* ringLines(): Generator<RingLine> {
   yield {
     what: `preference list of 3, ${of}`,
     figure: `${listing.toFixed(0)} ns`,
-    beside: `of which the hash of the key: ${hashing.toFixed(0)} ns`,
+    reference: `key hashing alone: ${hashing.toFixed(0)} ns`,
     ratio: '',
     goal: '300 ns',
   };
   const joined = [{ address: NODES + 1, incarnation: 0 }];
-  // Another one each time: the last few changes are remembered.
+  // Add a different owner each time, because recent changes are cached.
   const another = (i: number) => ({ joined: [{ address: NODES + 1 + i, incarnation: 0 }] });
   const merging = best(20, (i) => ring.withChanges(another(i)).tokenCount) / 1e6;
   const building = best(5, () => ringOf(space, nodes).tokenCount) / 1e6;
   const after = ring.withChanges({ joined });
   const arcs = best(200, () => changedRanges(ring, after, 3).length) / 1e6;
   yield {
-    what: `one owner more, ${of}`,
+    what: `adding one owner, ${of}`,
     figure: `${merging.toFixed(2)} ms`,
-    beside: `the ring made anew: ${building.toFixed(1)} ms; the arcs that change: ${arcs.toFixed(2)} ms`,
+    reference: `rebuilding the ring: ${building.toFixed(1)} ms; finding the changed token ranges: ${arcs.toFixed(2)} ms`,
     ratio: (merging / building).toFixed(2),
     goal: 'none',
   };
 }
 
-/** Nanoseconds that one takes, in the fastest of five rounds. */
+/** Returns the nanoseconds per call in the fastest of five rounds. */
 function best(count: number, one: (i: number) => number): number {
   let least = Infinity;
   let sum = 0;

@@ -1,6 +1,6 @@
 /**
- * A whole scenario with clients and faults, warm, in a process of its own: how many events a
- * second of processor time, by what is done with them.
+ * Measures events per CPU second for a scenario with clients and faults, at each event recording
+ * level. Runs in a child process after a warm-up.
  */
 
 import { Application } from '../src/experiment/application';
@@ -11,10 +11,10 @@ import type { EventSink } from '../src/node/events';
 import { inChild } from './child';
 import { switchFingerprintOff } from './without-fingerprint';
 
-/** What is done with the events; `--events` is the text of `--events FILE`, unwritten. */
+/** The recording levels. The `--events` variants format the event log but do not write it. */
 export const VARIANTS = [
   'no fingerprint',
-  'nothing kept',
+  'no history',
   'outcomes',
   'protocol',
   'messages',
@@ -23,7 +23,7 @@ export const VARIANTS = [
 ] as const;
 export type Variant = (typeof VARIANTS)[number];
 
-/** Seeds before the clock starts, and those that count. */
+/** The numbers of warm-up seeds and of measured seeds. */
 const WARM_UP = 3;
 const SEEDS = 6;
 
@@ -32,12 +32,12 @@ export interface Pace {
   readonly runsPerSecond: number;
 }
 
-/** @param times how much longer than the file says the run is */
+/** @param times the factor by which to lengthen the scenario */
 export function measureEvents(file: string, variant: Variant, times = 1): Pace {
   return inChild('events', [file, variant, String(times)]) as Pace;
 }
 
-/** What such a process does. */
+/** The child process's entry point. */
 export function scenarioEventsChild([file, variant, times]: readonly string[]): Pace {
   if (variant === 'no fingerprint') switchFingerprintOff();
   const run = (seed: string) => once(file!, variant as Variant, Number(times), seed);
@@ -51,7 +51,7 @@ export function scenarioEventsChild([file, variant, times]: readonly string[]): 
   return { eventsPerSecond: events / seconds, runsPerSecond: seeds / seconds };
 }
 
-/** How many events there were. */
+/** Runs one seed and returns the number of events. */
 function once(file: string, variant: Variant, times: number, seed: string): number {
   const read = loadScenario(file, { seed });
   const { durationTicks, workload } = read;
@@ -68,7 +68,7 @@ function once(file: string, variant: Variant, times: number, seed: string): numb
 function sinksOf(variant: Variant, seed: string): EventSink[] {
   switch (variant) {
     case 'no fingerprint':
-    case 'nothing kept':
+    case 'no history':
       return [];
     case '--events outcomes':
     case '--events messages': {

@@ -1,4 +1,4 @@
-/** Stores on hosts that do nothing but carry: messages take a tick, disks none. */
+/** Stores on minimal hosts, where messages take one tick and disk operations are instant. */
 
 import type { Address } from '../src/node/address';
 import type { Host, TimerKind } from '../src/node/host';
@@ -60,7 +60,7 @@ export class StoreWorld {
     this.change(owners.map(({ address }) => address));
   }
 
-  /** Has all nodes see a ring of these. */
+  /** Changes the ring to the given owners and notifies them. */
   change(nodes: readonly Address[]): void {
     const owners = nodes.map((address) => ({ address, incarnation: 0 }));
     this.ring = new RingVersion(this.ring.epoch + 1, TokenRing.of(SPACE, owners));
@@ -70,7 +70,7 @@ export class StoreWorld {
     }
   }
 
-  /** Puts a record on the first so many owners of its key. */
+  /** Stores a record on the first `owners` replicas of its key. */
   fill(key: string, record: StoredRecord, owners = 3): void {
     for (const { address } of this.ring.preferenceList(key, owners)) {
       this.stores.get(address)!.onMessage(STRANGER, { kind: 'copy', key, record } as Message);
@@ -79,7 +79,7 @@ export class StoreWorld {
     this.mail = [];
   }
 
-  /** The next tick; what was sent before it is counted. */
+  /** Advances by one tick, delivering and counting the pending messages. */
   step(): void {
     const arriving = this.mail;
     this.mail = [];
@@ -96,12 +96,12 @@ export class StoreWorld {
     this.work();
   }
 
-  /** Nothing is under way, and nobody is in the middle of anything. */
+  /** True if no message is in flight and no timer is due. */
   get isQuiet(): boolean {
     return this.mail.length === 0 && this.timers.every(({ at }) => at > this.now);
   }
 
-  /** Disks do what they were asked. */
+  /** Completes all pending disk operations. */
   private work(): void {
     for (let next = this.disk.pop(); next !== undefined; next = this.disk.pop()) {
       this.stores.get(next[0])?.onDisk(next[1], { ok: true, entries: [] });
@@ -131,7 +131,7 @@ export class StoreWorld {
         },
       },
       abort: () => {
-        throw new Error(`node ${self} has ended itself`);
+        throw new Error(`node ${self} aborted`);
       },
       record: () => undefined,
     };

@@ -1,4 +1,4 @@
-/** What clients' operations cost: by cluster size, and with many keys beside few. */
+/** Measures how the cost of simulated client operations depends on cluster size and key count. */
 
 import { Application } from '../src/experiment/application';
 import { cluster } from '../src/scenario/builder/cluster';
@@ -10,7 +10,7 @@ const ROUNDS = 3;
 export interface StoreLine {
   readonly what: string;
   readonly figure: string;
-  readonly beside: string;
+  readonly reference: string;
   readonly ratio: string;
   readonly goal: string;
 }
@@ -20,10 +20,13 @@ interface Pace {
   readonly eventsPerOperation: number;
 }
 
-/** Ten clients a node at most, reading and writing by turns, R = W = 2, once all keys are there. */
+/**
+ * Measures a 50 % read workload with R = W = 2 and up to ten clients per node, after all keys
+ * exist.
+ */
 function measure(nodes: number, keys: number, ticks: number): Pace {
   const count = Math.min(10 * nodes, 100);
-  // Clients create their share of the keys first, an operation each.
+  // Clients first create their share of the keys, one operation per key.
   const creating = WARM_UP_TICKS + Math.ceil((2 * keys) / count);
   const durationTicks = creating + ticks;
   const scenario = cluster({
@@ -31,7 +34,7 @@ function measure(nodes: number, keys: number, ticks: number): Pace {
     durationTicks,
     store: true,
     ring: { policy: 'operator', hash: 'murmur3' },
-    // Gossip is not what is measured.
+    // Gossip rarely, so that it does not affect the measurement.
     membership: { periodTicks: 1000, failTicks: 10_000, removeTicks: 40_000 },
     workload: {
       announcements: [],
@@ -78,9 +81,9 @@ export function* storeLines(): Generator<StoreLine> {
     yield {
       what: `store, ${nodes} nodes, R = W = 2, 1,000 keys`,
       figure: `${pace(few)} operations/s, ${few.eventsPerOperation.toFixed(1)} events each`,
-      beside: `with 100,000 keys: ${pace(many)} operations/s`,
-      ratio: `${(few.operationsPerSecond / many.operationsPerSecond).toFixed(2)} times the time an operation with 100 times the keys`,
-      goal: 'no more than memory makes it',
+      reference: `with 100,000 keys: ${pace(many)} operations/s`,
+      ratio: `${(few.operationsPerSecond / many.operationsPerSecond).toFixed(2)} times as long per operation with 100 times as many keys`,
+      goal: 'no slowdown beyond cache effects',
     };
   }
 }

@@ -1,8 +1,7 @@
 /**
- * SWIM in clusters that start converged, or join: what a protocol event (a delivered message or a timer)
- * costs the processor, and a node the memory. Run in a process of its own, with the fingerprint on;
- * only a run that ends right counts: every crash known to every node that is up, and nobody that is up
- * removed for good.
+ * Measures SWIM's CPU time per protocol event (a delivered message or a timer) and its memory per
+ * node. Runs in a child process with fingerprinting on. A run is valid only if every live node
+ * detects every crash and no live node stays removed.
  */
 
 import { setFlagsFromString } from 'node:v8';
@@ -23,28 +22,28 @@ export interface SwimWorkload {
   readonly nodes: number;
   readonly start: 'joining' | 'converged';
   readonly seconds: number;
-  /** Spread over so many seconds from the first on, as are the joins. */
+  /** Crashes and joins are spread over this many seconds, starting at 1 s. */
   readonly within: number;
   readonly crashes: number;
   readonly joins: number;
-  /** Of messages, 0..1. */
+  /** The message loss probability, from 0 to 1. */
   readonly loss: number;
-  /** So many runs, after as many to warm up as `warmUps`. */
+  /** The number of measured runs, which follow `warmUps` warm-up runs. */
   readonly runs: number;
   readonly warmUps: number;
 }
 
 export interface SwimFigures {
-  /** Protocol events of a run, and a second of processor time. */
+  /** Protocol events per run and per second of CPU time. */
   readonly events: number;
   readonly eventsPerSecond: number;
-  /** Of a run. */
+  /** Wall-clock time per run. */
   readonly wallSeconds: number;
   readonly peakMB: number;
-  /** Peak memory beyond that of the bare program; and what is left in use at the end. */
+  /** Memory per node above the process's baseline, at the peak and at the end of the run. */
   readonly peakBytesPerNode: number;
   readonly restBytesPerNode: number;
-  /** What is wrong in the end; empty where the run counts. */
+  /** Correctness problems at the end of the runs. Empty if the measurement is valid. */
   readonly wrong: readonly string[];
 }
 
@@ -52,7 +51,7 @@ export function measureSwim(workload: SwimWorkload): SwimFigures {
   return inChild('swim', [JSON.stringify(workload)]) as SwimFigures;
 }
 
-/** What such a process does. */
+/** The child process's entry point. */
 export function swimChild([words]: readonly string[]): SwimFigures {
   const workload = JSON.parse(words!) as SwimWorkload;
   const collect = collector();
@@ -129,14 +128,14 @@ function scenarioOf(workload: SwimWorkload): Scenario {
   });
 }
 
-/** Delivered messages and timers: all events but those of other kinds. */
+/** Counts delivered messages and timers by subtracting all other events from the total. */
 function protocolEvents({ simulation }: Application, outcome: Outcome): { readonly count: number } {
   const { sent, lost, dropped } = simulation.net.counts;
   const others = Object.values(dropped).reduce((sum, count) => sum + count, sent + lost);
   return { count: simulation.log.count - others - outcome.seen };
 }
 
-/** Who was removed by whom: a fold over a run's events. */
+/** An event sink that tracks which nodes removed which members. */
 class Outcome implements EventSink {
   readonly kinds = [
     'started',
@@ -152,11 +151,11 @@ class Outcome implements EventSink {
     'removed',
     'left',
   ];
-  /** Events of these kinds. */
+  /** The number of events received. */
   seen = 0;
-  /** Of each node that crashed, who has removed it. */
+  /** For each crashed node, the nodes that have removed it. */
   private readonly crashed = new Map<Address, NodeSet>();
-  /** By member, who removed it while it was up, and did not take that back. */
+  /** For each member, the nodes that removed it while it was up and have not added it back. */
   private readonly wronged = new Map<Address, Set<Address>>();
 
   on({ kind, node, data }: EventView): void {
@@ -170,20 +169,20 @@ class Outcome implements EventSink {
     else this.wronged.set(member, (this.wronged.get(member) ?? new Set()).add(node));
   }
 
-  /** What is wrong at the end of a run, in a few words. */
+  /** Describes the correctness problems at the end of a run. */
   wrong({ simulation }: Application): string[] {
     const up = simulation.upNodes();
     const problems = [...this.wronged].flatMap(([member, removers]) =>
       simulation.isUp(member)
-        ? [...removers].map((node) => `n${node} removed n${member} for good`)
+        ? [...removers].map((node) => `n${node} permanently removed live node n${member}`)
         : [],
     );
     const doubtful = up.filter((node) =>
       [...this.crashed.values()].some((removers) => !removers.has(node)),
     );
     if (doubtful.length > 1000)
-      return [`${doubtful.length} nodes have not removed all that crashed`];
-    // Who never heard of a node that crashed has nothing to remove.
+      return [`${doubtful.length} nodes have not removed every crashed node`];
+    // A node that never knew a crashed member has nothing to remove.
     for (const node of doubtful) {
       const { members } = simulation.inspect(node) as { readonly members: readonly Row[] };
       const kept = members.filter((row) => row.state !== 'removed' && this.crashed.has(row.member));

@@ -1,4 +1,4 @@
-/** Switches all hashing for the fingerprint off, in this process and for good: to see what it costs. */
+/** Permanently disables fingerprint hashing in this process, to measure its cost. */
 
 import { Digest } from '../src/node/fields';
 import { Catalog } from '../src/node/message';

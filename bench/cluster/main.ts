@@ -1,4 +1,4 @@
-/** `make bench-cluster`: compares real clusters under the same load. docs/measurements.md describes the method. */
+/** `make bench-cluster`: compares real clusters under the same load. docs/internals/benchmarks.md describes the method. */
 
 import { buildDriver, drive, type Measurement } from './go-driver';
 import { isInstalled, Processes } from './processes';
@@ -62,7 +62,8 @@ async function compare(clusters: readonly Cluster[]): Promise<void> {
           .get(cluster.system.name)!
           .push(await drive(cluster, { ...load, duration: PLAN.duration }));
       }
-      // No system always runs during the leftover background work of the same neighbour.
+      // Alternate the order, so that no system always runs during the same neighbor's background
+      // work.
       order.reverse();
     }
     for (const [system, rounds] of results)

@@ -1,4 +1,4 @@
-/** Programs that run while they are measured, in folders of their own; `end` leaves nothing of them. */
+/** Runs server processes in temporary directories. `end` kills them and deletes the directories. */
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,7 +7,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Linux counts the time of processes in hundredths of a second. */
+/** Linux reports process CPU time in hundredths of a second. */
 const TICK_US = 10_000;
 const POLL_MS = 50;
 const START_TIMEOUT_MS = 60_000;
@@ -59,11 +59,12 @@ export class Processes {
     this.running.push(spawn(program, args, { cwd, stdio: 'ignore' }));
   }
 
-  /** Microseconds for which all of them have worked, by Linux. */
+  /** The total CPU time of all processes in microseconds. Linux only. */
   workedUs(): number {
     const ofOne = ({ pid }: ChildProcess): number => {
       const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-      // After the name, which may hold anything: the 12th and 13th are the user's and the system's time.
+      // The command name can contain any character. utime and stime are the 12th and 13th fields
+      // after it.
       const [user, system] = stat
         .slice(stat.lastIndexOf(')') + 2)
         .split(' ')

@@ -1,4 +1,4 @@
-/** The stores that are compared, each of several processes on this machine. */
+/** The systems under comparison. Each runs as several processes on this machine. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

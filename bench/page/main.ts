@@ -1,6 +1,6 @@
 /**
- * `make bench-page`: how soon the page of a run is there, and how well it follows, in a real browser. It measures and
- * asserts nothing; the goals are those of docs/measurements.md.
+ * `make bench-page`: measures the viewer's load time and responsiveness in a real browser. It
+ * asserts nothing.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ const FILES = ['testcases/minority.yaml', 'bench/page/thousand-nodes.yaml'];
 const SEED = '1';
 const ROUNDS = 3;
 const WINDOW = { width: 1280, height: 900 };
-/** After the page is there: what it does of its own accord is over by then. */
+/** How long to wait after loading, so that the page's background work finishes. */
 const REST_MS = 1500;
 
 interface Measured {
@@ -45,9 +45,9 @@ async function measure(browser: Browser, path: string): Promise<Measured> {
   return { opening, moment, standstill, pictures };
 }
 
-// These are carried out by the page.
+// The next three functions run inside the page.
 
-/** The longest task of its own thread until it is told that all is measured; 0 where none took 50 ms. */
+/** Returns the longest main-thread task before the `measured` event, or 0 if none reached 50 ms. */
 function longTasks(): Promise<number> {
   return new Promise((resolve) => {
     let longest = 0;
@@ -61,7 +61,7 @@ function longTasks(): Promise<number> {
   });
 }
 
-/** From the slider's move to the picture, to and fro. */
+/** Seeks back and forth with the slider and returns the longest time to the next frame. */
 async function slowestMoment(): Promise<number> {
   const slider = document.querySelector<HTMLInputElement>('input[type=range]')!;
   let slowest = 0;
@@ -88,14 +88,14 @@ function median(values: readonly number[]): number {
 
 async function main(): Promise<void> {
   if (BROWSER === undefined) {
-    console.log('There is no Chromium or Chrome on the path: nothing is measured.');
+    console.log('Skipped: no Chromium or Chrome was found on PATH.');
     return;
   }
   const folder = mkdtempSync(join(tmpdir(), 'ringsim-page-'));
   const browser = await startBrowser();
   try {
     console.log(
-      'page of                              there   any moment   longest task   pictures',
+      'scenario                              load slowest seek   longest task     frames',
     );
     for (const file of FILES) {
       const path = join(folder, 'page.html');
