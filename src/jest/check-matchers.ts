@@ -25,6 +25,7 @@ function matcherOf(check: string, names: readonly string[]): CheckMatcher {
       // An undecided check fails the assertion both with and without `.not`.
       pass: verdict === 'unknown' ? this.isNot === true : verdict === 'pass',
       expected: `${check} to pass`,
+      negated: `${check} to fail`,
       received: [verdict === 'unknown' ? `undecided: ${reason}` : reason],
       toExplain: () => findCheckToExplain(expectation, run),
     });

@@ -32,7 +32,12 @@ export function toHaveEventsInOrder(
   const missing = `no ${found.length === 0 ? '' : 'later '}event matches ${printed(expected[found.length])}`;
   return buildResult(this, run, 'toHaveEventsInOrder', [], {
     pass,
-    expected: `${expected.length} events in this order`,
+    expected:
+      expected.length === 1 ? 'a matching event' : `${expected.length} events in this order`,
+    negated:
+      expected.length === 1
+        ? 'no matching event'
+        : `no sequence of ${expected.length} matching events`,
     received: pass ? lines : [...lines, missing],
     toExplain: () => (pass ? found.at(-1)?.id : undefined),
   });

@@ -87,11 +87,18 @@ function checkJoined(
     const from = Math.max(startedAt ?? 0, others.get(other) ?? 0);
     return time !== undefined && (within === undefined || time - from <= within);
   };
-  const { pass, who } = checkObservers(by ?? (isNot ? 'any' : 'all'), run, observerNodes, inTime);
+  const { pass, who, whoNegated } = checkObservers(
+    by ?? (isNot ? 'any' : 'all'),
+    run,
+    observerNodes,
+    inTime,
+  );
   const missing = observerNodes.filter((other) => !joinedAt.has(other));
+  const claim = `to have seen ${name} join${formatTimeLimit(within, run)}`;
   return {
     pass: startedAt !== undefined && pass,
-    expected: `${who} to have seen ${name} join${formatTimeLimit(within, run)}`,
+    expected: `${who} ${claim}`,
+    negated: `${whoNegated} ${claim}`,
     received: [
       startedAt === undefined
         ? `${name} never started`
@@ -123,7 +130,7 @@ export function toHaveRemoved(
     return failedAt !== undefined && time - failedAt <= within;
   };
   // By default, `.not` asserts that no node removed the member.
-  const { pass, who } = checkObservers(
+  const { pass, who, whoNegated } = checkObservers(
     by ?? (this.isNot === true ? 'any' : 'all'),
     run,
     all,
@@ -132,9 +139,11 @@ export function toHaveRemoved(
   const name = nodeName(subject);
   const missing = [...all].filter((other) => !removedAt.has(other));
   const late = [...removedAt].filter(([other]) => all.has(other) && !inTime(other));
+  const claim = `to have removed ${name}${formatTimeLimit(within, run)}`;
   const finding = {
     pass,
-    expected: `${who} to have removed ${name}${formatTimeLimit(within, run)}`,
+    expected: `${who} ${claim}`,
+    negated: `${whoNegated} ${claim}`,
     received: [
       failedAt === undefined
         ? `${name} did not fail`
@@ -169,6 +178,7 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
   return buildResult(this, run, 'toHaveFalseRemovals', [], {
     pass: falseRemovalCount > 0,
     expected: 'a live node to have been removed',
+    negated: 'no live node to have been removed',
     received: falseRemovalCount === 0 ? ['no live node was removed'] : [...shown, ...more],
     toExplain: () => findCheckToExplain({ check: 'noFalseRemovals' }, run),
   });

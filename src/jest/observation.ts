@@ -55,9 +55,9 @@ export function requireOptions(given: unknown, names: readonly string[]): void {
 /** @throws TypeError if `value` is defined and is not an integer of at least `min` */
 export function requireNumber(value: number | undefined, name: string, min: number): void {
   if (value === undefined || (Number.isSafeInteger(value) && value >= min)) return;
-  throw new TypeError(
-    `${name} must be an integer of at least ${min}, but got ${JSON.stringify(value)}`,
-  );
+  // JSON.stringify would print NaN and Infinity as null.
+  const actual = typeof value === 'number' ? value : JSON.stringify(value);
+  throw new TypeError(`${name} must be an integer of at least ${min}, but got ${actual}`);
 }
 
 /** Identifies a run by name, seed and current time: `read, seed 7, tick 700`. */

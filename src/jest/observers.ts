@@ -10,6 +10,8 @@ export interface ObserverResult {
   readonly pass: boolean;
   /** The observers, as worded in the message: `every node` or `n1, n2`. */
   readonly who: string;
+  /** The negation of `who`: `not every node` or `no node`. */
+  readonly whoNegated: string;
 }
 
 /**
@@ -24,15 +26,20 @@ export function checkObservers(
 ): ObserverResult {
   const nodes = [...all];
   // With no observers, fail instead of passing vacuously.
-  if (by === 'all') return { pass: nodes.length > 0 && nodes.every(predicate), who: 'every node' };
-  if (by === 'any') return { pass: nodes.some(predicate), who: 'a node' };
+  if (by === 'all') {
+    const pass = nodes.length > 0 && nodes.every(predicate);
+    return { pass, who: 'every node', whoNegated: 'not every node' };
+  }
+  if (by === 'any') return { pass: nodes.some(predicate), who: 'a node', whoNegated: 'no node' };
   if (typeof by !== 'string' && !Array.isArray(by)) {
     throw new TypeError(`by must be "all", "any" or node names, but got ${JSON.stringify(by)}`);
   }
   const named = (typeof by === 'string' ? [by] : by).map((name) => addressOf(name, run));
   if (named.length === 0)
     throw new TypeError('by must be "all", "any" or node names, but got an empty array');
-  return { pass: named.every(predicate), who: names(named) };
+  const who = names(named);
+  const whoNegated = named.length === 1 ? `${who} not` : `not all of ${who}`;
+  return { pass: named.every(predicate), who, whoNegated };
 }
 
 /** Formats up to five nodes with their times: `n1 (tick 171), n2 (tick 172)`. */

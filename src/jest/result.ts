@@ -8,8 +8,10 @@ import { explanationLines } from './explanation';
 
 export interface MatcherFinding {
   readonly pass: boolean;
-  /** The text after "Expected:". It must also read correctly when prefixed with "not". */
+  /** The text after "Expected:". */
   readonly expected: string;
+  /** The text after "Expected:" under `.not`. Defaults to `expected` prefixed with "not". */
+  readonly negated?: string;
   /** The lines after "Received:". */
   readonly received: readonly string[];
   /** Returns the event id or the check to explain if the assertion fails. */
@@ -22,7 +24,7 @@ export function buildResult(
   run: ObservedRun,
   matcher: string,
   args: readonly unknown[],
-  { pass, expected, received, toExplain }: MatcherFinding,
+  { pass, expected, negated = `not ${expected}`, received, toExplain }: MatcherFinding,
 ): MatcherResult {
   const { isNot, utils } = context;
   const [first, second] = args
@@ -42,7 +44,7 @@ export function buildResult(
       [
         utils.matcherHint(matcher, 'run', first ?? '', options),
         '',
-        `Expected: ${utils.EXPECTED_COLOR(`${isNot === true ? 'not ' : ''}${expected}`)}`,
+        `Expected: ${utils.EXPECTED_COLOR(isNot === true ? negated : expected)}`,
         ...received.map((line, i) => {
           const label = i === 0 ? 'Received:' : '         ';
           return `${label} ${utils.RECEIVED_COLOR(line)}`;

@@ -65,7 +65,7 @@ export function toReplicate(
     [key, isEmpty(replication) ? undefined : replication],
     {
       pass: isWritten && lacking.length === 0 && isInTime,
-      expected: `${wanted} copies of ${JSON.stringify(key)} on its replicas${limit}`,
+      expected: `${wanted} ${wanted === 1 ? 'copy' : 'copies'} of ${JSON.stringify(key)} on its replicas${limit}`,
       received: isWritten
         ? [
             `${holders.length} ${holders.length === 1 ? 'copy' : 'copies'}${holders.length === 0 ? '' : `, on ${names(holders)}`}`,
@@ -121,6 +121,7 @@ export function toHaveOutcome(
   return buildResult(this, run, 'toHaveOutcome', [id, outcome], {
     pass,
     expected: `${id} to have outcome ${this.utils.stringify(outcome)}`,
+    negated: `${id} not to have outcome ${this.utils.stringify(outcome)}`,
     received: [
       found === undefined ? 'the operation has not started' : describeOperation(found, run),
     ],

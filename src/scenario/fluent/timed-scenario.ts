@@ -62,7 +62,7 @@ export function timedScenario(
 function unknownOption(key: string): string {
   const instead = FILE_SYNTAX_EQUIVALENTS.get(key);
   if (instead === undefined) return describeUnknownKey(key, [...CLUSTER_KEYS, ...TOP_LEVEL_KEYS]);
-  return `cannot be mixed with options in scenario file syntax: use ${instead} instead`;
+  return `tick-based options cannot be combined with scenario-file options such as \`duration\`; use ${instead} instead`;
 }
 
 function fluent(state: BuilderState, problems: readonly Problem[] = []): FluentScenario {
