@@ -7,13 +7,13 @@ test.each([
   ['explode', undefined],
   ['rnu', 'run'],
   ['rxu', undefined],
-  // Half of a short word is another word.
+  // Up to half of the letters may differ.
   ['xxal', 'heal'],
   ['xxxl', undefined],
-])('%s means %s', (word, meant) => {
+])('for %s, suggests %s', (word, meant) => {
   expect(nearestWord(word, ['crash', 'heal', 'pause', 'run'])).toBe(meant);
 });
 
-test('there may be no words at all', () => {
+test('suggests nothing if there are no candidates', () => {
   expect(nearestWord('x', [])).toBeUndefined();
 });

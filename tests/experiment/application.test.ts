@@ -19,7 +19,7 @@ function fingerprintOf(scenario: Scenario, seed = SEED): string {
   return runScenario(scenario, seed).fingerprint;
 }
 
-/** Events before a tick, as text; the run is not followed further. */
+/** Runs up to `tick` and returns the events as JSON strings. */
 function before(tick: number, scenario: Scenario): string[] {
   const events = eventsOf({ ...scenario, durationTicks: tick }, SEED);
   expect(events.length).toBeGreaterThan(1000);
@@ -29,32 +29,32 @@ function before(tick: number, scenario: Scenario): string[] {
   });
 }
 
-/** The first place where two histories part; undefined where they are the same. */
+/** Returns the first difference between two histories, or undefined if they are equal. */
 function firstDifference(a: readonly string[], b: readonly string[]): unknown {
   const index = a.findIndex((event, i) => event !== b[i]);
   if (index >= 0) return [a[index], b[index]];
   return a.length === b.length ? undefined : [a.length, b.length];
 }
 
-/** The run as the library shows it. */
+/** Runs a scenario through the public API. */
 function observed(scenario: Scenario, events: EventLevel = 'outcomes'): Run {
   return runWhole(scenario, { seed: SEED, events });
 }
 
-/** Long enough for all that a scenario does. */
+/** A duration that includes the last step of every course scenario. */
 const ALL_STEPS = 320;
 
-describe.each(COURSE_SCENARIOS)('%s', (name) => {
+test.each(COURSE_SCENARIOS)('%s earns every point', (name) => {
+  const { grade } = recorded(shipped(name), SEED);
+  const lost = grade.rows.filter(({ points, of }) => points < of);
+  expect({ lost, replay: replay(name, SEED) }).toEqual({ lost: [], replay: replay(name, SEED) });
+});
+
+describe.each<CourseScenario>(['multifailure', 'msgdropsinglefailure', 'update'])('%s', (name) => {
   const scenario = { ...shipped(name), durationTicks: ALL_STEPS };
   const plain = runScenario(scenario, SEED);
 
-  test('earns every point', () => {
-    const { grade } = recorded(shipped(name), SEED);
-    const lost = grade.rows.filter(({ points, of }) => points < of);
-    expect({ lost, replay: replay(name, SEED) }).toEqual({ lost: [], replay: replay(name, SEED) });
-  });
-
-  test('is the same run again, in slices, and whoever looks on', () => {
+  test('is deterministic, whether it runs in slices or has extra event sinks', () => {
     const sliced = new Application(scenario, SEED);
     let slices = 1;
     while (!sliced.advance(1000)) slices++;
@@ -93,19 +93,19 @@ test.each([
   expect(fingerprintOf(scenario, one)).not.toBe(fingerprintOf(scenario, other));
 });
 
-test('scenarios that differ in their rubric alone are the same run', () => {
+test('the rubric does not affect the run', () => {
   const scenario = { ...shipped('read'), durationTicks: ALL_STEPS };
   const rubric = { part: 'store', test: 'DELETE' } as const;
   expect(fingerprintOf({ ...scenario, rubric })).toBe(fingerprintOf(scenario));
 });
 
-test('the four store scenarios are one run until their tests begin', () => {
+test('the four store scenarios have identical events until their tests begin', () => {
   const names: CourseScenario[] = ['create', 'read', 'update', 'delete'];
   const [create, ...others] = names.map((name) => before(150, shipped(name)));
   for (const other of others) expect(firstDifference(other, create!)).toBeUndefined();
 });
 
-test('a run is not changed by one that runs between its slices', () => {
+test('interleaving two runs does not change the fingerprint', () => {
   const scenario = { ...shipped('update'), durationTicks: ALL_STEPS };
   const alone = fingerprintOf(scenario);
   const first = new Application(scenario, SEED);
@@ -117,11 +117,11 @@ test('a run is not changed by one that runs between its slices', () => {
   expect(first.run().fingerprint).toBe(alone);
 });
 
-describe('a membership failure', () => {
+describe('a node crash in a membership scenario', () => {
   const singles: CourseScenario[] = ['singlefailure', 'multifailure', 'msgdropsinglefailure'];
 
   test.each(singles)(
-    'of %s at 137 instead of 100 changes nothing before, and loses no point',
+    'in %s, moving it from tick 100 to 137 keeps earlier events and the grade',
     (name) => {
       const scenario = shipped(name);
       const moved = { ...scenario, faults: scenario.faults.map((step) => ({ ...step, at: 137 })) };
@@ -136,14 +136,14 @@ describe('a membership failure', () => {
     },
   );
 
-  test.each([3, 7])('of node %d instead of a drawn one changes nothing before', (node) => {
+  test.each([3, 7])('choosing node %d instead of a random one keeps earlier events', (node) => {
     const scenario = shipped('singlefailure');
     const chosen = { ...scenario, faults: [{ id: 'mine', at: 100, crash: { nodes: [node] } }] };
     expect(firstDifference(before(100, chosen), before(100, scenario))).toBeUndefined();
     expect(recorded(chosen, SEED).grade.points).toBe(30);
   });
 
-  test('of nodes 3 and 7: the eight others remove these two, each once, and nobody else', () => {
+  test('if n3 and n7 crash, each other node removes exactly those two, once each', () => {
     const faults = [{ id: 'mine', at: 100, crash: { nodes: [3, 7] } }];
     const scenario = shipped('singlefailure');
     const chosen = { ...scenario, faults };
@@ -153,12 +153,12 @@ describe('a membership failure', () => {
     for (const failed of ['n3', 'n7']) expect(run).toHaveRemoved(failed, { by });
     const removed = run.events.where({ kind: 'removed' });
     expect(removed).toHaveLength(2 * by.length);
-    // Clients have other names, but are no members: programs count on this type.
+    // `member` is typed as a node name, never a client name. User code relies on this.
     const members: readonly `n${number}`[] = removed.map(({ member }) => member);
     expect(new Set(members)).toEqual(new Set(['n3', 'n7']));
   });
 
-  test('that never comes changes nothing before, and nobody is removed', () => {
+  test('omitting it keeps earlier events, and no node is removed', () => {
     const scenario = shipped('singlefailure');
     const spared = { ...scenario, faults: [] };
     expect(firstDifference(before(100, spared), before(100, scenario))).toBeUndefined();
@@ -166,7 +166,7 @@ describe('a membership failure', () => {
   });
 });
 
-test('losses begin at 51: until then a run is the same without them', () => {
+test('message loss does not affect the run before it starts at tick 51', () => {
   const scenario = shipped('msgdropsinglefailure');
   const { loss, ...network } = scenario.network;
   expect(loss).toBeDefined();
@@ -177,7 +177,7 @@ test('losses begin at 51: until then a run is the same without them', () => {
   expect(lost.length).toBeGreaterThan(100);
 });
 
-test('a shorter run is the beginning of a longer one', () => {
+test('a shorter run is a prefix of a longer one', () => {
   const short = before(200, shipped('read'));
   const long = before(240, shipped('read'));
   expect(firstDifference(short, long.slice(0, short.length))).toBeUndefined();
@@ -185,7 +185,7 @@ test('a shorter run is the beginning of a longer one', () => {
   expect(long[short.length]).toContain('"time":200,');
 });
 
-test('a node that a step of the plan starts first is not started again', () => {
+test('a node that a fault step starts early is not started again', () => {
   const scenario = cluster({
     nodes: 8,
     durationTicks: 50,

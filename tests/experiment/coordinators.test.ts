@@ -1,4 +1,4 @@
-/** Who coordinates: nodes, clients themselves, or a server for all. */
+/** Tests the three coordinator modes: node, client and server. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -54,7 +54,7 @@ describe.each(['node', 'client', 'server'] as const)('coordinated by a %s', (coo
   const scripted = run.operations.filter(({ client }) => client === undefined);
   const outcomes = scripted.map(({ id, outcome, value }) => [id, outcome, value]);
 
-  test('operations end alike', () => {
+  test('operations have the same outcomes', () => {
     expect(outcomes).toEqual([
       ['create', 'ok', 'one'],
       ['again', 'fail', 'two'],
@@ -67,7 +67,7 @@ describe.each(['node', 'client', 'server'] as const)('coordinated by a %s', (coo
     for (const { verdict } of run.verdicts) expect(verdict).toBe('pass');
   });
 
-  test('by whom it is said', () => {
+  test('the coordinator records the completion events', () => {
     const by = [...run.events.where({ kind: 'completed' })].map(({ node }) => node);
     const beside = [...new Set(by)].filter((node) => node.startsWith('c')).sort();
     const expected = { node: [], client: ['c0', 'c1', 'c2'], server: ['c0'] };
@@ -78,7 +78,7 @@ describe.each(['node', 'client', 'server'] as const)('coordinated by a %s', (coo
 
 const MOVING = readFileSync(join(ROOT, 'testcases', 'client-coordinator.yaml'), 'utf8');
 
-/** Of a run of the scenario in which the ring moves under its clients. */
+/** Runs a scenario in which the ring changes while clients are active. */
 function moving(text: string, seed: string) {
   const told: { kind: string; node: number; data: unknown }[] = [];
   const kinds = ['completed', 'ringChanged', 'answered'];
@@ -90,13 +90,13 @@ function moving(text: string, seed: string) {
   return { told, verdicts };
 }
 
-test('a client whose ring is old is refused, follows, and is served', () => {
+test('a client with a stale ring is rejected, updates its ring and then succeeds', () => {
   const { told, verdicts } = moving(MOVING, '1');
   const refused = told.filter(({ kind, data }) => {
     return kind === 'completed' && (data as { reason: string }).reason === 'wrong epoch';
   });
   expect(refused.length).toBeGreaterThan(0);
-  // Two movements of two versions each.
+  // Two ring changes add two epochs each.
   for (const client of [1, 2, 3].map(clientAddress)) {
     const versions = told.filter(({ kind, node }) => kind === 'ringChanged' && node === client);
     expect(versions.map(({ data }) => (data as { epoch: number }).epoch).at(-1)).toBe(5);
@@ -109,7 +109,7 @@ test('a client whose ring is old is refused, follows, and is served', () => {
 
 const HINTS = { store: { hints: { windowTicks: 100, countTowardW: false } } };
 
-test('hints are kept by nodes, of what they coordinate beside', () => {
+test('with client coordination, a node still stores hints for operations that it coordinates', () => {
   const put = { ...STEPS[4]!, at: 60, coordinator: 1 };
   const down = { id: 'down', at: 55, crash: { replica: 'tertiary', of: put.key } } as const;
   const workload = { announcements: [], operations: [put] };
@@ -119,9 +119,17 @@ test('hints are kept by nodes, of what they coordinate beside', () => {
 });
 
 test.each<[string, Partial<ClusterOptions>, string]>([
-  ['with hints, which nobody would keep', HINTS, 'store.hints: nobody keeps any'],
+  [
+    'with hints',
+    HINTS,
+    'store.hints: cannot be used with coordinator client: only nodes have a disk to store hints',
+  ],
   ['without a store', { store: false, workload: { announcements: [], operations: [] } }, 'a store'],
-  ["on the views' ring", { ring: 'auto' }, 'needs the ring of the operator'],
+  [
+    'with the `auto` ring policy',
+    { ring: 'auto' },
+    'coordinator: a client coordinator needs the `operator` ring policy, because it has no membership view',
+  ],
   [
     'with a sloppy quorum',
     { store: { quorum: 'sloppy', hints: { windowTicks: 9, countTowardW: false } } },
@@ -130,9 +138,9 @@ test.each<[string, Partial<ClusterOptions>, string]>([
   [
     "in the course's tests",
     { workload: { course: 'CREATE' } },
-    "the course's tests go through nodes",
+    "coordinator: must be node for the course's tests",
   ],
-])('it is refused %s', (_, more, why) => {
+])('client coordination is rejected %s', (_, more, why) => {
   expect(() => scenario('client', more)).toThrow(InputError);
   expect(() => scenario('client', more)).toThrow(why);
 });

@@ -20,6 +20,6 @@ test('a failed check under expectFailure is reported as "failed as expected"', (
   );
 });
 
-test('an unexpected failure or pass is not', () => {
+test('an unexpected failure or pass counts as a failed expectation', () => {
   expect(verdictLine([FAILS], [PASSES])).toBe('failed 2 of 2 expectations');
 });

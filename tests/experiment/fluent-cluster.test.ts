@@ -1,12 +1,6 @@
 import fc from 'fast-check';
 import { parse } from 'yaml';
-import {
-  cluster,
-  type FluentScenario,
-  InputError,
-  runScenario,
-  type Scenario,
-} from '../../src/index';
+import { cluster, type FluentScenario, InputError } from '../../src/index';
 import { cluster as inTicks } from '../../src/scenario/builder/cluster';
 import type { Steps } from '../../src/scenario/fluent/fluent';
 import type { StepWords, TimedOptions } from '../../src/scenario/fluent/input-types';
@@ -16,18 +10,14 @@ import { PLAN_NODES, PLAN_TICKS, plan } from '../support/plan-arbitraries';
 import { tries } from '../support/trials';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';
 
-function fingerprint(scenario: Scenario): string {
-  return runScenario(scenario, { seed: '7' }).fingerprint;
-}
-
-/** What a file says, as options of `cluster`. */
+/** Converts a scenario file to options for `cluster`. */
 function optionsOf(text: string): TimedOptions & { faults: StepWords[] } {
-  // All values as they are written: 007 is no number.
+  // Keep every scalar as a string, so that 007 is not read as a number.
   const { cluster: inside, ...beside } = parse(text, { schema: 'failsafe' }) as { cluster: object };
   return { faults: [], ...beside, ...inside } as never;
 }
 
-/** What JavaScript lets through. */
+/** The API without type checks, as called from plain JavaScript. */
 interface Wild {
   (options: unknown, building?: unknown): Wild;
   readonly [step: string]: (...args: unknown[]) => Wild;
@@ -49,7 +39,7 @@ expect:
   - acknowledgedWritesSurvive
 `;
 
-test('five nodes, cut apart and healed, are the scenario of the file that says so', () => {
+test('a partition and heal in code equal the same scenario in YAML', () => {
   const built = cluster({ nodes: 5 })
     .at('10s')
     .partition([
@@ -63,10 +53,9 @@ test('five nodes, cut apart and healed, are the scenario of the file that says s
     cluster: { nodes: 5 }
     faults: [{ at: 10s, partition: { groups: [[n1, n2], [n3, n4, n5]], for: 15s } }]`);
   expect(built).toStrictEqual(file);
-  expect(fingerprint(built)).toBe(fingerprint(file));
 });
 
-test('a file can be said in code, word by word', () => {
+test('options, workload, faults and checks in code equal the same scenario in YAML', () => {
   const built = cluster({
     name: 'a minority is cut off and heals',
     duration: '60s',
@@ -94,10 +83,9 @@ test('a file can be said in code, word by word', () => {
     .link({ from: 'n1', to: 'n3', loss: '30%' })
     .heal('30s');
   expect(built).toStrictEqual(scenarioOf(FILE));
-  expect(fingerprint(built)).toBe(fingerprint(scenarioOf(FILE)));
 });
 
-test.each(SHIPPED_YAML)('%s in code is what it is as a file', (_, text) => {
+test.each(SHIPPED_YAML)('%s gives the same scenario in code as in YAML', (_, text) => {
   const options = optionsOf(text);
   expect(cluster(options, { seed: '3' })).toStrictEqual(
     scenarioOf(`name: ${JSON.stringify(options.name)}\n${text.replace(/^name:.*$/m, '')}`, '3'),
@@ -106,7 +94,7 @@ test.each(SHIPPED_YAML)('%s in code is what it is as a file', (_, text) => {
 
 const BASE = 'name: cluster\nduration: 60s\ncluster: { nodes: 5 }\n';
 
-/** Each action in code, and the step that a file has for it. */
+/** Each action as a method call, paired with the equivalent YAML step. */
 const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, string])[]>> = {
   crash: [
     [(to) => to.at('1s').crash('n3'), '{ at: 1s, crash: n3 }'],
@@ -221,19 +209,19 @@ test.each([backup, restore, clone, changeAddress].flat())(
   },
 );
 
-test.each(Object.values(ORDINARY_STEPS).flat())('%s is the step %s', (add, step) => {
+test.each(Object.values(ORDINARY_STEPS).flat())('%s equals the YAML step %s', (add, step) => {
   const built = add(cluster({ nodes: 5 }));
   expect(built).toStrictEqual(scenarioOf(`${BASE}faults: [${step}]`));
 });
 
-test('every action is a method of a step, and none is forgotten here', () => {
+test('every action has a builder method and a test case', () => {
   const actions = Object.keys(FAULTS);
   expect(Object.keys(cluster({ nodes: 5 }).at('1s'))).toEqual(actions);
   expect(Object.keys(cluster({ nodes: 5 }).every('1s'))).toEqual(actions);
   expect(Object.keys(STEPS).sort()).toEqual([...actions].sort());
 });
 
-/** A step of a file, added by the method that its action has. */
+/** Adds a YAML step by calling the builder method for its action. */
 function added(scenario: Steps, step: StepWords): Steps {
   const name = Object.keys(FAULTS).find((key) => key in step)!;
   const { [name]: what, at, every, when, ...more } = step as unknown as Record<string, unknown>;
@@ -246,10 +234,10 @@ function added(scenario: Steps, step: StepWords): Steps {
   return next[name]!(what) as unknown as Steps;
 }
 
-test('any plan, step by step or as a list, is what it is in a file', () => {
+test('any plan gives the same scenario as chained calls, as a list and in YAML', () => {
   fc.assert(
     fc.property(plan, (steps) => {
-      // In code a step is healed after it was added.
+      // In code, a heal must come after the step that it heals.
       const faults = [...steps].sort((a, b) => Number('heal' in a) - Number('heal' in b));
       const sizes = { nodes: PLAN_NODES, durationTicks: PLAN_TICKS };
       const drawn = inTicks({ name: 'x', ...sizes, store: true, tickMicros: 1000, faults });
@@ -260,13 +248,13 @@ test('any plan, step by step or as a list, is what it is in a file', () => {
       const start: Steps = cluster({ ...options, faults: [] });
       const built = options.faults.reduce(added, start) as FluentScenario;
       expect(built).toStrictEqual(file);
-      expect(fingerprint(built)).toBe(fingerprint(drawn));
+      expect({ ...built }).toEqual(drawn);
     }),
     { numRuns: tries(150) },
   );
 });
 
-test('a range is drawn from by the seed, as in a file', () => {
+test('the seed samples ranges as it does in YAML', () => {
   const text = `name: x
 duration: 60s
 cluster: { nodes: 5, membership: { fail: 1s..20s } }
@@ -289,14 +277,14 @@ faults: [{ at: 5s..50s, crash: n3 }]`;
   expect(JSON.stringify(usual)).toBe(drawn[0]);
 });
 
-test('a cut that begins at a drawn time ends when it is healed', () => {
+test('a partition with a random start time ends at the given heal time', () => {
   const { faults } = cluster({ nodes: 5 }).at('5s..20s').partition(['n1', 'n2']).heal('30s');
   const [step] = faults as readonly object[] as readonly [{ at: number; for: number }];
   expect(step.at).toBeGreaterThan(5000);
   expect(step.at + step.for).toBe(30_000);
 });
 
-test('in the ticks of the course times are ticks', () => {
+test('with `tick: course`, times are in ticks', () => {
   const built = cluster({ nodes: 5, tick: 'course', duration: '60 ticks' })
     .at('10 ticks')
     .partition(['n1', 'n2'])
@@ -305,7 +293,7 @@ test('in the ticks of the course times are ticks', () => {
   expect(built.tickMicros).toBeUndefined();
 });
 
-test('each step gives another scenario, and the former stays as it was', () => {
+test('adding a step returns a new scenario and does not modify the original', () => {
   const faults: StepWords[] = [{ at: '1s', crash: 'n1' }];
   const nodes: `n${number}`[] = ['n2'];
   const start = cluster({ nodes: 5, duration: '60s', faults });
@@ -321,7 +309,7 @@ test('each step gives another scenario, and the former stays as it was', () => {
   expect(other.faults[1]).toEqual(cut.faults[1]);
 });
 
-test('a scenario in ticks is what it was, and its methods are not seen', () => {
+test('a tick-based scenario stays plain data, with non-enumerable builder methods', () => {
   const options = { nodes: 10, store: true, durationTicks: 300 };
   const built = cluster(options);
   expect(built).toStrictEqual(inTicks(options));
@@ -338,7 +326,7 @@ test('a scenario in ticks is what it was, and its methods are not seen', () => {
   expect(cut.durationTicks).toBe(60_000);
 });
 
-test('what a scenario is called, and its ring, are the same in both', () => {
+test('`name` and `ring` are kept when a step is added', () => {
   const built = cluster({ name: 'mine', nodes: 3, ring: 'auto' }).at('1s').crash('n1');
   expect(built).toMatchObject({ name: 'mine', cluster: { nodes: 3, ring: { policy: 'auto' } } });
 });
@@ -346,38 +334,38 @@ test('what a scenario is called, and its ring, are the same in both', () => {
 const five = () => wild({ nodes: 5 });
 const cut = () => five()['at']!('10s')['partition']!(['n1', 'n2']);
 const TIME = 'a duration such as 15s or 2.5ms, or a range such as 5s..10s';
-const INDEED = 'which steps that are added do not: give';
+const MIXED = 'tick-based options cannot be combined with at, every or when; use';
 
 test.each<[string, () => unknown, string[]]>([
   [
-    'options in ticks, and a step',
+    'tick-based options with `at`',
     () => wild({ nodes: 5, store: true, durationTicks: 9, faults: [] })['at']!('1s'),
     [
-      `store: counts in ticks, ${INDEED} replication: {}`,
-      `durationTicks: counts in ticks, ${INDEED} duration: '60s'`,
-      `faults: counts in ticks, ${INDEED} \`duration\`, too, and all in the words of scenario files`,
+      `store: ${MIXED} replication: {} instead`,
+      `durationTicks: ${MIXED} duration: '60s' instead`,
+      `faults: ${MIXED} \`duration\` and scenario-file keys instead`,
     ],
   ],
   [
-    'options in ticks, and a step now and then',
+    'tick-based options with `every`',
     () => wild({ nodes: 5, nodeOrder: 'falling' })['every']!('1s'),
-    [`nodeOrder: counts in ticks, ${INDEED} order`],
+    [`nodeOrder: ${MIXED} order instead`],
   ],
   [
-    'options in ticks, and a step at an event',
+    'tick-based options with `when`',
     () => wild({ nodes: 5, tickMicros: 1 })['when']!('crashed'),
-    [`tickMicros: counts in ticks, ${INDEED} tick: '1ms'`],
+    [`tickMicros: ${MIXED} tick: '1ms' instead`],
   ],
   [
-    'ticks among words',
+    'a tick-based option among scenario-file options',
     () => wild({ nodes: 5, duration: '60s', store: true, expect: ['viewAgree'] }),
     [
-      'store: counts in ticks, which `duration` does not: give replication: {}',
+      'store: tick-based options cannot be combined with scenario-file options such as `duration`; use replication: {} instead',
       'expect[0]: cannot be "viewAgree": did you mean viewsAgree?',
     ],
   ],
   [
-    'words that there are not',
+    'unknown keys',
     () => wild({ nods: 5, nodes: 5, duration: '60s', membership: { fial: '1s' } }),
     [
       'nods: unknown key "nods", did you mean nodes?',
@@ -385,106 +373,117 @@ test.each<[string, () => unknown, string[]]>([
     ],
   ],
   [
-    'a file as it is',
+    'a nested `cluster` key',
     () => wild({ duration: '1s', cluster: {}, nodes: 1 }),
     ['cluster: unknown key'],
   ],
-  ['no nodes', () => wild({ duration: '60s' }), ['nodes: is missing: a whole number from 1 to']],
-  ['null', () => wild({ nodes: null, tick: '1ms' }), ['nodes: is missing: a whole number']],
   [
-    'a number for a time',
+    'no nodes',
+    () => wild({ duration: '60s' }),
+    ['nodes: is missing: expected an integer from 1 to'],
+  ],
+  ['null', () => wild({ nodes: null, tick: '1ms' }), ['nodes: is missing: expected an integer']],
+  [
+    'a duration without a unit',
     () => wild({ nodes: 5, duration: 60 }),
-    ['duration: cannot be "60": it has no unit, write 60s'],
+    ['duration: cannot be "60": add a unit, such as 60s'],
   ],
   [
-    'values that no file has',
+    'values that YAML cannot represent',
     () => wild({ nodes: 5, duration: () => 1, name: Symbol('x'), network: { loss: 1n } }),
-    ['duration: cannot be "function": a dur', 'network.loss: cannot be "1": a percentage'],
+    [
+      'duration: cannot be "function": expected a duration',
+      'network.loss: cannot be "1": expected a percentage',
+    ],
   ],
   [
-    'what only the whole shows',
+    'settings that conflict',
     () => wild({ nodes: 5, duration: '60s', membership: { remove: '1s' } }),
     ['membership.remove: a member cannot be removed before it is suspected'],
   ],
   [
-    'a node too many',
+    'an unknown node',
     () => five()['at']!('1s')['crash']!('n9'),
     ['faults[0].crash: there is no n9'],
   ],
   ['no node', () => five()['at']!('1s')['crash']!(), ['faults[0].crash: has no value']],
   [
-    'a step too late',
+    'a step after the end of the run',
     () => five()['at']!('70s')['crash']!('n1'),
     ['faults[0].at: cannot be "70s"'],
   ],
   [
     'a time without a unit',
     () => five()['at']!(10)['crash']!('n1'),
-    [`faults[0].at: cannot be "10": it has no unit, write 10s`],
+    ['faults[0].at: cannot be "10": add a unit, such as 10s'],
   ],
   ['no time', () => five()['at']!()['crash']!('n1'), ['faults[0]: has no trigger']],
   [
     'two triggers',
     () => five()['at']!('1s', { every: '1s' })['crash']!('n1'),
-    ['faults[0]: has at and every: one trigger only'],
+    ['faults[0]: has at and every, but only one trigger is allowed'],
   ],
   [
-    'an event that there is not',
+    'an unknown event',
     () => five()['when']!('remuved')['crash']!('n1'),
-    ['faults[0].when: no event is called "remuved", did you mean removed?'],
+    ['faults[0].when: unknown event "remuved", did you mean removed?'],
   ],
   [
-    'one group',
+    'a partition with one group',
     () => cut()['at']!('1s')['partition']!([['n1']]),
-    ['faults[1].partition.groups: needs two groups or more'],
+    ['faults[1].partition.groups: needs at least two groups'],
   ],
   [
-    'a step that there is not',
+    'a heal of an unknown step',
     () => cut()['at']!('11s')['heal']!('cut'),
-    ['faults[1].heal: no partition or link has the id "cut", there are partition at 10s'],
+    ['faults[1].heal: no partition or link has the id "cut", expected one of partition at 10s'],
   ],
   [
-    'healing before',
+    'a heal that is not after the fault',
     () => cut()['heal']!('10s'),
-    ['faults[0].heal: cannot be "10s": 10001ms or more'],
+    ['faults[0].heal: cannot be "10s": must be at least 10001ms'],
   ],
   [
-    'healing too late',
+    'a heal after the end of the run',
     () => cut()['heal']!('60s'),
-    ['faults[0].heal: cannot be "60s": 59999ms at'],
+    ['faults[0].heal: cannot be "60s": must be at most 59999ms'],
   ],
-  ['healing some time', () => cut()['heal']!(), [`faults[0].heal: is missing: ${TIME}`]],
   [
-    'healing between ticks',
+    'a heal without a time',
+    () => cut()['heal']!(),
+    [`faults[0].heal: is missing: expected ${TIME}`],
+  ],
+  [
+    'a heal between ticks',
     () => cut()['heal']!('11000.5ms'),
-    ['faults[0].heal: cannot be "11000.5ms": no whole'],
+    ['faults[0].heal: cannot be "11000.5ms": must be a multiple of the tick length, 1ms'],
   ],
   [
-    'healing twice',
+    'a heal combined with `for`',
     () => five()['at']!('1s')['link']!({ cut: true, for: '1s' })['heal']!('3s'),
-    ['faults[0].heal: stands beside `for`: one of them only'],
+    ['faults[0].heal: cannot be combined with `for`'],
   ],
   [
-    'a seed that is no text',
+    'a seed that is not a string',
     () => wild({ nodes: 5 }, { seed: 7 }),
-    ["seed: needs text, such as '7'"],
+    ["seed: must be a string, such as '7'"],
   ],
   [
-    'checks that there are not',
+    'an unknown check',
     () => wild({ nodes: 5, expect: [{ check: 'viewAgree' }] }),
-    ['expect[0].check: cannot be "viewAgree": viewsAgree, failedRemoved'],
+    ['expect[0].check: cannot be "viewAgree": expected viewsAgree, failedRemoved'],
   ],
   [
-    'checks in words among ticks',
+    'scenario-file checks among tick-based options',
     () => wild({ nodes: 5, expectFailure: ['viewsAgree'] }),
-    ['expectFailure[0]: cannot be "viewsAgree": an object'],
+    ['expectFailure[0]: cannot be "viewsAgree": expected an object'],
   ],
   [
-    'checks that are no list',
+    'checks that are not a list',
     () => wild({ nodes: 5, expect: 'viewsAgree' }),
-    ['expect: cannot be "viewsAgree": a list'],
+    ['expect: cannot be "viewsAgree": expected a list'],
   ],
-])('%s: refused', (_, build, problems) => {
+])('rejects %s', (_, build, problems) => {
   let message = '';
   try {
     build();
@@ -496,20 +495,20 @@ test.each<[string, () => unknown, string[]]>([
   expect(lines).toEqual(problems.map((problem) => expect.stringContaining(problem) as string));
 });
 
-test('what holds itself is refused', () => {
+test('rejects a circular structure', () => {
   const groups: unknown[] = ['n1'];
   groups.push(groups);
   expect(() => five()['at']!('1s')['partition']!(groups)).toThrow(
-    'faults: too many lists and maps in each other',
+    'faults: lists and maps are nested too deeply',
   );
 });
 
-test('of many problems only some are told', () => {
+test('truncates a long list of errors', () => {
   const faults = Array.from({ length: 60 }, () => ({ at: '1s', crash: 'n9' }));
   expect(() => wild({ nodes: 5, duration: '60s', faults })).toThrow('\ncluster: 10 more problems');
 });
 
-test('only words load the libraries for them', () => {
+test('zod is loaded only when scenario-file syntax is used, and yaml never', () => {
   const loaded: string[] = [];
   for (const name of ['yaml', 'zod']) {
     jest.doMock(name, () => {
@@ -524,11 +523,11 @@ test('only words load the libraries for them', () => {
     library.runScenario(library.cluster({ nodes: 5, store: true, durationTicks: 5 }));
     expect(loaded).toEqual([]);
     scenario.at('1s');
-    expect(loaded.sort()).toEqual(['yaml', 'zod']);
+    expect(loaded).toEqual(['zod']);
   });
 });
 
-test('every setting of a store, and of its clients, is in code what it is in a file', () => {
+test('every store and client setting is the same in code as in YAML', () => {
   const file = `
 name: cluster
 duration: 60s

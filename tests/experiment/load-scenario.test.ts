@@ -14,13 +14,13 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-test('a shipped file is what it is to the program', () => {
+test('loads the same scenario as the CLI', () => {
   const warned = warnings();
   expect(loadScenario(a.here.at('testcases', 'read.conf'))).toEqual(shipped('read'));
   expect(warned).toEqual([]);
 });
 
-test('what was put up with is a warning of the process', () => {
+test('emits parser warnings as process warnings', () => {
   const file = a.here.at(
     a.here.write('x.conf', 'MAX_NNB: 3\nSINGLE_FAILURE: 1\nCRUD_TEST: READ\n'),
   );
@@ -31,7 +31,7 @@ test('what was put up with is a warning of the process', () => {
   expect(warned).toEqual(lines.map((line) => [line, 'RingsimWarning']));
 });
 
-test('a part can be chosen', () => {
+test('`part` selects which part of a .conf file runs', () => {
   const file = a.here.at(
     a.here.write('x.conf', 'MAX_NNB: 3\nSINGLE_FAILURE: 1\nCRUD_TEST: READ\n'),
   );
@@ -41,10 +41,10 @@ test('a part can be chosen', () => {
 
 test.each<[string, string]>([
   ['missing.conf', ':1:1: cannot be read: '],
-  ['testcases', ':1:1: a folder, not a scenario: give the files in it'],
+  ['testcases', ':1:1: is a directory, not a scenario: pass the files in it'],
   ['bad.conf', ':2:1: '],
   ['large.conf', ':'],
-])('%s is refused', (name, problem) => {
+])('%s is rejected', (name, problem) => {
   a.here.write('bad.conf', 'MAX_NNB: 3\nNONSENSE: 1\n');
   a.here.write('large.conf', '#'.repeat(1 << 22));
   const file = a.here.at(name);

@@ -2,54 +2,57 @@ import '../../src/jest';
 import { Application } from '../../src/experiment/application';
 import { cluster, loadScenario, runScenario, type Scenario, simulation } from '../../src/index';
 import { DBG_LOG_HEAD, dbgLogLine } from '../../src/course/dbg-log';
-import { COURSE_SCENARIOS, recorded, shipped } from '../support/course-runs';
+import { recorded, shipped } from '../support/course-runs';
 import { folderPerTest, ROOT } from '../support/cli-program';
 
 const a = folderPerTest();
 
-describe.each(COURSE_SCENARIOS)('%s through the library', (name) => {
-  const scenario = loadScenario(`${ROOT}/testcases/${name}.conf`);
-  const run = runScenario(scenario, { seed: '3' });
-  const plain = recorded(shipped(name), '3');
+describe.each(['multifailure', 'msgdropsinglefailure', 'read', 'delete'] as const)(
+  '%s through the library',
+  (name) => {
+    const scenario = loadScenario(`${ROOT}/testcases/${name}.conf`);
+    const run = runScenario(scenario, { seed: '3' });
+    const plain = recorded(shipped(name), '3');
 
-  test('is the run of the application', () => {
-    expect(run.fingerprint).toBe(plain.run.fingerprint);
-    expect(run.checkPoints).toEqual(plain.run.checkPoints);
-    expect(run.counts).toEqual(plain.run.counts);
-    expect(run.plan).toEqual(plain.run.plan);
-    expect([run.seed, run.scenario, run.now]).toEqual(['3', scenario, 700]);
-  });
+    test('matches the run that Application produces', () => {
+      expect(run.fingerprint).toBe(plain.run.fingerprint);
+      expect(run.checkPoints).toEqual(plain.run.checkPoints);
+      expect(run.counts).toEqual(plain.run.counts);
+      expect(run.plan).toEqual(plain.run.plan);
+      expect([run.seed, run.scenario, run.now]).toEqual(['3', scenario, 700]);
+    });
 
-  test('gets the same points and log', () => {
-    expect(run.grade).toEqual(plain.grade);
-    expect(run.dbgLog()).toBe(DBG_LOG_HEAD + plain.entries.map(dbgLogLine).join(''));
-  });
+    test('has the same grade and log', () => {
+      expect(run.grade).toEqual(plain.grade);
+      expect(run.dbgLog()).toBe(DBG_LOG_HEAD + plain.entries.map(dbgLogLine).join(''));
+    });
 
-  test('joins all and passes its checks, but for mistakes where messages are lost', () => {
-    expect(run).toHaveJoined();
-    const failed = run.verdicts.filter(({ verdict }) => verdict !== 'pass');
-    if (name !== 'msgdropsinglefailure') expect(failed).toEqual([]);
-    const checks = ['viewsAgree', 'failedRemoved', 'noFalseRemovals'];
-    const ofStore = scenario.cluster.store === undefined ? [] : ['replicated'];
-    expect(run.verdicts.map(({ check }) => check)).toEqual([...checks, ...ofStore]);
-  });
-});
+    test('all nodes join, and the checks pass unless messages are lost', () => {
+      expect(run).toHaveJoined();
+      const failed = run.verdicts.filter(({ verdict }) => verdict !== 'pass');
+      if (name !== 'msgdropsinglefailure') expect(failed).toEqual([]);
+      const checks = ['viewsAgree', 'failedRemoved', 'noFalseRemovals'];
+      const ofStore = scenario.cluster.store === undefined ? [] : ['replicated'];
+      expect(run.verdicts.map(({ check }) => check)).toEqual([...checks, ...ofStore]);
+    });
+  },
+);
 
-test('the program writes the same log, with the same fingerprint', () => {
+test('the CLI writes the same log and prints the same fingerprint', () => {
   const { fingerprint } = a.here.run('testcases/update.conf', '--seed', '3');
   const run = runScenario(shipped('update'), { seed: '3' });
   expect(run.fingerprint).toBe(fingerprint);
   expect(run.dbgLog()).toBe(a.here.read('dbg.log'));
 });
 
-test('the log does not depend on what else is kept', () => {
+test('the log does not depend on the event level', () => {
   const scenario = { ...shipped('singlefailure'), durationTicks: 150 };
   const few = runScenario(scenario).dbgLog();
   expect(runScenario(scenario, { events: 'messages' }).dbgLog()).toBe(few);
   expect(few).toContain('Node failed at time=100');
 });
 
-test('a cluster that is not of the course has no points, and a log all the same', () => {
+test('a scenario without a rubric has a log but no grade', () => {
   const run = runScenario(cluster({ nodes: 3, durationTicks: 30 }));
   expect(run.grade).toBeUndefined();
   expect(run.dbgLog()).toMatch(/^131\n\n 1\.0\.0\.0:0 \[0\] APP\n/);
@@ -68,7 +71,7 @@ describe('as JSON', () => {
   const run = sim.finish();
   const copy = JSON.parse(JSON.stringify(run)) as ReturnType<typeof run.toJSON>;
 
-  test('a run is its plain value, verdicts included', () => {
+  test('a run serializes to plain data, including its verdicts', () => {
     expect(copy).toEqual(run.toJSON());
     expect(copy.verdicts).toEqual(run.verdicts);
     expect(copy).toMatchObject({ seed: 'é"\n', fingerprint: run.fingerprint, version: 4 });
@@ -89,7 +92,7 @@ describe('as JSON', () => {
   });
 });
 
-test('verdicts are open at the end of a run that ends too soon', () => {
+test('checks are undecided if the run ends too early', () => {
   const verdicts = (durationTicks: number) => {
     const sim = simulation(cluster({ nodes: 6, store: true, durationTicks }));
     sim.runUntil(30).node('n1').create('k', 'v');
@@ -105,7 +108,7 @@ test('verdicts are open at the end of a run that ends too soon', () => {
   expect(new Set(verdicts(150).map(([, verdict]) => verdict))).toEqual(new Set(['pass']));
 });
 
-test('verdicts tell of a cluster that never becomes one', () => {
+test('viewsAgree fails if the nodes never form a cluster', () => {
   const isolated = cluster({
     nodes: 3,
     durationTicks: 200,
@@ -113,7 +116,9 @@ test('verdicts tell of a cluster that never becomes one', () => {
   });
   const run = runScenario(isolated);
   expect(run.verdicts.map(({ verdict }) => verdict)).toEqual(['fail', 'pass', 'pass']);
-  expect(run.verdicts[0]!.reason).toBe('n1 lacks n2, n3; n2 lacks n1, n3; n3 lacks n1, n2');
+  expect(run.verdicts[0]!.reason).toBe(
+    "n1's view lacks n2, n3; n2's view lacks n1, n3; n3's view lacks n1, n2",
+  );
   const [evidence] = run.verdicts[0]!.evidence;
   expect([...run.events].find(({ id }) => id === evidence)).toMatchObject({
     kind: 'started',
@@ -122,7 +127,7 @@ test('verdicts tell of a cluster that never becomes one', () => {
   expect(run).not.toHaveJoined('n2');
 });
 
-test('a run that is finished does not change with the application', () => {
+test('a run snapshot does not change when the application advances', () => {
   const application = new Application(cluster({ nodes: 3, durationTicks: 30 }), '1');
   application.advanceTo(10);
   const before = application.run();

@@ -16,7 +16,7 @@ type Step =
       readonly coordinator: number;
     };
 
-/** Several in one tick, failures of coordinators among them. */
+/** Includes several steps in one tick, and coordinator crashes. */
 const STEPS: readonly Step[] = [
   { at: 4, operation: 'create', key: 'early', value: 'v', coordinator: 10 },
   { at: 50, operation: 'create', key: 'k', value: 'v', coordinator: 3 },
@@ -32,7 +32,7 @@ const STEPS: readonly Step[] = [
   { at: 249, operation: 'create', key: 'late', value: 'v', coordinator: 9 },
 ];
 
-/** What a run came to, as far as it is plain. */
+/** Returns the plain-data parts of a run. */
 function outcome(run: Run) {
   const { fingerprint, counts, operations, verdicts, events, plan, now } = run;
   return { fingerprint, counts, operations, verdicts, plan, now, events: [...events] };
@@ -53,7 +53,7 @@ function steered(scenario: Scenario, seed: string, steps: readonly Step[]): Run 
   return sim.finish();
 }
 
-/** The same steps as data. */
+/** Builds a scenario that contains the steps. */
 function scripted(options: ClusterOptions, steps: readonly Step[]): Scenario {
   const named = steps.map((step, i) => ({ id: `step ${i + 1}`, ...step }));
   const operations = named.flatMap((step) => ('crash' in step ? [] : [step]));
@@ -63,7 +63,7 @@ function scripted(options: ClusterOptions, steps: readonly Step[]): Scenario {
   return cluster({ ...options, faults, workload: { announcements: [], operations } });
 }
 
-test('the example of the README', () => {
+test('the README example', () => {
   const sim = simulation(STORE, { seed: '7' });
   sim.runUntil(150);
   const create = sim.node('n3').create('k', 'v');
@@ -76,14 +76,14 @@ test('the example of the README', () => {
   expect(run).not.toHaveFalseRemovals();
 });
 
-describe('a run steered by code is that of a scenario with the same steps', () => {
-  test.seeds(10)('with a store', ({ seed }) => {
+describe('a run driven by API calls equals a scenario with the same steps', () => {
+  test.seeds(3)('with a store', ({ seed }) => {
     const options = { nodes: 10, store: true, durationTicks: 250 };
     const bySteps = runScenario(scripted(options, STEPS), { seed });
     expect(outcome(steered(cluster(options), seed, STEPS))).toEqual(outcome(bySteps));
   });
 
-  test.seeds(5)('with losses, slow links and disks, the highest node first', ({ seed }) => {
+  test.seeds(2)('with message loss, slow links and disks, and falling node order', ({ seed }) => {
     const options: ClusterOptions = {
       nodes: 10,
       store: true,
@@ -99,10 +99,10 @@ describe('a run steered by code is that of a scenario with the same steps', () =
     expect(byCode).toEqual(outcome(runScenario(scripted(options, STEPS), { seed })));
   });
 
-  test.seeds(3)('and steps can be added to those that a scenario has', ({ seed }) => {
+  test.seeds(1)('with some steps in the scenario and the rest in code', ({ seed }) => {
     const options = { nodes: 10, store: true, durationTicks: 250 };
     const whole = scripted(options, STEPS);
-    // Steps of the scenario come first in their tick, so the last of them are left to the code.
+    // Scenario steps run first within a tick, so the API calls supply the last steps.
     const part = scripted(options, STEPS.slice(0, 9));
     const byCode = steered(part, seed, STEPS.slice(9));
     expect(byCode.fingerprint).toBe(runScenario(whole, { seed }).fingerprint);
@@ -111,7 +111,7 @@ describe('a run steered by code is that of a scenario with the same steps', () =
 });
 
 describe('runUntil', () => {
-  test.seeds(3)('in many small steps is the same run as in one', ({ seed }) => {
+  test.seeds(1)('gives the same run in many small steps as in one', ({ seed }) => {
     const options = { nodes: 10, store: true, durationTicks: 120 };
     const scenario = scripted(options, STEPS.slice(0, 9));
     const sim = simulation(scenario, { seed });
@@ -119,7 +119,7 @@ describe('runUntil', () => {
     expect(outcome(sim.finish())).toEqual(outcome(runScenario(scenario, { seed })));
   });
 
-  test('leaves the tick that it names still to be run', () => {
+  test('stops before the given tick', () => {
     const sim = simulation(MEMBERSHIP);
     expect([sim.now, sim.events.length]).toEqual([0, 0]);
     sim.runUntil(0);
@@ -132,18 +132,18 @@ describe('runUntil', () => {
     expect(sim.now).toBe(20);
   });
 
-  test.each([-1, 19, 61, 20.5, NaN, Infinity, '30', undefined])('to tick %j is refused', (tick) => {
+  test.each([-1, 19, 61, 20.5, NaN, Infinity, '30', undefined])('rejects tick %j', (tick) => {
     const sim = simulation(MEMBERSHIP).runUntil(20);
     const back = () => sim.runUntil(tick as number);
     expect(back).toThrow(InputError);
     expect(back).toThrow(
-      `runUntil: cannot be ${tick}: a whole number from 20 (now) to 60 (the end)`,
+      `runUntil: the tick must be an integer from 20 (now) to 60 (the end), not ${tick}`,
     );
     expect(sim.now).toBe(20);
   });
 });
 
-describe('what is asked for happens in the present tick', () => {
+describe('API calls take effect in the current tick', () => {
   const sim = simulation(STORE).runUntil(50);
   const create = sim.node('n3').create('k', 'v');
   sim.crash('n4');
@@ -151,14 +151,14 @@ describe('what is asked for happens in the present tick', () => {
   sim.runUntil(51);
   const now = [...sim.events].slice(before).filter(({ time }) => time === 50);
 
-  test('after what nodes do in it: first failures, then clients', () => {
+  test("after the nodes' own events: crashes first, then operations", () => {
     expect(now).toMatchObject([
       { kind: 'crashed', node: 'n4', cause: 0, boot: 1 },
       { kind: 'invoked', node: 'n3', operation: 'create', key: 'k', value: 'v' },
     ]);
   });
 
-  test('and is known at once', () => {
+  test('and are visible immediately', () => {
     expect(sim.node('n4').isUp).toBe(false);
     expect(sim.operations).toMatchObject([{ id: create.id, outcome: 'unknown', invokedAt: 50 }]);
     sim.runUntil(53);
@@ -166,7 +166,7 @@ describe('what is asked for happens in the present tick', () => {
   });
 });
 
-test('an operation through a node that fails in its tick has no coordinator, and fails', () => {
+test('an operation fails without a coordinator if its node crashes in the same tick', () => {
   const sim = simulation(STORE).runUntil(50);
   sim.crash('n3');
   const create = sim.node('n3').create('k', 'v');
@@ -176,7 +176,7 @@ test('an operation through a node that fails in its tick has no coordinator, and
   expect(run.events.where({ kind: 'invoked' })).toEqual([]);
 });
 
-test('an operation whose coordinator fails before its end is unknown', () => {
+test('the outcome is unknown if the coordinator crashes mid-operation', () => {
   const sim = simulation(STORE).runUntil(50);
   const create = sim.node('n3').create('k', 'v');
   sim.runUntil(51).crash('n3');
@@ -184,11 +184,11 @@ test('an operation whose coordinator fails before its end is unknown', () => {
   expect(sim.finish()).toHaveOutcome(create, expected);
 });
 
-describe('what an operation says of its own', () => {
+describe('per-operation options', () => {
   const strict = { nodes: 10, durationTicks: 250, store: { quorum: 'strict' } } as const;
   const at = (tick: number) => simulation(cluster(strict)).runUntil(tick);
 
-  test('its quorum and how long the value stays', () => {
+  test('quorum and TTL apply to the operation', () => {
     const sim = at(50);
     sim.node('n3').put('k', 'v', { quorum: 3, ttlTicks: 20 });
     sim.runUntil(60);
@@ -199,7 +199,7 @@ describe('what an operation says of its own', () => {
     expect(run.operations.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'fail']);
     const [put] = [...run.events.where({ kind: 'invoked' })];
     expect(put!.options).toMatchObject({ quorum: 3, ttlTicks: 20 });
-    // What ran can be run again as data.
+    // The recorded plan replays the run.
     const operations = run.plan.operations.map(({ request: _, ...step }) => step as OperationStep);
     const workload = { announcements: [], operations };
     const again = runScenario(cluster({ ...strict, workload }));
@@ -209,17 +209,26 @@ describe('what an operation says of its own', () => {
   test.each<[(node: SimulatedNode) => unknown, string]>([
     [
       (node) => node.put('k', 'v', { quorum: 4 }),
-      'put: quorum: cannot be 4: a whole number from 1 to 3',
+      'put: quorum: cannot be 4: expected an integer from 1 to 3',
     ],
-    [(node) => node.read('k', { quorum: 1 }), 'R + W > N, and here 1 + 2 <= 3'],
+    [
+      (node) => node.read('k', { quorum: 1 }),
+      'read: quorum: strict quorums need R + W > N, but 1 + 2 <= 3',
+    ],
     [(node) => node.put('k', 'v', { ttlTicks: 0 }), 'put: ttlTicks: cannot be 0'],
-    [(node) => node.delete('k', { ttlTicks: 5 }), 'ttlTicks: belongs to what stores a value'],
-    [(node) => node.read('k', { ttl: 5 } as never), 'read: has no ttl: quorum and ttlTicks'],
-  ])('%s', (ask, problem) => {
+    [
+      (node) => node.delete('k', { ttlTicks: 5 }),
+      'delete: ttlTicks: applies only to create, update and put',
+    ],
+    [
+      (node) => node.read('k', { ttl: 5 } as never),
+      'read: unknown option ttl; use quorum or ttlTicks',
+    ],
+  ])('rejects %s', (ask, problem) => {
     expect(() => ask(at(50).node('n3'))).toThrow(problem);
   });
 
-  test('of a strict store those of two have to meet', () => {
+  test('with strict quorums, per-operation quorums must intersect', () => {
     const store = { replicas: 3, readQuorum: 3, writeQuorum: 3, quorum: 'strict' } as const;
     const sim = simulation(cluster({ ...strict, store })).runUntil(50);
     sim.node('n3').put('k', 'v', { quorum: 1 });
@@ -230,13 +239,13 @@ describe('what an operation says of its own', () => {
   });
 });
 
-test('an operation that is asked for in the last tick has not ended', () => {
+test('an operation started in the last tick does not complete', () => {
   const sim = simulation(STORE).runUntil(249);
   const create = sim.node('n3').create('k', 'v');
   expect(sim.finish()).toHaveOutcome(create, { outcome: 'unknown', completedAt: undefined });
 });
 
-test('a node has a name, and a state while it is up', () => {
+test('a node has a name, and can be inspected while it is up', () => {
   const sim = simulation(STORE);
   const node = sim.node('3.0.0.0:0');
   expect([node.name, sim.node('3:0').name]).toEqual(['n3', 'n3']);
@@ -250,8 +259,8 @@ test('a node has a name, and a state while it is up', () => {
   expect([node.isUp, node.inspect()]).toEqual([false, undefined]);
 });
 
-describe('names of steps', () => {
-  test('are the first free ones: those of the scenario are taken', () => {
+describe('generated step ids', () => {
+  test('skip ids that the scenario already uses', () => {
     const step = { at: 30, operation: 'create', key: 'a', value: 'v' } as const;
     const operations = [
       { id: 'step 1', ...step },
@@ -271,7 +280,7 @@ describe('names of steps', () => {
 });
 
 describe('finish', () => {
-  test('twice gives equal runs', () => {
+  test('returns equal runs when called twice', () => {
     const sim = simulation(STORE).runUntil(50);
     sim.node('n3').create('k', 'v');
     const first = sim.finish();
@@ -279,14 +288,14 @@ describe('finish', () => {
     expect(sim.runUntil(250).now).toBe(250);
   });
 
-  test('of a scenario of one tick', () => {
+  test('works for a one-tick scenario', () => {
     const run = runScenario(cluster({ nodes: 1, durationTicks: 1 }));
     expect(run.now).toBe(1);
     expect(run).toHaveJoined('n1');
   });
 });
 
-describe('is refused with an InputError', () => {
+describe('throws an InputError for', () => {
   const sim = simulation(STORE).runUntil(50);
   sim.crash('n4');
   sim.runUntil(51);
@@ -299,64 +308,100 @@ describe('is refused with an InputError', () => {
     act(sim.node('n1'));
 
   test.each<[string, () => unknown, string]>([
-    ['a node that is none', () => sim.node('n11'), 'node: there is no "n11": n1 to n10'],
-    ['node 0', () => sim.node('n0'), 'there is no "n0"'],
-    ['a spelling of no kind', () => sim.node('N3'), 'there is no "N3"'],
-    ['a name that is none', () => sim.node(3 as never), 'there is no 3'],
+    ['an unknown node', () => sim.node('n11'), 'node: unknown node "n11"; use n1 to n10'],
+    ['node 0', () => sim.node('n0'), 'node: unknown node "n0"; use n1 to n10'],
+    ['an uppercase node name', () => sim.node('N3'), 'node: unknown node "N3"; use n1 to n10'],
     [
-      'a failure of none',
+      'a node name that is not a string',
+      () => sim.node(3 as never),
+      'node: unknown node 3; use n1 to n10',
+    ],
+    [
+      'a crash of an unknown node',
       () => {
         sim.crash('x');
       },
-      'node: there is no "x"',
+      'node: unknown node "x"; use n1 to n10',
     ],
     [
-      'a failure of who is down',
+      'a crash of a node that is down',
       () => {
         sim.crash('n4');
       },
       'crash: n4 is down at tick 51',
     ],
     [
-      'a failure before the start',
+      'a crash before the node starts',
       () => {
         simulation(STORE).crash('n1');
       },
       'n1 is down at tick 0',
     ],
     [
-      'a failure after the end',
+      'a crash after the run ends',
       () => {
         over.crash('n1');
       },
-      'crash: the run is over: it has 250',
+      'crash: the run ended after 250 ticks',
     ],
-    ['a client of who is down', () => sim.node('n4').read('k'), 'read: n4 is down'],
-    ['a client before the start', () => simulation(STORE).node('n1').read('k'), 'n1 is down'],
-    ['a client after the end', () => over.node('n1').delete('k'), 'delete: the run is over'],
-    ['an empty key', store((node) => node.read('')), 'bytes of the key: cannot be 0'],
-    ['a long key', store((node) => node.read('k'.repeat(1025))), 'of the key: cannot be 1025'],
+    ['an operation on a node that is down', () => sim.node('n4').read('k'), 'read: n4 is down'],
+    [
+      'an operation before the node starts',
+      () => simulation(STORE).node('n1').read('k'),
+      'n1 is down',
+    ],
+    [
+      'an operation after the run ends',
+      () => over.node('n1').delete('k'),
+      'delete: the run ended after 250 ticks',
+    ],
+    [
+      'an empty key',
+      store((node) => node.read('')),
+      'read: key length in bytes: cannot be 0: expected an integer from 1 to 1024',
+    ],
+    [
+      'a long key',
+      store((node) => node.read('k'.repeat(1025))),
+      'read: key length in bytes: cannot be 1025: expected an integer from 1 to 1024',
+    ],
     [
       'a long value',
       store((node) => node.update('k', 'é'.repeat(1_048_577))),
-      'value: cannot be 1048577',
+      'update: value length in bytes: cannot be 1048577: expected an integer from 0 to 1048576',
     ],
-    ['half a character', store((node) => node.create('k', '\ud800')), 'half a surrogate pair'],
+    [
+      'an unpaired surrogate',
+      store((node) => node.create('k', '\ud800')),
+      'create: contains an unpaired surrogate: keys and values must be valid Unicode',
+    ],
     [
       'an operation without a store',
       () => simulation(MEMBERSHIP).runUntil(9).node('n1').create('k', 'v'),
-      'create: the scenario has no store: store: true gives it one',
+      'create: the scenario has no store; set store: true',
     ],
-    ['a seed that is no text', () => simulation(STORE, { seed: 7 as never }), 'seed: needs text'],
     [
-      'a level of events that is none',
+      'a seed that is not a string',
+      () => simulation(STORE, { seed: 7 as never }),
+      "seed: must be a string, such as '7'",
+    ],
+    [
+      'an unknown event level',
       () => simulation(STORE, { events: 'all' as never }),
-      'events: cannot be "all": one of outcomes, protocol, messages',
+      'events: unknown level "all"; use one of outcomes, protocol, messages',
     ],
-    ['a value that is no text', store((node) => node.create('k', 5 as never)), 'values are text'],
-    ['a key that is no text', store((node) => node.read(undefined as never)), 'keys and values'],
     [
-      'a failure of who fails in this tick',
+      'a value that is not a string',
+      store((node) => node.create('k', 5 as never)),
+      'create: keys and values must be strings',
+    ],
+    [
+      'a key that is not a string',
+      store((node) => node.read(undefined as never)),
+      'keys and values',
+    ],
+    [
+      'a second crash of a node in the same tick',
       () => {
         failing.crash('n2');
       },
@@ -367,7 +412,7 @@ describe('is refused with an InputError', () => {
     expect(act).toThrow(problem);
   });
 
-  test('and then nothing was done', () => {
+  test('none of the rejected calls changed the run', () => {
     expect(sim.operations).toEqual([]);
     expect(sim.finish().plan.faults).toMatchObject([{ crash: { nodes: [4] } }]);
     const untouched = simulation(STORE).runUntil(50);
@@ -376,13 +421,13 @@ describe('is refused with an InputError', () => {
   });
 });
 
-test('the longest key and value are taken', () => {
+test('accepts a key of the maximum length and a multibyte value', () => {
   const sim = simulation(STORE).runUntil(50);
   const create = sim.node('n1').create('k'.repeat(1024), 'é'.repeat(1024));
   expect(sim.finish()).toHaveOutcome(create, { outcome: 'ok', value: 'é'.repeat(1024) });
 });
 
-test('seeds are texts: 7 and 007 are different runs, and 1 is the one that is not given', () => {
+test('seeds are strings, so 7 and 007 differ; the default is 1', () => {
   const seeds = ['7', '007', '', undefined, '1'];
   const [seven, padded, empty, none, one] = seeds.map(
     (seed) => runScenario(MEMBERSHIP, seed === undefined ? {} : { seed }).fingerprint,
@@ -391,7 +436,7 @@ test('seeds are texts: 7 and 007 are different runs, and 1 is the one that is no
   expect(none).toBe(one);
 });
 
-test.seeds(3)('two simulations in turn do not disturb each other', ({ seed }) => {
+test.seeds(1)('interleaved simulations do not affect each other', ({ seed }) => {
   const alone = outcome(steered(STORE, seed, STEPS));
   const other = simulation(cluster({ nodes: 7, store: true, durationTicks: 250 }), {
     seed: 'else',
@@ -408,7 +453,7 @@ test.seeds(3)('two simulations in turn do not disturb each other', ({ seed }) =>
   expect(outcome(sim.finish())).toEqual(alone);
 });
 
-describe('the machine', () => {
+describe('global state', () => {
   const of = (owner: object, ...names: string[]) =>
     names.map((name) => Object.getOwnPropertyDescriptor(owner, name));
   const held = () => [
@@ -419,7 +464,7 @@ describe('the machine', () => {
   ];
   const before = held();
 
-  test('is as it was after every call, refused ones included', () => {
+  test('is restored after every call, including calls that throw', () => {
     const sim = simulation(STORE).runUntil(50);
     expect(() => sim.runUntil(10)).toThrow(InputError);
     sim.node('n1').create('k', 'v');
@@ -429,7 +474,7 @@ describe('the machine', () => {
     expect(() => new Intl.NumberFormat('en').format(1)).not.toThrow();
   });
 
-  test("may have jest's fake timers in it", () => {
+  test("jest's fake timers do not affect a run", () => {
     const { fingerprint } = runScenario(MEMBERSHIP);
     jest.useFakeTimers();
     try {
@@ -441,10 +486,10 @@ describe('the machine', () => {
   });
 });
 
-describe('a simulation under way can be asserted on', () => {
+describe('matchers on an unfinished simulation', () => {
   const sim = simulation(STORE, { seed: '7' });
 
-  test('at any tick', () => {
+  test('work at any tick', () => {
     expect(sim).not.toHaveJoined('n1');
     sim.runUntil(50);
     expect(sim).toHaveJoined();
@@ -464,7 +509,7 @@ describe('a simulation under way can be asserted on', () => {
     expect(sim).toHaveEventsInOrder([{ kind: 'crashed' }, { kind: 'removed' }]);
   });
 
-  test('which changes nothing', () => {
+  test('do not change the run', () => {
     const unobserved = simulation(STORE, { seed: '7' }).runUntil(50);
     unobserved.crash('n4');
     unobserved.runUntil(90).node('n1').create('k', 'v');

@@ -11,7 +11,7 @@ interface LonelyOptions {
   readonly introducers: readonly number[];
 }
 
-/** Knows nobody but itself, and says so to its introducers once a period. */
+/** A protocol whose view contains only itself. It sends its introducers one message per period. */
 class Lonely implements Membership {
   readonly view = { size: 1, stateOf: () => undefined, members: () => [this.host.self] };
 
@@ -52,7 +52,7 @@ const definition: UsersProtocol<LonelyOptions> = {
   messages: { alone: { number: 224, fields: {} } },
   parameters: {
     periodTicks: {
-      what: 'Between two messages.',
+      what: 'Interval between messages.',
       kind: 'time',
       min: 1,
       default: '1s',
@@ -65,18 +65,18 @@ const definition: UsersProtocol<LonelyOptions> = {
 const lonely = membershipProtocol(definition);
 const protocols = [lonely];
 
-test('is named in the options of a cluster, in ticks or in words', () => {
+test('a custom protocol can be selected in tick-based or scenario-file options', () => {
   const inTicks = cluster({ nodes: 2, membership: { protocol: lonely.name } }, { protocols });
   expect(inTicks.cluster.membership).toMatchObject({ protocol: 'lonely', periodTicks: 5 });
   const membership = { protocol: lonely.name, period: '20ms' };
   const inWords = cluster({ nodes: 2, duration: '1s', membership }, { protocols });
   expect(inWords.cluster.membership).toMatchObject({ protocol: 'lonely', periodTicks: 20 });
   const later = inWords.at('500ms').crash('n2');
-  // n1 in all of its periods, n2 until it crashes, in its 26th.
+  // n1 sends in all 50 periods; n2 crashes in its 26th.
   expect(runScenario(later).counts.network.sent).toBe(50 + 26);
 });
 
-test('is named in a file', () => {
+test('a custom protocol can be selected in a scenario file', () => {
   a.here.write('x.yaml', 'duration: 9s\ncluster: { nodes: 3, membership: lonely }\n');
   const scenario = loadScenario(join(a.here.path, 'x.yaml'), { protocols });
   const run = runScenario(scenario, { events: 'messages' });
@@ -85,7 +85,7 @@ test('is named in a file', () => {
   expect(JSON.parse(JSON.stringify(scenario))).toEqual(expect.objectContaining({ name: 'x' }));
 });
 
-test('events and explanations call its messages by their names', () => {
+test("events and explanations use the protocol's message names", () => {
   const membership = { protocol: lonely.name };
   const faults = [{ id: 'cut', at: 7, link: { loss: 1 } }];
   const scenario = cluster({ nodes: 2, durationTicks: 20, membership, faults }, { protocols });
@@ -95,26 +95,28 @@ test('events and explanations call its messages by their names', () => {
   );
   const [lost] = events.where({ kind: 'lost' });
   expect(explained(scenario, '1', lost!.id)[0]).toMatch(
-    /^the alone of n\d to n1 was lost at tick /,
+    /^At tick \d+ \(event \d+\), the alone message from n\d to n1 was lost\./,
   );
 });
 
-test('is refused where it is not given, or has parameters that it has not', () => {
+test('rejects an unregistered protocol, an unknown parameter and a duplicate or invalid name', () => {
   const membership = { protocol: lonely.name };
-  expect(() => cluster({ nodes: 2, membership })).toThrow('there is no "lonely"');
+  expect(() => cluster({ nodes: 2, membership })).toThrow(
+    'membership.protocol: unknown protocol "lonely", expected one of heartbeat, swim, lifeguard, phi',
+  );
   const perod = { ...membership, perodTicks: 3 };
   expect(() => cluster({ nodes: 2, membership: perod }, { protocols })).toThrow(
     'membership.perodTicks: lonely has no such parameter, did you mean periodTicks?',
   );
   expect(() => cluster({ nodes: 2 }, { protocols: [lonely, lonely] })).toThrow(
-    'there is a lonely already',
+    'protocol.name: a protocol named lonely already exists',
   );
   expect(() => membershipProtocol({ ...definition, name: 'no name' })).toThrow(
-    'protocol: name: needs a word',
+    'protocol: name: must start with a letter and have at most 31 letters, digits and dashes',
   );
 });
 
-test('fields are encoded, and refused out of their bounds', () => {
+test('field codecs report their encoded size', () => {
   const small = fields.unsigned(9);
   expect([small.size(3), fields.listOf(small, 4).size([1, 2])]).toEqual([1, 4]);
 });

@@ -11,7 +11,7 @@ function written() {
   return sim;
 }
 
-test('each check holds where it is to hold', () => {
+test('each check passes on a healthy run', () => {
   const sim = written().runUntil(110);
   sim.node('n2').read('k');
   sim.node('n3').create('gone', 'w');
@@ -37,7 +37,7 @@ test('each check holds where it is to hold', () => {
   expect(run).outcome({ operation: 'step 1', is: 'ok', value: 'v' });
 });
 
-test('and says what is wrong where it does not', () => {
+test('a failed check reports the reason', () => {
   const run = written().finish();
   expect(run).not.messageLoad({ atMost: 1 });
   expect(run).not.outcome({ operation: 'step 1', is: 'fail' });
@@ -46,10 +46,10 @@ test('and says what is wrong where it does not', () => {
     messageOf(() => {
       expect(run).outcome({ operation: 'step 1', is: 'unknown' });
     }),
-  ).toContain('Received: step 1 came to ok (v)');
+  ).toContain('Received: operation "step 1" had outcome ok ("v")');
 });
 
-test('what cannot be told is neither so nor not so', () => {
+test('an undecided check fails with and without `not`', () => {
   const sim = written().runUntil(70);
   const told = [expect(sim), expect(sim).not].flatMap((said) => [
     messageOf(() => {
@@ -60,19 +60,21 @@ test('what cannot be told is neither so nor not so', () => {
     }),
   ]);
   const early = expect.stringMatching(
-    /undecided: 4 of 4, n1 the first, have not removed n4, .* \(too early to tell: needs a run of \d+ ticks\)/,
+    /undecided: 4 of 4 live nodes, including n1, have not removed n4, .* \(too early to decide: needs a run of \d+ ticks\)/,
   ) as string;
-  const nothing = expect.stringContaining('undecided: no log to judge') as string;
+  const nothing = expect.stringContaining('undecided: no recoveries to check') as string;
   expect(told).toEqual([early, nothing, early, nothing]);
+  expect(told[0]).toContain('Expected: failedRemoved to pass');
+  expect(told[2]).toContain('Expected: failedRemoved to fail');
 });
 
-test('an invariant that a run does not keep, in the words of its check', () => {
+test("a violated invariant is reported with the check's message", () => {
   const store = { readQuorum: 1, writeQuorum: 1 };
   const faults = [{ id: 'p', at: 55, partition: [{ nodes: [1, 2] }, { nodes: [3] }] }];
   const run = simulation(cluster({ nodes: 3, store, faults, durationTicks: 200 })).runUntil(50);
   run.node('n1').create('k', 'v');
   run.runUntil(60).node('n1').update('k', 'w');
-  // Cut off from the write, n3 is a quorum of its own.
+  // The partition keeps the write from n3, which forms a read quorum by itself.
   run.runUntil(65).node('n3').read('k');
   run.runUntil(70);
   expect(run).writesReachQuorum();
@@ -82,11 +84,11 @@ test('an invariant that a run does not keep, in the words of its check', () => {
       expect(run).quorumsMeet();
     }),
   ).toMatch(
-    /Received: no replica that answered a read of "k" that ended at tick \d+ had the write/,
+    /Received: a read of "k" at tick \d+ reached no replica with the latest acknowledged write/,
   );
 });
 
-test('a partition longer than the removal time is caught', () => {
+test('noFalseRemovals fails if a partition outlasts the removal timeout', () => {
   const faults = [
     { id: 'p', at: 50, partition: [{ nodes: [1, 2] }, { nodes: [3, 4, 5] }], for: 40 },
   ];
@@ -95,9 +97,49 @@ test('a partition longer than the removal time is caught', () => {
   expect(runScenario({ ...STORE, faults: [{ ...faults[0]!, for: 12 }] })).noFalseRemovals();
 });
 
-test('a misspelt parameter is refused', () => {
+test('rejects a misspelled parameter', () => {
   const run = written().finish();
   expect(() => {
     expect(run).not.messageLoad({ atmost: 1 } as never);
   }).toThrow(TypeError);
+});
+
+function crashed(membership: { readonly failTicks?: number; readonly removeTicks?: number } = {}) {
+  const faults = [{ id: 'c', at: 60, crash: { nodes: [3] } }];
+  return runScenario(cluster({ nodes: 5, durationTicks: 200, membership, faults }));
+}
+
+test('detectionTime', () => {
+  const slow = crashed({ removeTicks: 60 });
+  expect(crashed()).detectionTime({ firstTicks: 21, allTicks: 26 });
+  expect(slow).not.detectionTime({ firstTicks: 21 });
+  expect(slow).not.detectionTime({ allTicks: 26 });
+  expect(slow).detectionTime({ of: 'suspicion', firstTicks: 6, allTicks: 11 });
+  expect(crashed({ failTicks: 20 })).not.detectionTime({ of: 'suspicion', firstTicks: 6 });
+});
+
+test('disseminationTime', () => {
+  expect(crashed()).disseminationTime({ atMostTicks: 5 });
+  expect(crashed()).not.disseminationTime({ atMostTicks: 0 });
+});
+
+test('falseSuspicions', () => {
+  const pause = [{ id: 'p', at: 60, pause: { nodes: [3] }, for: 14 }];
+  const scenario = cluster({ nodes: 5, durationTicks: 200, faults: pause });
+  const late = { ...scenario.cluster.membership, failTicks: 19 };
+  const patient = { ...scenario, cluster: { ...scenario.cluster, membership: late } };
+  expect(runScenario(patient)).falseSuspicions({ atMost: 0 });
+  const paused = runScenario(scenario);
+  expect(paused).not.falseSuspicions({ atMost: 3 });
+  expect(
+    messageOf(() => {
+      expect(paused).falseSuspicions({ atMost: 0 });
+    }),
+  ).toMatch(/Received: a live node was suspected \d+ times \(limit: 0\)/);
+});
+
+test('a run exposes its measurements', () => {
+  const run = crashed();
+  expect(run.measures.failures).toMatchObject([{ node: 3, at: 60, removed: { by: 4 } }]);
+  expect(run.measures.load.kinds.map(({ kind }) => kind)).toContain('gossip');
 });

@@ -5,7 +5,7 @@ const story = history().startsTogether(1, 2).at(20).crashes(2).at(40).removes(1,
 const run = observation(story.operates(1, 'create', 'k', [1]));
 
 describe('toHaveEventsInOrder', () => {
-  test('events by some of their fields, whatever is between them', () => {
+  test('matches events by a subset of fields and skips events in between', () => {
     expect(run).toHaveEventsInOrder([{ kind: 'crashed', node: 'n2' }, { kind: 'removed' }]);
     expect(run).toHaveEventsInOrder([
       { time: 20, boot: 1 },
@@ -13,14 +13,14 @@ describe('toHaveEventsInOrder', () => {
     ]);
   });
 
-  test('not in another order, and each event but once', () => {
+  test('requires the given order and matches each event once', () => {
     expect(run).not.toHaveEventsInOrder([{ kind: 'removed' }, { kind: 'crashed' }]);
     expect(run).toHaveEventsInOrder([{ kind: 'started' }, { kind: 'started' }]);
     expect(run).not.toHaveEventsInOrder([{ kind: 'crashed' }, { kind: 'crashed' }]);
     expect(run).not.toHaveEventsInOrder([{ kind: 'started' }, { node: 'n2' }, { time: 99 }]);
   });
 
-  test('asymmetric matchers, for events and for their fields', () => {
+  test('accepts asymmetric matchers for events and fields', () => {
     expect(run).toHaveEventsInOrder([
       expect.objectContaining({ kind: 'crashed' }),
       { kind: expect.stringMatching(/^removed$/), time: expect.any(Number), member: 'n2' },
@@ -31,12 +31,12 @@ describe('toHaveEventsInOrder', () => {
     expect(run).not.toHaveEventsInOrder([{ kind: 'completed' }, expect.anything()]);
   });
 
-  test('a field that is given must be there', () => {
+  test('requires every given field to be present', () => {
     expect(run).not.toHaveEventsInOrder([{ kind: 'crashed', key: undefined }]);
     expect(run).not.toHaveEventsInOrder([{ nothing: 1 }]);
   });
 
-  test('says how far it came', () => {
+  test('reports which events matched and which did not', () => {
     const ordered = [{ kind: 'crashed' }, { kind: 'removed', node: 'n2' }];
     expect(
       messageOf(() => {
@@ -48,7 +48,7 @@ describe('toHaveEventsInOrder', () => {
         '',
         'Expected: 2 events in this order',
         'Received: found    {"boot": 1, "cause": 0, "id": 7, "kind": "crashed", "node": "n2", "time": 20}',
-        '          no later {"kind": "removed", "node": "n2"}',
+        '          no later event matches {"kind": "removed", "node": "n2"}',
         'Run:      told, seed 7, tick 42',
       ].join('\n'),
     );
@@ -56,7 +56,7 @@ describe('toHaveEventsInOrder', () => {
       messageOf(() => {
         expect(run).toHaveEventsInOrder([{ kind: 'suspected' }]);
       }),
-    ).toContain('Received: no {"kind": "suspected"}\n');
+    ).toContain('Received: no event matches {"kind": "suspected"}\n');
     expect(
       messageOf(() => {
         expect(run).not.toHaveEventsInOrder([{ kind: 'crashed' }]);
@@ -65,16 +65,16 @@ describe('toHaveEventsInOrder', () => {
       [
         'expect(run).not.toHaveEventsInOrder()',
         '',
-        'Expected: not 1 events in this order',
+        'Expected: no matching event',
         'Received: found    {"boot": 1, "cause": 0, "id": 7, "kind": "crashed", "node": "n2", "time": 20}',
         'Run:      told, seed 7, tick 42',
       ].join('\n'),
     );
   });
 
-  test('a kind that was not kept is refused, with and without `not`', () => {
+  test('rejects an event kind that is not recorded, with and without `not`', () => {
     for (const kind of ['lost', 'timer', 'vanished']) {
-      const problem = `${JSON.stringify(kind)} is not kept; kept are started, crashed,`;
+      const problem = `${JSON.stringify(kind)} events are not recorded; use one of started, crashed,`;
       expect(() => {
         expect(run).toHaveEventsInOrder([{ kind: 'crashed' }, { kind }]);
       }).toThrow(problem);
@@ -84,7 +84,7 @@ describe('toHaveEventsInOrder', () => {
     }
   });
 
-  test('of many that were found the last three are shown', () => {
+  test('shows only the last three matched events', () => {
     const started = [{ time: 0 }, { time: 0 }, { time: 0 }, { time: 0 }, { kind: 'note' }];
     const message = messageOf(() => {
       expect(run).toHaveEventsInOrder(started);
@@ -93,7 +93,7 @@ describe('toHaveEventsInOrder', () => {
   });
 });
 
-test.each([undefined, [], [null], ['removed'], {}])('%j is no list of events', (events) => {
+test.each([undefined, [], [null], ['removed'], {}])('rejects %j as a list of events', (events) => {
   const some = observation(history().startsTogether(1, 2));
   expect(() => {
     expect(some).toHaveEventsInOrder(events as never);

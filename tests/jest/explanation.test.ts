@@ -11,14 +11,14 @@ afterEach(() => {
   delete process.env[VARIABLE];
 });
 
-/** What a failure ends with where explanations are asked for, its lines as one. */
+/** Returns the explanation in a failure message, with wrapped lines joined. */
 function explanationOf(assert: () => void, asked = 'yes'): string {
   process.env[VARIABLE] = asked;
   const [, explanation = ''] = messageOf(assert).split(/\nRun: .*?\n\n/s);
   return explanation.replace(/\n +(?=\S)/g, ' ');
 }
 
-/** The last lines of a failure. */
+/** Returns the last lines of a failure message. */
 function lastLines(assert: () => void, count: number): string[] {
   try {
     assert();
@@ -34,29 +34,29 @@ const APART: Scenario = {
   faults: [{ id: 'p', at: 50, partition: [{ nodes: [1, 2] }, { nodes: [3, 4, 5] }], for: 40 }],
 };
 
-test('the last lines are the commands that explain it and show it', () => {
+test('a failure ends with commands to explain and view the run', () => {
   const lines = lastLines(() => {
     expect(runScenario(APART)).noFalseRemovals();
   }, 2);
-  const test = '^the last lines are the commands that explain it and show it$';
+  const test = '^a failure ends with commands to explain and view the run$';
   expect(lines).toEqual([
-    `To see why: RINGSIM_EXPLAIN=yes npx jest tests/jest/explanation.test.ts -t '${test}'`,
-    'To see it in a browser: the same with RINGSIM_EXPLAIN=run.html',
+    `Explain: RINGSIM_EXPLAIN=yes npx jest tests/jest/explanation.test.ts -t '${test}'`,
+    'View in a browser: run the same command with RINGSIM_EXPLAIN=run.html',
   ]);
 });
 
-test('a file that is to be a page gets the run as far as it came', () => {
+test('an .html value writes the viewer for the run so far', () => {
   const { here } = a;
   const sim = simulation(STORE).runUntil(50);
   const file = here.at('run.html');
   const said = explanationOf(() => {
     expect(sim).toHaveFalseRemovals();
   }, file);
-  expect(said).toBe(`${file} shows the run: open it in a browser.`);
+  expect(said).toBe(`Wrote ${file}. Open it in a browser to view the run.`);
   expect(here.read('run.html')).toContain('"durationTicks":50,');
 });
 
-test('where nothing can be explained the run can still be shown', () => {
+test('a failure with nothing to explain still offers the viewer', () => {
   const run = runScenario(STORE);
   const failures = [
     () => {
@@ -75,31 +75,33 @@ test('where nothing can be explained the run can still be shown', () => {
   for (const fail of failures) {
     const [before, last] = lastLines(fail, 2);
     expect(before).toBe('');
-    expect(last).toMatch(/^To see it in a browser: RINGSIM_EXPLAIN=run.html npx jest /);
+    expect(last).toMatch(/^View in a browser: RINGSIM_EXPLAIN=run.html npx jest /);
   }
 });
 
-test('each matcher is explained by the event or the check that it is about', () => {
+test('each matcher explains the relevant event or check', () => {
   const run = runScenario(APART);
   const crashed = runScenario({ ...STORE, faults: [{ id: 'c', at: 50, crash: { nodes: [4] } }] });
   expect(
     explanationOf(() => {
       expect(run).not.toHaveFalseRemovals();
     }),
-  ).toMatch(/^n2 removed n4 at tick 70 \(event \d+\), because .* cut off \(step "p"\)/s);
+  ).toMatch(
+    /^At tick 70 \(event \d+\), n2 removed n4\. n2 had seen no new heartbeat .*link cut by step "p"/s,
+  );
   expect(
     explanationOf(() => {
       expect(crashed).not.toHaveRemoved('n4');
     }),
-  ).toMatch(/^n\d removed n4 at tick/);
+  ).toMatch(/^At tick \d+ \(event \d+\), n\d removed n4\./);
   expect(
     explanationOf(() => {
       expect(crashed).toHaveRemoved('n4', { within: 3 });
     }),
-  ).toMatch(/^n\d removed n4 at tick/);
+  ).toMatch(/^At tick \d+ \(event \d+\), n\d removed n4\./);
 });
 
-test('a node that never joined, by any of its names', () => {
+test('explains a node that never joined, in any name format', () => {
   const network = { loss: { probability: 1, firstTick: 0, lastTick: 9 } };
   const run = runScenario(cluster({ nodes: 3, durationTicks: 9, network }));
   for (const name of ['n2', '2:0']) {
@@ -107,12 +109,12 @@ test('a node that never joined, by any of its names', () => {
       expect(run).toHaveJoined(name);
     });
     expect(explanation).toMatch(
-      /^n1 started .* does not have n2 in its view .* nothing .* arrived/,
+      /^At tick 0 .* n1 started\. .* n2 was missing from n1's view\. n1 received no messages from n2\./,
     );
   }
 });
 
-test('a run that is steered and under way is explained as far as it came', () => {
+test('explains an unfinished simulation up to the current tick', () => {
   const sim = simulation(STORE).runUntil(50);
   const created = sim.node('n1').create('k', 'v');
   sim.runUntil(60).crash('n4');
@@ -121,17 +123,21 @@ test('a run that is steered and under way is explained as far as it came', () =>
     explanationOf(() => {
       expect(sim).toHaveRemoved('n4');
     }),
-  ).toMatch(/^n4 crashed at tick 60 .*step "step 2"/s);
+  ).toMatch(/^At tick 60 \(event \d+, step "step 2"\), n4 crashed\./);
   const fails = () => {
     expect(sim).toHaveOutcome(created, 'fail');
   };
-  expect(explanationOf(fails)).toMatch(/^n1 ended create "k" \(request 1\): ok at tick 52/);
+  expect(explanationOf(fails)).toMatch(
+    /^At tick 52 .* n1's create of "k" \(request 1\) succeeded\./,
+  );
   const { id } = sim.events.where({ kind: 'crashed' })[0]!;
-  expect(explanationOf(fails, String(id))).toMatch(/^n4 crashed at tick 60/);
-  expect(explanationOf(fails, '99999999')).toMatch(/^There is no event 99999999: it has \d+\.$/);
+  expect(explanationOf(fails, String(id))).toMatch(/^At tick 60 .* n4 crashed\./);
+  expect(explanationOf(fails, '99999999')).toMatch(
+    /^There is no event 99999999; the run has \d+ events\.$/,
+  );
 });
 
-test('steps that did nothing are named, those yet to come only once the run is over', () => {
+test('lists steps that had no effect, excluding future steps while the run is unfinished', () => {
   const nobody = { id: 'late', at: 90, crash: { nodes: [] } };
   const sim = simulation({ ...STORE, faults: [{ ...nobody, id: 'early', at: 20 }, nobody] });
   const message = () =>
@@ -139,11 +145,13 @@ test('steps that did nothing are named, those yet to come only once the run is o
       expect(sim).toHaveFalseRemovals();
     });
   sim.runUntil(50);
-  expect(message()).toMatch(/^steps that did nothing: early \(no node to act on\)$/m);
+  expect(message()).toMatch(/^steps that had no effect: early \(no node to act on\)$/m);
   const run = sim.finish();
   expect(run.idleSteps).toEqual([
     { id: 'early', why: 'no node to act on' },
     { id: 'late', why: 'no node to act on' },
   ]);
-  expect(message()).toMatch(/^steps that did nothing: early \(.*\); late \(no node to act on\)$/m);
+  expect(message()).toMatch(
+    /^steps that had no effect: early \(.*\); late \(no node to act on\)$/m,
+  );
 });

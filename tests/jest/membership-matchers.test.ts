@@ -2,7 +2,9 @@ import '../../src/jest';
 import { cluster, simulation } from '../../src/index';
 import { history, messageOf, observation } from '../support/observations';
 
-/** n1, n2 and n3 know each other from tick 1 on; n4 starts late and is known from 54 on. */
+/**
+ * n1, n2 and n3 know each other from tick 1. n4 starts at tick 50, and n1 sees it join at tick 52.
+ */
 function joining() {
   return history().startsTogether(1, 2, 3).at(50).starts(4).at(52).joins(1, 4).joins(4, 1, 2, 3);
 }
@@ -11,23 +13,23 @@ const told = observation(joining().at(54).joins(2, 4).joins(3, 4).at(60));
 const untold = observation(joining().at(60));
 
 describe('toHaveJoined', () => {
-  test('every node, where every other has it', () => {
+  test('without a node, requires every node to be in every other view', () => {
     expect(told).toHaveJoined();
     expect(() => {
       expect(untold).toHaveJoined();
-    }).toThrow('not joined by n2, n3');
+    }).toThrow('join not seen by n2, n3');
   });
 
-  test('one node, in any spelling', () => {
+  test('accepts a node in any name format', () => {
     for (const name of ['n4', '4:0', '4.0.0.0:0']) {
       expect(told).toHaveJoined(name);
       expect(() => {
         expect(untold).toHaveJoined(name);
-      }).toThrow('not joined by n2, n3');
+      }).toThrow('join not seen by n2, n3');
     }
   });
 
-  test('says who did, who did not, and in which run', () => {
+  test('reports which nodes saw the join, which did not, and the run', () => {
     expect(
       messageOf(() => {
         expect(untold).toHaveJoined('n4');
@@ -36,10 +38,10 @@ describe('toHaveJoined', () => {
       [
         'expect(run).toHaveJoined("n4")',
         '',
-        'Expected: every node to have n4 as joined',
+        'Expected: every node to have seen n4 join',
         'Received: n4 started at tick 50',
-        '          joined by n1 (52), n4 (50)',
-        '          not joined by n2, n3',
+        '          join seen by n1 (tick 52), n4 (tick 50)',
+        '          join not seen by n2, n3',
         'Run:      told, seed 7, tick 60',
       ].join('\n'),
     );
@@ -51,9 +53,9 @@ describe('toHaveJoined', () => {
       [
         'expect(run).not.toHaveJoined("n4", {"by": ["n1", "n2"], "within": 9})',
         '',
-        'Expected: not n1, n2 to have n4 as joined within 9 ticks',
+        'Expected: not all of n1, n2 to have seen n4 join within 9 ticks',
         'Received: n4 started at tick 50',
-        '          joined by n1 (52), n2 (54), n3 (54), n4 (50)',
+        '          join seen by n1 (tick 52), n2 (tick 54), n3 (tick 54), n4 (tick 50)',
         'Run:      told, seed 7, tick 60',
       ].join('\n'),
     );
@@ -66,20 +68,20 @@ describe('toHaveJoined', () => {
         expect(told).toHaveJoined('n5');
       }),
     ).toContain(
-      'Received: n5 never started\n          joined by nobody\n          not joined by n1, n2, n3, n4',
+      'Received: n5 never started\n          no node saw it join\n          join not seen by n1, n2, n3, n4',
     );
   });
 
-  test('`not` is that nobody has it, unless said otherwise', () => {
+  test('`not` defaults to `by: any`', () => {
     const none = observation(history().startsTogether(1, 2).starts(3));
     expect(none).not.toHaveJoined('n3');
     expect(() => {
       expect(untold).not.toHaveJoined('n4');
-    }).toThrow('not a node to have n4 as joined');
+    }).toThrow('Expected: no node to have seen n4 join');
     expect(untold).not.toHaveJoined('n4', { by: 'all' });
   });
 
-  test('without a node, it and its `not` are opposites', () => {
+  test('without a node, `not` is the exact negation', () => {
     expect(untold).not.toHaveJoined();
     expect(
       messageOf(() => {
@@ -89,14 +91,14 @@ describe('toHaveJoined', () => {
       [
         'expect(run).not.toHaveJoined()',
         '',
-        'Expected: not every node that started to have joined every other',
-        'Received: they did',
+        'Expected: not every started node to have joined the view of every other node',
+        'Received: all nodes joined',
         'Run:      told, seed 7, tick 60',
       ].join('\n'),
     );
   });
 
-  test('by all, any, one or several', () => {
+  test('`by` accepts all, any, one node or a list', () => {
     expect(untold).toHaveJoined('n4', { by: 'any' });
     expect(untold).toHaveJoined('n4', { by: 'n1' });
     expect(untold).not.toHaveJoined('n4', { by: 'all' });
@@ -107,7 +109,7 @@ describe('toHaveJoined', () => {
     expect(told).toHaveJoined('n4', { by: ['n1'] });
   });
 
-  test('within so many ticks of the later start of the two', () => {
+  test("`within` counts from the later of the two nodes' starts", () => {
     expect(told).toHaveJoined('n4', { within: 4 });
     expect(told).not.toHaveJoined('n4', { by: 'all', within: 3 });
     expect(told).toHaveJoined('n4', { by: 'any', within: 2 });
@@ -121,25 +123,25 @@ describe('toHaveJoined', () => {
     }).toThrow('n4 started at tick 50');
   });
 
-  test('a later failure or removal does not undo it', () => {
+  test('still passes after a later failure or removal', () => {
     const story = joining().at(54).joins(2, 4).joins(3, 4).at(80).removes(1, 4).at(90).crashes(4);
     expect(observation(story.at(120).removedBy(4, 2, 3))).toHaveJoined('n4');
     expect(observation(story)).toHaveJoined();
   });
 
-  test('who started after its failure is not asked', () => {
+  test('ignores observers that started after the node failed', () => {
     const story = history().startsTogether(1, 2).at(20).crashes(2).at(30).starts(3).joins(1, 3);
     expect(observation(story.joins(3, 1))).toHaveJoined('n2');
     expect(observation(story)).toHaveJoined();
   });
 
-  test('a cluster of one has joined itself, one of none has not', () => {
+  test('passes for a single started node, and fails if no node started', () => {
     expect(observation(history().starts(1), 1)).toHaveJoined();
     expect(observation(history(), 1)).not.toHaveJoined();
     expect(observation(history(), 1)).not.toHaveJoined('n1');
   });
 
-  test('long lists are cut', () => {
+  test('truncates long node lists', () => {
     const nodes = Array.from({ length: 12 }, (_, i) => i + 1);
     const story = history()
       .startsTogether(...nodes)
@@ -147,12 +149,14 @@ describe('toHaveJoined', () => {
     const message = messageOf(() => {
       expect(observation(story, 13)).toHaveJoined('n13');
     });
-    expect(message).toContain('not joined by n1, n2, n3, n4, n5 and 7 more\n');
+    expect(message).toContain('join not seen by n1, n2, n3, n4, n5 and 7 more\n');
     expect(
       messageOf(() => {
         expect(observation(story, 13)).not.toHaveJoined('n1');
       }),
-    ).toContain('joined by n1 (0), n2 (1), n3 (1), n4 (1), n5 (1) and 7 more\n');
+    ).toContain(
+      'join seen by n1 (tick 0), n2 (tick 1), n3 (tick 1), n4 (tick 1), n5 (tick 1) and 7 more\n',
+    );
   });
 });
 
@@ -166,7 +170,7 @@ const removedByAll = observation(removal().at(123).removes(3, 4).at(150));
 const removedByTwo = observation(removal().at(150));
 
 describe('toHaveRemoved', () => {
-  test('a node that failed, in any spelling', () => {
+  test('accepts a failed node in any name format', () => {
     for (const name of ['n4', '4:0', '4.0.0.0:0']) {
       expect(removedByAll).toHaveRemoved(name);
       expect(() => {
@@ -175,7 +179,7 @@ describe('toHaveRemoved', () => {
     }
   });
 
-  test('says who did, who did not, and in which run', () => {
+  test('reports which nodes removed it, which did not, and the run', () => {
     expect(
       messageOf(() => {
         expect(removedByTwo).toHaveRemoved('n4', { by: 'all', within: 30 });
@@ -186,7 +190,7 @@ describe('toHaveRemoved', () => {
         '',
         'Expected: every node to have removed n4 within 30 ticks',
         'Received: n4 failed at tick 100',
-        '          removed by n1 (120), n2 (121)',
+        '          removed by n1 (tick 120), n2 (tick 121)',
         '          not removed by n3',
         'Run:      told, seed 7, tick 150',
       ].join('\n'),
@@ -199,25 +203,25 @@ describe('toHaveRemoved', () => {
       [
         'expect(run).not.toHaveRemoved("n4")',
         '',
-        'Expected: not a node to have removed n4',
+        'Expected: no node to have removed n4',
         'Received: n4 failed at tick 100',
-        '          removed by n1 (120), n2 (121)',
+        '          removed by n1 (tick 120), n2 (tick 121)',
         '          not removed by n3',
         'Run:      told, seed 7, tick 150',
       ].join('\n'),
     );
   });
 
-  test('`not` is that nobody did, unless said otherwise', () => {
+  test('`not` defaults to `by: any`', () => {
     expect(removedByTwo).not.toHaveRemoved('n3');
     expect(removedByTwo).not.toHaveRemoved('n5');
     expect(removedByTwo).not.toHaveRemoved('n4', { by: 'all' });
     expect(() => {
       expect(removedByTwo).not.toHaveRemoved('n4');
-    }).toThrow('not a node to have removed n4');
+    }).toThrow('no node to have removed n4');
   });
 
-  test('by all, any, one or several', () => {
+  test('`by` accepts all, any, one node or a list', () => {
     expect(removedByAll).toHaveRemoved('n4', { by: 'all' });
     expect(removedByTwo).toHaveRemoved('n4', { by: 'any' });
     expect(removedByTwo).toHaveRemoved('n4', { by: '2.0.0.0:0' });
@@ -229,9 +233,12 @@ describe('toHaveRemoved', () => {
     expect(() => {
       expect(removedByTwo).toHaveRemoved('n3', { by: 'any' });
     }).toThrow('n3 did not fail');
+    expect(() => {
+      expect(removedByTwo).not.toHaveRemoved('n4', { by: 'n1' });
+    }).toThrow('n1 not to have removed n4');
   });
 
-  test('within so many ticks of the failure', () => {
+  test('`within` counts from the failure', () => {
     expect(removedByAll).toHaveRemoved('n4', { within: 23 });
     expect(removedByAll).not.toHaveRemoved('n4', { by: 'all', within: 22 });
     expect(removedByAll).toHaveRemoved('n4', { by: 'any', within: 20 });
@@ -240,28 +247,28 @@ describe('toHaveRemoved', () => {
     expect(removedByAll).not.toHaveRemoved('n4', { by: ['n1', 'n2'], within: 20 });
   });
 
-  test('who never had it in its view, or is down, is not asked', () => {
+  test('ignores observers that are down or never had the node in their view', () => {
     const story = removal().at(130).crashes(3).at(140).starts(5).joins(5, 1, 2).joins(1, 5);
     expect(observation(story)).toHaveRemoved('n4');
     expect(observation(story)).not.toHaveRemoved('n4', { by: 'n5' });
   });
 
-  test('nobody who could have noticed is nobody who did', () => {
+  test('fails if there are no eligible observers', () => {
     const alone = observation(history().starts(1).at(9).crashes(1));
     expect(alone).not.toHaveRemoved('n1');
     expect(() => {
       expect(alone).toHaveRemoved('n1');
-    }).toThrow('removed by nobody');
+    }).toThrow('no node removed it');
   });
 
-  test('a mistake is a removal, but within no time of a failure; a return undoes it', () => {
+  test('a false removal counts, except with `within` or after the node rejoins', () => {
     const story = history().startsTogether(1, 2).at(30).removes(1, 2);
     expect(observation(story)).toHaveRemoved('n2');
     expect(observation(story)).not.toHaveRemoved('n2', { within: 1000 });
     expect(observation(story.at(33).joins(1, 2))).not.toHaveRemoved('n2');
   });
 
-  test('a node that is up again has not failed', () => {
+  test('a restarted node does not count as failed', () => {
     const story = removal().at(125).removes(3, 4).at(130).starts(4);
     expect(observation(story)).not.toHaveRemoved('n4', { by: 'any', within: 100 });
     expect(observation(story.at(133).joins(1, 4))).not.toHaveRemoved('n4', { by: 'all' });
@@ -271,7 +278,7 @@ describe('toHaveRemoved', () => {
 describe('toHaveFalseRemovals', () => {
   const mistakes = history().startsTogether(1, 2, 3).at(40).removes(1, 2).at(44).joins(1, 2);
 
-  test('none', () => {
+  test('fails if no live node was removed', () => {
     expect(removedByAll).not.toHaveFalseRemovals();
     expect(
       messageOf(() => {
@@ -281,14 +288,14 @@ describe('toHaveFalseRemovals', () => {
       [
         'expect(run).toHaveFalseRemovals()',
         '',
-        'Expected: a node that was up to have been removed',
-        'Received: none was',
+        'Expected: a live node to have been removed',
+        'Received: no live node was removed',
         'Run:      told, seed 7, tick 150',
       ].join('\n'),
     );
   });
 
-  test('one, even where it returned', () => {
+  test('passes after a false removal, even if the node rejoined', () => {
     expect(observation(mistakes)).toHaveFalseRemovals();
     expect(
       messageOf(() => {
@@ -298,25 +305,25 @@ describe('toHaveFalseRemovals', () => {
       [
         'expect(run).not.toHaveFalseRemovals()',
         '',
-        'Expected: not a node that was up to have been removed',
-        'Received: n1 removed n2, which was up, at tick 40',
+        'Expected: no live node to have been removed',
+        'Received: n1 removed live node n2 at tick 40',
         'Run:      told, seed 7, tick 44',
       ].join('\n'),
     );
   });
 
-  test('many: five are named, the others counted', () => {
+  test('lists five false removals and counts the rest', () => {
     const story = history().startsTogether(1, 2);
     for (let tick = 20; tick < 28; tick++) story.at(tick).removes(1, 2).joins(1, 2);
     const message = messageOf(() => {
       expect(observation(story)).not.toHaveFalseRemovals();
     });
-    expect(message.split('which was up')).toHaveLength(6);
+    expect(message.split('removed live node')).toHaveLength(6);
     expect(message).toContain('\n          and 3 more\nRun:');
   });
 });
 
-describe('what is no run is refused, with and without `not`', () => {
+describe('invalid runs are rejected, with and without `not`', () => {
   const matchers = [
     'toHaveJoined',
     'toHaveRemoved',
@@ -327,11 +334,11 @@ describe('what is no run is refused, with and without `not`', () => {
   ] as const;
   const nothings = [undefined, null, 5, 'run', {}, [], { events: [] }, cluster({ nodes: 3 })];
 
-  test.each(matchers)('%s', (matcher) => {
+  test.each(matchers)('%s rejects a value that is not a run', (matcher) => {
     for (const received of nothings) {
       for (const expectation of [expect(received), expect(received).not]) {
         const assert = expectation[matcher].bind(expectation) as (...args: unknown[]) => void;
-        const problem = `expect(...).${matcher} needs a Simulation or a Run, as in finish()`;
+        const problem = `expect(...).${matcher} requires a Simulation, or the Run that finish() returns`;
         expect(() => {
           assert('n1', []);
         }).toThrow(new TypeError(problem));
@@ -339,7 +346,7 @@ describe('what is no run is refused, with and without `not`', () => {
     }
   });
 
-  test.each(matchers)('%s of a history that is not whole', (matcher) => {
+  test.each(matchers)('%s rejects a truncated history', (matcher) => {
     const run = observation(history(4).startsTogether(1, 2));
     for (const expectation of [expect(run), expect(run).not]) {
       const assert = expectation[matcher].bind(expectation) as (...args: unknown[]) => void;
@@ -348,13 +355,13 @@ describe('what is no run is refused, with and without `not`', () => {
       }).toThrow(TypeError);
       expect(() => {
         assert('n1', []);
-      }).toThrow(`${matcher} cannot tell: 2 events were left out of the history`);
+      }).toThrow(`${matcher} cannot be evaluated: the history is missing 2 events`);
     }
   });
 });
 
-test.each(['n6', 'n0', 'N1', '', '1', 'n01', 'all', 4])('there is no node %j', (name) => {
-  const problem = `there is no node ${JSON.stringify(name)}: n1 to n5`;
+test.each(['n6', 'n0', 'N1', '', '1', 'n01', 'all', 4])('rejects the unknown node %j', (name) => {
+  const problem = `unknown node ${JSON.stringify(name)}; the cluster has n1 to n5`;
   const asserts = [
     () => {
       expect(told).toHaveJoined(name as string);
@@ -381,14 +388,17 @@ test.each(['n6', 'n0', 'N1', '', '1', 'n01', 'all', 4])('there is no node %j', (
   }
 });
 
-const OPTIONS_OF_NO_SENSE: [object, RegExp][] = [
+const INVALID_OPTIONS: [object, RegExp][] = [
   ...[NaN, -1, 0.5, Infinity, '5', null].map((within): [object, RegExp] => {
-    return [{ within }, /^within cannot be .*: a whole number from 0$/];
+    return [
+      { within },
+      /^within must be an integer of at least 0, but got (?:NaN|-1|0\.5|Infinity|"5"|null)$/,
+    ];
   }),
-  [{ by: [] }, /^by cannot be empty: all, any, or nodes by name$/],
+  [{ by: [] }, /^by must be "all", "any" or node names, but got an empty array$/],
 ];
 
-test.each(OPTIONS_OF_NO_SENSE)('%p is refused, with and without `not`', (options, problem) => {
+test.each(INVALID_OPTIONS)('%p is rejected, with and without `not`', (options, problem) => {
   for (const expectation of [expect(told), expect(told).not]) {
     const asserts = [
       () => {
@@ -415,7 +425,7 @@ test.each(OPTIONS_OF_NO_SENSE)('%p is refused, with and without `not`', (options
   }
 });
 
-test('a simulation under way is a run', () => {
+test('matchers accept an unfinished simulation', () => {
   const sim = simulation(cluster({ nodes: 3, name: 'mine' }), { seed: 'é' });
   expect(
     messageOf(() => {
@@ -426,7 +436,7 @@ test('a simulation under way is a run', () => {
 });
 
 test.each([null, 30, 'all', { witin: 3 }, { by: 3 }])(
-  'options such as %j are refused, with and without `not`',
+  'options such as %j are rejected, with and without `not`',
   (options) => {
     const some = observation(history().startsTogether(1, 2).at(9).crashes(2).at(30).removes(1, 2));
     expect(() => {
@@ -441,11 +451,24 @@ test.each([null, 30, 'all', { witin: 3 }, { by: 3 }])(
   },
 );
 
-test('who was too late is named, however many were in time', () => {
+test('names the observers that were too late, even if others were in time', () => {
   const story = history().startsTogether(1, 2, 3, 4, 5).at(9).crashes(5).at(20);
   for (const node of [1, 2, 3]) story.removes(node, 5);
   const late = observation(story.at(30).removes(4, 5));
   expect(() => {
     expect(late).toHaveRemoved('n5', { within: 15 });
-  }).toThrow('too late: n4 (30)');
+  }).toThrow('removed too late by n4 (tick 30)');
+});
+
+test.each([
+  [{ tickMicros: 1000 }, ['within 2 ms', 'at 100 ms', ' ms)', 'seed 1, 1.5 s']],
+  [{}, ['within 2 ticks', 'at tick 100', '(tick 1', 'seed 1, tick 1500']],
+])('matcher messages use the time unit of a scenario with %j', (unit, texts) => {
+  const scenario = cluster({ nodes: 3, durationTicks: 1500, ...unit });
+  const running = simulation(scenario, { seed: '1' }).runUntil(100);
+  running.crash('n2');
+  const message = messageOf(() => {
+    expect(running.finish()).toHaveRemoved('n2', { within: 2 });
+  });
+  for (const text of texts) expect(message).toContain(text);
 });

@@ -8,7 +8,7 @@ import { scenarioOf } from '../support/yaml-files';
 const HERE = { testPath: 'x.test.ts', currentTestName: 'x' };
 const QUIET = cluster({ name: 'quiet', nodes: 3, duration: '9s', expect: ['noFalseRemovals'] });
 
-/** What the test that `test.search` adds ends with; undefined where it passes. */
+/** Runs the test that `test.search` registers. Returns its name and its failure message, if any. */
 function messageOf(scenario: Parameters<ReturnType<typeof searchingTest>>[0], seeds: number) {
   const tests = new Map<string, () => unknown>();
   const add: AddTest = (name, body) => tests.set(name, body);
@@ -22,7 +22,7 @@ function messageOf(scenario: Parameters<ReturnType<typeof searchingTest>>[0], se
   }
 }
 
-test('test.search passes where every seed comes out as expected', () => {
+test('test.search passes if every seed meets the expectations', () => {
   const seeds: string[] = [];
   const scenarioFor = ({ seed }: { readonly seed: string }): Scenario => {
     seeds.push(seed);
@@ -32,26 +32,28 @@ test('test.search passes where every seed comes out as expected', () => {
   expect(seeds).toEqual(['1', '1', '2', '3']);
 });
 
-test('test.search fails with the least that fails, and how to run the seed again', () => {
+test('test.search fails with a minimal scenario and a replay command', () => {
   const { fault } = ANOMALIES.find(({ name }) => name.startsWith('S01'))!;
   const { message } = messageOf(({ seed }) => scenarioOf(fault, seed), 5);
   expect(message).toMatch(
-    /^a read of one replica misses a write, seed 1: acknowledgedWritesSurvive: fail: /,
+    /^a read of one replica misses a write, seed 1: acknowledgedWritesSurvive: failed: /,
   );
   expect(message).toContain('\ncluster: { nodes: 3, replication: { w: 1 } }\nworkload:\n');
   expect(message).toContain('\nexpectFailure: [ acknowledgedWritesSurvive ]\n');
   expect(message).toMatch(/\nReplay: RINGSIM_SEED=1 npx jest x.test.ts -t '\^x\$'$/);
 });
 
-test('test.search takes nothing for granted that was not told, or not expected', () => {
+test('test.search fails on an undecided check and rejects a scenario without checks', () => {
   const early = cluster({ name: 'early', nodes: 3, duration: '1s', expect: ['failedRemoved'] });
-  expect(messageOf(early, 1).message).toMatch(/^early, seed 1: failedRemoved: unknown: /);
+  expect(messageOf(early, 1).message).toMatch(/^early, seed 1: failedRemoved: undecided: /);
   const { expect: _, ...rest } = QUIET;
-  expect(() => messageOf({ ...rest, expect: [] }, 1)).toThrow('expects something: quiet does not');
+  expect(() => messageOf({ ...rest, expect: [] }, 1)).toThrow(
+    'test.search requires a scenario with checks, but quiet has no expect or expectFailure',
+  );
 });
 
-test('test.search fails where what is to happen now and then never did', () => {
+test('test.search fails if a `sometimes` event never occurs', () => {
   const rare = { ...QUIET, expect: [{ check: 'sometimes', kind: 'removed' } as const] };
-  expect(messageOf(rare, 2).message).toBe('quiet: removed never happened with 2 seeds');
+  expect(messageOf(rare, 2).message).toBe('quiet: removed never happened in any of 2 seeds');
   expect(messageOf(rare, 1).message).toBeUndefined();
 });

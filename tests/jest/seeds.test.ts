@@ -32,7 +32,7 @@ interface Added {
   readonly timeoutMs: number | undefined;
 }
 
-/** A `test.seeds` that collects its tests, the one that runs being `HERE`. */
+/** Returns a `test.seeds` that collects its tests and reports `HERE` as the current test. */
 function collecting() {
   const tests: Added[] = [];
   const add: AddTest = (name, body, timeoutMs) => tests.push({ name, body, timeoutMs });
@@ -45,7 +45,7 @@ function namesFor(seeds: number | readonly string[]): string[] {
   return tests.map(({ name }) => name);
 }
 
-/** What a test over one seed fails with. */
+/** Runs `body` as a test with one seed and returns what it throws. */
 function failureOf(body: () => unknown): unknown {
   const { tests, seeds } = collecting();
   seeds(['7'])('a b', body);
@@ -58,30 +58,32 @@ function failureOf(body: () => unknown): unknown {
 
 const REPLAY = `Replay: ${replayCommand('7', HERE)}`;
 
-describe('a test for each seed', () => {
-  test('of a number of them, named for it', () => {
+describe('test.seeds', () => {
+  test('adds one named test per seed for a count', () => {
     expect(namesFor(3)).toEqual(['t, seed 1', 't, seed 2', 't, seed 3']);
     expect(namesFor(1)).toEqual(['t, seed 1']);
     expect(namesFor(200).at(-1)).toBe('t, seed 200');
   });
 
-  test('of a list of them', () => {
+  test('adds one named test per seed for a list', () => {
     expect(namesFor(['7', '007', 'é "x"'])).toEqual(['t, seed 7', 't, seed 007', 't, seed é "x"']);
   });
 
-  test.each([0, -1, 2.5, NaN, Infinity, 1_000_001])('%p of them is refused', (count) => {
+  test.each([0, -1, 2.5, NaN, Infinity, 1_000_001])('rejects the count %p', (count) => {
     expect(() => namesFor(count)).toThrow(RangeError);
     expect(() => namesFor(count)).toThrow(
-      `test.seeds cannot be given ${count}: 1 to 1000000, or a list of seeds`,
+      `seeds must be a count from 1 to 1000000 or a non-empty list, but got ${count}`,
     );
   });
 
-  test('of a list of none is refused: it would be no test at all', () => {
+  test('rejects an empty list', () => {
     expect(() => namesFor([])).toThrow(RangeError);
-    expect(() => namesFor([])).toThrow('test.seeds cannot be given an empty list');
+    expect(() => namesFor([])).toThrow(
+      'seeds must be a count from 1 to 1000000 or a non-empty list, but got an empty list',
+    );
   });
 
-  test('is given its seed, and passes on what the body gives', () => {
+  test('passes the seed to the body and returns its result', () => {
     const { tests, seeds } = collecting();
     const given: string[] = [];
     seeds(['a', 'b'])('t', ({ seed }) => given.push(seed));
@@ -89,7 +91,7 @@ describe('a test for each seed', () => {
     expect(given).toEqual(['a', 'b']);
   });
 
-  test('has the timeout, if one is given', () => {
+  test('forwards the timeout', () => {
     const { tests, seeds } = collecting();
     seeds(1)('t', () => undefined, 1234);
     seeds(1)('t', () => undefined);
@@ -98,20 +100,20 @@ describe('a test for each seed', () => {
 });
 
 describe('RINGSIM_SEED', () => {
-  test('narrows every test to its seed, be it among those listed or not', () => {
+  test('limits every test to that seed, even if it is not listed', () => {
     process.env[VARIABLE] = 'é';
     expect(namesFor(200)).toEqual(['t, seed é']);
     expect(namesFor(['a', 'b'])).toEqual(['t, seed é']);
   });
 
-  test('that is empty narrows nothing', () => {
+  test('is ignored if empty', () => {
     process.env[VARIABLE] = '';
     expect(namesFor(2)).toEqual(['t, seed 1', 't, seed 2']);
   });
 });
 
-describe('a failure ends with the command that runs its seed alone', () => {
-  test('what was thrown is still what it was', () => {
+describe('a failure ends with the replay command for its seed', () => {
+  test('the original error object is rethrown', () => {
     const thrown = Object.assign(new RangeError('too much'), { code: 'E' });
     const failure = failureOf(() => {
       throw thrown;
@@ -120,7 +122,7 @@ describe('a failure ends with the command that runs its seed alone', () => {
     expect(thrown.message).toBe(`too much\n\n${REPLAY}`);
   });
 
-  test('so does the stack, which jest shows, before its frames', () => {
+  test('the stack, which jest prints, has the command before its frames', () => {
     const { stack } = failureOf(() => {
       throw new RangeError('too $& much');
     }) as Error;
@@ -129,7 +131,7 @@ describe('a failure ends with the command that runs its seed alone', () => {
     expect(frame).toContain('seeds.test.ts');
   });
 
-  test('an assertion of jest', () => {
+  test('for a failed jest assertion', () => {
     const { message } = failureOf(() => {
       expect(1).toBe(2);
     }) as Error;
@@ -141,7 +143,7 @@ describe('a failure ends with the command that runs its seed alone', () => {
     ['boom', 'thrown: boom'],
     [undefined as never, 'thrown: undefined'],
     [5 as never, 'thrown: 5'],
-  ])('%j, which is no error', (thrown, shown) => {
+  ])('for the non-Error value %j', (thrown, shown) => {
     const failure = failureOf(() => {
       // eslint-disable-next-line @typescript-eslint/only-throw-error -- as tests may do
       throw thrown;
@@ -151,7 +153,7 @@ describe('a failure ends with the command that runs its seed alone', () => {
     expect((failure as Error).stack).toContain(REPLAY);
   });
 
-  test('a promise that is rejected, later', async () => {
+  test('for a rejected promise', async () => {
     const rejected = failureOf(() => Promise.reject(new Error('late'))) as Promise<unknown>;
     await expect(rejected).rejects.toThrow(`late\n\n${REPLAY}`);
     const later = failureOf(async () => {
@@ -161,13 +163,13 @@ describe('a failure ends with the command that runs its seed alone', () => {
     await expect(later).rejects.toThrow(`later\n\n${REPLAY}`);
   });
 
-  test('a promise that is kept passes', async () => {
+  test('a resolved promise passes', async () => {
     const { tests, seeds } = collecting();
     seeds(1)('t', () => Promise.resolve('done'));
     await expect(tests[0]!.body()).resolves.toBe('done');
   });
 
-  test("an error of node's own, which is of another realm, and stays what it is", () => {
+  test('for a Node.js error from another realm, which keeps its properties', () => {
     const missing = failureOf(() => readFileSync(join(__dirname, 'none'))) as NodeJS.ErrnoException;
     expect(missing.code).toBe('ENOENT');
     expect(missing.message).toMatch(/^ENOENT: .*\n\nReplay: /);
@@ -178,7 +180,7 @@ describe('a failure ends with the command that runs its seed alone', () => {
     expect((unequal as Error).stack).toContain(REPLAY);
   });
 
-  test("a promise of node's own, and whatever else has a `then`", async () => {
+  test('for a Node.js promise or any other thenable', async () => {
     const rejected = failureOf(() => readFile(join(__dirname, 'none'))) as Promise<unknown>;
     await expect(rejected).rejects.toThrow(REPLAY);
     const then = (_: unknown, reject: (reason: Error) => void) => {
@@ -189,7 +191,7 @@ describe('a failure ends with the command that runs its seed alone', () => {
     );
   });
 
-  test('an error without a message', () => {
+  test('for an error without a message', () => {
     const { message, stack } = failureOf(() => {
       throw new Error();
     }) as Error;
@@ -198,7 +200,7 @@ describe('a failure ends with the command that runs its seed alone', () => {
     expect(stack!.split(/\n +at /)[0]!.endsWith(REPLAY)).toBe(true);
   });
 
-  test('an error whose message was changed once its stack was taken', () => {
+  test('for an error whose message changed after its stack was captured', () => {
     const { stack } = failureOf(() => {
       const error = new Error('first');
       expect(error.stack).toContain('first');
@@ -208,7 +210,7 @@ describe('a failure ends with the command that runs its seed alone', () => {
     expect(stack!.split(/\n +at /)[0]!.endsWith(REPLAY)).toBe(true);
   });
 
-  test('a message that holds frames of its own', () => {
+  test('for a message that contains stack frames', () => {
     const message = 'it said: Error: x\n    at there (file.js:1:1)\n    at here (file.js:2:2)';
     const { stack } = failureOf(() => {
       throw new Error(message);
@@ -216,16 +218,16 @@ describe('a failure ends with the command that runs its seed alone', () => {
     expect(stack).toContain(`${message}\n\n${REPLAY}\n`);
   });
 
-  test('an error that is frozen', () => {
+  test('for a frozen error', () => {
     const frozen = Object.freeze(new Error('cold'));
     const failure = failureOf(() => {
-      // eslint-disable-next-line @typescript-eslint/only-throw-error -- it is one
+      // eslint-disable-next-line @typescript-eslint/only-throw-error -- a frozen Error is still an Error
       throw frozen;
     });
     expect(failure).toMatchObject({ message: `cold\n\n${REPLAY}`, cause: frozen });
   });
 
-  test('each seed its own', () => {
+  test('each seed gets its own command', () => {
     const { tests, seeds } = collecting();
     seeds(['7', '8'])('a b', () => {
       throw new Error('e');
@@ -236,11 +238,11 @@ describe('a failure ends with the command that runs its seed alone', () => {
   });
 });
 
-describe('the command', () => {
+describe('replayCommand', () => {
   const of = (path: string, name: string, shell?: 'posix' | 'cmd' | 'powershell', seed = '7') =>
     replayCommand(seed, { testPath: join(process.cwd(), path), currentTestName: name }, shell);
 
-  test('in each shell', () => {
+  test('supports POSIX shells, cmd and PowerShell', () => {
     const at = 'tests/x.test.ts';
     expect(of(at, 'a b, seed 7', 'posix')).toBe(
       `RINGSIM_SEED=7 npx jest tests/x.test.ts -t '^a b, seed 7$'`,
@@ -253,7 +255,7 @@ describe('the command', () => {
     );
   });
 
-  test('takes names for what they are, not for regular expressions', () => {
+  test('escapes regex metacharacters in test names', () => {
     const name = 'a (b) [c] {d} e|f ^g$ h* i+ j? k\\l m.n';
     const command = of('x.test.ts', name, 'posix');
     const [, pattern] = / -t '(.*)'$/.exec(command)!;
@@ -275,7 +277,7 @@ describe('the command', () => {
     );
   });
 
-  test('names files that jest would take for a pattern by their path', () => {
+  test('uses --runTestsByPath for paths that contain regex metacharacters', () => {
     expect(of('a dir/x.test.ts', 'n', 'posix')).toBe(
       `RINGSIM_SEED=7 npx jest 'a dir/x.test.ts' -t '^n$'`,
     );
@@ -289,12 +291,12 @@ describe('the command', () => {
     }
   });
 
-  test('of a test outside of the folder', () => {
+  test('supports a test outside the working directory', () => {
     const path = relative(process.cwd(), join(process.cwd(), '..', 'y.test.ts'));
     expect(of('../y.test.ts', 'n', 'posix')).toContain(` jest ${path.replaceAll('\\', '/')} -t`);
   });
 
-  test('where jest tells nothing', () => {
+  test('works if jest provides no test path or name', () => {
     expect(replayCommand('7', {}, 'posix')).toMatch(/^RINGSIM_SEED=7 npx jest /);
   });
 });

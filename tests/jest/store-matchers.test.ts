@@ -3,8 +3,8 @@ import type { ClientOperation } from '../../src/index';
 import { history, messageOf, observation } from '../support/observations';
 
 /**
- * Key `k` is acknowledged at tick 12, on n3 and n4; on n5 from tick 19 on: its nodes. A fourth would be
- * n1, which is the third without n3.
+ * Key `k` is acknowledged at tick 12 with copies on n3 and n4, and reaches its third replica, n5,
+ * at tick 19. The next node on the ring is n1.
  */
 function written() {
   const story = history().startsTogether(1, 2, 3, 4, 5).at(10);
@@ -16,7 +16,7 @@ function written() {
 describe('toReplicate', () => {
   const run = observation(written().at(40));
 
-  test('three copies unless said otherwise', () => {
+  test('requires three copies by default', () => {
     expect(run).toReplicate('k');
     expect(run).toReplicate('k', { copies: 1 });
     expect(run).toReplicate('k', { copies: 3 });
@@ -26,7 +26,7 @@ describe('toReplicate', () => {
     }).toThrow('not 3 copies of "k"');
   });
 
-  test('says how many there are and where, and for how long there were fewer', () => {
+  test('reports the copies, the missing replicas and the longest under-replicated period', () => {
     expect(
       messageOf(() => {
         expect(run).toReplicate('k', { copies: 4, within: 20 });
@@ -35,16 +35,16 @@ describe('toReplicate', () => {
       [
         'expect(run).toReplicate("k", {"copies": 4, "within": 20})',
         '',
-        'Expected: 4 copies of "k", on its nodes, never fewer for more than 20 ticks',
-        'Received: 3 copies, at n3, n4, n5',
-        '          lacking at n1',
-        '          lacking somewhere for 28 ticks at the longest',
+        'Expected: 4 copies of "k" on its replicas, never under-replicated for more than 20 ticks',
+        'Received: 3 copies, on n3, n4, n5',
+        '          missing on n1',
+        '          longest under-replicated period: 28 ticks',
         'Run:      told, seed 7, tick 40',
       ].join('\n'),
     );
   });
 
-  test('within: no time with fewer copies is longer', () => {
+  test('`within` limits the longest under-replicated period', () => {
     expect(run).toReplicate('k', { within: 7 });
     expect(run).not.toReplicate('k', { within: 6 });
     expect(run).toReplicate('k', { copies: 2, within: 0 });
@@ -53,17 +53,17 @@ describe('toReplicate', () => {
     expect(observation(lost)).not.toReplicate('k', { within: 14 });
   });
 
-  test('what is short now is not replicated, be that in time', () => {
+  test('fails for a key that is currently under-replicated, even within the limit', () => {
     const story = written().at(60).crashes(3).at(62);
     expect(observation(story)).not.toReplicate('k');
     expect(observation(story)).not.toReplicate('k', { within: 30 });
     expect(() => {
       expect(observation(story)).toReplicate('k', { within: 30 });
-    }).toThrow(/2 copies, at n4, n5\n.*lacking at n1\n.*somewhere for 7 ticks at the longest/);
+    }).toThrow(/2 copies, on n4, n5\n.*missing on n1\n.*longest under-replicated period: 7 ticks/);
   });
 
-  test('a key that was never written, or is deleted, has no value', () => {
-    const nothing = 'Received: no acknowledged value of it\nRun:';
+  test('fails for a key that was never written or was deleted', () => {
+    const nothing = 'Received: the key has no acknowledged value\nRun:';
     expect(run).not.toReplicate('none');
     expect(
       messageOf(() => {
@@ -79,16 +79,16 @@ describe('toReplicate', () => {
     ).toContain(nothing);
   });
 
-  test('a value whose holders are all down is lost, and no more than that', () => {
+  test('reports zero copies if all replicas that hold the value are down', () => {
     const story = written().at(60).crashes(3, 4, 5).at(64);
     expect(
       messageOf(() => {
         expect(observation(story)).toReplicate('k');
       }),
-    ).toContain('Received: 0 copies\n          lacking at n1, n2\n');
+    ).toContain('Received: 0 copies\n          missing on n1, n2\n');
   });
 
-  test('is of one mind with the check of all keys', () => {
+  test('agrees with the `replicated` check', () => {
     const stories = [
       written().at(40),
       written().at(60).crashes(3).at(400),
@@ -118,14 +118,16 @@ describe('toReplicate', () => {
   });
 });
 
-test.each([0, -1, 1.5, NaN, Infinity, '3' as never])('%p copies are refused', (copies) => {
+test.each([0, -1, 1.5, NaN, Infinity, '3' as never])('%p copies are rejected', (copies) => {
   const run = observation(written());
   for (const expectation of [expect(run), expect(run).not]) {
     const assert = () => {
       expectation.toReplicate('k', { copies });
     };
     expect(assert).toThrow(TypeError);
-    expect(assert).toThrow(/^copies cannot be .*: a whole number from 1$/);
+    expect(assert).toThrow(
+      /^copies must be an integer of at least 1, but got (?:0|-1|1\.5|NaN|Infinity|"3")$/,
+    );
   }
 });
 
@@ -149,7 +151,7 @@ const OPERATIONS: readonly ClientOperation[] = [
 describe('toHaveOutcome', () => {
   const run = observation(history().at(40), 5, OPERATIONS);
 
-  test('of a handle, or of the name of a step', () => {
+  test('accepts a handle or a step id', () => {
     expect(run).toHaveOutcome({ id: 'step 1' }, 'ok');
     expect(run).toHaveOutcome('step 1', 'ok');
     expect(run).toHaveOutcome('T1', 'unknown');
@@ -158,7 +160,7 @@ describe('toHaveOutcome', () => {
     expect(run).not.toHaveOutcome({ id: 'T1' }, 'ok');
   });
 
-  test('says what it came to, with and without `not`', () => {
+  test('reports the actual outcome, with and without `not`', () => {
     expect(
       messageOf(() => {
         expect(run).toHaveOutcome({ id: 'step 1' }, 'fail');
@@ -167,8 +169,8 @@ describe('toHaveOutcome', () => {
       [
         'expect(run).toHaveOutcome("step 1", "fail")',
         '',
-        'Expected: step 1 to come to "fail"',
-        'Received: ok: create of "k" through n3 at tick 10, ended at tick 12, value "v"',
+        'Expected: step 1 to have outcome "fail"',
+        'Received: ok: create of "k" via n3, started at tick 10, completed at tick 12, value "v"',
         'Run:      told, seed 7, tick 40',
       ].join('\n'),
     );
@@ -180,8 +182,8 @@ describe('toHaveOutcome', () => {
       [
         'expect(run).not.toHaveOutcome("T1", "unknown")',
         '',
-        'Expected: not T1 to come to "unknown"',
-        'Received: unknown: create of "k" through n3 at tick 10, never ended, value "v"',
+        'Expected: T1 not to have outcome "unknown"',
+        'Received: unknown: create of "k" via n3, started at tick 10, never completed, value "v"',
         'Run:      told, seed 7, tick 40',
       ].join('\n'),
     );
@@ -189,10 +191,10 @@ describe('toHaveOutcome', () => {
       messageOf(() => {
         expect(run).toHaveOutcome('down', 'ok');
       }),
-    ).toContain('fail: create of "k" through a node that was down at tick 10');
+    ).toContain('fail: create of "k" via a node that was down, started at tick 10');
   });
 
-  test('properties are compared as far as they are given', () => {
+  test('compares only the given properties', () => {
     expect(run).toHaveOutcome('step 1', {});
     expect(run).toHaveOutcome('step 1', { value: 'v', completedAt: 12, coordinator: 'n3' });
     expect(run).toHaveOutcome('down', { coordinator: undefined, completedAt: undefined });
@@ -200,10 +202,10 @@ describe('toHaveOutcome', () => {
     expect(run).not.toHaveOutcome('step 1', { completedAt: undefined });
     expect(() => {
       expect(run).toHaveOutcome('step 1', { value: 'w' });
-    }).toThrow('step 1 to come to {"value": "w"}');
+    }).toThrow('step 1 to have outcome {"value": "w"}');
   });
 
-  test('asymmetric matchers are welcome', () => {
+  test('accepts asymmetric matchers', () => {
     expect(run).toHaveOutcome('step 1', { outcome: expect.stringMatching(/^(ok|unknown)$/) });
     expect(run).toHaveOutcome('T1', expect.objectContaining({ outcome: 'unknown' }) as object);
     expect(run).toHaveOutcome('T1', { outcome: expect.not.stringMatching('ok') });
@@ -214,24 +216,27 @@ describe('toHaveOutcome', () => {
     );
     expect(() => {
       expect(run).toHaveOutcome('T1', { completedAt: expect.any(Number) });
-    }).toThrow('T1 to come to {"completedAt": Any<Number>}');
+    }).toThrow('T1 to have outcome {"completedAt": Any<Number>}');
   });
 
-  test('what a handle stands for may not have begun yet', () => {
+  test('reports a handle whose operation has not started', () => {
     expect(run).not.toHaveOutcome({ id: 'step 9' }, 'ok');
     expect(
       messageOf(() => {
         expect(run).toHaveOutcome({ id: 'step 9' }, 'ok');
       }),
-    ).toContain('Expected: step 9 to come to "ok"\nReceived: not begun yet\n');
+    ).toContain('Expected: step 9 to have outcome "ok"\nReceived: the operation has not started\n');
   });
 
-  test('a step that there is not is refused, with and without `not`', () => {
+  test('rejects an unknown step, with and without `not`', () => {
     const many = Array.from({ length: 8 }, (_, i) => ({ ...OPERATION, id: `${i + 1}` }));
     const problems = [
-      [run, 'there is no operation "T9"; there are "step 1", "T1", "down"'],
-      [observation(history()), 'there is no operation "T9"; there are none'],
-      [observation(history(), 5, many), 'there are "1", "2", "3", "4", "5" and 3 more'],
+      [run, 'unknown operation "T9"; the run has "step 1", "T1", "down"'],
+      [observation(history()), 'unknown operation "T9"; the run has no operations'],
+      [
+        observation(history(), 5, many),
+        'unknown operation "T9"; the run has "1", "2", "3", "4", "5" and 3 more',
+      ],
     ] as const;
     for (const [observed, problem] of problems) {
       for (const expectation of [expect(observed), expect(observed).not]) {
@@ -244,18 +249,18 @@ describe('toHaveOutcome', () => {
     }
   });
 
-  test('an outcome that there is not is refused, with and without `not`', () => {
+  test('rejects an unknown outcome, with and without `not`', () => {
     for (const expectation of [expect(run), expect(run).not]) {
       const assert = () => {
         expectation.toHaveOutcome('T1', 'okay' as 'ok');
       };
       expect(assert).toThrow(TypeError);
-      expect(assert).toThrow('no outcome is "okay": ok, fail, unknown');
+      expect(assert).toThrow('unknown outcome "okay"; expected one of: ok, fail, unknown');
     }
   });
 });
 
-describe('what JavaScript lets through is refused, even with `not`', () => {
+describe('arguments of the wrong type are rejected, even with `not`', () => {
   const some = observation(history().startsTogether(1, 2, 3));
   test.each<[string, () => void]>([
     [
@@ -265,25 +270,25 @@ describe('what JavaScript lets through is refused, even with `not`', () => {
       },
     ],
     [
-      'a misspelt option',
+      'a misspelled option',
       () => {
         expect(some).not.toReplicate('k', { copys: 4 } as never);
       },
     ],
     [
-      'a key that is no text',
+      'a key that is not a string',
       () => {
         expect(some).not.toReplicate(7 as never);
       },
     ],
     [
-      'no operation',
+      'a missing operation',
       () => {
         expect(some).not.toHaveOutcome(undefined as never, 'ok');
       },
     ],
     [
-      'an operation of another kind',
+      'an object that is not a handle',
       () => {
         expect(some).not.toHaveOutcome({} as never, 'ok');
       },
@@ -292,7 +297,7 @@ describe('what JavaScript lets through is refused, even with `not`', () => {
     expect(act).toThrow(TypeError);
   });
 
-  test('outcomes', () => {
+  test('a missing outcome or a misspelled property', () => {
     const handle = { id: 'step 1' };
     expect(() => {
       expect(some).not.toHaveOutcome(handle, undefined as never);

@@ -1,4 +1,7 @@
-/** What TypeScript knows of the matchers: `make lint` checks it, these tests that they are there. */
+/**
+ * Tests the matcher type declarations. `make lint` checks the types; these tests check that the
+ * matchers exist at run time.
+ */
 
 import { describe as describeOf, expect as expectOf, jest as jestOf } from '@jest/globals';
 import { cluster, runScenario, simulation } from '../../src/index';
@@ -11,7 +14,7 @@ const create = sim.node('n1').create('k', 'v');
 const run = sim.finish();
 
 describe('with the globals of @types/jest', () => {
-  test('every matcher', () => {
+  test('every matcher is declared', () => {
     expect(run).toHaveJoined();
     expect(sim).toHaveJoined('n1', { by: ['n2'], within: 20 });
     expect(run).not.toHaveRemoved('n1', { by: 'any' });
@@ -22,12 +25,12 @@ describe('with the globals of @types/jest', () => {
     expect(run).toHaveEventsInOrder([{ kind: 'started' }, expect.objectContaining({ key: 'k' })]);
   });
 
-  test('after promises', async () => {
+  test('matchers work with `resolves`', async () => {
     await expect(Promise.resolve(run)).resolves.toHaveJoined();
     await expect(Promise.resolve(run)).resolves.not.toHaveFalseRemovals();
   });
 
-  test('what is misspelled is refused', () => {
+  test('invalid arguments are type errors', () => {
     const never = () => {
       // @ts-expect-error -- no such option
       expect(run).toHaveRemoved('n1', { whithin: 3 });
@@ -39,10 +42,10 @@ describe('with the globals of @types/jest', () => {
       expect(run).toHaveOutcome(create, { outcom: 'ok' });
       // @ts-expect-error -- a list of events is needed
       expect(run).toHaveEventsInOrder({ kind: 'started' });
-      // @ts-expect-error -- seeds are texts
+      // @ts-expect-error -- seeds are strings
       test.seeds([1, 2]);
       test.skip.seeds(3)('t', ({ seed }) => seed, 1000);
-      // @ts-expect-error -- how many seeds has to be said
+      // @ts-expect-error -- the seeds option is required
       test.search(SCENARIO);
       test.search(SCENARIO, { seeds: 10 });
       test.only.search(({ seed }) => (seed === '1' ? SCENARIO : SCENARIO), { seeds: ['x'] });
@@ -58,12 +61,12 @@ describe('with the globals of @types/jest', () => {
     expect(seed.length).toBeGreaterThan(0);
   });
   test.failing.seeds(1)('test.failing.seeds', () => {
-    throw new Error('as is to be');
+    throw new Error('expected failure');
   });
 });
 
 describeOf('with @jest/globals', () => {
-  testOf('every matcher', () => {
+  testOf('every matcher is declared', () => {
     expectOf(run).toHaveJoined();
     expectOf(sim).toHaveJoined('n1', { by: ['n2'], within: 20 });
     expectOf(run).not.toHaveRemoved('n1', { by: 'any' });
@@ -80,11 +83,11 @@ describeOf('with @jest/globals', () => {
     expectOf(jestOf).toBeDefined();
   });
   testOf.failing.seeds(['x'])('test.failing.seeds', () => {
-    throw new Error('as is to be');
+    throw new Error('expected failure');
   });
 });
 
-test("there is one `test`: jest's own", () => {
+test('the global and imported `test` are the same object', () => {
   expect(testOf).toBe(test);
   expect(it).toBe(test);
 });

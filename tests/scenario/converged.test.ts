@@ -20,7 +20,7 @@ const options: ClusterOptions = {
   ],
 };
 
-test('those that start by themselves know each other at tick 0, and nobody asks to join', () => {
+test('initial nodes know each other at tick 0 and send no join requests', () => {
   const { events, verdicts } = runInLibrary(cluster(options), { events: 'messages' });
   const known = [...events.where({ kind: 'knewAll' })];
   expect(known.map(({ time, node }) => [time, node])).toEqual(
@@ -36,36 +36,43 @@ test('those that start by themselves know each other at tick 0, and nobody asks 
   expect(verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass']);
 });
 
-test.each(['auto', 'operator'] as const)('they know their ring too, be it %s', (ring) => {
-  const operations = ['create', 'read'].map((operation, i) => {
-    return { id: operation, at: 100 * (1 + i), operation, key: 'k', value: 'v' } as OperationStep;
-  });
-  const workload = { announcements: [], operations };
-  const run = runInLibrary(cluster({ ...options, store: true, ring, workload }));
-  expect(run.operations.map(({ outcome }) => outcome)).toEqual(['ok', 'ok']);
-  // Of five nodes one crashed and one came: who owns the key is known by all, and it is copied.
-  expect(run.verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass', 'pass']);
-});
+test.each(['auto', 'operator'] as const)(
+  'initial nodes also know the ring with the %s policy',
+  (ring) => {
+    const operations = ['create', 'read'].map((operation, i) => {
+      return { id: operation, at: 100 * (1 + i), operation, key: 'k', value: 'v' } as OperationStep;
+    });
+    const workload = { announcements: [], operations };
+    const run = runInLibrary(cluster({ ...options, store: true, ring, workload }));
+    expect(run.operations.map(({ outcome }) => outcome)).toEqual(['ok', 'ok']);
+    // One node crashed and one joined. All nodes agree on the key's owners, and it is fully
+    // replicated.
+    expect(run.verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass', 'pass']);
+  },
+);
 
 test.each<[Partial<ClusterOptions>, string]>([
-  [{ membership: { protocol: 'heartbeat' } }, 'start: heartbeat nodes join: swim and lifeguard'],
+  [
+    { membership: { protocol: 'heartbeat' } },
+    'start: heartbeat cannot start converged: use swim or lifeguard',
+  ],
   [
     { starts: { nodes: 6, ticks: 9 } },
-    'starts: where all nodes start converged, they do so at once',
+    'starts: cannot be staggered with `start: converged`, which starts all nodes at once',
   ],
-  [{ nodes: 1_000_001 }, 'nodes: cannot be 1000001: a whole number from 1 to 1000000'],
+  [{ nodes: 1_000_001 }, 'nodes: cannot be 1000001: expected an integer from 1 to 1000000'],
   [
     { nodes: 2001, expect: [{ check: 'viewsAgree' }] },
-    'expect: viewsAgree needs to know who knows whom, for 2000 nodes at most; detectionTime,',
+    "expect: viewsAgree tracks every node's view and supports at most 2000 nodes; use detectionTime, disseminationTime, falseSuspicions or messageLoad instead",
   ],
-])('%j is refused', (given, why) => {
+])('%j is rejected', (given, why) => {
   expect(() => cluster({ ...options, ...given })).toThrow(why);
 });
 
-test('the views of a large cluster are not tabled, and its failures are measured', () => {
+test('a large cluster skips view tracking but still measures failure detection', () => {
   const scenario = cluster({
     ...options,
-    nodes: 3000,
+    nodes: 2001,
     later: [],
     faults: options.faults!.slice(0, 1),
     durationTicks: 45_000,

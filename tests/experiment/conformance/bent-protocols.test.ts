@@ -4,62 +4,68 @@ import { protocolsWith } from '../../../src/scenario/builder/custom-protocol';
 import { caseResult } from '../../support/conformance-runs';
 import { bent } from '../../support/users-protocols';
 
-/** The protocols that there are with the document's own, from the text of its module. */
+/** Evaluates a protocol module's source and returns the built-in protocols plus that one. */
 function withModule(text: string) {
   const module = { exports: (given: object): unknown => given };
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval, @typescript-eslint/no-unsafe-call -- a module's text
+  // eslint-disable-next-line @typescript-eslint/no-implied-eval, @typescript-eslint/no-unsafe-call -- evaluates a module's source
   new Function('module', text)(module);
   return protocolsWith([module.exports({ fields })]);
 }
 
-/** A defect of a protocol: what to put where, and the case that has to find it by a check. */
+/** Planted bugs: description, original code, replacement, and the case and check that must fail. */
 const DEFECTS: readonly (readonly [string, string, string, string, string])[] = [
-  ['who was removed never returns', "case 'over':", "case 'never':", 'pause-long', 'viewsAgree'],
+  ['a removed node never rejoins', "case 'over':", "case 'never':", 'pause-long', 'viewsAgree'],
   [
-    'a restarted node is no newer than before',
+    'a restart does not increase the incarnation',
     '(host.boot - 1) * 65536',
     '0',
     'restart-unnoticed',
     'presentLives',
   ],
   [
-    'it takes in what it removed',
+    'a removed member is re-added at the same incarnation',
     "return this.send('over', [from], { incarnation })",
     "this.tell('joined', from, incarnation)",
     'partition-long',
     'newerIncarnations',
   ],
   [
-    'a goodbye is not heard',
+    'leave messages are ignored',
     'other?.incarnation === incarnation &&',
     'false &&',
     'leave',
     'unsuspected',
   ],
-  ['nobody is removed', "this.takeOut('removed'", "void ('removed'", 'crash', 'failedRemoved'],
   [
-    'another’s list brings members into the view',
+    'failed members are never removed',
+    "this.takeOut('removed'",
+    "void ('removed'",
+    'crash',
+    'failedRemoved',
+  ],
+  [
+    "members are added from another node's list without contact",
     'this.contacts.add(contact);',
     '{ this.contacts.add(contact); if (contact !== this.host.self && !this.others.has(contact)) this.hear(contact, 0); }',
     'newcomers',
     'failedRemoved',
   ],
   [
-    'it is rash',
+    'the failure timeout is too short',
     'silence < this.options.failTicks',
     'silence < this.options.periodTicks / 2',
     'pause-short',
     'noFalseRemovals',
   ],
   [
-    'only the first introducer is asked',
+    'only the first introducer is contacted',
     'new Set(options.introducers)',
     'new Set([options.introducers[0]])',
     'introducers',
     'viewsAgree',
   ],
   [
-    'the removed are forgotten',
+    'removed members are never contacted again',
     "other.state = 'removed';",
     "other.state = 'removed'; this.contacts.delete(address);",
     'partition-long',
@@ -67,7 +73,7 @@ const DEFECTS: readonly (readonly [string, string, string, string, string])[] = 
   ],
 ];
 
-test.each(DEFECTS)('where %s the suite says so', (_, part, instead, name, check) => {
+test.each(DEFECTS)('the conformance suite detects that %s', (_, part, instead, name, check) => {
   const found = CASES.find((each) => each.name === name)!;
   const module = bent(part, instead);
   const rash = part.startsWith('silence')

@@ -12,7 +12,7 @@ function event(kind: string, node: number, data: object = {}, time = id): EventV
   return { kind, node, id: ++id, time, cause: 0, a: 1, b: 0, c: 0, data };
 }
 
-describe('newer incarnations', () => {
+describe('NewerIncarnations', () => {
   const fold = (...incarnations: number[]) => {
     const checked = new NewerIncarnations();
     checked.on(event('started', 1));
@@ -22,19 +22,19 @@ describe('newer incarnations', () => {
     return checked;
   };
 
-  test('pass where each is newer than the last', () => {
+  test('passes if every incarnation is higher than the previous one', () => {
     expect(fold(0, 1, 65_536).verdict().verdict).toBe('pass');
   });
 
-  test.each([[[3, 3]], [[3, 2]]])('fail for %j', (incarnations) => {
+  test.each([[[3, 3]], [[3, 2]]])('fails for %j', (incarnations) => {
     const { verdict, reason } = fold(...incarnations).verdict();
     expect([verdict, reason]).toEqual([
       'fail',
-      `n1 added n2 again at incarnation ${incarnations[1]}, though it had known 3`,
+      `n1 added n2 again at incarnation ${incarnations[1]}, although it had already seen incarnation 3`,
     ]);
   });
 
-  test('a node that was restarted knows nobody any more', () => {
+  test('a restart clears the incarnations that the node has seen', () => {
     const checked = fold(3);
     checked.on(event('started', 1));
     checked.on(event('joined', 1, { member: 2, incarnation: 3 }));
@@ -42,7 +42,7 @@ describe('newer incarnations', () => {
   });
 });
 
-test('who is not to be suspected must not be, by anybody', () => {
+test('Unsuspected fails if any node suspects the given member', () => {
   const fold = new Unsuspected(3);
   fold.on(event('suspected', 1, { member: 2 }));
   expect(fold.verdict().verdict).toBe('pass');
@@ -50,7 +50,7 @@ test('who is not to be suspected must not be, by anybody', () => {
   expect(fold.verdict()).toMatchObject({ verdict: 'fail', reason: 'n3 was suspected once' });
 });
 
-test('whoever was restarted is heard of again by all who were there', () => {
+test('checkRestartsKnown fails until every other node learns of a restart', () => {
   const views = new ViewTracker();
   const tell = (time: number, kind: string, node: number, data?: object) => {
     views.on(event(kind, node, data, time));
@@ -66,7 +66,7 @@ test('whoever was restarted is heard of again by all who were there', () => {
   tell(7, 'joined', 2, { member: 1 });
   expect(checkRestartsKnown(views)).toMatchObject({
     verdict: 'fail',
-    reason: 'n1 never heard that n2 was restarted',
+    reason: 'n1 never learned that n2 restarted',
   });
   tell(8, 'returned', 1, { member: 2 });
   expect(checkRestartsKnown(views).verdict).toBe('pass');

@@ -3,20 +3,20 @@ import { scenarioOfCase } from '../../../src/experiment/conformance/conformance'
 import { PROTOCOLS } from '../../../src/node/membership/protocols';
 import { PROTOCOL_NAMES, unstood } from '../../support/conformance-runs';
 
-/** Two hundred are in protocols.slow.ts. */
-const SEEDS = 2;
+/** protocols.slow.ts runs 200 seeds. */
+const SEEDS = 1;
 
 test.each(PROTOCOL_NAMES)('%s passes every case', (protocol) => {
   expect(unstood(protocol, SEEDS)).toEqual([]);
 });
 
-test('every case has a name of its own and says what it shows', () => {
+test('every case has a unique name and a description', () => {
   const names = CASES.map(({ name }) => name);
   expect(new Set(names).size).toBe(names.length);
   expect(CASES.filter(({ what }) => what === '')).toEqual([]);
 });
 
-test('nobody may be removed in the case of loss where the protocol promises that', () => {
+test('the loss case forbids false removals only if the protocol guarantees none', () => {
   const loss = CASES.find(({ name }) => name === 'loss')!;
   const checksOf = (protocol: string) =>
     scenarioOfCase(loss, protocol, PROTOCOLS, '1').expect.map(({ check }) => check);

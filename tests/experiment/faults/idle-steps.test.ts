@@ -2,7 +2,7 @@ import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import { FaultRun, faultRun } from '../../support/fault-runs';
 
-/** What is said of the steps of a run that did nothing. */
+/** Returns `id: reason` for each step that had no effect. */
 function idle(...faults: FaultStep[]): string[] {
   return faultRun(faults)
     .application.idleSteps()
@@ -22,41 +22,41 @@ test.each<[string, FaultStep[]]>([
       { id: 'x', at: 21, crash: ONE },
     ],
   ],
-  ['start of one that is up', [{ id: 'x', at: 20, start: ONE }]],
+  ['start of a running node', [{ id: 'x', at: 20, start: ONE }]],
   [
-    'leave of one that is paused',
+    'leave of a paused node',
     [
       { id: 'p', at: 20, pause: ONE },
       { id: 'x', at: 21, leave: ONE },
     ],
   ],
   ['pause', [{ id: 'x', at: 20, pause: NOBODY, for: 5 }]],
-  ['resume of one that runs', [{ id: 'x', at: 20, resume: ONE }]],
-  ['clock', [{ id: 'x', at: 20, clock: NOBODY, stepTicks: 1 }]],
-  ['disk', [{ id: 'x', at: 20, disk: NOBODY, slowTicks: 1, full: true }]],
-  ['partition of one group', [{ id: 'x', at: 20, partition: [ONE, NOBODY], for: 2 }]],
+  ['resume of a running node', [{ id: 'x', at: 20, resume: ONE }]],
+  ['clock change', [{ id: 'x', at: 20, clock: NOBODY, stepTicks: 1 }]],
+  ['disk fault', [{ id: 'x', at: 20, disk: NOBODY, slowTicks: 1, full: true }]],
+  ['partition with one non-empty group', [{ id: 'x', at: 20, partition: [ONE, NOBODY], for: 2 }]],
   [
-    'one-way partition from nobody',
+    'one-way partition with an empty source',
     [{ id: 'x', at: 20, partition: [NOBODY, ...groups], oneWay: true }],
   ],
-  ['link from nobody', [{ id: 'x', at: 20, link: { loss: 1 }, from: NOBODY }]],
-  ['link to nobody', [{ id: 'x', at: 20, link: { loss: 1 }, to: NOBODY }]],
+  ['link rule with an empty source', [{ id: 'x', at: 20, link: { loss: 1 }, from: NOBODY }]],
+  ['link rule with an empty destination', [{ id: 'x', at: 20, link: { loss: 1 }, to: NOBODY }]],
   [
-    'crash that happens often, never of anybody',
+    'recurring crash that never selects a node',
     [{ id: 'x', every: 9, first: 9, last: 60, crash: NOBODY }],
   ],
-])('a %s came to no node', (_, faults) => {
+])('a %s is reported as having no node to act on', (_, faults) => {
   expect(idle(...faults)).toEqual(['x: no node to act on']);
 });
 
-test('what did something is not named, nor what it brought about', () => {
+test('steps that had an effect are not reported, nor are their follow-up steps', () => {
   expect(
     idle(
       { id: 'crash', at: 20, crash: { nodes: [3, 4] } },
       { id: 'again', every: 1, first: 19, last: 22, crash: { nodes: [3, 5] } },
       { id: 'start', at: 25, start: { nodes: [3] } },
       { id: 'pause', at: 30, pause: ONE, for: 10 },
-      // So that the end of the pause finds nobody.
+      // Resume early, so that the scheduled end of the pause finds no paused node.
       { id: 'resume', at: 32, resume: ONE },
       { id: 'cut', at: 35, partition: groups, for: 10 },
       { id: 'heal', at: 40, heal: 'cut' },
@@ -68,7 +68,7 @@ test('what did something is not named, nor what it brought about', () => {
   ).toEqual([]);
 });
 
-test('a step that waits for what never happens did nothing, nor did one that came too late', () => {
+test('reports a step whose trigger never fires, or fires too late', () => {
   expect(
     idle(
       { id: 'never', when: { kind: 'replyForgotten' }, after: 1, times: 1, crash: ONE },
@@ -79,7 +79,7 @@ test('a step that waits for what never happens did nothing, nor did one that cam
   ).toEqual(['never: it never came to it', 'late: it never came to it']);
 });
 
-test('a message that is to be lost must have been sent', () => {
+test('reports a `lose` step whose message was never sent', () => {
   const lose = { from: 1, to: 2, order: 0 };
   const sent = faultRun([]).events.filter(
     ({ kind, node, a, time }) => kind === 'sent' && node === 1 && a === 2 && time > 20,
@@ -96,31 +96,31 @@ test('a message that is to be lost must have been sent', () => {
   ).toEqual(['one more: no such message', 'before: no such message']);
 });
 
-describe('what nothing meets while it lasts does nothing', () => {
-  // Everybody gossips every tick, but nobody to itself.
+describe('a temporary fault that affects nothing', () => {
+  // Every node gossips in every tick, but never to itself.
   const self = { from: ONE, to: ONE };
   const last = 79;
 
   test.each<[string, FaultStep]>([
     ['a partition in the last tick', { id: 'x', at: last, partition: groups }],
-    ['a link that nobody uses', { id: 'x', at: 20, link: { loss: 1 }, ...self, for: 10 }],
-    ['one that stands to the end', { id: 'x', at: 20, link: { cut: true }, ...self }],
+    ['a rule on an unused link', { id: 'x', at: 20, link: { loss: 1 }, ...self, for: 10 }],
+    ['a permanent cut of an unused link', { id: 'x', at: 20, link: { cut: true }, ...self }],
     [
-      'however often',
+      'a recurring rule on an unused link',
       { id: 'x', every: 5, first: 20, last: 60, link: { loss: 1 }, ...self, for: 2 },
     ],
-  ])('%s: no message', (_, step) => {
+  ])('%s is reported', (_, step) => {
     expect(idle(step)).toEqual(['x: no message was sent over its links']);
   });
 
-  test('a pause that is over before anything is due, or a disk that nobody uses', () => {
+  test('reports a pause with no pending events and a fault on an unused disk', () => {
     expect(idle({ id: 'x', at: last, pause: ONE })).toEqual(['x: nothing was due meanwhile']);
     expect(idle({ id: 'x', at: 20, disk: ONE, slowTicks: 9 })).toEqual([
       'x: no disk operation followed',
     ]);
   });
 
-  test('but what it met before it was healed, or its node crashed, counts', () => {
+  test('is not reported if it had an effect before a heal or crash ended it', () => {
     expect(
       idle(
         { id: 'cut', at: 20, partition: groups, for: 2 },
@@ -131,7 +131,7 @@ describe('what nothing meets while it lasts does nothing', () => {
     ).toEqual([]);
   });
 
-  test('a disk that is used is slow', () => {
+  test('a slow disk that is used is not reported', () => {
     const faults: FaultStep[] = [{ id: 'x', at: 10, disk: ONE, slowTicks: 2 }];
     const operation = { operation: 'create', key: 'k', value: 'v', coordinator: 1 } as const;
     const operations = [{ id: 'w', at: 30, ...operation }];
@@ -141,7 +141,7 @@ describe('what nothing meets while it lasts does nothing', () => {
   });
 });
 
-test('there is nothing to heal twice', () => {
+test('reports a second heal of the same step', () => {
   expect(
     idle(
       { id: 'cut', at: 20, partition: groups },

@@ -4,11 +4,11 @@ import { faultRun, TRUSTING } from '../../support/fault-runs';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 
 const LAST = 79;
-/** Two nodes that gossip to each other once a tick, whatever becomes of it. */
+/** Two nodes that gossip to each other in every tick and never suspect each other. */
 const PAIR = { nodes: 2, membership: TRUSTING, network: { maxInFlight: 1000 } };
 const GOSSIP_FROM = 5;
 
-/** The ticks, from 5 on, in which what one of two nodes sends to the other comes to nothing. */
+/** Returns the ticks, from 5 on, in which no message sent from `from` to `to` was delivered. */
 function silent(faults: readonly FaultStep[], from = 1, to = 2): number[] {
   const run = faultRun(faults, PAIR);
   return range(GOSSIP_FROM, LAST - 1).filter(
@@ -25,7 +25,7 @@ function operation(
   return { id, at, operation: name, key: 'k', value: `v ${id}`, coordinator };
 }
 
-/** What operations on one key come to under a plan, with the ticks that they took. */
+/** Runs operations on one key under a fault plan and returns their outcomes and latencies. */
 function outcomes(faults: readonly FaultStep[], operations: OperationStep[]): string[] {
   const workload = { announcements: [], operations };
   const run = faultRun(faults, { store: true, workload, durationTicks: 120 });
@@ -41,7 +41,7 @@ function requestOf(data: unknown): number {
 }
 
 describe('crash, start and leave', () => {
-  test('a restart comes so many ticks after, as a step of its own', () => {
+  test('restartAfter schedules the restart as a separate step', () => {
     const run = faultRun([{ id: 'c', at: 20, crash: { nodes: [3, 4] }, restartAfter: 7 }]);
     const lives = ['crashed n3 at 20', 'crashed n4 at 20', 'started n3 at 27', 'started n4 at 27'];
     expect(run.lives).toEqual(lives);
@@ -61,7 +61,7 @@ describe('crash, start and leave', () => {
     ]);
   });
 
-  test('only those that the crash took down are restarted, and only if nobody else did', () => {
+  test('restartAfter restarts only nodes that its crash stopped and that are still down', () => {
     const run = faultRun([
       { id: 'a', at: 20, crash: { nodes: [3] } },
       { id: 'b', at: 25, crash: { nodes: [3, 4] }, restartAfter: 10 },
@@ -71,17 +71,17 @@ describe('crash, start and leave', () => {
     expect(run.resolved.at(-1)).toMatchObject({ id: 'b restart', start: { nodes: [] } });
   });
 
-  test('a node may come up for the first time by a step', () => {
+  test('a start step can boot a node for the first time', () => {
     const run = faultRun([{ id: 's', at: 30, start: { nodes: [4] } }], { later: [4] });
     expect(run.of('started').filter(({ node }) => node === 4)).toMatchObject([{ time: 30, a: 1 }]);
     expect(run.of('started').filter(({ time }) => time <= 1)).toHaveLength(4);
   });
 
   test.each([
-    ['what was stored is kept', {}, 'r ok v c in 2'],
-    ['what was stored is kept', { wipe: false }, 'r ok v c in 2'],
-    ['what was stored is lost', { wipe: true }, 'r fail  in 2'],
-  ])('%s over a restart with %j', (_name, wipe, expected) => {
+    ['keeps stored data', {}, 'r ok v c in 2'],
+    ['keeps stored data', { wipe: false }, 'r ok v c in 2'],
+    ['loses stored data', { wipe: true }, 'r fail  in 2'],
+  ])('a restart %s with %j', (_name, wipe, expected) => {
     const steps = [operation('c', 20, 'create', 1), operation('r', 100, 'read', 1)];
     const all = { nodes: range(1, 5) };
     const restart: FaultStep = { id: 'f', at: 40, crash: all, restartAfter: 3, ...wipe };
@@ -96,12 +96,12 @@ describe('crash, start and leave', () => {
       { id: 'g', at: 43, start: all },
     ];
     expect(outcomes(before, steps).at(-1)).toBe(expected);
-    // What it came to is the same again.
+    // Replaying the resolved plan gives the same run.
     const { resolved } = faultRun(before);
     expect(faultRun(resolved).fingerprint).toBe(faultRun(before).fingerprint);
   });
 
-  test('who leaves says so: all others take it out within two ticks, and none suspects it', () => {
+  test('all other nodes see a graceful leave in the next tick, and none suspects the node', () => {
     const run = faultRun([{ id: 'l', at: 30, leave: { nodes: [3] }, announce: ['bye'] }]);
     expect(run.lives).toEqual(['stopped n3 at 30']);
     const left = run.of('left');
@@ -113,7 +113,7 @@ describe('crash, start and leave', () => {
     ]);
   });
 
-  test('who is down or paused does not leave, nor is said to', () => {
+  test('leave skips nodes that are down or paused, and announces nothing', () => {
     const run = faultRun([
       { id: 'a', at: 20, crash: { nodes: [2] } },
       { id: 'b', at: 20, pause: { nodes: [3] } },
@@ -126,7 +126,7 @@ describe('crash, start and leave', () => {
 });
 
 describe('pause and resume', () => {
-  test('a node is paused for a time', () => {
+  test('a timed pause stops timers until the node resumes', () => {
     const run = faultRun([{ id: 'p', at: 20, pause: { nodes: [2, 3] }, for: 4 }]);
     const lives = ['paused n2 at 20', 'paused n3 at 20', 'resumed n2 at 24', 'resumed n3 at 24'];
     expect(run.lives).toEqual(lives);
@@ -135,7 +135,7 @@ describe('pause and resume', () => {
     expect(run.resolved.map(({ id }) => id)).toEqual(['p', 'p resume']);
   });
 
-  test('who is down is not paused, who is paused is held once more; who runs is not resumed', () => {
+  test('pause skips down nodes and stacks on paused ones; resume skips running nodes', () => {
     const run = faultRun([
       { id: 'a', at: 20, crash: { nodes: [1] } },
       { id: 'b', at: 21, pause: { nodes: [1, 2] } },
@@ -154,7 +154,7 @@ describe('pause and resume', () => {
     expect(struck).toEqual([[1], [2], [2, 3], [2, 3], []].map((nodes) => ({ nodes })));
   });
 
-  test('who crashes while it is paused is up and awake after its restart', () => {
+  test('a node that crashes while paused restarts unpaused', () => {
     const run = faultRun([
       { id: 'p', at: 20, pause: { nodes: [2] }, for: 20 },
       { id: 'c', at: 25, crash: { nodes: [2] }, restartAfter: 5 },
@@ -176,12 +176,12 @@ describe('partitions', () => {
     return [...cut];
   };
 
-  test('cut every link between groups, and none else', () => {
+  test('cut exactly the links between groups', () => {
     const expected = ['13', '14', '23', '24', '31', '32', '41', '42'];
     expect(cutLinks([{ id: 'p', at: 10, partition: GROUPS }])).toEqual(expected);
   });
 
-  test('one way cut those from the first group only', () => {
+  test('with oneWay, cut only the links from the first group', () => {
     const partition = [{ nodes: [1] }, { nodes: [3] }, { nodes: [4] }];
     expect(cutLinks([{ id: 'p', at: 10, partition, oneWay: true }])).toEqual(['13', '14']);
     expect(cutLinks([{ id: 'p', at: 10, partition, oneWay: false }])).toEqual([
@@ -194,7 +194,7 @@ describe('partitions', () => {
     ]);
   });
 
-  test('of three groups none reaches another', () => {
+  test('isolate each of three groups from the others', () => {
     const partition = [{ nodes: [1] }, { nodes: [2] }, { nodes: [3, 4, 5] }];
     const cut = [
       '12',
@@ -215,7 +215,7 @@ describe('partitions', () => {
     expect(cutLinks([{ id: 'p', at: 10, partition }])).toEqual(cut);
   });
 
-  test('a node that two groups claim is in the first of them', () => {
+  test('assign a node that matches two groups to the first', () => {
     const partition = [{ introducers: true }, { slots: [0, 511] }] as const;
     const run = faultRun([{ id: 'p', at: 10, partition }]);
     expect(run.resolved).toMatchObject([{ partition: [{ nodes: [1] }, { nodes: [2, 3, 4, 5] }] }]);
@@ -231,14 +231,14 @@ describe('partitions', () => {
     ]);
   });
 
-  test('last from after the messages of their tick until after those of the last', () => {
+  test('start and heal after the messages of the same tick are sent', () => {
     const partition = [{ nodes: [1] }, { nodes: [2] }];
     expect(silent([{ id: 'p', at: 20, partition, for: 10 }])).toEqual(range(21, 30));
     expect(silent([{ id: 'p', at: 20, partition, for: 10 }], 2, 1)).toEqual(range(21, 30));
     expect(silent([{ id: 'p', at: 20, partition, oneWay: true, for: 10 }], 2, 1)).toEqual([]);
   });
 
-  test('the healing is a step of its own', () => {
+  test('heal in a separate step', () => {
     const partition = [{ nodes: [1] }, { nodes: [2] }];
     const run = faultRun([{ id: 'p', at: 20, partition, oneWay: true, for: 10 }]);
     expect(run.resolved).toEqual([
@@ -257,13 +257,13 @@ describe('link rules', () => {
   const from = { nodes: [1] };
   const to = { nodes: [2] };
 
-  test('may be about some kinds of messages', () => {
+  test('can be limited to message kinds', () => {
     const cut = { id: 'l', at: 20, link: { cut: true }, for: 5 };
     expect(silent([{ ...cut, messages: ['gossip', 'ping'] }])).toEqual(range(21, 25));
     expect(silent([{ ...cut, messages: ['ping'] }])).toEqual([]);
   });
 
-  test('change the links from some to some', () => {
+  test('apply only to the given direction', () => {
     const rule: FaultStep = { id: 'l', at: 20, link: { loss: 1 }, from, to, for: 5 };
     expect(silent([rule])).toEqual(range(21, 25));
     expect(silent([rule], 2, 1)).toEqual([]);
@@ -275,7 +275,7 @@ describe('link rules', () => {
     });
   });
 
-  test('from or to all where none are given', () => {
+  test('default to all nodes if `from` or `to` is omitted', () => {
     expect(silent([{ id: 'l', at: 20, link: { cut: true }, for: 5 }])).toEqual(range(21, 25));
     expect(silent([{ id: 'l', at: 20, link: { cut: true }, for: 5 }], 2, 1)).toEqual(range(21, 25));
     expect(silent([{ id: 'l', at: 20, link: { cut: true }, to, for: 5 }])).toEqual(range(21, 25));
@@ -283,25 +283,25 @@ describe('link rules', () => {
     expect(silent([{ id: 'l', at: 20, link: { cut: true }, from: to, for: 5 }])).toEqual([]);
   });
 
-  test('that come to nobody change nothing', () => {
+  test('have no effect if they select no nodes', () => {
     const nobody = { coordinatorOf: 'never asked for' };
     const faults: FaultStep[] = [{ id: 'l', at: 20, link: { cut: true }, from: nobody }];
     expect(silent(faults)).toEqual([]);
     expect(faultRun(faults).resolved).toMatchObject([{ from: { nodes: [] } }]);
   });
 
-  test('a later one wins while it is there, field by field', () => {
+  test('a later rule overrides an earlier one per field while it is active', () => {
     const outer: FaultStep = { id: 'o', at: 20, link: { loss: 1 }, from, to, for: 40 };
     const inner: FaultStep = { id: 'i', at: 30, link: { loss: 0 }, from, to, for: 10 };
     expect(silent([outer, inner])).toEqual([...range(21, 30), ...range(41, 60)]);
     const other: FaultStep = { ...inner, link: { duplicate: 1 } };
     expect(silent([outer, other])).toEqual(range(21, 60));
-    // An earlier one that outlasts a later one holds on.
+    // The later rule still applies after the earlier one expires.
     const late: FaultStep = { id: 'i', at: 30, link: { loss: 0 }, from, to, for: 50 };
     expect(silent([outer, late])).toEqual(range(21, 30));
   });
 
-  test('cuts of overlapping partitions heal each for itself', () => {
+  test('overlapping partitions heal independently', () => {
     const partition = [from, to];
     const plan: FaultStep[] = [
       { id: 'a', at: 20, partition, for: 20 },
@@ -310,7 +310,7 @@ describe('link rules', () => {
     expect(silent(plan)).toEqual(range(21, 50));
   });
 
-  test('hold what is sent, which comes when they are healed', () => {
+  test('`hold` queues messages and delivers them when the rule is healed', () => {
     const plan: FaultStep[] = [{ id: 'h', at: 20, link: { hold: true }, from, to, for: 9 }];
     const run = faultRun(plan, PAIR);
     const arrived = run.of('delivered').filter(({ node, a }) => node === 2 && a === 1);
@@ -323,7 +323,7 @@ describe('healing', () => {
   const partition = [{ nodes: [1] }, { nodes: [2] }];
   const often: FaultStep = { id: 'p', every: 10, first: 20, last: 40, partition };
 
-  test('by the id of a step', () => {
+  test('ends the step with the given id', () => {
     const plan: FaultStep[] = [
       { id: 'p', at: 20, partition },
       { id: 'h', at: 33, heal: 'p' },
@@ -331,11 +331,11 @@ describe('healing', () => {
     expect(silent(plan)).toEqual(range(21, 33));
   });
 
-  test('of all occurrences of a step', () => {
+  test('ends all occurrences of a recurring step', () => {
     expect(silent([often, { id: 'h', at: 55, heal: 'p' }])).toEqual(range(21, 55));
   });
 
-  test('of one of them leaves the others', () => {
+  test('can end one occurrence and leave the others active', () => {
     const one: FaultStep = { id: 'h', at: 35, heal: 'p #1' };
     const two: FaultStep = { id: 'i', at: 36, heal: 'p #2' };
     const three: FaultStep = { id: 'j', at: 45, heal: 'p #3' };
@@ -343,12 +343,12 @@ describe('healing', () => {
     expect(silent([often, one, two, three])).toEqual([...range(21, 36), ...range(41, 45)]);
   });
 
-  test('ends what began before it; what begins after it stands', () => {
+  test('does not affect later occurrences', () => {
     const plan = [often, { id: 'h', at: 25, heal: 'p' } as const];
     expect(silent(plan)).toEqual([...range(21, 25), ...range(31, LAST - 1)]);
   });
 
-  test('twice, or before there was anything, does nothing', () => {
+  test('has no effect if the step is already healed or has not started', () => {
     const plan: FaultStep[] = [
       { id: 'g', at: 10, heal: 'p' },
       { id: 'p', at: 20, partition, for: 10 },
@@ -358,7 +358,7 @@ describe('healing', () => {
     expect(silent(plan)).toEqual(range(21, 25));
   });
 
-  test('of a link rule leaves a partition, and the other way about', () => {
+  test('treats link rules and partitions independently', () => {
     const plan: FaultStep[] = [
       { id: 'p', at: 20, partition },
       { id: 'pp', at: 20, link: { loss: 1 } },
@@ -369,17 +369,17 @@ describe('healing', () => {
   });
 });
 
-describe('a message that is named', () => {
+describe('`lose`', () => {
   const lose = (order: number): FaultStep => ({ id: 'l', at: 20, lose: { from: 1, to: 2, order } });
 
-  test('is lost, and no other', () => {
+  test('drops exactly one message', () => {
     const run = faultRun([lose(0)], PAIR);
     expect(run.of('lost')).toMatchObject([{ node: 1, a: 2, time: 20 }]);
     expect(silent([lose(0)])).toEqual([20]);
     expect(run.resolved).toMatchObject([{ id: 'l', at: 20, lose: { from: 1, to: 2, order: 0 } }]);
   });
 
-  test('is told by its order on its link in its tick', () => {
+  test('selects the message by its send order on the link within the tick', () => {
     expect(silent([lose(1)])).toEqual([]);
     const sent = faultRun([], { ...PAIR, store: true })
       .fates(1, 2)
@@ -387,7 +387,7 @@ describe('a message that is named', () => {
     expect(sent).toHaveLength(1);
     const workload = { announcements: [], operations: [operation('c', 20, 'create', 1)] };
     const both = { ...PAIR, store: { writeQuorum: 1 }, workload };
-    // The operation comes last in its tick, after the gossip.
+    // The operation runs last in its tick, after gossip.
     expect(faultRun([lose(1)], both).of('lost')).toHaveLength(1);
     expect(
       faultRun([lose(1)], both)
@@ -406,9 +406,9 @@ describe('clocks', () => {
     return timers.filter(({ data, time }) => data === 'period' && time >= 200).length;
   };
 
-  test('that drift make the node whose they are faster or slower, and no other', () => {
+  test("drift speeds up or slows down only the target node's timers", () => {
     const fast: FaultStep = { id: 'f', at: 100, clock: { nodes: [2] }, driftPpm: 900_000 };
-    // 10 of its ticks are 6 of the simulation, rounded up.
+    // 10 local ticks take 6 simulation ticks, rounded up.
     expect([periods([], 2), periods([fast], 2), periods([fast], 3)]).toEqual([20, 34, 20]);
     const slow: FaultStep = { id: 'f', at: 100, clock: { nodes: [2] }, driftPpm: -500_000 };
     expect([periods([slow], 2), periods([slow], 1)]).toEqual([10, 20]);
@@ -416,7 +416,7 @@ describe('clocks', () => {
     expect(periods([slow, over], 2)).toBe(20);
   });
 
-  test('that step show another time of day, for good', () => {
+  test('a step permanently shifts the wall clock but not the monotonic clock', () => {
     const run = faultRun([
       { id: 'f', at: 20, clock: { nodes: [2, 3] }, stepTicks: 500 },
       { id: 'g', at: 30, clock: { nodes: [2] }, stepTicks: -100 },
@@ -432,7 +432,7 @@ describe('clocks', () => {
     ]);
   });
 
-  test('outlive a restart of their node', () => {
+  test('a clock step survives a restart', () => {
     const run = faultRun([
       { id: 'f', at: 20, clock: { nodes: [2] }, stepTicks: 500 },
       { id: 'c', at: 30, crash: { nodes: [2] }, restartAfter: 5 },
@@ -447,14 +447,14 @@ describe('disks', () => {
   const update = operation('u', 60, 'update', 1);
   const read = operation('r', 90, 'read', 1);
 
-  test('that are slow take so many ticks longer, until they are not', () => {
+  test('a slow disk adds latency until it is reset', () => {
     const slow: FaultStep = { id: 's', at: 30, disk: all, slowTicks: 6 };
     expect(outcomes([slow], [create])).toEqual(['c ok v c in 8']);
     const over: FaultStep = { id: 't', at: 50, disk: all, slowTicks: 0 };
     expect(outcomes([slow, over], [create, update])).toEqual(['c ok v c in 8', 'u ok v u in 2']);
   });
 
-  test('that are full take nothing more, not even over what they hold, until they are not', () => {
+  test('a full disk rejects writes, including overwrites, until it is reset', () => {
     const full: FaultStep = { id: 's', at: 50, disk: all, full: true };
     expect(outcomes([full], [create, update, read])).toEqual([
       'c ok v c in 2',
@@ -469,7 +469,7 @@ describe('disks', () => {
     ]);
   });
 
-  test('slow for a while, they hold after a restart what they held before it', () => {
+  test('writes stay in order across a latency change and a restart', () => {
     const steps = [create, operation('u', 61, 'update', 1), operation('w', 66, 'update', 1), read];
     const plan: FaultStep[] = [
       { id: 's', at: 60, disk: all, slowTicks: 7 },
@@ -479,7 +479,7 @@ describe('disks', () => {
     expect(outcomes(plan, steps).at(-1)).toBe('r ok v w in 2');
   });
 
-  test('what a step does not speak of stays as it was', () => {
+  test('a step keeps the settings that it does not mention', () => {
     const slow: FaultStep = { id: 'a', at: 10, disk: { nodes: [1] }, slowTicks: 4 };
     const full: FaultStep = { id: 'b', at: 11, disk: { nodes: [1] }, full: true };
     for (const plan of [

@@ -24,12 +24,12 @@ function scenarioOf(faults: readonly FaultStep[]): Scenario {
   });
 }
 
-/** What steps came to, by their names: those that a given one brought are left out. */
+/** Returns the resolved steps, excluding step `without` and its follow-up steps. */
 function others(resolved: readonly ResolvedFault[], without: string): readonly ResolvedFault[] {
   return resolved.filter(({ id }) => id.split(' ')[0] !== without);
 }
 
-test('a plan is the same run twice; so is what it came to, given as the plan', () => {
+test('a plan is deterministic, and replaying its resolved steps gives the same run', () => {
   let actions = 0;
   const property = fc.property(plan, fc.nat(), (faults, seed) => {
     const scenario = scenarioOf(faults);
@@ -39,7 +39,7 @@ test('a plan is the same run twice; so is what it came to, given as the plan', (
     const replayed = new FaultRun(resolved, `${seed}`);
     expect(replayed.fingerprint).toBe(first.fingerprint);
     expect(asPlan(replayed.resolved)).toEqual(resolved.faults);
-    // As a file would keep it.
+    // The resolved plan survives JSON serialization.
     const read = JSON.parse(JSON.stringify(first.resolved)) as ResolvedFault[];
     expect(read).toEqual(first.resolved);
     actions += first.resolved.length;
@@ -49,7 +49,7 @@ test('a plan is the same run twice; so is what it came to, given as the plan', (
   expect(actions).toBeGreaterThan(5 * numRuns);
 });
 
-test('what a plan came to names no step twice', () => {
+test('resolved step ids are unique', () => {
   const property = fc.property(plan, fc.nat(), (faults, seed) => {
     const { resolved } = new FaultRun(scenarioOf(faults), `${seed}`);
     const ids = resolved.map(({ id }) => id);
@@ -58,7 +58,7 @@ test('what a plan came to names no step twice', () => {
   fc.assert(property, { seed: 12, numRuns: tries(100) });
 });
 
-test('a step taken away leaves the draws of the others as they were', () => {
+test('removing a step does not change the random choices of the others', () => {
   const property = fc.property(quietPlan, fc.nat(), fc.nat(), (faults, pick, seed) => {
     const { id } = faults[pick % faults.length]!;
     const all = new FaultRun(scenarioOf(faults), `${seed}`);
@@ -68,7 +68,7 @@ test('a step taken away leaves the draws of the others as they were', () => {
   fc.assert(property, { seed: 13, numRuns: tries(150) });
 });
 
-test('draws do not follow the order of the plan', () => {
+test('random choices do not depend on the order of steps', () => {
   const property = fc.property(quietPlan, fc.nat(), (faults, seed) => {
     const byId = (run: FaultRun) =>
       [...run.resolved].sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
@@ -82,7 +82,7 @@ test('draws do not follow the order of the plan', () => {
 const partition = [{ nodes: [1] }, { nodes: [2] }];
 const changes = { nodes: 5, durationTicks: 80 };
 
-test('what a plan came to is a plan: a step that healed all occurrences of another', () => {
+test('the resolved plan is valid if a step healed all occurrences of another', () => {
   const plan: FaultStep[] = [
     { id: 'p', every: 10, first: 20, last: 40, partition },
     { id: 'h', at: 50, heal: 'p' },
@@ -91,7 +91,7 @@ test('what a plan came to is a plan: a step that healed all occurrences of anoth
   expect(() => cluster({ ...changes, faults })).not.toThrow();
 });
 
-test('so it is where there was nothing to heal', () => {
+test('the resolved plan is valid if a heal had nothing to heal', () => {
   const plan: FaultStep[] = [
     { id: 'p', when: { kind: 'stopped' }, after: 1, times: 1, partition },
     { id: 'h', at: 50, heal: 'p' },
@@ -109,7 +109,7 @@ test.each<[string, FaultStep[]]>([
     ],
   ],
   [
-    'the healing',
+    'the heal',
     [
       { id: 'p', at: 20, partition, for: 10 },
       { id: 'p heal', at: 25, partition },
@@ -122,6 +122,6 @@ test.each<[string, FaultStep[]]>([
       { id: 'c restart', at: 22, partition },
     ],
   ],
-])('no step can have the name of %s of another', (_name, faults) => {
+])('rejects an id that collides with %s of another step', (_name, faults) => {
   expect(() => cluster({ ...changes, faults })).toThrow('faults');
 });

@@ -4,7 +4,7 @@ import { faultRun } from '../../support/fault-runs';
 
 const MOVE = { clock: { nodes: [5] }, stepTicks: 1 } as const;
 
-/** When a step on such a trigger happens, beside other steps. */
+/** Returns the ticks at which a step with this trigger runs. */
 function times(trigger: Trigger, others: readonly FaultStep[] = [], changes = {}): number[] {
   const run = faultRun([...others, { id: 'f', ...trigger, ...MOVE }], changes);
   return run.resolved.filter(({ id }) => id === 'f' || id.startsWith('f #')).map(({ at }) => at);
@@ -14,12 +14,12 @@ function crash(node: number, at: number, restartAfter = 3): FaultStep {
   return { id: `crash n${node} at ${at}`, at, crash: { nodes: [node] }, restartAfter };
 }
 
-test('at: in that tick, the first and the last included', () => {
+test('at: runs in that tick, including the first and last tick of the run', () => {
   expect(times({ at: 0 })).toEqual([0]);
   expect(times({ at: 79 })).toEqual([79]);
 });
 
-test('every: from the first on, up to the last, each with a name of its own', () => {
+test('every: runs from `first` through `last`, and numbers the occurrences', () => {
   expect(times({ every: 10, first: 5, last: 35 })).toEqual([5, 15, 25, 35]);
   expect(times({ every: 10, first: 5, last: 34 })).toEqual([5, 15, 25]);
   expect(times({ every: 10, first: 5, last: 5 })).toEqual([5]);
@@ -35,7 +35,7 @@ test('every: from the first on, up to the last, each with a name of its own', ()
   });
 });
 
-test('every: what each occurrence brings is named for it', () => {
+test('every: follow-up steps are named after their occurrence', () => {
   const step = { crash: { nodes: [3] }, restartAfter: 4 };
   const run = faultRun([{ id: 'f', every: 20, first: 10, last: 30, ...step }]);
   expect(run.resolved.map(({ id, at }) => `${id} ${at}`)).toEqual([
@@ -46,7 +46,7 @@ test('every: what each occurrence brings is named for it', () => {
   ]);
 });
 
-test('what a step draws anew it draws each time, in its range', () => {
+test('every: ranges are sampled again for each occurrence', () => {
   const ranges = [
     { field: ['every'], low: 5, high: 9 },
     { field: ['restartAfter'], low: 1, high: 4 },
@@ -69,7 +69,7 @@ test('what a step draws anew it draws each time, in its range', () => {
 describe('when', () => {
   const three = [crash(3, 20), crash(4, 30), crash(3, 40)];
 
-  test('so many ticks after each event of a kind, as often as it says', () => {
+  test('runs `after` ticks after each matching event, at most `times` times', () => {
     const when = { kind: 'crashed' };
     expect(times({ when, after: 1, times: 9 }, three)).toEqual([21, 31, 41]);
     expect(times({ when, after: 7, times: 2 }, three)).toEqual([27, 37]);
@@ -77,11 +77,11 @@ describe('when', () => {
     expect(times({ when: { kind: 'stopped' }, after: 1, times: 9 }, three)).toEqual([]);
   });
 
-  test('what would come after the end of the run does not', () => {
+  test('skips occurrences after the end of the run', () => {
     expect(times({ when: { kind: 'crashed' }, after: 40, times: 9 }, three)).toEqual([60, 70]);
   });
 
-  test('each time after another time, where that is drawn', () => {
+  test('samples an `after` range for each occurrence', () => {
     const step = { id: 'f', when: { kind: 'crashed' }, after: 1, times: 9, ...MOVE };
     const ranges = [{ field: ['after'], low: 1, high: 9 }];
     const { resolved } = faultRun([...three, { ...step, ranges }]);
@@ -91,13 +91,13 @@ describe('when', () => {
     expect(Math.min(...after)).toBeLessThan(Math.max(...after));
   });
 
-  test('on one node', () => {
+  test('filters by node', () => {
     const when = { kind: 'crashed', node: 3 };
     expect(times({ when, after: 1, times: 9 }, three)).toEqual([21, 41]);
     expect(times({ when: { ...when, node: 5 }, after: 1, times: 9 }, three)).toEqual([]);
   });
 
-  test('about one member', () => {
+  test('filters by member', () => {
     const down = [{ id: 'c', at: 20, crash: { nodes: [3] } }];
     const removed = faultRun(down).of('removed');
     const [atOne] = removed.filter(({ node }) => node === 1);
@@ -109,7 +109,7 @@ describe('when', () => {
     expect(times({ when: { kind: 'removed', member: 4 }, after: 2, times: 9 }, down)).toEqual([]);
   });
 
-  test('about one key', () => {
+  test('filters by key', () => {
     const operation = (id: string, at: number, key: string): OperationStep => ({
       id,
       at,
@@ -123,11 +123,11 @@ describe('when', () => {
     const when = { kind: 'completed', key: 'k' };
     expect(times({ when, after: 3, times: 9 }, [], store)).toEqual([25, 45]);
     expect(times({ when: { ...when, key: 'm' }, after: 3, times: 9 }, [], store)).toEqual([]);
-    // An event that is about no key does not fit.
+    // An event without a key does not match.
     expect(times({ when: { kind: 'started', key: 'k' }, after: 3, times: 9 })).toEqual([]);
   });
 
-  test('each occurrence has a name, and whoever took on the operation can be struck', () => {
+  test("numbers the occurrences and can target the operation's coordinator", () => {
     const operations: OperationStep[] = [20, 40].map((at, i) => ({
       id: `${at}`,
       at,
@@ -155,7 +155,7 @@ describe('when', () => {
     expect(run.lives).toEqual(['crashed n2 at 21', 'crashed n3 at 41']);
   });
 
-  test('one step sets off another, and itself no more often than it may', () => {
+  test('a step can trigger another step, or itself up to `times` times', () => {
     const chain: FaultStep[] = [
       { id: 'a', at: 20, crash: { nodes: [3] } },
       { id: 'b', when: { kind: 'crashed', node: 3 }, after: 5, times: 1, crash: { nodes: [4] } },
@@ -171,13 +171,13 @@ describe('when', () => {
   });
 });
 
-test('steps of one tick happen in the order of the plan', () => {
+test('steps in the same tick run in plan order', () => {
   const plan: FaultStep[] = ['c', 'a', 'b'].map((id) => ({ id, at: 9, ...MOVE }));
   const early: FaultStep = { id: 'z', at: 8, ...MOVE };
   expect(faultRun([...plan, early]).resolved.map(({ id }) => id)).toEqual(['z', 'c', 'a', 'b']);
 });
 
-test('what comes due in the same tick as a later step of the plan comes after it', () => {
+test('a follow-up step runs after planned steps in the same tick', () => {
   const plan: FaultStep[] = [
     { id: 'c', at: 20, crash: { nodes: [3] }, restartAfter: 5 },
     { id: 'd', at: 25, crash: { nodes: [4] } },

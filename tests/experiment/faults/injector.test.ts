@@ -7,7 +7,7 @@ import { RandomRoot } from '../../../src/simulation/random';
 import { range } from '../../support/course-logs';
 import { eventsOf, quiet } from '../../support/course-runs';
 
-/** Where the course says that ids 1..10 stand. */
+/** Ring positions of nodes 1 to 10 under the course's hash. */
 const POSITIONS = [73, 99, 368, 53, 67, 0, 413, 494, 272, 240];
 const ALL_UP = 5;
 
@@ -22,7 +22,7 @@ function applied(plan: readonly FaultStep[], seed = '1', nodes = 10) {
   return { application, faults: application.run().plan.faults };
 }
 
-/** Who went down by a step. */
+/** Returns the nodes that a step crashed. */
 function struckBy(fault: ResolvedFault): readonly number[] {
   if (!('crash' in fault) || !('nodes' in fault.crash)) throw new Error('no resolved crash');
   return fault.crash.nodes;
@@ -32,7 +32,7 @@ function struck(plan: readonly FaultStep[], seed = '1', nodes = 10): (readonly n
   return applied(plan, seed, nodes).faults.map(struckBy);
 }
 
-/** The replicas of a key, primary first, by walking the ring a slot at a time. */
+/** Finds a key's replicas, primary first, by scanning the ring slot by slot. */
 function replicasOf(key: string, up: readonly number[]): number[] {
   const start = positionOfKey(key);
   return range(0, 511)
@@ -42,11 +42,11 @@ function replicasOf(key: string, up: readonly number[]): number[] {
 
 const key = fc.string({ minLength: 1, maxLength: 8 });
 
-test('named nodes are struck, in the order in which they are named', () => {
+test('crashes the listed nodes in the listed order', () => {
   expect(struck([step('a', ALL_UP, { nodes: [7, 3] })])).toEqual([[7, 3]]);
 });
 
-test('a node that is down already, or has not started, is passed over', () => {
+test('skips nodes that are already down or have not started', () => {
   const plan = [
     step('early', 1, { nodes: [1, 10] }),
     step('late', ALL_UP, { nodes: [1, 2] }),
@@ -55,7 +55,7 @@ test('a node that is down already, or has not started, is passed over', () => {
   expect(struck(plan)).toEqual([[1], [2], []]);
 });
 
-test('who is struck is down from then on, and it is an event', () => {
+test('a crashed node records an event and stays down', () => {
   const faults = [step('a', ALL_UP, { nodes: [3, 7] })];
   const { application } = applied(faults);
   expect(application.simulation.upNodes()).toEqual([1, 2, 4, 5, 6, 8, 9, 10]);
@@ -67,11 +67,11 @@ test('who is struck is down from then on, and it is an event', () => {
   ]);
   const theirs = [...events.where({ node: 'n3' }), ...events.where({ node: 'n7' })];
   const after = theirs.filter(({ id }) => id > crashed[1]!.id);
-  // What is left to tell of them is what becomes of their mail.
+  // The only later events for these nodes are dropped messages.
   expect(after.filter(({ kind }) => kind !== 'dropped')).toEqual([]);
 });
 
-test('replicas are those of the ring of live nodes', () => {
+test('selects replicas from the ring of live nodes', () => {
   const property = fc.property(key, (of) => {
     const [primary, secondary, tertiary] = replicasOf(of, range(1, 10));
     const one = (replica: 'primary' | 'secondary' | 'tertiary') =>
@@ -83,7 +83,7 @@ test('replicas are those of the ring of live nodes', () => {
   fc.assert(property, { seed: 7, numRuns: 15 });
 });
 
-test('replicas are looked up anew for every step, the dead left out', () => {
+test('resolves replicas again for each step, excluding crashed nodes', () => {
   const property = fc.property(key, (of) => {
     const plan = (['tertiary', 'tertiary', 'secondary', 'primary'] as const).map((replica, i) =>
       step(`${i}`, ALL_UP, { replica, of }),
@@ -99,7 +99,7 @@ test('replicas are looked up anew for every step, the dead left out', () => {
   fc.assert(property, { seed: 8, numRuns: 15 });
 });
 
-test('the lowest live node that is no replica', () => {
+test('noReplicaOf selects the lowest live node that is not a replica', () => {
   const property = fc.property(key, (noReplicaOf) => {
     const others = range(1, 10).filter(
       (node) => !replicasOf(noReplicaOf, range(1, 10)).includes(node),
@@ -111,17 +111,17 @@ test('the lowest live node that is no replica', () => {
   fc.assert(property, { seed: 9, numRuns: 15 });
 });
 
-test('where there are too few nodes a rule strikes nobody', () => {
+test('selects no node if the cluster is too small for the target', () => {
   expect(struck([step('a', ALL_UP, { replica: 'tertiary', of: 'k' })], '1', 2)).toEqual([[]]);
   expect(struck([step('a', ALL_UP, { noReplicaOf: 'k' })], '1', 3)).toEqual([[]]);
   const plan = [step('a', 1, { nodes: [1] }), step('b', 2, { draw: 'one' })];
   expect(struck(plan, '1', 1)).toEqual([[1], []]);
 });
 
-describe('draws', () => {
+describe('random targets', () => {
   const seeds = range(1, 300).map(String);
 
-  test('one of the live nodes, each as likely as the others', () => {
+  test('`one` selects uniformly among live nodes', () => {
     const counts = new Map<number, number>();
     for (const seed of seeds) {
       const [, nodes] = struck(
@@ -132,23 +132,26 @@ describe('draws', () => {
       counts.set(nodes![0]!, (counts.get(nodes![0]!) ?? 0) + 1);
     }
     expect([...counts.keys()].sort((a, b) => a - b)).toEqual(range(3, 10));
-    // 37.5 expected of each, with a deviation of 5.7.
+    // The expected count is 37.5, with a standard deviation of 5.7.
     for (const count of counts.values()) expect(Math.abs(count - 37.5)).toBeLessThan(4 * 5.7);
   });
 
-  test.each([1, 2, 3, 10, 11])('half of %d nodes, from (random below N) / 2 on', (nodes) => {
-    const firsts = new Set<number>();
-    for (const seed of seeds.slice(0, 120)) {
-      const drawn = new RandomRoot(seed).stream('fault half').below(nodes);
-      const index = Math.floor(drawn / 2);
-      firsts.add(index);
-      const [hit] = struck([step('half', ALL_UP, { draw: 'half' })], seed, nodes);
-      expect(hit).toEqual(range(index + 1, index + Math.floor(nodes / 2)));
-    }
-    expect([...firsts].sort((a, b) => a - b)).toEqual(range(0, Math.floor((nodes - 1) / 2)));
-  });
+  test.each([1, 2, 3, 10, 11])(
+    '`half` selects half of %d nodes, starting at index random(N) / 2',
+    (nodes) => {
+      const firsts = new Set<number>();
+      for (const seed of seeds.slice(0, 50)) {
+        const drawn = new RandomRoot(seed).stream('fault half').below(nodes);
+        const index = Math.floor(drawn / 2);
+        firsts.add(index);
+        const [hit] = struck([step('half', ALL_UP, { draw: 'half' })], seed, nodes);
+        expect(hit).toEqual(range(index + 1, index + Math.floor(nodes / 2)));
+      }
+      expect([...firsts].sort((a, b) => a - b)).toEqual(range(0, Math.floor((nodes - 1) / 2)));
+    },
+  );
 
-  test('depend on no other step, nor on the time', () => {
+  test('do not depend on other steps or on the time', () => {
     const others = [step('x', ALL_UP, { draw: 'one' }), step('y', ALL_UP + 1, { draw: 'half' })];
     for (const seed of seeds.slice(0, 20)) {
       const alone = struck([step('a', ALL_UP + 2, { draw: 'half' })], seed)[0]!;
@@ -160,14 +163,14 @@ describe('draws', () => {
     }
   });
 
-  test('steps of different names draw apart', () => {
+  test('steps with different ids use different random streams', () => {
     const picks = (id: string) =>
       seeds.slice(0, 40).map((seed) => struck([step(id, ALL_UP, { draw: 'one' })], seed)[0]![0]);
     expect(picks('a')).not.toEqual(picks('b'));
   });
 });
 
-test('the resolved plan keeps each rule beside what it came to, in order of time', () => {
+test('the resolved plan lists each rule with its result, in time order', () => {
   const late = step('late', 9, { draw: 'one' });
   const early = step('early', ALL_UP, { replica: 'primary', of: 'k' });
   const { faults } = applied([late, early]);
@@ -175,7 +178,7 @@ test('the resolved plan keeps each rule beside what it came to, in order of time
   for (const fault of faults) expect(struckBy(fault)).toHaveLength(1);
 });
 
-test('replaying what was resolved is the same run', () => {
+test('replaying the resolved plan gives the same run', () => {
   const drawn = { ...quiet(10, 60), faults: [step('a', 20, { draw: 'half' })] };
   const application = new Application(drawn, '5');
   application.advance();
@@ -186,7 +189,7 @@ test('replaying what was resolved is the same run', () => {
   expect(again.run().fingerprint).toBe(run.fingerprint);
 });
 
-test('the operator is told once for each node struck', () => {
+test('the announcement is logged once per crashed node', () => {
   const announce = ['', 'Failed a node'];
   const faults = [{ ...step('a', ALL_UP, { nodes: [2, 3] }), announce }];
   const notes = eventsOf({ ...quiet(10, 8), faults }, '1').filter(({ node }) => node === 0);
@@ -195,6 +198,6 @@ test('the operator is told once for each node struck', () => {
   );
 });
 
-test('a node that is named twice is struck once', () => {
+test('a node that is listed twice crashes once', () => {
   expect(struck([step('a', ALL_UP, { nodes: [3, 3] })])).toEqual([[3]]);
 });

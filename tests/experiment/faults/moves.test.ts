@@ -20,7 +20,9 @@ function moveRun(faults: readonly FaultStep[], changes: Partial<ClusterOptions> 
   return faultRun([START, ...faults], { ...RING, ...changes });
 }
 
-/** `n1 3: +5 -2`: who has come and gone in the end, as each node has it. */
+/**
+ * Describes the distinct final rings, such as `5 nodes 3: +5 -2` (epoch 3, n5 added, n2 removed).
+ */
 function ends(run: FaultRun): string[] {
   const latest = new Map<number, RingChangedEvent>();
   for (const { node, data } of run.of('ringChanged')) latest.set(node, data as RingChangedEvent);
@@ -31,7 +33,7 @@ function ends(run: FaultRun): string[] {
   return [...new Set(texts)].map((text) => `${latest.size} nodes ${text}`);
 }
 
-test('owners come and go by command, and all nodes go by it', () => {
+test('all nodes adopt the ring after owners are added and removed', () => {
   const run = moveRun([
     { id: 'add', at: 40, addOwner: 5 },
     { id: 'remove', at: 60, removeOwner: 2 },
@@ -40,7 +42,7 @@ test('owners come and go by command, and all nodes go by it', () => {
   expect(run.of('moveRefused')).toEqual([]);
 });
 
-test('the lowest owner that is up is told, or whoever is named', () => {
+test('the command goes to the node in `by`, or by default to the lowest live owner', () => {
   const run = moveRun([
     { id: 'down', at: 38, crash: { nodes: [1] }, restartAfter: 10 },
     { id: 'add', at: 40, addOwner: 5 },
@@ -60,7 +62,7 @@ test('the lowest owner that is up is told, or whoever is named', () => {
   expect(again.fingerprint).toBe(run.fingerprint);
 });
 
-test('an owner that is gone is replaced: another has its tokens, and whoever sees that is told whose', () => {
+test("a replacement takes over a failed owner's tokens, and the events name both nodes", () => {
   const run = moveRun([
     { id: 'gone', at: 30, crash: { nodes: [3] } },
     { id: 'replace', at: 40, addOwner: 5, replaces: 3 },
@@ -68,13 +70,15 @@ test('an owner that is gone is replaced: another has its tokens, and whoever see
   expect(ends(run)).toEqual(['4 nodes 2: +5 -3']);
   const [told, changed] = run.of('command', 'ringChanged').map(toSimulationEvent);
   expect(told).toMatchObject({ move: 'replaceOwner', member: 'n5', replaced: 'n3' });
-  expect(describeEvent(told!, { faults: run.resolved })).toBe('n1 was told to replace n3 by n5');
+  expect(describeEvent(told!, { faults: run.resolved })).toBe(
+    'n1 received a command to replace n3 with n5',
+  );
   expect(changed).toMatchObject({ places: [{ node: 'n5', of: 'n3' }], replacing: [] });
   const again = faultRun(asPlan(run.resolved), RING);
   expect(again.fingerprint).toBe(run.fingerprint);
 });
 
-test('a step that finds nobody to tell does nothing, and says so', () => {
+test('reports a step that has no live node to send its command to', () => {
   const run = moveRun([
     { id: 'all', at: 30, crash: { nodes: [1, 2, 3, 4] } },
     { id: 'add', at: 40, addOwner: 5 },
@@ -87,7 +91,7 @@ test('a step that finds nobody to tell does nothing, and says so', () => {
   ]);
 });
 
-test('the replicas of a key are those of the newest ring', () => {
+test('replica targets use the latest ring', () => {
   const space = createTokenSpace({ hash: 'murmur3', tokens: 20, ties: 'address' });
   const isOn5 = (key: string) => {
     return ringOf(space, [1, 2, 3, 4, 5]).preferenceList(key, 3)[0]!.address === 5;
@@ -107,7 +111,7 @@ test('the replicas of a key are those of the newest ring', () => {
   expect(after.filter((node) => !before.includes(node))).toEqual([5]);
 });
 
-test('while a movement is under way it says who is to come, and who waits', () => {
+test('ring events list the pending and queued owner changes', () => {
   const run = moveRun(
     [
       { id: 'cut', at: 39, partition: [{ nodes: [5] }, { nodes: [1, 2, 3, 4] }] },
@@ -120,15 +124,13 @@ test('while a movement is under way it says who is to come, and who waits', () =
   const said = run.of('command', 'moveRefused', 'ringChanged').map((view) => {
     return describeEvent(toSimulationEvent(view), { faults: run.resolved });
   });
-  expect(said[0]).toBe('n1 was told to add n5');
-  expect(said).toContain('n3 switched to epoch 2 of the ring, which adds or removes n5');
-  expect(said).toContain('n1 was told to remove n2');
-  expect(said).toContain(
-    'n3 switched to epoch 3 of the ring, which adds or removes n5, and then n2',
-  );
+  expect(said[0]).toBe('n1 received a command to add n5');
+  expect(said).toContain('n3 switched to ring epoch 2 (adding or removing n5)');
+  expect(said).toContain('n1 received a command to remove n2');
+  expect(said).toContain('n3 switched to ring epoch 3 (adding or removing n5, then n2)');
 });
 
-test('a ring that nobody changes says nothing, and is the same run whatever is to be pending', () => {
+test('a static ring records no changes, and `pending` does not affect the run', () => {
   const none = faultRun([START], RING);
   const slot = faultRun([START], {
     ...RING,

@@ -9,7 +9,7 @@ function lives(faults: readonly FaultStep[]): string[] {
 
 test.each<[string, FaultStep[], string[]]>([
   [
-    'overlap: the end of the last counts',
+    'overlapping pauses last until the later one ends',
     [
       { id: 'a', at: 20, pause, for: 10 },
       { id: 'b', at: 25, pause, for: 15 },
@@ -17,7 +17,7 @@ test.each<[string, FaultStep[], string[]]>([
     ['paused n2 at 20', 'resumed n2 at 40'],
   ],
   [
-    'lie within one another',
+    'nested pauses last until the outer one ends',
     [
       { id: 'a', at: 20, pause, for: 20 },
       { id: 'b', at: 25, pause, for: 5 },
@@ -25,7 +25,7 @@ test.each<[string, FaultStep[], string[]]>([
     ['paused n2 at 20', 'resumed n2 at 40'],
   ],
   [
-    'end in the same tick',
+    'two pauses that end in the same tick resume once',
     [
       { id: 'a', at: 20, pause, for: 20 },
       { id: 'b', at: 25, pause, for: 15 },
@@ -33,7 +33,7 @@ test.each<[string, FaultStep[], string[]]>([
     ['paused n2 at 20', 'resumed n2 at 40'],
   ],
   [
-    'follow one another',
+    'consecutive pauses are independent',
     [
       { id: 'a', at: 20, pause, for: 5 },
       { id: 'b', at: 30, pause, for: 5 },
@@ -41,7 +41,7 @@ test.each<[string, FaultStep[], string[]]>([
     ['paused n2 at 20', 'resumed n2 at 25', 'paused n2 at 30', 'resumed n2 at 35'],
   ],
   [
-    'are both ended by a resume, after which neither end is one',
+    'a resume ends both pauses and cancels their scheduled ends',
     [
       { id: 'a', at: 20, pause, for: 10 },
       { id: 'b', at: 20, pause, for: 20 },
@@ -51,7 +51,7 @@ test.each<[string, FaultStep[], string[]]>([
     ['paused n2 at 20', 'resumed n2 at 25', 'paused n2 at 27', 'resumed n2 at 57'],
   ],
   [
-    'have no end: a pause without one holds until a resume',
+    'a pause without a duration lasts until a resume',
     [
       { id: 'a', at: 20, pause },
       { id: 'b', at: 25, pause, for: 5 },
@@ -60,12 +60,12 @@ test.each<[string, FaultStep[], string[]]>([
     ['paused n2 at 20', 'resumed n2 at 50'],
   ],
   [
-    'are of one step, each occurrence longer than the gap',
+    'overlapping occurrences of one step merge',
     [{ id: 'a', every: 10, first: 20, last: 40, pause, for: 15 }],
     ['paused n2 at 20', 'resumed n2 at 55'],
   ],
   [
-    'are over with a crash, and the end of one is not that of a later one',
+    'a crash ends a pause, whose scheduled end does not affect a later pause',
     [
       { id: 'a', at: 20, pause, for: 20 },
       { id: 'c', at: 25, crash: pause, restartAfter: 5 },
@@ -79,7 +79,7 @@ test.each<[string, FaultStep[], string[]]>([
       'resumed n2 at 62',
     ],
   ],
-])('pauses of a node %s; what that came to is the same run', (_, faults, expected) => {
+])('%s, also when replayed', (_, faults, expected) => {
   const run = faultRun(faults);
   expect(run.lives).toEqual(expected);
   const again = faultRun(asPlan(run.resolved));
@@ -87,7 +87,7 @@ test.each<[string, FaultStep[], string[]]>([
   expect(asPlan(again.resolved)).toEqual(asPlan(run.resolved));
 });
 
-describe('without one of two pauses that overlap', () => {
+describe('removing one of two overlapping pauses', () => {
   const faults = asPlan(
     faultRun([
       { id: 'a', at: 20, pause, for: 10 },
@@ -99,12 +99,12 @@ describe('without one of two pauses that overlap', () => {
   test.each([
     ['a', ['paused n2 at 25', 'resumed n2 at 40']],
     ['b', ['paused n2 at 20', 'resumed n2 at 30']],
-  ])('the other is what it was: %s', (name, expected) => {
+  ])('without %s, the other keeps its start and end', (name, expected) => {
     expect(lives(without(name))).toEqual(expected);
   });
 });
 
-test('a step that is called as the end of a pause ends that one; any other ends all', () => {
+test('a resume with the id "<pause> resume" ends only that pause; any other ends all', () => {
   const two = ['a', 'b'].map((id): FaultStep => ({ id, at: 20, pause }));
   const ends = (...ids: string[]) =>
     lives([...two, ...ids.map((id, i): FaultStep => ({ id, at: 30 + i, resume: pause }))]);
@@ -113,7 +113,7 @@ test('a step that is called as the end of a pause ends that one; any other ends 
   expect(ends('c resume')).toEqual(['paused n2 at 20', 'resumed n2 at 30']);
 });
 
-test('the end of a pause that a crash ended already comes to no node', () => {
+test('the scheduled end of a pause selects no node if a crash already ended it', () => {
   const { resolved } = faultRun([
     { id: 'a', at: 20, pause, for: 20 },
     { id: 'c', at: 25, crash: pause, restartAfter: 5 },

@@ -53,7 +53,7 @@ function runOf(scenario: Scenario) {
   return { application, run, of, verdicts };
 }
 
-/** What the last read gave. */
+/** Returns the value of the last read, or its outcome if it did not succeed. */
 function lastRead({ of }: ReturnType<typeof runOf>): unknown {
   const { data } = of('completed').at(-1)!;
   const { outcome, value } = data as unknown as { outcome: string; value: string };
@@ -76,31 +76,28 @@ test.each([
   ['batch', { unsynced: 'lost' }, 'k at 50'],
   ['never', { unsynced: 'lost' }, 'fail'],
   ['always', { wipe: true }, 'fail'],
-] as const)(
-  'synced %s, and then a crash with %j: the write is read as %s',
-  (fsync, more, value) => {
-    const run = runOf(scenarioOf(OPERATIONS, [crash(more)], { fsync }));
-    expect(lastRead(run)).toBe(value);
-  },
-);
+] as const)('with fsync %s and a crash with %j, a later read gives %s', (fsync, more, value) => {
+  const run = runOf(scenarioOf(OPERATIONS, [crash(more)], { fsync }));
+  expect(lastRead(run)).toBe(value);
+});
 
-test('an fsync takes its time on top of that of every operation', () => {
+test('fsync latency adds to the base disk latency', () => {
   const took = (fsyncTicks: number, fsync: LogOptions['fsync']) => {
     const disk = { latencyTicks: 1, fsyncTicks };
     const { of } = runOf(scenarioOf(OPERATIONS, [], { fsync }, { disk }));
     return of('completed')[0]!.time - 50;
   };
   const [plain, synced, slow] = [took(0, 'never'), took(0, 'always'), took(2, 'always')];
-  // The log has its name since the node noted who it is.
+  // The WAL's directory entry was already synced when the node stored its identity.
   expect([synced - plain, slow - plain]).toEqual([1, 3]);
 });
 
-describe('a bit that turned over', () => {
+describe('bit rot', () => {
   const operations = ['a', 'b', 'c', 'd'].map((key, i) => write(50 + i, key));
   const rot = { id: 'rot', at: 80, disk: { nodes: [2] }, rot: 'log' } as const;
   const again = { id: 'again', at: 100, crash: { nodes: [2] }, restartAfter: 5 } as const;
 
-  test('in the middle of a log is refused, and the replicas bring back what was in it', () => {
+  test('in the middle of the WAL is detected, and replicas restore the data', () => {
     const faults = [{ ...rot, bytes: [0, 50] as const }, again];
     const scenario = scenarioOf(operations, faults, {}, { expect: [{ check: 'replicated' }] });
     const { of, application, verdicts } = runOf(scenario);
@@ -111,7 +108,7 @@ describe('a bit that turned over', () => {
     expect(verdicts).toEqual(['pass']);
   });
 
-  test('is at a place that is told, and the same again where the plan is run as it was resolved', () => {
+  test('records its offset, and the resolved plan replays it', () => {
     const plan: FaultStep[] = [
       { id: 'early', at: 1, disk: { nodes: [1, 2, 3] }, rot: 'log' },
       { ...rot, disk: { random: 2 } },
@@ -130,14 +127,14 @@ describe('a bit that turned over', () => {
     expect(runOf(scenarioOf(operations, resolved, log)).run.fingerprint).toBe(run.fingerprint);
   });
 
-  test('where there is no such byte it does nothing, which is told', () => {
+  test('is reported as having no effect if the byte does not exist', () => {
     const { application, of } = runOf(scenarioOf(operations, [{ ...rot, rot: 'snapshot' }]));
     expect(application.idleSteps()).toEqual([{ id: 'rot', why: 'no node to act on' }]);
     expect(of('changed')).toEqual([]);
   });
 });
 
-test('a torn write is cut off after the power came back', () => {
+test('recovery truncates a torn write after a power loss', () => {
   const operations = [write(70, 'before'), write(150, 'torn'), read(250, 'before')];
   const cut = { id: 'c', at: 160, crash: ALL, restartAfter: 10, unsynced: 'torn' } as const;
   const disk = { latencyTicks: 1, fsyncTicks: 20 };
@@ -148,7 +145,7 @@ test('a torn write is cut off after the power came back', () => {
   expect(lastRead(run)).toBe('before at 70');
 });
 
-test('a full disk refuses writes, and takes them again', () => {
+test('a full disk rejects writes until space is available again', () => {
   const operations = [write(50, 'a'), write(70, 'b'), read(200, 'a')];
   const plan: FaultStep[] = [
     { id: 'full', at: 40, disk: ALL, full: true },
@@ -167,7 +164,7 @@ test('a full disk refuses writes, and takes them again', () => {
   ).toEqual([1, 2, 3].map(() => ({ kind: 'recovered', records: 1 })));
 });
 
-describe('a disk that fails', () => {
+describe('disk errors', () => {
   const disk = { nodes: [2] };
   const fails = (error: 'write' | 'sync' | 'read'): FaultStep[] => [
     { id: 'bad', at: 100, disk, fails: [error], restartAfter: 20 },
@@ -178,17 +175,22 @@ describe('a disk that fails', () => {
 
   test.each([
     ['write', 1],
-    // What was written is there, though it was never safe.
+    // The write reached the file, although it was never synced.
     ['sync', 2],
-  ] as const)('to %s ends its node, which restarts until it is mended', (error, records) => {
-    const ran = runOf(scenarioOf([write(50, 'a'), write(110, 'b'), read(250, 'b')], fails(error)));
-    expect(livesOf(ran)).toContain('bad restart at 131');
-    expect(ran.of('storageDamaged')).toEqual([]);
-    expect(ran.of('recovered').at(-1)).toMatchObject({ node: 2, data: { records } });
-    expect(lastRead(ran)).toBe('b at 110');
-  });
+  ] as const)(
+    'a %s error stops the node, which restarts until the disk works again',
+    (error, records) => {
+      const ran = runOf(
+        scenarioOf([write(50, 'a'), write(110, 'b'), read(250, 'b')], fails(error)),
+      );
+      expect(livesOf(ran)).toContain('bad restart at 131');
+      expect(ran.of('storageDamaged')).toEqual([]);
+      expect(ran.of('recovered').at(-1)).toMatchObject({ node: 2, data: { records } });
+      expect(lastRead(ran)).toBe('b at 110');
+    },
+  );
 
-  test('to read ends its node when it restarts, each time anew', () => {
+  test('a read error stops the node on every restart', () => {
     const crash: FaultStep = { id: 'c', at: 105, crash: disk, restartAfter: 5 };
     const ran = runOf(scenarioOf([write(50, 'a')], [...fails('read'), crash]));
     expect(livesOf(ran)).toEqual([
@@ -203,9 +205,13 @@ describe('a disk that fails', () => {
   });
 
   test.each([
-    [{ fails: ['sync'] }, { kind: 'memory' }, 'faults, f: fails: memory is never synced'],
-    [{ restartAfter: 5 }, { kind: 'log' }, 'faults, f: restartAfter: is of nodes whose disk fails'],
-  ] as const)('%j with %j is refused', (change, storage, problem) => {
+    [
+      { fails: ['sync'] },
+      { kind: 'memory' },
+      "faults, f: fails: needs storage: { kind: 'log' }, because memory storage has no files",
+    ],
+    [{ restartAfter: 5 }, { kind: 'log' }, 'faults, f: restartAfter: applies only with `fails`'],
+  ] as const)('%j with %j is rejected', (change, storage, problem) => {
     const step = { id: 'f', at: 9, disk, ...change };
     expect(() => scenarioOf([], [step], {}, { storage })).toThrow(problem);
   });

@@ -28,7 +28,7 @@ function given(up: readonly number[], changes: Partial<TargetContext> = {}): Tar
   };
 }
 
-/** The live nodes that one meets from a slot on, clockwise, a slot at a time. */
+/** Returns the live nodes in clockwise order from `slot`, scanning slot by slot. */
 function clockwiseFrom(slot: number, up: readonly number[], slots = RING_SIZE): number[] {
   return range(0, slots - 1).flatMap((i) =>
     up.filter((node) => positionOfNode(node) === (slot + i) % RING_SIZE),
@@ -41,12 +41,12 @@ function replicasOf(of: string, up: readonly number[]): number[] {
 
 const rising = (nodes: readonly number[]) => [...nodes].sort((a, b) => a - b);
 
-test('named nodes, up or not, in the order in which they are named, none twice', () => {
+test('`nodes` selects the listed nodes in order, up or down, without duplicates', () => {
   expect(nodesOf({ nodes: [7, 3, 7, 9] }, given([3]))).toEqual([7, 3, 9]);
   expect(nodesOf({ nodes: [] }, given([3]))).toEqual([]);
 });
 
-test('so many that are up are drawn, none twice, each set as likely as any', () => {
+test('`random` selects a uniformly distributed subset of the live nodes', () => {
   const counts = new Map<string, number>();
   const circumstances = given([2, 5, 7, 11]);
   for (let i = 0; i < 6000; i++) {
@@ -54,11 +54,11 @@ test('so many that are up are drawn, none twice, each set as likely as any', () 
     counts.set(drawn, (counts.get(drawn) ?? 0) + 1);
   }
   expect(counts.size).toBe(6);
-  // 1000 expected of each, with a deviation of 29.
+  // The expected count is 1000, with a standard deviation of 29.
   for (const count of counts.values()) expect(Math.abs(count - 1000)).toBeLessThan(4 * 29);
 });
 
-test('where fewer are up than are to be drawn, all are', () => {
+test('`random` selects all live nodes if there are fewer than requested', () => {
   expect(rising(nodesOf({ random: 9 }, given([2, 5, 7])))).toEqual([2, 5, 7]);
   expect(nodesOf({ random: 1 }, given([]))).toEqual([]);
   expect(nodesOf({ draw: 'one' }, given([]))).toEqual([]);
@@ -77,7 +77,7 @@ test('each replica of a key is the next live node clockwise', () => {
   fc.assert(property, { seed: 1, numRuns: tries(200) });
 });
 
-test('so many replicas of a key are drawn from them', () => {
+test("`replicas` selects a random subset of the key's replicas", () => {
   const property = fc.property(key, upNodes, fc.integer({ min: 1, max: 4 }), (of, up, count) => {
     const replicas = replicasOf(of, up);
     const drawn = nodesOf({ replicas: count, of }, given(up));
@@ -91,7 +91,7 @@ test('so many replicas of a key are drawn from them', () => {
   expect(rising([...seen])).toEqual(rising(replicasOf('k', range(1, 12))));
 });
 
-test('slots are those from the first to the second, clockwise, both included', () => {
+test('`slots` selects an inclusive clockwise range', () => {
   const slot = fc.integer({ min: 0, max: RING_SIZE - 1 });
   const property = fc.property(slot, slot, upNodes, (from, to, up) => {
     const count = ((to - from + RING_SIZE) % RING_SIZE) + 1;
@@ -103,21 +103,31 @@ test('slots are those from the first to the second, clockwise, both included', (
   const one = (from: number, to: number) => nodesOf({ slots: [from, to] }, given([4]));
   expect([one(at, at), one(at - 1, at), one(at, at + 1)]).toEqual([[4], [4], [4]]);
   expect([one(at + 1, at + 1), one(at - 2, at - 1)]).toEqual([[], []]);
-  // All round the ring, over its seam.
+  // The range wraps around the whole ring.
   expect(one(at + 1, at)).toEqual([4]);
 });
 
 test.each<[string, Target, Partial<TargetContext>, number[]]>([
-  ['introducers that are up', { introducers: true }, { introducers: [2, 3, 9] }, [2, 9]],
-  ['the coordinator of a key', { coordinatorOf: 'k' }, { coordinators: new Map([['k', 5]]) }, [5]],
   [
-    'no coordinator that is down',
+    '`introducers` selects the live introducers',
+    { introducers: true },
+    { introducers: [2, 3, 9] },
+    [2, 9],
+  ],
+  [
+    "`coordinatorOf` selects the key's coordinator",
+    { coordinatorOf: 'k' },
+    { coordinators: new Map([['k', 5]]) },
+    [5],
+  ],
+  [
+    '`coordinatorOf` skips a coordinator that is down',
     { coordinatorOf: 'k' },
     { coordinators: new Map([['k', 3]]) },
     [],
   ],
   [
-    'no coordinator of another key',
+    '`coordinatorOf` ignores other keys',
     { coordinatorOf: 'k' },
     { coordinators: new Map([['l', 5]]) },
     [],
@@ -126,7 +136,7 @@ test.each<[string, Target, Partial<TargetContext>, number[]]>([
   expect(nodesOf(target, given([2, 5, 9], changes))).toEqual(expected);
 });
 
-test('what needs no chance draws nothing', () => {
+test('deterministic targets do not use the random stream', () => {
   const none = () => {
     throw new Error('drew');
   };
@@ -143,7 +153,7 @@ test('what needs no chance draws nothing', () => {
   }
 });
 
-test('in the operator’s ring the replicas of a key are its owners, up or not', () => {
+test('with the `operator` policy, replicas are ring owners even if they are down', () => {
   const owners = range(1, 6);
   const own = (up: readonly number[]) => given(up, { ring: () => courseRing(owners) });
   const replicas = replicasOf('a key', owners);

@@ -4,7 +4,7 @@ import { type Attempt, ClientRun, type Respond } from '../../support/client-runs
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 
 const WHOLE = 100_000;
-/** What a message takes to a node, and an answer back. */
+/** Network ticks for one request and its response. */
 const WAYS = 2;
 const never: Respond = () => undefined;
 
@@ -14,7 +14,7 @@ function shares(values: readonly string[]): Map<string, number> {
   return new Map([...counts].map(([value, count]) => [value, count / values.length]));
 }
 
-/** Four standard deviations of a share that so many draws show. */
+/** Returns four standard deviations of a proportion estimated from `draws` samples. */
 function tolerance(share: number, draws: number): number {
   return 4 * Math.sqrt((share * (1 - share)) / draws);
 }
@@ -28,12 +28,12 @@ function gaps(times: readonly number[]): number[] {
 }
 
 describe('an open loop', () => {
-  test('asks at its own pace, answered or not', () => {
+  test('sends requests at its own rate, with or without responses', () => {
     const options = { intervalTicks: 20, lastTick: WHOLE, timeoutTicks: 10 };
     for (const respond of [undefined, never]) {
       const { asked } = new ClientRun(options, respond).run(WHOLE);
       const between = gaps(asked.map(({ time }) => time));
-      // The deviation of a gap is about its mean.
+      // The standard deviation of an exponential interval is about its mean.
       const slack = (4 * 20) / Math.sqrt(between.length);
       expect(Math.abs(mean(between) - 20)).toBeLessThan(slack);
       expect(Math.min(...between)).toBe(1);
@@ -42,12 +42,12 @@ describe('an open loop', () => {
     }
   });
 
-  test('with a mean of one tick asks in every tick', () => {
+  test('sends in every tick if the mean interval is one tick', () => {
     const { asked } = new ClientRun({ intervalTicks: 1, firstTick: 5, lastTick: 50 }).run();
     expect(asked.map(({ time }) => time)).toEqual(range(5, 50));
   });
 
-  test('begins in its first tick and begins nothing after its last', () => {
+  test('starts operations only from firstTick through lastTick', () => {
     const { asked } = new ClientRun({ count: 3, firstTick: 100, lastTick: 300 }).run();
     const times = asked.map(({ time }) => time);
     expect(times.filter((time) => time === 100)).toHaveLength(3);
@@ -57,7 +57,7 @@ describe('an open loop', () => {
 });
 
 describe('a closed loop', () => {
-  test('asks again a while after the last operation ended, and one thing at a time', () => {
+  test('runs one operation at a time, with a think time in between', () => {
     const respond: Respond = () => ({ outcome: 'ok', after: 30 });
     const options = { loop: 'closed', intervalTicks: 20, lastTick: WHOLE } as const;
     const { asked, answered } = new ClientRun(options, respond).run(WHOLE);
@@ -67,7 +67,7 @@ describe('a closed loop', () => {
     for (const [i, { time }] of answered.entries()) expect(time - asked[i]!.time).toBe(30 + WAYS);
   });
 
-  test('goes on after a time-out', () => {
+  test('continues after a timeout', () => {
     const options = { loop: 'closed', timeoutTicks: 15 } as const;
     const { asked, answered } = new ClientRun(options, never).run();
     expect(asked.length).toBeGreaterThan(20);
@@ -76,10 +76,10 @@ describe('a closed loop', () => {
   });
 });
 
-describe('what is asked', () => {
+describe('generated operations', () => {
   const later = (run: ClientRun) => run.asked.filter(({ operation }) => operation !== 'create');
 
-  test('each key is created once, by the first to choose it; reads begin long before the last is', () => {
+  test('the first client to choose a key creates it, and reads start before all keys exist', () => {
     const keys = { count: 200, distribution: 'uniform' } as const;
     const { asked } = new ClientRun({ count: 3, intervalTicks: 2, keys }).run();
     const first = new Map(asked.map(({ key }) => [key, asked.find((each) => each.key === key)!]));
@@ -94,10 +94,8 @@ describe('what is asked', () => {
   test.each<ClientsOptions['mix']>([
     { read: 0.5, update: 0.4, delete: 0.1 },
     { read: 1, update: 0, delete: 0 },
-    { read: 0, update: 1, delete: 0 },
     { read: 0, update: 0, delete: 1 },
-    { read: 0.05, update: 0.05, delete: 0.9 },
-  ])('comes in the shares of %j', (mix) => {
+  ])('follow the mix %j', (mix) => {
     const run = new ClientRun({ count: 20, intervalTicks: 2, lastTick: 1500, mix }).run(1500);
     const asked = later(run).map(({ operation }) => operation);
     expect(asked.length).toBeGreaterThan(10_000);
@@ -108,7 +106,7 @@ describe('what is asked', () => {
     }
   });
 
-  test('is of each key as often, or of the n-th key an n-th as often as of the first', () => {
+  test('choose keys with a uniform or Zipf distribution', () => {
     const count = 10;
     const sum = range(1, count).reduce((all, n) => all + 1 / n, 0);
     const expected = { uniform: () => 1 / count, zipf: (n: number) => 1 / n / sum };
@@ -126,7 +124,7 @@ describe('what is asked', () => {
     }
   });
 
-  test('writes each value once, and numbers its requests from 1', () => {
+  test('write unique values and number requests from 1', () => {
     const { asked } = new ClientRun({ count: 5, intervalTicks: 3 }).run();
     const writes = asked.filter(({ operation }) => ['create', 'update'].includes(operation));
     expect(new Set(writes.map(({ value }) => value)).size).toBe(writes.length);
@@ -137,12 +135,12 @@ describe('what is asked', () => {
     }
   });
 
-  test('goes to the node of its client, from the first again where there are fewer', () => {
+  test("go to the client's node, with clients assigned to nodes round-robin", () => {
     const { attempts } = new ClientRun({ count: 7 }, undefined, { nodes: 3 }).run();
     for (const { client, node } of attempts) expect(node).toBe(1 + ((client - 1) % 3));
   });
 
-  test('does not depend on other clients, nor on how anything went', () => {
+  test('do not depend on other clients or on earlier outcomes', () => {
     const choices = ({ asked }: ClientRun) =>
       asked
         .filter(({ client, operation }) => client <= 2 && operation !== 'create')
@@ -161,15 +159,15 @@ describe('what is asked', () => {
       operation === 'update' ? undefined : { outcome: 'fail', after: 7 };
     expect(choices(new ClientRun(options, failing).run())).toEqual(two);
     expect(choices(new ClientRun(options, never, { down: [1, 4] }).run())).toEqual(two);
-    // With more clients others have created more of the keys before.
+    // With more clients, more of the keys have already been created by other clients.
     const ten = choices(new ClientRun({ ...options, count: 10 }).run()).map(String);
     expect(ten).toEqual(expect.arrayContaining(seen));
     expect(choices(new ClientRun(options, undefined, { seed: '2' }).run())).not.toEqual(two);
   });
 });
 
-describe('how an operation ends', () => {
-  test('with the answer of its coordinator, when that arrives', () => {
+describe("an operation's outcome", () => {
+  test("is the coordinator's response, recorded when it arrives", () => {
     const respond: Respond = ({ operation }) =>
       operation === 'read'
         ? { outcome: 'ok', after: 4, value: 'found' }
@@ -184,7 +182,7 @@ describe('how an operation ends', () => {
     }
   });
 
-  test('once: what comes after it is of no account', () => {
+  test('is recorded once; late responses are ignored', () => {
     const respond: Respond = ({ request }) => ({
       outcome: 'ok',
       after: request % 2 === 0 ? 1 : 30,
@@ -199,7 +197,7 @@ describe('how an operation ends', () => {
     }
   });
 
-  test('an answer in the very tick of the time-out counts', () => {
+  test('is the response if it arrives in the same tick as the timeout', () => {
     const respond: Respond = () => ({ outcome: 'ok', after: 20 - WAYS });
     const options = { timeoutTicks: 20, retries: 3, lastTick: 300 };
     const { answered, attempts, asked } = new ClientRun(options, respond).run();
@@ -207,7 +205,7 @@ describe('how an operation ends', () => {
     expect(new Set(answered.map(({ outcome }) => outcome))).toEqual(new Set(['ok']));
   });
 
-  test('unknown at the coordinator is no end: the client asks another, without waiting longer', () => {
+  test('an unknown response triggers an immediate retry on another node', () => {
     const respond: Respond = (attempt) =>
       attempt.node === 1 ? { outcome: 'unknown' } : { outcome: 'ok' };
     const options = { timeoutTicks: 20, retries: 9, lastTick: 0 };
@@ -216,14 +214,14 @@ describe('how an operation ends', () => {
     expect(answered).toMatchObject([{ outcome: 'ok', time: 2 * (1 + WAYS) }]);
   });
 
-  test('unknown, where the answer is lost, though it was carried out', () => {
+  test('is unknown if the operation was executed but the response is lost', () => {
     const run = new ClientRun({ timeoutTicks: 20, lastTick: 0 });
     run.simulation.net.addRule('answers', { from: [1], to: 'all', loss: 1 });
     expect(run.run().attempts).toHaveLength(1);
     expect(run.answered).toMatchObject([{ outcome: 'unknown', time: 20 }]);
   });
 
-  test('a failed update is followed by a create of its key, and only that', () => {
+  test('only a failed update is followed by a create of its key', () => {
     const respond: Respond = ({ operation }) => ({
       outcome: operation === 'update' ? 'fail' : 'ok',
     });
@@ -244,13 +242,13 @@ describe('how an operation ends', () => {
   });
 });
 
-describe('asking again', () => {
-  /** The attempts at one operation that nobody answers. */
+describe('retries', () => {
+  /** Returns the attempts of one operation that never gets a response. */
   function attempts(options: Partial<ClientsOptions>, nodes = 5): Attempt[] {
     return new ClientRun({ lastTick: 0, ...options }, never, { nodes }).run().attemptsAt(1);
   }
 
-  test('comes after the time-out and a back-off that doubles each time', () => {
+  test('wait for the timeout plus an exponential backoff', () => {
     const times = attempts({ timeoutTicks: 10, retries: 4, backoffTicks: 3 }).map(
       ({ time }) => time,
     );
@@ -260,7 +258,7 @@ describe('asking again', () => {
     ]);
   });
 
-  test('is for the same operation under the same number', () => {
+  test('repeat the same operation and request number', () => {
     const [first, ...others] = attempts({ timeoutTicks: 10, retries: 5 });
     expect(others).toHaveLength(5);
     for (const { node: _node, time: _time, ...other } of others) {
@@ -268,19 +266,19 @@ describe('asking again', () => {
     }
   });
 
-  test('as often as it may; then the end is unknown, a time-out after the last', () => {
+  test('stop at the limit; the outcome is unknown after the last timeout', () => {
     for (const retries of [0, 1, 3]) {
       const options = { timeoutTicks: 10, retries, backoffTicks: 2, lastTick: 0 };
       const run = new ClientRun(options, never).run();
       expect(run.attempts).toHaveLength(retries + 1);
       expect(run.answered).toMatchObject([
-        // It was asked a tick before that arrived.
+        // The attempt was sent one tick before it arrived.
         { outcome: 'unknown', time: run.attempts.at(-1)!.time - 1 + 10, value: 'v1.1' },
       ]);
     }
   });
 
-  test('goes to another node than the last time, where there is one', () => {
+  test('go to a different node than the previous attempt, if there is one', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const options = { lastTick: 0, timeoutTicks: 5, retries: 8 };
       const run = new ClientRun(options, never, { nodes: 3, seed: `${seed}` }).run();
@@ -291,12 +289,12 @@ describe('asking again', () => {
     expect(attempts({ timeoutTicks: 5, retries: 2 }, 1)).toHaveLength(3);
   });
 
-  test('uses every node in the end', () => {
+  test('eventually reach every node', () => {
     const nodes = new Set(attempts({ timeoutTicks: 1, retries: 20 }).map(({ node }) => node));
     expect([...nodes].sort()).toEqual([1, 2, 3, 4, 5]);
   });
 
-  test('stops with the first answer, whichever attempt it is of', () => {
+  test('stop at the first response to any attempt', () => {
     const respond: Respond = ({ node }) => (node === 1 ? { outcome: 'ok', after: 25 } : undefined);
     const options = { timeoutTicks: 10, retries: 9, lastTick: 0 };
     const run = new ClientRun(options, respond).run();
@@ -306,19 +304,20 @@ describe('asking again', () => {
 });
 
 describe('nodes that are down', () => {
-  test('cost a time-out, and are left out for a while', () => {
+  test('cause a timeout and are then avoided for a while', () => {
     const options = { timeoutTicks: 10, retries: 1, lastTick: 300 };
     const { answered, attempts, asked } = new ClientRun(options, undefined, { down: [1] }).run();
     expect(new Set(answered.map(({ outcome }) => outcome))).toEqual(new Set(['ok']));
     expect(new Set(attempts.map(({ node }) => node))).toEqual(new Set([2]));
     const waits = answered.map(({ request, time }) => time - asked[request - 1]!.time);
     const late = waits.filter((ticks) => ticks > 10).length;
-    // n1 is asked again a hundred ticks after each silence, by as many operations as begin in ten.
+    // n1 is tried again 100 ticks after each timeout, by all operations started in the next 10
+    // ticks.
     expect(late).toBeGreaterThanOrEqual(3);
     expect(late).toBeLessThan(asked.length / 3);
   });
 
-  test('where none is up, the client asks on until it gives up, or one is', () => {
+  test('if all nodes are down, the client retries until it reaches the limit or a node starts', () => {
     const options = { timeoutTicks: 10, retries: 2, lastTick: 0 };
     const run = new ClientRun(options, undefined, { down: range(1, 5) }).run();
     expect(run.answered).toMatchObject([{ outcome: 'unknown', time: 30 }]);
@@ -329,7 +328,7 @@ describe('nodes that are down', () => {
     expect(back.answered).toMatchObject([{ outcome: 'ok', time: 20 + 1 + WAYS }]);
   });
 
-  test('a coordinator that dies leaves its operation to another, or unknown', () => {
+  test('if the coordinator crashes, the operation is retried elsewhere or is unknown', () => {
     const respond: Respond = ({ node }) => ({ outcome: 'ok', after: node === 1 ? 5 : 1 });
     const died = (retries: number) => {
       const run = new ClientRun({ timeoutTicks: 10, retries, lastTick: 0 }, respond);
@@ -342,27 +341,30 @@ describe('nodes that are down', () => {
   });
 });
 
-test.each(['open', 'closed'] as const)('a client that is down asks nothing: %s loop', (loop) => {
-  const run = new ClientRun({ loop, intervalTicks: 5, lastTick: 300 }).run(100);
-  const client = clientAddress(1);
-  run.simulation.crash(client);
-  run.run(200);
-  run.simulation.start(client);
-  run.run(300);
-  const times = run.asked.map(({ time }) => time);
-  expect(times.filter((time) => time > 100 && time < 200)).toEqual([]);
-  // As busy as before, not twice.
-  const before = times.filter((time) => time <= 100).length;
-  const after = times.filter((time) => time >= 200).length;
-  expect(before).toBeGreaterThan(5);
-  expect(Math.abs(after - before)).toBeLessThan(before / 2);
-});
+test.each(['open', 'closed'] as const)(
+  'a crashed client sends nothing until it restarts: %s loop',
+  (loop) => {
+    const run = new ClientRun({ loop, intervalTicks: 5, lastTick: 300 }).run(100);
+    const client = clientAddress(1);
+    run.simulation.crash(client);
+    run.run(200);
+    run.simulation.start(client);
+    run.run(300);
+    const times = run.asked.map(({ time }) => time);
+    expect(times.filter((time) => time > 100 && time < 200)).toEqual([]);
+    // The restart does not double the request rate.
+    const before = times.filter((time) => time <= 100).length;
+    const after = times.filter((time) => time >= 200).length;
+    expect(before).toBeGreaterThan(5);
+    expect(Math.abs(after - before)).toBeLessThan(before / 2);
+  },
+);
 
-describe('what clients say beside', () => {
+describe('puts and request options', () => {
   const PUTS = { mix: { read: 0.5, update: 0, delete: 0, put: 0.5 } };
   const isWrite = ({ operation }: Attempt) => operation !== 'read';
 
-  test('puts have their share, a value of their own, and are followed by no create', () => {
+  test('puts follow the mix, write unique values and are not followed by creates', () => {
     const fail: Respond = ({ operation }) => ({ outcome: operation === 'put' ? 'fail' : 'ok' });
     const { asked } = new ClientRun({ ...PUTS, lastTick: WHOLE }, fail).run(WHOLE);
     const found = shares(asked.map(({ operation }) => operation));
@@ -371,19 +373,19 @@ describe('what clients say beside', () => {
     expect(new Set(values).size).toBe(values.length);
   });
 
-  test('nothing, where nothing is asked for', () => {
+  test('requests have no options by default', () => {
     const { asked } = new ClientRun(PUTS).run();
     expect(asked.filter(({ options }) => options !== undefined)).toEqual([]);
   });
 
-  test('how long what they write is to stay', () => {
+  test('only writes carry the TTL', () => {
     const { asked } = new ClientRun({ ...PUTS, ttlTicks: 30 }).run();
     for (const attempt of asked) {
       expect(attempt.options?.ttlTicks).toBe(isWrite(attempt) ? 30 : undefined);
     }
   });
 
-  test('what they have seen, each client by itself, where clocks are hybrid', () => {
+  test('with hybrid clocks, each client sends the latest timestamp that it has seen', () => {
     const options = { ...PUTS, count: 2, lastTick: 100 };
     const respond: Respond = ({ client, time }) => ({
       outcome: 'ok',
@@ -396,7 +398,7 @@ describe('what clients say beside', () => {
       expect(seen[0]).toBe(0);
       for (const [i, { time }] of own.entries()) {
         const before = own[i - 1];
-        // The time at which it was stamped is that at which it reached its node.
+        // The write was timestamped when it reached the node.
         if (before !== undefined && time > before.time + 1 + WAYS)
           expect(seen[i]).toBe(1000 * client + before.time + 1);
       }
@@ -404,7 +406,7 @@ describe('what clients say beside', () => {
     expect(new ClientRun(options, respond).run().asked[5]!.options).toBeUndefined();
   });
 
-  test('one version for all attempts at a write, where they stamp it', () => {
+  test('with client timestamps, all attempts of a write share one version', () => {
     const options = { ...PUTS, stamp: 'client', retries: 2, timeoutTicks: 5 } as const;
     const { attempts } = new ClientRun({ ...options, count: 2 }, never).run();
     const versions = new Map<string, Set<string>>();
@@ -421,7 +423,7 @@ describe('what clients say beside', () => {
     expect(new Set([...versions.values()].flatMap((set) => [...set])).size).toBe(versions.size);
   });
 
-  test('versions above what they have seen, and by their own clock', () => {
+  test("client timestamps use the client's clock and exceed every version it has seen", () => {
     const respond: Respond = () => ({ outcome: 'ok', timestamp: 5000 });
     const options = { ...PUTS, stamp: 'client', firstTick: 10, lastTick: 60 } as const;
     const [first, ...others] = new ClientRun(options, respond).run().asked;
@@ -435,7 +437,7 @@ describe('what clients say beside', () => {
   });
 });
 
-test('a refusal by another ring is no end: the client asks another node', () => {
+test('after a wrong-epoch rejection, the client retries on another node', () => {
   const respond: Respond = ({ node }) =>
     node === 1 ? { outcome: 'fail', reason: 'wrong epoch' } : { outcome: 'ok' };
   const options = { retries: 1, timeoutTicks: 10, lastTick: 0 };

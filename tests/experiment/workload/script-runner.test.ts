@@ -17,7 +17,7 @@ function create(id: string, at: number): OperationStep {
 
 const steps = range(1, 60).map((i) => create(`${i}`, 10));
 
-test('each step is kept with its coordinator and a number of its own, the transID', () => {
+test('records each step with its coordinator and a unique request number (the transID)', () => {
   const { plan } = recorded(scripted(steps, 15), '1').run;
   expect(plan.operations).toEqual(
     steps.map((step, i) => ({
@@ -28,7 +28,7 @@ test('each step is kept with its coordinator and a number of its own, the transI
   );
 });
 
-test('coordinators are drawn from the nodes that are up', () => {
+test('coordinators are chosen at random from the live nodes', () => {
   const faults = [{ id: 'f', at: 10, crash: { nodes: [2, 3] } }];
   const { plan } = recorded({ ...scripted(steps, 15), faults }, '1').run;
   const drawn = new Set(plan.operations.map(({ coordinator }) => coordinator));
@@ -46,7 +46,7 @@ test("a step's coordinator depends on no other step", () => {
   }
 });
 
-test('a step reaches its coordinator as a command, after what is said of it', () => {
+test('a step reaches its coordinator as a command, after its announcement', () => {
   const step = { ...create('a', 10), announce: ['', 'Now'] };
   const events = eventsOf(scripted([step], 12), '1');
   const last = events.filter(({ time, kind }) => time === 10 && /note|command/.test(kind));
@@ -56,7 +56,7 @@ test('a step reaches its coordinator as a command, after what is said of it', ()
   expect(command).toMatchObject({ operation: 'create', key: 'key a', value: 'a', request: 1 });
 });
 
-test('where no node is up a step is kept without a coordinator, and the next goes on', () => {
+test('if all nodes are down, steps are recorded without a coordinator', () => {
   const faults = [{ id: 'all', at: 10, crash: { nodes: range(1, 10) } }];
   const scenario = { ...scripted([create('a', 9), create('b', 10), create('c', 11)], 13), faults };
   const { run, entries } = recorded(scenario, '1');
@@ -69,13 +69,13 @@ test('where no node is up a step is kept without a coordinator, and the next goe
   expect(entries.filter(({ text }) => text.includes('OPERATION'))).toHaveLength(1);
 });
 
-test('a step that names its coordinator goes through that one', () => {
+test('a step uses the coordinator that it specifies', () => {
   const named = steps.map((step) => ({ ...step, coordinator: 7 }));
   const { plan } = recorded(scripted(named, 15), '1').run;
   expect(new Set(plan.operations.map(({ coordinator }) => coordinator))).toEqual(new Set([7]));
 });
 
-test('a step whose coordinator is down goes nowhere, and says so', () => {
+test('a step fails without being invoked if its coordinator is down', () => {
   const faults = [{ id: 'f', at: 10, crash: { nodes: [7] } }];
   const named = steps.map((step) => ({ ...step, coordinator: 7 }));
   const scenario = { ...scripted(named, 15), faults };

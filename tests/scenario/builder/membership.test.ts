@@ -13,27 +13,30 @@ function problemOf(membership: ClusterOptions['membership'], more: Partial<Clust
 test.each([
   [
     { protocol: 'heartbeat', periodTicks: 0 },
-    'membership.periodTicks: cannot be 0: a whole number from 1',
+    'membership.periodTicks: cannot be 0: expected an integer from 1 to 2147483647',
   ],
   [{ failTicks: 9, removeTicks: 8 }, 'membership.removeTicks: a member cannot be removed before'],
-  [{ protocol: 'swim', indirectChecks: 6 }, 'indirectChecks: is more than the 5 nodes'],
+  [
+    { protocol: 'swim', indirectChecks: 6 },
+    'membership.indirectChecks: must not exceed the number of nodes (5)',
+  ],
   [
     { protocol: 'swim', gossipNodes: 7, gossipIntervalTicks: 1 },
-    'gossipNodes: is more than the 5 nodes',
+    'membership.gossipNodes: must not exceed the number of nodes (5)',
   ],
   [
     { protocol: 'swim', probeIntervalTicks: 500 },
-    'probeTimeoutTicks: is as long as the probe interval',
+    'membership.probeTimeoutTicks: must be shorter than the probe interval, to leave time for indirect probes',
   ],
   [
     { protocol: 'phi', threshold: 0 },
-    'membership.threshold: cannot be 0: a number from 0.1 to 100',
+    'membership.threshold: cannot be 0: expected a number from 0.1 to 100',
   ],
-] as const)('%j is refused, and named with what is allowed', (membership, problem) => {
+] as const)('rejects %j and says what is allowed', (membership, problem) => {
   expect(problemOf(membership)).toContain(problem);
 });
 
-describe('a time-out shorter than a round trip', () => {
+describe('a probe timeout shorter than a round trip', () => {
   const swim = { protocol: 'swim', probeTimeoutTicks: 79 } as const;
 
   test.each([
@@ -41,20 +44,22 @@ describe('a time-out shorter than a round trip', () => {
     { distribution: 'uniform', minTicks: 40, maxTicks: 50 } as const,
     { distribution: 'exponential', floorTicks: 40, meanTicks: 50 } as const,
     { distribution: 'tail', minTicks: 40, maxTicks: 50, slowShare: 0.5, slowTicks: 60 } as const,
-  ])('is refused where the delay is $distribution', (delay) => {
+  ])('is rejected with a $distribution delay', (delay) => {
     expect(problemOf(swim, { network: { delay } })).toBe(
-      'membership.probeTimeoutTicks: is shorter than a round trip, which takes 80 ticks or more',
+      'membership.probeTimeoutTicks: must be at least one network round trip (80 ticks)',
     );
     expect(problemOf({ ...swim, probeTimeoutTicks: 80 }, { network: { delay } })).toBe('');
   });
 
-  test('is refused in a file', () => {
+  test('is rejected in YAML', () => {
     const text =
       'duration: 9s\nnetwork: { latency: 600ms }\ncluster: { nodes: 3, membership: swim }\n';
-    expect(problemsIn(text)).toEqual([expect.stringContaining('shorter than a round trip')]);
+    expect(problemsIn(text)).toEqual([
+      expect.stringContaining('must be at least one network round trip (1200 ticks)'),
+    ]);
   });
 });
 
-test('the usual number of helpers is not too many for a small cluster', () => {
+test('the default number of indirect checks is allowed in a small cluster', () => {
   expect(problemOf({ protocol: 'lifeguard' }, { nodes: 1 })).toBe('');
 });

@@ -10,7 +10,7 @@ import { scenarioOf } from '../../support/yaml-files';
 const FILE = 'duration: 60s\ncluster: { nodes: 5, replication: {}, storage: STORAGE }\n';
 const file = (storage: string, rest = '') => scenarioOf(FILE.replace('STORAGE', storage) + rest);
 
-test('nothing is said of memory, which is what there is by default', () => {
+test('`storage` is omitted by default, which means memory', () => {
   expect(cluster({ nodes: 3, store: true }).cluster.storage).toBeUndefined();
   expect(file('{ kind: memory }').cluster.storage).toEqual({ kind: 'memory' });
 });
@@ -46,14 +46,14 @@ test.each([
   }
 });
 
-test('a batch lasts for 10 ms unless given, and for two ticks of the course', () => {
+test('the batch time defaults to 10 ms, or 2 ticks with `tick: course`', () => {
   const storage = '{ kind: log, fsync: batch }';
   expect(file(storage).cluster.storage).toMatchObject({ batchTicks: 10, batchRecords: 100 });
   const course = FILE.replace('60s', '60 ticks').replace('STORAGE', storage);
   expect(scenarioOf(`tick: course\n${course}`).cluster.storage).toMatchObject({ batchTicks: 2 });
 });
 
-test('words in code are those of files', () => {
+test('storage options and faults are the same in code as in YAML', () => {
   const fluent = cluster({
     name: 'x',
     nodes: 5,
@@ -85,46 +85,55 @@ faults:
 });
 
 test.each([
-  [{ kind: 'logg' }, 'storage.kind: cannot be "logg": memory or log'],
-  [{ kind: 'log', fsync: 'often' }, 'storage.fsync: cannot be "often": always, batch or never'],
-  [{ kind: 'log', batchTicks: 3 }, "storage.batchTicks: belongs to fsync: 'batch'"],
+  [{ kind: 'logg' }, 'storage.kind: cannot be "logg": expected memory or log'],
+  [
+    { kind: 'log', fsync: 'often' },
+    'storage.fsync: cannot be "often": expected always, batch or never',
+  ],
+  [{ kind: 'log', batchTicks: 3 }, "storage.batchTicks: applies only with fsync: 'batch'"],
   [
     { kind: 'log', fsync: 'never', batchRecords: 3 },
-    "storage.batchRecords: belongs to fsync: 'batch'",
+    "storage.batchRecords: applies only with fsync: 'batch'",
   ],
   [{ kind: 'log', fsync: 'batch', batchTicks: 0 }, 'storage.batchTicks: cannot be 0'],
   [{ kind: 'log', fsync: 'batch', batchRecords: 0 }, 'storage.batchRecords: cannot be 0'],
-  [{ kind: 'log', checksum: 'no' }, 'storage.checksum: cannot be "no": true or false'],
+  [{ kind: 'log', checksum: 'no' }, 'storage.checksum: cannot be "no": expected true or false'],
   [
     { kind: 'log', renameBeforeTruncate: 0 },
-    'storage.renameBeforeTruncate: cannot be 0: true or false',
+    'storage.renameBeforeTruncate: cannot be 0: expected true or false',
   ],
-  [{ kind: 'log', snapshotEvery: 0 }, 'storage.snapshotEvery: cannot be 0: a whole number from 1'],
+  [
+    { kind: 'log', snapshotEvery: 0 },
+    'storage.snapshotEvery: cannot be 0: expected an integer from 1 to 10000000',
+  ],
   [
     { kind: 'log', fsync: 'batch', batchTicks: 10 },
-    'storage.batchTicks: cannot be 10: an operation ends after 10 ticks, before the sync',
+    'storage.batchTicks: cannot be 10: must be less than the operation timeout of 10 ticks',
   ],
-])('%j is refused', (storage, problem) => {
+])('%j is rejected', (storage, problem) => {
   const build = () => cluster({ nodes: 3, store: true, storage: storage as StorageInput });
   expect(build).toThrow(InputError);
   expect(build).toThrow(problem);
 });
 
-test('what keeps no records needs no storage, and has no fsync that takes less than no time', () => {
+test('rejects storage without a store, and a negative fsync latency', () => {
   expect(() => cluster({ nodes: 3, storage: { kind: 'log' } })).toThrow('storage: needs a store');
   expect(() => cluster({ nodes: 3, disk: { fsyncTicks: -1 } })).toThrow('disk.fsyncTicks: cannot');
 });
 
 test.each<[object, string]>([
-  [{ crash: { nodes: [1] }, unsynced: 'some' }, 'unsynced: cannot be "some": lost or torn'],
-  [{ disk: { nodes: [1] }, rot: 'disk' }, 'rot: cannot be "disk": log or snapshot'],
-  [{ disk: { nodes: [1] }, slowTicks: 1, bytes: [0, 1] }, 'bytes: are those of rot'],
+  [
+    { crash: { nodes: [1] }, unsynced: 'some' },
+    'unsynced: cannot be "some": expected lost or torn',
+  ],
+  [{ disk: { nodes: [1] }, rot: 'disk' }, 'rot: cannot be "disk": expected log or snapshot'],
+  [{ disk: { nodes: [1] }, slowTicks: 1, bytes: [0, 1] }, 'bytes: applies only with `rot`'],
   [
     { disk: { nodes: [1] }, rot: 'log', bytes: [5, 4] },
-    'bytes: cannot be 4: a whole number from 5',
+    'bytes: cannot be 4: expected an integer from 5',
   ],
   [{ disk: { nodes: [1] }, rot: 'log', bytes: [-1, 4] }, 'bytes[0]: cannot be -1'],
-])('a step %j is refused', (action, problem) => {
+])('a step %j is rejected', (action, problem) => {
   const faults = [{ id: 'f', at: 5, ...action } as unknown as FaultStep];
   const options = { nodes: 3, store: true, storage: { kind: 'log' } } as const;
   expect(() => cluster({ ...options, faults })).toThrow(`faults, f: ${problem}`);
@@ -133,9 +142,9 @@ test.each<[object, string]>([
 test.each<[object, string]>([
   [{ crash: { nodes: [1] }, unsynced: 'lost' }, 'unsynced'],
   [{ disk: { nodes: [1] }, rot: 'log' }, 'rot'],
-])('%j needs files', (action, name) => {
+])('%j requires log storage', (action, name) => {
   const faults = [{ id: 'f', at: 5, ...action } as unknown as FaultStep];
-  const why = `faults, f: ${name}: memory is never synced`;
+  const why = `faults, f: ${name}: needs storage: { kind: 'log' }, because memory storage has no files`;
   expect(() => cluster({ nodes: 3, store: true, faults })).toThrow(why);
   const storage = { kind: 'memory' } as const;
   expect(() => cluster({ nodes: 3, store: true, storage, faults })).toThrow(why);
@@ -143,23 +152,33 @@ test.each<[object, string]>([
 
 test.each([
   ['{ kind: log, fsnc: never }', 'unknown key "fsnc", did you mean fsync?'],
-  ['{ fsync: never }', 'storage.kind: is missing: one of memory, log'],
-  ['{ kind: memory, checksum: true }', 'storage.checksum: belongs to `kind: log`'],
-  ['{ kind: log, batchTime: 1ms }', 'storage.batchTime: belongs to `fsync: batch`'],
-  ['{ kind: log, fsync: always, batchRecords: 1 }', 'batchRecords: belongs to `fsync: batch`'],
+  ['{ fsync: never }', 'cluster.storage.kind: is missing: expected one of memory, log'],
+  ['{ kind: memory, checksum: true }', 'cluster.storage.checksum: applies only with `kind: log`'],
+  ['{ kind: log, batchTime: 1ms }', 'cluster.storage.batchTime: applies only with `fsync: batch`'],
+  [
+    '{ kind: log, fsync: always, batchRecords: 1 }',
+    'cluster.storage.batchRecords: applies only with `fsync: batch`',
+  ],
   ['{ kind: log, fsync: batch, batchTime: 500ms }', 'storage.batchTime: cannot be 500'],
-  ['{ kind: log, snapshotEvery: 0 }', 'snapshotEvery: cannot be "0": a whole number from 1'],
-])('in a file %s is refused', (storage, problem) => {
+  [
+    '{ kind: log, snapshotEvery: 0 }',
+    'cluster.storage.snapshotEvery: cannot be "0": expected an integer from 1 to 10000000, or a range such as 1..10000000',
+  ],
+])('in a file %s is rejected', (storage, problem) => {
   expect(() => file(storage)).toThrow(problem);
 });
 
-test('without a store a file is told what is missing', () => {
+test('rejects storage without a store in YAML, and gives the fix', () => {
   const text = 'duration: 60s\ncluster: { nodes: 5, storage: { kind: log } }\n';
-  expect(() => scenarioOf(text)).toThrow('cluster.storage: without a store there are no records');
+  expect(() => scenarioOf(text)).toThrow(
+    'cluster.storage: needs a store: add `replication: {}` under `cluster`',
+  );
 });
 
-test('a disk that nothing happens to is doubted, one whose bits rot is not', () => {
+test('`bytes` requires `rot` and two offsets', () => {
   const steps = (fields: string) => `faults: [{ at: 5s, disk: { nodes: n2, ${fields} } }]\n`;
-  expect(() => file('{ kind: log }', steps('bytes: [1, 2]'))).toThrow('bytes: are those of rot');
+  expect(() => file('{ kind: log }', steps('bytes: [1, 2]'))).toThrow(
+    'faults[0]: bytes: applies only with `rot`',
+  );
   expect(() => file('{ kind: log }', steps('rot: log, bytes: [1]'))).toThrow('needs two offsets');
 });

@@ -6,14 +6,14 @@ import type { StepDocument } from '../../../src/scenario/schema/step-schema';
 import type { Located, Ranged } from '../../../src/scenario/schema/core/value-resolver';
 import type { ScenarioDocument } from '../../../src/scenario/schema/schema';
 
-/** The keys of all forms that a value may have, but for those of leaves and lists. */
+/** The keys of every object variant of T. Scalars and lists contribute none. */
 type Keys<T> = T extends
   Located<unknown> | Ranged<unknown> | string | number | readonly unknown[] | undefined
   ? never
   : keyof T;
 type Same<A, B> = [A] extends [B] ? ([B] extends [A] ? true : never) : never;
 
-/** Who misses a key, or has one too many, does not compile. */
+/** Fails to compile if a type has a missing or extra key. */
 const PARTS: readonly [
   Same<keyof Step, keyof typeof FAULTS>,
   Same<
@@ -21,10 +21,10 @@ const PARTS: readonly [
     Exclude<keyof ScenarioDocument, 'cluster'> | keyof ScenarioDocument['cluster']
   >,
   Same<Keys<words.StepWords>, keyof StepDocument>,
-  // What marks words is in no option in ticks.
+  // The keys that identify scenario-file syntax must not be tick-based options.
   Same<Extract<words.TimedMark, keyof ClusterOptions>, never>,
 ] = [true, true, true, true];
 
-test('the types have the keys that the schema has, or this would not compile', () => {
+test('the generated types have the same keys as the schema (checked at compile time)', () => {
   expect(PARTS).not.toContain(false);
 });

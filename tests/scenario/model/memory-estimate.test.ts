@@ -4,37 +4,38 @@ import { estimatedMemory } from '../../../src/scenario/model/memory-estimate';
 
 const swim = (nodes: number) =>
   cluster({ nodes, start: 'converged', membership: { protocol: 'swim' } });
+const MILLION = swim(1_000_000);
 const heartbeat = (nodes: number) => cluster({ nodes });
 
-test('a view of all members in each node takes the square, one that is shared does not', () => {
+test('memory grows quadratically with per-node views and linearly with a shared view', () => {
   const growth = (of: typeof swim) =>
     estimatedMemory(of(200_000)).total / estimatedMemory(of(100_000)).total;
   expect(growth(swim)).toBeLessThan(2.05);
   expect(growth(heartbeat)).toBeGreaterThan(3.9);
 });
 
-test('a million converged nodes fit 4 GB, 20,000 with a table each do not', () => {
+test('a million converged SWIM nodes fit in 4 GB, but 20,000 heartbeat nodes do not', () => {
   const memory = { all: 4e9, objects: 4e9 };
   expect(() => {
-    requireMemory(swim(1_000_000), 1, memory);
+    requireMemory(MILLION, 1, memory);
   }).not.toThrow();
   expect(() => {
     requireMemory(heartbeat(20_000), 1, memory);
-  }).toThrow(/^nodes: 20000 nodes of heartbeat take about 18 GB; this machine has 4.0 GB$/);
+  }).toThrow(/^nodes: 20000 nodes running heartbeat need about 18 GB; this machine has 4.0 GB$/);
 });
 
-test('where only the limit of Node.js is in the way, it is said how to raise it', () => {
+test('suggests raising the Node.js heap limit if that is the only obstacle', () => {
   expect(() => {
-    requireMemory(swim(1_000_000), 1, { all: 4e9, objects: 5e8 });
+    requireMemory(MILLION, 1, { all: 4e9, objects: 5e8 });
   }).toThrow(
-    'more than Node.js takes here (0.50 GB): NODE_OPTIONS=--max-old-space-size=980 lets it',
+    'nodes: 1000000 nodes running swim need about 0.98 GB, more than the Node.js heap limit (0.50 GB): set NODE_OPTIONS=--max-old-space-size=980',
   );
 });
 
-test('runs that go on at once need it all at once, each with objects of its own', () => {
+test("parallel runs share the machine's memory but have separate heaps", () => {
   const memory = { all: 4e9, objects: 1e9 };
   const run = (atOnce: number) => {
-    requireMemory(swim(1_000_000), atOnce, memory);
+    requireMemory(MILLION, atOnce, memory);
   };
   expect(() => {
     run(2);
@@ -42,11 +43,11 @@ test('runs that go on at once need it all at once, each with objects of its own'
   expect(() => {
     run(3);
   }).toThrow(
-    /^nodes: 1000000 nodes of swim take about 1\.5 GB, and 3 such runs go on at once; this machine has 4\.0 GB: --workers 2 fits$/,
+    /^nodes: 1000000 nodes running swim need about 1\.5 GB per run, with 3 runs in parallel; this machine has 4\.0 GB: use --workers 2$/,
   );
 });
 
-/** Clients that choose among a million keys, so often in all. */
+/** Builds a scenario whose clients run `operations` operations on a million keys. */
 function clients(operations: number) {
   const keys = { count: 1_000_000, distribution: 'uniform' } as const;
   const mix = { read: 0.5, update: 0.5, delete: 0 };
@@ -61,7 +62,7 @@ function clients(operations: number) {
   });
 }
 
-test('keys count as far as clients choose them', () => {
+test('counts only the keys that clients are expected to use', () => {
   const [few, many] = [clients(10_000), clients(10_000_000)].map(estimatedMemory);
   expect(few!.keys).toBeGreaterThan(9900);
   expect(few!.keys).toBeLessThanOrEqual(10_000);
@@ -69,12 +70,12 @@ test('keys count as far as clients choose them', () => {
   expect(many!.objects - few!.objects).toBeGreaterThan(2e9);
 });
 
-test('too many keys are refused by what there are too many of', () => {
+test('blames the workload if its keys need too much memory', () => {
   const require = (objects: number) => () => {
     requireMemory(clients(1_000_000), 1, { all: 16e9, objects });
   };
   expect(require(2e9)).not.toThrow();
   expect(require(1e9)).toThrow(
-    /^workload: keys: 632\d{3} keys that clients choose take about 1\.5 GB, more than Node\.js takes here \(1\.0 GB\): NODE_OPTIONS=--max-old-space-size=\d{4} lets it$/,
+    /^workload: keys: 632\d{3} workload keys need about 1\.5 GB, more than the Node\.js heap limit \(1\.0 GB\): set NODE_OPTIONS=--max-old-space-size=\d{4}$/,
   );
 });

@@ -7,7 +7,7 @@ function startTicks(nodes: number): number[] {
   return range(1, nodes).map((node) => startTick(scenario, node));
 }
 
-test.each([1, 10, 163, 164])('%d nodes start four a tick, the i-th at i / 4 rounded down', (n) => {
+test.each([1, 10, 163, 164])('%d nodes start at four per tick', (n) => {
   expect(startTicks(n)).toEqual(range(0, n - 1).map((i) => Math.floor(i / 4)));
 });
 
@@ -18,7 +18,7 @@ test.each([10, 164, 165, 200, 500, 999, 1000])('%d nodes have all started by tic
   expect(ticks).toEqual(ticks.toSorted((a, b) => a - b));
 });
 
-test.each([165, 200, 500, 1000])('%d nodes start evenly, and no faster than they must', (n) => {
+test.each([165, 200, 500, 1000])('%d nodes start evenly over the first 40 ticks', (n) => {
   const perTick = new Map<number, number>();
   for (const tick of startTicks(n)) perTick.set(tick, (perTick.get(tick) ?? 0) + 1);
   const counts = [...perTick.values()];
@@ -26,7 +26,7 @@ test.each([165, 200, 500, 1000])('%d nodes start evenly, and no faster than they
   expect(Math.max(...counts)).toBeLessThanOrEqual(Math.ceil(n / 40));
 });
 
-test.each([10, 200])('%d nodes start when they should, the highest of a tick first', (n) => {
+test.each([10, 200])('%d nodes start on schedule, highest address first within a tick', (n) => {
   const scenario = quiet(n, 41);
   const started = eventsOf(scenario, '1').filter(({ kind }) => kind === 'started');
   const expected = range(1, n)

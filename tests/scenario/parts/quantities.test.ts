@@ -22,12 +22,12 @@ test.each([
   ['1tick', { ticks: 1 }],
   // 4.35 * 1e6 is 4349999.999999999.
   ['4.35s', { micros: 4_350_000 }],
-])('%s is a time', (text, time) => {
+])('parses the duration %s', (text, time) => {
   expect(parseTime(text)).toEqual(time);
 });
 
 test.each(['', '15', 's', '-1s', '1m', '1 day', '1S', '.5s', '1s ', 'NaNs', '0x1s', '1,5s', '１s'])(
-  '%j is no time',
+  'rejects %j as a duration',
   (text) => {
     expect(parseTime(text)).toBeUndefined();
   },
@@ -37,13 +37,16 @@ test.each([
   ['50/s', { count: 50, per: { micros: 1_000_000 } }],
   ['1/20ms', { count: 1, per: { micros: 20_000 } }],
   ['3/1000 ticks', { count: 3, per: { ticks: 1000 } }],
-])('%s is a rate', (text, rate) => {
+])('parses the rate %s', (text, rate) => {
   expect(parseRate(text)).toEqual(rate);
 });
 
-test.each(['50', '50s', '0/s', '1/0s', '/s', '1/', '50 per s', '-1/s'])('%j is no rate', (text) => {
-  expect(parseRate(text)).toBeUndefined();
-});
+test.each(['50', '50s', '0/s', '1/0s', '/s', '1/', '50 per s', '-1/s'])(
+  'rejects %j as a rate',
+  (text) => {
+    expect(parseRate(text)).toBeUndefined();
+  },
+);
 
 test.each([
   ['1400B', 1400],
@@ -55,7 +58,7 @@ test.each([
   expect(parseSize(text)).toBe(bytes);
 });
 
-test.each(['1400', '4 KB', '-1B', 'B'])('%j is no size', (text) => {
+test.each(['1400', '4 KB', '-1B', 'B'])('rejects %j as a size', (text) => {
   expect(parseSize(text)).toBeUndefined();
 });
 
@@ -67,11 +70,11 @@ test.each([
   // 0.07 * 100 is 7.000000000000001, and 29 / 100 is 0.29.
   ['7%', 0.07],
   ['29%', 0.29],
-])('%s is a share', (text, share) => {
+])('parses the percentage %s', (text, share) => {
   expect(parsePercentage(text)).toBe(share);
 });
 
-test.each(['1', '%', '-1%', '1%%', '1 percent'])('%j is no share', (text) => {
+test.each(['1', '%', '-1%', '1%%', '1 percent'])('rejects %j as a percentage', (text) => {
   expect(parsePercentage(text)).toBeUndefined();
 });
 
@@ -80,11 +83,11 @@ test.each([
   [0.07, '7%'],
   [1, '100%'],
   [0, '0%'],
-])('%d is written %s', (share, text) => {
+])('formats %d as %s', (share, text) => {
   expect(formatPercentage(share)).toBe(text);
 });
 
-test('every share reads as it was, to the last bit', () => {
+test('every percentage round-trips exactly', () => {
   fc.assert(
     fc.property(fc.double({ min: 0, max: 1, noNaN: true }), (share) => {
       expect(parsePercentage(formatPercentage(share))).toBe(share);
@@ -104,11 +107,11 @@ test.each([
   [1 / 3, 1000, '0.3333333333333333 ticks'],
   [700, undefined, '700 ticks'],
   [1, undefined, '1 tick'],
-])('%d ticks of %d us are written %s', (ticks, micros, text) => {
+])('formats %d ticks of %d us as %s', (ticks, micros, text) => {
   expect(formatDurationLiteral(ticks, micros)).toBe(text);
 });
 
-test('every whole number of ticks reads as it was', () => {
+test('every whole number of ticks round-trips', () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 0x7fff_ffff }),

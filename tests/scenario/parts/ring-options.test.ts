@@ -8,7 +8,7 @@ import { problemsIn, scenarioOf } from '../../support/yaml-files';
 const inFile = (ring: string, more = '') =>
   `duration: 60s\ncluster: { nodes: 5, ring: ${ring}, replication: {} }\n${more}`;
 
-test('a ring is the course’s unless more is said, in ticks by views, in time the operator’s', () => {
+test("the ring defaults to the course's, with policy `auto` in ticks and `operator` in real time", () => {
   expect(cluster({ nodes: 5 }).cluster.ring).toEqual(COURSE_RING);
   const file = scenarioOf('duration: 60s\ncluster: { nodes: 5 }\n');
   expect(file.cluster.ring).toEqual({ ...COURSE_RING, policy: 'operator' });
@@ -37,7 +37,7 @@ test.each<[string, ClusterOptions['ring'] & object, object]>([
     { preset: 'dstore', policy: 'auto', hash: 'murmur3', tokens: 10 },
   ],
 ])(
-  '%s is the same in a file and in code, and comes back from both kinds of file',
+  '%s is the same in YAML and in code, and round-trips through YAML and JSON',
   (text, ring, expected) => {
     const file = scenarioOf(inFile(text));
     expect(file.cluster.ring).toEqual({ ...COURSE_RING, policy: 'operator', ...expected });
@@ -51,7 +51,7 @@ test.each<[string, ClusterOptions['ring'] & object, object]>([
   },
 );
 
-test('dstore keeps one copy, unless the store says otherwise', () => {
+test('the dstore preset defaults to one replica', () => {
   const quorums = ({ store }: ReturnType<typeof cluster>['cluster']) => {
     return [store!.replicas, store!.readQuorum, store!.writeQuorum];
   };
@@ -62,7 +62,7 @@ test('dstore keeps one copy, unless the store says otherwise', () => {
   expect(three.cluster.store!.replicas).toBe(3);
 });
 
-test('a range of tokens is drawn by the seed', () => {
+test('the seed samples a token range', () => {
   const drawn = (seed: string) => {
     return scenarioOf(inFile('{ hash: murmur3, tokens: 10..200 }'), seed).cluster.ring.tokens;
   };
@@ -72,7 +72,7 @@ test('a range of tokens is drawn by the seed', () => {
   expect(Math.max(...tokens)).toBeLessThanOrEqual(200);
 });
 
-test('the nodes that start by themselves are the operator’s owners at the start', () => {
+test('with the `operator` policy, the initial nodes are the initial owners', () => {
   const { cluster: built } = cluster({
     nodes: 5,
     later: [2],
@@ -86,26 +86,29 @@ test('the nodes that start by themselves are the operator’s owners at the star
 test.each<[Partial<ClusterOptions>, string]>([
   [
     { ring: { tokens: 2 } },
-    "ring.tokens: cannot be more than 1: the course's hash gives a node one of 512 slots",
+    'ring.tokens: must be 1 with the `course` hash; use `murmur3` for more tokens per node',
   ],
   [
     { ring: { hash: 'murmur3', tokens: 0 } },
-    'ring.tokens: cannot be 0: a whole number from 1 to 1024',
+    'ring.tokens: cannot be 0: expected an integer from 1 to 1024',
   ],
   [{ ring: { hash: 'murmur3', tokens: 1025 } }, 'ring.tokens: cannot be 1025'],
   [
     { ring: { pending: 'slot' } },
-    'ring.pending: cannot be slot: a ring that follows the view has changed at once',
+    'ring.pending: cannot be slot: that needs the `operator` ring policy, because an `auto` ring changes instantly',
   ],
   [
     { ring: { streamFrom: 'replaced' } },
-    'ring.streamFrom: cannot be replaced: a ring that follows',
+    'ring.streamFrom: cannot be replaced: that needs the `operator` ring policy, because an `auto` ring changes instantly',
   ],
-  [{ ring: { hash: 'md5' as never } }, 'ring.hash: cannot be "md5": course or murmur3'],
-  [{ ring: { epochCheck: true as never } }, 'ring.epochCheck: cannot be true: on or off'],
-  [{ ring: { preset: 'riak' as never } }, 'ring.preset: cannot be "riak": course or dstore'],
-  [{ ring: 'mine' as never }, 'ring.policy: cannot be "mine": operator or auto'],
-  [{ ring: { ties: 'name' as never } }, 'ring.ties: cannot be "name": address or arrival'],
+  [{ ring: { hash: 'md5' as never } }, 'ring.hash: cannot be "md5": expected course or murmur3'],
+  [{ ring: { epochCheck: true as never } }, 'ring.epochCheck: cannot be true: expected on or off'],
+  [
+    { ring: { preset: 'riak' as never } },
+    'ring.preset: cannot be "riak": expected course or dstore',
+  ],
+  [{ ring: 'mine' as never }, 'ring.policy: cannot be "mine": expected operator or auto'],
+  [{ ring: { ties: 'name' as never } }, 'ring.ties: cannot be "name": expected address or arrival'],
   [{ store: { replicas: 6 } }, 'store.replicas: 6 replicas need 6 nodes, but the ring has 5'],
   [
     { ring: 'operator', nodes: 2, store: true },
@@ -113,7 +116,7 @@ test.each<[Partial<ClusterOptions>, string]>([
   ],
   [
     { faults: [{ id: 'a', at: 5, addOwner: 2 }] },
-    "faults, a: a ring that follows the view has no operator: ring: 'operator'",
+    'faults, a: changing owners needs the `operator` ring policy',
   ],
   [{ ring: 'operator', faults: [{ id: 'a', at: 5, addOwner: 9 }] }, 'faults, a: node: cannot be 9'],
   [
@@ -122,19 +125,19 @@ test.each<[Partial<ClusterOptions>, string]>([
   ],
   [
     { ring: { hash: 'murmur3' }, faults: [{ id: 'a', at: 5, crash: { slots: [0, 9] } }] },
-    "faults, a: slots: are those of the course's hash; name the nodes",
+    'faults, a: slots: applies only with the `course` hash; list the nodes instead',
   ],
-])('%j is refused in a line that names the rule', (options, problem) => {
+])('rejects %j and states the rule', (options, problem) => {
   const refused = () => cluster({ nodes: 5, durationTicks: 100, ...options });
   expect(refused).toThrow(problem);
 });
 
-test('what is wrong with a ring in a file is told with its place', () => {
+test('ring errors in YAML include the key path', () => {
   expect(problemsIn(inFile('{ hash: murmur2, token: 3 }'))).toEqual([
     expect.stringContaining('cluster.ring.hash: cannot be "murmur2": did you mean murmur3?'),
     expect.stringContaining('token'),
   ]);
   expect(problemsIn(inFile('auto', 'faults: [{ at: 1s, addOwner: n2 }]\n'))).toEqual([
-    expect.stringContaining('a ring that follows the view has no operator'),
+    expect.stringContaining('changing owners needs the `operator` ring policy'),
   ]);
 });

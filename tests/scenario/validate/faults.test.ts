@@ -31,22 +31,25 @@ test.each<FaultStep>([
   { ...AT, clock: ONE, driftPpm: 900_000, stepTicks: 2_147_483_647 },
   { ...AT, disk: ONE, slowTicks: 0, full: false },
   { ...AT, lose: { from: 1, to: 2, order: 0 } },
-])('%j can be', (step) => {
+])('accepts %j', (step) => {
   expect(build(step)).not.toThrow();
 });
 
 test.each<[FaultStep, string]>([
-  [{ ...AT, at: -1, ...CRASH }, 'faults, f: at: cannot be -1: a whole number from 0 to 99'],
-  [{ ...AT, at: 100, ...CRASH }, 'faults, f: at: cannot be 100: a whole number from 0 to 99'],
+  [{ ...AT, at: -1, ...CRASH }, 'faults, f: at: cannot be -1: expected an integer from 0 to 99'],
+  [{ ...AT, at: 100, ...CRASH }, 'faults, f: at: cannot be 100: expected an integer from 0 to 99'],
   [{ ...AT, at: 1.5, ...CRASH }, 'faults, f: at: cannot be 1.5'],
-  [{ ...EVERY, every: 0 }, 'faults, f: every: cannot be 0: a whole number from 1 to 2147483647'],
-  [{ ...EVERY, first: -1 }, 'faults, f: first: cannot be -1: a whole number from 0 to 99'],
+  [
+    { ...EVERY, every: 0 },
+    'faults, f: every: cannot be 0: expected an integer from 1 to 2147483647',
+  ],
+  [{ ...EVERY, first: -1 }, 'faults, f: first: cannot be -1: expected an integer from 0 to 99'],
   [{ ...EVERY, first: 100, last: 100 }, 'faults, f: first: cannot be 100'],
-  [{ ...EVERY, last: 9 }, 'faults, f: last: cannot be 9: a whole number from 10 to 99'],
-  [{ ...EVERY, last: 100 }, 'faults, f: last: cannot be 100: a whole number from 10 to 99'],
+  [{ ...EVERY, last: 9 }, 'faults, f: last: cannot be 9: expected an integer from 10 to 99'],
+  [{ ...EVERY, last: 100 }, 'faults, f: last: cannot be 100: expected an integer from 10 to 99'],
   [
     { ...WHEN, when: { kind: 'crash' } },
-    'faults, f: when: no event is "crash": started, crashed, sent, delivered, lost, dropped',
+    'faults, f: when: unknown event "crash", expected one of started, crashed, sent, delivered, lost, dropped',
   ],
   [
     { ...WHEN, when: { kind: 'removed', node: 4 } },
@@ -56,8 +59,11 @@ test.each<[FaultStep, string]>([
     { ...WHEN, when: { kind: 'removed', member: 0 } },
     'faults, f: when: there is no n0: nodes are n1 to n3',
   ],
-  [{ ...WHEN, after: 0 }, 'faults, f: after: cannot be 0: a whole number from 1 to 2147483647'],
-  [{ ...WHEN, times: 0 }, 'faults, f: times: cannot be 0: a whole number from 1 to 100000'],
+  [
+    { ...WHEN, after: 0 },
+    'faults, f: after: cannot be 0: expected an integer from 1 to 2147483647',
+  ],
+  [{ ...WHEN, times: 0 }, 'faults, f: times: cannot be 0: expected an integer from 1 to 100000'],
   [{ ...WHEN, times: 100_001 }, 'faults, f: times: cannot be 100001'],
   [{ ...AT, crash: { nodes: [1, 4] } }, 'faults, f: there is no n4: nodes are n1 to n3'],
   [{ ...AT, start: { nodes: [0] } }, 'faults, f: there is no n0'],
@@ -69,72 +75,80 @@ test.each<[FaultStep, string]>([
   [{ ...AT, partition: [ONE, { nodes: [4] }] }, 'faults, f: there is no n4'],
   [{ ...AT, link: {}, from: { nodes: [4] } }, 'faults, f: there is no n4'],
   [{ ...AT, link: {}, to: { nodes: [4] } }, 'faults, f: there is no n4'],
-  [{ ...AT, crash: { random: 0 } }, 'faults, f: random: cannot be 0: a whole number from 1 to 3'],
+  [
+    { ...AT, crash: { random: 0 } },
+    'faults, f: random: cannot be 0: expected an integer from 1 to 3',
+  ],
   [{ ...AT, crash: { random: 4 } }, 'faults, f: random: cannot be 4'],
   [
     { ...AT, crash: { replicas: 4, of: 'k' } },
-    'faults, f: replicas: cannot be 4: a whole number from 1 to 3',
+    'faults, f: replicas: cannot be 4: expected an integer from 1 to 3',
   ],
   [
     { ...AT, crash: { slots: [0, 512] } },
-    'faults, f: slots: cannot be 512: a whole number from 0 to 511',
+    'faults, f: slots: cannot be 512: expected an integer from 0 to 511',
   ],
   [{ ...AT, crash: { slots: [-1, 5] } }, 'faults, f: slots: cannot be -1'],
   [
     { ...AT, ...CRASH, restartAfter: 0 },
-    'faults, f: restartAfter: cannot be 0: a whole number from 1',
+    'faults, f: restartAfter: cannot be 0: expected an integer from 1 to 2147483647',
   ],
-  [{ ...AT, pause: ONE, for: 0 }, 'faults, f: for: cannot be 0: a whole number from 1'],
+  [
+    { ...AT, pause: ONE, for: 0 },
+    'faults, f: for: cannot be 0: expected an integer from 1 to 2147483647',
+  ],
   [{ ...AT, partition: GROUPS, for: 0.5 }, 'faults, f: for: cannot be 0.5'],
   [
     { ...AT, disk: ONE, slowTicks: -1 },
-    'faults, f: slowTicks: cannot be -1: a whole number from 0',
+    'faults, f: slowTicks: cannot be -1: expected an integer from 0 to 2147483647',
   ],
   [
     { ...AT, clock: ONE, driftPpm: 900_001 },
-    'faults, f: driftPpm: cannot be 900001: a whole number from -900000 to 900000',
+    'faults, f: driftPpm: cannot be 900001: expected an integer from -900000 to 900000',
   ],
   [{ ...AT, clock: ONE, driftPpm: -900_001 }, 'faults, f: driftPpm: cannot be -900001'],
   [{ ...AT, clock: ONE, stepTicks: 0.5 }, 'faults, f: stepTicks: cannot be 0.5'],
-  [{ ...AT, partition: [ONE] }, 'faults, f: a partition needs two groups or more'],
+  [{ ...AT, partition: [ONE] }, 'faults, f: a partition needs at least two groups'],
   [
     { ...EVERY, crash: undefined, lose: { from: 1, to: 2, order: 0 } },
-    'lose needs at: the tick of the message',
+    'faults, f: `lose` needs `at`, the tick when the message is sent',
   ],
   [{ ...AT, lose: { from: 0, to: 2, order: 0 } }, 'faults, f: there is no n0'],
   [{ ...AT, lose: { from: 1, to: 4, order: 0 } }, 'faults, f: there is no n4'],
   [{ ...AT, partition: [{ nodes: [1, 2] }, { random: 1 }, { nodes: [2] }] }, 'n2 is in two groups'],
   [{ ...AT, lose: { from: 1, to: 2, order: -1 } }, 'faults, f: lose.order: cannot be -1'],
-  [{ ...AT, heal: 'p' }, 'faults, f: there is no step "p"'],
-])('%j is refused', (step, problem) => {
-  // A step cannot have a field that is there and undefined.
+  [{ ...AT, heal: 'p' }, 'faults, f: no partition or link has the id "p"'],
+])('%j is rejected', (step, problem) => {
+  // Validation rejects fields that are present but undefined.
   const fields = Object.entries(step).filter(([, value]) => value !== undefined);
   const faults = build(Object.fromEntries(fields) as unknown as FaultStep);
   expect(faults).toThrow(InputError);
   expect(faults).toThrow(problem);
 });
 
-test('a step that would happen too often is refused', () => {
+test('rejects a step with too many occurrences', () => {
   const faults: FaultStep[] = [{ ...EVERY, every: 1, first: 0, last: 100_000 }];
   expect(() => cluster({ nodes: 3, durationTicks: 200_000, faults })).toThrow(
-    'faults, f: times that it happens: cannot be 100001: a whole number from 1 to 100000',
+    'faults, f: number of occurrences: cannot be 100001: expected an integer from 1 to 100000',
   );
 });
 
-test('no two steps have one id', () => {
+test('rejects duplicate step ids', () => {
   expect(build({ ...AT, ...CRASH }, { ...AT, at: 9, pause: ONE })).toThrow(
     'faults: two steps have the id "f"',
   );
 });
 
-test('a step is healed by its id, that of an occurrence included, wherever it stands', () => {
+test('`heal` accepts the id of a step or an occurrence, in any order', () => {
   const cut: FaultStep = { id: 'p', every: 5, first: 10, last: 50, partition: GROUPS };
   expect(build({ id: 'h', at: 60, heal: 'p' }, cut)).not.toThrow();
   expect(build(cut, { id: 'h', at: 60, heal: 'p #3' })).not.toThrow();
-  expect(build(cut, { id: 'h', at: 60, heal: 'p#3' })).toThrow('faults, h: there is no step "p#3"');
+  expect(build(cut, { id: 'h', at: 60, heal: 'p#3' })).toThrow(
+    'faults, h: no partition or link has the id "p#3"',
+  );
 });
 
-/** A repeated step that draws these numbers anew. */
+/** Returns a recurring step that samples `field` for each occurrence. */
 function drawing(field: string, low: number, high: number, step: object = {}): FaultStep {
   const ranges = [{ field: field.split('.'), low, high }];
   return { ...EVERY, restartAfter: 1, ...step, ranges };
@@ -147,7 +161,7 @@ test.each([
   drawing('crash.random', 1, 3, { crash: { random: 1 } }),
   drawing('link.loss', 0, 0.5, { link: { loss: 0 } }),
   drawing('link.delay.minTicks', 1, 5, { link: UNIFORM }),
-])('%j can be', (step) => {
+])('accepts %j', (step) => {
   expect(build(step)).not.toThrow();
 });
 
@@ -161,38 +175,50 @@ test.each<[FaultStep, string]>([
     drawing('link.delay.minTicks', 1, 6, { link: UNIFORM }),
     'faults, f: link.delay.maxTicks: cannot be',
   ],
-  [drawing('first', 10, 20), 'faults, f: ranges: "first" is nothing to draw anew'],
-  [drawing('crash.random', 1, 2), 'faults, f: ranges: "crash.random" is nothing to draw anew'],
-])('%j is refused', (step, problem) => {
+  [
+    drawing('first', 10, 20),
+    'faults, f: ranges: "first" is not a number that can be sampled per occurrence',
+  ],
+  [
+    drawing('crash.random', 1, 2),
+    'faults, f: ranges: "crash.random" is not a number that can be sampled per occurrence',
+  ],
+])('%j is rejected', (step, problem) => {
   expect(build(step)).toThrow(InputError);
   expect(build(step)).toThrow(problem);
 });
 
-/** As JavaScript lets them through. */
+/** Builds a link step without type checks, as plain JavaScript can. */
 function link(settings: object): FaultStep {
   return { id: 'f', at: 1, link: settings };
 }
 
 test.each<[FaultStep, string]>([
-  [link({ loss: 1.5 }), 'faults, f: link.loss: cannot be 1.5: a number from 0 to 1'],
+  [link({ loss: 1.5 }), 'faults, f: link.loss: cannot be 1.5: expected a number from 0 to 1'],
   [link({ loss: '30%' }), 'faults, f: link.loss: cannot be "30%"'],
   [link({ duplicate: -1 }), 'faults, f: link.duplicate: cannot be -1'],
   [link({ reorder: 2 }), 'faults, f: link.reorder: cannot be 2'],
-  [link({ capacity: 0 }), 'faults, f: link.capacity: cannot be 0: a whole number from 1'],
+  [
+    link({ capacity: 0 }),
+    'faults, f: link.capacity: cannot be 0: expected an integer from 1 to 2147483647',
+  ],
   [
     link({ delay: { distribution: 'constant', ticks: 0 } }),
-    'faults, f: link.delay.ticks: cannot be 0: a whole number from 1',
+    'faults, f: link.delay.ticks: cannot be 0: expected an integer from 1 to 2147483647',
   ],
   [
     { ...link({ loss: 1 }), messages: ['gosip'] },
-    'faults, f: messages: there is no message "gosip": did you mean gossip?',
+    'faults, f: messages: unknown message kind "gosip", did you mean gossip?',
   ],
   [
     { id: 'f', at: 1, addOwner: 3, replaces: 3 },
-    'faults, f: replaces: is another owner: no node replaces itself',
+    'faults, f: replaces: a node cannot replace itself',
   ],
-  [link({ delay: 5 }), 'faults, f: link.delay: cannot be 5: needs a distribution'],
-])('%j is refused, as a link', (step, problem) => {
+  [
+    link({ delay: 5 }),
+    'faults, f: link.delay: cannot be 5: expected an object whose distribution is constant, uniform, exponential or tail',
+  ],
+])('rejects %j', (step, problem) => {
   expect(build(step)).toThrow(InputError);
   expect(build(step)).toThrow(problem);
 });
@@ -206,14 +232,14 @@ test('only a partition or a link can be healed', () => {
 });
 
 test.each([[{}], [{ replica: 'fourth', of: 'k' }], [{ draw: 'two' }]])(
-  'a target that is none, %j, is refused',
+  'rejects the invalid target %j',
   (target) => {
     const faults = [{ id: 'c', at: 1, crash: target as never }];
     expect(() => cluster({ nodes: 3, faults })).toThrow('faults, c');
   },
 );
 
-test('each step is compared with those that it names alone, however many there are', () => {
+test('validating step references takes linear time', () => {
   const faults = Array.from({ length: 1000 }, (_, i): FaultStep[] => [
     { id: `p${i}`, at: 1, partition: GROUPS, for: 5 },
     { id: `h${i}`, at: 2, heal: `p${i}` },

@@ -8,7 +8,7 @@ import { watched } from '../../support/looks';
 const WHEN = { when: { kind: 'crashed' }, after: 1, times: 1 };
 const EVERY = { every: 10, first: 20, last: 40 };
 
-/** Of four nodes the fourth is no owner at the start. */
+/** Four nodes, of which n4 is not an initial owner. */
 const RING = {
   nodes: 4,
   later: [4],
@@ -43,7 +43,7 @@ test.each<object[][]>([
       { at: 40, addOwner: 1 },
     ],
   ],
-  // The same again, as where whoever was told first has died.
+  // Repeating a command is valid, because the first recipient may have crashed.
   [
     [
       { at: 20, removeOwner: 1 },
@@ -56,12 +56,12 @@ test.each<object[][]>([
       { ...WHEN, addOwner: 4 },
     ],
   ],
-])('a plan of %j can be', (faults) => {
+])('accepts the plan %j', (faults) => {
   expect(() => cluster({ ...RING, faults: planned(...faults) })).not.toThrow();
 });
 
-test('a removal that would leave fewer owners than copies is refused, unless others may have come', () => {
-  const problem = 'the ring would have 2 owners without n1, and a key has 3 replicas';
+test('rejects a removal that leaves fewer owners than replicas, unless an owner may be added first', () => {
+  const problem = 'removing n1 would leave 2 owners, but each key needs 3 replicas';
   const of = (...faults: object[]) => {
     const store = { replicas: 3 };
     return () =>
@@ -73,23 +73,23 @@ test('a removal that would leave fewer owners than copies is refused, unless oth
 });
 
 test.each<[object, string]>([
-  [{ at: 20, addOwner: 1 }, 'n1 is an owner from the start, and no step removes it'],
-  [{ at: 20, removeOwner: 4 }, 'n4 is no owner, and no step adds it'],
-  [{ ...WHEN, removeOwner: 4 }, 'n4 is no owner, and no step adds it'],
-  [{ ...EVERY, addOwner: 2 }, 'n2 is an owner from the start, and no step removes it'],
-])('a step %j alone, which every run would refuse, is refused', (step, problem) => {
+  [{ at: 20, addOwner: 1 }, 'n1 is already an owner, and no step removes it'],
+  [{ at: 20, removeOwner: 4 }, 'n4 is not an owner, and no step adds it'],
+  [{ ...WHEN, removeOwner: 4 }, 'n4 is not an owner, and no step adds it'],
+  [{ ...EVERY, addOwner: 2 }, 'n2 is already an owner, and no step removes it'],
+])('rejects the step %j, which would fail in every run', (step, problem) => {
   const faults = planned(step, { at: 10, removeOwner: 3 });
   expect(() => cluster({ ...RING, faults })).toThrow(`faults, s1: ${problem}`);
 });
 
-test('of such steps every run says that it refused them', () => {
+test('without validation, the nodes reject those steps at run time', () => {
   const faults = planned({ at: 20, addOwner: 1 }, { at: 30, removeOwner: 4 });
   const run = new FaultRun({ ...cluster(RING), faults });
   expect(run.of('moveRefused')).toHaveLength(2);
 });
 
-/** What is doubted in a file of such a cluster. */
-function doubts(steps: string): readonly string[] {
+/** Returns the warnings for a file with this cluster and these steps. */
+function warningsFor(steps: string): readonly string[] {
   const text = `duration: 60s
 cluster: { nodes: 4, later: [n4], ring: operator, replication: { n: 2 } }
 faults: [${steps}]`;
@@ -100,22 +100,24 @@ test.each<[string, string[]]>([
   [
     '{ at: 5s, addOwner: n1 }, { at: 9s, removeOwner: n1 }',
     [
-      'x.yaml:3:30: faults[0].addOwner: n1 is an owner from the start, and what removes it comes later',
+      'x.yaml:3:30: faults[0].addOwner: n1 is already an owner, and the step that removes it comes later',
     ],
   ],
   [
     '{ at: 9s, addOwner: n4 }, { every: 2s, to: 8s, removeOwner: { node: n4, by: n2 } }',
-    ['x.yaml:3:70: faults[1].removeOwner: n4 is no owner, and what adds it comes later'],
+    [
+      'x.yaml:3:70: faults[1].removeOwner: n4 is not an owner, and the step that adds it comes later',
+    ],
   ],
   ['{ at: 9s, addOwner: n4 }, { every: 2s, to: 9s, removeOwner: n4 }', []],
   ['{ at: 9s, addOwner: n4 }, { when: crashed, removeOwner: n4 }', []],
   ['{ when: crashed, addOwner: n4 }, { at: 2s, removeOwner: n4 }', []],
   ['{ every: 9s, addOwner: n4 }, { at: 9s, removeOwner: n4 }', []],
-])('what comes too early is doubted: %s', (steps, warnings) => {
-  expect(doubts(steps)).toEqual(warnings);
+])('warns only about a step that always comes too early: %s', (steps, warnings) => {
+  expect(warningsFor(steps)).toEqual(warnings);
 });
 
-test('each step is looked at a few times, however many there are', () => {
+test('validating owner changes takes linear time', () => {
   const again = Array.from({ length: 500 }, () => [
     { at: 20, addOwner: 4 },
     { at: 40, removeOwner: 4 },

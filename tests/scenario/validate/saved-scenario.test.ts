@@ -8,12 +8,12 @@ import { throughJson } from '../../support/random-plans';
 
 const all = [
   ...COURSE_SCENARIOS.map((name) => [name, shipped(name)] as const),
-  ['one with a bit of everything', EVERY_ACTION] as const,
-  ['one with every setting of the store', EVERY_STORE_SETTING] as const,
-  ['a quiet one', quiet(3, 50)] as const,
+  ['a scenario with every action', EVERY_ACTION] as const,
+  ['a scenario with every store setting', EVERY_STORE_SETTING] as const,
+  ['a scenario without faults', quiet(3, 50)] as const,
 ];
 
-test.each(all)('%s has the shape of a scenario, from JSON', (_, scenario) => {
+test.each(all)('%s is valid after a JSON round trip', (_, scenario) => {
   const copy = throughJson(scenario);
   scenarioValidator(copy, 'it');
   validateScenario(copy);
@@ -36,13 +36,19 @@ const step = (more: object) => (scenario: Record<string, unknown>) => {
 };
 
 test.each([
-  [(s: Record<string, unknown>) => delete s['name'], 'it.name: is missing: text'],
+  [(s: Record<string, unknown>) => delete s['name'], 'it.name: is missing: expected a string'],
   [(s: Record<string, unknown>) => (s['durationTicks'] = 1.5), 'it.durationTicks: cannot be 1.5: '],
-  [(s: Record<string, unknown>) => (s['disk'] = []), 'it.disk: cannot be a list: an object'],
-  [(s: Record<string, unknown>) => (s['faults'] = {}), 'it.faults: cannot be an object: a list'],
+  [
+    (s: Record<string, unknown>) => (s['disk'] = []),
+    'it.disk: cannot be a list: expected an object',
+  ],
+  [
+    (s: Record<string, unknown>) => (s['faults'] = {}),
+    'it.faults: cannot be an object: expected a list',
+  ],
   [
     (s: Record<string, unknown>) => (s['extra'] = 1),
-    'it.extra: there is no such field; there are ',
+    'it.extra: unknown field, expected one of name, tickMicros',
   ],
   [(s: Record<string, unknown>) => (s['workload'] = {}), 'it.workload: needs exactly one of '],
   [step({ at: 1 }), 'it.faults[0]: needs exactly one of crash, start, '],
@@ -50,15 +56,24 @@ test.each([
   [step({ crash: { draw: 'one' } }), 'it.faults[0]: needs exactly one of at, every, when'],
   [
     step({ at: 1, crash: { draw: 'two' } }),
-    'it.faults[0].crash.draw: cannot be "two": one or half',
+    'it.faults[0].crash.draw: cannot be "two": expected one or half',
   ],
-  [step({ at: 1, crash: { replica: 'primary' } }), 'it.faults[0].crash.of: is missing: text'],
-  [step({ at: 1, crash: { draw: 'one' }, restart: 1 }), 'it.faults[0].restart: there is no such '],
+  [
+    step({ at: 1, crash: { replica: 'primary' } }),
+    'it.faults[0].crash.of: is missing: expected a string',
+  ],
+  [
+    step({ at: 1, crash: { draw: 'one' }, restart: 1 }),
+    'it.faults[0].restart: unknown field, expected one of id, announce, ranges, at, crash, restartAfter, wipe, unsynced',
+  ],
   [
     step({ at: 1, link: { delay: { distribution: 'x' } } }),
     'link.delay.distribution: cannot be "x"',
   ],
-  [step({ at: 1, link: { loss: null } }), 'it.faults[0].link.loss: cannot be null: a number'],
-])('a scenario that is not is refused by its path: %#', (change, expected) => {
+  [
+    step({ at: 1, link: { loss: null } }),
+    'it.faults[0].link.loss: cannot be null: expected a number from 0 to 1',
+  ],
+])('reports the path of an invalid field: %#', (change, expected) => {
   expect(problemWith(change)).toContain(expected);
 });

@@ -1,4 +1,4 @@
-/** What holds of any file, however it came about, for as many as a test wants. */
+/** A fuzz test for the YAML reader, with a configurable number of files. */
 
 import fc from 'fast-check';
 import { InputError } from '../../../src/common/input-error';
@@ -6,7 +6,7 @@ import { readYaml, YAML_BYTES_MAX } from '../../../src/scenario/formats/yaml/rea
 import { SHIPPED_YAML } from '../../support/yaml-files';
 
 const TEXTS = SHIPPED_YAML.map(([, text]) => text);
-/** What YAML, or our reader, takes for something. */
+/** Tokens that are significant to YAML or to the scenario schema. */
 const WORDS = [
   '[',
   ']',
@@ -77,7 +77,7 @@ const WORDS = [
 
 const word = fc.oneof({ weight: 4, arbitrary: fc.constantFrom(...WORDS) }, fc.string());
 
-/** A shipped file in which some places hold other things. */
+/** A shipped file with random substrings replaced. */
 const bent = fc
   .tuple(
     fc.constantFrom(...TEXTS),
@@ -90,7 +90,7 @@ const bent = fc
     }, text),
   );
 
-/** A shipped file in which values stand at other keys. */
+/** A shipped file with random tokens swapped. */
 const shuffled = fc
   .tuple(fc.constantFrom(...TEXTS), fc.array(fc.tuple(fc.nat(), fc.nat()), { maxLength: 8 }))
   .map(([text, swaps]) => {
@@ -137,14 +137,16 @@ export function testHostileFiles(numRuns: number, name: string): void {
         }),
         { numRuns },
       );
-      // Not all of it is refused at the first sign.
+      // Some of the files must be valid, or the fuzzer would exercise only the error paths.
       expect(scenarios).toBeGreaterThan(numRuns / 50);
     },
     3_600_000,
   );
 }
 
-/** What is said of a file; undefined where it is a scenario. Anything but an InputError fails. */
+/**
+ * Returns the InputError message for a file, or undefined if it is valid. Other errors propagate.
+ */
 function messageOf(content: Uint8Array, seed: string): string | undefined {
   try {
     readYaml('x.yaml', content).scenarioFor(seed);

@@ -1,10 +1,10 @@
-/** Texts of the largest size that are nothing but one trouble: told in seconds, whatever it is. */
+/** Files of the maximum size that repeat one pathological token must be rejected within seconds. */
 
 import { TOKENS_MAX, YamlDocument } from '../../../../src/scenario/formats/yaml/document';
 import { YAML_BYTES_MAX } from '../../../../src/scenario/formats/yaml/read';
 
 test.each(['[', ',', '"\n', '&a ', '%\n', '!a b\n', ':\n', 'a\n', '\n', '#\n', '- {}\n', '*a\n'])(
-  '%j again and again',
+  'rejects %j repeated',
   (trouble) => {
     const most = Math.floor(YAML_BYTES_MAX / trouble.length);
     for (const count of [TOKENS_MAX - 10, most]) {

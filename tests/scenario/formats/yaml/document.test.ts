@@ -7,7 +7,7 @@ import {
 } from '../../../../src/scenario/formats/yaml/document';
 import { YAML_BYTES_MAX } from '../../../../src/scenario/formats/yaml/read';
 
-/** Leaves as their texts. */
+/** Replaces each leaf with its text. */
 function plain(tree: Tree): unknown {
   if (isLeaf(tree)) return tree();
   if (Array.isArray(tree)) return (tree as Tree[]).map(plain);
@@ -22,7 +22,7 @@ function problems(text: string): string[] {
   );
 }
 
-test('scalars are the text that is there', () => {
+test('scalars keep their source text', () => {
   const text = 'a: 007\nb: [1e3, yes, ~, 0x10, .5, 2001-01-01]\nc: "x\\ty"\nd: >-\n  one\n  two\n';
   expect(plain(new YamlDocument(text).tree)).toEqual({
     a: '007',
@@ -32,7 +32,7 @@ test('scalars are the text that is there', () => {
   });
 });
 
-test('what has no value is undefined, and what is empty text is not', () => {
+test('a missing value is undefined, but an empty string is not', () => {
   expect(plain(new YamlDocument("a:\nb: ''\nc: []\nd: {}").tree)).toEqual({
     a: undefined,
     b: '',
@@ -41,12 +41,12 @@ test('what has no value is undefined, and what is empty text is not', () => {
   });
 });
 
-test('an alias is what it stands for: the latest of that name before it', () => {
+test('an alias resolves to the latest preceding anchor of that name', () => {
   const text = '- &a [x]\n- *a\n- &a y\n- *a\n- { k: *a }';
   expect(plain(new YamlDocument(text).tree)).toEqual([['x'], ['x'], 'y', 'y', { k: 'y' }]);
 });
 
-test('leaves know their path and values their place', () => {
+test('leaves have a path, and a path maps to a line and column', () => {
   const yaml = new YamlDocument('a:\n  - b: x\n    c: y\n');
   const leaf = (yaml.tree as { a: { c: Tree }[] }).a[0]!.c;
   expect(isLeaf(leaf) && leaf.path).toEqual(['a', 0, 'c']);
@@ -54,7 +54,7 @@ test('leaves know their path and values their place', () => {
     yaml.lineAndColumn(yaml.offsetOfProblem({ path, isOfKey, text: '' }));
   expect(place(false, 'a', 0, 'c')).toBe('3:8');
   expect(place(true, 'a', 0, 'c')).toBe('3:5');
-  // What is not there is where it would be.
+  // A missing key maps to its parent.
   expect(place(false, 'a', 0, 'd')).toBe('2:5');
 });
 
@@ -65,17 +65,17 @@ test('__proto__ is a key like any other', () => {
 });
 
 test.each([
-  ['a: [', '1:4 not YAML: what begins here is not closed'],
-  ['a: "x', '1:4 not YAML: what begins here is not closed'],
-  ['a: 1\nb: 2\n  c: 3', '3:3 not YAML: '],
-  ['a: 1\na: 2', '2:1 is given twice'],
-  ['a: { b: 1, b: 2 }', '1:12 is given twice'],
-  ['? [x]\n: y', '1:3 a key is a word'],
+  ['a: [', '1:4 invalid YAML: this bracket or quote is never closed'],
+  ['a: "x', '1:4 invalid YAML: this bracket or quote is never closed'],
+  ['a: 1\nb: 2\n  c: 3', '3:3 invalid YAML: this line is indented differently from its siblings'],
+  ['a: 1\na: 2', '2:1 duplicate key'],
+  ['a: { b: 1, b: 2 }', '1:12 duplicate key'],
+  ['? [x]\n: y', '1:3 a key must be a string'],
   ['a: *b', '1:4 no such anchor'],
-  ['a: &a [*a]', '1:8 is in itself, or too deep'],
-  ['a: !!int 5', '1:4 not YAML: Unresolved tag'],
-  ['a: 1\n---\nb: 2\n', '2:1 a second document: one scenario a file'],
-])('%j is refused', (text, problem) => {
+  ['a: &a [*a]', '1:8 alias is circular or nested too deeply'],
+  ['a: !!int 5', '1:4 invalid YAML: Unresolved tag: tag:yaml.org,2002:int'],
+  ['a: 1\n---\nb: 2\n', '2:1 a file may contain only one YAML document'],
+])('%j is rejected', (text, problem) => {
   expect(problems(text)[0]).toContain(problem);
 });
 
@@ -84,28 +84,32 @@ const BOMB = `a0: &a0 [${'x,'.repeat(99)}x]\n${[1, 2, 3]
   .map((i) => `a${i}: &a${i} [${`*a${i - 1},`.repeat(99)}x]`)
   .join('\n')}`;
 
-const DEEP = 'too many lists and maps in each other';
-const RICH = `more than ${TOKENS_MAX} words and signs`;
+const DEEP = 'lists and maps are nested too deeply';
+const RICH = `more than ${TOKENS_MAX} YAML tokens`;
 
 test.each([
-  ['a bomb of aliases', BOMB, `more than ${VALUES_MAX} values`],
-  ['lists in lists', '['.repeat(TOKENS_MAX), `1:65 ${DEEP}`],
-  ['lists in a line', '- '.repeat(TOKENS_MAX), DEEP],
-  ['keys that are maps', '? '.repeat(TOKENS_MAX), DEEP],
-  ['maps in maps', '{a: '.repeat(TOKENS_MAX), DEEP],
-  ['indented maps', Array.from({ length: 700 }, (_, i) => `${' '.repeat(i)}a:`).join('\n'), DEEP],
+  ['an alias bomb', BOMB, `more than ${VALUES_MAX} values`],
+  ['nested flow lists', '['.repeat(TOKENS_MAX), `1:65 ${DEEP}`],
+  ['nested block lists', '- '.repeat(TOKENS_MAX), DEEP],
+  ['nested complex keys', '? '.repeat(TOKENS_MAX), DEEP],
+  ['nested flow maps', '{a: '.repeat(TOKENS_MAX), DEEP],
+  [
+    'nested block maps',
+    Array.from({ length: 700 }, (_, i) => `${' '.repeat(i)}a:`).join('\n'),
+    DEEP,
+  ],
   ['too many commas', `[${','.repeat(TOKENS_MAX)}`, RICH],
-])('%s: refused in seconds', (_, text, problem) => {
+])('rejects %s without exhausting resources', (_, text, problem) => {
   expect(text.length).toBeLessThanOrEqual(YAML_BYTES_MAX);
   expect(problems(text).some((line) => line.includes(problem))).toBe(true);
 });
 
-test('a plan of 2,000 steps is not too much', () => {
+test('accepts a plan of 2,000 steps', () => {
   const step = '  - { at: 5s, partition: { groups: [[n1, n2], [n3, n4, n5]], for: 15s } }\n';
   expect(problems(`faults:\n${step.repeat(2000)}`)).toEqual([]);
 });
 
-test('errors of others have their stacks after a text that is wrong', () => {
+test('restores Error.stackTraceLimit after a syntax error', () => {
   const { stackTraceLimit } = Error;
   expect(problems('[,,')).toHaveLength(1);
   expect(Error.stackTraceLimit).toBe(stackTraceLimit);

@@ -12,7 +12,7 @@ import {
 const TEXT = 'a: { b: 1, c: [{ d: 2, e: 3 }, 4] }\nf: 5';
 const { tree } = new YamlDocument(TEXT);
 
-/** Leaves are functions, which JSON has none of. */
+/** Converts a tree to JSON data. Leaves are functions, so they are replaced with their text. */
 function plain(value: unknown): unknown {
   return JSON.parse(
     JSON.stringify(value, (_, each: unknown) => {
@@ -28,22 +28,22 @@ test.each([
   [at(['f']), { a: { b: '1', c: [{ d: '2', e: '3' }, '4'] }, f: '?' }],
   [at(['a', 'c', 0, 'd']), { a: { b: '1', c: [{ d: '?', e: '3' }, '4'] }, f: '5' }],
   [at(['a', 'c', 0]), { a: { b: '1', c: ['?', '4'] }, f: '5' }],
-  // What is missing is put in.
+  // A missing key is added.
   [at(['a', 'x']), { a: { b: '1', c: [{ d: '2', e: '3' }, '4'], x: '?' }, f: '5' }],
   [at(['a'], { lacks: 'x' }), { a: { b: '1', c: [{ d: '2', e: '3' }, '4'], x: '?' }, f: '5' }],
-  // What should not be there is taken out.
+  // An invalid key is removed.
   [at(['a', 'b'], { isOfKey: true }), { a: { c: [{ d: '2', e: '3' }, '4'] }, f: '5' }],
   [at(['a', 'c', 0], { spare: 'e' }), { a: { b: '1', c: [{ d: '2' }, '4'] }, f: '5' }],
-  // There is no way to it.
+  // A path that cannot be reached leaves the tree unchanged.
   [at(['f', 'x', 'y']), { a: { b: '1', c: [{ d: '2', e: '3' }, '4'] }, f: '5' }],
   [at([]), { a: { b: '1', c: [{ d: '2', e: '3' }, '4'] }, f: '5' }],
-])('mended of %j', (problem, left) => {
+])('withPlaceholder repairs %j', (problem, left) => {
   const before = plain(tree);
   expect(plain(withPlaceholder(tree, problem))).toEqual(left);
   expect(plain(tree)).toEqual(before);
 });
 
-test('what is no leaf may be a map, or a list', () => {
+test('repeated repairs try a scalar, a map and then a list', () => {
   let now: Tree = tree;
   const found = ['?', {}, ['?', '?']].map(() => {
     now = withPlaceholder(now, at(['a']));
@@ -58,7 +58,7 @@ test.each<[boolean, Problem, Problem]>([
   [false, at(['a']), at(['a', 'b'])],
   [false, at(['a', 'c']), at(['a', 'b'])],
   [false, at(['a']), at([])],
-  // Of a key that is gone nobody knows which it was.
+  // A removed key could have been a misspelling of any sibling key.
   [true, at(['a']), at(['a', 'b'], { isOfKey: true })],
   [true, at(['a']), at(['a'], { spare: 'b' })],
   [true, at(['x'], { basis: ['a', 'd'] }), at(['a', 'b'], { isOfKey: true })],
@@ -67,6 +67,6 @@ test.each<[boolean, Problem, Problem]>([
   [true, at(['x'], { basis: ['a', 'b'] }), at(['a'])],
   [true, at(['a', 'x']), at(['a'], { lacks: 'x' })],
   [false, at(['a']), at(['a'], { lacks: 'x' })],
-])('%j: what is said at %j may be for want of %j', (does, problem, mend) => {
+])('isSideEffectOf is %j for %j after repairing %j', (does, problem, mend) => {
   expect(isSideEffectOf(problem, mend)).toBe(does);
 });

@@ -10,7 +10,7 @@ faults:
   - { at: 20s, partition: { groups: [[n1], [n3]], for: 5s } }
 `;
 
-/** The file with these in it, each `path=value`. */
+/** Reads the file with `path=value` overrides. */
 function withThese(...given: string[]): Scenario {
   const settings = given.map((each) => {
     const [path = '', text = ''] = each.split('=');
@@ -28,7 +28,7 @@ function problem(...given: string[]): string {
   return '';
 }
 
-test('a value takes the place of one that is there', () => {
+test('an override replaces an existing value', () => {
   expect(withThese('cluster.nodes=7').cluster.nodes).toBe(7);
   expect(withThese('duration=90s', 'network.loss=5%')).toMatchObject({
     durationTicks: 90_000,
@@ -36,12 +36,12 @@ test('a value takes the place of one that is there', () => {
   });
 });
 
-test('in lists, too', () => {
+test('an override can index into a list', () => {
   const { faults } = withThese('faults[0].at=15s', 'faults[1].partition.for=7s');
   expect(faults).toMatchObject([{ at: 15_000 }, { at: 20_000, for: 7000 }]);
 });
 
-test('or is a new one', () => {
+test('an override can add a key', () => {
   expect(withThese('network.duplicate=2%').network).toMatchObject({
     duplicate: 0.02,
     loss: { probability: 0.01 },
@@ -49,7 +49,7 @@ test('or is a new one', () => {
   expect(withThese('disk.latency=3ms').disk.latencyTicks).toBe(3);
 });
 
-test('what stands there in short is the same at length', () => {
+test('a nested override expands a shorthand value', () => {
   const { membership } = withThese(
     'cluster.membership=heartbeat',
     'cluster.membership.fail=3s',
@@ -70,26 +70,35 @@ test.each([
     ['cluster.membrship=heartbeat'],
     '--vary cluster.membrship=heartbeat: cluster.membrship: unknown key "membrship", did you mean membership?',
   ],
-  [['cluster.nodes=0'], /^--vary cluster\.nodes=0: cluster\.nodes: cannot be "0": a whole number/],
-  [['network.loss=120%'], /^--vary network\.loss=120%: network\.loss: cannot be "120%": a perc/],
+  [
+    ['cluster.nodes=0'],
+    /^--vary cluster\.nodes=0: cluster\.nodes: cannot be "0": expected an integer/,
+  ],
+  [
+    ['network.loss=120%'],
+    /^--vary network\.loss=120%: network\.loss: cannot be "120%": expected a percentage/,
+  ],
   [
     ['duration=5s'],
-    /^x\.yaml:5:11: faults\[0\]\.at: cannot be "10s": 4999ms at most\nx\.yaml:6:11: /,
+    /^x\.yaml:5:11: faults\[0\]\.at: cannot be "10s": must be at most 4999ms\nx\.yaml:6:11: /,
   ],
-  [['faults[2].at=1s'], '--vary faults[2].at: faults has 2 items, from [0]'],
-  [['disk[0]=1s'], '--vary disk[0]: disk has 0 items, from [0]'],
-  [['faults.at=1s'], '--vary faults.at: faults is a list: faults[0] is its first item'],
+  [
+    ['faults[2].at=1s'],
+    '--vary faults[2].at: index out of range: faults has 2 items, and indexes start at 0',
+  ],
+  [['disk[0]=1s'], '--vary disk[0]: index out of range: disk has 0 items, and indexes start at 0'],
+  [['faults.at=1s'], '--vary faults.at: faults is a list: add an index, such as faults[0]'],
   [['cluster.nodes.x=1'], '--vary cluster.nodes.x: cluster.nodes is "5" and has no keys'],
-])('%j is refused', (given, expected) => {
+])('%j is rejected', (given, expected) => {
   if (typeof expected === 'string') expect(problem(...given)).toBe(expected);
   else expect(problem(...given)).toMatch(expected);
 });
 
 test.each(['', '.', 'a.', '.a', 'a b', 'a[', 'a[x]', '[0]', '__proto__.x', 'a[0]b'])(
-  '%j is no path',
+  'rejects the path %j',
   (text) => {
     expect(() => parsePath(text)).toThrow(
-      `--vary: cannot be ${JSON.stringify(text)}: keys of the file, such as cluster.membership.fail or faults[0].at`,
+      `--vary: cannot be ${JSON.stringify(text)}: expected a key path such as cluster.membership.fail or faults[0].at`,
     );
   },
 );

@@ -9,7 +9,7 @@ import { LEAST, problemsIn, scenarioOf, SHIPPED_YAML } from '../../../support/ya
 
 const MINORITY = SHIPPED_YAML.find(([name]) => name === 'minority.yaml')![1];
 
-test('a file is the scenario that it says', () => {
+test('reads a complete scenario file', () => {
   expect(scenarioOf(MINORITY)).toEqual(
     cluster({
       name: 'a minority is cut off and heals',
@@ -75,11 +75,11 @@ test('a file is the scenario that it says', () => {
   );
 });
 
-test('without a name it is called as its file', () => {
+test('the name defaults to the file name', () => {
   expect(scenarioOf(LEAST).name).toBe('x');
 });
 
-test('defaults are whole ticks, however long one is', () => {
+test('default durations are rounded up to whole ticks', () => {
   const of = (tick: string) =>
     scenarioOf(
       `tick: ${tick}\nduration: 700s\ncluster: { nodes: 3, replication: {} }\nworkload: { clients: 1, thinkTime: 7s }`,
@@ -100,7 +100,7 @@ test('defaults are whole ticks, however long one is', () => {
   expect(clientsOf(long)).toMatchObject({ timeoutTicks: 1, backoffTicks: 1, firstTick: 5 });
 });
 
-test('a tick may be shorter, or without a length as in the course', () => {
+test('`tick` accepts a shorter duration or `course`', () => {
   const fine = scenarioOf('tick: 100us\nduration: 1s\ncluster: { nodes: 3 }');
   expect(fine).toMatchObject({ tickMicros: 100, durationTicks: 10_000 });
   expect(fine.cluster.membership).toMatchObject({ periodTicks: 10_000 });
@@ -166,13 +166,13 @@ const STEPS: readonly (readonly [string, object])[] = [
   ],
 ];
 
-test.each(STEPS)('{ %s } is a step', (text, step) => {
+test.each(STEPS)('reads the step { %s }', (text, step) => {
   expect(scenarioOf(`${LEAST}faults:\n  - { ${text} }\n`).faults).toEqual([
     expect.objectContaining(step),
   ]);
 });
 
-test('a step keeps its name wherever it stands, and twins get names of their own', () => {
+test('generated step ids do not depend on position, and duplicates get a suffix', () => {
   const ids = (...steps: string[]) =>
     scenarioOf(`${LEAST}faults: [${steps.join(', ')}]`).faults.map(({ id }) => id);
   expect(ids('{ at: 9s, leave: n2 }', '{ at: 5s, crash: random }')).toEqual([
@@ -184,14 +184,14 @@ test('a step keeps its name wherever it stands, and twins get names of their own
   ).toEqual(['crash at 5s', 'crash at 5s (2)', 'x']);
 });
 
-test('a step is healed by its name', () => {
+test('`heal` refers to a step by id', () => {
   const faults: readonly FaultStep[] = scenarioOf(
     `${LEAST}faults: [{ id: a, at: 5s, link: { hold: true } }, { at: 6s, heal: a }]`,
   ).faults;
   expect(faults[1]).toEqual({ id: 'heal at 6s', at: 6000, heal: 'a' });
 });
 
-test('expectations, with and without parameters', () => {
+test('reads expectations with and without parameters', () => {
   const { expect: expected, expectFailure } = scenarioOf(`${LEAST}
 workload: { operations: [{ id: o, at: 1s, operation: read, key: k }] }
 expect:
@@ -246,7 +246,7 @@ faults: [{ at: 10s..20s, crash: random }]
     return [nodes.nodes, network.delay, network.loss, faults[0]] as const;
   };
 
-  test('the seed draws from them, and draws the same again', () => {
+  test('are sampled deterministically from the seed', () => {
     expect(drawn('7')).toEqual(drawn('7'));
     const all = Array.from({ length: 200 }, (_, i) => drawn(String(i)));
     expect(new Set(all.map(([nodes]) => nodes))).toEqual(new Set([3, 4, 5, 6, 7, 8, 9]));
@@ -258,7 +258,7 @@ faults: [{ at: 10s..20s, crash: random }]
     }
   });
 
-  test('what was drawn is told in the words of files', () => {
+  test('sampled values are reported in scenario-file syntax', () => {
     const text = `duration: 60s
 cluster: { nodes: 3..9, replication: { n: 1..3 } }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 2ms..20ms }, maxMessageSize: 1KiB..4KiB }
@@ -281,7 +281,7 @@ faults:
     for (const [path, words] of Object.entries(told)) expect(drawn[path]).toMatch(words);
   });
 
-  test('a step that may happen often draws each time: it keeps them', () => {
+  test('a recurring step keeps its ranges to sample them for each occurrence', () => {
     const steps = (text: string) => scenarioOf(`${LEAST}faults: [{ id: f, ${text} }]`).faults[0];
     const often = 'every: 2s..20s, from: 1s, crash: { random: 1..2, restartAfter: 1s..90s }';
     expect(steps(often)).toEqual({
@@ -299,23 +299,23 @@ faults:
     });
     const when = 'when: removed, after: 1s..9s, times';
     expect(steps(`${when}: 2, leave: n1`)).toHaveProperty('ranges');
-    // The seed has drawn already for what happens once.
+    // A step that runs once is sampled when the file is read.
     expect(steps(`${when}: 1, leave: n1`)).not.toHaveProperty('ranges');
   });
 
-  test('what may make no sense together is refused, whatever the seed draws', () => {
+  test('are rejected if any combination of their values is invalid', () => {
     const latency = '{ distribution: uniform, min: 1ms..9ms, max: 8ms..20ms }';
     const [problem] = problemsIn(`${LEAST}faults: [{ every: 5s, link: { latency: ${latency} } }]`);
     expect(problem).toMatch(/^x.yaml:3:10: faults\[0\]: link.delay.maxTicks: cannot be 8/);
   });
 
-  test('one more of them changes no other draw', () => {
+  test('adding a range does not change the other samples', () => {
     const [nodes, delay, loss, fault] = drawn('7');
     const more = RANGES.replace('loss:', 'duplicate: 1%..2%, loss:');
     expect(drawn('7', more)).toEqual([nodes, delay, loss, fault]);
   });
 
-  /** Steps, operations and checks with ranges, each with a name of its own, by the list they are in. */
+  /** Steps, operations and checks that contain ranges, each with its list and a unique name. */
   const ITEMS: readonly (readonly [list: string, item: string, name: string])[] = [
     ...['crash', 'leave', 'pause'].flatMap((action) =>
       ['at: 1s..50s', 'every: 9s..30s', 'when: removed, after: 1s..20s'].map(
@@ -336,7 +336,7 @@ faults:
     ['expectFailure', 'messageLoad: { atMost: 1/s..50/s }', 'messageLoad'],
   ];
 
-  /** A file of these items, in this order. */
+  /** Builds a file with these items in this order. */
   const fileOf = (items: typeof ITEMS) => {
     const listOf = (name: string) =>
       `[${items
@@ -351,7 +351,7 @@ expectFailure: ${listOf('expectFailure')}
 `;
   };
 
-  /** What a seed makes of each item, by list and name. */
+  /** Returns each item as sampled for a seed, keyed by list and name. */
   const itemsOf = (items: typeof ITEMS, seed: string) => {
     const { faults, expect: expected, expectFailure, workload } = scenarioOf(fileOf(items), seed);
     const { operations, announcements } = workload as Script;
@@ -365,7 +365,7 @@ expectFailure: ${listOf('expectFailure')}
     );
   };
 
-  test('wherever an item of a list stands, and whatever else is there, it draws the same', () => {
+  test("an item's samples do not depend on its position or on other items", () => {
     fc.assert(
       fc.property(fc.shuffledSubarray([...ITEMS]), fc.string(), (items, seed) => {
         const alone = items.map((item) => itemsOf([item], seed));
@@ -375,7 +375,7 @@ expectFailure: ${listOf('expectFailure')}
     );
   });
 
-  test('what has one name draws apart', () => {
+  test('items with the same name are sampled independently', () => {
     const twins = `${LEAST}expect: [{ viewsAgree: { within: 1s..50s } }, { viewsAgree: { within: 2s..50s } }]`;
     const [first, second] = scenarioOf(twins).expect;
     expect(first).not.toEqual(second);
@@ -384,7 +384,7 @@ expectFailure: ${listOf('expectFailure')}
     expect(one!.at).not.toBe(other!.at);
   });
 
-  test('a rate need not be one in so many whole ticks, nor a time to think', () => {
+  test('rates and think times need not be a whole number of ticks', () => {
     const clients = (pace: string, seed: string) =>
       (scenarioOf(`${LEAST}workload: { clients: 2, ${pace} }`, seed).workload as Script).clients!;
     expect(clients('ratePerClient: 30/s', '1').intervalTicks).toBe(1000 / 30);
@@ -398,128 +398,194 @@ expectFailure: ${listOf('expectFailure')}
     );
   });
 
-  test('a range from a value to itself is that value', () => {
+  test('a range with equal ends is that value', () => {
     expect(drawn('7', RANGES.replace('3..9', '5..5'))[0]).toBe(5);
   });
 
-  test('both ends must make sense', () => {
+  test('both ends are validated', () => {
     const text =
       'duration: 9s\ncluster: { nodes: 3..6, later: [n5] }\nfaults: [{ at: 8s..9s, crash: n4 }]';
     expect(problemsIn(text)).toEqual([
       'x.yaml:2:33: cluster.later[0]: there is no n5: nodes are n1 to n3',
-      'x.yaml:3:16: faults[0].at: cannot be "8s..9s": 8999ms at most',
+      'x.yaml:3:16: faults[0].at: cannot be "8s..9s": must be at most 8999ms',
       'x.yaml:3:31: faults[0].crash: there is no n4: nodes are n1 to n3',
     ]);
   });
 });
 
-/** What is wrong with a line of a file, and where; `^` marks the place. */
+/** Invalid lines and their errors. `^` marks the reported column. */
 const WRONG: readonly (readonly [string, string])[] = [
-  ['^colour: red', 'colour: unknown key "colour", known are duration, cluster, name'],
+  ['^color: red', 'color: unknown key "color", expected one of duration, cluster, name'],
   ['^netwrk: {}', 'netwrk: unknown key "netwrk", did you mean network?'],
-  ['tick: ^1us', 'tick: cannot be "1us": a duration from 10us to 1s'],
-  ['network: ^x', 'network: needs keys, of latency, loss'],
-  ['network: { latency: ^5 }', 'network.latency: cannot be "5": it has no unit, write 5s'],
-  ['network: { latency: ^[5ms] }', 'network.latency: needs a duration such as'],
-  ['network: { latency: ^0s }', 'network.latency: cannot be "0s": 1ms or more'],
-  ['network: { latency: ^2.5ms }', 'cannot be "2.5ms": no whole number of ticks of 1ms'],
+  [
+    'tick: ^1us',
+    'tick: cannot be "1us": expected a duration from 10us to 1s, or course (ticks without a length)',
+  ],
+  ['network: ^x', 'network: expected a map with the keys latency, loss'],
+  ['network: { latency: ^5 }', 'network.latency: cannot be "5": add a unit, such as 5s'],
+  ['network: { latency: ^[5ms] }', 'network.latency: expected a duration such as'],
+  ['network: { latency: ^0s }', 'network.latency: cannot be "0s": must be at least 1ms'],
+  [
+    'network: { latency: ^2.5ms }',
+    'network.latency: cannot be "2.5ms": must be a multiple of the tick length, 1ms',
+  ],
   [
     'network: { latency: ^5ms..1ms }',
-    'cannot be "5ms..1ms": the first of a range is the lower one',
+    'network.latency: cannot be "5ms..1ms": the lower end of a range must come first',
   ],
-  ['network: { latency: ^1000h }', 'cannot be "1000h": 2147483647ms at most'],
+  [
+    'network: { latency: ^1000h }',
+    'network.latency: cannot be "1000h": must be at most 2147483647ms',
+  ],
   ['network: { latency: { distribution: ^unform } }', 'cannot be "unform": did you mean uniform?'],
   ['network: { latency: ^{ distribution: uniform, min: 1ms } }', 'uniform needs max'],
   [
     'network: { latency: { distribution: uniform, min: 1ms, max: 2ms, mean: ^2ms } }',
-    'network.latency.mean: not for uniform, which has min, max',
+    'network.latency.mean: does not apply to uniform, whose keys are min, max',
   ],
   [
     'network: { latency: { distribution: uniform, min: 3ms, max: ^2ms } }',
-    'network.latency.max: less than what comes before it',
+    'network.latency.max: out of order: delays must satisfy min <= max <= slow',
   ],
   [
     'network: { latency: { distribution: exponential, floor: 3ms, mean: ^2ms } }',
-    'network.latency.mean: the mean is less than the floor',
+    'network.latency.mean: must be at least `floor`',
   ],
-  ['network: { loss: ^101% }', 'network.loss: cannot be "101%": a percentage from 0% to 100%'],
-  ['network: { loss: ^0.1 }', 'network.loss: cannot be "0.1": a percentage'],
-  ['network: { linkCapacity: ^0 }', 'cannot be "0": a whole number from 1 to 10000000'],
-  ['network: { linkCapacity: ^1.5 }', 'cannot be "1.5": a whole number'],
-  ['network: { maxMessageSize: ^3000 }', 'cannot be "3000": a size such as 1400B or 4KiB'],
+  [
+    'network: { loss: ^101% }',
+    'network.loss: cannot be "101%": expected a percentage from 0% to 100%, or a range such as 1%..5%',
+  ],
+  [
+    'network: { loss: ^0.1 }',
+    'network.loss: cannot be "0.1": expected a percentage from 0% to 100%, or a range such as 1%..5%',
+  ],
+  [
+    'network: { linkCapacity: ^0 }',
+    'network.linkCapacity: cannot be "0": expected an integer from 1 to 10000000, or a range such as 1..10000000',
+  ],
+  [
+    'network: { linkCapacity: ^1.5 }',
+    'network.linkCapacity: cannot be "1.5": expected an integer from 1 to 10000000, or a range such as 1..10000000',
+  ],
+  [
+    'network: { maxMessageSize: ^3000 }',
+    'network.maxMessageSize: cannot be "3000": expected a size such as 1400B or 4KiB, from 1B to 1000000B, or a range such as 1kB..4kB',
+  ],
   ['workload: ^{ clients: 3 }', 'workload: needs `ratePerClient` or `thinkTime`'],
-  ['workload: ^{ thinkTime: 1s }', 'workload: needs `clients`: how many there are'],
+  ['workload: ^{ thinkTime: 1s }', 'workload: needs `clients`, the number of clients'],
   [
     'workload: ^{ clients: 1, thinkTime: 1s, ratePerClient: 1/s }',
     'has ratePerClient and thinkTime',
   ],
-  ['workload: { clients: 1, ratePerClient: ^2000/s }', 'cannot be "2000/s": more than one in 1ms'],
-  ['workload: { clients: 1, thinkTime: 1s, mix: ^{ read: 50% } }', 'adds up to 50%, not to 100%'],
+  [
+    'workload: { clients: 1, ratePerClient: ^2000/s }',
+    'workload.ratePerClient: cannot be "2000/s": must be at most one per tick (1ms)',
+  ],
+  [
+    'workload: { clients: 1, thinkTime: 1s, mix: ^{ read: 50% } }',
+    'workload.mix: must add up to 100%, but adds up to 50%',
+  ],
   ['workload: { clients: 1, thinkTime: 1s, from: 9s, to: ^8s }', '`from` is after `to`'],
-  ['workload: { course: ^READ, clients: 1, thinkTime: 1s }', 'is given alone'],
+  [
+    'workload: { course: ^READ, clients: 1, thinkTime: 1s }',
+    'workload.course: cannot be combined with other workload keys',
+  ],
   ['workload: { operations: [{ at: 1s, operation: ^raed, key: k }] }', 'did you mean read?'],
-  ['workload: { operations: [^{ at: 1s, operation: read }] }', 'key: is missing: any text'],
-  ['workload: { operations: [{ at: ^60s, operation: read, key: k }] }', '59999ms at most'],
+  [
+    'workload: { operations: [^{ at: 1s, operation: read }] }',
+    'workload.operations[0].key: is missing: expected a string',
+  ],
+  [
+    'workload: { operations: [{ at: ^60s, operation: read, key: k }] }',
+    'workload.operations[0].at: cannot be "60s": must be at most 59999ms',
+  ],
   [
     'workload: { operations: [{ at: 1s, operation: read, key: k, coordinator: ^n6 }] }',
     'there is no n6: nodes are n1 to n5',
   ],
-  ['faults: ^{}', 'faults: needs a list'],
+  ['faults: ^{}', 'faults: expected a list'],
   [
     'faults: [{ at: 5s, disk: { nodes: n1, fails: ^sync } }]',
-    'faults[0].disk.fails: needs a list: [sync]',
+    'faults[0].disk.fails: expected a list, such as [sync]',
   ],
-  ['faults: [^crash]', 'faults[0]: needs keys, of id, at'],
-  ['faults: [^{ at: 5s }]', 'faults[0]: has no action: one of crash, start, leave'],
-  ['faults: [^{ crash: n1 }]', 'faults[0]: has no trigger: one of at, every, when'],
-  ['faults: [^{ at: 5s, every: 5s, crash: n1 }]', 'faults[0]: has at and every: one trigger only'],
+  ['faults: [^crash]', 'faults[0]: expected a map with the keys id, at'],
+  ['faults: [^{ at: 5s }]', 'faults[0]: has no action: add one of crash, start, leave'],
+  ['faults: [^{ crash: n1 }]', 'faults[0]: has no trigger: add one of at, every, when'],
+  [
+    'faults: [^{ at: 5s, every: 5s, crash: n1 }]',
+    'faults[0]: has at and every, but only one trigger is allowed',
+  ],
   [
     'faults: [^{ at: 5s, crash: n1, leave: n2 }]',
-    'faults[0]: has crash and leave: one action only',
+    'faults[0]: has crash and leave, but only one action is allowed',
   ],
   ['faults: [{ at: 5s, ^crsh: n1 }]', 'faults[0].crsh: unknown action "crsh", did you mean crash?'],
-  ['faults: [{ at: 5s, ^explode: n1 }]', 'unknown action "explode", known are crash, start, leave'],
+  [
+    'faults: [{ at: 5s, ^explode: n1 }]',
+    'unknown action "explode", expected one of crash, start, leave',
+  ],
   ['faults: [{ ^att: 5s, crash: n1 }]', 'faults[0].att: unknown trigger "att", did you mean at?'],
   ['faults: [{ at: 5s, crash: ^n6 }]', 'faults[0].crash: there is no n6: nodes are n1 to n5'],
   ['faults: [{ at: 5s, crash: ^randm }]', 'cannot be "randm": did you mean random?'],
-  ['faults: [{ at: 5s, crash: ^{ wipe: true } }]', 'faults[0].crash: has no target: one of nodes'],
+  [
+    'faults: [{ at: 5s, crash: ^{ wipe: true } }]',
+    'faults[0].crash: has no target: add one of nodes',
+  ],
   [
     'faults: [{ at: 5s, crash: ^{ random: 1, nodes: n1 } }]',
-    'has nodes and random: one target only',
+    'faults[0].crash: has nodes and random, but only one target is allowed',
   ],
   [
     'faults: [{ at: 5s, crash: { random: ^6 } }]',
-    'faults[0].crash.random: cannot be "6": 5 at most',
+    'faults[0].crash.random: cannot be "6": must be at most 5',
   ],
-  ['faults: [{ at: 5s, crash: ^{ replica: primary } }]', 'needs `of`: the key of the replica'],
-  ['faults: [{ at: 5s, crash: { nodes: n1, of: ^k } }]', 'belongs to `replica` or `replicas`'],
-  ['faults: [{ at: 5s, crash: ^{ introducers: false } }]', 'faults[0].crash: names no nodes'],
+  [
+    'faults: [{ at: 5s, crash: ^{ replica: primary } }]',
+    'faults[0].crash: needs `of`, the key whose replicas to select',
+  ],
+  [
+    'faults: [{ at: 5s, crash: { nodes: n1, of: ^k } }]',
+    'faults[0].crash.of: applies only with `replica` or `replicas`',
+  ],
+  ['faults: [{ at: 5s, crash: ^{ introducers: false } }]', 'faults[0].crash: selects no nodes'],
   ['faults: [{ at: 5s, crash: ^}]', 'faults[0].crash: has no value'],
   ['faults: [^{ at:, crash: n1 }]', 'faults[0]: the trigger has no value'],
   ['faults: [{ at: 5s, crash: { nodes: n1, ^for: 5s } }]', 'unknown key "for"'],
-  ['faults: [{ at: ^60s, crash: n1 }]', 'faults[0].at: cannot be "60s": 59999ms at most'],
+  ['faults: [{ at: ^60s, crash: n1 }]', 'faults[0].at: cannot be "60s": must be at most 59999ms'],
   [
     'faults: [{ at: 5s, times: ^2, crash: n1 }]',
-    'belongs to `when`, which this step does not have',
+    'faults[0].times: applies only to steps with `when`',
   ],
-  ['faults: [{ every: 5s, from: ^9s, to: 8s, crash: n1 }]', 'it would not happen at all'],
-  ['faults: [{ when: ^remved, crash: n1 }]', 'no event is called "remved", did you mean removed?'],
+  [
+    'faults: [{ every: 5s, from: ^9s, to: 8s, crash: n1 }]',
+    'faults[0].from: the step would never run: its first occurrence is after `to` or the end of the run',
+  ],
+  [
+    'faults: [{ when: ^remved, crash: n1 }]',
+    'faults[0].when: unknown event "remved", did you mean removed?',
+  ],
   [
     'faults: [{ at: 5s, heal: ^x }, { at: 4s, pause: n1 }]',
-    'no partition or link has the id "x", there are none',
+    'faults[0].heal: no partition or link has the id "x", none are defined',
   ],
   ['faults: [{ id: a, at: 5s, pause: n1 }, { at: 6s, heal: ^a }]', 'or link has the id "a"'],
   ['faults: [{ id: cut, at: 5s, link: { cut: true } }, { at: 6s, heal: ^cot }]', 'mean cut?'],
-  ['faults: [{ every: 5s, lose: ^{ from: n1, to: n2 } }]', 'needs `at`: when the message is sent'],
-  ['faults: [{ at: 5s, partition: { groups: ^[n1] } }]', 'groups: needs two groups or more'],
+  [
+    'faults: [{ every: 5s, lose: ^{ from: n1, to: n2 } }]',
+    'faults[0].lose: needs `at`, the time when the message is sent',
+  ],
+  [
+    'faults: [{ at: 5s, partition: { groups: ^[n1] } }]',
+    'faults[0].partition.groups: needs at least two groups',
+  ],
   [
     'faults: [{ id: a, at: 5s, crash: n1 }, { at: 6s, crash: n2, id: ^a }]',
     'two steps have the id "a"',
   ],
   ['expect: [^viewsAgre]', 'expect[0]: cannot be "viewsAgre": did you mean viewsAgree?'],
   ['expect: [{ ^viewsAgre: {} }]', 'unknown check "viewsAgre", did you mean viewsAgree?'],
-  ['expect: [{ deletesStayDeleted: ^5s }]', 'expect[0].deletesStayDeleted: has no parameters'],
-  ['expect: [{ quorumsMeet: ^5s }]', 'expect[0].quorumsMeet: has no parameters'],
+  ['expect: [{ deletesStayDeleted: ^5s }]', 'expect[0].deletesStayDeleted: takes no parameters'],
+  ['expect: [{ quorumsMeet: ^5s }]', 'expect[0].quorumsMeet: takes no parameters'],
   ['expect: [^availability]', 'expect[0]: availability needs `atLeast`'],
   ['expect: [{ availability: { atLeast: 1%, from: 9s, to: ^8s } }]', '`from` is after `to`'],
   ['expect: [{ availability: { atLeast: 1%, to: ^1h } }]', 'cannot be "1h"'],
@@ -527,12 +593,15 @@ const WRONG: readonly (readonly [string, string])[] = [
   ['expect: [{ viewsAgree: { after: ^lastfault } }]', 'did you mean lastFault?'],
   [
     'expect: [{ outcome: { operation: ^x, is: ok } }]',
-    'expect[0].outcome.operation: no operation has the id "x", there are none',
+    'expect[0].outcome.operation: no operation has the id "x", none are defined',
   ],
-  ['expect: [viewsAgree, ^{ viewsAgree: {} }]', 'viewsAgree is there twice, and says the same'],
+  [
+    'expect: [viewsAgree, ^{ viewsAgree: {} }]',
+    'expect[1]: viewsAgree is listed twice with the same parameters',
+  ],
   [
     'expect: [{ viewsAgree: { within: 5s } }, ^{ viewsAgree: { after: lastFault, within: 5000ms } }]',
-    'expect[1]: viewsAgree is there twice',
+    'expect[1]: viewsAgree is listed twice with the same parameters',
   ],
   ['faults: [{ at: 5s, partition: { groups: [[n1, n2], [n3, ^n2]] } }]', 'n2 is in two groups'],
   ['faults: [{ at: 5s, partition: { groups: [n1, { nodes: ^n1 }] } }]', 'n1 is in two groups'],
@@ -544,11 +613,14 @@ const WRONG: readonly (readonly [string, string])[] = [
     'faults: [{ at: 5s, crash: n1, ^restartAfter: 5s }]',
     'unknown key "restartAfter", it belongs inside `crash`: crash: { nodes: ..., restartAfter: ... }',
   ],
-  ['faults: [{ at: 5s, ^for: 5s, crash: n1 }]', '"for", known only inside pause, partition, link'],
-  ['faults: [{ at: 5s, ^fr: n1 }]', 'unknown action "fr", known are crash, start'],
+  [
+    'faults: [{ at: 5s, ^for: 5s, crash: n1 }]',
+    'faults[0].for: unknown key "for", valid only inside pause, partition, link',
+  ],
+  ['faults: [{ at: 5s, ^fr: n1 }]', 'unknown action "fr", expected one of crash, start'],
   ['faults: [{ at: 5s, crash: n1, ^puase: [n1] }]', 'unknown action "puase", did you mean pause?'],
   ['faults: [{ at: 5s, ^lnk: { from: n1 } }]', 'unknown action "lnk", did you mean link?'],
-  ['faults: [{ at: 5s, ^explode: yes }]', 'unknown action "explode", known are crash'],
+  ['faults: [{ at: 5s, ^explode: yes }]', 'unknown action "explode", expected one of crash'],
   [
     'faults: [{ ^whn: { event: removed }, crash: n1 }]',
     'unknown trigger "whn", did you mean when?',
@@ -559,7 +631,7 @@ const WRONG: readonly (readonly [string, string])[] = [
   ['faults: [{ when: removed, ^tims: 2, crash: n1 }]', 'unknown key "tims", did you mean times?'],
 ];
 
-test.each(WRONG)('%s', (marked, problem) => {
+test.each(WRONG)('rejects %s', (marked, problem) => {
   const [line] = problemsIn(`${LEAST}${marked.replace('^', '')}\n`);
   const place = `x.yaml:3:${marked.indexOf('^') + 1}: `;
   expect(line).toContain(problem);
@@ -567,18 +639,18 @@ test.each(WRONG)('%s', (marked, problem) => {
 });
 
 test.each([
-  ['', 'x.yaml:1:1: empty: needs `duration` and `cluster`'],
+  ['', 'x.yaml:1:1: empty file: a scenario needs `duration` and `cluster`'],
   ['# nothing\n', 'x.yaml:1:1: empty'],
-  ['x', 'x.yaml:1:1: needs keys, of duration, cluster'],
-  ['[]', 'x.yaml:1:1: needs keys'],
-  ['duration: 60s', 'x.yaml:1:1: cluster: is missing: it has keys, of nodes'],
+  ['x', 'x.yaml:1:1: expected a map with the keys duration, cluster'],
+  ['[]', 'x.yaml:1:1: expected a map'],
+  ['duration: 60s', 'x.yaml:1:1: cluster: is missing: expected a map with the keys nodes'],
   [
     'duration: 9s\ncluster: { nodes: 3 }\nexpect:\n  - ',
-    'x.yaml:4:5: expect[0]: needs one of viewsAgree',
+    'x.yaml:4:5: expect[0]: expected one of viewsAgree',
   ],
   [
     'duration: 60s\ncluster: { nodes: 3 }\nworkload: { course: READ }',
-    'x.yaml:3:11: workload: clients ask a store',
+    'x.yaml:3:11: workload: needs a store: add `replication: {}` under `cluster`',
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, membership: { fail: 9s, remove: 8s } }',
@@ -586,23 +658,23 @@ test.each([
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, replication: { r: 4 } }',
-    'x.yaml:2:40: cluster.replication.r: cannot be "4": 3 at most, for R <= N and n is 3 unless given',
+    'x.yaml:2:40: cluster.replication.r: cannot be "4": must be at most 3, because n is 3 by default',
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, ring: { preset: dstore }, replication: { w: 2 } }',
-    'w: cannot be "2": 1 at most, for W <= N and n is 1 by the preset dstore of the ring',
+    'cluster.replication.w: cannot be "2": must be at most 1, because n is 1 with ring preset dstore',
   ],
   [
     'tick: course\nduration: 9s\ncluster: { nodes: 3 }',
-    'x.yaml:2:11: duration: cannot be "9s": ticks of the course have no length',
+    'x.yaml:2:11: duration: cannot be "9s": with `tick: course`, times must be in ticks, such as 5 ticks',
   ],
   [
     'tick: course\nduration: 9 ticks\ncluster: { nodes: 3, replication: {} }\nworkload: { clients: 1, thinkTime: 1 ticks, from: 5 ticks, backoff: 2 ticks }',
-    'x.yaml:4:11: workload.timeout: is missing: it has no default in ticks of the course',
+    'x.yaml:4:11: workload.timeout: is missing: it has no default with `tick: course`, so specify it in ticks',
   ],
   [
     'duration: 9s\ncluster: { nodes: 3 }\nnetwork: { maxMessageSize: 1B }',
-    'x.yaml:3:28: network.maxMessageSize: cannot be 1: a whole number from 31 to 1000000',
+    'x.yaml:3:28: network.maxMessageSize: cannot be 1: expected an integer from 31 to 1000000',
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, replication: { n: 4 } }',
@@ -610,11 +682,11 @@ test.each([
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, replication: { quorum: sloppy } }',
-    'x.yaml:2:45: cluster.replication.quorum: sloppy needs hints',
+    'x.yaml:2:45: cluster.replication.quorum: sloppy needs `hints`, because a fallback node stores writes as hints',
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, replication: { hints: { countTowardW: true } } }',
-    'x.yaml:2:60: cluster.replication.hints.countTowardW: a hint is in the place of',
+    'x.yaml:2:60: cluster.replication.hints.countTowardW: applies only with `quorum: sloppy`',
   ],
   [
     'duration: 9s\ncluster:\n  nodes: 3\n  coordinator: server',
@@ -622,7 +694,7 @@ test.each([
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, ring: operator, coordinator: client, replication: { hints: {} } }',
-    'x.yaml:2:81: cluster.replication.hints: nobody keeps any with coordinator client',
+    'x.yaml:2:81: cluster.replication.hints: cannot be used with coordinator client: only nodes have a disk to store hints',
   ],
   [
     'duration: 9s\ncluster: { nodes: 3, ring: { policy: auto, tokens: 8, hash: course } }',
@@ -633,21 +705,21 @@ test.each([
     'x.yaml:3:16: faults[0].at: ',
   ],
   ['a: "\u001b[31m', 'x.yaml:1:'],
-])('%j is refused', (text, problem) => {
+])('%j is rejected', (text, problem) => {
   expect(problemsIn(text)[0]).toContain(problem);
 });
 
 test.each([
   [
     'link: ^{ from: n1 }',
-    'faults[0].link: changes nothing without `latency`, `loss`, `duplicate`, `reorder`, `capacity`, `cut` or `hold`',
+    'faults[0].link: has no effect without `latency`, `loss`, `duplicate`, `reorder`, `capacity`, `cut` or `hold`',
   ],
-  ['clock: ^n1', 'faults[0].clock: changes nothing without `drift` or `step`'],
+  ['clock: ^n1', 'faults[0].clock: has no effect without `drift` or `step`'],
   [
     'disk: ^n1',
-    'faults[0].disk: changes nothing without `slow`, `slowSync`, `fails`, `full` or `rot`',
+    'faults[0].disk: has no effect without `slow`, `slowSync`, `fails`, `full` or `rot`',
   ],
-])('{ %s } is a scenario, with a warning', (marked, warning) => {
+])('accepts { %s } with a warning', (marked, warning) => {
   const line = `faults: [{ at: 5s, ${marked} }]`;
   const bytes = new TextEncoder().encode(`${LEAST}${line.replace('^', '')}`);
   const { scenarioFor, warnings } = readYaml('x.yaml', bytes);
@@ -655,26 +727,28 @@ test.each([
   expect(warnings).toEqual([`x.yaml:3:${line.indexOf('^') + 1}: ${warning}`]);
 });
 
-test('bytes that are no text, or too many, are refused', () => {
+test('rejects invalid UTF-8 and oversized files', () => {
   expect(problemsIn(Uint8Array.from([0x61, 0xff]))).toEqual([
     'x.yaml:1:2: not UTF-8 text: save the file as UTF-8',
   ]);
   const huge = new Uint8Array(1_048_577).fill(0x20);
-  expect(problemsIn(huge)).toEqual(['x.yaml:1:1: larger than 1048576 bytes: not a scenario']);
+  expect(problemsIn(huge)).toEqual([
+    'x.yaml:1:1: too large: a scenario file is limited to 1048576 bytes',
+  ]);
 });
 
-test('a byte-order mark and carriage returns are no trouble', () => {
+test('accepts a byte-order mark and CRLF line endings', () => {
   expect(scenarioOf(`\ufeff${LEAST.replaceAll('\n', '\r\n')}`)).toEqual(scenarioOf(LEAST));
 });
 
-test('all problems come at once, in the order of the text', () => {
+test('reports all errors at once, in source order', () => {
   const text = `duration: 60
 cluster: { nods: 5, replication: { r: two } }
 faults:
   - { at: 10s, crsh: n1 }
   - { at: 5x, crash: n0 }
-colour: red
-colour: red
+color: red
+color: red
 `;
   expect(problemsIn(text).map((line) => line.split(' ')[0])).toEqual([
     'x.yaml:1:11:',
@@ -688,7 +762,7 @@ colour: red
   ]);
 });
 
-test('what makes no sense together comes with what is no value at all', () => {
+test('reports conflicting settings together with invalid values', () => {
   const text = `duration: 60s
 cluster: { nodes: 5, replication: { r: 4 } }
 network: { loss: 200% }
@@ -696,7 +770,7 @@ workload: { clients: x, thinkTime: 1s, mix: { read: 50% } }
 faults:
   - { at: 90s, crash: n6 }
   - { at: 5s, heal: crahs at 90s }
-colour: red
+color: red
 `;
   expect(problemsIn(text).map((line) => line.split(' ')[0])).toEqual([
     'x.yaml:2:40:',
@@ -708,7 +782,7 @@ colour: red
     'x.yaml:7:21:',
     'x.yaml:8:1:',
   ]);
-  // A step that cannot be read leaves the others where they are.
+  // An invalid step does not shift the indexes of the others.
   const steps = text.replace('heal:', 'hael:');
   expect(problemsIn(steps).map((line) => line.split(' ')[1])).toEqual([
     'cluster.replication.r:',
@@ -718,11 +792,11 @@ colour: red
     'faults[0].at:',
     'faults[0].crash:',
     'faults[1].hael:',
-    'colour:',
+    'color:',
   ]);
 });
 
-test('an item that cannot be read hides nothing of itself, nor of the items after it', () => {
+test('an invalid item does not hide other errors in it or in later items', () => {
   const text = `duration: 60s
 cluster: { nodes: 5, replication: { n: many }, later: [n9, x, n8] }
 workload:
@@ -786,42 +860,42 @@ expect:
 
 test.each([
   [
-    'a step may be the one that is healed',
+    'an invalid step may be the target of a heal',
     'faults: [{ at: 5s, prtition: { groups: [n1, n2] } }, { at: 9s, heal: partition at 5s }]',
   ],
   [
-    'an operation may be the one that is looked at',
+    'an invalid operation may be the subject of an outcome check',
     'workload: { operations: [{ id: o, at: 5x, operation: read }, 5] }\nexpect: [{ outcome: { operation: p, is: ok } }]',
   ],
   [
-    'what cannot be read is no store that is missing',
+    'a misspelled `replication` is not a missing store',
     'cluster: { nodes: 5, replcation: {} }\nworkload: { clients: 1, thinkTime: 1s }\nexpect: [replicated]\nfaults: [{ at: 5s, crash: { replica: primary, of: k } }]',
   ],
   [
-    'of a distribution that is none, no keys are wrong',
+    'the keys of an unknown distribution are not checked',
     'network: { latency: { distribution: even, min: 1ms, max: 2ms } }',
   ],
-  ['a tick that is wrong makes no time wrong', 'tick: 1us\nnetwork: { latency: 5us }'],
+  ['an invalid tick does not invalidate durations', 'tick: 1us\nnetwork: { latency: 5us }'],
   [
-    'a misspelt trigger has the keys of any',
+    'a misspelled trigger allows the keys of every trigger',
     'faults: [{ evry: 5s, from: 9s, to: 12s, crash: n1 }]',
   ],
-  ['a misspelt target may have a key', 'faults: [{ at: 5s, crash: { replca: primary, of: k } }]'],
+  ['a misspelled target allows `of`', 'faults: [{ at: 5s, crash: { replca: primary, of: k } }]'],
   [
-    'a check that is none is no twin',
+    'an unknown check is not a duplicate',
     'expect: [viewsAgre, viewsAgree, { viewAgree: {} }, failedRemoved]',
   ],
-])('nothing is told for want of what is wrong: %s', (_, more) => {
+])('reports no cascading errors: %s', (_, more) => {
   const start = more.startsWith('cluster') ? 'duration: 60s\n' : LEAST;
   const lines = problemsIn(start + more);
   expect(lines.length).toBeGreaterThan(0);
-  for (const line of lines) expect(line).toMatch(/unknown|cannot be|is missing|needs keys/);
+  for (const line of lines) expect(line).toMatch(/unknown|cannot be|is missing|expected a map/);
 });
 
 test.each([
-  ['clients: 1, thinkTime: 1s', 'workload: clients ask a store'],
-  ['', 'expect[0]: replicated looks at a store: give the cluster `replication`, be it {}'],
-])('what looks at a store needs one: workload { %s }', (workload, problem) => {
+  ['clients: 1, thinkTime: 1s', 'workload: needs a store: add `replication: {}` under `cluster`'],
+  ['', 'expect[0]: replicated needs a store: add `replication: {}` under `cluster`'],
+])('reports everything that needs a store: workload { %s }', (workload, problem) => {
   const text = `duration: 60s
 cluster: { nodes: 5 }
 workload: { ${workload} }
@@ -848,15 +922,15 @@ faults:
   ]);
 });
 
-test('a check is not to hold and to fail', () => {
+test('rejects the same check in `expect` and `expectFailure`', () => {
   const checks = '[{ messageLoad: { atMost: 5/s } }, { messageLoad: { atMost: 6/s } }]';
   const text = `${LEAST}expect: ${checks}\nexpectFailure: [{ messageLoad: { atMost: 5/s } }]`;
   expect(problemsIn(text)).toEqual([
-    'x.yaml:4:17: expectFailure[0]: messageLoad is there twice, and says the same',
+    'x.yaml:4:17: expectFailure[0]: messageLoad is listed twice with the same parameters',
   ]);
 });
 
-test('an outcome is that of an operation, or of the course, whose operations the seed chooses', () => {
+test('`outcome` must name an operation, unless the course workload generates them', () => {
   const expected = 'expect: [{ outcome: { operation: reed, is: ok } }]';
   const operations = '[{ id: read, at: 1s, operation: read, key: k }]';
   expect(problemsIn(`${LEAST}workload: { operations: ${operations} }\n${expected}`)).toEqual([
@@ -866,18 +940,18 @@ test('an outcome is that of an operation, or of the course, whose operations the
   expect(problemsIn(`${course}workload: { course: READ }\n${expected}`)).toEqual([]);
 });
 
-test('of very many problems only some are told', () => {
+test('reports at most 50 errors', () => {
   const text = `${LEAST}${Array.from({ length: 200 }, (_, i) => `x${i}: 1\n`).join('')}`;
   const lines = problemsIn(text);
   expect(lines).toHaveLength(51);
   expect(lines.at(-1)).toBe('x.yaml: 150 more problems');
 });
 
-test('nothing that is told moves a cursor or breaks a line', () => {
+test('errors contain no control characters', () => {
   const text = `${LEAST}"\\e[31m\\n": 1\nfaults: [{ at: "\\e[1m", crash: "\\r" }]`;
   const lines = problemsIn(text);
   expect(lines).toHaveLength(3);
-  // eslint-disable-next-line no-control-regex -- which are what must not be there
+  // eslint-disable-next-line no-control-regex -- control characters are what this checks for
   expect(lines.join('')).not.toMatch(/[\u0000-\u001f]/);
 });
 
@@ -906,7 +980,7 @@ describe('the store', () => {
     expect(storeOf(replication)).toEqual({ ...COUNTS, ...TIMES, ...settings });
   });
 
-  test('keeps hints for as long as the course waits, in its ticks', () => {
+  test('the hint window defaults to 100 ticks with `tick: course`', () => {
     expect(storeOf('{ hints: {} }', 'course')?.hints).toEqual({
       windowTicks: 100,
       countTowardW: false,
@@ -915,43 +989,64 @@ describe('the store', () => {
 
   test.each([
     ['{ n: 3, r: 1, quorum: strict }', 'strict needs R + W > N'],
-    ['{ n: 3, w: 4 }', 'cluster.replication.w: cannot be "4": 3 at most, for W <= N and n is 3'],
+    ['{ n: 3, w: 4 }', 'cluster.replication.w: cannot be "4": must be at most 3, because n is 3'],
     ['{ n: 6 }', '6 replicas need 6 nodes, but the ring has 5'],
-    ['{ quorum: sloppy }', 'sloppy needs hints'],
-    ['{ hints: { countTowardW: true } }', 'only where the quorum is sloppy'],
+    [
+      '{ quorum: sloppy }',
+      'cluster.replication.quorum: sloppy needs `hints`, because a fallback node stores writes as hints',
+    ],
+    [
+      '{ hints: { countTowardW: true } }',
+      'cluster.replication.hints.countTowardW: applies only with `quorum: sloppy`',
+    ],
     ['{ hints: { window: 0s } }', 'cluster.replication.hints.window: cannot be "0s"'],
     ['{ hints: { window: -1s } }', 'cluster.replication.hints.window: cannot be "-1s"'],
     ['{ tombstoneGrace: -1s }', 'cluster.replication.tombstoneGrace: cannot be "-1s"'],
     ['{ quorum: losse }', 'cluster.replication.quorum: cannot be "losse"'],
     ['{ dedupe: perhaps }', 'cluster.replication.dedupe: cannot be "perhaps"'],
-  ])('%s is refused: %s', (replication, problem) => {
+  ])('%s is rejected: %s', (replication, problem) => {
     const text = `duration: 60s\ncluster: { nodes: 5, replication: ${replication} }\n`;
     expect(problemsIn(text)[0]).toContain(problem);
   });
 
   test.each([
-    ['{ at: 6s, operation: put, key: k, value: v, ttl: -1s }', 'ttl: cannot be "-1s": more than 0'],
+    [
+      '{ at: 6s, operation: put, key: k, value: v, ttl: -1s }',
+      'workload.operations[0].ttl: cannot be "-1s": must be positive',
+    ],
     [
       '{ at: 6s, operation: put, key: k, value: v, ttl: 5s..-1s }',
-      'ttl: cannot be "5s..-1s": more than 0',
+      'workload.operations[0].ttl: cannot be "5s..-1s": must be positive',
     ],
-    ['{ at: -6s, operation: read, key: k }', 'at: cannot be "-6s": 0 or more'],
-    ['{ at: 6s, operation: put, key: k, value: v, ttl: -1 }', 'ttl: cannot be "-1": a duration'],
+    [
+      '{ at: -6s, operation: read, key: k }',
+      'workload.operations[0].at: cannot be "-6s": must not be negative',
+    ],
+    [
+      '{ at: 6s, operation: put, key: k, value: v, ttl: -1 }',
+      'workload.operations[0].ttl: cannot be "-1": expected a duration such as 15s or 2.5ms, or a range such as 5s..10s',
+    ],
     ['{ at: 6s, operation: put, key: k, value: v, ttl: 0s }', 'ttl: cannot be "0s"'],
     [
       '{ at: 6s, operation: delete, key: k, ttl: 1s }',
-      'workload.operations[0].ttl: belongs to what stores a value: create, update or put',
+      'workload.operations[0].ttl: applies only to create, update and put',
     ],
     ['{ at: 6s, operation: put, key: k, value: v, quorum: 4 }', 'quorum: cannot be 4'],
-    ['{ at: 6s, operation: put, key: "\\0k", value: v }', 'cannot begin with U+0000'],
-  ])('an operation %s is refused: %s', (operation, problem) => {
+    [
+      '{ at: 6s, operation: put, key: "\\0k", value: v }',
+      'workload.operations[0]: a key cannot start with U+0000, which is reserved for system records',
+    ],
+  ])('an operation %s is rejected: %s', (operation, problem) => {
     expect(problemsIn(`${LEAST}workload: { operations: [${operation}] }`)[0]).toContain(problem);
   });
 
   test.each([
-    [`key: ${'k'.repeat(1025)}`, 'bytes of the key: cannot be 1025: a whole number from 1 to 1024'],
-    ['key: k, quorum: 4', 'quorum: cannot be 4: a whole number from 1 to 3'],
-  ])('what is wrong with an operation is told where that is: %#', (words, problem) => {
+    [
+      `key: ${'k'.repeat(1025)}`,
+      'key length in bytes: cannot be 1025: expected an integer from 1 to 1024',
+    ],
+    ['key: k, quorum: 4', 'quorum: cannot be 4: expected an integer from 1 to 3'],
+  ])('reports an invalid operation at its own line: %#', (words, problem) => {
     const operations = `[\n  { at: 5s, operation: read, key: a },\n  { at: 6s, operation: put, ${words} }\n ]`;
     const [found, ...more] = problemsIn(`${LEAST}workload:\n operations: ${operations}\n`);
     const line = LEAST.split('\n').length + 3;
@@ -959,7 +1054,7 @@ describe('the store', () => {
     expect(more).toEqual([]);
   });
 
-  test('operations and clients say how long values stay, and more', () => {
+  test('reads TTL, timestamp and quorum options of clients and operations', () => {
     const { workload } = scenarioOf(`${LEAST}
 workload:
   clients: 2

@@ -17,7 +17,7 @@ expect:
   - viewsAgree
 `;
 
-/** What is said of a text, a line each; nothing of a scenario. */
+/** Returns the error lines for a file, or an empty list if it is valid. */
 function said(text: string): string[] {
   try {
     readYaml('x.yaml', Buffer.from(text)).scenarioFor('1');
@@ -31,22 +31,22 @@ function said(text: string): string[] {
 const BREAKS: [string, (line: string) => string][] = [
   ['no colon', (line) => line.replace(':', '')],
   ['two colons', (line) => line.replace(':', '::')],
-  ['no blank after the colon', (line) => line.replace(': ', ':')],
+  ['no space after the colon', (line) => line.replace(': ', ':')],
   ['no comma', (line) => line.replace(',', '')],
   ['no opening bracket', (line) => line.replace(/[{[]/, '')],
   ['no closing bracket', (line) => line.replace(/[}\]]$/, '')],
-  ['a bracket too many', (line) => `${line} }`],
-  ['an open quote', (line) => line.replace(/: (?=.)/, ': "')],
+  ['an extra bracket', (line) => `${line} }`],
+  ['an unclosed quote', (line) => line.replace(/: (?=.)/, ': "')],
   ['a tab', (line) => `\t${line}`],
-  ['a blank too many', (line) => ` ${line}`],
-  ['a blank too few', (line) => line.replace(/^ /, '')],
+  ['an extra space of indentation', (line) => ` ${line}`],
+  ['a missing space of indentation', (line) => line.replace(/^ /, '')],
   ['no dash', (line) => line.replace('- ', '')],
-  ['a star', (line) => line.replace(': ', ': *')],
+  ['an asterisk', (line) => line.replace(': ', ': *')],
   ['an ampersand', (line) => line.replace(': ', ': &')],
   ['an at sign', (line) => line.replace(': ', ': @')],
 ];
 
-test.each(BREAKS)('%s, in whatever line, is one message', (_, broken) => {
+test.each(BREAKS)('%s on any line gives at most one error', (_, broken) => {
   expect(said(SCENARIO)).toEqual([]);
   const lines = SCENARIO.split('\n').slice(0, -1);
   const messages = lines.map((line, i) => said(lines.with(i, broken(line)).join('\n')));
@@ -55,20 +55,20 @@ test.each(BREAKS)('%s, in whatever line, is one message', (_, broken) => {
 });
 
 test.each([
-  ['a: [1, 2\nb: 3', '1:4: not YAML: what begins here is not closed'],
-  ['a: { b: [1 }\nc: 3', '1:9: not YAML: what begins here is not closed'],
-  ["a: 'x\nb: 3", '1:4: not YAML: what begins here is not closed'],
-  ['a: 1 }\nb: {} }', '2:7: not YAML: this does not belong here'],
-  ['a 1\nb: 2', '1:1: not YAML: no ": " after the key'],
-  ['a: 1\n b: 2', '2:2: not YAML: this line is not indented like those that it belongs to'],
-  ['a:\n\tb: 2', '2:1: not YAML: a tab: indent with blanks'],
-  // A bracket in quotes, in a word or in a text of several lines is none.
-  ['a: "{"\nb: x[\nc: |\n  {\nd 1', '5:1: not YAML: no ": " after the key'],
-])('%j is told where it is', (text, problem) => {
+  ['a: [1, 2\nb: 3', '1:4: invalid YAML: this bracket or quote is never closed'],
+  ['a: { b: [1 }\nc: 3', '1:9: invalid YAML: this bracket or quote is never closed'],
+  ["a: 'x\nb: 3", '1:4: invalid YAML: this bracket or quote is never closed'],
+  ['a: 1 }\nb: {} }', '2:7: invalid YAML: unexpected token'],
+  ['a 1\nb: 2', '1:1: invalid YAML: missing ": " after the key'],
+  ['a: 1\n b: 2', '2:2: invalid YAML: this line is indented differently from its siblings'],
+  ['a:\n\tb: 2', '2:1: invalid YAML: indent with spaces, not tabs'],
+  // Brackets in quoted, plain and block scalars do not count.
+  ['a: "{"\nb: x[\nc: |\n  {\nd 1', '5:1: invalid YAML: missing ": " after the key'],
+])('reports the position of the error in %j', (text, problem) => {
   expect(said(text)).toEqual([`x.yaml:${problem}`]);
 });
 
-test('two mistakes in what is YAML are two messages', () => {
+test('two schema errors in valid YAML give two messages', () => {
   const text = SCENARIO.replace('60s', 'soon').replace('nodes: 5', 'nodse: 5');
   expect(said(text).map((line) => line.split(' ')[0])).toEqual(['x.yaml:2:11:', 'x.yaml:4:3:']);
 });

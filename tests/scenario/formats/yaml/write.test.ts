@@ -14,20 +14,20 @@ function expectRoundTrip(scenario: Scenario): void {
   expect(scenarioOf(toYaml(scenario), 'another')).toEqual(scenario);
 }
 
-test('a scenario with a bit of everything survives', () => {
+test('scenarios with every action and store setting round-trip', () => {
   expectRoundTrip(EVERY_ACTION);
   expectRoundTrip(EVERY_STORE_SETTING);
 });
 
-test.each(SHIPPED_YAML)('%s survives, its ranges drawn', (_, text) => {
+test.each(SHIPPED_YAML)('%s round-trips after its ranges are sampled', (_, text) => {
   expectRoundTrip(scenarioOf(text, '7'));
 });
 
-test.each(COURSE_SCENARIOS)("%s, of the course, survives but for the course's points", (name) => {
+test.each(COURSE_SCENARIOS)('the course scenario %s round-trips, except for its rubric', (name) => {
   expectRoundTrip({ ...shipped(name), rubric: undefined });
 });
 
-test('any plan survives', () => {
+test('any fault plan round-trips', () => {
   fc.assert(
     fc.property(
       plan,
@@ -43,7 +43,7 @@ test('any plan survives', () => {
   );
 });
 
-/** What looks like something else to YAML, and what it has to escape. */
+/** Strings that YAML would read as another type or that need escaping. */
 const odd = fc.oneof(
   fc.constantFrom(
     '007',
@@ -75,7 +75,7 @@ const odd = fc.oneof(
   fc.string({ unit: anyCharacter, maxLength: 20 }),
 );
 
-test('any text survives: names, ids, keys, values, lines', () => {
+test('any string round-trips in names, ids, keys, values and announcements', () => {
   fc.assert(
     fc.property(odd, odd, odd, odd, (name, id, key, value) => {
       expectRoundTrip(
@@ -98,18 +98,17 @@ test('any text survives: names, ids, keys, values, lines', () => {
   );
 });
 
-/** A field that is given or not. */
 function maybe<T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> {
   return fc.option(arbitrary, { nil: undefined });
 }
 
-/** The fields that are given. */
+/** Removes the fields that are undefined. */
 function given<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
   const all = Object.entries(fields).filter(([, value]) => value !== undefined);
   return Object.fromEntries(all) as never;
 }
 
-test('any store survives, and any workload for it', () => {
+test('any store settings and workload round-trip', () => {
   const ticks = fc.integer({ min: 1, max: 100_000 });
   const share = fc.double({ min: 0, max: 1, noNaN: true });
   const settings = fc.record({
@@ -180,7 +179,7 @@ test('any store survives, and any workload for it', () => {
   );
 });
 
-test('any numbers survive, to the last bit', () => {
+test('any number round-trips exactly', () => {
   const ticks = fc.integer({ min: 1, max: 1_000_000 });
   const share = fc.double({ min: 0, max: 1, noNaN: true });
   const mean = fc.double({ min: 1, max: 1e6, noNaN: true });

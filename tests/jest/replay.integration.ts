@@ -1,4 +1,4 @@
-/** `test.seeds` in a project of its own, and its replay lines through a shell. */
+/** Runs `test.seeds` in a separate jest project and executes its replay commands in a shell. */
 
 import '../../src/jest';
 import { ROOT } from '../support/cli-program';
@@ -65,7 +65,7 @@ function statuses(file: string, of = ends): Record<string, string> {
   return Object.fromEntries(own.map(([name, { status }]) => [name.slice(file.length + 2), status]));
 }
 
-/** The last line of a failure's message, before the frames of its stack. */
+/** Returns the last line of a failure message before the stack frames. */
 function lastLine(name: string): string {
   const [failure] = ends.get(name)!.failureMessages;
   return failure!
@@ -74,12 +74,12 @@ function lastLine(name: string): string {
     .at(-1)!;
 }
 
-/** Those that were run at all. */
+/** Returns the tests that were not skipped. */
 function executed(of: Map<string, TestEnd>): Map<string, TestEnd> {
   return new Map([...of].filter(([, { status }]) => status !== 'pending'));
 }
 
-test('one seed fails, and only that one', () => {
+test('only the failing seed is reported as failed', () => {
   expect(statuses('loss.test.js')).toEqual({
     'all join, seed 1': 'passed',
     'all join, seed seven': 'failed',
@@ -87,7 +87,7 @@ test('one seed fails, and only that one', () => {
   });
 });
 
-test('its failure ends with a command that runs that seed alone, and fails as it did', () => {
+test('the replay command runs only that seed and reproduces the failure', () => {
   const name = 'loss.test.js: all join, seed seven';
   const line = lastLine(name);
   expect(line).toBe("Replay: RINGSIM_SEED=seven npx jest loss.test.js -t '^all join, seed seven$'");
@@ -98,19 +98,19 @@ test('its failure ends with a command that runs that seed alone, and fails as it
   expect(failure).toContain('expect(run).toHaveJoined()');
 }, 30_000);
 
-test('beside it is one that runs the seed alone and explains what the matcher found', () => {
+test('the explain command runs only that seed and prints an explanation', () => {
   const name = 'loss.test.js: all join, seed seven';
-  const why = /^To see why: (.*)\n.*\n\nReplay: (.*)$/m;
+  const why = /^Explain: (.*)\n.*\n\nReplay: (.*)$/m;
   const [, command = '', replay] = why.exec(ends.get(name)!.failureMessages[0]!) ?? [];
   expect(command).toBe(`RINGSIM_EXPLAIN=yes ${replay}`);
   const again = project.shell(command);
   expect([...again.keys()]).toEqual([name]);
   expect(again.get(name)!.failureMessages[0]).toMatch(
-    /Run: .*\n\nn1 started at .* nothing that n2 sent it arrived.*\n\nReplay: /s,
+    /Run: .*\n\nAt tick 0 .* n1 started\..* n1\s+received\s+no\s+messages\s+from\s+n2\..*\n\nReplay: /s,
   );
 }, 30_000);
 
-test('names that a shell and jest would misread are replayed as well', () => {
+test('replays tests whose names contain shell and regex metacharacters', () => {
   const prefix = `in a group ${ODD_NAME}`;
   expect(statuses(ODD_FILE)).toEqual({
     [`${prefix}, seed 1`]: 'passed',
@@ -155,7 +155,7 @@ test('.failing', () => {
   });
 });
 
-test("every spelling of jest's test has seeds", () => {
+test("every alias of jest's `test` has `seeds`", () => {
   expect(statuses('forms.test.js')).toEqual({
     'it, seed 1': 'passed',
     'from @jest/globals, seed 1': 'passed',

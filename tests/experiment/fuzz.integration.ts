@@ -1,4 +1,7 @@
-/** Random clusters, steered at random: nothing but an InputError is thrown, and all accounts agree. */
+/**
+ * Drives random clusters with random API calls. Only InputError may be thrown, and checks and
+ * matchers must agree.
+ */
 
 import '../../src/jest';
 import fc from 'fast-check';
@@ -29,7 +32,7 @@ const key = fc.oneof(
   { weight: 9, arbitrary: fc.constantFrom('a', 'b', 'c') },
   { weight: 1, arbitrary: fc.constantFrom('', 'é'.repeat(600), '\ud800', '__proto__') },
 );
-/** So far on from where the run stands, sometimes back or beyond the end. */
+/** An offset from the current tick; sometimes negative, fractional or past the end. */
 const runUntil = fc.record({
   what: fc.constant('runUntil' as const),
   tick: fc.oneof(
@@ -83,7 +86,7 @@ const clusters: fc.Arbitrary<ClusterOptions> = fc.record({
   ),
 });
 
-function carryOut(sim: Simulation, call: Call): void {
+function execute(sim: Simulation, call: Call): void {
   switch (call.what) {
     case 'runUntil':
       sim.runUntil(sim.now + call.tick);
@@ -104,7 +107,7 @@ function steered(options: ClusterOptions, seed: string, plan: readonly Call[]) {
   const sim = simulation(cluster(options), { seed });
   const refused = plan.map((call) => {
     try {
-      carryOut(sim, call);
+      execute(sim, call);
       return '';
     } catch (error) {
       expect(error).toBeInstanceOf(InputError);
@@ -123,7 +126,7 @@ function verdictOf({ verdicts }: Run, check: string): string | undefined {
   return verdicts.find((verdict) => verdict.check === check)?.verdict;
 }
 
-/** What the checks say and what the matchers say of the same run. */
+/** Asserts that the checks and the matchers agree about a run. */
 function expectAgreement(run: Run, { nodes, store }: ClusterOptions): void {
   const failed = run.events.where({ kind: 'crashed' }).map((event) => event.node);
   if (verdictOf(run, 'noFalseRemovals') === 'pass') expect(run).not.toHaveFalseRemovals();
@@ -144,7 +147,7 @@ function expectAgreement(run: Run, { nodes, store }: ClusterOptions): void {
   ).toBe(true);
 }
 
-/** What `toHaveRemoved` has to say against it; nothing where it passes. */
+/** Returns the failure message of `toHaveRemoved`, or an empty string if it passes. */
 function missingRemovals(run: Run, name: string): string {
   try {
     expect(run).toHaveRemoved(name);
@@ -184,7 +187,7 @@ test('a random run can be repeated, and its checks and matchers agree', () => {
     expect(again.refused).toEqual(refused);
     expect(accountOf(again.run)).toEqual(accountOf(run));
     expect(JSON.parse(JSON.stringify(run))).toEqual(JSON.parse(JSON.stringify(run.toJSON())));
-    // However it came about, an operation that was asked for is told of, once.
+    // Every accepted operation is reported exactly once.
     const asked = plan.filter(
       ({ what }, i) => /create|read|update|delete/.test(what) && refused[i] === '',
     );
