@@ -99,7 +99,7 @@ export function readEventLine(location: string, line: string): SimulationEvent |
   const isEvent =
     kinds.includes(kind) &&
     [value?.['id'], value?.['time'], value?.['cause']].every(Number.isSafeInteger) &&
-    Object.entries(value ?? {}).every(([name, field]) => isField(name, field));
+    Object.entries(value ?? {}).every(([name, field]) => isField(kind, name, field));
   if (isEvent) return { ...LEGACY_DEFAULTS[kind], ...value, kind } as unknown as SimulationEvent;
   throw new InputError(location, 'expected an event or the footer with the event counts');
 }
@@ -108,9 +108,10 @@ function withoutMessage(event: EventView): EventView {
   return event.kind === 'sent' ? { ...event, data: undefined } : event;
 }
 
-function isField(name: string, field: unknown): boolean {
+function isField(kind: string, name: string, field: unknown): boolean {
   // In `storageNewer` events, `version` is a file format number.
-  if (name === 'version') return isVersion(field) || Number.isInteger(field);
+  if (name === 'version')
+    return kind === 'storageNewer' ? Number.isInteger(field) : isVersion(field);
   if (name === 'options') return isOptions(field);
   if (name === 'message') return typeof field === 'object' && field !== null;
   if (name === 'places' || name === 'replacing')

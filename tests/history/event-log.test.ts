@@ -144,3 +144,33 @@ test('sent events include the message contents, with node names', () => {
   expect(message).toMatchObject({ updates: [{ state: 'alive', member: node, incarnation: 0 }] });
   for (const each of sent) expect(JSON.parse(JSON.stringify(each))).toEqual(each);
 });
+
+describe('the version field', () => {
+  const RECORD_VERSION = { timestamp: 3, storageId: 1, counter: 1 };
+
+  /** Writes one event to a log and reads it back. */
+  function roundTrip(kind: string, fields: object) {
+    const lines: string[] = [];
+    const writer = new EventLogWriter(named, Infinity, (line) => lines.push(line));
+    writer.on({ ...view(kind, 5, 4, 7), data: { kind, ...fields } });
+    return readEventLine('file', lines[1]!);
+  }
+
+  test('of a storageNewer event is a file format number', () => {
+    const fields = { file: 'log', version: 9 };
+    const common = { kind: 'storageNewer', id: 5, cause: 4, time: 7, node: 'n1' };
+    expect(roundTrip('storageNewer', fields)).toEqual({ ...common, ...fields });
+    expect(() => roundTrip('storageNewer', { ...fields, version: RECORD_VERSION })).toThrow(
+      'expected an event',
+    );
+  });
+
+  test.each(['served', 'completed', 'purged', 'recalled'])(
+    'of a %s event must be a record version, not a number',
+    (kind) => {
+      const fields = { key: 'k', version: RECORD_VERSION };
+      expect(roundTrip(kind, fields)).toMatchObject({ kind, ...fields });
+      expect(() => roundTrip(kind, { ...fields, version: 9 })).toThrow('expected an event');
+    },
+  );
+});
