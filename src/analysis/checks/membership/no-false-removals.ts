@@ -15,21 +15,22 @@ interface Allowed {
 }
 
 export function noFalseRemovals(
-  { falseRemovals, hasSeenPeer }: ViewTracker,
+  views: ViewTracker,
   { except = [], atMost = 0 }: Allowed = {},
 ): RawVerdict {
-  if (!hasSeenPeer) return nothingToCheck(CHECK, 'views to check: no node ever learned of another');
-  const found = falseRemovals.filter(({ member }) => !except.includes(member));
-  if (found.length <= atMost) {
-    const removals = `false removal${found.length === 1 ? '' : 's'}`;
-    const count = found.length === 0 ? 'no live node was removed' : `${found.length} ${removals}`;
+  if (!views.hasSeenPeer)
+    return nothingToCheck(CHECK, 'views to check: no node ever learned of another');
+  const { count, earliest } = views.tallyFalseRemovals(except);
+  if (count <= atMost) {
+    const removals = `false removal${count === 1 ? '' : 's'}`;
+    const summary = count === 0 ? 'no live node was removed' : `${count} ${removals}`;
     const but = except.length === 0 ? '' : `, not counting ${formatNodeList(except)}`;
-    return pass(CHECK, `${count}${but}`);
+    return pass(CHECK, `${summary}${but}`);
   }
-  const problems = found.map(
+  const problems = earliest.map(
     ({ time, observer, member }) =>
       `${nodeName(observer)} removed the live node ${nodeName(member)} at tick ${time}`,
   );
-  const events = found.map(({ event }) => event);
-  return reportProblems(CHECK, 'fail', problems, events);
+  const events = earliest.map(({ event }) => event);
+  return reportProblems(CHECK, 'fail', problems, events, count);
 }

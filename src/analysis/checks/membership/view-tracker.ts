@@ -1,5 +1,6 @@
 /** Tracks which nodes are up and what each node's membership view contains. */
 
+import { EVIDENCE_MAX } from '../../../history/verdict';
 import type { EventSink, EventView } from '../../../node/events';
 import { InitialViews } from './initial-views';
 
@@ -20,6 +21,12 @@ export interface FalseRemoval {
   readonly time: number;
   readonly observer: number;
   readonly member: number;
+}
+
+/** A count of false removals, with enough of the earliest to cite as evidence. */
+export interface FalseRemovalTally {
+  count: number;
+  readonly earliest: FalseRemoval[];
 }
 
 /** The slowest removal of a failed node by any observer. */
@@ -60,6 +67,7 @@ export class ViewTracker implements EventSink {
   readonly slowestRemovals = new Map<number, SlowestRemoval>();
   /** The tick of the latest start, failure, pause, resume, false removal or other fault. */
   lastChange = 0;
+  private readonly talliesByMember = new Map<number, FalseRemovalTally>();
   private readonly first = new InitialViews();
 
   on(event: EventView): void {
@@ -117,6 +125,18 @@ export class ViewTracker implements EventSink {
     return Math.max(removal?.event ?? 0, ...starts);
   }
 
+  /** Tallies the false removals of all members other than `except`. */
+  tallyFalseRemovals(except: readonly number[]): FalseRemovalTally {
+    const tallies = [...this.talliesByMember].flatMap(([member, tally]) =>
+      except.includes(member) ? [] : tally,
+    );
+    const removals = tallies.flatMap(({ earliest }) => earliest).sort((a, b) => a.event - b.event);
+    return {
+      count: tallies.reduce((sum, { count }) => sum + count, 0),
+      earliest: removals.slice(0, EVIDENCE_MAX),
+    };
+  }
+
   private onKnewAll(node: number, { view }: NodeBoot, time: number): void {
     for (const other of this.first.add(node)) {
       this.hasSeenPeer = true;
@@ -146,7 +166,11 @@ export class ViewTracker implements EventSink {
   private addFalseRemoval({ id, time, node }: EventView, member: number): void {
     this.falseRemovalCount++;
     this.lastChange = time;
-    if (this.falseRemovals.length >= FALSE_REMOVALS_MAX) return;
-    this.falseRemovals.push({ event: id, time, observer: node, member });
+    const removal = { event: id, time, observer: node, member };
+    if (this.falseRemovals.length < FALSE_REMOVALS_MAX) this.falseRemovals.push(removal);
+    const tally = this.talliesByMember.get(member) ?? { count: 0, earliest: [] };
+    this.talliesByMember.set(member, tally);
+    tally.count++;
+    if (tally.earliest.length < EVIDENCE_MAX) tally.earliest.push(removal);
   }
 }

@@ -54,3 +54,43 @@ test('describes three removals and cites ten events', () => {
   );
   expect(evidence).toHaveLength(10);
 });
+
+describe('with more than 1,000 false removals', () => {
+  /** n1 falsely removes n2 1,200 times. */
+  function flapping(): Story<ViewTracker> {
+    const story = new Story(new ViewTracker()).startsTogether(1, 2, 3, 4);
+    for (let tick = 1; tick <= 1200; tick++) story.at(tick).removes(1, 2).joins(1, 2);
+    return story;
+  }
+
+  test('compares the full count with atMost', () => {
+    const { sink } = flapping();
+    expect(noFalseRemovals(sink, { atMost: 1199 })).toMatchObject({
+      verdict: 'fail',
+      reason: expect.stringMatching(/; and 1197 more$/) as string,
+    });
+    expect(noFalseRemovals(sink, { atMost: 1200 })).toMatchObject({
+      verdict: 'pass',
+      reason: '1200 false removals',
+    });
+  });
+
+  test('removals of excepted nodes do not hide later ones, which are reported in order', () => {
+    const story = flapping();
+    const evidence = [3, 4, 3].map((member, i) => {
+      const { id } = story.at(2000 + i).removes(1, member);
+      story.joins(1, member);
+      return id;
+    });
+    expect(noFalseRemovals(story.sink, { except: [2] })).toEqual({
+      check: 'noFalseRemovals',
+      verdict: 'fail',
+      evidence,
+      reason: [
+        'n1 removed the live node n3 at tick 2000',
+        'n1 removed the live node n4 at tick 2001',
+        'n1 removed the live node n3 at tick 2002',
+      ].join('; '),
+    });
+  });
+});
