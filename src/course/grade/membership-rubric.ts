@@ -170,7 +170,7 @@ export class MembershipGrader {
     const { expectedFailures } = this;
     const count = Math.min([...this.failed.keys()].filter(isGood).length, expectedFailures);
     const points = expectedFailures === 0 ? 10 : Math.floor((10 * count) / expectedFailures);
-    const found = `this for ${count} of them${describeDiscarded(this.removals.discarded)}`;
+    const found = `true for ${count} of ${expectedFailures} failed nodes${describeDiscarded(this.removals.discarded)}`;
     return createRow({ test, of: 10, expected, found }, points, (lines) => {
       this.explainFailures(lines, expectedFailures);
       explain(lines);

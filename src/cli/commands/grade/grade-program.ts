@@ -37,7 +37,7 @@ export async function gradeProgramCommand(
   if (!json)
     printLine(
       escapeControlCharacters(
-        `Building a copy of ${folder} for ${count} runs of ${names} (about 1 s per run)`,
+        `Building a copy of ${folder} for ${count} ${count === 1 ? 'run' : 'runs'} of ${names} (about 1 s per run)`,
       ),
     );
   const program = new StudentProgram(folder);
