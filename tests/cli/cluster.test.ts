@@ -1,24 +1,21 @@
-/** `cluster`: what it plans, and the processes that it starts. */
+/** `cluster`: the node plan and the child processes. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
-import { createInterface } from 'node:readline';
+import net, { createServer } from 'node:net';
 import { planNodes } from '../../src/cli/commands/cluster/cluster-plan';
 import { writeIdentity } from '../../src/server/host/identity-file';
-import { RespClient } from '../../src/server/client/resp-client';
 import { ask } from '../support/ask-program';
-import { APPLICATION, type Folder, folderPerTest } from '../support/cli-program';
+import { type Folder, folderPerTest } from '../support/cli-program';
+import { killClusters, startCluster } from '../support/cluster-command';
 import { freePorts } from '../support/free-port';
 
 const a = folderPerTest();
-const programs: ChildProcess[] = [];
 
-afterAll(() => {
-  for (const program of programs) program.kill('SIGKILL');
-});
+afterEach(() => jest.restoreAllMocks());
 
-/** Leaves what a node leaves that knows of others. */
+afterAll(killClusters);
+
+/** Writes the identity file of a node with the given peers. */
 function store(
   here: Folder,
   number: number,
@@ -41,7 +38,7 @@ function store(
   });
 }
 
-/** Names, ports and whom they join. */
+/** Each planned node as its ID, its port and the ports that it joins. */
 async function planIn(here: Folder, count: number, first = 7001): Promise<string[]> {
   const plan = await planNodes(here.at('data'), count, first);
   return plan.map(({ id, port, join }) => [id, port, ...join].join(' '));
@@ -57,84 +54,50 @@ test('rejects fewer nodes than the directory holds', async () => {
   await store(a.here, 1, [2]);
   await store(a.here, 2, [1]);
   await expect(planIn(a.here, 1)).rejects.toThrow(
-    /^cluster: cannot be of 1: .*data has 2 nodes, which/,
+    /^cluster: .*data holds replicated data for 2 nodes; start at least 2 nodes, not 1$/,
   );
 });
 
-test('what is stored there is refused where it is damaged', async () => {
+test('rejects a damaged identity file', async () => {
   await store(a.here, 1, []);
   a.here.write('data/1/node.json', '{');
-  const { code, stderr } = await ask(a.here, 'cluster');
+  const { code, stderr } = await ask(a.here, 'cluster', '--port', String(await freePorts(3)));
   expect(stderr).toMatch(/^data\/1\/node.json: cannot be read: .*JSON.*\n$/);
   expect(code).toBe(2);
 });
 
-test('a port that is taken is told of before anything starts', async () => {
+test('reports a port in use before starting any node', async () => {
   const taken = createServer().listen(0, 'localhost');
   await once(taken, 'listening');
   const { port } = taken.address() as { readonly port: number };
   const { code, stderr } = await ask(a.here, 'cluster', '--port', String(port));
   taken.close();
-  expect(stderr).toBe(`localhost:${port}: another program listens there\n`);
+  expect(stderr).toBe(`localhost:${port}: address already in use; choose another --port\n`);
   expect(code).toBe(2);
   expect(a.here.list()).toEqual([]);
 });
 
 test.each([
-  [['0'], 'nodes: cannot be "0": a whole number from 1 to 20'],
-  [['3', '4'], './Application: cluster takes one number of nodes'],
-  [['--port', '65535'], '--port: cannot be "65535": a whole number from 1 to 65533'],
-])('%j is refused', async (args, problem) => {
+  [['0'], 'nodes: must be an integer from 1 to 20, got "0"'],
+  [['3', '4'], './Application: cluster takes one argument, the number of nodes'],
+  [['--port', '65535'], '--port: must be an integer from 1 to 65533, got "65535"'],
+])('rejects %j', async (args, problem) => {
+  // Accepted arguments must not start nodes on the default ports.
+  jest.spyOn(net, 'createServer').mockImplementation(() => {
+    throw new Error('unexpected listen');
+  });
   expect(await ask(a.here, 'cluster', ...args)).toMatchObject({ code: 2, stderr: `${problem}\n` });
 });
 
-interface Started {
-  readonly program: ChildProcess;
-  readonly lines: string[];
-  /** Resolves once it has printed such a line. */
-  readonly printed: (pattern: RegExp) => Promise<void>;
-}
-
-function start(here: Folder, count: number, port: number): Started {
-  const args = ['cluster', String(count), '--port', String(port)];
-  const program = spawn(process.execPath, [APPLICATION, ...args], { cwd: here.path });
-  programs.push(program);
-  const lines: string[] = [];
-  const output = createInterface({ input: program.stdout });
-  output.on('line', (line) => lines.push(line));
-  const printed = async (pattern: RegExp) => {
-    while (!lines.some((line) => pattern.test(line))) await once(output, 'line');
-  };
-  return { program, lines, printed };
-}
-
-async function isAnswered(port: number): Promise<boolean> {
-  try {
-    (await RespClient.connect({ host: 'localhost', port })).close();
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-test('nodes go on with their data, with new ones, and end with the command, however it ends', async () => {
-  const port = await freePorts(2);
-  const first = start(a.here, 1, port);
-  await first.printed(/^To talk to them: /);
-  const client = await RespClient.connect({ host: 'localhost', port });
-  await client.send('SET', 'k', 'v');
-  client.close();
-  first.program.kill('SIGKILL');
-  await once(first.program, 'close');
-  while (await isAnswered(port));
-
-  const second = start(a.here, 2, port);
-  await second.printed(/^To talk to them: /);
-  const other = await RespClient.connect({ host: 'localhost', port: port + 1 });
-  expect(String((await other.send('GET', 'k')).bytes)).toBe('v');
-  other.close();
-  second.program.kill('SIGTERM');
-  expect(await once(second.program, 'close')).toEqual([0, null]);
-  expect(second.lines.join('\n')).toMatch(/^node2: .*node2 stopped\./m);
-  expect(second.lines.at(-1)).toMatch(/^All stopped. To go on with their data: .* cluster 2 /);
-}, 30_000);
+test('starts a node, relays its log and stops it on SIGTERM', async () => {
+  const port = await freePorts(1);
+  const { program, lines, printed } = startCluster(a.here, 1, port);
+  await printed(/^To connect: /);
+  program.kill('SIGTERM');
+  expect(await once(program, 'close')).toEqual([0, null]);
+  expect(lines[0]).toBe(`1 node on port ${port}, data in data. Data is not replicated.`);
+  expect(lines.join('\n')).toMatch(/^node1: .*node1 stopped\./m);
+  expect(lines.at(-1)).toMatch(
+    /^All nodes stopped\. To restart them with their data: .* cluster 1 /,
+  );
+});

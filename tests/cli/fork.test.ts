@@ -1,134 +1,45 @@
-import { cpSync, readFileSync } from 'node:fs';
-import type { RunningNode } from '../../src/server/running-node';
-import { ask, askCommand } from '../support/ask-program';
-import { Folder, folderPerTest } from '../support/cli-program';
-import { call, until } from '../support/node-client';
-import { LOOPBACK, RealNodes } from '../support/real-nodes';
+import { readIdentity } from '../../src/server/host/identity-file';
+import { askCommand } from '../support/ask-program';
+import { folderPerTest } from '../support/cli-program';
+import { call } from '../support/node-client';
+import { RealNodes } from '../support/real-nodes';
 
-const NUMBERS = [1, 2, 3];
+const FORK = './Application fork --data-dir data --cluster-name drill';
+
 const a = folderPerTest();
-const cluster = new Folder();
-const live = new RealNodes();
-let copies: RealNodes;
+let nodes: RealNodes;
 
-const forkCommand = (number: number) =>
-  `./Application fork --data-dir drill/${number} --cluster-name drill`;
+const start = () => nodes.start(1, { directory: a.here.at('data') });
+const fork = (suffix: string) => askCommand(a.here, FORK + suffix);
 
-async function succeeds(command: string): Promise<void> {
-  expect(await askCommand(a.here, command)).toMatchObject({ code: 0, stderr: '' });
-}
-
-function healthy(nodes: readonly RunningNode[]): Promise<void> {
-  return until(() =>
-    nodes.every((node) => {
-      const { owners, movement } = node.status().ring!;
-      return (
-        node.healthProblem() === undefined &&
-        owners.length === nodes.length &&
-        movement === undefined
-      );
-    }),
-  );
-}
-
-/** Starts three nodes, of which the second and third join the first. */
-async function startAll(
-  nodes: RealNodes,
-  directory: string,
-  ports: readonly number[] = [],
-): Promise<void> {
-  const started: RunningNode[] = [];
-  for (const number of NUMBERS) {
-    const port = ports[number - 1];
-    started.push(
-      await nodes.start(number, {
-        directory: `${directory}/${number}`,
-        ...(port === undefined ? {} : { port }),
-      }),
-    );
-  }
-  await healthy(started);
-}
-
-beforeAll(async () => {
-  await startAll(live, cluster.at('data'));
-  await call(live.ports[0]!, 'SET', 'other', 'to be damaged');
-  await call(live.ports[0]!, 'SET', 'key', 'backed up');
-  await until(() => cluster.read('data/1/log').includes('backed up'));
-  await live.stop();
-  cpSync(cluster.at('data'), cluster.at('backup'), { recursive: true });
-  await startAll(live, cluster.at('data'), live.ports);
-  await call(live.ports[0]!, 'SET', 'key', 'live');
-});
-afterAll(async () => {
-  await live.end();
-  cluster.remove();
-});
-beforeEach(() => {
-  copies = new RealNodes();
-  cpSync(cluster.at('backup'), a.here.at('drill'), { recursive: true });
-});
-afterEach(() => copies.end());
-
-async function expectSeparate(): Promise<void> {
-  const port = copies.ports.at(-1)!;
-  expect(await call(port, 'GET', 'key')).toBe('backed up');
-  expect(await call(port, 'SET', 'key', 'drill')).toBe('OK');
-  for (const number of NUMBERS)
-    expect(await call(live.ports[number - 1]!, 'GET', 'key')).toBe('live');
-}
-
-test('forked copies form a cluster beside the live one', async () => {
-  for (const number of NUMBERS) await succeeds(`${forkCommand(number)} --yes`);
-  await startAll(copies, a.here.at('drill'));
-  await expectSeparate();
+beforeEach(async () => {
+  nodes = new RealNodes();
+  await start();
 });
 
-test.each(['intact', 'damaged'])(
-  'one %s copy serves alone, even with --join naming a live node',
-  async (state) => {
-    await succeeds(`${forkCommand(1)} --yes`);
-    if (state === 'damaged') {
-      const log = readFileSync(a.here.at('drill/1/log'));
-      log[log.indexOf('to be damaged')]! ^= 1;
-      a.here.write('drill/1/log', log);
-      await succeeds('./Application salvage --data-dir drill/1 --yes');
-    }
-    const join = [{ host: LOOPBACK, port: live.ports[1]! }];
-    const node = await copies.start(1, { directory: a.here.at('drill/1'), join });
-    await succeeds(
-      `./Application owners force-remove node2 node3 --port ${copies.ports[0]!} --yes`,
-    );
-    await healthy([node]);
-    await expectSeparate();
-  },
-);
+afterEach(() => nodes.end());
 
-test('fork needs confirmation and a new valid name, and keeps the original identity', async () => {
-  const original = a.here.read('drill/1/node.json');
-  const unconfirmed = await askCommand(a.here, forkCommand(1));
-  expect([unconfirmed.code, unconfirmed.stdout]).toEqual([
-    2,
-    expect.stringContaining('will lack writes'),
-  ]);
-  expect((await askCommand(a.here, `${forkCommand(1)}/x --yes`)).stderr).toMatch(/^--cluster-name/);
-  expect(a.here.list('drill/1')).toEqual(cluster.list('backup/1'));
+test('fork needs confirmation and a new valid name, and keeps the data and the original identity', async () => {
+  await call(nodes.ports[0]!, 'SET', 'key', 'value');
+  await nodes.stop();
+  const files = a.here.list('data');
+  const original = a.here.read('data/node.json');
+  const { cluster } = readIdentity(a.here.at('data'))!;
+  const { code, stdout } = await fork('');
+  expect([code, stdout]).toEqual([2, expect.stringContaining('will lack writes')]);
+  expect((await fork('/x --yes')).stderr).toMatch(/^--cluster-name/);
+  expect(a.here.list('data')).toEqual(files);
 
-  await succeeds(`${forkCommand(1)} --yes`);
-  expect((await askCommand(a.here, `${forkCommand(1)} --yes`)).stderr).toContain('already belongs');
-  await succeeds(`${forkCommand(1)}2 --yes`);
-  expect(a.here.read('drill/1/node.json.before-fork-1')).toBe(original);
+  expect(await fork(' --yes')).toMatchObject({ code: 0, stderr: '' });
+  expect(readIdentity(a.here.at('data'))!.cluster).not.toBe(cluster);
+  expect((await fork(' --yes')).stderr).toContain('already belongs');
+  expect(await fork('2 --yes')).toMatchObject({ code: 0, stderr: '' });
+  expect(a.here.read('data/node.json.before-fork-1')).toBe(original);
+  await start();
+  expect(await call(nodes.ports[1]!, 'GET', 'key')).toBe('value');
 });
 
 test('the directory of a running node is rejected', async () => {
-  const { code, stderr } = await ask(
-    cluster,
-    'fork',
-    '--data-dir',
-    'data/1',
-    '--cluster-name',
-    'x',
-    '--yes',
-  );
+  const { code, stderr } = await fork(' --yes');
   expect([code, stderr]).toEqual([2, expect.stringContaining('another process')]);
 });

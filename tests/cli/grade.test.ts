@@ -49,14 +49,14 @@ test('gives points for each test of each scenario, and the pass rate', async () 
   const of = rows.reduce((sum, row) => sum + Number(row[3]), 0);
   expect(of).toBe(2 * (90 + 90));
   expect(lastLine).toMatch(
-    /^All 14 runs earned every point\. Again: \.\/Application grade testcases\/create\.conf .* --seeds 1\.\.2$/,
+    /^All 14 runs earned every point\. Rerun: \.\/Application grade testcases\/create\.conf .* --seeds 1\.\.2$/,
   );
   expect(stderr).toBe('');
   expect(code).toBe(0);
   expect(here.list()).toEqual([]);
 });
 
-test('says of every lost point what was expected and found, and what replays it', async () => {
+test('explains each lost point and prints a replay command', async () => {
   const { here } = a;
   here.write('short.conf', SHORT);
   here.write('x.conf', QUICK);
@@ -66,7 +66,7 @@ test('says of every lost point what was expected and found, and what replays it'
   expect(result.stdout).toMatch(/^x +create +6 +6 +100\.0 % *$/m);
   expect(result.stdout).toContain(
     '\nshort, T5, seed 4: 3 points lost\n' +
-      '  expected 3 or 4 fail lines for invalidKey from 285\n' +
+      '  expected 3 or 4 fail lines for invalidKey from time 285\n' +
       '  found    1\n' +
       '  missing  A [286] server: read fail at time 286, transID=n, key=invalidKey\n' +
       '           A [286] server: read fail at time 286, transID=n, key=invalidKey\n' +
@@ -110,7 +110,7 @@ test('--json prints one document with every lost point in it', async () => {
   }
 });
 
-test('--json of full marks exits with 0 and has lost nothing', async () => {
+test('--json with full marks exits with 0 and lists no lost points', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
   const result = await ask(here, 'grade', 'x.conf', '--seeds', '2', '--json');
@@ -118,7 +118,7 @@ test('--json of full marks exits with 0 and has lost nothing', async () => {
   expect(result.json()).toMatchObject({ runs: 2, passed: 2, lost: [] });
 });
 
-test('--part chooses what is graded and stands in the replay', async () => {
+test('--part selects the rubric and appears in the replay command', async () => {
   const { here } = a;
   here.write('x.conf', `${SHORT}SINGLE_FAILURE: 1\n`);
   expect((await ask(here, 'grade', 'x.conf', '--seeds', '1')).code).toBe(0);
@@ -128,7 +128,7 @@ test('--part chooses what is graded and stands in the replay', async () => {
   expect((await askCommand(here, store.replay)).lastLine).toContain('x earned 21 of 40 points.');
 });
 
-test('files of the same name are graded apart', async () => {
+test('files with the same name are graded separately', async () => {
   const { here } = a;
   here.write('read.conf', SHORT);
   const result = await ask(

@@ -1,4 +1,4 @@
-/** Nobody needs a cluster here: any store behind the server's protocol does. */
+/** `kv` against a RESP server with an in-memory store. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,6 +9,7 @@ import { KvSession } from '../../src/cli/commands/kv/kv-session';
 import { RespServer } from '../../src/server/resp/resp-server';
 import { ask } from '../support/ask-program';
 import { APPLICATION, folderPerTest } from '../support/cli-program';
+import { forbidConnections } from '../support/forbid-connections';
 import { freePort } from '../support/free-port';
 import { MapKeyValues } from '../support/map-key-values';
 import { withAnswers, withServer } from '../support/resp-servers';
@@ -17,7 +18,9 @@ import { FailingKeyValues } from '../support/scripted-key-values';
 const host = '127.0.0.1';
 const a = folderPerTest();
 
-/** Knows of a cluster. */
+afterEach(() => jest.restoreAllMocks());
+
+/** Adds a Cluster section to INFO. */
 class ClusterKeyValues extends FailingKeyValues {
   override info(): ReturnType<MapKeyValues['info']> {
     return { Cluster: { members: 'n1 n3', owners: 'n1 n2' } };
@@ -53,17 +56,17 @@ test.each([
 ])('%j', async (lines, expected) => {
   await withServer(new ClusterKeyValues(), async (port) => {
     const session = await KvSession.connect({ host, port });
-    const said: unknown[] = [];
-    for (const line of lines) said.push((await session.execute(line))?.text);
+    const results: unknown[] = [];
+    for (const line of lines) results.push((await session.execute(line))?.text);
     session.close();
-    expect(said).toEqual(expected);
+    expect(results).toEqual(expected);
   });
 });
 
-test('a server that asks for a password is told it, by load, too', async () => {
+test('kv and load authenticate with a password', async () => {
   const password = 'open sesame';
   writeFileSync(join(a.here.path, 'password'), `${password}\n`);
-  const answered = async (port: number) => {
+  const check = async (port: number) => {
     const server = { host, port };
     await expect(KvSession.connect(server)).rejects.toThrow('NOAUTH');
     const session = await KvSession.connect(server, { password });
@@ -71,21 +74,21 @@ test('a server that asks for a password is told it, by load, too', async () => {
     session.close();
     const flags = ['--host', host, '--port', String(port), '--ops', '10'];
     expect(await ask(a.here, 'load', ...flags)).toMatchObject({ code: 2 });
-    const told = await ask(a.here, 'load', ...flags, '--password-file', 'password');
-    expect(told).toMatchObject({ code: 0, stderr: '' });
+    const loaded = await ask(a.here, 'load', ...flags, '--password-file', 'password');
+    expect(loaded).toMatchObject({ code: 0, stderr: '' });
   };
-  await withServer(new MapKeyValues(), answered, { password });
+  await withServer(new MapKeyValues(), check, { password });
 });
 
 test.each([
-  ['put failed x', 1, 'the write failed, it had no effect: too few replicas'],
+  ['put failed x', 1, 'the write failed and had no effect: too few replicas'],
   ['put unknown x', 1, 'the write may or may not have taken effect: too few replicas'],
   ['get unknown', 1, 'the value could not be read: too few replicas'],
-  ['set k v', 2, '"set" is none of put, get, delete, info, help, exit'],
-  ['toString', 2, '"toString" is none of put, get, delete, info, help, exit'],
-  ['put k', 2, 'type put KEY VALUE'],
-  ['get', 2, 'type get KEY'],
-  ['get a b', 2, 'type get KEY'],
+  ['set k v', 2, 'unknown command "set"; use one of put, get, delete, info, help, exit'],
+  ['toString', 2, 'unknown command "toString"; use one of put, get, delete, info, help, exit'],
+  ['put k', 2, 'usage: put KEY VALUE'],
+  ['get', 2, 'usage: get KEY'],
+  ['get a b', 2, 'usage: get KEY'],
 ])('%s is an error', async (line, exitCode, problem) => {
   await withServer(new ClusterKeyValues(), async (port) => {
     const session = await KvSession.connect({ host, port });
@@ -94,7 +97,7 @@ test.each([
   });
 });
 
-test('where the server has gone it says so, and finds it when it is back', async () => {
+test('reports a lost server and reconnects when it returns', async () => {
   const store = new MapKeyValues();
   const first = new RespServer(store);
   const { port } = await first.listen(0, host);
@@ -103,7 +106,7 @@ test('where the server has gone it says so, and finds it when it is back', async
   await first.close();
   const gone = await session.execute('get k');
   expect(gone?.exitCode).toBe(1);
-  expect(gone?.text).toMatch(/nothing was done. The next command connects again.$/);
+  expect(gone?.text).toMatch(/the command had no effect\. The next command will reconnect\.$/);
   const second = new RespServer(store);
   await second.listen(port, host);
   expect(await session.execute('get k')).toEqual({ text: '  VALUE: v', exitCode: 0 });
@@ -112,27 +115,27 @@ test('where the server has gone it says so, and finds it when it is back', async
 });
 
 test.each([
-  ['put k v', 'it may or may not have taken effect'],
-  ['delete k', 'it may or may not have taken effect'],
-  ['get k', 'nothing was done'],
-])('%s, and then no answer: %s', async (line, outcome) => {
+  ['put k v', 'the command may or may not have taken effect'],
+  ['delete k', 'the command may or may not have taken effect'],
+  ['get k', 'the command had no effect'],
+])('%s without a reply: %s', async (line, outcome) => {
   await withAnswers(['+PONG\r\n'], async (port) => {
     const session = await KvSession.connect({ host, port });
-    expect((await session.execute(line))?.text).toContain(`the connection was lost; ${outcome}`);
+    expect((await session.execute(line))?.text).toContain(`connection lost; ${outcome}`);
   });
 });
 
 /** Pipes lines into the program. */
 async function piped(port: number, lines: string | Buffer): Promise<unknown[]> {
   const child = spawn(process.execPath, [APPLICATION, 'kv', '--port', String(port)]);
-  // It may refuse before it has read all.
+  // The program may exit before it has read all input.
   child.stdin.on('error', () => undefined).end(lines);
-  const said = Promise.all([text(child.stdout), text(child.stderr)]);
+  const results = Promise.all([text(child.stdout), text(child.stderr)]);
   const [code] = (await once(child, 'close')) as [number];
-  return [code, ...(await said)];
+  return [code, ...(await results)];
 }
 
-test('what is piped in is done in order, and the exit code tells the worst', async () => {
+test('piped commands run in order, and the exit code reflects the worst result', async () => {
   await withServer(new FailingKeyValues(), async (port) => {
     expect(await piped(port, 'put k v\r\nget k')).toEqual([0, '  OK\n  VALUE: v\n', '']);
     expect(await piped(port, 'get failed\nget k\nexit\nget k\n')).toEqual([
@@ -141,23 +144,28 @@ test('what is piped in is done in order, and the exit code tells the worst', asy
       '  ERROR: the value could not be read: too few replicas\n',
     ]);
     const latin = Buffer.from('put k \xe9\n', 'latin1');
-    expect(await piped(port, latin)).toEqual([2, '', 'line 1: not UTF-8\n']);
+    expect(await piped(port, latin)).toEqual([2, '', 'line 1: is not valid UTF-8\n']);
     const endless = Buffer.alloc(3_000_000, 'x');
-    expect(await piped(port, endless)).toEqual([2, '', 'line 1: longer than 2097152 bytes\n']);
+    expect(await piped(port, endless)).toEqual([
+      2,
+      '',
+      'line 1: exceeds the limit of 2097152 bytes\n',
+    ]);
   });
 });
 
 test.each([
-  [['--port', '0'], '--port: cannot be "0": a whole number from 1 to 65535'],
-  [['get', 'k'], 'get: kv takes flags alone; see ./Application kv --help'],
-])('%j is refused', async (args, problem) => {
+  [['--port', '0'], '--port: must be an integer from 1 to 65535, got "0"'],
+  [['get', 'k'], 'get: kv takes no positional arguments; see ./Application kv --help'],
+])('rejects %j', async (args, problem) => {
+  forbidConnections();
   expect(await ask(a.here, 'kv', ...args)).toMatchObject({ code: 2, stderr: `${problem}\n` });
 });
 
-test('where no node answers it says how to start some', async () => {
+test('suggests starting a cluster if the connection is refused', async () => {
   const port = await freePort();
   const { code, stderr } = await ask(a.here, 'kv', '--port', String(port));
-  const refused = `localhost:${port}: nobody listens there`;
-  expect(stderr).toBe(`${refused}; to start nodes here: ./Application cluster\n`);
+  const refused = `localhost:${port}: connection refused`;
+  expect(stderr).toBe(`${refused}; to start a local cluster, run: ./Application cluster\n`);
   expect(code).toBe(2);
 });

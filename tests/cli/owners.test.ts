@@ -1,18 +1,19 @@
-import { readIdentity } from '../../src/server/host/identity-file';
 import type { OwnerChange, RingControl, RingOutcome } from '../../src/server/admin/ring-control';
 import { ask } from '../support/ask-program';
-import { CA, OF_NODE } from '../support/certificates';
 import { folderPerTest } from '../support/cli-program';
+import { forbidConnections } from '../support/forbid-connections';
 import { freePort } from '../support/free-port';
 import { MapKeyValues } from '../support/map-key-values';
-import { RealNodes } from '../support/real-nodes';
 import { withServer } from '../support/resp-servers';
 
 const a = folderPerTest();
 
-/** A ring that answers so, and is in one state after the other. */
+afterEach(() => jest.restoreAllMocks());
+
+/** A stub ring with a fixed outcome for changes and a scripted sequence of statuses. */
 class ScriptedRing implements RingControl {
-  readonly asked: OwnerChange[] = [];
+  readonly changes: OwnerChange[] = [];
+  readonly forced: (readonly string[])[] = [];
 
   constructor(
     private readonly outcome: RingOutcome,
@@ -24,24 +25,25 @@ class ScriptedRing implements RingControl {
   }
 
   change(change: OwnerChange, done: (outcome: RingOutcome) => void): void {
-    this.asked.push(change);
+    this.changes.push(change);
     done(this.outcome);
   }
 
-  planForce(): never {
-    throw new Error('forced changes are tested on real nodes');
+  planForce(): ReturnType<RingControl['planForce']> {
+    return { outcome: 'planned', warnings: ['Writes may be lost.'] };
   }
 
-  force(): never {
-    this.planForce();
+  force(ids: readonly string[], done: (outcome: RingOutcome) => void): void {
+    this.forced.push(ids);
+    done(this.outcome);
   }
 }
 
-const WHOLE = { members: 'node1 node10 node2', owners: 'node1 node2 node10' };
-const MOVING = { ...WHOLE, movement: 'node2 goes', movement_waits_for: 'node1 node3' };
+const STABLE = { members: 'node1 node10 node2', owners: 'node1 node2 node10' };
+const MOVING = { ...STABLE, movement: 'node2 goes', movement_waits_for: 'node1 node3' };
 
-/** What the command prints of a ring, without where the node listens. */
-async function said(ring: RingControl, ...words: string[]) {
+/** Runs `owners` against a stub ring, and strips the server address from errors. */
+async function runOwners(ring: RingControl, ...words: string[]) {
   let result = {};
   await withServer(
     new MapKeyValues(),
@@ -55,104 +57,98 @@ async function said(ring: RingControl, ...words: string[]) {
 }
 
 test.each([
-  [WHOLE, 'All owners are up, and nothing changes.'],
-  [MOVING, 'node2 goes: keys are copied to node1 node3 (down)'],
+  [STABLE, 'All owners are up, and no ring change is in progress.'],
+  [MOVING, 'Ring change (remove node2): streaming keys to node1 node3 (down)'],
   [
     { ...MOVING, next_movements: 'node4 comes for node1, node5 comes' },
-    'node2 goes: keys are copied to node1 node3 (down); then node4 comes for node1, node5 comes',
+    'Ring change (remove node2): streaming keys to node1 node3 (down); queued: replace node1 with node4, add node5',
   ],
   [
-    { ...WHOLE, members: 'node1 node2' },
-    'Down: node10. Places are kept: start again what can be, replace the rest.',
+    { ...STABLE, members: 'node1 node2' },
+    'Down: node10. These nodes keep their token ranges; restart or replace them.',
   ],
 ])('%j: %s', async (state, verdict) => {
-  const told = await said(new ScriptedRing({ outcome: 'begun' }, [state]));
-  const down = state.members === WHOLE.members ? 'up   ' : 'down ';
-  expect(told).toEqual({
+  const result = await runOwners(new ScriptedRing({ outcome: 'begun' }, [state]));
+  const down = state.members === STABLE.members ? 'up   ' : 'down ';
+  expect(result).toEqual({
     code: 0,
     stdout: `node    state  ring\nnode1   up     owner\nnode2   up     owner\nnode10  ${down}  owner\n${verdict}\n`,
     stderr: '',
   });
 });
 
-test('a change is followed to its end, each state told once', async () => {
-  const end = { ...WHOLE, owners: 'node1 node10' };
+test('follows a change to completion, printing each state once', async () => {
+  const end = { ...STABLE, owners: 'node1 node10' };
   const ring = new ScriptedRing({ outcome: 'begun' }, [MOVING, MOVING, end]);
-  expect(await said(ring, 'remove', 'node2')).toEqual({
+  expect(await runOwners(ring, 'remove', 'node2')).toEqual({
     code: 0,
     stdout:
-      'node2 is to go for good; the others get what it has.\n' +
-      'Ctrl-C ends this command, not the change.\n' +
-      'node2 goes: keys are copied to node1 node3 (down)\n' +
-      'node2 owns nothing any more: stop it; its folder can go.\n',
+      'Removing node2 from the ring and streaming its data to the other owners.\n' +
+      'Press Ctrl-C to stop waiting; the ring change will continue.\n' +
+      'Ring change (remove node2): streaming keys to node1 node3 (down)\n' +
+      'node2 is no longer an owner. You can stop it and delete its data directory.\n',
     stderr: '',
   });
-  expect(ring.asked).toEqual([{ kind: 'remove', member: 'node2' }]);
+  expect(ring.changes).toEqual([{ kind: 'remove', member: 'node2' }]);
 });
 
-test('one that comes to nothing is told of', async () => {
-  const ring = new ScriptedRing({ outcome: 'begun' }, [WHOLE]);
-  expect(await said(ring, 'replace', 'node1', 'node4')).toMatchObject({
+test('reports an aborted change', async () => {
+  const ring = new ScriptedRing({ outcome: 'begun' }, [STABLE]);
+  expect(await runOwners(ring, 'replace', 'node1', 'node4')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('was given up') as string,
+    stderr: expect.stringContaining('The ring change was aborted') as string,
   });
-  expect(ring.asked).toEqual([{ kind: 'replace', replaced: 'node1', member: 'node4' }]);
+  expect(ring.changes).toEqual([{ kind: 'replace', replaced: 'node1', member: 'node4' }]);
 });
 
 test.each<[RingOutcome, number]>([
-  [{ outcome: 'refused', reason: 'too few owners would be left' }, 2],
-  [{ outcome: 'unknown', reason: 'most owners have to agree' }, 3],
-])('%j ends with exit code %d', async (outcome, code) => {
-  const told = await said(new ScriptedRing(outcome, [WHOLE]), 'remove', 'node2');
+  [{ outcome: 'refused', reason: 'too few owners would remain' }, 2],
+  [{ outcome: 'unknown', reason: 'the owners have not agreed yet' }, 3],
+])('%j exits with code %d', async (outcome, code) => {
+  const result = await runOwners(new ScriptedRing(outcome, [STABLE]), 'remove', 'node2');
   const { reason } = outcome as { reason: string };
-  expect(told).toEqual({ code, stdout: '', stderr: `${reason}\n` });
+  expect(result).toEqual({ code, stdout: '', stderr: `${reason}\n` });
 });
 
 test.each([
-  [['leave', 'node1'], '"leave": none of add, remove, replace, force-remove, reset-votes'],
-  [['force-remove'], 'force-remove: needs ids of nodes: ./Application owners force-remove NODE...'],
-  [['reset-votes', 'node1'], 'reset-votes: takes no node ids'],
+  [
+    ['leave', 'node1'],
+    '"leave": unknown subcommand; use one of add, remove, replace, force-remove, reset-votes',
+  ],
+  [
+    ['force-remove'],
+    'force-remove: wrong number of node IDs; usage: ./Application owners force-remove NODE...',
+  ],
+  [['reset-votes', 'node1'], 'reset-votes: takes no node IDs'],
   [['remove', 'node1', '--yes'], '--yes: applies only to force-remove and reset-votes'],
-  [['replace', 'node1'], 'replace: needs ids of nodes: ./Application owners replace OLD NEW'],
-  [['--port', '0'], '--port: cannot be "0": a whole number from 1 to 65535'],
-])('%j is refused', async (words, problem) => {
+  [
+    ['replace', 'node1'],
+    'replace: wrong number of node IDs; usage: ./Application owners replace OLD NEW',
+  ],
+  [['--port', '0'], '--port: must be an integer from 1 to 65535, got "0"'],
+])('rejects %j', async (words, problem) => {
+  forbidConnections();
   expect(await ask(a.here, 'owners', ...words)).toMatchObject({ code: 2, stderr: `${problem}\n` });
 });
 
-test('where no node answers it says so', async () => {
+test('reports a refused connection', async () => {
   const { code, stderr } = await ask(a.here, 'owners', '--port', String(await freePort()));
-  expect([code, stderr]).toEqual([2, expect.stringContaining('nobody listens there')]);
+  expect([code, stderr]).toEqual([2, expect.stringContaining('connection refused')]);
 });
 
-test('a spare takes the place of an owner, which then serves clients and owns nothing', async () => {
-  const nodes = new RealNodes();
-  try {
-    a.here.write('password', 'of clients\n');
-    a.here.write('ca.pem', CA.toString());
-    const access = { password: 'of clients', certificates: OF_NODE };
-    const first = await nodes.start(1, access);
-    const second = await nodes.start(2, access);
-    const directory = a.here.at('spare');
-    await nodes.start(3, { ...access, directory, isSpare: true });
-    const until = async (isSo: () => boolean) => {
-      while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 20));
-    };
-    await until(() => second.status().ring!.owners.join(' ') === 'n1 n2');
-    await until(() => second.status().members.length === 3);
-    // From then on it does not ask to be one.
-    await until(() => readIdentity(directory)!.isMember);
-    expect(second.status().ring!.owners).toEqual(['n1', 'n2']);
-    const port = String(nodes.ports[1]);
-    const node = ['--host', '127.0.0.1', '--port', port, '--tls-ca', 'ca.pem'];
-    const refused = await ask(a.here, 'owners', ...node);
-    expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('NOAUTH') as string });
-    const flags = [...node, '--password-file', 'password'];
-    const { code, stdout } = await ask(a.here, 'owners', 'replace', 'node2', 'node3', ...flags);
-    expect(stdout).toContain('node3 is an owner; node2 is none any more: stop it;');
-    expect(code).toBe(0);
-    expect(first.status().ring!.owners).toEqual(['n1', 'n3']);
-    expect((await ask(a.here, 'owners', ...flags)).stdout).toMatch(/^node2 +up +owns nothing$/m);
-  } finally {
-    await nodes.end();
-  }
-}, 30_000);
+test('a forced change prints its warnings, and runs only once confirmed', async () => {
+  const ring = new ScriptedRing({ outcome: 'begun' }, [{ members: 'node1', owners: 'node1' }]);
+  const words = ['force-remove', 'node2', 'node3'];
+  expect(await runOwners(ring, ...words)).toMatchObject({
+    code: 2,
+    stdout: 'Writes may be lost.\n',
+  });
+  expect(ring.forced).toEqual([]);
+  expect(await runOwners(ring, ...words, '--yes')).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(
+      /^Writes may be lost\.\n.*Removed from the ring: node2 node3\.\n$/s,
+    ) as string,
+  });
+  expect(ring.forced).toEqual([['node2', 'node3']]);
+});

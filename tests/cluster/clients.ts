@@ -1,4 +1,4 @@
-/** Clients of a cluster that write, read and delete a few keys, and keep a ledger of what they asked and were told. */
+/** Concurrent clients that read, write and delete a few keys, and record the history. */
 
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import type { RandomRoot, Stream } from '../../src/simulation/random';
@@ -7,9 +7,12 @@ import type { Operation } from './linearizable';
 export interface Entry extends Operation {
   readonly key: string;
   readonly client: number;
-  /** Of the node that was asked. */
+  /** Port of the node that received the request. */
   readonly port: number;
-  /** Who deletes what is not there has read that. */
+  /**
+   * The command that was sent. It differs from `kind` for a DEL of a missing key, which counts as a
+   * read.
+   */
   readonly command: keyof typeof COMMANDS;
 }
 
@@ -18,38 +21,41 @@ interface Connection {
   readonly client: RespClient;
 }
 
-/** A value, or nothing where that is what was found; or what is known of a write that was not acknowledged. */
+/**
+ * The value in a successful reply (undefined for a missing key), or the outcome of a failed
+ * request.
+ */
 type Told = { readonly value: string | undefined } | 'no effect' | 'unknown';
 
 const COMMANDS = { read: 'GET', put: 'SET', delete: 'DEL' } as const;
-/** Few, so that clients meet. */
+/** Few keys, so that operations conflict. */
 const KEYS = ['a', 'b', 'c', 'd', 'e'];
-/** Written only by incidents, so that no later write hides their loss or return. */
+/** Written only by faults, so that no later write hides a lost or resurrected value. */
 const COLD_KEYS = Array.from({ length: 20 }, (_, i) => `cold${i}`);
 /** Every second write has this TTL, which outlasts any trial. */
 export const TTL_SECONDS = 30 * 86_400;
-/** As likely as each other. */
+/** Sampled uniformly, so repeats act as weights. */
 const KINDS = ['read', 'read', 'read', 'read', 'put', 'put', 'put', 'delete'] as const;
-/** Between two operations of a client, at most: others come between, and the machine is not all theirs. */
+/** Maximum pause between a client's operations. It varies the interleaving and limits CPU use. */
 const PAUSE_MS = 10;
 const LOOK_MS = 10;
-/** For answers to come, on a machine however slow. */
+/** Time limit for a batch of responses; generous enough for a slow machine. */
 const PATIENCE_MS = 120_000;
 
 export class Clients {
   private answers = 0;
   private ledger: Entry[] = [];
-  /** Questions and answers so far. */
+  /** Logical clock that advances on every request and response. */
   private moments = 0;
   private puts = 0;
   private readonly connections = new Map<number, Connection>();
-  /** Per client what it asked last, and what came of it. */
+  /** Each client's latest request and its outcome, for error messages. */
   private readonly last = new Map<number, string>();
   private readonly chances: readonly Stream[];
   private isWorking = false;
   private working: Promise<unknown> = Promise.resolve();
 
-  /** @param ports of nodes that are to answer now */
+  /** @param ports returns the ports of the nodes that should be serving */
   constructor(
     count: number,
     random: RandomRoot,
@@ -63,8 +69,8 @@ export class Clients {
     this.working = Promise.all(this.chances.map((chance, i) => this.work(i + 1, chance)));
   }
 
-  /** Resolves once they had so many more answers. */
-  async goOn(count: number): Promise<void> {
+  /** Resolves after `count` more operations have succeeded. */
+  async waitForOperations(count: number): Promise<void> {
     const wanted = this.answers + count;
     const until = performance.now() + PATIENCE_MS;
     while (this.answers < wanted) {
@@ -76,17 +82,17 @@ export class Clients {
 
   private get silence(): string {
     const last = [...this.last].map(([client, what]) => `  client ${client} ${what}`);
-    return ['clients have no answers any more:', ...last].join('\n');
+    return ['timed out waiting for successful responses; latest requests:', ...last].join('\n');
   }
 
-  /** Resolves once nothing is under way, with all that was asked since the last time. */
+  /** Waits for requests in flight, and returns the history since the previous call. */
   async pause(): Promise<readonly Entry[]> {
     this.isWorking = false;
     await this.working;
     return this.ledger.splice(0);
   }
 
-  /** Whoever is connected to this node waits for it no longer. */
+  /** Closes the client connections to a node, abandoning their requests. */
   hangUp(port: number): void {
     for (const connection of this.connections.values()) {
       if (connection.port === port) connection.client.close();
@@ -113,11 +119,11 @@ export class Clients {
       if (connection !== undefined) await this.ask(connection, number, key, kind);
       await new Promise((resolve) => setTimeout(resolve, chance.below(PAUSE_MS)));
     }
-    // Next time they spread on all nodes again.
+    // Disconnect, so that the next round spreads the clients over all nodes again.
     this.connections.get(number)?.client.close();
   }
 
-  /** To another node where the last one went away; undefined where nobody answers. */
+  /** Reuses the client's connection or connects to a random node. Returns undefined on failure. */
   private async connectionOf(number: number, chance: Stream): Promise<Connection | undefined> {
     const known = this.connections.get(number);
     if (known?.client.isConnected === true) return known;
@@ -141,9 +147,9 @@ export class Clients {
     asked: Operation['kind'],
   ): Promise<void> {
     const written = asked === 'put' ? `${client}.${++this.puts}` : undefined;
-    const askedAt = this.moments++;
-    const question = `asked port ${port} to ${asked} ${key}`;
-    this.last.set(client, `${question}, and waits`);
+    const invokedAt = this.moments++;
+    const question = `sent ${COMMANDS[asked]} ${key} to port ${port}`;
+    this.last.set(client, `${question}: pending`);
     const ttl = this.puts % 2 === 0 ? ['EX', String(TTL_SECONDS)] : [];
     const told = await answerTo(
       connection,
@@ -151,18 +157,18 @@ export class Clients {
       key,
       written === undefined ? [] : [written, ...ttl],
     );
-    this.last.set(client, `${question}: ${typeof told === 'string' ? told : 'answered'}`);
+    this.last.set(client, `${question}: ${typeof told === 'string' ? told : 'ok'}`);
     const now = this.moments++;
     if (told === 'no effect' || (told === 'unknown' && asked === 'read')) return;
-    const entry = { key, client, port, command: asked, askedAt };
+    const entry = { key, client, port, command: asked, invokedAt };
     if (told === 'unknown') {
-      this.ledger.push({ ...entry, kind: asked, answeredAt: Infinity, value: written });
+      this.ledger.push({ ...entry, kind: asked, completedAt: Infinity, value: written });
       return;
     }
     this.answers++;
     const kind = asked === 'delete' && told.value === undefined ? 'read' : asked;
     const value = kind === 'read' ? told.value : written;
-    this.ledger.push({ ...entry, kind, answeredAt: now, value });
+    this.ledger.push({ ...entry, kind, completedAt: now, value });
   }
 }
 
@@ -179,7 +185,7 @@ async function answerTo(
     if (!isError) return { value: kind === 'delete' && text === '0' ? undefined : text };
     if (text?.startsWith('UNAVAILABLE') === true) return 'no effect';
     if (text?.startsWith('UNKNOWN') === true) return 'unknown';
-    throw new Error(`${words.join(' ')} was answered with ${text}`);
+    throw new Error(`unexpected reply to ${words.join(' ')}: ${text}`);
   } catch (error) {
     if (error instanceof ConnectionError) return 'unknown';
     throw error;

@@ -1,64 +1,65 @@
-/** What befalls the nodes of a cluster while it has clients. */
+/** The faults that are injected while clients use the cluster. */
 
 import type { Stream } from '../../src/simulation/random';
 import { type Clients, TTL_SECONDS } from './clients';
 import type { NodeProcess } from './node-process';
 
-/** What a fault has to do with. */
 interface Scene {
   readonly node: NodeProcess;
   readonly others: readonly NodeProcess[];
   readonly clients: Clients;
-  /** Makes a place for one more node. */
-  readonly newcomer: () => Promise<NodeProcess>;
-  /** Resolves once clients had some more answers. */
-  readonly goOn: () => Promise<void>;
+  /** Allocates ports and a data directory for an additional node. */
+  readonly addNode: () => Promise<NodeProcess>;
+  /** Resolves after the clients have completed one more phase of operations. */
+  readonly waitForOperations: () => Promise<void>;
 }
 
 export interface Step {
   readonly fault: keyof typeof FAULTS;
-  /** Which node, from 1. */
+  /** Number of the target node, starting at 1. */
   readonly node: number;
-  /** How many answers clients have while it lasts. */
-  readonly answers: number;
+  /** Duration of each phase of the fault, in successful client operations. */
+  readonly operations: number;
 }
 
-/** Beyond every TTL. */
+/** Longer than every TTL. */
 const JUMP_MS = 2 * TTL_SECONDS * 1000;
-/** What /healthz says during a rebuild. */
-const REBUILDING = /lacks what it has lost/;
+/** The /healthz response during a rebuild. */
+const REBUILDING = /^rebuilding lost data/;
+/** The /healthz response while a node's clock is skewed. */
+const CLOCK_SKEWED = /^clock is .* (ahead of|behind) the cluster$/;
 
 export const FAULTS = {
-  killed: async ({ node, goOn }: Scene) => {
+  killed: async ({ node, waitForOperations }: Scene) => {
     await node.end('SIGKILL');
-    await goOn();
+    await waitForOperations();
     node.start();
   },
-  'killed twice': async ({ node, goOn }: Scene) => {
+  'killed twice': async ({ node, waitForOperations }: Scene) => {
     await node.end('SIGKILL');
-    await goOn();
+    await waitForOperations();
     node.start();
-    await goOn();
-    // Wherever it is by now: it may still read what it has.
+    await waitForOperations();
+    // The second kill may interrupt WAL replay.
     await node.end('SIGKILL');
     node.start();
   },
-  stopped: async ({ node, goOn }: Scene) => {
+  stopped: async ({ node, waitForOperations }: Scene) => {
     await node.end('SIGTERM');
-    await goOn();
+    await waitForOperations();
     node.start();
   },
-  /** What it was asked before it does after all, when its clients have long asked others. */
-  paused: async ({ node, clients, goOn }: Scene) => {
+  /** On resume, the node executes stale requests whose clients have moved to other nodes. */
+  paused: async ({ node, clients, waitForOperations }: Scene) => {
     node.pause();
     clients.hangUp(node.port);
-    await goOn();
+    await waitForOperations();
     node.resume();
   },
-  'without its folder': loseDirectory,
+  'data directory wiped': loseDirectory,
   /** The node that created the cluster must not create another. */
   'first node wiped': loseDirectory,
-  'restored from an old copy': async ({ node, others, clients, goOn }: Scene) => {
+  'restored from an old backup': async ({ node, others, clients, waitForOperations }: Scene) => {
     const { port } = others[0]!;
     await clients.askEach(port, 'put');
     await node.end('SIGTERM');
@@ -66,64 +67,69 @@ export const FAULTS = {
     node.start();
     await node.well();
     await clients.askEach(port, 'delete');
-    await goOn();
+    await waitForOperations();
     await node.end('SIGKILL');
     node.restoreFrom(copy);
     node.start();
     await node.reports(REBUILDING);
   },
-  cloned: async ({ node, goOn }: Scene) => {
+  cloned: async ({ node, waitForOperations }: Scene) => {
     node.pause();
     const clone = await node.copy();
     node.resume();
     await node.well();
     clone.start();
     try {
-      await Promise.all([clone.rejected(), goOn()]);
+      await Promise.all([clone.rejected(), waitForOperations()]);
     } finally {
       await clone.end('SIGKILL');
     }
     clone.loseFolder();
   },
-  'on a new port': async ({ node, goOn }: Scene) => {
+  'restarted on a new port': async ({ node, waitForOperations }: Scene) => {
     await node.end('SIGKILL');
-    await goOn();
+    await waitForOperations();
     await node.changePort();
     node.start();
   },
-  'on new ports with all others': async ({ node, others }: Scene) => {
+  'all nodes restarted on new ports': async ({ node, others }: Scene) => {
     const all = [node, ...others];
     await Promise.all(all.map((each) => each.end('SIGKILL')));
     for (const each of all) await each.changePort();
     for (const each of all) each.start();
   },
-  'clock ahead and back': (scene: Scene) => jumpClock(scene, JUMP_MS),
-  'clock behind and back': (scene: Scene) => jumpClock(scene, -JUMP_MS),
-  'out of room': async ({ node, goOn }: Scene) => {
+  'clock jumped forward': (scene: Scene) => jumpClock(scene, JUMP_MS),
+  'clock jumped backward': (scene: Scene) => jumpClock(scene, -JUMP_MS),
+  'disk full': async ({ node, waitForOperations }: Scene) => {
     await node.end('SIGTERM');
     node.start({ isFull: true });
     await node.well();
-    await goOn();
-    // It goes on without storing anything.
+    await waitForOperations();
+    // The node must stay up although its disk writes fail.
     await node.well();
     await node.end('SIGTERM');
     node.start();
   },
-  'killed with all others': async ({ node, others }: Scene) => {
+  'all nodes killed': async ({ node, others }: Scene) => {
     const all = [node, ...others];
     await Promise.all(all.map((each) => each.end('SIGKILL')));
     for (const each of all) each.start();
   },
-  /** And once more while that one goes for good. */
-  'killed while another joins': async ({ node, others, newcomer, goOn }: Scene) => {
+  /** Kills the node a second time while the new node is being removed from the ring. */
+  'killed while another node joins': async ({
+    node,
+    others,
+    addNode,
+    waitForOperations,
+  }: Scene) => {
     const { port } = others[0]!;
-    const other = await newcomer();
+    const other = await addNode();
     other.start();
     await node.end('SIGKILL');
-    await goOn();
+    await waitForOperations();
     node.start();
     await other.well();
-    await goOn();
+    await waitForOperations();
     const restart = async () => {
       await node.end('SIGKILL');
       node.start();
@@ -133,35 +139,38 @@ export const FAULTS = {
   },
 } satisfies Record<string, (scene: Scene) => Promise<void>>;
 
-async function loseDirectory({ node, goOn }: Scene): Promise<void> {
+async function loseDirectory({ node, waitForOperations }: Scene): Promise<void> {
   await node.end('SIGKILL');
-  await goOn();
+  await waitForOperations();
   node.loseFolder();
   node.start();
 }
 
 /** Clients keep using the node while its clock is wrong. */
-async function jumpClock({ node, others, clients, goOn }: Scene, offsetMs: number): Promise<void> {
+async function jumpClock(
+  { node, others, clients, waitForOperations }: Scene,
+  offsetMs: number,
+): Promise<void> {
   await clients.askEach(node.port, 'put');
   node.setClockOffset(offsetMs);
-  await node.reports(/clock/);
+  await node.reports(CLOCK_SKEWED);
   for (const { port } of [node, ...others]) await clients.askEach(port, 'read');
-  await goOn();
+  await waitForOperations();
   node.setClockOffset(0);
 }
 
 const NAMES = Object.keys(FAULTS) as (keyof typeof FAULTS)[];
 const ANSWERS_MAX = 3000;
 
-/** All faults, in any order, again and again. */
+/** An endless fault schedule. Each round contains every fault once, in random order. */
 export function* planOf(chance: Stream, nodes: number): Generator<Step, never> {
   for (;;) {
     const left = [...NAMES];
     while (left.length > 0) {
       const [fault] = left.splice(chance.below(left.length), 1);
-      const answers = chance.integer(1, ANSWERS_MAX);
+      const operations = chance.integer(1, ANSWERS_MAX);
       const node = fault === 'first node wiped' ? 1 : chance.integer(1, nodes);
-      yield { fault: fault!, node, answers };
+      yield { fault: fault!, node, operations };
     }
   }
 }

@@ -1,11 +1,14 @@
 import { KeyJudge, type Operation } from './linearizable';
 
-/** Operations as they follow each other: `put a`, `read a`, `read` of nothing, `delete`; `?` has no known end. */
+/**
+ * Checks a sequential history and returns the index of the first violation, or -1. A bare `read`
+ * finds no value, and `?` marks an unknown outcome.
+ */
 function judged(judge: KeyJudge, ...words: readonly string[]): number {
   const operations = words.map((text, i): Operation => {
     const [kind, value] = text.replace('?', '').split(' ');
-    const answeredAt = text.endsWith('?') ? Infinity : 2 * i + 1;
-    return { kind: kind as Operation['kind'], askedAt: 2 * i, answeredAt, value };
+    const completedAt = text.endsWith('?') ? Infinity : 2 * i + 1;
+    return { kind: kind as Operation['kind'], invokedAt: 2 * i, completedAt, value };
   });
   const wrong = judge.judge(operations);
   return wrong === undefined ? -1 : operations.indexOf(wrong);
@@ -13,27 +16,27 @@ function judged(judge: KeyJudge, ...words: readonly string[]): number {
 
 const operation = (
   kind: Operation['kind'],
-  askedAt: number,
-  answeredAt: number,
+  invokedAt: number,
+  completedAt: number,
   value?: string,
-): Operation => ({ kind, askedAt, answeredAt, value });
+): Operation => ({ kind, invokedAt, completedAt, value });
 
 test.each([
   ['an acknowledged write is lost', ['put a', 'read'], 1],
-  ['an old value comes back', ['put a', 'put b', 'read a'], 2],
-  ['a deleted value comes back', ['put a', 'delete', 'read a'], 2],
-  ['a value that nobody wrote', ['read a'], 0],
+  ['a stale read', ['put a', 'put b', 'read a'], 2],
+  ['a deleted value is resurrected', ['put a', 'delete', 'read a'], 2],
+  ['a value that was never written', ['read a'], 0],
   [
-    'a write that may have happened is seen, and then not',
+    'an indeterminate write is read and then disappears',
     ['put a', 'put b?', 'read b', 'read a'],
     3,
   ],
   [
-    'one delete that may have happened explains one loss',
+    'one indeterminate delete cannot explain two lost values',
     ['put a', 'delete?', 'read', 'put b', 'read'],
     4,
   ],
-])('is found: %s', (_, words, wrong) => {
+])('detects a violation: %s', (_, words, wrong) => {
   expect(judged(new KeyJudge(), ...words)).toBe(wrong);
 });
 
@@ -42,11 +45,11 @@ test.each([
   [['put a', 'put b?', 'read a', 'read a', 'read b', 'read b']],
   [['put a', 'delete?', 'read a', 'read', 'read', 'put b', 'read b']],
   [['put a', 'delete?', 'delete?', 'put b', 'read', 'put c', 'read', 'read']],
-])('is right: %j', (words) => {
+])('accepts %j', (words) => {
   expect(judged(new KeyJudge(), ...words)).toBe(-1);
 });
 
-test('writes of one time may take any order, but the same one for all who read', () => {
+test('concurrent writes may take effect in any order, but all readers must see the same order', () => {
   const writes = [operation('put', 0, 10, 'a'), operation('put', 1, 9, 'b')];
   const reads = (...values: string[]) =>
     values.map((value, i) => operation('read', 20 + 2 * i, 21 + 2 * i, value));
@@ -56,7 +59,7 @@ test('writes of one time may take any order, but the same one for all who read',
   expect(new KeyJudge().judge([...writes, first!, second!])).toBe(second);
 });
 
-test('a read may see a write that goes on, and whoever reads later has to', () => {
+test('once a read sees a write in flight, later reads must see it too', () => {
   const put = operation('put', 0, 9, 'a');
   const early = operation('read', 1, 2, 'a');
   expect(new KeyJudge().judge([put, early, operation('read', 3, 4, 'a')])).toBeUndefined();
@@ -65,7 +68,7 @@ test('a read may see a write that goes on, and whoever reads later has to', () =
   expect(new KeyJudge().judge([put, late])).toBeUndefined();
 });
 
-test('it goes on with what it knows', () => {
+test('state carries over between batches', () => {
   const judge = new KeyJudge();
   expect(judged(judge, 'put a', 'put late?')).toBe(-1);
   expect(judge.values).toEqual(['a']);

@@ -1,52 +1,54 @@
 /**
- * Judges what clients saw of one key: whether there is an order of all operations, each at some moment between its
- * question and its answer, in which every read gives what was written last (linearizability: Herlihy and Wing, 1990).
- * The check of simulations, `src/analysis/checks/trackers/stale-read-detector.ts`, asks for less: a delete that may have happened explains
- * every later read of nothing, and reads may alternate between writes of one time.
+ * Checks the history of one key for linearizability (Herlihy and Wing, 1990): each operation must
+ * appear to take effect at one instant between its request and its response, and each read must
+ * return the latest write.
  *
- * The search keeps what may be so after each answer ("just in time": Lowe, 2017). It relies on no value being written
- * twice. A write of unknown end is placed where somebody reads what it left, or nowhere: anywhere else it changes
- * nothing that anybody sees.
+ * This is stricter than the simulator's stale-read detector, which lets one indeterminate delete
+ * explain every later empty read, and lets reads alternate between concurrent writes.
+ *
+ * The search tracks the set of possible states after each response (just-in-time linearization;
+ * Lowe, 2017). It requires unique values. An indeterminate write is linearized only if a read
+ * observes it, because otherwise it cannot affect the result.
  */
 
 export interface Operation {
   readonly kind: 'put' | 'delete' | 'read';
-  /** Questions and answers are numbered together: no two are at one time. */
-  readonly askedAt: number;
-  /** Infinity for a write of unknown end. */
-  readonly answeredAt: number;
-  /** What was written, or found; undefined for nothing. */
+  /** Logical time. No two requests or responses have the same time. */
+  readonly invokedAt: number;
+  /** Infinity for an indeterminate write, whose outcome is unknown. */
+  readonly completedAt: number;
+  /** The value written or read; undefined for a delete or a missing key. */
   readonly value: string | undefined;
 }
 
-/** What a key may hold now. */
+/** One possible state of the key. */
 interface Possible {
   readonly value: string | undefined;
-  /** Operations that have happened for it, and have no answer yet. */
+  /** Operations that are linearized in this state but have no response yet. */
   readonly done: readonly Operation[];
-  /** How many deletes of unknown end have happened for it. */
+  /** Number of indeterminate deletes that are linearized in this state. */
   readonly deletes: number;
 }
 
-/** Comes right after the answer that shows that a write has happened. */
+/** Places the end of an indeterminate put just after the first read that observes it. */
 const SHOWN = 0.5;
 
 export class KeyJudge {
   private possible: readonly Possible[] = [{ value: undefined, done: [], deletes: 0 }];
-  /** Deletes of unknown end so far. */
+  /** Number of indeterminate deletes so far. */
   private deletes = 0;
-  /** Puts of unknown end that nobody has read. */
+  /** Indeterminate puts that no read has observed. */
   private unread: readonly Operation[] = [];
 
-  /** What the key may hold now. */
+  /** The values that the key may currently have. */
   get values(): readonly (string | undefined)[] {
     return this.possible.map(({ value }) => value);
   }
 
   /**
-   * Goes on where it left off.
-   * @param operations all that were asked since; none is under way
-   * @returns the first whose answer nothing explains; undefined where all have a place
+   * Checks the next batch of the history.
+   * @param operations all operations since the previous call; none may be in flight
+   * @returns the first operation that cannot be linearized, or undefined if there is none
    */
   judge(operations: readonly Operation[]): Operation | undefined {
     const pending = new Set<Operation>();
@@ -55,29 +57,29 @@ export class KeyJudge {
         this.possible = this.after(operation, pending);
         pending.delete(operation);
         if (this.possible.length === 0) return operation;
-      } else if (operation.answeredAt === Infinity) this.deletes++;
+      } else if (operation.completedAt === Infinity) this.deletes++;
       else pending.add(operation);
     }
     return undefined;
   }
 
-  /** A put of unknown end has ended once somebody has read it; until then it is left out. */
+  /** Gives each observed indeterminate put an end time, and defers the unobserved ones. */
   private withEnds(operations: readonly Operation[]): Operation[] {
     const readAt = new Map<string | undefined, number>();
-    for (const { kind, value, answeredAt } of operations) {
-      if (kind === 'read') readAt.set(value, Math.min(readAt.get(value) ?? Infinity, answeredAt));
+    for (const { kind, value, completedAt } of operations) {
+      if (kind === 'read') readAt.set(value, Math.min(readAt.get(value) ?? Infinity, completedAt));
     }
-    const isOpen = ({ kind, answeredAt }: Operation) => kind === 'put' && answeredAt === Infinity;
+    const isOpen = ({ kind, completedAt }: Operation) => kind === 'put' && completedAt === Infinity;
     const open = [...this.unread, ...operations.filter(isOpen)];
     this.unread = open.filter(({ value }) => !readAt.has(value));
     const shown = open.filter(({ value }) => readAt.has(value));
     return [
       ...operations.filter((operation) => !isOpen(operation)),
-      ...shown.map((put) => ({ ...put, answeredAt: readAt.get(put.value)! + SHOWN })),
+      ...shown.map((put) => ({ ...put, completedAt: readAt.get(put.value)! + SHOWN })),
     ];
   }
 
-  /** What may be so once an operation has happened, after any of the others that are pending. */
+  /** The possible states after `ending`, which any subset of the pending operations may precede. */
   private after(ending: Operation, pending: ReadonlySet<Operation>): Possible[] {
     const found = new Map<string, Possible>();
     const seen = new Set<string>();
@@ -89,7 +91,7 @@ export class KeyJudge {
       if (done.includes(ending)) {
         const rest = { ...possible, done: done.filter((each) => each !== ending) };
         const name = nameOf(rest);
-        // Whatever else is the same: fewer deletes leave more to explain what comes.
+        // Of two otherwise equal states, the one that used fewer deletes allows more histories.
         if (rest.deletes < (found.get(name)?.deletes ?? Infinity)) found.set(name, rest);
         return;
       }
@@ -105,7 +107,7 @@ export class KeyJudge {
     return [...found.values()];
   }
 
-  /** Undefined where the operation cannot have happened now. */
+  /** Applies an operation to a state. Returns undefined if the state contradicts it. */
   private with({ value, done, deletes }: Possible, next: Operation): Possible | undefined {
     const then = [...done, next];
     if (next.kind !== 'read') return { value: next.value, done: then, deletes };
@@ -118,8 +120,8 @@ export class KeyJudge {
 function inOrder(operations: readonly Operation[]) {
   return operations
     .flatMap((operation) => [
-      { operation, time: operation.askedAt, isAnswer: false },
-      { operation, time: operation.answeredAt, isAnswer: true },
+      { operation, time: operation.invokedAt, isAnswer: false },
+      { operation, time: operation.completedAt, isAnswer: true },
     ])
     .filter(({ time }) => time < Infinity)
     .sort((a, b) => a.time - b.time);

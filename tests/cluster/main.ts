@@ -1,4 +1,7 @@
-/** `make test-cluster`: a cluster of real processes with clients and faults, for an hour or `MINUTES`. */
+/**
+ * `make test-cluster`: injects faults into a real cluster and checks linearizability, for `MINUTES`
+ * (60 by default).
+ */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,17 +15,17 @@ const MINUTE_MS = 60_000;
 async function main(): Promise<void> {
   const minutes = Number(process.env['MINUTES'] ?? 60);
   if (!(minutes > 0)) {
-    console.error('MINUTES has to be a number above 0');
+    console.error('MINUTES must be a positive number');
     process.exitCode = 2;
     return;
   }
   const seed = process.env['SEED'] ?? String(Date.now());
-  const folder = mkdtempSync(join(tmpdir(), 'ringsim-cluster-'));
-  console.log(`Three nodes with clients and faults, for ${minutes} min, SEED=${seed}`);
+  const directory = mkdtempSync(join(tmpdir(), 'ringsim-cluster-'));
+  console.log(`Injecting faults into a ${NODES}-node cluster for ${minutes} min, SEED=${seed}`);
   const application = join(__dirname, '..', 'Application');
   const random = new RandomRoot(seed);
   const plan = planOf(random.stream('faults'), NODES);
-  const trial = new Trial({ application, folder, random });
+  const trial = new Trial({ application, directory, random });
   const begunAt = performance.now();
   const minutesGone = () => (performance.now() - begunAt) / MINUTE_MS;
   let told = 0;
@@ -38,16 +41,16 @@ async function main(): Promise<void> {
     console.log(trial.incidentCounts);
   } catch (error) {
     console.log(trial.incidentCounts);
-    console.log(`${(error as Error).message}\n\nFAILED after ${trial.summary}.`);
-    console.log(`SEED=${seed} has the same faults again, at other moments.`);
-    console.log(`What nodes stored and said is in ${folder}`);
+    console.log(`${(error as Error).message}\n\nFAILED: ${trial.summary}.`);
+    console.log(`SEED=${seed} repeats the fault schedule, but not its exact timing.`);
+    console.log(`Data directories and node logs are in ${directory}`);
     process.exitCode = 1;
     return;
   } finally {
-    await trial.end();
+    await trial.stop();
   }
-  rmSync(folder, { recursive: true });
-  console.log(`All is explained: ${trial.summary}.`);
+  rmSync(directory, { recursive: true });
+  console.log(`PASSED: the history is linearizable. ${trial.summary}.`);
 }
 
 void main();

@@ -1,4 +1,4 @@
-/** A node of a real cluster as a process of its own, started as operators start it. */
+/** Runs one node of a real cluster as a `serve` child process. */
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,61 +19,60 @@ import { freePort } from '../support/free-port';
 import { CLOCK_SHIM_FLAG } from './clock-shim';
 
 /**
- * No file grows beyond so many blocks of 512 bytes: what is beyond is refused in the middle of a write, as on a full
- * disk. New files still find room, which they do not there.
+ * Simulates a full disk with a file size limit, in 512-byte blocks: a write that crosses the limit
+ * fails partway. Unlike on a full disk, new files can still be written.
  */
 const LIMITED = 'ulimit -f "$1"; shift; exec "$@"';
 const BLOCK_BYTES = 512;
-/** What has no quorum ends soon, so that clients go on. */
+/** A short timeout, so that requests without a quorum do not stall the clients. */
 const SETTINGS = 'cluster: { replication: { timeout: 1s } }';
-/** Until a node that was asked is asked again. */
 const LOOK_MS = 50;
-/** The last lines of a node that are shown where something went wrong. */
+/** Number of log lines per node in a failure report. */
 const SAID_MAX = 10;
-/** For anything that a node has to get done, on a machine however slow. */
+/** Time limit for any wait on a node; generous enough for a slow machine. */
 const PATIENCE_MS = 120_000;
 
 /** What all nodes of a cluster share. */
 export interface Deployment {
-  /** The launcher. */
+  /** Path of the `Application` launcher. */
   readonly application: string;
   /** Holds the data directories, and a log beside each. */
-  readonly folder: string;
+  readonly directory: string;
   /** The nodes that every `--join` list names. */
   readonly founders: readonly NodeProcess[];
 }
 
 interface StartOptions {
-  /** There is room for a few writes at most. */
+  /** Limits file sizes, so that only a few more writes succeed. */
   readonly isFull?: boolean;
 }
 
 export class NodeProcess {
   private process: ChildProcess | undefined;
-  /** Whether clients are to ask it. */
+  /** Whether clients may connect to this node. */
   isServing = false;
 
   private constructor(
     private readonly deployment: Deployment,
     readonly id: string,
-    private readonly folder: string,
+    private readonly directory: string,
     public port: number,
     private readonly watchPort: number,
   ) {}
 
-  /** @param name of its data directory */
+  /** @param name name of the node's data directory */
   static async place(deployment: Deployment, id: string, name = id): Promise<NodeProcess> {
-    const folder = join(deployment.folder, name);
-    return new NodeProcess(deployment, id, folder, await freePort(), await freePort());
+    const directory = join(deployment.directory, name);
+    return new NodeProcess(deployment, id, directory, await freePort(), await freePort());
   }
 
   start({ isFull = false }: StartOptions = {}): void {
-    const { id, port, folder, watchPort } = this;
+    const { id, port, directory, watchPort } = this;
     const { application, founders } = this.deployment;
-    const settings = `${folder}.yaml`;
+    const settings = `${directory}.yaml`;
     writeFileSync(settings, SETTINGS);
-    const serve = ['serve', '--node-id', id, '--port', port, '--data-dir', folder];
-    const options = ['--watch', watchPort, '--config', settings];
+    const serve = ['serve', '--node-id', id, '--port', port, '--data-dir', directory];
+    const options = ['--metrics-addr', watchPort, '--config', settings];
     const joins = founders.flatMap((founder) => ['--join', `localhost:${founder.port}`]);
     if (founders.some((founder) => founder.id === id))
       joins.push('--bootstrap-expect', String(founders.length));
@@ -87,18 +86,18 @@ export class NodeProcess {
     ];
     const blocks = isFull ? Math.ceil(this.largestFile() / BLOCK_BYTES) : 'unlimited';
     const child = spawn('sh', ['-c', LIMITED, 'sh', blocks, ...command].map(String), {
-      // Nodes see by the channel that the tests were killed, and end.
+      // The IPC channel closes if the test is killed, which makes the node exit.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
     for (const output of [child.stdout!, child.stderr!]) {
       output.on('data', (text: Buffer) => {
-        appendFileSync(`${folder}.log`, text);
+        appendFileSync(`${directory}.log`, text);
       });
     }
     this.process = child;
   }
 
-  /** Resolves once it takes part in the cluster and lacks nothing. */
+  /** Resolves once the node is healthy. */
   async well(): Promise<void> {
     await this.reports(/^ok$/);
     this.isServing = true;
@@ -110,22 +109,27 @@ export class NodeProcess {
     for (let text = await this.trouble(); !health.test(text); text = await this.trouble()) {
       if (this.ending !== undefined) throw new Error(`${this.id} ${this.ending}`);
       if (performance.now() > until)
-        throw new Error(`${this.id} reports "${text}", not ${String(health)}`);
+        throw new Error(
+          `timed out waiting for /healthz of ${this.id} to match ${String(health)}; last response: "${text}"`,
+        );
       await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
     }
   }
 
-  /** Resolves once it has exited with an error; throws if it is healthy or serves a client before that. */
+  /**
+   * Waits for the node to exit with an error. Throws if it becomes healthy or accepts a write
+   * first.
+   */
   async rejected(): Promise<void> {
     const until = performance.now() + PATIENCE_MS;
     while (this.ending === undefined) {
-      if (performance.now() > until) throw new Error(`${this.folder} keeps running`);
+      if (performance.now() > until) throw new Error(`the clone in ${this.directory} did not exit`);
       if ((await this.trouble()) === 'ok' || (await this.acceptsWrite()))
-        throw new Error(`${this.folder} serves`);
+        throw new Error(`the clone in ${this.directory} is serving clients`);
       await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
     }
     if (![1, 2].includes(this.process!.exitCode ?? 0))
-      throw new Error(`${this.folder} ${this.ending}`);
+      throw new Error(`the clone in ${this.directory} ${this.ending}`);
   }
 
   /** Lasts until the next call or restart. */
@@ -144,16 +148,16 @@ export class NodeProcess {
     // The lock is a socket, which cannot be copied.
     const filter = (path: string) =>
       statSync(path, { throwIfNoEntry: false })?.isSocket() === false;
-    cpSync(this.folder, copy.folder, { recursive: true, filter });
+    cpSync(this.directory, copy.directory, { recursive: true, filter });
     return copy;
   }
 
   restoreFrom(copy: NodeProcess): void {
     this.loseFolder();
-    renameSync(copy.folder, this.folder);
+    renameSync(copy.directory, this.directory);
   }
 
-  /** It does nothing, and does not know that it does not. */
+  /** Freezes the process, as a long GC pause would. */
   pause(): void {
     this.isServing = false;
     this.process!.kill('SIGSTOP');
@@ -163,7 +167,7 @@ export class NodeProcess {
     this.process!.kill('SIGCONT');
   }
 
-  /** Ends it, by SIGKILL as a crash does or by SIGTERM as an operator does. */
+  /** Stops the process: SIGKILL simulates a crash, and SIGTERM is a clean shutdown. */
   async end(by: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     const { process: child } = this;
     this.process = undefined;
@@ -174,7 +178,10 @@ export class NodeProcess {
     await ended;
   }
 
-  /** Resolves once it owns nothing any more. @param port of a node that is told so */
+  /**
+   * Removes this node from the ring and waits for the change to finish.
+   * @param port port of the node that receives the command
+   */
   async leaveRing(port: number): Promise<void> {
     const command = [
       this.deployment.application,
@@ -188,12 +195,12 @@ export class NodeProcess {
   }
 
   loseFolder(): void {
-    rmSync(this.folder, { recursive: true });
+    rmSync(this.directory, { recursive: true });
   }
 
-  /** How it is, and what it said last. */
+  /** The node's health and the end of its log. */
   async report(): Promise<string> {
-    const said = readFileSync(`${this.folder}.log`, 'utf8').trimEnd().split('\n');
+    const said = readFileSync(`${this.directory}.log`, 'utf8').trimEnd().split('\n');
     const lines = [
       `${this.id} on port ${this.port}: ${this.ending ?? (await this.trouble())}`,
       ...said.slice(-SAID_MAX),
@@ -201,11 +208,11 @@ export class NodeProcess {
     return lines.join('\n  ');
   }
 
-  /** Undefined for one that was ended, too. */
+  /** Describes an unexpected exit. Undefined if the node is running or the test stopped it. */
   private get ending(): string | undefined {
     const { exitCode, signalCode } = this.process ?? { exitCode: null, signalCode: null };
     const by = exitCode ?? signalCode;
-    return by === null ? undefined : `ended by itself (${by})`;
+    return by === null ? undefined : `exited unexpectedly (${by})`;
   }
 
   private async trouble(): Promise<string> {
@@ -214,7 +221,7 @@ export class NodeProcess {
       const answer = await fetch(address, { signal: AbortSignal.timeout(PATIENCE_MS) });
       return (await answer.text()).trim();
     } catch (error) {
-      return `it does not say how it is: ${(error as Error).message}`;
+      return `health check failed: ${(error as Error).message}`;
     }
   }
 
@@ -237,7 +244,7 @@ export class NodeProcess {
 
   private largestFile(): number {
     return Math.max(
-      ...readdirSync(this.folder).map((name) => statSync(join(this.folder, name)).size),
+      ...readdirSync(this.directory).map((name) => statSync(join(this.directory, name)).size),
     );
   }
 }

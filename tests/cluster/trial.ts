@@ -1,4 +1,4 @@
-/** A cluster of real processes that has clients and faults at once, and the judging of what the clients saw. */
+/** Runs clients and faults against a cluster of real processes, and checks the client history. */
 
 import type { RandomRoot } from '../../src/simulation/random';
 import { Clients, type Entry } from './clients';
@@ -7,19 +7,19 @@ import { KeyJudge } from './linearizable';
 import { NodeProcess } from './node-process';
 
 interface TrialOptions {
-  /** The launcher. */
+  /** Path of the `Application` launcher. */
   readonly application: string;
-  /** Has the folders of the nodes, and what they say. */
-  readonly folder: string;
-  /** Of what clients ask. */
+  /** Holds the nodes' data directories and logs. */
+  readonly directory: string;
+  /** Source of randomness for the workload. */
   readonly random: RandomRoot;
 }
 
 export const NODES = 3;
 const CLIENTS = 6;
-/** Answers between faults. */
+/** Number of successful operations before and after each fault. */
 const ANSWERS = 100;
-/** The last entries up to the one that nothing explains. */
+/** Number of history entries in a violation report. */
 const TOLD_MAX = 60;
 
 export class Trial {
@@ -27,7 +27,7 @@ export class Trial {
   private readonly counts = { operations: 0, unknown: 0, faults: 0 };
   private readonly incidents = new Map(Object.keys(FAULTS).map((name) => [name, 0]));
   private readonly nodes: NodeProcess[] = [];
-  /** Those that came later, and went. */
+  /** Temporary nodes that faults added. */
   private readonly newcomers: NodeProcess[] = [];
   private readonly clients: Clients;
   private readonly judges = new Map<string, KeyJudge>();
@@ -45,26 +45,26 @@ export class Trial {
   }
 
   /**
-   * Has clients ask before, during and after a fault, until all nodes are well again.
-   * @throws Error with the history of a key where nothing explains what a client was told
+   * Injects one fault under client load, and waits until all nodes are healthy again.
+   * @throws Error with the history of a key if that history is not linearizable
    */
-  async live({ fault, node: number, answers }: Step): Promise<void> {
+  async live({ fault, node: number, operations }: Step): Promise<void> {
     const { clients, nodes } = this;
     const node = nodes[number - 1]!;
-    this.last = `${node.id} ${fault}`;
+    this.last = `${fault}, target ${node.id}`;
     const others = nodes.filter((other) => other !== node);
     clients.begin();
-    await clients.goOn(ANSWERS);
-    const goOn = () => clients.goOn(answers);
-    const newcomer = async () => {
+    await clients.waitForOperations(ANSWERS);
+    const waitForOperations = () => clients.waitForOperations(operations);
+    const addNode = async () => {
       const another = await this.place(this.all.length + 1);
       this.newcomers.push(another);
       return another;
     };
     try {
-      await FAULTS[fault]({ node, others, clients, newcomer, goOn });
+      await FAULTS[fault]({ node, others, clients, addNode, waitForOperations });
       for (const each of nodes) await each.well();
-      await clients.goOn(ANSWERS);
+      await clients.waitForOperations(ANSWERS);
       await clients.askEach(node.port, 'read');
     } catch (error) {
       const reports = await Promise.all(this.all.map((each) => each.report()));
@@ -75,7 +75,7 @@ export class Trial {
     this.incidents.set(fault, this.incidents.get(fault)! + 1);
   }
 
-  /** How often the cluster survived each incident, a line each. */
+  /** How many times the cluster survived each fault, one line per fault. */
   get incidentCounts(): string {
     return [...this.incidents]
       .map(([name, count]) => `${String(count).padStart(5)}  ${name}`)
@@ -84,20 +84,19 @@ export class Trial {
 
   get summary(): string {
     const { operations, unknown, faults } = this.counts;
-    const ends = `${operations} operations, ${unknown} of them of unknown end`;
-    return `${ends}; faults: ${faults}, the last: ${this.last}`;
+    return `${operations} operations (${unknown} with unknown outcome), ${faults} faults (latest: ${this.last})`;
   }
 
-  /** Has every node read every key once more. */
+  /** Reads every key from every node, and checks the results. */
   async readAll(): Promise<void> {
     for (const { port } of this.nodes) await this.clients.readAll(port);
     this.judge(await this.clients.pause());
   }
 
-  /** Leaves the folder, and no process. */
-  async end(): Promise<void> {
+  /** Kills all nodes, but keeps their files. */
+  async stop(): Promise<void> {
     await Promise.all(this.all.map((node) => node.end('SIGKILL')));
-    // What went wrong was told before.
+    // Any client error has already been reported.
     await this.clients.pause().catch(() => undefined);
   }
 
@@ -106,36 +105,36 @@ export class Trial {
   }
 
   private place(number: number): Promise<NodeProcess> {
-    const { application, folder } = this.options;
-    return NodeProcess.place({ application, folder, founders: this.nodes }, `node${number}`);
+    const { application, directory } = this.options;
+    return NodeProcess.place({ application, directory, founders: this.nodes }, `node${number}`);
   }
 
   private judge(ledger: readonly Entry[]): void {
     for (const key of new Set(ledger.map((entry) => entry.key))) {
-      const judge = this.judges.get(key) ?? new KeyJudge();
-      this.judges.set(key, judge);
-      const before = judge.values;
+      const checker = this.judges.get(key) ?? new KeyJudge();
+      this.judges.set(key, checker);
+      const before = checker.values;
       const entries = ledger.filter((entry) => entry.key === key);
-      const wrong = judge.judge(entries);
+      const wrong = checker.judge(entries);
       if (wrong !== undefined) throw new Error(this.story(before, entries, wrong as Entry));
     }
     this.counts.operations += ledger.length;
-    this.counts.unknown += ledger.filter(({ answeredAt }) => answeredAt === Infinity).length;
+    this.counts.unknown += ledger.filter(({ completedAt }) => completedAt === Infinity).length;
   }
 
-  /** What happened to a key, in the order in which it was asked. */
+  /** Formats the history of a key up to a violation, in request order. */
   private story(before: readonly Value[], entries: readonly Entry[], wrong: Entry): string {
-    const asked = [...entries].sort((a, b) => a.askedAt - b.askedAt);
-    const shown = asked.filter(({ askedAt }) => askedAt < wrong.answeredAt);
+    const asked = [...entries].sort((a, b) => a.invokedAt - b.invokedAt);
+    const shown = asked.filter(({ invokedAt }) => invokedAt < wrong.completedAt);
     return [
-      `nothing explains what client ${wrong.client} found in ${wrong.key}:`,
-      `  at first: ${before.map(wordOf).join(' or ')}`,
+      `linearizability violation on key ${wrong.key}, observed by client ${wrong.client}:`,
+      `  initial value: ${before.map(wordOf).join(' or ')}`,
       ...shown.slice(-TOLD_MAX).map((entry) => {
         const node = this.all.find(({ port }) => port === entry.port)?.id ?? `port ${entry.port}`;
-        const end = entry.answeredAt === Infinity ? 'unknown' : entry.answeredAt;
-        const what = `${entry.command} ${entry.kind === 'read' ? 'found ' : ''}${wordOf(entry.value)}`;
-        const mark = entry === wrong ? ' <- this' : '';
-        return `  ${entry.askedAt}-${end} client ${entry.client} at ${node}: ${what}${mark}`;
+        const end = entry.completedAt === Infinity ? 'unknown' : entry.completedAt;
+        const what = `${entry.command} ${entry.kind === 'read' ? 'returned ' : ''}${wordOf(entry.value)}`;
+        const mark = entry === wrong ? ' <- violation' : '';
+        return `  ${entry.invokedAt}-${end} client ${entry.client} at ${node}: ${what}${mark}`;
       }),
     ].join('\n');
   }
@@ -144,5 +143,5 @@ export class Trial {
 type Value = string | undefined;
 
 function wordOf(value: Value): string {
-  return value ?? 'nothing';
+  return value ?? '(nil)';
 }

@@ -11,8 +11,8 @@ const UPDATING = 'Updating a valid key.... ... .. . .';
 const REPLICA = 'Failed a replica node';
 const OTHER = 'Failed a non-replica node';
 
-/** What the store's programs say after the starts, each after an empty line. */
-const SAID: Partial<Record<CourseScenario, readonly string[]>> = {
+/** The store scenarios print these after the node starts, each preceded by an empty line. */
+const MESSAGES: Partial<Record<CourseScenario, readonly string[]>> = {
   create: [INSERTED, 'Doing create test at time: 150'],
   delete: [
     INSERTED,
@@ -60,20 +60,12 @@ test.each(['singlefailure', 'multifailure', 'msgdropsinglefailure'] as const)(
 test.each(['create', 'read', 'update', 'delete'] as const)(
   '%s prints what the course’s program prints, line by line',
   (name) => {
-    const said = SAID[name]!.flatMap((line) => ['', line]);
-    expect(recorded(shipped(name), '1').printed).toEqual([...STARTS, ...said]);
+    const messages = MESSAGES[name]!.flatMap((line) => ['', line]);
+    expect(recorded(shipped(name), '1').printed).toEqual([...STARTS, ...messages]);
   },
 );
 
-test.each(['create', 'read', 'update', 'delete'] as const)(
-  '%s says the course’s sentences in their order, empty lines aside',
-  (name) => {
-    const { printed } = recorded(shipped(name), '1');
-    expect(printed.filter((line) => line !== '').slice(10)).toEqual(SAID[name]);
-  },
-);
-
-test('of a large cluster the first starts are told', () => {
+test('a large cluster lists only its first 100 starts', () => {
   const printed: string[] = [];
   const output = new CourseOutput(shipped('read'), (line) => printed.push(line));
   new Story(output).starts(...Array.from({ length: 1000 }, (_, i) => i + 1));

@@ -8,7 +8,7 @@ interface Read {
   readonly reader: DbgLogReader;
 }
 
-/** Reads bytes that come in pieces of these sizes, over and over. */
+/** Reads content in chunks, cycling through the given sizes. */
 function read(content: string | Uint8Array, ...sizes: number[]): Read {
   const bytes = typeof content === 'string' ? Buffer.from(content) : content;
   const entries: LogEntry[] = [];
@@ -16,7 +16,7 @@ function read(content: string | Uint8Array, ...sizes: number[]): Read {
   const buffer = new Uint8Array(Math.max(1, ...sizes, sizes.length === 0 ? bytes.length : 0));
   for (let at = 0, turn = 0; at < bytes.length; turn++) {
     const length = Math.min(sizes[turn % sizes.length] ?? bytes.length, bytes.length - at);
-    // As a program does that reads into one buffer.
+    // Reuse one buffer, as a file reader does.
     buffer.set(bytes.subarray(at, at + length));
     reader.add(buffer.subarray(0, length));
     buffer.fill(0x21);
@@ -32,7 +32,7 @@ const ENTRIES = [
   { address: '2.0.0.0:0', time: 1, text: 'Trying to join...', line: 4 },
 ];
 
-test('reads entries with the numbers of their lines', () => {
+test('reads entries with their line numbers', () => {
   const { entries, reader } = read(LOG);
   expect(entries).toEqual(ENTRIES);
   expect(reader.entries).toBe(2);
@@ -46,7 +46,7 @@ test('reads what the simulator writes', () => {
   expect(found).toEqual(entries.map((entry, i) => ({ ...entry, line: i + 3 })));
 });
 
-test('does not mind in which pieces the bytes come', () => {
+test('chunk boundaries do not affect the result', () => {
   const pieces = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
   const text = `${LOG}\r\n 3.0.0.0:0 [2] caf\u00e9 \u{1f600}\n\n nothing\n`;
   const { entries: whole } = read(text);
@@ -58,17 +58,17 @@ test('does not mind in which pieces the bytes come', () => {
 });
 
 test.each<[string, string, Partial<LogEntry>[]]>([
-  ['line ends of Windows', LOG.replaceAll('\n', '\r\n'), ENTRIES],
+  ['CRLF line endings', LOG.replaceAll('\n', '\r\n'), ENTRIES],
   ['an empty last line', `${LOG}\n`, ENTRIES],
-  ['another head', LOG.replace('131', '83'), ENTRIES],
-  ['no head', ' 1.0.0.0:0 [0] APP', [{ address: '1.0.0.0:0', line: 1 }]],
+  ['a different header', LOG.replace('131', '83'), ENTRIES],
+  ['no header', ' 1.0.0.0:0 [0] APP', [{ address: '1.0.0.0:0', line: 1 }]],
   ['a byte-order mark', `\ufeff${LOG}`, ENTRIES],
   [
-    "the originals' first entry, which has no address",
+    "a first entry without an address, as the course's programs write it",
     '131\n\n [0] APP MP2',
     [{ address: '', time: 0, text: 'APP MP2' }],
   ],
-])('takes %s', (_, text, expected) => {
+])('accepts %s', (_, text, expected) => {
   const { entries, reader } = read(text);
   expect(entries).toHaveLength(expected.length);
   expect(entries).toMatchObject(expected);
@@ -76,39 +76,38 @@ test.each<[string, string, Partial<LogEntry>[]]>([
 });
 
 test.each<[string, string, Partial<LogEntry>[]]>([
-  // As `cut` does at single blanks.
+  // Fields are split at single spaces, as `cut` does.
   [
-    'without its first blank',
+    'without its leading space',
     '1.0.0.0:0 [5] Node A joined at',
     [{ address: '[5]', time: NaN, text: 'A joined at' }],
   ],
   [
-    'with a blank too many',
+    'with an extra space',
     ' 1.0.0.0:0  [5] Node A joined',
     [{ address: '1.0.0.0:0', time: NaN, text: '[5] Node A joined' }],
   ],
+  ['with a negative tick', ' 1.0.0.0:0 [-5] Node A joined', [{ time: NaN, text: 'Node A joined' }]],
+  ['with an out-of-range tick', ' 1.0.0.0:0 [9999999999] APP', [{ time: NaN }]],
   [
-    'with a tick that is none',
-    ' 1.0.0.0:0 [-5] Node A joined',
-    [{ time: NaN, text: 'Node A joined' }],
-  ],
-  ['with a tick beyond all ticks', ' 1.0.0.0:0 [9999999999] APP', [{ time: NaN }]],
-  [
-    'without an address, later',
+    'without an address after the first entry',
     ' [5] Node A joined',
     [{ address: '[5]', time: NaN, text: 'A joined' }],
   ],
-  ['of one word', 'Segmentation', []],
-  ['without a text', ' 1.0.0.0:0 [5]', []],
-])('counts a line %s, and cuts it as graders do', (_, line, expected) => {
-  const { entries, reader } = read(`${LOG}\n${line}`);
-  expect(entries.slice(2)).toHaveLength(expected.length);
-  expect(entries.slice(2)).toMatchObject(expected);
-  expect(reader.malformed).toEqual({ count: 1, first: 5 });
-});
+  ['with only one word', 'Segmentation', []],
+  ['without text', ' 1.0.0.0:0 [5]', []],
+])(
+  "counts a line %s as malformed, and splits it as the course's graders do",
+  (_, line, expected) => {
+    const { entries, reader } = read(`${LOG}\n${line}`);
+    expect(entries.slice(2)).toHaveLength(expected.length);
+    expect(entries.slice(2)).toMatchObject(expected);
+    expect(reader.malformed).toEqual({ count: 1, first: 5 });
+  },
+);
 
 test.each([0, 1, 7, LINE_BYTES_MAX])(
-  'takes the longest line, %d bytes of it already there',
+  'accepts a line of the maximum length and skips longer ones, with chunk size %d',
   (begun) => {
     const start = ' 1.0.0.0:0 [5] ';
     const line = start + 'x'.repeat(LINE_BYTES_MAX - start.length);
@@ -121,7 +120,7 @@ test.each([0, 1, 7, LINE_BYTES_MAX])(
   },
 );
 
-test('what is not UTF-8 is no reason to stop', () => {
+test('invalid UTF-8 does not stop the reader', () => {
   const bad = Buffer.concat([
     Buffer.from(`${LOG} `),
     Buffer.from([0xff, 0xc3, 0x00, 0x0a]),
@@ -132,13 +131,13 @@ test('what is not UTF-8 is no reason to stop', () => {
   expect(entries[1]!.text).toBe('Trying to join... \ufffd\ufffd\u0000');
 });
 
-test('any bytes are read to their end, in lines that are numbered', () => {
+test('reads arbitrary bytes to the end, with valid line numbers', () => {
   const lines = fc.array(
     fc.oneof(fc.uint8Array({ maxLength: 50 }), fc.constantFrom(Buffer.from(' 1.0.0.0:0 [7] x'))),
   );
   fc.assert(
     fc.property(lines, fc.integer({ min: 1, max: 20 }), (parts, size) => {
-      // A zero at the beginning would be half a letter of UTF-16.
+      // The header keeps a leading zero byte from being detected as UTF-16.
       const all = [
         Buffer.from(DBG_LOG_HEAD),
         ...parts.flatMap((part) => [part, Buffer.from('\n')]),

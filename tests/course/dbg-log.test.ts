@@ -5,7 +5,7 @@ import { COURSE_SCENARIOS, type CourseScenario, recorded, shipped } from '../sup
 
 const SEEDS = ['1', 'two'];
 
-/** What is logged of one event, at node 3 and time 7 unless told otherwise. */
+/** The log text for one event, by default at node 3 and time 7. */
 function linesOf(
   name: CourseScenario,
   data: { readonly kind: string; readonly [field: string]: unknown },
@@ -22,7 +22,7 @@ function fileOf(entries: readonly LogEntry[]): string {
   return DBG_LOG_HEAD + entries.map(dbgLogLine).join('');
 }
 
-test('the first line is 131, the second empty, entries begin with a blank, no newline ends it', () => {
+test('the file has the 131 header, an empty line, indented entries and no final newline', () => {
   const { entries } = recorded(shipped('create'), '1');
   const file = fileOf(entries);
   const [first, second, ...rest] = file.split('\n');
@@ -33,7 +33,7 @@ test('the first line is 131, the second empty, entries begin with a blank, no ne
   expect(file.endsWith('\n')).toBe(false);
 });
 
-test('cut at single blanks, field 2 is the address, 3 the time, the text begins at 4', () => {
+test('split at spaces, field 2 is the address, field 3 is the time and the text starts at field 4', () => {
   const line = linesOf('create', { kind: 'joined', member: 4, incarnation: 0 }).slice(1);
   expect(line.split(' ')).toEqual([
     '',
@@ -87,7 +87,7 @@ describe('the text of each event', () => {
     expect(linesOf('create', data)).toBe(`\n 3.0.0.0:0 [7] ${text}`);
   });
 
-  test('the failures of many have blanks round the sign', () => {
+  test('multifailure puts spaces around the equals sign', () => {
     const crashed = { kind: 'crashed' };
     expect(linesOf('multifailure', crashed)).toBe('\n 3.0.0.0:0 [7] Node failed at time = 7');
     expect(linesOf('singlefailure', crashed)).toBe('\n 3.0.0.0:0 [7] Node failed at time=7');
@@ -112,17 +112,15 @@ describe('the text of each event', () => {
     expect(textOf('delete', 'fail')).toBe(at('delete fail'));
   });
 
-  test('what no node did is not logged', () => {
+  test('events without a node are not logged', () => {
     expect(linesOf('create', { kind: 'note', text: 'for the operator' }, { node: 0 })).toBe('');
   });
 });
 
-test('what begins with #STATSLOG# belongs into stats.log', () => {
+test('entries that begin with #STATSLOG# belong in stats.log', () => {
   const entry = { address: '1.0.0.0:0', time: 1 };
   expect(isStatistic({ ...entry, text: '#STATSLOG# 5' })).toBe(true);
   expect(isStatistic({ ...entry, text: 'APP #STATSLOG#' })).toBe(false);
-  const all = COURSE_SCENARIOS.flatMap((name) => recorded(shipped(name), '1').entries);
-  expect(all.filter(isStatistic)).toEqual([]);
 });
 
 describe.each(COURSE_SCENARIOS)('a whole log of %s', (name) => {
@@ -142,12 +140,13 @@ describe.each(COURSE_SCENARIOS)('a whole log of %s', (name) => {
   ].map(({ source }) => new RegExp(`^${source}$`));
   const logs = SEEDS.map((seed) => recorded(shipped(name), seed).entries);
 
-  test('has no line but the course’s', () => {
+  test('contains only the course’s line formats', () => {
     const others = logs.flat().filter(({ text }) => !allowed.some((each) => each.test(text)));
     expect(others).toEqual([]);
+    expect(logs.flat().filter(isStatistic)).toEqual([]);
   });
 
-  test('has no phrase of a grader in a line of another kind', () => {
+  test('uses each grader keyword in only one kind of line', () => {
     const kindOf = (text: string) => allowed.findIndex((each) => each.test(text));
     const phrases = [
       'joined',
@@ -162,10 +161,12 @@ describe.each(COURSE_SCENARIOS)('a whole log of %s', (name) => {
     }
   });
 
-  test('tells the time of each entry in its text as well, and never goes back', () => {
+  test('has nondecreasing times that match the times in the text', () => {
     for (const entries of logs) {
-      const told = entries.map(({ text }) => /time[=: ]*(\d+)/.exec(text)?.[1]);
-      const wrong = entries.filter(({ time }, i) => told[i] !== undefined && told[i] !== `${time}`);
+      const inText = entries.map(({ text }) => /time[=: ]*(\d+)/.exec(text)?.[1]);
+      const wrong = entries.filter(
+        ({ time }, i) => inText[i] !== undefined && inText[i] !== `${time}`,
+      );
       expect(wrong).toEqual([]);
       const times = entries.map(({ time }) => time);
       expect(times).toEqual(times.toSorted((a, b) => a - b));
@@ -183,7 +184,7 @@ describe.each(COURSE_SCENARIOS)('a whole log of %s', (name) => {
     ]);
   });
 
-  test('has the introducer’s sign of life at 500, if it lives', () => {
+  test('has the introducer’s @@time line at tick 500, unless it failed', () => {
     for (const entries of logs) {
       const failed = entries.some(
         ({ address, text }) => address === '1.0.0.0:0' && text.startsWith('Node failed'),
@@ -195,7 +196,7 @@ describe.each(COURSE_SCENARIOS)('a whole log of %s', (name) => {
   });
 
   if (isStore) {
-    test('has one line per operation, and a transID of its own in all of its outcomes', () => {
+    test('has one line and one unique transID per operation', () => {
       for (const entries of logs) {
         const texts = entries.map(({ text }) => text);
         const issued = texts.filter((text) => text.includes('OPERATION')).length;

@@ -22,9 +22,12 @@ const clients = {
 
 test.each<[string, ClusterOptions]>([
   ['nodes that join', { nodes: 100, membership: swim }],
-  ['newcomers', { nodes: 100, membership: swim, start: 'converged', later, faults: starts }],
+  [
+    'nodes that start late',
+    { nodes: 100, membership: swim, start: 'converged', later, faults: starts },
+  ],
   ['clients', { nodes: 5, store: true, workload: { announcements: [], operations: [], clients } }],
-])('the log of %s is about as large as was estimated', (_, options) => {
+])('the size estimate is close for a run with %s', (_, options) => {
   const scenario = cluster({ durationTicks: 3000, ...options });
   let bytes = 0;
   const log = new DbgLog(scenario, (entry) => (bytes += dbgLogLine(entry).length));

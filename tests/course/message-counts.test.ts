@@ -40,7 +40,7 @@ test('the layout is the course’s, byte for byte', () => {
   );
 });
 
-test('where the last tick is a tenth one, the nine blanks stand before the totals’ newline', () => {
+test('a full last row is followed by an indented empty line', () => {
   const { text } = counting(1, 10);
   expect(text()).toBe(
     `node   1 ${' (   0,    0)'.repeat(10)}\n         \n` +
@@ -48,7 +48,7 @@ test('where the last tick is a tenth one, the nine blanks stand before the total
   );
 });
 
-test('a lost send is not counted, nor one that the buffer refused or that met a cut', () => {
+test('messages that are lost, rejected by the network or blocked by a partition do not count as sent', () => {
   const { show, drop, text } = counting(1, 5);
   for (let i = 0; i < 9; i++) show('sent', 1, 2, 100);
   show('lost', 1, 2, 1);
@@ -60,7 +60,7 @@ test('a lost send is not counted, nor one that the buffer refused or that met a 
   expect(totalsOf(text())).toEqual([[1, 3, 0]]);
 });
 
-test('mail to the dead and mail that is not understood was sent all the same', () => {
+test('messages to dead nodes and messages of an unknown kind count as sent', () => {
   const { show, drop, text } = counting(1, 5);
   show('sent', 1, 2, 100);
   show('sent', 1, 2, 100);
@@ -80,7 +80,7 @@ test.each(COURSE_SCENARIOS)('%s: the totals are those of the network', (name) =>
   expect(lost > 0).toBe(name === 'msgdropsinglefailure');
 });
 
-test('each node’s cells add up to its totals, 700 of them, of the 67th node as well', () => {
+test('each node has one cell per tick, the cells add up to its totals, and node 67 is not special', () => {
   const scenario = quiet(68, 60);
   const { messageCounts } = recorded(scenario, '1');
   const blocks = messageCounts.split('\n\n').slice(0, -1);

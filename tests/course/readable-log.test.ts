@@ -8,11 +8,11 @@ import { tries } from '../support/trials';
 
 const plain = (_: number, name: string) => name;
 
-/** The lines of a log, what was folded, and the verdict. */
-function read(entries: readonly LogEntry[], filter: LogFilter = {}, folds = true) {
-  const log = new ReadableLog(filter, folds, plain);
+/** Formats a log, returning its lines, the collapsed membership lines and the summary. */
+function read(entries: readonly LogEntry[], filter: LogFilter = {}, collapses = true) {
+  const log = new ReadableLog(filter, collapses, plain);
   const lines = entries.map((entry) => log.formatEntry(entry)).filter((line) => line !== undefined);
-  return { lines, folded: log.collapsedLines(), verdict: log.summaryLine(0, 0) };
+  return { lines, collapsed: log.collapsedLines(), summary: log.summaryLine(0, 0) };
 }
 
 const entry = (address: string, time: number, text: string) => ({ address, time, text });
@@ -25,69 +25,69 @@ const LOG = [
   entry('4.0.0.0:0', 1000, 'READ OPERATION KEY: k VALUE: v at time: 1000'),
 ];
 
-test('tick, node and text stand under each other, joins and removals apart', () => {
+test('aligns tick, node and text, and collapses joins and removals', () => {
   expect(read(LOG)).toEqual({
     lines: [
       '   0  n1     APP',
       ' 100  n1000  Node failed at time=100',
       '1000  n4     READ OPERATION KEY: k VALUE: v at time: 1000',
     ],
-    folded: [
+    collapsed: [
       '',
       'Joins and removals, and their ticks:',
       'n1     joined 1: n4 at 1  removed 1: n4 at 121',
       '',
     ],
-    verdict: '3 of 5 lines shown, 2 folded (--all shows each).',
+    summary: '3 of 5 lines shown, 2 collapsed (--all shows them).',
   });
 });
 
-test('unfolded, each is a line in its place', () => {
-  const { lines, folded, verdict } = read(LOG, {}, false);
+test('without collapsing, joins and removals stay in order', () => {
+  const { lines, collapsed, summary } = read(LOG, {}, false);
   expect(lines[1]).toBe('   1  n1     Node 4.0.0.0:0 joined at time 1');
   expect(lines).toHaveLength(5);
-  expect(folded).toEqual([]);
-  expect(verdict).toBe('5 of 5 lines shown.');
+  expect(collapsed).toEqual([]);
+  expect(summary).toBe('5 of 5 lines shown.');
 });
 
-test('what was not asked for is neither shown nor folded', () => {
+test('filtered entries are neither shown nor collapsed', () => {
   expect(read(LOG, { from: 100 })).toMatchObject({
-    folded: ['', expect.any(String), 'n1     removed 1: n4 at 121', ''],
-    verdict: '2 of 5 lines shown, 1 folded (--all shows each).',
+    collapsed: ['', expect.any(String), 'n1     removed 1: n4 at 121', ''],
+    summary: '2 of 5 lines shown, 1 collapsed (--all shows them).',
   });
   expect(read(LOG, { node: 4 })).toEqual({
     lines: ['1000  n4     READ OPERATION KEY: k VALUE: v at time: 1000'],
-    folded: [],
-    verdict: '1 of 5 lines shown.',
+    collapsed: [],
+    summary: '1 of 5 lines shown.',
   });
 });
 
-test('a node’s name is painted in its colour, by its number', () => {
+test('node names are colored by node number', () => {
   const log = new ReadableLog({}, true, (node, name) => `<${node}>${name}</>`);
   expect(log.formatEntry(LOG[0]!)).toBe('   0  <1>n1   </>  APP');
   log.formatEntry(LOG[1]!);
   expect(log.collapsedLines()[2]).toBe('<1>n1   </>  joined 1: n4 at 1');
 });
 
-test('an address that is no node’s is shown as it is', () => {
+test('an address that is not a node address is shown unchanged', () => {
   const { lines } = read([entry('-1.-2.0.0:7', 3, 'APP')]);
   expect(lines).toEqual(['   3  -1.-2.0.0:7  APP']);
 });
 
-test('the verdict counts what was skipped or out of form, and what was left out', () => {
+test('the summary counts skipped, malformed and omitted lines', () => {
   expect(new ReadableLog({}, true, plain).summaryLine(3, 2)).toBe(
-    "0 of 0 lines shown, 2 longer than 4096 bytes skipped, 3 not of a dbg.log's form.",
+    '0 of 0 lines shown, 2 longer than 4096 bytes skipped, 3 malformed.',
   );
   const many = Array.from({ length: 1002 }, (_, i) =>
     entry(formatDottedAddress(i + 1), 1, 'Node 1.0.0.0:0 joined at time 1'),
   );
-  expect(read(many).verdict).toBe(
-    '0 of 1002 lines shown, 1002 folded (--all shows each), ' +
-      '2 of these left out, of too many nodes.',
+  expect(read(many).summary).toBe(
+    '0 of 1002 lines shown, 1002 collapsed (--all shows them), ' +
+      '2 of these omitted (too many nodes).',
   );
 });
 
-test('nothing in a log moves a cursor or breaks a line', () => {
+test('control characters and line breaks are escaped', () => {
   const anyText = fc.oneof(
     fc.string({ unit: anyCharacter }),
     fc.constantFrom(
@@ -101,14 +101,18 @@ test('nothing in a log moves a cursor or breaks a line', () => {
     ),
   );
   fc.assert(
-    fc.property(fc.array(fc.tuple(anyText, fc.nat(), anyText)), fc.boolean(), (found, folds) => {
-      const entries = found.map(([address, time, text]) => ({ address, time, text }));
-      const { lines, folded, verdict } = read(entries, {}, folds);
-      for (const line of [...lines, ...folded, verdict]) {
-        expect(line).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/u);
-      }
-      expect(lines).toHaveLength(entries.length);
-    }),
+    fc.property(
+      fc.array(fc.tuple(anyText, fc.nat(), anyText)),
+      fc.boolean(),
+      (found, collapses) => {
+        const entries = found.map(([address, time, text]) => ({ address, time, text }));
+        const { lines, collapsed, summary } = read(entries, {}, collapses);
+        for (const line of [...lines, ...collapsed, summary]) {
+          expect(line).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/u);
+        }
+        expect(lines).toHaveLength(entries.length);
+      },
+    ),
     { seed: 1, numRuns: tries(500) },
   );
 });

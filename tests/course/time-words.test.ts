@@ -21,12 +21,12 @@ test.each([
   expect(formatDuration(ticks, tickMicros)).toBe(expected);
 });
 
-test('a moment has its tick, and its time where there is one', () => {
+test('a time is shown in ticks unless ticks have a length', () => {
   expect(formatTime(83, undefined)).toBe('tick 83');
-  expect(formatTime(83, 1000)).toBe('tick 83, 83 ms');
+  expect(formatTime(83, 1000)).toBe('83 ms');
 });
 
-/** A run of two seconds, in which n2 is paused while more is asked of it than may wait. */
+/** Summarizes a 2,000-tick run in which the command queue of the paused node n2 overflows. */
 function summaryOf(tickMicros: number | undefined): readonly string[] {
   const read = (i: number, at: number, coordinator: number) => {
     return { id: `${i}`, at, operation: 'read', key: 'k', value: '', coordinator } as const;
@@ -46,26 +46,26 @@ function summaryOf(tickMicros: number | undefined): readonly string[] {
   return summaryLines(run, outcomes.finish(), 1);
 }
 
-test('the summary of a scenario whose tick has a length tells times', () => {
+test('the summary uses ms and s if ticks have a length', () => {
   const lines = summaryOf(1000);
   expect(lines).toContain('nodes         3, all started within 40 ms');
   expect(lines).toContain('virtual time  2 s');
-  expect(lines).toContain('ops fail      3, p50 2 ms, p95 2 ms, p99 2 ms');
+  expect(lines).toContain('key not found 3, p50 2 ms, p95 2 ms, p99 2 ms');
 });
 
-test('where a tick has none it tells ticks; what did not fit is told either way', () => {
+test('the summary otherwise uses ticks, and reports dropped commands', () => {
   const lines = summaryOf(undefined);
   expect(lines).toContain('virtual time  2000 ticks');
-  expect(lines).toContain('ops fail      3, p50 2, p95 2, p99 2 ticks');
+  expect(lines).toContain('key not found 3, p50 2, p95 2, p99 2 ticks');
   expect(lines).toContain('commands      1 dropped: too many were waiting for a paused node');
 });
 
-test('steps that did nothing are in one line, at most ten by name', () => {
+test('steps without effect share one line, which names at most ten', () => {
   const steps = (count: number) =>
     Array.from({ length: count }, (_, i) => ({ id: `s${i}`, why: 'nothing to heal' as const }));
   expect(ineffectiveStepLines([])).toEqual([]);
   expect(ineffectiveStepLines(steps(2))).toEqual([
-    'steps that did nothing: s0 (nothing to heal); s1 (nothing to heal)',
+    'steps that had no effect: s0 (nothing to heal); s1 (nothing to heal)',
   ]);
   const [line] = ineffectiveStepLines(steps(13));
   expect(line).toMatch(/s9 \(nothing to heal\); and 3 more$/);

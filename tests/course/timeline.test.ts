@@ -12,6 +12,7 @@ import { tries } from '../support/trials';
 
 const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 const TIMES = ['150', '175', '225', '275', '285'];
+const SCENARIO = confOf('MAX_NNB: 10\nCRUD_TEST: READ');
 
 function timeline(test: CourseTest, seed = '1') {
   return courseTimeline(test, new RandomRoot(seed).stream('pairs'));
@@ -21,7 +22,7 @@ function insertsOf(test: CourseTest, seed = '1'): OperationStep[] {
   return timeline(test, seed).operations.filter(({ operation }) => operation === 'create');
 }
 
-/** A stream that first spells these keys, each with value 7, and then goes on by chance. */
+/** A stream that generates these keys first, each with value 7, and then random values. */
 function spelling(keys: readonly string[]): Stream {
   const draws = keys.flatMap((key) => [...Array.from(key, (letter) => LETTERS.indexOf(letter)), 7]);
   const rest = new RandomRoot('rest').stream('pairs');
@@ -32,10 +33,10 @@ function keysFrom(keys: readonly string[]): string[] {
   return courseTimeline('CREATE', spelling(keys)).operations.map(({ key }) => key);
 }
 
-/** A step's lines as a dbg.log has them, all outcomes of it. */
+/** The dbg.log lines for a step, with every possible outcome. */
 function linesOf(step: OperationStep, request: number): string[] {
   const lines: string[] = [];
-  const log = new DbgLog(confOf('MAX_NNB: 10\nCRUD_TEST: READ'), ({ text }) => lines.push(text));
+  const log = new DbgLog(SCENARIO, ({ text }) => lines.push(text));
   const { at, operation, key, value } = step;
   const show = (kind: string, time: number, outcome?: string) => {
     const data = { kind, client: 0, request, operation, key, value, outcome };
@@ -49,10 +50,10 @@ function linesOf(step: OperationStep, request: number): string[] {
   return lines;
 }
 
-describe('the pairs', () => {
+describe('the key-value pairs', () => {
   const seeds = range(1, tries(200)).map(String);
 
-  test('are a hundred, of five letters and digits, in byte order, also apart when folded', () => {
+  test('have 100 sorted keys of five letters and digits, unique ignoring case', () => {
     for (const seed of seeds) {
       const inserts = insertsOf('CREATE', seed);
       const keys = inserts.map(({ key }) => key);
@@ -72,21 +73,21 @@ describe('the pairs', () => {
     expect(new Set(inserts.map(({ value }) => value)).size).toBe(100);
   });
 
-  test('differ from seed to seed, and not from test to test', () => {
+  test('depend on the seed but not on the test', () => {
     const all = seeds.map((seed) => JSON.stringify(insertsOf('CREATE', seed)));
     expect(new Set(all).size).toBe(seeds.length);
     for (const test of COURSE_TESTS) expect(insertsOf(test)).toEqual(insertsOf('CREATE'));
   });
 
-  test('never hold the time of an operation', () => {
+  test('never contain the time of an operation', () => {
     const holding = seeds
       .flatMap((seed) => insertsOf('CREATE', seed))
       .filter(({ key }) => TIMES.some((time) => key.includes(time)));
     expect(holding).toEqual([]);
   });
 
-  test.each(COURSE_TESTS)('%s: no key stands in a line about another', (test) => {
-    for (const seed of seeds.slice(0, 25)) {
+  test.each(COURSE_TESTS)('%s: no key appears in a line about another key', (test) => {
+    for (const seed of seeds.slice(0, tries(25))) {
       const { operations } = timeline(test, seed);
       const lines = operations.flatMap((step, i) =>
         linesOf(step, i + 1).map((line) => ({ key: step.key, line: line.toLowerCase() })),
@@ -99,14 +100,14 @@ describe('the pairs', () => {
     }
   });
 
-  test.each(TIMES)('a key that holds %s is drawn again', (time) => {
+  test.each(TIMES)('a key that contains %s is regenerated', (time) => {
     for (const key of [`${time}ab`, `a${time}b`, `ab${time}`]) {
       expect(keysFrom([key, 'goodK'])).not.toContain(key);
       expect(keysFrom([key, 'goodK'])).toContain('goodK');
     }
   });
 
-  test('every key that stands in the fixed text of a line is drawn again', () => {
+  test('a key that appears in the fixed text of a line is regenerated', () => {
     const steps = COURSE_TESTS.flatMap((test) => timeline(test).operations.slice(100));
     const values = range(0, 99).map((i) => ({ ...steps[0]!, key: '', value: `value${i}` }));
     const fixed = [...insertsOf('CREATE').slice(0, 1), ...steps, ...values]
@@ -123,12 +124,12 @@ describe('the pairs', () => {
     expect(drawn.filter((key) => misleading.includes(key))).toEqual([]);
   });
 
-  test('of keys that differ in case alone the first is kept', () => {
+  test('of keys that differ only in case, the first is kept', () => {
     const keys = keysFrom(['goodK', 'GOODk', 'goodK', 'gooDk']);
     expect(keys.filter((key) => key.toLowerCase() === 'goodk')).toEqual(['goodK']);
   });
 
-  test('a time that is only the insertion may stand in a key', () => {
+  test('a key may contain the insertion time', () => {
     expect(keysFrom(['ab100'])).toContain('ab100');
   });
 });
@@ -143,7 +144,7 @@ describe('the steps', () => {
     expect(first.every(({ at, operation }) => at === 100 && operation === 'create')).toBe(true);
   });
 
-  test('have names of their own, and so draws of their own', () => {
+  test('have unique IDs, and therefore independent random streams', () => {
     for (const test of COURSE_TESTS) {
       const { operations, faults } = timeline(test);
       for (const ids of [operations, faults].map((steps) => steps.map(({ id }) => id))) {
@@ -152,12 +153,12 @@ describe('the steps', () => {
     }
   });
 
-  test('CREATE: nothing else', () => {
+  test('CREATE: no further steps', () => {
     expect(brief('CREATE')).toEqual([]);
     expect(timeline('CREATE').faults).toEqual([]);
   });
 
-  test('DELETE: the keys number 2 to 51 at 150, then an invalid one', () => {
+  test('DELETE: keys 2 to 51 at tick 150, then an invalid key', () => {
     const pairs = insertsOf('DELETE').slice(1, 51);
     expect(brief('DELETE')).toEqual([
       ...pairs.map(({ key, value }) => [150, 'delete', key, value]),

@@ -1,19 +1,15 @@
-/** A node that cannot write who it is. */
+/** Failures to write the identity file, node.json. */
 
 import { mkdirSync, rmdirSync } from 'node:fs';
 import { readIdentity } from '../../src/server/host/identity-file';
 import { folderPerTest } from '../support/cli-program';
 import { freePort } from '../support/free-port';
+import { until } from '../support/node-client';
 import { RealNodes } from '../support/real-nodes';
 
 const a = folderPerTest();
 
-/** Looks until it is so. */
-async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 20));
-}
-
-test('does not start, and leaves no half of it', async () => {
+test('a new node that cannot write node.json exits and leaves no partial file', async () => {
   const port = await freePort();
   // Makes node.json longer than the 512 bytes that the limit allows.
   const id = 'n'.repeat(253);
@@ -23,7 +19,7 @@ test('does not start, and leaves no half of it', async () => {
   expect(readIdentity(a.here.at('data'))).toBeUndefined();
 });
 
-test('goes on where it runs, and writes later whom it has met', async () => {
+test('a running node that cannot write node.json stays up and saves its peers later', async () => {
   const nodes = new RealNodes();
   const directory = a.here.at('first');
   const inTheWay = a.here.at('first', 'node.json.new');

@@ -1,34 +1,35 @@
+/** The /healthz and /metrics endpoints. */
+
 import type { Server } from 'node:http';
 import { Redis } from 'ioredis';
 import type { NodeStatus } from '../../src/node/node';
 import type { RunningNode } from '../../src/server/running-node';
-import { BOUNDS, InstrumentedStore } from '../../src/server/metrics/instrumented-store';
 import { findHealthProblem } from '../../src/server/metrics/health';
 import { startHttpServer } from '../../src/server/metrics/http-server';
+import { Metrics } from '../../src/server/metrics/metrics';
 import { freePort } from '../support/free-port';
-import { MapKeyValues } from '../support/map-key-values';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
 import { arrive, untilEnd } from '../support/resp-servers';
 
 const nodes = new RealNodes();
 let node: RunningNode | undefined;
-let watch: Server;
+let server: Server;
 let port: number;
 
 beforeAll(async () => {
   port = await freePort();
-  watch = await startHttpServer(
+  server = await startHttpServer(
     { host: LOOPBACK, port },
     {
-      healthProblem: () => (node === undefined ? 'it has not started yet' : node.healthProblem()),
+      healthProblem: () => (node === undefined ? 'starting' : node.healthProblem()),
       metrics: () => node?.metrics(),
     },
   );
 });
 
 afterAll(async () => {
-  watch.closeAllConnections();
-  watch.close();
+  server.closeAllConnections();
+  server.close();
   await nodes.end();
 });
 
@@ -37,24 +38,24 @@ async function get(path: string, method = 'GET'): Promise<[status: number, text:
   return [response.status, await response.text()];
 }
 
-test('a node is well once it takes part, and until then the reason is told', async () => {
-  expect(await get('/healthz')).toEqual([503, 'it has not started yet\n']);
-  expect((await get('/metrics'))[0]).toBe(503);
-  node = await nodes.start(1);
+test('/healthz returns 503 with the reason until the node is healthy', async () => {
+  expect(await get('/healthz')).toEqual([503, 'starting\n']);
+  expect(await get('/metrics')).toEqual([503, 'the node has not started yet\n']);
+  node = await nodes.start(1, { createMetrics: () => new Metrics() });
   expect(await get('/healthz?from=test')).toEqual([200, 'ok\n']);
   expect(await get('/healthz', 'HEAD')).toEqual([200, '']);
   expect((await get('/'))[0]).toBe(404);
   expect((await get('/metrics', 'POST'))[0]).toBe(405);
 });
 
-test('what is no request ends the connection, and harms nobody', async () => {
+test('a malformed request closes only its own connection', async () => {
   const socket = await arrive(port);
   socket.write('nonsense\r\n\r\n');
   expect(await untilEnd(socket)).toContain('400 Bad Request');
   expect((await get('/healthz'))[0]).toBe(200);
 });
 
-test('operations are counted, for Prometheus and for INFO', async () => {
+test('operations are counted in /metrics and in INFO', async () => {
   const client = new Redis(nodes.ports[0]!, LOOPBACK);
   await client.set('k', 'v');
   await client.get('k');
@@ -65,35 +66,23 @@ test('operations are counted, for Prometheus and for INFO', async () => {
   expect(info).toMatch(/^read_missing:1\r\n/m);
   expect(info).toMatch(/^owners:node1\r\n/m);
   const [, text] = await get('/metrics');
-  // Each line is a comment, or a name, perhaps with labels, and a number.
-  expect(text).toMatch(/^(?:# (?:HELP|TYPE) .+\n|[a-z_]+(?:\{[^{}]+\})? [0-9.e+-]+\n)+$/);
+  // Each line is a comment, a sample or the empty line between two metrics.
+  const format = /^(# (HELP|TYPE) .+|[a-z_]+(\{[^{}]+\})? [0-9.e+-]+|)$/;
+  expect(text.split('\n').filter((line) => !format.test(line))).toEqual([]);
+  expect(text).toMatch(/\n$/);
   for (const line of [
     'ringsim_owners 1',
     'ringsim_keys 1',
     'ringsim_operations_total{operation="read",outcome="ok"} 1',
     'ringsim_operations_total{operation="read",outcome="missing"} 1',
-    'ringsim_operation_seconds_bucket{operation="read",le="+Inf"} 2',
+    'ringsim_operation_seconds_bucket{le="+Inf",operation="read"} 2',
     'ringsim_operation_seconds_count{operation="put"} 1',
   ]) {
     expect(text.split('\n')).toContain(line);
   }
 });
 
-test('an operation is counted among those that took as long', async () => {
-  const now = jest.spyOn(performance, 'now').mockReturnValue(0);
-  const store = new InstrumentedStore(new MapKeyValues(), () => ({}));
-  const done = new Promise((resolve) => {
-    store.read('k', resolve);
-  });
-  now.mockReturnValue(30);
-  await done;
-  now.mockRestore();
-  const { counts, seconds, outcomes } = store.measures.read;
-  expect(counts).toEqual([...BOUNDS, Infinity].map((bound) => (bound === 0.05 ? 1 : 0)));
-  expect([seconds, outcomes.missing]).toEqual([0.03, 1]);
-});
-
-const WELL: NodeStatus = {
+const HEALTHY: NodeStatus = {
   members: ['n1', 'n2', 'n3'],
   ring: { epoch: 1, owners: ['n1', 'n2', 'n3'], next: [] },
   store: {
@@ -110,21 +99,21 @@ const WELL: NodeStatus = {
 test.each<[string | undefined, Partial<NodeStatus>]>([
   [undefined, {}],
   [undefined, { members: ['n1', 'n2'] }],
-  ['it sees 1 of the 3 owners of the ring', { members: ['n1'] }],
-  ['it is no owner of the ring', { ring: { ...WELL.ring!, owners: ['n2', 'n3'] } }],
-  ['it reads what it has stored', { store: { ...WELL.store!, isRecovered: false } }],
+  ['only 1 of 3 ring owners are reachable', { members: ['n1'] }],
+  ['not a ring owner', { ring: { ...HEALTHY.ring!, owners: ['n2', 'n3'] } }],
+  ['replaying the WAL', { store: { ...HEALTHY.store!, isRecovered: false } }],
   [
-    'it lacks what it has lost until the others have brought it',
-    { store: { ...WELL.store!, isRebuilding: true } },
+    'rebuilding lost data from other replicas',
+    { store: { ...HEALTHY.store!, isRebuilding: true } },
   ],
-])('%s', (trouble, status) => {
-  expect(findHealthProblem('n1', { ...WELL, ...status })).toBe(trouble);
+])('health problem: %s', (problem, status) => {
+  expect(findHealthProblem('n1', { ...HEALTHY, ...status })).toBe(problem);
 });
 
-test('a port that is taken is told of', async () => {
+test('an address in use is reported with the flag name', async () => {
   const taken = startHttpServer(
     { host: LOOPBACK, port },
     { healthProblem: () => '', metrics: () => undefined },
   );
-  await expect(taken).rejects.toThrow(`--watch ${LOOPBACK}:${port}`);
+  await expect(taken).rejects.toThrow(`--metrics-addr ${LOOPBACK}:${port}`);
 });

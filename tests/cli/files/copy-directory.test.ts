@@ -13,7 +13,7 @@ const copied = () => {
   return readdirSync(a.here.at('to'), { recursive: true }).sort();
 };
 
-test('files with their modes and times, and what links lead to, but no hidden folders', () => {
+test('copies files with their times, follows symbolic links and skips hidden directories', () => {
   const { here } = a;
   for (const folder of ['from/src', 'from/.git', 'shared']) mkdirSync(here.at(folder));
   for (const file of ['from/src/a.cpp', 'from/.git/b', 'from/.clang-format', 'shared/c.h']) {
@@ -28,7 +28,7 @@ test('files with their modes and times, and what links lead to, but no hidden fo
   expect(here.read('shared/c.h')).toBe('shared/c.h');
 });
 
-test('a link to a folder that it is in has an end, and so has a copy into the folder itself', () => {
+test('terminates on a symbolic link cycle and on a copy into the source directory', () => {
   const { here } = a;
   mkdirSync(here.at('from/in'));
   symlinkSync('..', here.at('from/in/up'));
@@ -37,19 +37,19 @@ test('a link to a folder that it is in has an end, and so has a copy into the fo
   expect(readdirSync(here.at('from/tmp/copy'), { recursive: true })).toEqual(['in']);
 });
 
-test('what is too much is refused', () => {
+test('rejects a directory larger than 1000 MB', () => {
   const { here } = a;
   here.write('from/large', '');
   truncateSync(here.at('from/large'), 1e9 + 1);
-  expect(copied).toThrow('holds more than 1000 MB');
+  expect(copied).toThrow('contains more than 1000 MB');
 });
 
-test('links that lead to the same files again and again are refused', () => {
+test('files reached through repeated links count toward the file limit', () => {
   const { here } = a;
   mkdirSync(here.at('many'));
   for (let i = 0; i < 100; i++) {
     symlinkSync('nowhere', here.at('many', `${i}`));
     symlinkSync('../many', here.at('from', `${i}`));
   }
-  expect(copied).toThrow('holds more than 10000 files');
+  expect(copied).toThrow('contains more than 10000 files');
 });

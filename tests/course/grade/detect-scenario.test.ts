@@ -7,57 +7,77 @@ import {
 import { entry } from '../../support/course-logs';
 import { WRITTEN_LOGS, WRITTEN_NAMES } from './written-logs';
 
-function recognised(texts: readonly string[], named?: CourseName): DetectedScenario | undefined {
-  const recogniser = new ScenarioDetector();
+function detect(texts: readonly string[], named?: CourseName): DetectedScenario | undefined {
+  const detector = new ScenarioDetector();
   for (const text of texts) {
     // One node each, so that failures are of different nodes.
-    recogniser.add(entry(texts.indexOf(text) + 1, 100, text));
+    detector.add(entry(texts.indexOf(text) + 1, 100, text));
   }
-  return recogniser.scenario(named);
+  return detector.scenario(named);
 }
 
 const FAILURE = 'Node failed at time=100';
 const OTHER_FAILURE = 'Node failed at time = 100';
 
-test.each(WRITTEN_NAMES)('a log of %s is known by what is in it', (name) => {
-  const recogniser = new ScenarioDetector();
+test.each(WRITTEN_NAMES)('detects %s from the content of its log', (name) => {
+  const detector = new ScenarioDetector();
   for (const { text } of WRITTEN_LOGS[name].lines) {
     const [, address = '', , ...words] = text.split(' ');
-    recogniser.add({ address, time: 0, text: words.join(' ') });
+    detector.add({ address, time: 0, text: words.join(' ') });
   }
-  // Nothing in a log tells whether messages were dropped.
+  // A log does not show whether messages were dropped.
   const expected = name === 'msgdropsinglefailure' ? 'singlefailure' : name;
-  expect(recogniser.scenario(undefined)?.name).toBe(expected);
+  expect(detector.scenario(undefined)?.name).toBe(expected);
 });
 
 test.each<[string, string[], CourseName | undefined, CourseName | undefined]>([
-  ['operations go before a name', ['CREATE OPERATION', 'READ OPERATION'], 'create', 'read'],
-  ['in any letters', ['update operation key'], undefined, 'update'],
-  ['a run that ended before its test is told by its name', ['CREATE OPERATION'], 'read', 'read'],
-  ['so is one without failures', ['APP'], 'multifailure', 'multifailure'],
-  ['so is one with a failure', [FAILURE], 'msgdropsinglefailure', 'msgdropsinglefailure'],
-  ['two tests are none', ['READ OPERATION', 'DELETE OPERATION'], undefined, undefined],
-  ['unless the name tells', ['READ OPERATION', 'DELETE OPERATION'], 'delete', 'delete'],
-  ['no failure and no operation is none', ['APP'], undefined, undefined],
-  ['a store without operations is no membership run', ['APP MP2', FAILURE], undefined, undefined],
+  [
+    'operations take precedence over the file name',
+    ['CREATE OPERATION', 'READ OPERATION'],
+    'create',
+    'read',
+  ],
+  ['matching ignores case', ['update operation key'], undefined, 'update'],
+  ['the name identifies a run that ended before its test', ['CREATE OPERATION'], 'read', 'read'],
+  ['the name identifies a run without failures', ['APP'], 'multifailure', 'multifailure'],
+  [
+    'the name identifies a run with message drops',
+    [FAILURE],
+    'msgdropsinglefailure',
+    'msgdropsinglefailure',
+  ],
+  [
+    'operations of two tests are ambiguous',
+    ['READ OPERATION', 'DELETE OPERATION'],
+    undefined,
+    undefined,
+  ],
+  ['the name resolves that ambiguity', ['READ OPERATION', 'DELETE OPERATION'], 'delete', 'delete'],
+  ['a log without failures or operations is not detected', ['APP'], undefined, undefined],
+  [
+    'a store log without operations is not a membership log',
+    ['APP MP2', FAILURE],
+    undefined,
+    undefined,
+  ],
   ['one failure', [FAILURE], undefined, 'singlefailure'],
   ['two failures', [FAILURE, OTHER_FAILURE], undefined, 'multifailure'],
 ])('%s', (_, texts, named, expected) => {
-  expect(recognised(texts, named)?.name).toBe(expected);
+  expect(detect(texts, named)?.name).toBe(expected);
 });
 
-test('a node that says twice that it failed is one', () => {
-  const recogniser = new ScenarioDetector();
-  recogniser.add(entry(4, 100, FAILURE));
-  recogniser.add(entry(4, 100, FAILURE));
-  expect(recogniser.scenario(undefined)?.name).toBe('singlefailure');
+test('a repeated failure line counts as one failure', () => {
+  const detector = new ScenarioDetector();
+  detector.add(entry(4, 100, FAILURE));
+  detector.add(entry(4, 100, FAILURE));
+  expect(detector.scenario(undefined)?.name).toBe('singlefailure');
 });
 
-test('says by what', () => {
-  expect(recognised(['READ OPERATION'])?.why).toBe('it has READ operations');
-  expect(recognised(['CREATE OPERATION'])?.why).toBe('it has only CREATE operations');
-  expect(recognised([FAILURE])?.why).toContain('--scenario');
-  expect(recognised([FAILURE], 'singlefailure')?.why).toBe('its name says so');
+test('gives the reason for the detection', () => {
+  expect(detect(['READ OPERATION'])?.why).toBe('it has READ operations');
+  expect(detect(['CREATE OPERATION'])?.why).toBe('it has only CREATE operations');
+  expect(detect([FAILURE])?.why).toContain('--scenario');
+  expect(detect([FAILURE], 'singlefailure')?.why).toBe('the file name says so');
 });
 
 test.each<[string, CourseName | undefined]>([
@@ -68,6 +88,6 @@ test.each<[string, CourseName | undefined]>([
   ['dbg.log', undefined],
   ['readme.log', undefined],
   ['create-read.log', undefined],
-])('the name %s tells %s', (name, scenario) => {
+])('the file name %s implies scenario %s', (name, scenario) => {
   expect(scenarioInFileName(name)).toBe(scenario);
 });

@@ -61,14 +61,11 @@ test.each(COURSE_SCENARIOS)('an empty log of %s earns nothing in any row', (name
   expect(earned).toEqual([]);
 });
 
-test.each(COURSE_SCENARIOS)(
-  'a log of %s from which all but starts is gone earns nothing',
-  (name) => {
-    const log = FULL[name]().filter(({ text }) => /^(APP|Starting|Trying|@@time)/.test(text));
-    const earned = gradeOf(name, log).rows.filter(({ points }) => points > 0);
-    expect(earned).toEqual([]);
-  },
-);
+test.each(COURSE_SCENARIOS)('a log of %s with only startup lines earns nothing', (name) => {
+  const log = FULL[name]().filter(({ text }) => /^(APP|Starting|Trying|@@time)/.test(text));
+  const earned = gradeOf(name, log).rows.filter(({ points }) => points > 0);
+  expect(earned).toEqual([]);
+});
 
 test('a log may be graded while it grows', () => {
   const grader = new Grader(shipped('singlefailure'));

@@ -8,6 +8,7 @@ import {
 } from '../../../src/course/grade/detect-scenario';
 import { DbgLogReader } from '../../../src/course/dbg-log-reader';
 import { addressOf, entry } from '../../support/course-logs';
+import { tries } from '../../support/trials';
 import { BARE_LOGS, fileOf, WRITTEN_LOGS, WRITTEN_NAMES } from './written-logs';
 
 function graderOf(name: CourseName): Grader {
@@ -16,14 +17,14 @@ function graderOf(name: CourseName): Grader {
 
 function gradeOf(name: CourseName, bytes: Uint8Array): Grade {
   const grader = graderOf(name);
-  const recogniser = new ScenarioDetector();
+  const detector = new ScenarioDetector();
   const reader = new DbgLogReader((entry) => {
     grader.add(entry);
-    recogniser.add(entry);
+    detector.add(entry);
   });
   reader.add(bytes);
   reader.finish();
-  recogniser.scenario(undefined);
+  detector.scenario(undefined);
   return grader.grade();
 }
 
@@ -32,37 +33,37 @@ const FILES = WRITTEN_NAMES.map((name) => {
   return { name, file: Buffer.from(fileOf(texts)) };
 });
 
+test.each(FILES)('a truncated log of $name gets a consistent grade', ({ name, file }) => {
+  fc.assert(
+    fc.property(fc.integer({ min: 0, max: file.length }), (length) => {
+      const { rows, points, of } = gradeOf(name, file.subarray(0, length));
+      expect(points).toBeLessThanOrEqual(of);
+      for (const row of rows)
+        expect(row.points === row.of).toBe(row.missing.count + row.instead.count === 0);
+    }),
+    { numRuns: 50 },
+  );
+});
+
 test.each(FILES)(
-  'a log of $name that is cut off anywhere earns no more than it holds',
+  'random bytes in a log of $name put no control characters in the grade',
   ({ name, file }) => {
+    const place = fc.integer({ min: 0, max: file.length });
     fc.assert(
-      fc.property(fc.integer({ min: 0, max: file.length }), (length) => {
-        const { rows, points, of } = gradeOf(name, file.subarray(0, length));
-        expect(points).toBeLessThanOrEqual(of);
-        for (const row of rows)
-          expect(row.points === row.of).toBe(row.missing.count + row.instead.count === 0);
+      fc.property(place, fc.uint8Array({ maxLength: 200 }), (at, bytes) => {
+        const spoiled = Buffer.concat([file.subarray(0, at), bytes, file.subarray(at)]);
+        const { rows } = gradeOf(name, spoiled);
+        for (const { missing, instead, found } of rows) {
+          const texts = [...missing.first, ...instead.first].map(({ text }) => text);
+          for (const text of [found, ...texts]) expect(text).not.toMatch(/\p{Cc}/u);
+        }
       }),
       { numRuns: 50 },
     );
   },
 );
 
-test.each(FILES)('any bytes within a log of $name are graded', ({ name, file }) => {
-  const place = fc.integer({ min: 0, max: file.length });
-  fc.assert(
-    fc.property(place, fc.uint8Array({ maxLength: 200 }), (at, bytes) => {
-      const spoiled = Buffer.concat([file.subarray(0, at), bytes, file.subarray(at)]);
-      const { rows } = gradeOf(name, spoiled);
-      for (const { missing, instead, found } of rows) {
-        const texts = [...missing.first, ...instead.first].map(({ text }) => text);
-        for (const text of [found, ...texts]) expect(text).not.toMatch(/\p{Cc}/u);
-      }
-    }),
-    { numRuns: 50 },
-  );
-});
-
-test.each(FILES)('bytes alone earn nothing as $name', ({ name }) => {
+test.each(FILES)('random bytes earn nothing as $name', ({ name }) => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 2000 }), (bytes) => {
       expect(gradeOf(name, bytes).points).toBe(0);
@@ -71,23 +72,24 @@ test.each(FILES)('bytes alone earn nothing as $name', ({ name }) => {
   );
 });
 
-/** What a log says over and over, each time of another name, tick or key. */
+/** Scenario, affected rubric row, and a generator of distinct lines. */
 const FLOODS: [CourseName, string, (i: number) => string][] = [
   ['singlefailure', 'join', (i) => ` ${i}.0.0.0:0 [5] Node ${i}.0.0.0:0 joined at time 5`],
+  ['delete', 'delete invalid', (i) => ` 1.0.0.0:0 [151] server: delete fail ${i}`],
   ['singlefailure', 'join', (i) => ` 1.0.0.0:0 [5] Node 1.0.0.0:0 joined ${i}`],
   ['singlefailure', 'accuracy', (i) => ` 1.0.0.0:0 [${i}] Node 4.0.0.0:0 removed at time ${i}`],
   ['multifailure', 'accuracy', (i) => ` 1.0.0.0:0 [9] Node ${i}.0.0.0:0 removed`],
   ['create', 'create', (i) => ` 1.0.0.0:0 [100] CREATE OPERATION KEY: k${i} VALUE: v at time: 100`],
-  ['delete', 'delete invalid', (i) => ` 1.0.0.0:0 [151] server: delete fail ${i}`],
   ['read', 'T5', (i) => ` 1.0.0.0:0 [9] server: read success ${i}, key=ZqAAx, value=value0`],
   ['read', 'T2', (i) => ` 1.0.0.0:0 [176] server: read success ${i}, key=ZqAAx, value=value0`],
 ];
 
-/** Makes the lines fewer that it takes. */
+/** Long lines exhaust the memory budget sooner. */
 const PADDING = ` ${'x'.repeat(900)}`;
 
-test.each(FLOODS)(
-  'a flood of lines in a log of %s is counted beyond what is kept, and does not earn %s',
+// The first two cover the membership and store graders; hostile-logs.integration.ts runs them all.
+test.each(FLOODS.slice(0, Math.max(2, tries(FLOODS.length))))(
+  'a log of %s that exceeds the memory budget reports the discarded lines and fails %s',
   (name, flooded, lineOf) => {
     const grader = graderOf(name);
     let line = 0;
@@ -104,11 +106,11 @@ test.each(FLOODS)(
     expect(line).toBeGreaterThan(30_000);
     const row = grader.grade().rows.find(({ test: found }) => found === flooded);
     expect(row?.points).toBe(0);
-    expect(row?.found).toMatch(/, and [0-9]+ lines more than are kept$/);
+    expect(row?.found).toMatch(/, and [0-9]+ more lines over the grader's limit$/);
   },
 );
 
-test('a thousand operations and more are not searched for, right or not', () => {
+test('a log with more than 1,000 operations fails even if they are correct', () => {
   const lines = Array.from({ length: 1001 }, (_, i) => {
     const key = `Kq${String(i).padStart(4, '0')}`;
     const success = ` 1.0.0.0:0 [101] server: create success at time 101, transID=1, key=${key}, value=v`;
@@ -119,10 +121,10 @@ test('a thousand operations and more are not searched for, right or not', () => 
   });
   expect(gradeOf('create', Buffer.from(fileOf(lines.slice(0, 1000).flat()))).points).toBe(3);
   const { rows } = gradeOf('create', Buffer.from(fileOf(lines.flat())));
-  expect(rows).toMatchObject([{ points: 0, found: '4004 success lines of 1001 operations' }]);
+  expect(rows).toMatchObject([{ points: 0, found: '4004 success lines for 1001 operations' }]);
 });
 
-test('an operation without key or value is no key that every line holds', () => {
+test('an empty key or value does not match every line', () => {
   for (const log of [WRITTEN_LOGS.read, BARE_LOGS.read]) {
     const texts = log.lines.map(({ text }) =>
       text.includes('OPERATION KEY: ZqAAx') ? text.replace(/KEY: .* at/, 'KEY:  VALUE:  at') : text,
@@ -131,7 +133,7 @@ test('an operation without key or value is no key that every line holds', () => 
   }
 });
 
-test('removals that are as many as is right are not, where more were not kept', () => {
+test('a correct number of removals fails if further removals were discarded', () => {
   const [failing, nodes] = [24, 48];
   const grader = new Grader({ rubric: COURSE_RUBRICS.multifailure, cluster: { nodes } });
   const long = 'x'.repeat(27_000);
@@ -147,7 +149,7 @@ test('removals that are as many as is right are not, where more were not kept', 
   expect(accuracy()).toBe(0);
 });
 
-test('a join of oneself that is out of form is none of another', () => {
+test('a malformed self-join does not count as a join of another node', () => {
   const texts = WRITTEN_LOGS.singlefailure.lines.map(({ text }) => text);
   const spoiled = texts
     .filter((text) => !text.includes(' 2.0.0.0:0 [6] Node 2.'))
@@ -155,7 +157,7 @@ test('a join of oneself that is out of form is none of another', () => {
   expect(gradeOf('singlefailure', Buffer.from(fileOf(spoiled))).points).toBe(30);
 });
 
-test('where one node is to fail, two that did earn nothing for being removed', () => {
+test('two failures in a single-failure scenario earn no removal points', () => {
   const texts = [
     ...WRITTEN_LOGS.singlefailure.lines.map(({ text }) => text),
     ' 9.0.0.0:0 [100] Node failed at time=100',

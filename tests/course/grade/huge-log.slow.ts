@@ -1,4 +1,4 @@
-/** Minutes, not seconds: `jest --testMatch '**\/*.slow.ts'` runs it, `make test` does not. */
+/** Grades 1 GB logs, which takes minutes. */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { folderPerTest } from '../../support/cli-program';
@@ -10,9 +10,9 @@ const GIGABYTE = 2 ** 30;
 const KILOBYTES_MAX = 400_000;
 const FULL = WRITTEN_LOGS.read.lines.map(({ text }) => text);
 
-/** What a log may be full of, a line each. */
+/** Kinds of filler: description, expected result and line generator. */
 const FILLINGS: [string, string, (i: number) => string][] = [
-  ['lines that nobody looks at', 'Earned all 40', () => ' 1.0.0.0:0 [9] nothing new'],
+  ['irrelevant lines', 'Earned all 40', () => ' 1.0.0.0:0 [9] nothing new'],
   ['joins', 'Earned all 40', (i) => ` ${i}.0.0.0:0 [9] Node ${i}.0.0.0:0 joined at time 9`],
   ['reads', 'Earned 0 of 40', (i) => ` 1.0.0.0:0 [176] server: read success ${i}, key=ZqAAx`],
   ['operations', 'Earned 0 of 40', (i) => ` 1.0.0.0:0 [9] READ OPERATION KEY: k${i} VALUE: \u6f22`],
@@ -43,7 +43,7 @@ test.each(FILLINGS)(
 );
 
 test(
-  'a gigabyte without a line break is one line, and skipped',
+  'a 1 GB line is skipped',
   () => {
     const { here } = a;
     const file = openSync(here.at('dbg.log'), 'w');
@@ -51,7 +51,7 @@ test(
     writeSync(file, 'x', GIGABYTE);
     closeSync(file);
     const { stdout, lastLine } = here.run('grade', '--log', 'dbg.log');
-    expect(stdout).toContain('too long and were skipped: 1,');
+    expect(stdout).toContain('skipped for being too long: 1,');
     expect(lastLine).toContain('Earned all 40');
   },
   TIMEOUT_MS,

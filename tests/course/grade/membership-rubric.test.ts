@@ -22,7 +22,7 @@ const SINGLE: MembershipRubric = { failures: 'single', drops: false };
 const MULTI: MembershipRubric = { failures: 'multi', drops: false };
 const DROPS: MembershipRubric = { failures: 'single', drops: true };
 
-/** What a log of ten nodes earns, by row. */
+/** The points of a ten-node log, by rubric row. */
 function pointsOf(rubric: MembershipRubric, log: readonly LogEntry[]): Record<string, number> {
   const grader = new MembershipGrader(rubric, 10);
   for (const line of log) grader.add(line);
@@ -42,12 +42,12 @@ describe('single failure', () => {
 
   test.each<[string, SpoiledLog, Record<string, number>]>([
     ['a join missing', without(ANY_JOIN), { ...full, join: 0 }],
-    ['a join of a stranger', ALIEN, { ...full, join: 0 }],
+    ['a join of an unknown node', ALIEN, { ...full, join: 0 }],
     ['a join renamed', changed(/Node 7(.*) joined/, 'Node 8$1 joined'), { ...full, join: 0 }],
     ['a removal missing', without(ANY_REMOVAL), { ...full, completeness: 0 }],
-    ['a removal that is the same line as another', secondOfFirst, { ...full, completeness: 0 }],
+    ['a removal replaced by a duplicate', secondOfFirst, { ...full, completeness: 0 }],
     ['a false removal', added(removedLine(1, 5)), { ...full, accuracy: 0 }],
-    ['a removal of oneself', added(removedLine(5, 5)), { ...full, accuracy: 0 }],
+    ['a self-removal', added(removedLine(5, 5)), { ...full, accuracy: 0 }],
   ])('%s costs its row and no other', (_, spoil, points) => {
     expect(pointsOf(SINGLE, spoil(singleFailureLog()))).toEqual(points);
   });
@@ -57,12 +57,12 @@ describe('single failure', () => {
     ['a removal twice', twice(ANY_REMOVAL)],
     ['a repeated removal at another time', added(removedLine(1, 4, 300))],
     ['the failure twice', twice(/Node failed/)],
-    ['the failure with blanks', changed(/Node failed at time=100/, 'Node failed at time = 100')],
+    ['spaces in the failure line', changed(/Node failed at time=100/, 'Node failed at time = 100')],
   ])('%s costs nothing', (_, spoil) => {
     expect(pointsOf(SINGLE, spoil(singleFailureLog()))).toEqual(full);
   });
 
-  test('without a failure there is nothing to remove, and nothing to be accurate about', () => {
+  test('a log without a failure earns no completeness or accuracy points', () => {
     const log = without(/Node failed/)(singleFailureLog());
     expect(pointsOf(SINGLE, log)).toEqual({ join: 10, completeness: 0, accuracy: 0 });
   });
@@ -72,16 +72,18 @@ describe('single failure', () => {
   });
 });
 
-describe('failures of many', () => {
+describe('multiple failures', () => {
   const full = { join: 10, completeness: 10, accuracy: 10 };
 
   test.each<[string, SpoiledLog, Record<string, number>]>([
     ['a join missing', without(ANY_JOIN), { ...full, join: 0 }],
-    ['a join of a stranger', ALIEN, { ...full, join: 0 }],
+    ['a join of an unknown node', ALIEN, { ...full, join: 0 }],
     ['a false removal', added(removedLine(1, 9)), { ...full, accuracy: 0 }],
-    // 26 removals: 20 do not name node 3, 21 do not name each of the others.
+    // Of 26 removals, 20 do not name node 3 (correct), but 21 do not name any other given failed
+    // node.
     ['a repeated removal', added(removedLine(1, 3, 300)), { ...full, accuracy: 2 }],
-    // Completeness and accuracy overlap: 24 removals, 20 do not name node 3, 19 each other.
+    // Both rows lose points. Of 24 removals, 20 do not name node 3, but only 19 do not name any
+    // other given failed node.
     ['a removal missing', without(ANY_REMOVAL), { ...full, completeness: 8, accuracy: 2 }],
     [
       'a removal renamed to a survivor',
@@ -96,7 +98,7 @@ describe('failures of many', () => {
     expect(pointsOf(MULTI, twice(ANY_REMOVAL)(multiFailureLog()))).toEqual(full);
   });
 
-  test('the introducer may be among them', () => {
+  test('the introducer may be among the failed nodes', () => {
     expect(pointsOf(MULTI, multiFailureLog(1))).toEqual(full);
   });
 
@@ -111,9 +113,9 @@ describe('single failure with drops', () => {
 
   test.each<[string, SpoiledLog, Record<string, number>]>([
     ['a join missing', without(ANY_JOIN), { ...full, join: 0 }],
-    ['a join of a stranger', ALIEN, { ...full, join: 0 }],
+    ['a join of an unknown node', ALIEN, { ...full, join: 0 }],
     ['a removal missing', without(ANY_REMOVAL), { ...full, completeness: 0 }],
-    ['a removal that is the same line as another', secondOfFirst, { ...full, completeness: 0 }],
+    ['a removal replaced by a duplicate', secondOfFirst, { ...full, completeness: 0 }],
   ])('%s costs its row and no other', (_, spoil, points) => {
     expect(pointsOf(DROPS, spoil(singleFailureLog()))).toEqual(points);
   });
@@ -123,7 +125,7 @@ describe('single failure with drops', () => {
   });
 });
 
-describe('the second rule of join: ten observers with exactly nine others each', () => {
+describe('the alternative join rule: ten observers that each log exactly nine other nodes', () => {
   const isSelf = ({ address, text }: LogEntry) => text.startsWith(`Node ${address} joined`);
   const joinPoints = (log: readonly LogEntry[]) => pointsOf(SINGLE, log)['join'];
 
@@ -142,7 +144,7 @@ describe('the second rule of join: ten observers with exactly nine others each',
     expect(joinPoints(likely)).toBe(10);
   });
 
-  test('a node itself is not one of its nine others', () => {
+  test('a self-join does not count toward the nine', () => {
     const lacking = singleFailureLog().filter(({ address, text }) => {
       const observer = Number.parseInt(address, 10);
       return !text.startsWith(`Node ${addressOf((observer % 10) + 1)} joined`);
@@ -161,19 +163,19 @@ describe('the second rule of join: ten observers with exactly nine others each',
   });
 });
 
-test('exactly 100 pairs: a hundred among which a stranger stands for a missing one will do', () => {
-  // The course only counts.
+test('any 100 pairs pass, even if an unknown node replaces a missing one', () => {
+  // The course's grader only counts the pairs.
   const log = changed(/Node 7(.*) joined/, 'Node 11$1 joined')(singleFailureLog());
   expect(pointsOf(SINGLE, log)['join']).toBe(10);
 });
 
-test('other lines are not looked at', () => {
+test('unrelated lines are ignored', () => {
   const log = [...singleFailureLog(), entry(3, 9, 'Node failed to find any news')];
   expect(pointsOf(SINGLE, log)).toEqual({ join: 10, completeness: 10, accuracy: 10 });
 });
 
-describe('nodes of any port', () => {
-  /** What a row says of a log whose addresses end otherwise. */
+describe('addresses with a nonzero port', () => {
+  /** Grades a log after replacing the port in every address. */
   function rowsOf(log: readonly LogEntry[], port: string) {
     const grader = new MembershipGrader(SINGLE, 10);
     const renamed = (text: string) => text.replaceAll('.0:0', `.0:${port}`);
@@ -183,12 +185,12 @@ describe('nodes of any port', () => {
     return grader.rows();
   }
 
-  // A short integer: the course's programs print ports from 32768 on below zero.
-  test.each(['8001', '-25536'])('%s earns what 0 does', (port) => {
+  // The course's programs print the port as a signed short, so ports from 32768 are negative.
+  test.each(['8001', '-25536'])('port %s earns the same as port 0', (port) => {
     expect(rowsOf(singleFailureLog(), port).map(({ points }) => points)).toEqual([10, 10, 10]);
   });
 
-  test('only what is missing is said to be, by the names that the log has', () => {
+  test("missing lines are reported with the log's own addresses", () => {
     const log = without(/Node 7.* joined/)(without(/removed/)(singleFailureLog()));
     const [join, completeness, accuracy] = rowsOf(log, '8001');
     const missing = ' 1.0.0.0:8001 [t] Node 7.0.0.0:8001 joined at time t';
@@ -198,7 +200,7 @@ describe('nodes of any port', () => {
     expect(accuracy?.points).toBe(10);
   });
 
-  test('a node that logs nothing has the port of the others', () => {
+  test('a node that logs nothing is assumed to use the same port as the others', () => {
     const log = singleFailureLog().filter(({ address }) => address !== addressOf(7));
     const [join] = rowsOf(log, '8001');
     expect(join?.missing.count).toBe(9);
@@ -208,7 +210,7 @@ describe('nodes of any port', () => {
   });
 });
 
-describe('clusters of other sizes go by the same rules', () => {
+describe('other cluster sizes follow the same rules', () => {
   test.each([1, 2, 11, 40])('%d nodes of which one fails', (nodes) => {
     const grader = new MembershipGrader(SINGLE, nodes);
     const all = range(1, nodes);

@@ -3,7 +3,7 @@ import { createRow } from '../../../src/course/grade/rubric-row';
 const WORDS = { test: 'join', of: 10, expected: 'all', found: 'some' };
 const NONE = { count: 0, first: [] };
 
-test('a row that earned all is not explained', () => {
+test('a row with full marks has no explanation', () => {
   const explain = jest.fn();
   expect(createRow(WORDS, 10, explain)).toEqual({
     ...WORDS,
@@ -14,7 +14,7 @@ test('a row that earned all is not explained', () => {
   expect(explain).not.toHaveBeenCalled();
 });
 
-test('a row that lost points says which lines are missing and which stand there instead', () => {
+test('a row that lost points lists missing and unexpected lines', () => {
   const graded = createRow(WORDS, 4, ({ missing, instead }) => {
     missing.add(' A [t] APP');
     instead.add(' 1.0.0.0:0 [0] APE', 3);
@@ -27,7 +27,7 @@ test('a row that lost points says which lines are missing and which stand there 
   });
 });
 
-test('what comes from a log is short, on one line, and moves no cursor', () => {
+test('text from a log is truncated and its control characters are escaped', () => {
   const hostile = `\u001b[2J\n\u0000\u009b31m${'x'.repeat(10_000)}`;
   const graded = createRow(
     { ...WORDS, found: hostile, expected: hostile },

@@ -26,8 +26,8 @@ describe('create', () => {
     ["a server's success missing", without(/server: create success/)],
     ["a coordinator's success missing", without(/coordinator: create success/)],
     ['a success twice', twice(/create success/)],
-    ["a success of another key's", changed(/key=Keyac/, 'key=Keyad')],
-    ['a fail for a success', changed(/create success/, 'create fail')],
+    ['a success for a different key', changed(/key=Keyac/, 'key=Keyad')],
+    ['a fail instead of a success', changed(/create success/, 'create fail')],
     ['an operation missing', without(/CREATE OPERATION/)],
     ['an operation twice', twice(/CREATE OPERATION/)],
   ])('%s costs all three points', (_, spoil) => {
@@ -46,11 +46,11 @@ describe('delete', () => {
   test.each<[string, SpoiledLog, Record<string, number>]>([
     ['a success missing', without(/delete success/), { ...full, delete: 0 }],
     ['a success twice', twice(/delete success/), { ...full, delete: 0 }],
-    ["a success of another key's", changed(/key=Keyad$/, 'key=Keyae'), { ...full, delete: 0 }],
+    ['a success for a different key', changed(/key=Keyad$/, 'key=Keyae'), { ...full, delete: 0 }],
     ['a fail missing', without(/delete fail/), { ...full, 'delete invalid': 0 }],
     ['a fail twice', twice(/delete fail/), { ...full, 'delete invalid': 0 }],
     [
-      'a fail of another key',
+      'a fail for a different key',
       changed(/key=invalidKey/, 'key=valid', 150),
       { ...full, 'delete invalid': 0 },
     ],
@@ -59,7 +59,7 @@ describe('delete', () => {
     expect(pointsOf('DELETE', spoil(deleteLog()))).toEqual(points);
   });
 
-  test('all operations but one are taken to be of valid keys', () => {
+  test('all operations but one are assumed to use valid keys', () => {
     const one = new RegExp(`${keyNumber(9)}\\b`);
     const fewer = deleteLog().filter(({ time, text }) => time < 150 || !one.test(text));
     expect(pointsOf('DELETE', fewer)).toEqual(full);
@@ -110,7 +110,7 @@ describe.each([
     expect(spoiled(changed(/key=Abc1D/, 'key=Abc1E', 175))).toEqual(lost);
   });
 
-  test('T3 part 1: exactly one fail, no more and no less, of the key', () => {
+  test('T3 part 1: exactly one fail line for the key', () => {
     const lost = { ...full, 'T3 part 1': 0 };
     expect(spoiled(without(fail, 225))).toEqual(lost);
     expect(spoiled(twice(fail, 225))).toEqual(lost);
@@ -119,13 +119,13 @@ describe.each([
     expect(spoiled(added(entry(1, 226, server)))).toEqual(lost);
   });
 
-  test('T3 part 1: it does not matter who logs the fail', () => {
+  test('T3 part 1: either a server or the coordinator may log the fail', () => {
     const others = changed(/coordinator: (?=(read|update) fail)/, 'server: ', 225);
     expect(spoiled(others)).toEqual(full);
     expect(spoiled(changed(/coordinator: (?=(read|update) fail)/, '', 225))).toEqual(full);
   });
 
-  test('a run that ended early has no time for its last test', () => {
+  test('a run that ended early loses the test whose time window is still open', () => {
     const endedAt = (tick: number) => spoiled((log) => log.filter(({ time }) => time < tick));
     const none = { T1: 0, T2: 0, 'T3 part 1': 0, 'T3 part 2': 0, T4: 0, T5: 0 };
     expect(endedAt(170)).toEqual(none);
@@ -133,7 +133,7 @@ describe.each([
     expect(endedAt(284)).toEqual({ ...full, 'T3 part 2': 0, T4: 0, T5: 0 });
   });
 
-  test('a key with the time of T1 in it is not found', () => {
+  test("a key that contains T1's time makes the T1 operation ambiguous", () => {
     const misleading = failureTestsLog(operation).map((line) => ({
       ...line,
       text: line.text.replaceAll('Abc1D', 'x150D'),
@@ -143,12 +143,12 @@ describe.each([
     const [t1, , t3] = grader.rows();
     expect(t1).toMatchObject({
       points: 0,
-      found: 'no one key, for 5 operations have 150 in them',
+      found: 'no unique key, because 5 operation lines contain 150',
     });
     expect(t3).toMatchObject({ points: 9 });
   });
 
-  test('T3 part 1: a time-out at the end of its window counts, one in the next does not', () => {
+  test('T3 part 1: a timeout counts at the end of its window, but not in the next window', () => {
     const at = (time: number) => (log: readonly LogEntry[]) => {
       const index = log.findIndex((line) => line.time > 225 && fail.test(line.text));
       return log.with(index, { ...log[index]!, time });
@@ -167,8 +167,7 @@ describe.each([
     expect(spoiled(changed(/key=invalidKey/, 'key=Abc1D', 285), 2)).toEqual(lost);
   });
 
-  test("successes must hold T1's value", () => {
-    // A delete's line has none; a read's and an update's have.
+  test("success lines must contain T1's value", () => {
     const value = new RegExp(`(${operation} success.*value=).*`);
     expect(spoiled(changed(value, '$1stale', 275), 2)).toEqual({ ...full, 'T3 part 2': 0 });
   });
@@ -191,7 +190,7 @@ test.each([
   ['DELETE', deleteLog(), 7],
   ['READ', failureTestsLog('read'), 40],
   ['UPDATE', failureTestsLog('update'), 40],
-] as const)('%s is graded without regard to case, but for keys and values', (test, log, of) => {
+] as const)('%s ignores case, except in keys and values', (test, log, of) => {
   const total = (lines: LogEntry[]) =>
     Object.values(pointsOf(test, lines)).reduce((sum, points) => sum + points, 0);
   const isOutcome = (text: string) => /(success|fail) at time/.test(text);

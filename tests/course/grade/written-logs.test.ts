@@ -1,4 +1,4 @@
-/** The rules against logs that the project did not make. */
+/** Tests the rubrics against reference logs that do not come from the simulator. */
 
 import { type Grade, Grader } from '../../../src/course/grade/grade';
 import {
@@ -9,6 +9,7 @@ import {
 import type { RubricRow } from '../../../src/course/grade/rubric-row';
 import type { LogEntry } from '../../../src/course/dbg-log';
 import { DbgLogReader } from '../../../src/course/dbg-log-reader';
+import { tries } from '../../support/trials';
 import {
   BARE_LOGS,
   type Costs,
@@ -48,7 +49,7 @@ function gradeText(name: CourseName, lines: readonly string[]): Grade {
   return gradeOf(name, entriesOf(fileOf(lines)));
 }
 
-/** What was lost, by row. */
+/** The points lost, by rubric row. */
 function lossOf({ rows }: Grade): Costs {
   const lost = rows.filter(({ points, of }) => points < of);
   return Object.fromEntries(lost.map(({ test, points, of }) => [test, of - points]));
@@ -59,56 +60,74 @@ function withoutWord({ text, word }: WrittenLine): string {
   return `${text.slice(0, at)}x${text.slice(at + 1)}`;
 }
 
+/**
+ * The indexes of the lines to mutate. Each mutation regrades the whole log, so large groups of similar
+ * lines are sampled; written-logs.integration.ts mutates every line.
+ */
+function sampleIndexes(lines: readonly WrittenLine[]): number[] {
+  const groups = new Map<string, number[]>();
+  for (const [i, { text, word }] of lines.entries()) {
+    const tickAndWord = `${text.split(' ')[2]} ${word}`;
+    groups.set(tickAndWord, [...(groups.get(tickAndWord) ?? []), i]);
+  }
+  return [...groups.values()].flatMap((group) => group.slice(0, Math.max(12, tries(group.length))));
+}
+
 describe.each(LOGS)('%s', (_, name, { of, lines }) => {
   const texts = lines.map(({ text }) => text);
   const entries = entriesOf(fileOf(texts));
+  const sample = sampleIndexes(lines).map((i) => ({
+    ...lines[i]!,
+    i,
+    entry: entries[i]!,
+    gradeWithout: gradeOf(name, entries.toSpliced(i, 1)),
+  }));
 
   test('earns every point', () => {
     expect(gradeText(name, texts)).toMatchObject({ points: of, of });
     expect(entries).toHaveLength(lines.length);
   });
 
-  test('loses exactly what the rules say for every line that is not there', () => {
-    const wrong = lines.flatMap(({ text, costs }, i) => {
-      const loss = lossOf(gradeOf(name, entries.toSpliced(i, 1)));
+  test('deleting any line costs exactly the specified points', () => {
+    const wrong = sample.flatMap(({ text, costs, gradeWithout }) => {
+      const loss = lossOf(gradeWithout);
       return JSON.stringify(loss) === JSON.stringify(costs) ? [] : [{ text, costs, loss }];
     });
     expect(wrong).toEqual([]);
   });
 
-  test('loses exactly that, too, for every line whose word is another', () => {
-    const wrong = lines.flatMap((line, i) => {
+  test("corrupting any line's keyword costs the same as deleting the line", () => {
+    const wrong = sample.flatMap((line) => {
       const [spoiled] = entriesOf(`131\n${withoutWord(line)}`);
-      const loss = lossOf(gradeOf(name, entries.with(i, spoiled!)));
+      const loss = lossOf(gradeOf(name, entries.with(line.i, spoiled!)));
       const { text, costs } = line;
       return JSON.stringify(loss) === JSON.stringify(costs) ? [] : [{ text, costs, loss }];
     });
     expect(wrong).toEqual([]);
   });
 
-  test('says of every such loss which line is missing', () => {
-    const silent = lines.flatMap(({ text, costs }, i) => {
+  test('every such loss names the missing line', () => {
+    const silent = sample.flatMap(({ text, costs, gradeWithout: { rows } }) => {
       if (Object.keys(costs).length === 0) return [];
-      const { rows } = gradeOf(name, entries.toSpliced(i, 1));
       const patterns = rows.flatMap(({ missing }) => missing.first.map((line) => line.text));
       return patterns.some((pattern) => isLike(pattern, text)) ? [] : [{ text, patterns }];
     });
     expect(silent).toEqual([]);
   });
 
-  test('never says of lost points that it found what it expected', () => {
+  test('a row that lost points never reports the expected value as found', () => {
     const byServer = (text: string) => text.replace('coordinator:', 'server:');
-    const spoilt = entries.flatMap((entry, i) => [
-      gradeOf(name, entries.toSpliced(i, 1)),
+    const grades = sample.flatMap(({ entry, i, gradeWithout }) => [
+      gradeWithout,
       gradeOf(name, entries.toSpliced(i, 0, entry)),
       gradeOf(name, entries.with(i, { ...entry, text: byServer(entry.text) })),
     ]);
-    const lost = spoilt.flatMap(({ rows }) => rows.filter(({ points, of: all }) => points < all));
+    const lost = grades.flatMap(({ rows }) => rows.filter(({ points, of: all }) => points < all));
     expect(lost).not.toEqual([]);
     expect(lost.filter(isAsExpected)).toEqual([]);
   });
 
-  test('the head and the order of lines do not matter, nor how lines end', () => {
+  test('the header, line order and line endings do not matter', () => {
     const crlf = `${['anything', ...texts.toReversed()].join('\r\n')}\r\n`;
     expect(gradeOf(name, entriesOf(crlf))).toMatchObject({ points: of, of });
   });
@@ -121,7 +140,7 @@ function isAsExpected({ expected, found }: RubricRow): boolean {
   return isNumber ? counts.trim().split(' or ').includes(found) : expected.includes(found);
 }
 
-/** True where a line is what a missing one is said to be. */
+/** Whether a line matches the template that the grader reports as missing. */
 function isLike(pattern: string, text: string): boolean {
   const escaped = pattern.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   const source = escaped
@@ -134,7 +153,7 @@ function isLike(pattern: string, text: string): boolean {
   return new RegExp(`^${source}$`).test(text);
 }
 
-/** One line changed, found by a part of it. */
+/** Changes the first line that contains `part`. */
 function spoiled(log: WrittenLog, part: string, change: (text: string) => string): string[] {
   const index = log.lines.findIndex(({ text }) => text.includes(part));
   if (index < 0) throw new Error(`no line with ${part}`);
@@ -145,125 +164,126 @@ function lossFor(name: CourseName, part: string, change: (text: string) => strin
   return lossOf(gradeText(name, spoiled(WRITTEN_LOGS[name], part, change)));
 }
 
-describe('a changed name costs what the rules say', () => {
+describe('changing one field costs the specified points', () => {
   const renamed = (from: string, to: string) => (text: string) => text.replace(from, to);
 
   test.each<[string, CourseName, string, (text: string) => string, Costs]>([
-    // 100 pairs still, but a node with ten others.
+    // There are still 100 pairs, although one node logs ten others.
     [
-      'a join of oneself is of a stranger',
+      'a self-join names an unknown node',
       'singlefailure',
       ' 2.0.0.0:0 [6] Node 2',
       renamed('Node 2', 'Node 11'),
       {},
     ],
-    // Graders look for the failed node in the line, wherever it stands.
+    // The course's graders match the failed node anywhere in the line.
     [
-      'a removal is put otherwise',
+      'a removal is reworded',
       'singlefailure',
       'removed',
       renamed('Node 4.0.0.0:0 removed', '4.0.0.0:0 was removed'),
       {},
     ],
     [
-      'a failure is put otherwise',
+      'a failure is reworded',
       'singlefailure',
       'Node failed',
       renamed('Node failed', 'Alas, Node failed'),
       {},
     ],
-    // 99 pairs, and a node with eight others.
+    // There are 99 pairs, and one node logs only eight others.
     [
-      'a join doubles another',
+      'a join duplicates another',
       'singlefailure',
       ' 2.0.0.0:0 [6] Node 3',
       renamed('Node 3', 'Node 5'),
       { join: 10 },
     ],
-    // The rule counts: 100 pairs are still 100.
+    // The rule only counts pairs, and there are still 100.
     [
-      'a join is of a stranger',
+      'a join names an unknown node',
       'singlefailure',
       ' 2.0.0.0:0 [6] Node 3',
       renamed('Node 3', 'Node 11'),
       {},
     ],
     [
-      'the removal is of another',
+      'a removal names the wrong node',
       'singlefailure',
       'removed',
       renamed('Node 4', 'Node 5'),
       { completeness: 10, accuracy: 10 },
     ],
     [
-      'the removal is of another',
+      'a removal names the wrong node',
       'msgdropsinglefailure',
       'removed',
       renamed('Node 4', 'Node 5'),
       { completeness: 15 },
     ],
-    // 25 removals still. Of the node that was meant 21 do not name it; of each other 20.
+    // Of 25 removals, 21 do not name node 3. The count for each other failed node is 20, which is
+    // correct.
     [
-      'the removal is of a survivor',
+      'a removal names a surviving node',
       'multifailure',
       'Node 3.0.0.0:0 removed',
       renamed('Node 3', 'Node 1'),
       { completeness: 2, accuracy: 2 },
     ],
-    // 25 removals: 21 do not name the one, 19 not the other.
+    // Of 25 removals, 21 do not name node 3 and 19 do not name node 4.
     [
-      'the removal is of another failed',
+      'a removal names a different failed node',
       'multifailure',
       'Node 3.0.0.0:0 removed',
       renamed('Node 3', 'Node 4'),
       { completeness: 2, accuracy: 4 },
     ],
     [
-      'a success has another key',
+      'a success has the wrong key',
       'create',
       'create success',
       renamed('ZqAAx', 'ZqAAy'),
       { create: 3 },
     ],
     [
-      'an operation has another key',
+      'an operation has the wrong key',
       'create',
       'OPERATION',
       renamed('ZqAAx', 'ZqAAy'),
       { create: 3 },
     ],
     [
-      'the invalid key is another',
+      'a fail names a valid key',
       'delete',
       'delete fail',
       renamed('invalidKey', 'ZqAAx'),
       { 'delete invalid': 4 },
     ],
-    // A fifty-first valid key.
+    // This makes 51 valid keys.
     [
-      'the invalid key is another',
+      'the invalid operation names a valid key',
       'delete',
       'OPERATION KEY: invalid',
       renamed('invalidKey', 'ZqAAx'),
       { delete: 3 },
     ],
     [
-      'a success in T2 has another value',
+      'a success in T2 has the wrong value',
       'read',
       'read success at time 176',
       renamed('value0', 'stale'),
       { T2: 9 },
     ],
     [
-      'the time-out is of another key',
+      'the timeout has the wrong key',
       'update',
       'update fail at time 235',
       renamed('ZqAAx', 'other'),
       { 'T3 part 1': 9 },
     ],
-    // Then it stands in the time of T3 part 2.
+    // The line moves into the window of T3 part 2.
     [
-      'the time-out comes too late',
+      'the timeout is too late',
       'read',
       'read fail at time 235',
       renamed('[235]', '[276]'),
@@ -277,22 +297,22 @@ describe('a changed name costs what the rules say', () => {
       renamed('[176]', '[276]'),
       { T2: 9, 'T3 part 2': 10 },
     ],
-    // The address is field 2; the other rule is missed by two nodes.
+    // The observer is field 2. Two nodes now also break the alternative join rule.
     [
-      'a join is at another node',
+      'a join is logged by the wrong node',
       'singlefailure',
       ' 2.0.0.0:0 [6] Node 3',
       renamed(' 2.', ' 5.'),
       { join: 10 },
     ],
     [
-      'the failure is of another',
+      'the failure is logged by the wrong node',
       'singlefailure',
       'Node failed',
       renamed(' 4.', ' 5.'),
       { completeness: 10, accuracy: 10 },
     ],
-    // Graders look for the time of an operation in the whole line.
+    // The course's graders match an operation's time anywhere in the line.
     [
       'an operation has its time in brackets only',
       'read',
@@ -305,20 +325,20 @@ describe('a changed name costs what the rules say', () => {
   });
 });
 
-describe('a line too many costs what the rules say, and is named with its number', () => {
+describe('an extra line costs the specified points and is reported with its line number', () => {
   test.each<[CourseName, string, Costs]>([
     ['singlefailure', ' 1.0.0.0:0 [130] Node 9.0.0.0:0 removed at time 130', { accuracy: 10 }],
     ['singlefailure', ' 1.0.0.0:0 [6] Node 11.0.0.0:0 joined at time 6', { join: 10 }],
-    // Ten nodes have nine others each: whatever an eleventh has does not matter.
+    // Ten nodes log nine others each, so an eleventh observer does not matter.
     ['singlefailure', ' 11.0.0.0:0 [6] Node 3.0.0.0:0 joined at time 6', {}],
     ['singlefailure', ' 1.0.0.0:0 [300] Node 4.0.0.0:0 removed at time 300', {}],
     ['msgdropsinglefailure', ' 1.0.0.0:0 [130] Node 9.0.0.0:0 removed at time 130', {}],
     // 26 removals, of which 20 do not name node 3.
     ['multifailure', ' 1.0.0.0:0 [300] Node 3.0.0.0:0 removed at time 300', { accuracy: 8 }],
     ['multifailure', ' 1.0.0.0:0 [130] Node 9.0.0.0:0 removed at time 130', { accuracy: 10 }],
-    // Of 26 removals 20 do not name node 3, who logs one, and as many not node 4.
+    // Of 26 removals, 20 do not name node 3, which logs this one, and 20 do not name node 4.
     ['multifailure', ' 3.0.0.0:0 [130] Node 4.0.0.0:0 removed at time 130', { accuracy: 6 }],
-    // What the failed node logs names it.
+    // A line that the failed node logs contains its address, so it counts as naming that node.
     ['singlefailure', ' 4.0.0.0:0 [90] Node 9.0.0.0:0 removed at time 90', {}],
     [
       'create',
@@ -375,8 +395,8 @@ describe('a line too many costs what the rules say, and is named with its number
   });
 });
 
-describe('what was found instead', () => {
-  test('is the line that has another name, another result or another time', () => {
+describe('the list of unexpected lines', () => {
+  test('contains a line with the wrong name, result or time', () => {
     const cases: [CourseName, string, [string, string]][] = [
       ['singlefailure', ' 2.0.0.0:0 [6] Node 3', ['Node 3', 'Node 33']],
       ['singlefailure', 'removed', ['Node 4', 'Node 5']],
@@ -391,7 +411,7 @@ describe('what was found instead', () => {
     ];
     for (const [name, part, [from, to]] of cases) {
       const texts = spoiled(WRITTEN_LOGS[name], part, (text) => text.replace(from, to));
-      // One more that is not there, for where a wrong line alone costs nothing.
+      // The changed join costs nothing by itself, so delete another join too.
       const index = texts.findIndex((text) => text.includes('5.0.0.0:0 [6] Node 6'));
       const lines =
         name === 'singlefailure' && part !== 'removed' ? texts.toSpliced(index, 1) : texts;
@@ -406,24 +426,24 @@ describe('what was found instead', () => {
     }
   });
 
-  test('is not what may be there', () => {
+  test('omits lines that are allowed', () => {
     const insteadOf = (log: WrittenLog, part: string, row: string) => {
       const texts = log.lines.map(({ text }) => text).filter((text) => !text.includes(part));
       return gradeText('read', texts).rows.find(({ test: name }) => name === row)?.instead.count;
     };
-    // The one live replica answers a read that must fail; T4 and T5 have one time.
+    // The one live replica may respond to a read that must fail. T4 and T5 share a time window.
     expect(insteadOf(BARE_LOGS.read, 'coordinator: read fail at time 235', 'T3 part 1')).toBe(0);
     expect(insteadOf(BARE_LOGS.read, 'success at time 287', 'T4')).toBe(0);
     expect(insteadOf(BARE_LOGS.read, 'fail at time 287', 'T5')).toBe(0);
   });
 
-  test('is shown once, however often it is there', () => {
+  test('shows a repeated line once', () => {
     const texts = WRITTEN_LOGS.singlefailure.lines.map(({ text }) => text);
     const extra = ' 1.0.0.0:0 [6] Node 11.0.0.0:0 joined at time 6';
     expect(gradeText('singlefailure', [...texts, extra, extra]).rows[0]?.instead.count).toBe(1);
   });
 
-  test('is nothing where nothing was lost', () => {
+  test('is empty if no points were lost', () => {
     for (const [, name, { lines }] of LOGS) {
       const { rows } = gradeText(
         name,
@@ -433,7 +453,7 @@ describe('what was found instead', () => {
     }
   });
 
-  test('is three lines and a count where there are more', () => {
+  test('is limited to three lines and a count', () => {
     const texts = WRITTEN_LOGS.singlefailure.lines.map(({ text }) => text);
     const { rows } = gradeText(
       'singlefailure',

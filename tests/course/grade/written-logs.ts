@@ -1,16 +1,16 @@
 /**
- * Logs that earn every point, written line by line from the course's description of its logs and
- * graders and from nothing of ours, with what the graders' rules say of losing each line.
+ * Reference logs that earn full marks, with the cost of losing each line. They are derived only
+ * from the course's description of its logs and graders, not from the simulator.
  */
 
-/** Points by the row that loses them. */
+/** Points lost, by rubric row. */
 export type Costs = Readonly<Record<string, number>>;
 
 export interface WrittenLine {
   readonly text: string;
-  /** The word by which graders know the line. */
+  /** The keyword that the course's graders match. */
   readonly word: string;
-  /** What it costs if the line is not there, or that word is another. */
+  /** The cost if the line is missing or its keyword is corrupted. */
   readonly costs: Costs;
 }
 
@@ -22,12 +22,12 @@ export interface WrittenLog {
 const FREE: Costs = {};
 const NODES = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
 
-/** The file: `131`, then before each entry a line break, which leaves the second line empty. */
+/** Builds a dbg.log. A newline precedes each entry, so the line after the `131` header is empty. */
 export function fileOf(lines: readonly string[]): string {
   return ['131\n', ...lines].join('\n');
 }
 
-/** The number of a line of the log within the file. */
+/** Line number of the first entry. */
 export const FIRST_LINE = 3;
 
 function line(node: number, tick: number, text: string, word: string, costs: Costs): WrittenLine {
@@ -44,8 +44,8 @@ function starts(part: 'MP1' | 'MP2'): WrittenLine[] {
 }
 
 /**
- * 100 pairs of a node and one that it logs. Without a node's own there still are ten nodes with
- * exactly nine others each, so that those cost nothing.
+ * 100 pairs of observer and member. Losing a self-join costs nothing, because ten nodes still log
+ * exactly nine others each.
  */
 function joins(costs: Costs): WrittenLine[] {
   return NODES.flatMap((node) =>
@@ -68,7 +68,7 @@ function removed(node: number, failed: number, costs: Costs): WrittenLine {
 
 const clock = line(1, 500, '@@time=500', '@@time', FREE);
 
-/** Nine lines are needed and nine nodes are left. Without the failure nothing tells who failed. */
+/** All nine survivors must log the removal. Only the failure line identifies the failed node. */
 function single(join: Costs, removal: Costs, failure: Costs): WrittenLine[] {
   return [
     ...starts('MP1'),
@@ -80,9 +80,9 @@ function single(join: Costs, removal: Costs, failure: Costs): WrittenLine[] {
 }
 
 /**
- * Five fail, so there are 25 removals. Of a failed node that only four name, the 2 points for
- * completeness are lost. Of the 24 removals 20 do not name it, but for each of the others only 19
- * are left: accuracy loses 4 times 2. Without a line of failure the node's 2 and 2 are lost.
+ * Five nodes fail, so there are 25 removals. Losing one costs 2 completeness points for that node.
+ * It also costs 4 x 2 accuracy points, because for each other failed node only 19 removals, not 20,
+ * name a different node. Losing a failure line costs 2 points in each row.
  */
 function multi(): WrittenLine[] {
   const failed = [3, 4, 5, 6, 7];
@@ -140,7 +140,7 @@ function keyOf(i: number): string {
   return `Zq${String.fromCharCode(65 + Math.floor(i / 26), 65 + (i % 26))}x`;
 }
 
-/** 100 inserts; every line of one counts. */
+/** 100 inserts, each with an operation line and four success lines. */
 function inserts(costs: Costs): WrittenLine[] {
   return Array.from({ length: 100 }, (_, i) => i).flatMap((i) => {
     const asked: Asked = { op: 'create', tick: 100, key: keyOf(i), value: `value${i}`, id: i + 1 };
@@ -148,7 +148,7 @@ function inserts(costs: Costs): WrittenLine[] {
   });
 }
 
-/** 50 valid keys with four lines each, which are for all operations but one: the invalid one's. */
+/** Deletes of 50 valid keys, with four success lines each, and of one invalid key. */
 function deletes(): WrittenLine[] {
   const valid = Array.from({ length: 50 }, (_, i) => i).flatMap((i) => {
     const key = keyOf(i + 1);
@@ -165,11 +165,11 @@ function deletes(): WrittenLine[] {
 }
 
 /**
- * The tests' times are from an operation to the next, in the order in which they are there. Without
- * one each later test is looked for in the time of the next: T3 part 2 then has none, for two
- * operations have one time, and T5 has no operation.
- * @param servers how many answer where 3 or 4 lines are allowed: with 3 any one line may go, with
- * 2 none
+ * Each test's time window runs from its operation to the next one. If an operation line is missing,
+ * every later test shifts to the next window: T3 part 2 gets an empty window, because two
+ * operations share a time, and T5 has no operation.
+ * @param servers number of servers that respond in tests that allow 3 or 4 lines; with 3, any one
+ * line is redundant
  */
 function failureTests(op: 'read' | 'update', servers: 2 | 3): WrittenLine[] {
   const value = op === 'read' ? 'value0' : 'newValue';
@@ -180,7 +180,7 @@ function failureTests(op: 'read' | 'update', servers: 2 | 3): WrittenLine[] {
   const unlessSpare = (costs: Costs) => (servers === 3 ? FREE : costs);
   const later = { 'T3 part 1': 9, 'T3 part 2': 10, T5: 3 };
   return [
-    // The three lines of T2 are then T1's.
+    // Without this line, the three lines of T2 count for T1.
     operation(asked(150, 101), { T2: 9, ...later }),
     ...outcomes(some, 'success', asked(150, 101), unlessSpare({ T1: 3 })),
     line(6, 175, 'Node failed at time=175', 'failed', FREE),
@@ -222,7 +222,7 @@ export const WRITTEN_LOGS = {
 export type WrittenName = keyof typeof WRITTEN_LOGS;
 export const WRITTEN_NAMES = Object.keys(WRITTEN_LOGS) as WrittenName[];
 
-/** Where 3 or 4 lines are allowed, these have 3. */
+/** Logs with only 3 lines in the tests that allow 3 or 4. */
 export const BARE_LOGS = {
   read: store(40, failureTests('read', 2)),
   update: store(40, failureTests('update', 2)),

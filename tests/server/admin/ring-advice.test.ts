@@ -1,4 +1,4 @@
-import { diagnosisFields } from '../../../src/server/admin/ring-advice';
+import { diagnosisFields, forceWarnings } from '../../../src/server/admin/ring-advice';
 import { ProductionCluster } from '../../support/production-cluster';
 
 test('a single node with a damaged WAL is told to run salvage, not to wait for peers', () => {
@@ -9,4 +9,27 @@ test('a single node with a damaged WAL is told to run salvage, not to wait for p
   const facts = sim.wait(5).active(1)!.node.ringFacts()!;
   const fields = Object.values(diagnosisFields(facts, (nodes) => `n${nodes.join()}`));
   expect(fields).toContain('Stop n1 and run salvage on its data directory.');
+});
+
+test('the loss of two of three owners blocks the ring, and force-remove warns of data loss', () => {
+  const sim = new ProductionCluster({ nodes: 3 }).wait(5);
+  sim.inject({ crash: { nodes: [2, 3] } });
+  const facts = sim.wait(30).active(1)!.node.ringFacts()!;
+  const list = (nodes: readonly number[]) =>
+    nodes
+      .map((node) => `n${node}`)
+      .sort()
+      .join(' ');
+  expect(diagnosisFields(facts, list)).toMatchObject({
+    ring_health: 'blocked',
+    down: 'n2 n3',
+    problem_1: expect.stringContaining('no majority of the owners can vote') as string,
+    command_1: 'owners force-remove n2 n3',
+  });
+  expect(forceWarnings(facts, [2, 3], list)).toEqual([
+    expect.stringContaining('Remaining owners: n1.'),
+    expect.stringContaining('writes and deletes may be lost in 100% of the key space'),
+    expect.stringContaining('only 1 of 3 replicas'),
+    expect.stringContaining('Make sure that n2 n3 cannot run.'),
+  ]);
 });

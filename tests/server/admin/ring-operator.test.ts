@@ -1,5 +1,3 @@
-/** What operators are told of the changes that they ask for. */
-
 import type { RecordedEvent } from '../../../src/node/message';
 import type { ForceCommand, RingCommand } from '../../../src/node/ring/ring-messages';
 import type { RingStatus } from '../../../src/node/ring/ring-status';
@@ -12,7 +10,7 @@ const OWNERS: RingStatus = { epoch: 5, owners: ['n1', 'n2', 'n3'], next: [] };
 const GOES = { member: 'n3', change: 'goes' } as const;
 const NAMES = ['n1', 'n2', 'n3', 'n4'] as const;
 
-/** An operator's way in to a node that does not decide by itself. */
+/** A RingOperator on a stub node that records commands without applying them. */
 function operatorOf(ring: RingStatus, members: readonly (typeof NAMES)[number][] = NAMES) {
   const commands: (RingCommand | ForceCommand)[] = [];
   const node = { ring };
@@ -35,17 +33,21 @@ function operatorOf(ring: RingStatus, members: readonly (typeof NAMES)[number][]
 const CHANGED = { kind: 'ringChanged' } as unknown as RecordedEvent;
 
 test.each<[string, OwnerChange, Partial<RingStatus>]>([
-  ['no node node9 is known; there are', { kind: 'remove', member: 'node9' }, {}],
-  ['node4 is no owner', { kind: 'remove', member: 'node4' }, {}],
-  ['node4 is no owner', { kind: 'replace', replaced: 'node4', member: 'node3' }, {}],
-  ['node3 is an owner already', { kind: 'add', member: 'node3' }, {}],
-  ['node3 is an owner already', { kind: 'replace', replaced: 'node2', member: 'node3' }, {}],
   [
-    'node4 comes or goes already',
+    'unknown node node9; known nodes: node1 node2 node3 node4',
+    { kind: 'remove', member: 'node9' },
+    {},
+  ],
+  ['node4 is not an owner', { kind: 'remove', member: 'node4' }, {}],
+  ['node4 is not an owner', { kind: 'replace', replaced: 'node4', member: 'node3' }, {}],
+  ['node3 is already an owner', { kind: 'add', member: 'node3' }, {}],
+  ['node3 is already an owner', { kind: 'replace', replaced: 'node2', member: 'node3' }, {}],
+  [
+    'node4 is already joining or leaving',
     { kind: 'replace', replaced: 'node2', member: 'node4' },
     { next: [{ member: 'n4', change: 'comes' }] },
   ],
-])('%s: %j is refused at once', (reason, change, status) => {
+])('%s: rejects %j without submitting it', (reason, change, status) => {
   const { ask, outcomes, commands } = operatorOf({ ...OWNERS, ...status });
   ask(change);
   expect(outcomes).toEqual([
@@ -57,10 +59,10 @@ test.each<[string, OwnerChange, Partial<RingStatus>]>([
 test('a node that is down is not added', () => {
   const { ask, outcomes } = operatorOf(OWNERS, ['n1', 'n2', 'n3']);
   ask({ kind: 'add', member: 'node4' });
-  expect(outcomes).toEqual([{ outcome: 'refused', reason: 'node4 is not up: start it first' }]);
+  expect(outcomes).toEqual([{ outcome: 'refused', reason: 'node4 is down; start it first' }]);
 });
 
-test('a change has begun once the ring tells of it, and not before', () => {
+test('a change is reported as started only once it appears in the ring', () => {
   const { ask, outcomes, commands, node, operator } = operatorOf(OWNERS);
   ask({ kind: 'replace', replaced: 'node2', member: 'node4' });
   expect(commands).toEqual([{ kind: 'replaceOwner', member: 4, replaced: 2 }]);
@@ -73,17 +75,19 @@ test('a change has begun once the ring tells of it, and not before', () => {
   expect(outcomes).toEqual([{ outcome: 'begun' }]);
 });
 
-test('what the ring refuses is told with its reason', () => {
+test('a rejection by the ring is reported with its reason', () => {
   const { ask, outcomes, operator } = operatorOf(OWNERS);
   ask({ kind: 'remove', member: 'node3' });
   const reason = 'too few owners would be left';
   operator.onEvent({ kind: 'moveRefused', member: 2, reason } as RecordedEvent);
   expect(outcomes).toEqual([]);
   operator.onEvent({ kind: 'moveRefused', member: 3, reason } as RecordedEvent);
-  expect(outcomes).toEqual([{ outcome: 'refused', reason: `${reason}: add another one first` }]);
+  expect(outcomes).toEqual([
+    { outcome: 'refused', reason: 'too few owners would remain; add another owner first' },
+  ]);
 });
 
-test('where nobody decides that is told after a while', () => {
+test('the outcome is unknown if the owners do not decide in time', () => {
   jest.useFakeTimers();
   const { ask, outcomes } = operatorOf(OWNERS);
   ask({ kind: 'remove', member: 'node3' });
@@ -92,7 +96,7 @@ test('where nobody decides that is told after a while', () => {
   expect(outcomes).toMatchObject([{ outcome: 'unknown' }]);
 });
 
-test('how far a change is counts for that one alone', () => {
+test('a progress report applies only to its own ring version', () => {
   const ring: RingStatus = {
     ...OWNERS,
     movement: { ...GOES, ready: ['n1'], awaited: ['n2', 'n4'] },
@@ -102,7 +106,7 @@ test('how far a change is counts for that one alone', () => {
   expect(withProgress(ring, { ...told, epoch: 4 })).toBe(ring);
 });
 
-test('who is neither there nor an owner has left, and nobody else', () => {
+test('a node has departed only if it is neither a member nor a current or pending owner', () => {
   const departures = new Departures();
   const coming = { member: 'n4', change: 'comes' } as const;
   expect(departures.collectDeparted({ members: ['n1', 'n2', 'n4'], ring: OWNERS })).toEqual([]);

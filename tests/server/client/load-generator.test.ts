@@ -17,16 +17,16 @@ const OPTIONS: Omit<LoadOptions, 'servers'> = {
   onProgress: () => undefined,
 };
 
-/** Notes what it is asked for, and may do more then. */
-class NotingKeyValues extends MapKeyValues {
-  readonly asked: string[] = [];
+/** Records each request and calls a hook with the request count. */
+class RecordingStore extends MapKeyValues {
+  readonly requests: string[] = [];
 
-  constructor(private readonly onAsked: (count: number) => void = () => undefined) {
+  constructor(private readonly onRequest: (count: number) => void = () => undefined) {
     super();
   }
 
   override read(key: string, done: (answer: StoreResult) => void): void {
-    this.onAsked(this.asked.push(`read ${key}`));
+    this.onRequest(this.requests.push(`read ${key}`));
     super.read(key, done);
   }
 
@@ -36,37 +36,37 @@ class NotingKeyValues extends MapKeyValues {
     expiresAt: number | undefined,
     done: (answer: StoreResult) => void,
   ): void {
-    this.onAsked(this.asked.push(`put ${key} ${value.length}`));
+    this.onRequest(this.requests.push(`put ${key} ${value.length}`));
     super.put(key, value, expiresAt, done);
   }
 }
 
-test('every operation is asked for and counted once, and the seed says which', async () => {
+test('every operation is sent and counted once, and the seed determines the workload', async () => {
   const runs: string[][] = [];
   for (const seed of ['1', '1', '2']) {
-    const store = new NotingKeyValues();
+    const store = new RecordingStore();
     await withServer(store, async (port) => {
-      let told = 0;
-      const onProgress = (ended: number) => (told = ended);
+      let progress = 0;
+      const onProgress = (ended: number) => (progress = ended);
       const result = await generateLoad({
         ...OPTIONS,
         servers: [{ host, port }],
         seed,
         onProgress,
       });
-      const reads = store.asked.filter((each) => each.startsWith('read'));
+      const reads = store.requests.filter((each) => each.startsWith('read'));
       expect(result).toMatchObject({
         reads: { count: reads.length },
         writes: { count: 1000 - reads.length },
         all: { count: 1000 },
         failures: new Map(),
-        notAsked: 0,
+        skipped: 0,
       });
       expect(result.all.p50).toBeLessThanOrEqual(result.all.p99);
       expect(Math.abs(reads.length - 250)).toBeLessThan(60);
-      expect(told).toBe(1000);
+      expect(progress).toBe(1000);
     });
-    runs.push(store.asked.sort());
+    runs.push(store.requests.sort());
   }
   expect(runs[1]).toEqual(runs[0]);
   expect(runs[2]).not.toEqual(runs[0]);
@@ -85,9 +85,9 @@ test('reads that find no value succeed, and are counted', async () => {
   });
 });
 
-/** A server that ends once it was asked for so many operations. */
-async function endingServer(operations: number): Promise<{ host: string; port: number }> {
-  const store = new NotingKeyValues((count) => {
+/** Starts a server that shuts down after the given number of operations. */
+async function serverThatCloses(operations: number): Promise<{ host: string; port: number }> {
+  const store = new RecordingStore((count) => {
     if (count === operations) void server.close();
   });
   const server = new RespServer(store);
@@ -98,32 +98,32 @@ function sum(counts: Iterable<number>): number {
   return [...counts].reduce((total, count) => total + count, 0);
 }
 
-test('clients whose server ends go on at the next one', async () => {
-  const store = new NotingKeyValues();
+test('clients fail over to the next server', async () => {
+  const store = new RecordingStore();
   await withServer(store, async (port) => {
-    const servers = [await endingServer(100), { host, port }];
+    const servers = [await serverThatCloses(100), { host, port }];
     const { all, failures, skipped } = await generateLoad({ ...OPTIONS, servers });
     expect(skipped).toBe(0);
     expect(all.count + sum(failures.values())).toBe(1000);
-    expect(store.asked.length).toBeGreaterThan(850);
+    expect(store.requests.length).toBeGreaterThan(850);
   });
 });
 
-test('where no server is left, it ends and says how many operations nobody was asked for', async () => {
-  const servers = [await endingServer(100)];
+test('when no server is left, the remaining operations are reported as skipped', async () => {
+  const servers = [await serverThatCloses(100)];
   const { all, failures, skipped } = await generateLoad({ ...OPTIONS, servers });
   expect(skipped).toBeGreaterThan(850);
   expect(all.count + sum(failures.values()) + skipped).toBe(1000);
 });
 
-test('a server that does not answer at the beginning is told of', async () => {
+test('fails if a server is unreachable at the start', async () => {
   await withServer(new MapKeyValues(), async (port) => {
     const servers = [
       { host, port },
       { host, port: await freePort() },
     ];
     await expect(generateLoad({ ...OPTIONS, servers })).rejects.toThrow(ConnectionError);
-    // Of the others none stays, or the program would never end.
+    // Connections to the other servers must be closed, or the process would never exit.
     const client = await RespClient.connect({ host, port });
     while (!String((await client.send('INFO', 'clients')).bytes).includes('connected_clients:1\r'));
     client.close();

@@ -24,7 +24,7 @@ function repliesIn(chunks: readonly Buffer[]): unknown[] {
   return found;
 }
 
-test('what a server of ours replies is read, however its bytes are cut', () => {
+test("parses the server's replies however they are split into chunks", () => {
   const characters = fc
     .uint8Array({ maxLength: 40 })
     .map((it) => Buffer.from(it).toString('latin1'));
@@ -44,7 +44,7 @@ test('what a server of ours replies is read, however its bytes are cut', () => {
   fc.assert(property, { seed: 1, numRuns: tries(4000) });
 });
 
-test('any bytes are replies until an error ends them, the same however they are cut', () => {
+test('arbitrary bytes give the same replies and error however they are split', () => {
   const piece = fc.constantFrom(
     ...[
       '$',
@@ -71,11 +71,11 @@ test('any bytes are replies until an error ends them, the same however they are 
 });
 
 test.each([
-  ['HTTP/1.1 400 Bad Request\r\n', 'not a reply'],
-  [array([bulk('a')]), 'not a reply'],
-  ['$x\r\n', 'no length of a value'],
-  ['$1048577\r\n', 'a value of 1048577 bytes'],
-  [`+${'x'.repeat(65_537)}`, 'a line without an end'],
-])('%j', (text, message) => {
+  ['HTTP/1.1 400 Bad Request\r\n', 'unexpected reply type'],
+  [array([bulk('a')]), 'unexpected reply type'],
+  ['$x\r\n', 'invalid bulk length'],
+  ['$1048577\r\n', 'bulk string of 1048577 bytes is too large'],
+  [`+${'x'.repeat(65_537)}`, 'line too long'],
+])('rejects an invalid reply (%#)', (text, message) => {
   expect(repliesIn([Buffer.from(text)])).toEqual([new ProtocolError(message)]);
 });

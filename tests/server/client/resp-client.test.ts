@@ -5,7 +5,7 @@ import { withAnswers, withServer } from '../../support/resp-servers';
 
 const host = '127.0.0.1';
 
-test('it asks, and reads what there is, and what there is not', async () => {
+test('receives binary values, null replies and errors', async () => {
   await withServer(new MapKeyValues(), async (port) => {
     const client = await RespClient.connect({ host, port });
     expect(await client.send('SET', 'k', 'a\r\nb\xff')).toMatchObject({ isError: false });
@@ -13,14 +13,14 @@ test('it asks, and reads what there is, and what there is not', async () => {
     expect(await client.send('GET', 'none')).toEqual({ isError: false, bytes: undefined });
     expect(await client.send('NONE')).toMatchObject({ isError: true });
     client.close();
-    await expect(client.send('GET', 'k')).rejects.toThrow('the connection was closed');
+    await expect(client.send('GET', 'k')).rejects.toThrow('connection closed');
   });
 });
 
-test('a request whose connection is lost is told so', async () => {
+test('requests fail once the connection is lost', async () => {
   await withAnswers(['+PONG\r\n'], async (port) => {
     const client = await RespClient.connect({ host, port });
-    const lost = `${host}:${port}: the connection was lost`;
+    const lost = `${host}:${port}: connection lost`;
     await expect(client.send('GET', 'k')).rejects.toThrow(lost);
     expect(client.isConnected).toBe(false);
     await expect(client.send('GET', 'k')).rejects.toThrow(lost);
@@ -29,15 +29,15 @@ test('a request whose connection is lost is told so', async () => {
 
 test.each([
   ['-ERR max number of clients reached\r\n', 'ERR max number of clients reached'],
-  ['HTTP/1.1 400 Bad Request\r\n\r\n', 'what answers there is no reply to a client of Redis'],
-])('whoever answers %j is no server for it', async (answer, problem) => {
+  ['HTTP/1.1 400 Bad Request\r\n\r\n', 'the server did not send a valid Redis reply'],
+])('connect fails if the server replies %j', async (answer, problem) => {
   await withAnswers([answer], async (port) => {
     await expect(RespClient.connect({ host, port })).rejects.toThrow(problem);
   });
 });
 
-test('where nobody listens it says so', async () => {
+test('connect reports a refused connection', async () => {
   const port = await freePort();
-  const refused = `localhost:${port}: nobody listens there`;
+  const refused = `localhost:${port}: connection refused`;
   await expect(RespClient.connect({ host: 'localhost', port })).rejects.toThrow(refused);
 });

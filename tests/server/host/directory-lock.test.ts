@@ -6,7 +6,7 @@ import { folderPerTest } from '../../support/cli-program';
 
 const a = folderPerTest();
 const LONG = 'é'.repeat(55);
-const IN_USE = 'another process stores there';
+const IN_USE = 'is locked by another process';
 const release = (lock: Server) => once(lock.close(), 'close');
 
 afterEach(() => jest.restoreAllMocks());

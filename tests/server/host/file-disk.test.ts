@@ -8,7 +8,7 @@ import { folderPerTest } from '../../support/cli-program';
 const a = folderPerTest();
 const FILES = ['log', 'snapshot'] as const;
 
-test('real files do what simulated ones do', async () => {
+test('FileDisk matches SimulatedDisk on random operations', async () => {
   const random = new RandomRoot('files').stream('operations');
   const simulated = new SimulatedDisk(1, { latencyTicks: 0, maxRecords: 0 });
   mkdirSync(a.here.at('data'));
@@ -35,7 +35,7 @@ test('real files do what simulated ones do', async () => {
       { kind: 'fsyncNames' },
       { kind: 'rename', file, to },
       { kind: 'unlink', file },
-      // Only what is there is written again.
+      // writeAgain may only rewrite existing bytes.
       ...(seen === undefined
         ? []
         : [
@@ -60,7 +60,7 @@ test('real files do what simulated ones do', async () => {
   }
 });
 
-test('what is much is written in turn with what else a node has to do', async () => {
+test('large writes yield to the event loop', async () => {
   mkdirSync(a.here.at('data'));
   const bytes = new Uint8Array(0x1_0000);
   const isEnded = new Promise<string[]>((resolve) => {

@@ -1,4 +1,4 @@
-/** Clients that people use, as they are. */
+/** Compatibility with unmodified Redis client libraries. */
 
 import Redis from 'ioredis';
 import { createClient } from 'redis';
@@ -61,7 +61,7 @@ describe('ioredis', () => {
     });
   });
 
-  test('has no half of a transaction done', async () => {
+  test('applies no part of a transaction', async () => {
     await withIoredis(async (client) => {
       await expect(client.multi().set('a', 1).set('b', 1).exec()).rejects.toThrow('EXECABORT');
       expect(await client.exists('a', 'b')).toBe(0);
@@ -70,7 +70,7 @@ describe('ioredis', () => {
 });
 
 describe.each([2, 3] as const)('node-redis with protocol %i', (RESP) => {
-  test('reads, writes, scans and learns of the server', async () => {
+  test('reads, writes, scans and inspects the server', async () => {
     await withServer(
       new MapKeyValues(),
       async (port) => {
@@ -98,7 +98,7 @@ describe.each([2, 3] as const)('node-redis with protocol %i', (RESP) => {
           expect(found).toEqual(['a', 'b', 'c']);
           await expect(client.multi().set('d', '1').exec()).rejects.toThrow();
           expect(await client.exists('d')).toBe(0);
-          await expect(client.incr('b')).rejects.toThrow('ERR INCR is refused');
+          await expect(client.incr('b')).rejects.toThrow('ERR INCR is not supported');
         } finally {
           await client.close();
         }

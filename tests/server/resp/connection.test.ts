@@ -10,11 +10,11 @@ function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-/** More than any test takes. */
+/** Longer than any test runs. */
 const LONG_MS = 60_000;
 
 describe('order', () => {
-  test('answers come in the order of the requests, not of the store', async () => {
+  test('replies keep the request order when the store finishes out of order', async () => {
     const store = new HeldKeyValues();
     await withServer(store, async (port) => {
       const answers = exchange(port, 'GET a\r\nPING\r\nSET b 1\r\nGET c\r\n');
@@ -24,7 +24,7 @@ describe('order', () => {
     });
   });
 
-  test('a request waits for an earlier one on the same key, and no other does', async () => {
+  test('a request waits only for earlier requests on the same key', async () => {
     const store = new HeldKeyValues();
     await withServer(store, async (port) => {
       const answers = exchange(port, 'SET a 1\r\nGET a\r\nSET a 2\r\nGET b\r\nMGET b a\r\n');
@@ -43,35 +43,35 @@ describe('order', () => {
     });
   });
 
-  test('10,000 requests at once are all served, some at a time', async () => {
+  test('serves 10,000 pipelined requests with bounded concurrency', async () => {
     class CountingKeyValues extends MapKeyValues {
-      atWork = 0;
-      most = 0;
+      inFlight = 0;
+      maxInFlight = 0;
       override read(key: string, done: (answer: StoreResult) => void): void {
-        this.most = Math.max(this.most, ++this.atWork);
+        this.maxInFlight = Math.max(this.maxInFlight, ++this.inFlight);
         setImmediate(() => {
-          this.atWork--;
+          this.inFlight--;
           super.read(key, done);
         });
       }
     }
     const store = new CountingKeyValues();
-    const places = Array.from({ length: 10_000 }, (_, i) => i);
+    const indexes = Array.from({ length: 10_000 }, (_, i) => i);
     await withServer(store, async (port) => {
-      const writes = places.map((i) => `SET key${i} ${i}\r\n`).join('');
-      const reads = places.map((i) => `GET key${i}\r\n`).join('');
-      const expected = places.map((i) => `$${String(i).length}\r\n${i}\r\n`).join('');
+      const writes = indexes.map((i) => `SET key${i} ${i}\r\n`).join('');
+      const reads = indexes.map((i) => `GET key${i}\r\n`).join('');
+      const expected = indexes.map((i) => `$${String(i).length}\r\n${i}\r\n`).join('');
       expect(await exchange(port, writes + reads)).toBe('+OK\r\n'.repeat(10_000) + expected);
-      expect(store.most).toBe(128);
-      const all = request('MGET', ...places.map((i) => `key${i}`));
+      expect(store.maxInFlight).toBe(128);
+      const all = request('MGET', ...indexes.map((i) => `key${i}`));
       expect(await exchange(port, all)).toBe(`*10000\r\n${expected}`);
-      expect(store.most).toBe(128);
+      expect(store.maxInFlight).toBe(128);
     });
   });
 });
 
 describe('limits', () => {
-  test('a client that does not read its answers has few of them made, and is closed', async () => {
+  test('a client that does not read its replies causes bounded work and is disconnected', async () => {
     class LargeKeyValues extends MapKeyValues {
       reads = 0;
       override read(key: string, done: (answer: StoreResult) => void): void {
@@ -84,7 +84,7 @@ describe('limits', () => {
     const [client, served] = duplexPair();
     server.accept(served);
     client.write(request('SET', 'a', 'x'.repeat(1_000_000)));
-    // Each answer has 20 megabytes.
+    // Each reply is 20 MB.
     client.write(`MGET${' a'.repeat(20)}\r\n`.repeat(10_000));
     await once(served, 'close');
     expect(store.reads).toBeGreaterThan(0);
@@ -92,10 +92,10 @@ describe('limits', () => {
     await server.close();
   });
 
-  test('what waits behind a slow request is bounded', async () => {
+  test('the queue behind a slow request is bounded', async () => {
     const store = new MapKeyValues();
     const read = jest.spyOn(store, 'read');
-    // The first is never answered.
+    // The first read never completes.
     read.mockImplementationOnce(() => undefined);
     const server = new RespServer(store);
     const [client, served] = duplexPair();
@@ -108,12 +108,12 @@ describe('limits', () => {
     await server.close();
   });
 
-  test('a client that reads late has all of its answers', async () => {
+  test('a client that reads late receives every reply', async () => {
     const server = new RespServer(new MapKeyValues(), { timeoutMs: LONG_MS });
     const [client, served] = duplexPair();
     server.accept(served);
     client.end(`SET a ${'x'.repeat(10_000)}\r\n${'GET a\r\n'.repeat(1000)}`);
-    // As soon as the server has more than the client takes.
+    // Wait for backpressure.
     while (!served.writableNeedDrain) await nextTurn();
     let length = 0;
     client.on('data', (chunk: Buffer) => (length += chunk.length));
@@ -122,7 +122,7 @@ describe('limits', () => {
     await server.close();
   });
 
-  test('half a request ends in a closed connection, a client that is silent stays', async () => {
+  test('a partial request times out, but an idle connection stays open', async () => {
     const options = { timeoutMs: 50 };
     await withServer(
       new MapKeyValues(),
@@ -138,7 +138,7 @@ describe('limits', () => {
     );
   });
 
-  describe('a client that goes on is not closed, however slow', () => {
+  describe('a slow client that makes progress does not time out', () => {
     beforeEach(() => {
       jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick', 'queueMicrotask'] });
     });
@@ -146,7 +146,7 @@ describe('limits', () => {
       jest.useRealTimers();
     });
 
-    test('in sending requests', async () => {
+    test('while sending requests', async () => {
       const server = new RespServer(new MapKeyValues(), { timeoutMs: 1000 });
       const [client, served] = duplexPair();
       server.accept(served);
@@ -165,7 +165,7 @@ describe('limits', () => {
       await server.close();
     });
 
-    test('in reading answers', async () => {
+    test('while reading replies', async () => {
       const store = new MapKeyValues();
       store.put('a', 'x'.repeat(1_048_576), undefined, () => undefined);
       const server = new RespServer(store, { timeoutMs: 1000 });
@@ -176,7 +176,7 @@ describe('limits', () => {
         while (!served.writableNeedDrain) await nextTurn();
         jest.advanceTimersByTime(900);
         expect(served.destroyed).toBe(false);
-        // All that is there, which is one answer.
+        // Drains the buffer, which holds one reply.
         client.read();
       }
       served.destroy();
@@ -184,17 +184,17 @@ describe('limits', () => {
     });
   });
 
-  test('a value that is too large is refused, and the next request served', async () => {
+  test('an oversized value is rejected, and the next request is served', async () => {
     await withServer(new MapKeyValues(), async (port) => {
       const largest = request('SET', 'a', Buffer.alloc(1_048_576));
       const larger = request('SET', 'a', Buffer.alloc(1_048_577));
       expect(await exchange(port, Buffer.concat([largest, larger, request('STRLEN', 'a')]))).toBe(
-        '+OK\r\n-ERR a string of 1048577 bytes is larger than 1048576\r\n:1048576\r\n',
+        '+OK\r\n-ERR argument of 1048577 bytes exceeds the limit of 1048576 bytes\r\n:1048576\r\n',
       );
     });
   });
 
-  test('clients above the limit are told so', async () => {
+  test('clients over the connection limit get an error', async () => {
     await withServer(
       new MapKeyValues(),
       async (port) => {
@@ -210,7 +210,7 @@ describe('limits', () => {
     );
   });
 
-  test('what is no request ends the connection after the answers before it', async () => {
+  test('a protocol error closes the connection after the earlier replies', async () => {
     await withServer(new MapKeyValues(), async (port) => {
       expect(await exchange(port, 'GET a\r\n*x\r\nPING\r\n')).toBe(
         '$-1\r\n-ERR Protocol error: invalid multibulk length\r\n',
@@ -221,7 +221,7 @@ describe('limits', () => {
 
 describe('protection', () => {
   test.each(['POST / HTTP/1.1\r\n', 'PUT / HTTP/1.1\r\nHost:localhost\r\n'])(
-    'a web page is closed before it has done anything: %j',
+    'an HTTP request is disconnected before its body runs: %j',
     async (head) => {
       const store = new MapKeyValues();
       await withServer(store, async (port) => {
@@ -244,9 +244,9 @@ describe('protection', () => {
     [`${'x'.repeat(60_000)}\r\n`, NO_AUTH],
     [
       request('AUTH', 'x'.repeat(20_000)).toString(),
-      '-ERR a request takes more than 16384 bytes\r\n',
+      '-ERR request exceeds the limit of 16384 bytes\r\n',
     ],
-  ])('a password is asked for: %j', async (text, expected) => {
+  ])('requires the password (%#)', async (text, expected) => {
     await withServer(
       new MapKeyValues(),
       async (port) => {
@@ -256,7 +256,7 @@ describe('protection', () => {
     );
   });
 
-  test('HELLO takes the password, and asks for it', async () => {
+  test('HELLO requires and accepts the password', async () => {
     await withServer(
       new MapKeyValues(),
       async (port) => {
@@ -269,7 +269,7 @@ describe('protection', () => {
     );
   });
 
-  test('AUTH without any password to give', async () => {
+  test('AUTH fails if no password is configured', async () => {
     await withServer(new MapKeyValues(), async (port) => {
       expect(await exchange(port, 'AUTH x\r\n')).toMatch(
         /^-ERR AUTH <password> called without any/,
@@ -278,7 +278,7 @@ describe('protection', () => {
   });
 });
 
-test('a server that closes answers what it took, and leaves nobody', async () => {
+test('close finishes requests in flight and disconnects every client', async () => {
   const store = new HeldKeyValues();
   const server = new RespServer(store);
   const { port } = await server.listen(0, '127.0.0.1');
@@ -293,7 +293,7 @@ test('a server that closes answers what it took, and leaves nobody', async () =>
   await expect(arrive(port)).rejects.toThrow('ECONNREFUSED');
 });
 
-test('a place that is taken is an error', async () => {
+test('listen fails if the address is in use', async () => {
   await withServer(new MapKeyValues(), async (port) => {
     await expect(new RespServer(new MapKeyValues()).listen(port, '127.0.0.1')).rejects.toThrow(
       'EADDRINUSE',

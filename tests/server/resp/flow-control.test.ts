@@ -102,7 +102,9 @@ describe('operations in flight', () => {
   test('MGET stops reading once its reply is too large', async () => {
     const store = storeWithLargeValue();
     const read = jest.spyOn(store, 'read');
-    expect(await serve(store).ask(`MGET${' large'.repeat(10_000)}\r\n`)).toContain('ask for fewer');
+    expect(await serve(store).ask(`MGET${' large'.repeat(10_000)}\r\n`)).toContain(
+      'request fewer keys',
+    );
     // The first window of 128, and three that joined it once the size was known.
     expect(read).toHaveBeenCalledTimes(131);
   });

@@ -1,2 +1,2 @@
 import '../../support/all-trials';
-import './fuzz.test';
+import './fuzz.integration';

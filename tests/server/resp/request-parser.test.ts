@@ -28,7 +28,7 @@ function parsed(chunks: readonly Buffer[], bytesMax = BYTES_MAX): unknown[] {
 
 const words = fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 5 });
 
-test('requests are the same however their bytes are cut', () => {
+test('parses requests however they are split into chunks', () => {
   const property = fc.property(fc.array(words, { maxLength: 10 }), shares, (requests, ends) => {
     const buffers = requests.map((one) => one.map((word) => Buffer.from(word)));
     const bytes = Buffer.concat(buffers.map((one) => request(...one)));
@@ -38,7 +38,7 @@ test('requests are the same however their bytes are cut', () => {
   fc.assert(property, { seed: 1, numRuns: tries(4000) });
 });
 
-test('any bytes end in requests or in one error, the same however they are cut', () => {
+test('arbitrary bytes give the same requests and at most one error however they are split', () => {
   const piece = fc.constantFrom(
     ...['*', '$', '\r\n', '\n', '-', '1', '2', '3', '*2\r\n', '$3\r\nGET\r\n', '$1\r\na\r\n'],
     ...['"', "'", '\\', 'GET a\r\n', ' ', '\0', 'x', '\xff', '*0\r\n', '*-1\r\n', '$99999999\r\n'],
@@ -65,14 +65,14 @@ test.each([
   ['*9999999\r\n', ['invalid multibulk length']],
   ['*1\r\n$-1\r\n', ['invalid bulk length']],
   ['*1\r\n$536870913\r\n', ['invalid bulk length']],
-  ['*1\r\n$4\r\nPINGPONG', ['a string is not as long as it says']],
+  ['*1\r\n$4\r\nPINGPONG', ['bulk string does not match its declared length']],
   [`*${'1'.repeat(40)}`, ['invalid multibulk length']],
   ['x'.repeat(65_537), ['too big inline request']],
-])('%j', (text, expected) => {
+])('parses or rejects a request (%#)', (text, expected) => {
   expect(parsed([Buffer.from(text)])).toEqual(expected);
 });
 
-test('what is too large is skipped without being kept', () => {
+test('an oversized argument is skipped without being buffered', () => {
   const parser = new RequestParser();
   parser.push(Buffer.from('*3\r\n$3\r\nSET\r\n$1\r\na\r\n$104857600\r\n'));
   for (let i = 0; i < 100; i++) {
@@ -84,16 +84,16 @@ test('what is too large is skipped without being kept', () => {
   expect(process.memoryUsage().arrayBuffers).toBeLessThan(50 * 1_048_576);
   parser.push(Buffer.from('\r\nPING\r\n'));
   expect(parser.next(BYTES_MAX)?.rejection).toBe(
-    'a string of 104857600 bytes is larger than 1048576',
+    'argument of 104857600 bytes exceeds the limit of 1048576 bytes',
   );
   expect(parser.next(BYTES_MAX)?.args.map(String)).toEqual(['PING']);
   expect(parser.hasPartialRequest).toBe(false);
 });
 
-test('a request of many words is refused by all that they take', () => {
+test('the size limit applies to the sum of all arguments', () => {
   const many = request('DEL', ...Array.from({ length: 200 }, (_, i) => `key ${i}`));
   expect(parsed([many, request('PING')], 16_384)).toEqual([
-    { refusal: 'a request takes more than 16384 bytes' },
+    { refusal: 'request exceeds the limit of 16384 bytes' },
     ['PING'],
   ]);
 });

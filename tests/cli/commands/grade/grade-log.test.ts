@@ -17,7 +17,7 @@ function fullMarks(name: WrittenName): string {
   return fileOf(WRITTEN_LOGS[name].lines.map(({ text }) => text));
 }
 
-/** Writes a log, making the folders it is in. */
+/** Writes a file, creating its parent directories. */
 function put(here: Folder, path: string, content: string | Uint8Array): void {
   mkdirSync(dirname(here.at(path)), { recursive: true });
   writeFileSync(here.at(path), content);
@@ -28,30 +28,27 @@ function cells(line = ''): string[] {
 }
 
 describe('one log', () => {
-  test.each(WRITTEN_NAMES)(
-    'a log of %s that was written by hand earns every point',
-    async (name) => {
-      const { here } = a;
-      here.write('dbg.log', fullMarks(name));
-      const scenario = `testcases/${name}.conf`;
-      const { code, stderr, firstLine, lastLine } = await ask(
-        here,
-        'grade',
-        '--log',
-        'dbg.log',
-        '--scenario',
-        scenario,
-      );
-      expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-      expect(firstLine).toBe(`Grading dbg.log as ${name}, 10 nodes: ${scenario}`);
-      const { of } = WRITTEN_LOGS[name];
-      const again = `./Application grade --log dbg.log --scenario ${scenario}`;
-      expect(lastLine).toBe(`Earned all ${of} points. Again: ${again}`);
-      expect(here.list()).toEqual(['dbg.log']);
-    },
-  );
+  test.each(WRITTEN_NAMES)('a reference log of %s earns full marks', async (name) => {
+    const { here } = a;
+    here.write('dbg.log', fullMarks(name));
+    const scenario = `testcases/${name}.conf`;
+    const { code, stderr, firstLine, lastLine } = await ask(
+      here,
+      'grade',
+      '--log',
+      'dbg.log',
+      '--scenario',
+      scenario,
+    );
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect(firstLine).toBe(`Grading dbg.log as ${name}, 10 nodes: ${scenario}`);
+    const { of } = WRITTEN_LOGS[name];
+    const again = `./Application grade --log dbg.log --scenario ${scenario}`;
+    expect(lastLine).toBe(`Earned all ${of} points. Rerun: ${again}`);
+    expect(here.list()).toEqual(['dbg.log']);
+  });
 
-  test('says of each lost point which lines were expected and which were found instead', async () => {
+  test('lists the expected and actual lines for each lost point', async () => {
     const { here } = a;
     const log = fullMarks('read').replace(/(success at time 176.*value=)value0/, '$1stale');
     here.write('dbg.log', log);
@@ -61,18 +58,18 @@ describe('one log', () => {
     expect(firstLine).toBe('Grading dbg.log as read, 10 nodes: it has READ operations');
     expect(stdout).toContain(`
 T2: 9 points lost
-  expected 3 success lines with its key and value from 175
+  expected 3 success lines with its key and value from time 175
   found    2
   missing  A [176] server: read success at time 176, transID=n, key=ZqAAx, value=value0
   instead  line ${number}: 1.0.0.0:0 [176] server: read success at time 176, transID=102, key=ZqAAx, value=stale
 `);
     expect(stdout).toMatch(/^T1 +3 +3$/m);
     expect(stdout).toMatch(/^T2 +0 +9$/m);
-    expect(lastLine).toBe('Earned 31 of 40 points. Again: ./Application grade --log dbg.log');
+    expect(lastLine).toBe('Earned 31 of 40 points. Rerun: ./Application grade --log dbg.log');
     expect((await askCommand(here, './Application grade --log dbg.log')).stdout).toBe(stdout);
   });
 
-  test('--json prints one document with every line in it', async () => {
+  test('--json prints one document with the missing and unexpected lines', async () => {
     const { here } = a;
     here.write(
       'dbg.log',
@@ -122,7 +119,7 @@ T2: 9 points lost
     );
   });
 
-  test('--scenario decides against what is in the log, --part against what is in the scenario', async () => {
+  test('--scenario overrides detection, and --part overrides the scenario', async () => {
     const { here } = a;
     here.write('dbg.log', fullMarks('read'));
     here.write('both.conf', 'MAX_NNB: 10\nCRUD_TEST: READ\nSINGLE_FAILURE: 1\n');
@@ -134,11 +131,11 @@ T2: 9 points lost
     expect((await graded('--scenario', 'both.conf')).stdout).toContain('join');
     const store = await graded('--scenario', 'both.conf', '--part', 'store');
     expect(store.lastLine).toBe(
-      'Earned all 40 points. Again: ./Application grade --log dbg.log --scenario both.conf --part store',
+      'Earned all 40 points. Rerun: ./Application grade --log dbg.log --scenario both.conf --part store',
     );
   });
 
-  test('the number of nodes is ten, whatever the log has, unless a scenario says so', async () => {
+  test('assumes ten nodes unless --scenario is given', async () => {
     const { here } = a;
     here.write('three.conf', 'MAX_NNB: 3\nSINGLE_FAILURE: 1\n');
     await ask(here, 'three.conf');
@@ -148,7 +145,7 @@ T2: 9 points lost
     expect((await ask(here, 'grade', '--log', 'dbg.log', '--scenario', 'three.conf')).code).toBe(0);
   });
 
-  test('the name of the log or of its folder tells what its lines do not', async () => {
+  test('the file or directory name selects the scenario if the content is ambiguous', async () => {
     const { here } = a;
     const falseRemoval = ' 1.0.0.0:0 [130] Node 9.0.0.0:0 removed at time 130';
     const log = `${fullMarks('singlefailure')}\n${falseRemoval}`;
@@ -158,12 +155,14 @@ T2: 9 points lost
     expect((await ask(here, 'grade', '--log', 'dbg.log')).lastLine).toContain('Earned 20 of 30');
     for (const path of ['msgdropsinglefailure/dbg.log', 'dbg.msgdropsinglefailure.log']) {
       const { firstLine, lastLine } = await ask(here, 'grade', '--log', path);
-      expect(firstLine).toBe(`Grading ${path} as msgdropsinglefailure, 10 nodes: its name says so`);
+      expect(firstLine).toBe(
+        `Grading ${path} as msgdropsinglefailure, 10 nodes: the file name says so`,
+      );
       expect(lastLine).toContain('Earned all 30');
     }
   });
 
-  test('says what it put up with', async () => {
+  test('reports malformed and overlong lines', async () => {
     const { here } = a;
     const log = `${fullMarks('create')}\nterminate called\n${'x'.repeat(5000)}\n\u001b[2J`;
     here.write('dbg.log', log);
@@ -171,12 +170,12 @@ T2: 9 points lost
     const lines = log.split('\n').length;
     expect(code).toBe(0);
     expect(stdout).toContain(
-      `Lines that are not " ADDRESS [tick] TEXT": 2, the first is line ${lines - 2}\n` +
-        `Lines that are too long and were skipped: 1, the first is line ${lines - 1}\n`,
+      `Lines not in the format " ADDRESS [tick] TEXT": 2, starting at line ${lines - 2}\n` +
+        `Lines skipped for being too long: 1, starting at line ${lines - 1}\n`,
     );
   });
 
-  test('nothing of the log moves the cursor', async () => {
+  test('escapes control characters from the log', async () => {
     const { here } = a;
     const evil = '\u001b[2J\u009b31m\u202e\u0000';
     const log = fullMarks('singlefailure').replaceAll(
@@ -194,7 +193,7 @@ T2: 9 points lost
   });
 });
 
-test.each(SCENARIOS)("%s: the simulator's own log earns what its run did", async (name) => {
+test.each(SCENARIOS)("%s: the simulator's log gets the same grade as its run", async (name) => {
   const { here } = a;
   const file = `testcases/${name}.conf`;
   const run = (await ask(here, file, '--json')).json() as { grade: unknown };
@@ -202,7 +201,7 @@ test.each(SCENARIOS)("%s: the simulator's own log earns what its run did", async
   expect((log.json() as { grade: unknown }).grade).toEqual(run.grade);
 });
 
-test('a log that lost points in its run loses them again, for the same reasons', async () => {
+test('a log loses the same points as its run, for the same reasons', async () => {
   const { here } = a;
   here.write('short.conf', 'MAX_NNB: 4\nCRUD_TEST: READ\n');
   const run = (await ask(here, 'short.conf', '--json')).json() as { grade: { rows: object[] } };
@@ -210,12 +209,12 @@ test('a log that lost points in its run loses them again, for the same reasons',
   expect(log.code).toBe(1);
   const { grade } = log.json() as { grade: { rows: { points: number; of: number }[] } };
   expect(grade.rows.filter(({ points, of }) => points < of)).not.toEqual([]);
-  // The run does not know the numbers of lines.
+  // The grade of a run has no line numbers.
   const unnumbered = JSON.stringify(grade).replaceAll(/,"line":[0-9]+/g, '');
   expect(JSON.parse(unnumbered)).toEqual(run.grade);
 });
 
-describe('what cannot be graded is refused in one line', () => {
+describe('invalid input is rejected with a one-line error', () => {
   async function refused(...args: string[]): Promise<string> {
     const { code, stdout, stderr } = await ask(a.here, 'grade', ...args);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
@@ -226,7 +225,7 @@ describe('what cannot be graded is refused in one line', () => {
 
   test.each<[string, string | Uint8Array, string]>([
     ['an empty log', '', 'not a dbg.log: it has no line such as'],
-    ['a head alone', '131\n', 'not a dbg.log: it has no line such as'],
+    ['a header only', '131\n', 'not a dbg.log: it has no line such as'],
     [
       'a binary file',
       Buffer.alloc(10_000, '\u007fELF\u0000\u0001'),
@@ -235,12 +234,12 @@ describe('what cannot be graded is refused in one line', () => {
     [
       'a log without a test',
       '131\n\n 1.0.0.0:0 [0] APP',
-      'its operations, failures and name do not tell its scenario',
+      'cannot detect the scenario from the file name or the logged operations and failures',
     ],
     [
       'a log of two tests',
       ' 1.0.0.0:0 [1] READ OPERATION KEY: k\n 1.0.0.0:0 [1] UPDATE OPERATION KEY: k',
-      'its operations, failures and name do not tell its scenario',
+      'cannot detect the scenario from the file name or the logged operations and failures',
     ],
   ])('%s, unless its scenario is given', async (_, content, problem) => {
     a.here.write('dbg.log', content);
@@ -257,50 +256,55 @@ describe('what cannot be graded is refused in one line', () => {
     expect(graded.lastLine).toContain('Earned 0 of 40 points.');
   });
 
-  test('a log that is not there', async () => {
+  test('a missing log', async () => {
     expect(await refused('--log', 'missing.log')).toBe(
-      '--log: cannot read "missing.log": no such file or folder\n',
+      '--log: cannot read "missing.log": no such file or directory\n',
     );
     expect(await refused('--log', '')).toBe('--log: needs a value\n');
     expect(await refused('--log', 'two\nlines')).toContain('no such file');
   });
 
-  test('what is no file', async () => {
+  test('a device or a pipe', async () => {
     expect(await refused('--log', '/dev/zero')).toBe('/dev/zero: not a regular file\n');
     execFileSync('mkfifo', [a.here.at('pipe.log')]);
     expect(await refused('--log', 'pipe.log')).toBe('pipe.log: not a regular file\n');
   });
 
-  test('a file of a terabyte', async () => {
+  test('a 1 TiB file', async () => {
     a.here.write('dbg.log', '');
     truncateSync(a.here.at('dbg.log'), 2 ** 40);
     expect(await refused('--log', 'dbg.log')).toContain('dbg.log: larger than 4294967296 bytes');
   });
 
-  test('a folder without logs', async () => {
+  test('a directory without logs', async () => {
     put(a.here, 'class/ann/notes.txt', 'none');
     put(a.here, 'class/bob/stats.log', '');
     put(a.here, 'class/bob/msgcount.log', '');
-    expect(await refused('--log', 'class')).toMatch(/^class: holds no logs: give a folder of/);
+    expect(await refused('--log', 'class')).toMatch(
+      /^class: contains no logs: pass a directory with/,
+    );
   });
 
   test.each<[string[], string]>([
-    [['--log', 'x.log', '--seeds', '3'], '--seeds: cannot be given with --log'],
-    [['testcases/read.conf', '--log', 'x.log'], 'testcases/read.conf: cannot be given with --log'],
-    [['--log', 'x.log', '--part', 'store'], '--part: needs --scenario with --log'],
-    [['--log', 'x.log', '--json', '--csv'], '--csv: cannot be given with --json'],
-    [['--csv', 'testcases/read.conf'], '--csv: is for --log'],
-    [['--scenario', 'x.conf', 'testcases/read.conf'], '--scenario: says what a --log is of'],
+    [['--log', 'x.log', '--seeds', '3'], '--seeds: cannot be combined with --log'],
+    [
+      ['testcases/read.conf', '--log', 'x.log'],
+      'testcases/read.conf: cannot be combined with --log',
+    ],
+    [['--log', 'x.log', '--part', 'store'], '--part: needs --scenario when used with --log'],
+    [['--log', 'x.log', '--json', '--csv'], '--csv: cannot be combined with --json'],
+    [['--csv', 'testcases/read.conf'], '--csv: can be used only with --log'],
+    [['--scenario', 'x.conf', 'testcases/read.conf'], '--scenario: can be used only with --log'],
     [['--log'], 'log'],
-    [['--log', 'a', '--log', 'b'], '--log: given twice'],
+    [['--log', 'a', '--log', 'b'], '--log: given more than once'],
     [['--log', 'testcases/read.conf', '--scenario', 'missing.conf'], 'missing.conf:1:1: cannot be'],
   ])('%j', async (args, problem) => {
     expect(await refused(...args)).toContain(problem);
   });
 });
 
-describe('a folder', () => {
-  test('has a folder a student, and a total for each', async () => {
+describe('a directory', () => {
+  test('has one subdirectory per student, and each student gets a total', async () => {
     const { here } = a;
     put(here, 'class/bob/dbg.read.log', fullMarks('read').replace(/\n.*success at time 177.*/, ''));
     put(here, 'class/bob/dbg.create.log', fullMarks('create'));
@@ -314,29 +318,29 @@ describe('a folder', () => {
     const result = await ask(here, 'grade', '--log', 'class');
     expect(result.stderr).toBe('');
     expect(result.code).toBe(1);
-    expect(result.firstLine).toBe('Grading class: 4 logs of 2 students');
+    expect(result.firstLine).toBe('Grading class: 4 logs from 2 students');
     expect(result.lines.slice(1, -3).map(cells)).toEqual([
       ['student', 'scenario', 'points', 'of', 'log', 'note'],
       ['Ann', 'msgdropsinglefailure', '30', '30', 'mp1/msgdropsinglefailure/dbg.log'].map((cell) =>
         cell.startsWith('mp1') ? `Ann/${cell}` : cell,
       ),
       ['Ann', 'multifailure', '30', '30', 'Ann/mp1/multi/dbg.log'],
-      ['Ann', 'membership', '60', '90', 'no graded log of singlefailure'],
+      ['Ann', 'membership', '60', '90', 'no graded log for singlefailure'],
       ['Ann', 'total', '60', '60'],
       ['bob', 'create', '3', '3', 'bob/dbg.create.log'],
       ['bob', 'read', '31', '40', 'bob/dbg.read.log', 'lost: T2'],
-      ['bob', 'store', '34', '90', 'no graded log of delete, update'],
+      ['bob', 'store', '34', '90', 'no graded log for delete, update'],
       ['bob', 'total', '34', '43'],
     ]);
     const why = './Application grade --log class/bob/dbg.read.log';
-    expect(result.lines.at(-2)).toBe(`What the first of them lacks: ${why}`);
+    expect(result.lines.at(-2)).toBe(`Details of the first log that lost points: ${why}`);
     expect(result.lastLine).toBe(
-      '1 of 4 logs of 2 students did not earn every point. Again: ./Application grade --log class',
+      '1 of 4 logs from 2 students did not earn every point. Rerun: ./Application grade --log class',
     );
     expect((await askCommand(here, why)).stdout).toContain('T2: 9 points lost');
   });
 
-  test('with logs in it is that of one student, and so is one with folders named for scenarios', async () => {
+  test('belongs to one student if it contains logs or subdirectories named after scenarios', async () => {
     const { here } = a;
     put(here, 'ann/create.log', fullMarks('create'));
     put(here, 'ann/more/dbg.log', fullMarks('delete'));
@@ -345,15 +349,15 @@ describe('a folder', () => {
     for (const name of ['ann', 'bob']) {
       const { code, firstLine, lines } = await ask(here, 'grade', '--log', name);
       expect(code).toBe(0);
-      expect(firstLine).toBe(`Grading ${name}: 2 logs of 1 student`);
+      expect(firstLine).toBe(`Grading ${name}: 2 logs from 1 student`);
       expect(cells(lines.at(-3))).toEqual([name, 'total', '10', '10']);
     }
     expect((await ask(here, 'grade', '--log', 'bob')).lastLine).toBe(
-      'All 2 logs of 1 student earned every point. Again: ./Application grade --log bob',
+      'All 2 logs from 1 student earned every point. Rerun: ./Application grade --log bob',
     );
   });
 
-  test('as the course hands logs in: by number, 90 points an assignment', async () => {
+  test("may use the course's numbered logs, worth 90 points per assignment", async () => {
     const { here } = a;
     const handedIn = {
       ann: ['singlefailure', 'multifailure', 'msgdropsinglefailure'],
@@ -378,7 +382,7 @@ describe('a folder', () => {
     expect(csv).toContain('\r\nann,membership,90,90,,\r\nann,total,90,90,,\r\n');
   });
 
-  test('is graded whatever some of its logs are like', async () => {
+  test('is graded even if some logs are invalid or unreadable', async () => {
     const { here } = a;
     put(here, 'class/ann/dbg.log', fullMarks('read'));
     put(here, 'class/bob/dbg.log', Buffer.from([0, 255, 10, 27]));
@@ -397,29 +401,29 @@ describe('a folder', () => {
     const noteOf = (log: string) => rows.find((row) => row.includes(log))?.at(-1);
     expect(noteOf('bob/dbg.log')).toMatch(/^not a dbg.log: it has no line such as/);
     expect(noteOf('bob/pipe.log')).toBe('not a regular file');
-    expect(noteOf('bob/link.log')).toBe('a symbolic link, which is not followed');
-    expect(noteOf('dan')).toBe('a symbolic link, which is not followed');
-    expect(noteOf('cyd')).toBe('no .log file in it');
+    expect(noteOf('bob/link.log')).toBe('symbolic links are not followed');
+    expect(noteOf('dan')).toBe('symbolic links are not followed');
+    expect(noteOf('cyd')).toBe('contains no .log file');
     expect(rows.some((row) => row.join().includes('loop') || row.join().includes('away'))).toBe(
       false,
     );
-    // To a superuser no file is closed.
+    // The superuser can read the file despite its mode.
     expect(noteOf('bob/secret.log')).toMatch(
       /^(cannot be read: permission denied|not a dbg.log: .*)$/,
     );
   });
 
-  test('of several logs of a scenario the worst counts', async () => {
+  test('counts the worst of several logs of one scenario', async () => {
     const { here } = a;
     put(here, 'ann/1.log', fullMarks('read'));
     put(here, 'ann/2.log', fileOf(BARE_LOGS.read.lines.slice(0, -1).map(({ text }) => text)));
     put(here, 'ann/3.log', fullMarks('read'));
     const { lines } = await ask(here, 'grade', '--log', 'ann');
-    const note = 'several logs of read: the worst counts';
+    const note = 'multiple logs for read: the lowest score counts';
     expect(cells(lines.at(-4))).toEqual(['ann', 'total', '37', '40', note]);
   });
 
-  test('one scenario may be given for all', async () => {
+  test('applies --scenario to every log', async () => {
     const { here } = a;
     put(here, 'class/ann/dbg.log', fullMarks('msgdropsinglefailure'));
     put(here, 'class/bob/dbg.log', '');
@@ -427,7 +431,7 @@ describe('a folder', () => {
     const { lines, lastLine } = await ask(here, 'grade', '--log', 'class', '--scenario', scenario);
     expect(cells(lines[2])).toEqual(['ann', 'msgdropsinglefailure', '30', '30', 'ann/dbg.log']);
     expect(cells(lines[4]).slice(0, 4)).toEqual(['bob', 'msgdropsinglefailure', '0', '30']);
-    expect(lastLine).toContain(`Again: ./Application grade --log class --scenario ${scenario}`);
+    expect(lastLine).toContain(`Rerun: ./Application grade --log class --scenario ${scenario}`);
   });
 
   test('--json prints one document', async () => {
@@ -466,16 +470,16 @@ describe('a folder', () => {
     expect(stdout.split('\r\n')).toEqual([
       'student,scenario,points,of,log,note',
       `"'=1+2, ""x""",create,3,3,"'=1+2, ""x""/dbg.log",`,
-      `"'=1+2, ""x""",store,3,90,,"no graded log of delete, read, update"`,
+      `"'=1+2, ""x""",store,3,90,,"no graded log for delete, read, update"`,
       `"'=1+2, ""x""",total,3,3,,`,
       String.raw`ann\u000a,create,3,3,ann\u000a/dbg.log,`,
-      String.raw`ann\u000a,store,3,90,,"no graded log of delete, read, update"`,
+      String.raw`ann\u000a,store,3,90,,"no graded log for delete, read, update"`,
       String.raw`ann\u000a,total,3,3,,`,
       '',
     ]);
   });
 
-  test('that has too much in it is refused, or the student who has', async () => {
+  test('with too many files fails only the affected student', async () => {
     const { here } = a;
     put(here, 'class/ann/dbg.log', fullMarks('create'));
     mkdirSync(here.at('class/bob'));
@@ -483,46 +487,30 @@ describe('a folder', () => {
     const { code, lines } = await ask(here, 'grade', '--log', 'class');
     expect(code).toBe(1);
     expect(lines.map(cells)).toContainEqual(['ann', 'create', '3', '3', 'ann/dbg.log']);
-    expect(lines.map(cells)).toContainEqual(
-      ['bob', '', 'bob', 'holds more than 10000 files'].filter((cell) => cell !== ''),
-    );
+    expect(lines.map(cells)).toContainEqual(['bob', 'bob', 'contains more than 10000 files']);
     const own: Result = await ask(here, 'grade', '--log', 'class/bob');
     expect(own.code).toBe(2);
-    expect(own.stderr).toBe('class/bob: cannot be read: holds more than 10000 files\n');
+    expect(own.stderr).toBe('class/bob: cannot be read: contains more than 10000 files\n');
   });
 });
 
-test('a log that is larger than what memory there is takes little of it', () => {
-  const { here } = a;
-  const block = Array.from(
-    { length: 10_000 },
-    (_, i) => ` ${i % 9}.0.0.0:0 [9] Node ${i}.0.0.0:0 removed at time ${i}\n`,
-  ).join('');
-  const size = 24 << 20;
-  const end = ' 4.0.0.0:0 [100] Node failed at time=100\n';
-  here.write('dbg.log', block.repeat(size / block.length) + end);
-  const limit = { NODE_OPTIONS: '--max-old-space-size=20' };
-  const { code, stderr } = here.runWith(limit, 'grade', '--log', 'dbg.log');
-  expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
-});
-
-test('a student may be called as a scenario is, in part', async () => {
+test("a student's name may contain a scenario name", async () => {
   const { here } = a;
   for (const student of ['ann', 'bob', 'team-update', '-delete-me']) {
     put(here, `class/${student}/dbg.log`, fullMarks('read'));
   }
   const { code, stdout } = await ask(here, 'grade', '--log', 'class');
   expect(code).toBe(0);
-  expect(stdout).toContain('4 logs of 4 students');
+  expect(stdout).toContain('4 logs from 4 students');
   const { stdout: csv } = await ask(here, 'grade', '--log', 'class', '--csv');
-  // A name that begins a formula is made text.
+  // The quote keeps spreadsheets from reading the name as a formula.
   expect(csv).toContain("\r\n'-delete-me,read,40,40,");
 });
 
-test('a log whose name begins with a dash can be graded again as printed', async () => {
+test('the printed command works for a log whose name begins with a dash', async () => {
   const { here } = a;
   here.write('-x.log', fullMarks('read'));
   const { lastLine } = await ask(here, 'grade', '--log=-x.log');
-  const again = / Again: (.*)$/.exec(lastLine)![1]!;
+  const again = / Rerun: (.*)$/.exec(lastLine)![1]!;
   expect((await askCommand(here, again)).lastLine).toBe(lastLine);
 });

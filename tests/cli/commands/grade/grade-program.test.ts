@@ -45,7 +45,7 @@ const MAKEFILE = `Application: program.sh
 clean:
 	rm -f Application
 `;
-/** What a right program does, and each whose runs are to differ: \`run\` has their number. */
+/** Prologue of each fake program. `$log` is a full-marks log, and `$run` is the run number. */
 const START = `#!/bin/sh
 name=\${1##*/}
 log=logs/\${name%.conf}.log
@@ -53,7 +53,7 @@ echo >> runs
 run=$(wc -l < runs)
 `;
 
-/** Writes a student's folder: a program that copies its logs from some that earn every point. */
+/** Creates a student directory with a fake program and a full-marks log for each scenario. */
 function put(here: Folder, names: readonly WrittenName[], script: string): void {
   for (const folder of ['', 'testcases', 'logs'])
     mkdirSync(here.at('mp', folder), { recursive: true });
@@ -73,7 +73,7 @@ function contentOf(folder: string): string[] {
 
 const cells = (line: string) => line.split(/ {2,}/);
 
-test('the points of every run, their spread, and what the worst lacks', async () => {
+test('reports the distribution of points and explains the worst run', async () => {
   const { here } = a;
   const script = `case $run in
     2) grep -v ' 1.0.0.0:0 .*removed' $log > dbg.log;;
@@ -92,7 +92,7 @@ test('the points of every run, their spread, and what the worst lacks', async ()
   );
   expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
   expect(lines.slice(0, 6).map(cells)).toEqual([
-    ['Building a copy of mp, for 4 runs of singlefailure, a second each'],
+    ['Building a copy of mp for 4 runs of singlefailure (about 1 s per run)'],
     ['scenario', 'test', 'min', 'median', 'max', 'of', 'pass rate'],
     ['singlefailure', 'join', '0', '10', '10', '10', '75.0 %'],
     ['singlefailure', 'completeness', '0', '5', '10', '10', '50.0 %'],
@@ -101,16 +101,16 @@ test('the points of every run, their spread, and what the worst lacks', async ()
   ]);
   expect(stdout).toContain(`
 singlefailure: 1 of 4 runs crashed (SIGSEGV)
-singlefailure, the worst run, number 3, earned 0 of 30 points: it crashed (SIGSEGV)
-It lastError: no such node
+singlefailure: the worst run (run 3) earned 0 of 30 points because it crashed (SIGSEGV)
+Last line of stderr: no such node
 `);
   expect(lines.at(-1)).toBe(
-    '2 of 4 runs did not earn all 30 points. Again: ./Application grade --program mp --runs 4',
+    '2 of 4 runs did not earn all 30 points. Rerun: ./Application grade --program mp --runs 4',
   );
   expect(contentOf(here.at('mp'))).toEqual(before);
 });
 
-test('the log of the worst run is kept, with what it lacks named', async () => {
+test('keeps the log of the worst run and lists its missing lines', async () => {
   const { here } = a;
   put(
     here,
@@ -119,30 +119,31 @@ test('the log of the worst run is kept, with what it lacks named', async () => {
   );
   const { code, stdout } = await ask(here, 'grade', '--program', 'mp', '--runs', '2');
   expect(code).toBe(1);
-  const [, again = ''] = /^Its log is kept\. Again: (.*)$/m.exec(stdout) ?? [];
+  const [, again = ''] =
+    /^The log of this run was saved\. To regrade it: (.*)$/m.exec(stdout) ?? [];
   const graded = await askCommand(here, again);
   expect(graded.lastLine).toContain('Earned 31 of 40 points.');
   const lost = /^T2: 9 points lost\n( .*\n)+/m.exec(graded.stdout)![0];
   expect(lost).toContain('missing  A [176] server: read success at time 176');
-  expect(stdout).toContain(`read, the worst run, number 2, earned 31 of 40 points\n${lost}`);
-  // Of what was made nothing else is left.
+  expect(stdout).toContain(`read: the worst run (run 2) earned 31 of 40 points\n${lost}`);
+  // All other temporary files are removed.
   expect(here.list('tmp')).toEqual([expect.stringMatching(/^ringsim-worst-/)]);
 });
 
-test('each run has a second of its own, whatever its scenario', async () => {
+test('each run starts in a different second, across scenarios', async () => {
   const { here } = a;
   put(here, ['create', 'delete'], 'cp $log dbg.log');
   const { code, lastLine } = await ask(here, 'grade', '--program', 'mp', '--runs', '2');
   expect(lastLine).toBe(
-    'All 2 runs earned all 10 points. Again: ./Application grade --program mp --runs 2',
+    'All 2 runs earned all 10 points. Rerun: ./Application grade --program mp --runs 2',
   );
   expect(code).toBe(0);
   expect(mockClock.waits).toEqual([600, 1000, 1000]);
   expect(here.list('tmp')).toEqual([]);
 });
 
-describe('what a program leaves running', () => {
-  /** Reads from a pipe in the folder until nobody is left who could write to it. */
+describe("a program's background processes", () => {
+  /** Reads a named pipe, which reaches EOF once every writer has exited. */
   async function reader(
     here: Folder,
   ): Promise<{ read: Promise<unknown>; ended: Promise<unknown> }> {
@@ -151,7 +152,7 @@ describe('what a program leaves running', () => {
     return { read: once(stdout, 'data'), ended: once(stdout, 'close') };
   }
 
-  test('is ended with the run', async () => {
+  test('are killed when the run ends', async () => {
     const { here } = a;
     put(here, ['create'], 'exec 3> ../../../pipe; echo >&3; sleep 100 & cp $log dbg.log');
     const { ended } = await reader(here);
@@ -159,7 +160,7 @@ describe('what a program leaves running', () => {
     await ended;
   });
 
-  test('is ended, and its copy removed, by an interrupt', async () => {
+  test('are killed on SIGINT, which also removes the working copy', async () => {
     const { here } = a;
     put(here, ['create'], 'exec 3> ../../../pipe; echo >&3; sleep 100');
     const { read, ended } = await reader(here);
@@ -175,13 +176,13 @@ describe('what a program leaves running', () => {
   });
 });
 
-describe('a run that fails earns nothing, whatever its log has', () => {
+describe('a failed run scores zero regardless of its log', () => {
   const limits = { seconds: 0.2, megabytes: 1 };
 
   test.each([
     ['cp $log dbg.log; exit 139', 'crashed (exit code 139)'],
-    ['cp $log dbg.log; exec sleep 100', 'did not end within 0.2 s'],
-    ['cp $log dbg.log; exec cat /dev/zero > more', 'wrote a file of more than 1 MB'],
+    ['cp $log dbg.log; exec sleep 100', 'timed out after 0.2 s'],
+    ['cp $log dbg.log; exec cat /dev/zero > more', 'wrote a file larger than 1 MB'],
     ['exit 0', 'wrote no dbg.log'],
     ['mkdir dbg.log', 'wrote a dbg.log that cannot be read'],
   ])('%s', async (script, failure) => {
@@ -208,7 +209,7 @@ describe('a run that fails earns nothing, whatever its log has', () => {
     });
   });
 
-  test('after three in a row that do not end no more are waited for', async () => {
+  test('grading stops after three consecutive timeouts', async () => {
     const { here } = a;
     put(here, ['create'], 'exec sleep 100');
     const flags = { program: 'mp', runs: '9', part: undefined, json: false };
@@ -216,10 +217,10 @@ describe('a run that fails earns nothing, whatever its log has', () => {
       gradeProgramCommand(flags, { seconds: 0.05, megabytes: 1 }),
     );
     expect(code).toBe(1);
-    expect(lines[1]).toBe('Stopped after 3 of 9 runs: the last did not end.');
+    expect(lines[1]).toBe('Stopped after 3 of 9 runs because of repeated timeouts.');
   });
 
-  test('those that do not end now and then are waited for', async () => {
+  test('grading continues after occasional timeouts', async () => {
     const { here } = a;
     const [conf] = readCourseScenarios([join(ROOT, 'testcases', 'create.conf')], undefined);
     const scenario = new ScenarioRuns('create', conf!, here.at('logs'));
@@ -235,14 +236,14 @@ describe('a run that fails earns nothing, whatever its log has', () => {
     expect(scenario.runs).toHaveLength(tooLate.length);
   });
 
-  test('an exit code that is no signal costs nothing, as with the course', async () => {
+  test("an ordinary nonzero exit code costs no points, as in the course's grader", async () => {
     const { here } = a;
     put(here, ['create'], 'cp $log dbg.log; exit 1');
     expect((await ask(here, 'grade', '--program', 'mp', '--runs', '1')).code).toBe(0);
   });
 });
 
-describe('what cannot be run is refused', () => {
+describe('invalid input is rejected', () => {
   async function refused(...args: string[]): Promise<string> {
     const { code, stderr } = await ask(a.here, 'grade', ...args);
     expect(code).toBe(2);
@@ -255,49 +256,55 @@ describe('what cannot be run is refused', () => {
     const line = 'MP1Node.cpp:7:1: error: expected a semicolon';
     a.here.write('mp/Makefile', `all:\n\t@echo '$(CURDIR)/${line}' >&2\n\t@false\nclean:\n`);
     expect(await refused('--program', 'mp')).toBe(
-      `mp: does not build: make ended with exit code 2\n${line}\n`,
+      `mp: build failed: make exited with code 2\n${line}\n`,
     );
     a.here.write('mp/Makefile', 'all:\n\ttrue\n');
-    expect(await refused('--program', 'mp')).toBe('mp: its make builds no Application\n');
+    expect(await refused('--program', 'mp')).toBe(
+      'mp: make did not produce a program named Application\n',
+    );
     a.here.write('mp/Makefile', 'all:\n\techo > Application\n');
-    expect(await refused('--program', 'mp')).toContain('mp: its Application may not be run: ');
+    expect(await refused('--program', 'mp')).toContain('mp: cannot execute Application: ');
   });
 
-  test('a folder that is none, or has no scenario of the course', async () => {
-    expect(await refused('--program', 'none')).toBe('none: no folder: give that of the Makefile\n');
+  test('a missing directory, or one without course scenarios', async () => {
+    expect(await refused('--program', 'none')).toBe(
+      'none: not a directory: pass the directory that contains the Makefile\n',
+    );
     mkdirSync(a.here.at('mp'));
-    expect(await refused('--program', 'mp')).toContain("has none of the course's files: single");
+    expect(await refused('--program', 'mp')).toContain(
+      "contains none of the course's scenarios: single",
+    );
     put(a.here, ['create'], '');
     expect(await refused('--program', 'mp', '--part', 'membership')).toContain(
-      "has none of the course's files: singlefailure.conf, ",
+      "contains none of the course's scenarios: singlefailure.conf, ",
     );
   });
 
   test.each<[string[], string]>([
-    [['--runs', '0'], '--runs: cannot be "0": a number from 1 to 1000'],
-    [['--runs', '1', '--runs', '2'], '--runs: given twice'],
-    [['--log', 'x'], '--log: cannot be given with --program'],
-    [['--seeds', '3'], '--seeds: cannot be given with --program'],
-    [['--csv'], '--csv: is for --log'],
-    [['testcases/create.conf'], 'testcases/create.conf: cannot be given with --program'],
+    [['--runs', '0'], '--runs: invalid value "0": expected a number from 1 to 1000'],
+    [['--runs', '1', '--runs', '2'], '--runs: given more than once'],
+    [['--log', 'x'], '--log: cannot be combined with --program'],
+    [['--seeds', '3'], '--seeds: cannot be combined with --program'],
+    [['--csv'], '--csv: can be used only with --log'],
+    [['testcases/create.conf'], 'testcases/create.conf: cannot be combined with --program'],
   ])('%j', async (args, problem) => {
     expect(await refused('--program', 'mp', ...args)).toContain(problem);
   });
 
   test('--runs without a program', async () => {
     expect(await refused('testcases/create.conf', '--runs', '3')).toContain(
-      '--runs: says how often',
+      '--runs: can be used only with --program',
     );
   });
 });
 
-test('where there are the scenarios of both assignments, the program tells which it is', async () => {
+test('if both assignments have scenarios, the source files determine the assignment', async () => {
   const { here } = a;
   put(here, ['create', 'singlefailure'], 'cp $log dbg.log');
   const graded = async (...args: string[]) =>
     (await ask(here, 'grade', '--program', 'mp', '--runs', '1', ...args)).firstLine;
-  expect(await graded()).toContain('runs of singlefailure,');
-  expect(await graded('--part', 'store')).toContain('runs of create,');
+  expect(await graded()).toContain('for 1 run of singlefailure (');
+  expect(await graded('--part', 'store')).toContain('for 1 run of create (');
   here.write('mp/MP2Node.cpp', '');
-  expect(await graded()).toContain('runs of create,');
+  expect(await graded()).toContain('for 1 run of create (');
 });

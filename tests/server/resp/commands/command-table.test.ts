@@ -4,7 +4,7 @@ import { MapKeyValues } from '../../../support/map-key-values';
 import { exchange, request, withServer } from '../../../support/resp-servers';
 import { FailingKeyValues } from '../../../support/scripted-key-values';
 
-/** Answers to commands that one client gives in lines, one after another. */
+/** Sends inline commands on one connection and returns the replies. */
 async function answers(lines: readonly string[], store = new MapKeyValues()): Promise<string> {
   let text = '';
   await withServer(store, async (port) => {
@@ -13,11 +13,10 @@ async function answers(lines: readonly string[], store = new MapKeyValues()): Pr
   return text;
 }
 
-const READS_AND_WRITES =
-  'it writes what depends on what is there, and another client may write in between: quorums of replicas cannot ' +
-  'promise that it is one step';
+const READ_MODIFY_WRITE =
+  'it needs an atomic read-modify-write, which quorum replication cannot provide';
 
-describe('each command answers as Redis does', () => {
+describe('replies match Redis', () => {
   test.each<[string[], string]>([
     [
       ['PING', 'PING hi', 'PING a b'],
@@ -109,7 +108,7 @@ describe('each command answers as Redis does', () => {
     expect((await answers(lines)).replaceAll('\r\n', ' ').slice(0, -1)).toBe(expected);
   });
 
-  test('INFO has the sections that are asked for, of the server and of the store', async () => {
+  test('INFO returns the requested server and store sections', async () => {
     expect(await answers(['INFO replication store'])).toBe(
       '$47\r\n# Replication\r\nrole:master\r\n\r\n# Store\r\nkeys:0\r\n\r\n',
     );
@@ -129,42 +128,42 @@ describe('each command answers as Redis does', () => {
   });
 });
 
-describe('what quorums cannot promise is refused, and not half done', () => {
+describe('unsupported commands are rejected without side effects', () => {
   test.each(['NX', 'XX', 'GET', 'KEEPTTL'])('SET with %s', async (option) => {
     expect(await answers([`SET a 1 ${option}`, 'GET a'])).toBe(
-      `-ERR SET with ${option} is refused: ${READS_AND_WRITES}\r\n$-1\r\n`,
+      `-ERR SET with ${option} is not supported: ${READ_MODIFY_WRITE}\r\n$-1\r\n`,
     );
   });
 
   test.each(['INCR a', 'APPEND a b', 'GETDEL a', 'SETNX a 1', 'EXPIRE a 1'])('%s', async (line) => {
     const [name] = line.split(' ');
-    expect(await answers([line])).toBe(`-ERR ${name} is refused: ${READS_AND_WRITES}\r\n`);
+    expect(await answers([line])).toBe(`-ERR ${name} is not supported: ${READ_MODIFY_WRITE}\r\n`);
   });
 
-  test('a transaction, whose commands come without waiting for an answer', async () => {
+  test('a pipelined transaction', async () => {
     const lines = ['MULTI', 'SET a 1', 'EXEC', 'GET a', 'EXEC', 'MULTI', 'DISCARD', 'SET a 2'];
     const replies = (await answers(lines)).split('\r\n');
     expect(replies).toEqual([
-      expect.stringMatching('^-ERR MULTI is refused: several keys'),
-      expect.stringMatching('^-ERR nothing was done'),
+      expect.stringMatching('^-ERR MULTI is not supported: .* cannot be atomic'),
+      expect.stringMatching('^-ERR command not executed because MULTI was rejected'),
       '-EXECABORT Transaction discarded because of previous errors.',
       '$-1',
       '-ERR EXEC without MULTI',
-      expect.stringMatching('^-ERR MULTI is refused'),
+      expect.stringMatching('^-ERR MULTI is not supported'),
       '+OK',
       '+OK',
       '',
     ]);
   });
 
-  test('a connection that is made as new has no transaction', async () => {
+  test('RESET discards a transaction', async () => {
     expect(await answers(['MULTI', 'RESET', 'GET a'])).toMatch(/\r\n\+RESET\r\n\$-1\r\n$/);
   });
 
-  test('others, each with its reason', async () => {
+  test('other commands, each with a reason', async () => {
     const lines = ['EVAL x 0', 'LPUSH a b', 'SUBSCRIBE a', 'SAVE', 'KEYS *', 'CLIENT REPLY OFF'];
     const replies = (await answers(lines)).trimEnd().split('\r\n');
-    expect(replies.map((reply) => /^-ERR (.*) is refused: ./.exec(reply)?.[1])).toEqual([
+    expect(replies.map((reply) => /^-ERR (.*) is not supported: ./.exec(reply)?.[1])).toEqual([
       'EVAL',
       'LPUSH',
       'SUBSCRIBE',
@@ -176,7 +175,7 @@ describe('what quorums cannot promise is refused, and not half done', () => {
 });
 
 describe('keys and values', () => {
-  test('values are any bytes', async () => {
+  test('values are binary-safe', async () => {
     const bytes = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
     await withServer(new MapKeyValues(), async (port) => {
       const text = await exchange(
@@ -192,42 +191,42 @@ describe('keys and values', () => {
   });
 
   test.each<[string, Buffer, string]>([
-    ['empty', Buffer.alloc(0), 'it is empty'],
-    ['long', Buffer.alloc(1025, 'x'), '1025 bytes are more than 1024'],
-    ['begins with zero', Buffer.from('\0a'), 'it begins with U+0000'],
-    ['no text', Buffer.from([0x61, 0xff]), 'it is not UTF-8'],
-  ])('a key that is refused: %s', async (_, key, cause) => {
+    ['empty', Buffer.alloc(0), 'must not be empty'],
+    ['long', Buffer.alloc(1025, 'x'), '1025 bytes exceeds the limit of 1024'],
+    ['leading NUL', Buffer.from('\0a'), 'must not start with a NUL byte'],
+    ['invalid UTF-8', Buffer.from([0x61, 0xff]), 'must be valid UTF-8'],
+  ])('rejects an invalid key: %s', async (_, key, cause) => {
     const store = new MapKeyValues();
     await withServer(store, async (port) => {
       const refused = `-ERR invalid key: ${cause}\r\n`;
       expect(await exchange(port, request('GET', key))).toBe(refused);
       expect(await exchange(port, request('MSET', 'good', '1', key, '2'))).toBe(refused);
     });
-    // Nothing of it was done.
+    // MSET did not write the valid key either.
     expect(store.info()).toEqual({ Store: { keys: 0 } });
   });
 
-  test('values that are too much for one answer', async () => {
+  test('rejects an MGET whose reply would be too large', async () => {
     await withServer(new MapKeyValues(), async (port) => {
       const value = request('SET', 'a', 'x'.repeat(1_048_576));
       const values = request('MGET', ...Array.from({ length: 65 }, () => 'a'));
       expect(await exchange(port, Buffer.concat([value, values]))).toBe(
-        '+OK\r\n-UNAVAILABLE the value could not be read: the values take more than 67108864 bytes together; ask for ' +
-          'fewer at a time\r\n',
+        '+OK\r\n-UNAVAILABLE the value could not be read: the values exceed 67108864 bytes in total; ' +
+          'request fewer keys at a time\r\n',
       );
     });
   });
 
-  test('a key of the greatest length', async () => {
+  test('accepts a key of the maximum length', async () => {
     await withServer(new MapKeyValues(), async (port) => {
       expect(await exchange(port, request('SET', 'x'.repeat(1024), '1'))).toBe('+OK\r\n');
     });
   });
 });
 
-describe('answers say what became of a write', () => {
+describe('errors say whether a write took effect', () => {
   test.each([
-    ['SET failed 1', 'UNAVAILABLE the write failed, it had no effect: too few replicas'],
+    ['SET failed 1', 'UNAVAILABLE the write failed and had no effect: too few replicas'],
     ['SET unknown 1', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
     ['DEL unknown', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
     ['GET unknown', 'UNAVAILABLE the value could not be read: too few replicas'],
@@ -260,7 +259,7 @@ test('no Redis command is reported as unknown', async () => {
     .flatMap((name) => [name.replace('|', ' '), 'RESET']);
   const text = await answers(lines);
   expect(text.match(/ERR unknown.*/g)).toBeNull();
-  expect(text).toContain('-ERR ZUNIONSTORE is refused');
+  expect(text).toContain('-ERR ZUNIONSTORE is not supported');
 });
 
 test.each([

@@ -21,11 +21,10 @@ test.each([
   ['hello', 'hello*', true],
   ['hello', 'hell', false],
   ['ab', 'a[b', true],
-])('%j and %j: %j', (text, pattern, expected) => {
+])('%j matches %j: %j', (text, pattern, expected) => {
   expect(matchesGlob(text, pattern)).toBe(expected);
 });
 
-test('no pattern takes long', () => {
-  // One that tries every star anew would not end.
+test('a pattern with many stars does not take exponential time', () => {
   expect(matchesGlob('a'.repeat(1000), `${'a*'.repeat(500)}b`)).toBe(false);
 });

@@ -7,6 +7,7 @@ import { RespClient } from '../../src/server/client/resp-client';
 import { RunningNode, type ServeOptions } from '../../src/server/running-node';
 import { readSettings } from '../../src/server/config/settings';
 import { freePort } from '../support/free-port';
+import { until } from '../support/node-client';
 import { LOOPBACK as host } from '../support/real-nodes';
 
 const IDS = ['eu-1', 'kv-0', 'us-1'];
@@ -34,10 +35,6 @@ function serve(i: number, options: Partial<ServeOptions> = {}): RunningNode {
     onExit: ignore,
     ...options,
   });
-}
-
-async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise((resolve) => setTimeout(resolve, 20));
 }
 
 async function start(...indexes: number[]): Promise<void> {

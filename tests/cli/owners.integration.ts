@@ -1,15 +1,17 @@
-/** The runbook's commands for lost owners and lost votes, on real nodes. */
+/** Replacing owners, and recovering from lost owners and lost votes, on real nodes. */
 
 import { cpSync, rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RespClient } from '../../src/server/client/resp-client';
+import { readIdentity } from '../../src/server/host/identity-file';
 import { RunningNode } from '../../src/server/running-node';
 import { readSettings } from '../../src/server/config/settings';
 import { ask } from '../support/ask-program';
+import { CA, OF_NODE } from '../support/certificates';
 import { folderPerTest } from '../support/cli-program';
 import { range } from '../support/course-logs';
 import { freePort } from '../support/free-port';
-import { LOOPBACK } from '../support/real-nodes';
+import { LOOPBACK, RealNodes } from '../support/real-nodes';
 
 const a = folderPerTest();
 const settings = readSettings(
@@ -17,7 +19,7 @@ const settings = readSettings(
   Buffer.from('cluster: { replication: { timeout: 1s, offerRetry: 500ms } }'),
 );
 const KEYS = range(1, 30).map((i) => `key${i}`);
-const ALL_WELL = 'All owners are up, and nothing changes.';
+const HEALTHY = 'All owners are up, and no ring change is in progress.';
 
 const running = new Map<number, RunningNode>();
 const ports = new Map<number, number>();
@@ -58,7 +60,7 @@ async function createCluster(size: number): Promise<void> {
   founders = range(1, size);
   await start(...founders);
   await until(() => [...running.values()].every((node) => node.healthProblem() === undefined));
-  await untilStatus(ALL_WELL);
+  await untilStatus(HEALTHY);
   expect(await redis(1, 'MSET', ...KEYS.flatMap((key) => [key, key]))).toBe('OK');
   await until(() => copies() === 3);
 }
@@ -111,13 +113,13 @@ async function expectAllKeys(node: number): Promise<void> {
 test('two of five owners are dead', async () => {
   await createCluster(5);
   await expectOwners('force-remove node4 --yes', 2, 'node4 is up');
-  await expectOwners('force-remove node9 --yes', 2, 'no node node9 is known');
+  await expectOwners('force-remove node9 --yes', 2, 'unknown node node9');
   await expectOwners('reset-votes --yes', 2, 'nothing to reset');
   await stop(4, 5);
   for (const node of [1, 2, 3]) {
     await until(async () => (await redis(node, 'RING', 'STATUS')).includes('down:node4 node5'));
   }
-  expect(await redis(1, 'RING', 'REMOVE', 'node4')).toContain('has begun');
+  expect(await redis(1, 'RING', 'REMOVE', 'node4')).toContain('Ring change started');
   expect(await redis(2, 'RING', 'STATUS')).toContain('ring_health:blocked');
   expect((await owners()).text).toContain(`owners force-remove node4 node5 --port ${ports.get(1)}`);
   await expectOwners('force-remove node4 --yes', 2, 'node5 is down');
@@ -125,17 +127,17 @@ test('two of five owners are dead', async () => {
   expect(await redis(1, 'RING', 'FORCE-REMOVE', 'node4', 'node5')).toContain('PLAN|CONFIRM');
   await expectOwners('force-remove node4 node5 --yes', 0, 'Removed from the ring: node4 node5.');
   expect(copies()).toBe(3);
-  await untilStatus(ALL_WELL);
+  await untilStatus(HEALTHY);
   await expectAllKeys(1);
 });
 
-test('only a backup of one of three owners is left, and the others turn up later', async () => {
+test('only a backup of one of three owners survives, and the other two return later', async () => {
   await createCluster(3);
   await stop(1, 2, 3);
   cpSync(folderOf(1), a.here.at('backup'), { recursive: true });
   // node2 and node3 remember a later boot of node1 than the backup does.
   await start(1, 2, 3);
-  await untilStatus(ALL_WELL);
+  await untilStatus(HEALTHY);
   await stop(1, 2, 3);
   rmSync(folderOf(1), { recursive: true });
   cpSync(a.here.at('backup'), folderOf(1), { recursive: true });
@@ -149,9 +151,9 @@ test('only a backup of one of three owners is left, and the others turn up later
   expect(await redis(1, 'GET', 'key1')).toBe('later');
   expect(copies()).toBe(3);
   await stop(3);
-  await expectOwners('add node2', 0, 'node2 is an owner.');
+  await expectOwners('add node2', 0, 'node2 is now an owner.');
   await start(4);
-  await untilStatus(ALL_WELL);
+  await untilStatus(HEALTHY);
   expect(copies()).toBe(3);
   expect(await redis(2, 'GET', 'key1')).toBe('later');
 });
@@ -165,8 +167,38 @@ test('two of three owners were wiped and lost their votes', async () => {
   await untilStatus('owners reset-votes');
   await expectOwners('reset-votes', 2, 'not confirmed');
   await expectOwners('reset-votes --yes', 0, 'All owners can vote again.');
-  await untilStatus(ALL_WELL);
+  await untilStatus(HEALTHY);
   await expectAllKeys(2);
   await start(4);
   await untilStatus('node4 up owner');
+});
+
+test('a spare replaces an owner, which keeps serving clients without owning tokens', async () => {
+  const nodes = new RealNodes();
+  try {
+    a.here.write('password', 'client password\n');
+    a.here.write('ca.pem', CA.toString());
+    const access = { password: 'client password', certificates: OF_NODE };
+    const first = await nodes.start(1, access);
+    const second = await nodes.start(2, access);
+    const directory = a.here.at('spare');
+    await nodes.start(3, { ...access, directory, isSpare: true });
+    await until(() => second.status().ring!.owners.join(' ') === 'n1 n2');
+    await until(() => second.status().members.length === 3);
+    // A spare that has become a member does not request ownership.
+    await until(() => readIdentity(directory)!.isMember);
+    expect(second.status().ring!.owners).toEqual(['n1', 'n2']);
+    const port = String(nodes.ports[1]);
+    const node = ['--host', '127.0.0.1', '--port', port, '--tls-ca', 'ca.pem'];
+    const refused = await ask(a.here, 'owners', ...node);
+    expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('NOAUTH') as string });
+    const flags = [...node, '--password-file', 'password'];
+    const { code, stdout } = await ask(a.here, 'owners', 'replace', 'node2', 'node3', ...flags);
+    expect(stdout).toContain('node3 has replaced node2. You can stop node2');
+    expect(code).toBe(0);
+    expect(first.status().ring!.owners).toEqual(['n1', 'n3']);
+    expect((await ask(a.here, 'owners', ...flags)).stdout).toMatch(/^node2 +up +not an owner$/m);
+  } finally {
+    await nodes.end();
+  }
 });

@@ -1,0 +1,32 @@
+/** A short, fixed fault schedule for the harness of `make test-cluster`. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { RandomRoot } from '../../src/simulation/random';
+import { APPLICATION } from '../support/cli-program';
+import type { Step } from './faults';
+import { Trial } from './trial';
+
+const STEPS: readonly Step[] = [
+  { fault: 'disk full', node: 2, operations: 50 },
+  { fault: 'paused', node: 3, operations: 50 },
+  { fault: 'first node wiped', node: 1, operations: 50 },
+  { fault: 'restored from an old backup', node: 3, operations: 50 },
+  { fault: 'clock jumped forward', node: 2, operations: 50 },
+  { fault: 'killed while another node joins', node: 3, operations: 50 },
+  { fault: 'all nodes restarted on new ports', node: 1, operations: 0 },
+];
+
+test('a cluster of real processes stays linearizable under faults', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'ringsim-trial-'));
+  const trial = new Trial({ application: APPLICATION, directory, random: new RandomRoot('1') });
+  try {
+    await trial.begin();
+    for (const step of STEPS) await trial.live(step);
+    await trial.readAll();
+  } finally {
+    await trial.stop();
+    rmSync(directory, { recursive: true });
+  }
+}, 600_000);

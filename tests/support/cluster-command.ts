@@ -1,0 +1,32 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { APPLICATION, type Folder } from './cli-program';
+
+const programs: ChildProcess[] = [];
+
+interface Started {
+  readonly program: ChildProcess;
+  readonly lines: string[];
+  /** Resolves once a matching line has been printed. */
+  readonly printed: (pattern: RegExp) => Promise<void>;
+}
+
+/** Runs the `cluster` command as a child process. */
+export function startCluster(here: Folder, count: number, port: number): Started {
+  const args = ['cluster', String(count), '--port', String(port)];
+  const program = spawn(process.execPath, [APPLICATION, ...args], { cwd: here.path });
+  programs.push(program);
+  const lines: string[] = [];
+  const output = createInterface({ input: program.stdout });
+  output.on('line', (line) => lines.push(line));
+  const printed = async (pattern: RegExp) => {
+    while (!lines.some((line) => pattern.test(line))) await once(output, 'line');
+  };
+  return { program, lines, printed };
+}
+
+/** Kills the commands that are still running. Their nodes exit with them. */
+export function killClusters(): void {
+  for (const program of programs.splice(0)) program.kill('SIGKILL');
+}
