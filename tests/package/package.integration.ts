@@ -6,6 +6,7 @@ import { InstalledPackage } from '../support/installed-package';
 
 /** The executable that npx runs. */
 const PROGRAM = join('node_modules', '.bin', 'ringsim');
+const TESTING_GUIDE = 'docs/guides/testing.md';
 
 let project: InstalledPackage;
 
@@ -45,6 +46,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'dist/ringsim.js',
     'dist/vitest.mjs',
     'docs/stale-read.svg',
+    'docs/viewer.png',
     'entry/built.js',
     'entry/index.js',
     'entry/jest.js',
@@ -82,7 +84,7 @@ test('every relative link in the docs points to a packed file', () => {
     return targets.filter((target) => !project.packed.includes(target));
   });
   expect(missing).toEqual([]);
-  expect(documents).toContain('docs/scenarios.md');
+  expect(documents).toContain('docs/reference/scenarios.md');
 });
 
 test('npx ringsim gives the same run as node Application', () => {
@@ -126,13 +128,13 @@ test('scenario files load, and an invalid one throws an InputError', () => {
   );
   expect(project.mustRun(process.execPath, 'load.cjs').lines).toEqual([
     '40',
-    'true bad.conf:1:10: MAX_NNB cannot be "ten": a whole number from 1 to 1000',
+    'true bad.conf:1:10: MAX_NNB cannot be "ten": expected an integer from 1 to 1000',
   ]);
 });
 
 test('the scenario and the test that init writes both pass', () => {
   expect(project.mustRun(PROGRAM, 'init').lastLine).toBe(
-    'Written. To run it: npx ringsim run scenario.yaml; to test it: npx jest',
+    'Done. To run the scenario: npx ringsim run scenario.yaml; to run the test: npx jest',
   );
   project.mustRun(PROGRAM, 'run', 'scenario.yaml', '--quiet');
   const { code, stderr } = project.runJest('scenario.test.js', { transform: {} });
@@ -141,7 +143,7 @@ test('the scenario and the test that init writes both pass', () => {
 });
 
 test("vitest runs the testing guide's example and the replay command of a failure", () => {
-  const [, example = ''] = /^```ts vitest\n(.*?)^```$/ms.exec(project.read('docs/jest.md')) ?? [];
+  const [, example = ''] = /^```ts vitest\n(.*?)^```$/ms.exec(project.read(TESTING_GUIDE)) ?? [];
   project.write('join.test.ts', example);
   project.write(
     'odd.test.mjs',
@@ -163,13 +165,13 @@ test("vitest runs the testing guide's example and the replay command of a failur
     /^ +Tests +1 failed \| 25 passed \| 1 expected fail \| 1 skipped \(28\)$/m,
   );
   const [, replay = ''] = /^Replay: (.*)$/m.exec(stderr) ?? [];
-  expect(stderr).toContain(`\nTo see why: RINGSIM_EXPLAIN=yes ${replay}\n`);
+  expect(stderr).toContain(`\nExplain: RINGSIM_EXPLAIN=yes ${replay}\n`);
   const again = project.run('sh', '-c', replay);
   expect(again.stdout).toMatch(/^ +Tests +1 failed \| 3 skipped \(4\)$/m);
 });
 
-test("the README's first commands work in a project that has installed the package", () => {
-  const [, block = ''] = /^```sh\n(.*?)^```$/ms.exec(project.read('README.md')) ?? [];
+test("the testing guide's first commands work in a project that has installed the package", () => {
+  const [, block = ''] = /^```sh\n(.*?)^```$/ms.exec(project.read(TESTING_GUIDE)) ?? [];
   const [install, ...commands] = block.trimEnd().split('\n');
   expect(install).toMatch(/^npm install /);
   expect(commands.length).toBeGreaterThan(2);

@@ -1,6 +1,6 @@
 import { expectMembership, expectOperations, MEMBERSHIP_NAMES } from '../support/cli-membership';
 
-/** `slow/large.slow.ts` covers 200 nodes and more. */
+/** sizes.slow.ts covers 200 nodes and more. */
 const NODES = 100;
 
 test.each(MEMBERSHIP_NAMES)(

@@ -1,30 +1,32 @@
-/** The protocol that docs/protocols.md builds, and what becomes of it when it is bent. */
+/** The example protocol from the custom protocol guide, and patched variants of it. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './cli-program';
 
-const text = readFileSync(join(ROOT, 'docs', 'protocols.md'), 'utf8');
+const text = readFileSync(join(ROOT, 'docs', 'guides', 'custom-protocols.md'), 'utf8');
 const fences = [...text.matchAll(/^```(\w+)\n(.*?)^```$/gms)];
 
-/** The document's blocks. */
+/** The guide's fenced code blocks. */
 export const BLOCKS = fences.map(([, info, content]) => ({ info: info!, content: content! }));
 
-/** The module of the document. */
+/** The source of the example protocol. */
 export const BEATS = BLOCKS.find(({ info }) => info === 'js')!.content;
 
-/** The same with something else in the place of a part of it, which has to be there. */
+/** Returns the protocol with `part` replaced. Throws if the protocol does not contain `part`. */
 export function bent(part: string, instead: string, module = BEATS): string {
-  if (!module.includes(part)) throw new Error(`the document's protocol has no ${part}`);
+  if (!module.includes(part)) throw new Error(`the example protocol does not contain ${part}`);
   return module.replace(part, () => instead);
 }
 
-/** The same with something more to do in every period. */
+/** Returns the protocol with a statement added to its `period` handler. */
 export function doingInPeriod(statement: string): string {
   return bent('  period() {\n', `  period() {\n    ${statement}\n`);
 }
 
-/** A file that keeps in a variable which lives of nodes there were: each run has a life once. */
+/**
+ * A module that throws if it sees the same boot twice, which means that state leaked between runs.
+ */
 export const LIVES = `const seen = new Set();
 exports.note = ({ self, boot }) => {
   if (seen.has(self + '/' + boot)) throw new Error('left from another run');
@@ -32,6 +34,6 @@ exports.note = ({ self, boot }) => {
 };
 `;
 
-/** The same protocol, which tells that file of each life. */
+/** The example protocol, patched to report each boot to that module. */
 export const NOTING_LIVES = `const { note } = require('./lives.js');
 ${bent('  start() {\n', '  start() {\n    note(this.host);\n')}`;
