@@ -47,7 +47,10 @@ const GETTING_STARTED = [
   `To list all commands: ${PROGRAM} --help`,
 ];
 
-/** Printed replay commands repeat the arguments, and cmd.exe cannot quote control characters. */
+/**
+ * Rejects arguments that cannot be quoted in a printed replay command: cmd.exe has no way to quote
+ * control characters.
+ */
 function rejectUnquotableArguments(args: readonly string[]): void {
   const word = args.find((each) => escapeControlCharacters(each) !== each);
   if (word === undefined || detectShell() !== 'cmd') return;

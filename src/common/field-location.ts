@@ -9,11 +9,17 @@ export interface FieldLocation {
   readonly text: string;
   /** Keys and list indexes that lead to the value: `['store', 'readQuorum']`, `['faults', 2]`. */
   readonly path: readonly (string | number)[];
-  /** The part of the text that the path does not cover, such as `at`. May be empty. */
+  /**
+   * The trailing part of `text` that `path` does not cover, such as the field name `at`. May be
+   * empty.
+   */
   readonly detail: string;
 }
 
-/** A plain string names a top-level field or a whole input, such as a flag or a file. */
+/**
+ * The location of an error. A plain string names a top-level field or a whole input, such as a flag
+ * or a file.
+ */
 export type ErrorLocation = string | FieldLocation;
 
 export function toFieldLocation(location: ErrorLocation): FieldLocation {
@@ -29,7 +35,7 @@ export function fieldAt(parent: ErrorLocation, ...keys: FieldLocation['path']): 
     : { text: text + suffix, path, detail: detail + suffix };
 }
 
-/** Describes a part of a value without extending the path: `later: node`. */
+/** Appends a label to a location's text without extending its path, as in `later: node`. */
 export function withDetail(location: ErrorLocation, label: string): FieldLocation {
   const { text, path, detail } = toFieldLocation(location);
   return { text: `${text}: ${label}`, path, detail: detail === '' ? label : `${detail}: ${label}` };

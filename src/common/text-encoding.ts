@@ -46,7 +46,7 @@ const EMPTY = new Uint8Array();
 export class Utf8Converter {
   /** Buffers the first bytes until there are enough to detect a byte-order mark. */
   private start: Uint8Array | undefined = EMPTY;
-  /** Set only if the input is not UTF-8. */
+  /** The UTF-16 decoder. It is undefined for UTF-8 input, which needs no conversion. */
   private decoder: InstanceType<typeof TextDecoder> | undefined;
   private readonly encoder = new TextEncoder();
 

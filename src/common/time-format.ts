@@ -2,11 +2,12 @@
 
 /** Significant digits to print. Later digits are floating-point noise from the division. */
 const DIGITS = 12;
-/** Minimum run lengths of at least this many seconds are rounded up to whole seconds. */
+/** A suggested minimum run length is rounded up to whole seconds if it is at least this long. */
 const ROUND_UP_FROM_SECONDS = 10;
 
 /**
- * Formats a duration: `60 s`, `2.5 ms` or `40 us` if ticks have a length, otherwise `700 ticks`.
+ * Formats a duration as `60 s`, `2.5 ms` or `40 us`, or as `700 ticks` if the scenario defines no
+ * tick length.
  * @param tickMicros tick length in microseconds, if the scenario has one
  */
 export function formatDuration(ticks: number, tickMicros: number | undefined): string {
@@ -25,8 +26,8 @@ export function formatRunLength(ticks: number, tickMicros: number | undefined): 
 }
 
 /**
- * Formats a point in simulated time: `10.072 s` or `250 ms` if ticks have a length, otherwise
- * `tick 150`.
+ * Formats a point in simulated time as `10.072 s` or `250 ms`, or as `tick 150` if the scenario
+ * defines no tick length.
  */
 export function formatTime(tick: number, tickMicros: number | undefined): string {
   if (tickMicros === undefined) return `tick ${tick}`;

@@ -6,7 +6,10 @@
 import { type ErrorLocation, fieldAt } from './field-location';
 import { formatChoices, InputError } from './input-error';
 
-/** @throws InputError if the value is invalid. A missing value is passed as undefined. */
+/**
+ * Validates one value. A missing value is passed as undefined.
+ * @throws InputError if the value is invalid
+ */
 export type Validator = (value: unknown, place: ErrorLocation) => void;
 /** A validator for type `T`. The phantom `of` field lets the compiler tell validators apart. */
 export type ValidatorOf<T> = Validator & { readonly of?: (value: T) => T };
@@ -80,7 +83,7 @@ export function pair<T>(shape: ValidatorOf<T>): ValidatorOf<readonly [T, T]> {
   };
 }
 
-/** An object with arbitrary keys whose values all match one validator. */
+/** Returns a validator for an object with arbitrary keys whose values all match `shape`. */
 export function table(shape: Validator): Validator {
   return (value, place) => {
     for (const [name, each] of Object.entries(asObject(value, place))) {
@@ -89,7 +92,7 @@ export function table(shape: Validator): Validator {
   };
 }
 
-/** An object with these fields and no others. */
+/** Returns a validator for an object that has the given fields and no others. */
 export function object<T>(fields: FieldsOf<NoInfer<T>>): ValidatorOf<T> {
   const shapes = fields as Fields;
   return (value, place) => {
@@ -110,7 +113,10 @@ export function dynamic(choose: (value: unknown, place: ErrorLocation) => Valida
   };
 }
 
-/** Returns the choice whose name is a field of the value. Exactly one name must match. */
+/**
+ * Returns the entry of `choices` whose key is also a field of `value`. Throws unless exactly one
+ * key matches.
+ */
 export function selectByKey<T>(
   choices: Readonly<Record<string, T>>,
   value: unknown,
@@ -123,7 +129,7 @@ export function selectByKey<T>(
   throw new InputError(place, `needs exactly one of ${allowed}`);
 }
 
-/** Returns the choice that the value's discriminator field names. */
+/** Returns the entry of `choices` that is named by the discriminator field of `value`. */
 export function selectByTag<T>(
   choices: Readonly<Record<string, T>>,
   field: string,

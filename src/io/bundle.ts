@@ -1,4 +1,4 @@
-/** Defined by the bundler. */
+/** The package version, which the bundler defines at build time. */
 declare const RINGSIM_VERSION: string | undefined;
 
 /** True when running from a bundle in `dist`; false when running from source, as tests do. */

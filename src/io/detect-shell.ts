@@ -3,7 +3,8 @@
 import type { Shell } from './shell-quote';
 
 /**
- * Windows puts one or two entries in PSModulePath; PowerShell prepends the user's module directory.
+ * Number of PSModulePath entries that indicates PowerShell. Windows itself sets one or two, and
+ * PowerShell prepends the user's module directory.
  */
 const POWERSHELL_PATHS_MIN = 3;
 
@@ -12,7 +13,7 @@ export function detectShell(
   env: NodeJS.ProcessEnv = process.env,
 ): Shell {
   if (platform !== 'win32') return 'posix';
-  // Git Bash, MSYS2, Cygwin.
+  // These variables are set by POSIX shells on Windows: Git Bash, MSYS2 and Cygwin.
   if (env['SHELL'] !== undefined || env['MSYSTEM'] !== undefined) return 'posix';
   const modulePaths = (env['PSModulePath'] ?? '').split(';').filter((path) => path !== '');
   return modulePaths.length >= POWERSHELL_PATHS_MIN ? 'powershell' : 'cmd';

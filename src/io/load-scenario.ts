@@ -31,8 +31,8 @@ const NONBLOCKING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
 /** Options for {@link loadScenario}. */
 export interface LoadOptions {
   /**
-   * The part of the course to run a `.conf` file as. By default it is inferred from the file's
-   * keys.
+   * Which of the course's assignments a `.conf` file tests. By default it is inferred from the
+   * file's keys.
    */
   readonly part?: Part;
   /**
@@ -49,7 +49,8 @@ export interface ParsedScenarioFile {
   /** Builds the scenario for a seed. */
   readonly scenarioFor: (seed: string) => Scenario;
   /**
-   * Returns the values that a seed picks once per run from the file's ranges, keyed by field path.
+   * Returns the values that a seed samples once per run from the scenario's `low..high` ranges,
+   * keyed by field path.
    */
   readonly drawnFor: (seed: string) => Readonly<Record<string, string>>;
   /** Non-fatal problems in the file, one line each. */

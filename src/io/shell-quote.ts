@@ -60,7 +60,8 @@ export function withEnvironment(
 }
 
 /**
- * Uses single quotes or, if the text has invisible characters, `$(printf ...)` with octal escapes.
+ * Quotes an argument for a POSIX shell: with single quotes or, if it has invisible characters, as
+ * `$(printf ...)` with octal escapes.
  */
 function quotePosix(text: string): string {
   if (text.search(INVISIBLE) < 0) return `'${text.replaceAll("'", `'\\''`)}'`;
@@ -77,9 +78,9 @@ function quotePosix(text: string): string {
 }
 
 /**
- * cmd expands %NAME% even inside quotes. A caret prevents that, but only outside quotes. Quotes are
- * doubled, which keeps both cmd and the program's argument parser in quoted mode. That parser also
- * requires backslashes before a quote to be doubled.
+ * Quotes an argument for cmd.exe. Each `%` is escaped with a caret outside the quotes, because cmd
+ * expands %NAME% even inside them. Embedded quotes, and backslashes before a quote, are doubled for
+ * the program's argument parser.
  */
 function quoteCmd(text: string): string {
   const quoted = (part: string) => `"${part.replace(/(\\*)("|$)/g, '$1$1$2$2')}"`;
@@ -88,7 +89,10 @@ function quoteCmd(text: string): string {
   return parts.map((part) => (part === '' ? '' : quoted(part))).join('^%');
 }
 
-/** The quoted form of `set` cannot protect `"` or `%`, so such values are escaped with carets. */
+/**
+ * Formats a `set` command for cmd.exe. Its quoted form cannot protect `"` or `%`, so values that
+ * contain them are escaped with carets.
+ */
 function formatCmdAssignment(name: string, value: string): string {
   if (!/[%"]/.test(value)) return `set "${name}=${value}" && `;
   // Without quotes, a space before `&&` would become part of the value.
@@ -96,8 +100,8 @@ function formatCmdAssignment(name: string, value: string): string {
 }
 
 /**
- * PowerShell also treats typographic quotes as quotes. Invisible characters are written as
- * `[char]0x...`.
+ * Quotes an argument for PowerShell, which also treats typographic quotes as quotes. Invisible
+ * characters are written as `[char]0x...`.
  */
 function quotePowershell(text: string): string {
   const quoted = `'${text.replace(/['\u2018-\u201b]/g, '$&$&')}'`;

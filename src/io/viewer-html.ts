@@ -39,7 +39,10 @@ export function renderPlaygroundHtml(home?: string): string {
   return renderPage('playground', { scenarios: readBundledScenarios() }, editor);
 }
 
-/** @param data values to embed as JSON, keyed by element ID */
+/**
+ * Assembles an HTML page with its styles, scripts and data inlined.
+ * @param data values to embed as JSON, keyed by element ID
+ */
 function renderPage(name: string, data: Readonly<Record<string, unknown>>, editor: string): string {
   const [style, script] = [readViewerAsset(`${name}.css`), readViewerAsset(`${name}.js`)];
   const parts: Readonly<Record<string, string>> = {

@@ -13,7 +13,10 @@ export const checkMatchers: Readonly<Record<string, CheckMatcher>> = Object.from
   Object.entries(checks).map(([check, fields]) => [check, matcherOf(check, Object.keys(fields))]),
 );
 
-/** @param names the check's parameter names */
+/**
+ * Creates the matcher for one scenario check.
+ * @param names the check's parameter names
+ */
 function matcherOf(check: string, names: readonly string[]): CheckMatcher {
   return function (received, parameters = {}) {
     const run = requireRun(received, check);

@@ -17,7 +17,11 @@ import { type RunningTest, testCommand } from './test-command';
 const VARIABLE = 'RINGSIM_EXPLAIN';
 const PAGE = 'run.html';
 
-/** @param what the event id or the check to explain, or undefined if there is nothing to explain */
+/**
+ * Returns the lines that end a failure message: the explanation if `RINGSIM_EXPLAIN` is set,
+ * otherwise the commands that request one.
+ * @param what the event id or the check to explain, or undefined if there is nothing to explain
+ */
 export function explanationLines(
   running: RunningTest,
   run: ObservedRun,

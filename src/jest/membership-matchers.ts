@@ -22,8 +22,9 @@ import { findCheckToExplain } from './evaluate-check';
 /** Options that select which nodes must observe a join or a removal, and how soon. */
 export interface Observers {
   /**
-   * `all` eligible nodes, `any` one of them, or node names. Defaults to `all`, or to `any` under
-   * `.not`. Nodes that have since failed are not eligible.
+   * Which nodes must observe the change: `all` eligible nodes, `any` one of them, or the named
+   * nodes. Defaults to `all`, or to `any` under `.not`. Nodes that have since failed are not
+   * eligible.
    */
   readonly by?: By;
   /**

@@ -15,6 +15,7 @@ export interface ObserverResult {
 }
 
 /**
+ * Tests a condition on the observing nodes that `by` selects.
  * @param all the eligible observers
  * @param predicate the condition to test on each observer
  */

@@ -18,7 +18,10 @@ export interface MatcherFinding {
   readonly toExplain?: () => number | CheckToExplain | undefined;
 }
 
-/** @param args the matcher's arguments, for the first line of the message */
+/**
+ * Builds a matcher's result and its failure message.
+ * @param args the matcher's arguments, for the first line of the message
+ */
 export function buildResult(
   context: MatcherContext,
   run: ObservedRun,
@@ -56,7 +59,10 @@ export function buildResult(
   };
 }
 
-/** Returns the steps that had no effect. While the run is unfinished, future steps do not count. */
+/**
+ * Returns the fault steps that had no effect, excluding those that an unfinished run has not
+ * reached.
+ */
 function idleSoFar({ idleSteps, now, scenario }: ObservedRun): ObservedRun['idleSteps'] {
   const isOver = now === scenario.durationTicks;
   return idleSteps.filter(({ why }) => isOver || why !== 'it never came to it');

@@ -30,6 +30,7 @@ export interface SearchingTest {
 }
 
 /**
+ * Creates the `test.search` function.
  * @param add the framework's `test` function
  * @param running returns the currently running test
  */

@@ -34,6 +34,7 @@ export interface SeededTest {
 export type AddTest = (name: string, body: () => unknown, timeoutMs?: number) => void;
 
 /**
+ * Creates the `test.seeds` function.
  * @param add the framework's `test` function
  * @param running returns the currently running test
  */

@@ -104,8 +104,8 @@ export function toHaveOutcome(
   const run = requireRun(received, 'toHaveOutcome');
   const id = idOf(operation);
   const found = run.operations.find((candidate) => candidate.id === id);
-  // Throw on an unknown name, so that a typo cannot make `.not` pass. A handle is always valid, but
-  // its operation may not have started yet.
+  // Throw on an unknown step name, so that a typo cannot make `.not` pass. An operation handle
+  // cannot be mistyped; if it is not found, its operation has not started yet.
   if (found === undefined && typeof operation === 'string') {
     throw new TypeError(unknownOperation(id, run));
   }

@@ -10,7 +10,10 @@ export interface RunningTest {
   readonly currentTestName?: string | undefined;
 }
 
-/** @param variables environment variables to set for the command */
+/**
+ * Returns the shell command that reruns the current test.
+ * @param variables environment variables to set for the command
+ */
 export function testCommand(
   variables: Readonly<Record<string, string>>,
   { testPath = '', currentTestName = '' }: RunningTest,
@@ -31,7 +34,10 @@ function jestCommand(path: string, testName: string, shell: Shell): string {
   return `npx jest ${file} -t ${quoteShellArg(exactPattern(testName), shell)}`;
 }
 
-/** Vitest reports a test's name as `suite > test` but matches `-t` against `suite test`. */
+/**
+ * Builds the vitest command for one test. Vitest reports a test's name as `suite > test` but
+ * matches `-t` against `suite test`.
+ */
 function vitestCommand(path: string, testName: string, shell: Shell): string {
   const name = exactPattern(testName).replaceAll(' > ', '( >)? ');
   return `npx vitest run ${quoteShellArg(path, shell)} -t ${quoteShellArg(name, shell)}`;

@@ -33,7 +33,8 @@ declare module 'vitest' {
 expect.extend(matchers);
 
 /**
- * Uses a proxy because vitest creates a new function on every access to `test.only` and the like.
+ * Adds `seeds` and `search` to vitest's `test`. A proxy is needed because vitest creates a new
+ * function on every access to a variant such as `test.only`.
  */
 function withSeeds<T extends AddTest>(add: T): T {
   return new Proxy(add, {

@@ -9,7 +9,10 @@ export interface PlayerListener {
   readonly durationTicks: number;
   /** The longest range, in ticks, that the view's diagram can show. */
   readonly lengthMax: number;
-  /** @param isSelected whether to select the event at exactly this time */
+  /**
+   * Displays the run at the given time.
+   * @param isSelected whether to select the event at exactly this time
+   */
   show(moment: number, range: TimeRange, isSelected: boolean): void;
   /** Returns the time of the next or previous visible event, or undefined if there is none. */
   next(by: 1 | -1): number | undefined;
@@ -32,6 +35,7 @@ export class Player {
   private readonly slider: HTMLInputElement;
 
   /**
+   * Attaches the player to its controls.
    * @param controls an instance of the `player` template
    * @param signal stops playback and removes the keyboard listener when aborted
    */
@@ -65,7 +69,10 @@ export class Player {
     });
   }
 
-  /** @param length initial length of the visible range, in ticks */
+  /**
+   * Connects the player to the views that it controls.
+   * @param length initial length of the visible range, in ticks
+   */
   begin(listeners: readonly PlayerListener[], length: number): void {
     this.listeners = listeners;
     this.length = this.clampLength(length);
@@ -84,7 +91,7 @@ export class Player {
     this.show(moment, true, middle);
   }
 
-  /** @param factor multiplies the length of the visible range */
+  /** Zooms by multiplying the length of the visible time range by `factor`. */
   zoom(factor: number): void {
     this.setRange({ middle: this.middle, length: this.length * factor });
   }

@@ -60,7 +60,10 @@ export class RunView implements PlayerListener {
   /** Only keys that contain this text are shown. An empty string disables the filter. */
   private keyText = '';
   private shownKeys: ReadonlySet<number> = new Set();
-  /** Starts true to defer drawing until `ClusterState` has made its first pass over the run. */
+  /**
+   * Whether a redraw is scheduled. It is initially true, to defer drawing until `ClusterState` has
+   * scanned the run.
+   */
   private isDrawing = true;
   private readonly state: ClusterState;
   private readonly diagram: Diagram;
@@ -75,6 +78,7 @@ export class RunView implements PlayerListener {
   private inspectedNode: Address | undefined;
 
   /**
+   * Creates the view of a finished run.
    * @param view an instance of the `run-view` template
    * @param signal removes the global event listeners when aborted
    */
@@ -304,7 +308,10 @@ export class RunView implements PlayerListener {
     this.player.selectAt(this.outcome.columns.at[event]!);
   }
 
-  /** Selects an event and zooms to its nearest causes, or to the whole cause of a failure. */
+  /**
+   * Selects an event and zooms to its nearest causes. For a failed check, the range covers the
+   * whole explanation.
+   */
   private jump(event: number, cause: FailureCause | undefined): void {
     const { columns } = this.outcome;
     const { causes } = findHighlight(columns, event);

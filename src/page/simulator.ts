@@ -31,7 +31,8 @@ import type {
 /** Maximum number of events stored, at about 300 bytes each. */
 const HISTORY_EVENTS_MAX = 3_000_000;
 /**
- * Number of events between progress reports, and between checks for the end of an explanation pass.
+ * Number of events processed between progress reports. An explanation also checks at this interval
+ * whether it has seen enough events.
  */
 const SLICE_EVENTS = 20_000;
 /** Maximum length of a causal chain. A periodic timer adds one cause per round. */

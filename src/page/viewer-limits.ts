@@ -4,13 +4,16 @@ import { customProtocolOf } from '../node/membership/protocols';
 import { estimatedMemory } from '../scenario/model/memory-estimate';
 import type { Scenario } from '../scenario/model/scenario';
 
-/** The viewer keeps an N-by-N membership matrix and draws every node. */
+/**
+ * Maximum cluster size, because the viewer keeps an N-by-N membership matrix and draws every node.
+ */
 const NODES_MAX = 1000;
 /** Approximate heap limit of a browser tab, in bytes. */
 const MEMORY_MAX = 2e9;
 
 /**
- * Returns why the viewer cannot run a scenario, worded to follow its name, or undefined if it can.
+ * Returns the reason why the viewer cannot run a scenario, or undefined if it can. The text
+ * continues a sentence that starts with the scenario's name.
  */
 export function findViewerLimit(scenario: Scenario): string | undefined {
   const { cluster } = scenario;

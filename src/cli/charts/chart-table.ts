@@ -49,14 +49,17 @@ export interface ChartRow {
   readonly figures: readonly string[];
 }
 
-/** Rows that share a scale. */
+/** A group of table rows whose charts share one scale. */
 export interface ChartGroup {
   readonly title?: string;
   readonly rows: readonly ChartRow[];
   readonly scale: ChartScale;
 }
 
-/** The first argument holds the headings of the columns before and after the chart. */
+/**
+ * Builds the table. `names` are the headings of the columns before the chart, and `figures` those
+ * of the columns after it.
+ */
 export function chartTable(
   [names, figures]: readonly [names: readonly string[], figures: readonly string[]],
   groups: readonly ChartGroup[],

@@ -33,6 +33,7 @@ text { fill: var(--ink); font: 13px system-ui, sans-serif; }
 `;
 
 /**
+ * Renders the explanation of an event as a standalone SVG document.
  * @param about a one-line description of the run
  * @param colors the CSS that defines the theme's color variables
  */

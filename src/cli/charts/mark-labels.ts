@@ -1,8 +1,11 @@
-/** Expands the short marks of the text diagram, such as `-3`, into labels for the SVG diagram. */
+/**
+ * Expands the abbreviations of the text diagram into labels for the SVG diagram. For example, `-3`
+ * becomes `removed n3`.
+ */
 
 import type { DiagramMark } from '../../analysis/explain/types';
 
-/** Labels for the signs that are followed by a node number. */
+/** Labels for the text diagram's symbols that are followed by a node number, as in `-3`. */
 const NODE_SIGN_LABELS: Readonly<Record<string, string>> = {
   '<': 'from',
   '>': 'to',
@@ -33,11 +36,12 @@ export interface MarkLabel {
 }
 
 /**
- * Combines a host's marks at one tick into a label, most important first. The text may be empty.
+ * Combines the diagram annotations of one host and tick into a single label, most important first.
+ * The label's text may be empty.
  */
 export function labelMarks(marks: readonly DiagramMark[]): MarkLabel {
   const texts = [...marks].sort((a, b) => b.weight - a.weight).map(({ text }) => text);
-  // Drop redundant marks: the timer, and an outcome that also appears as the client's result.
+  // Omit the timer symbol, and any outcome that is also shown as the client's result.
   const significant = texts.filter((text) => text !== TIMER && !texts.includes(`=${text}`));
   const shown =
     significant.length === 0 && texts.includes(TIMER) ? ['timer'] : significant.map(expandMark);
@@ -48,7 +52,7 @@ export function labelMarks(marks: readonly DiagramMark[]): MarkLabel {
   };
 }
 
-/** Expands one mark: `-3` becomes `removed n3`. */
+/** Expands one abbreviation of the text diagram: `-3` becomes `removed n3`. */
 function expandMark(text: string): string {
   if (text.startsWith('=')) return `client received ${text.slice(1)}`;
   const [, sign = '', node = '', rest = ''] = /^(\D)(c?\d+)(.*)$/.exec(text) ?? [];

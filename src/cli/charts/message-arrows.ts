@@ -15,8 +15,8 @@ export interface DiagramLayout {
 /** Size in pixels of the short arrow that represents a lost message. */
 const LOST = { across: 40, down: 11 };
 /**
- * An in-flight message that was sent this many pixels above the bottom is drawn halfway to its
- * target. Earlier messages get closer.
+ * Controls how far the arrow of an in-flight message extends. A message sent this many pixels above
+ * the bottom of the diagram reaches halfway to its destination; older ones reach further.
  */
 const HALF_WAY = 96;
 

@@ -51,7 +51,7 @@ export function messageDiagram(
   const layout = new Grid(nodes, ticks, frame);
   const shown = marks.filter(({ time }) => ticks.includes(time));
   const ids = new Set(shown.map(({ message }) => message?.id));
-  // Search all marks, because a visible message may end in a row that is omitted.
+  // Look for messages in all rows, because a visible message may arrive in an omitted row.
   const messages = messagesIn(marks, nodes).filter(({ id }) => ids.has(id));
   const omitted = new Set(marks.map(({ time }) => time)).size - ticks.length;
   const notes = [
@@ -81,7 +81,9 @@ export function messageDiagram(
 class Grid implements DiagramLayout {
   readonly bottom: number;
   readonly x: (node: string) => number;
-  /** A tick without a row of its own is interpolated between the adjacent rows. */
+  /**
+   * Maps a tick to a y coordinate, interpolating between rows if the tick has no row of its own.
+   */
   readonly y: (tick: number) => number;
 
   constructor(
@@ -121,8 +123,8 @@ function drawLifeline(
 }
 
 /**
- * Returns each message between two visible hosts once, preferring the mark that has its final
- * status.
+ * Returns the distinct messages between visible hosts. If a message appears both as in flight and
+ * with its final status, the final status is used.
  */
 function messagesIn(marks: readonly DiagramMark[], nodes: readonly string[]): DiagramMessage[] {
   const messages = new Map<number, DiagramMessage>();

@@ -57,7 +57,10 @@ interface State {
   readonly changed: readonly TokenRange[];
 }
 
-/** @param style the base CSS shared by all pages */
+/**
+ * Renders the report of `ring` as an HTML page.
+ * @param style the base CSS shared by all pages
+ */
 export function renderRingReport(
   found: ScenarioRing,
   load: RingLoad,

@@ -34,6 +34,7 @@ export function nodeColorStyle(node: Address): string {
 }
 
 /**
+ * Draws the token ring as an SVG element.
  * @param changed the token ranges whose primary has changed
  * @param label the text for screen readers
  */

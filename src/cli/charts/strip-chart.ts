@@ -34,13 +34,16 @@ export interface Strip {
   readonly mark: number;
   /** An interval to draw as a horizontal line. */
   readonly span: Range | undefined;
-  /** The expected range, drawn as a shaded band. */
+  /** The range of values that theory predicts, drawn as a shaded band. */
   readonly band: Range | undefined;
-  /** The previous value, drawn as a single bar. */
+  /** An earlier value to compare against, drawn as a single bar. */
   readonly before?: number | undefined;
 }
 
-/** @param label the text for screen readers */
+/**
+ * Draws a strip chart as an SVG element.
+ * @param label the text for screen readers
+ */
 export function strip(
   { bars, mark, span, band, before }: Strip,
   scale: ChartScale,

@@ -12,7 +12,7 @@ interface CommandDefinition<Flags> {
   readonly describe: string;
   /** Declares the positional arguments, the flags and at least two examples. */
   readonly flags: (flags: Argv) => Argv<Flags>;
-  /** Returns the exit code. */
+  /** Runs the command and returns its exit code. */
   readonly run: (flags: ArgumentsCamelCase<Flags>) => number | Promise<number>;
 }
 
@@ -50,7 +50,8 @@ export function collectPositionals(
 }
 
 /**
- * Checked here rather than by yargs, so that a misspelled flag is reported before a missing file.
+ * Throws if no positional argument was given. This is checked here rather than by yargs, so that a
+ * misspelled flag is reported before a missing file.
  */
 export function requirePositionals(
   words: readonly string[],

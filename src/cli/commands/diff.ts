@@ -54,7 +54,7 @@ function loadSavedScenario(given: string): SeededScenario {
   return { scenario: replayScenario(saved), seed: saved.seed };
 }
 
-/** Returns exit code 0 whether or not the runs differ. */
+/** Compares two saved runs. The exit code is 0 whether or not they differ. */
 async function diffCommand(a: string, b: string): Promise<number> {
   const scenarios = { a: loadSavedScenario(a), b: loadSavedScenario(b) };
   const name = (given: string, { scenario, seed }: SeededScenario) =>

@@ -54,7 +54,8 @@ async function forkNode(
 ): Promise<void> {
   const { id, peers } = identity;
   const next = forked(identity, name);
-  // This may be a backup of a running fork, so reporting success would be unsafe.
+  // Fail if the directory already belongs to the named cluster. It may be a backup of a node that
+  // is still running there, and reporting success would suggest that it is safe to start.
   if (next.cluster === identity.cluster) {
     throw new InputErrors([
       `${directory}: already belongs to the cluster "${name}"; nothing was changed.`,

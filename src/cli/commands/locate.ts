@@ -90,7 +90,7 @@ function requireKey(key: string): void {
   throw new InputError(`key ${JSON.stringify(short)}`, problem);
 }
 
-/** The table has columns only for the primary, secondary and tertiary replicas. */
+/** Number of replicas shown in the table: the primary, secondary and tertiary. */
 const SHOWN_REPLICAS = 3;
 const COLUMNS: readonly Column[] = [
   { head: 'key', align: 'left' },

@@ -61,7 +61,10 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
   printProse(`Salvaged. Start ${identity.id} with its usual serve command.`);
 }
 
-/** A salvaged replica would count toward read quorums although it has lost acknowledged writes. */
+/**
+ * Throws if the node has peers. A salvaged replica may have lost acknowledged writes, so it must
+ * not count toward read quorums.
+ */
 function requireNoPeers(directory: string, { id, peers }: Identity): void {
   // Forking clears the addresses of the peers, which leaves their ports at 0.
   if (peers.every(({ hasLeft, port }) => hasLeft === true || port === 0)) return;

@@ -106,7 +106,7 @@ interface Page {
   readonly path: string;
   /** Input files, which must not be overwritten. */
   readonly inputs: readonly string[];
-  /** Printed before the page is written. */
+  /** A heading to print to the terminal before the HTML file is written. */
   readonly title: string;
   readonly text: string;
   readonly shouldOpen: boolean;

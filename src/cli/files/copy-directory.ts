@@ -15,13 +15,15 @@ const ENTRIES_MAX = 10_000;
 const MEGABYTES_MAX = 1000;
 
 /**
- * Follows symbolic links. Skips hidden directories (such as `.git`) and special files.
+ * Copies a directory recursively, following symbolic links. Skips hidden directories (such as
+ * `.git`) and special files.
  * @throws Error if the source is unreadable or exceeds the size limits
  */
 export function copyDirectory(from: string, to: string): void {
   let entries = 0;
   let bytes = 0;
   /**
+   * Copies one file or directory.
    * @param source real path, with symbolic links resolved
    * @param ancestors enclosing directories, used to detect symbolic link cycles
    */
@@ -42,11 +44,11 @@ export function copyDirectory(from: string, to: string): void {
       }
     }
   };
-  // The target may be inside the source. Excluding its parent prevents copying the copy.
+  // The target may be inside the source, so exclude its parent to avoid endless recursion.
   copy(realpathSync.native(from), to, [realpathSync.native(dirname(to))]);
 }
 
-/** Preserves timestamps, because make uses them to decide what to rebuild. */
+/** Copies a file with its timestamps, which make uses to decide what to rebuild. */
 function copyFile(from: string, to: string, { atime, mtime }: Stats): void {
   copyFileSync(from, to);
   utimesSync(to, atime, mtime);

@@ -24,7 +24,7 @@ import { removeLeftovers, temporaryPath } from './temporary-files';
 /** Characters buffered per file before a write. */
 const CHUNK = 1 << 16;
 
-/** Instances that have been neither committed nor discarded. */
+/** Sets of output files that have been neither committed nor discarded. */
 const unfinished = new Set<OutputFiles>();
 
 function discardUnfinished(): void {
@@ -155,7 +155,10 @@ function directoryExists(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** Renaming over a directory would fail, and renaming over a device file would destroy it. */
+/**
+ * Throws unless the path is missing or is a writable regular file. Renaming over a directory would
+ * fail, and renaming over a device file would destroy it.
+ */
 function requireReplaceable(name: string, path: string): void {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) {
@@ -169,7 +172,9 @@ function requireReplaceable(name: string, path: string): void {
 
 const WRITE_BITS = 0o222;
 
-/** Also checks the mode bits, because `access` reports every file as writable for root. */
+/**
+ * Whether a file is writable. Also checks the mode bits, because `access` always succeeds for root.
+ */
 function isWritable(path: string, mode: number): boolean {
   try {
     accessSync(path, constants.W_OK);
@@ -180,7 +185,8 @@ function isWritable(path: string, mode: number): boolean {
 }
 
 /**
- * Node's recursive mkdir loops forever if mkdir keeps failing with ENOENT, as it does under /proc.
+ * Creates a directory and its parents. Node's recursive mkdir is avoided because it loops forever
+ * if mkdir keeps failing with ENOENT, as it does under /proc.
  */
 function makeDirectory(folder: string): void {
   if (directoryExists(folder)) return;

@@ -32,7 +32,7 @@ export async function reloadModule(file: string): Promise<unknown> {
   // Keep packages cached, because some cannot be loaded twice.
   const files = Object.keys(require.cache).filter((name) => !PACKAGE.test(name));
   for (const name of files) Reflect.deleteProperty(require.cache, name);
-  // Handle a pending Ctrl-C first; it would be lost once the time-limited call starts.
+  // Handle any pending Ctrl-C first, because it would be lost once the time-limited call starts.
   await flushSignals();
   try {
     const loaded = withTimeLimit(() => require(file) as unknown);

@@ -18,7 +18,10 @@ export interface RunDirectory {
 }
 
 const LOGS = ['dbg.log', 'stats.log'];
-/** Has an entry per node and tick, so it is written only for the course's short scenarios. */
+/**
+ * The log of message counts. It has an entry per node and tick, so it is written only for the
+ * course's short scenarios.
+ */
 const COURSE_LOG = 'msgcount.log';
 
 /**

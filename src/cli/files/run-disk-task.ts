@@ -1,4 +1,4 @@
-/** Runs a disk task on a real directory, without a node. */
+/** Runs a storage task directly on a data directory, without starting a node. */
 
 import { join } from 'node:path';
 import type { DiskResult } from '../../node/host';
@@ -10,7 +10,7 @@ import { Progress } from '../terminal/terminal';
 const MIB = 1024 * 1024;
 
 /**
- * Shows progress while it reads a large file.
+ * Runs a storage task on a data directory, showing progress while it reads a large file.
  * @throws InputError for any disk error; on a full disk, after the task has cleaned up
  */
 export async function runDiskTask<T>(directory: string, task: DiskTask<T>): Promise<T> {

@@ -20,6 +20,7 @@ export interface SavedRunFile {
 }
 
 /**
+ * Reads and validates the run.json of a saved run.
  * @param given a directory written by `--save`, or the run.json in it
  * @param protocols the protocols that the run's scenario may use
  * @throws InputError if the path does not exist or is not a valid saved run
@@ -54,7 +55,7 @@ function readBytes(file: string): Uint8Array {
 }
 
 const CHUNK_BYTES = 1 << 16;
-/** Larger than any event, because key and value sizes are limited. */
+/** Maximum line length. It exceeds any valid event, because key and value sizes are limited. */
 const LINE_BYTES_MAX = 1 << 20;
 const LINE_FEED = 10;
 

@@ -27,7 +27,7 @@ export interface ScenarioFile extends Omit<ParsedScenarioFile, 'warnings'> {
   readonly name: string;
 }
 
-/** Reads all files before anything runs; warnings go to stderr. */
+/** Reads all scenario files before anything runs. Warnings go to stderr. */
 export function readScenarios(
   files: readonly string[],
   part: Part | undefined,
@@ -49,7 +49,7 @@ export function readScenarios(
   });
 }
 
-/** Catches a directory written by `--save` being passed instead of a scenario. */
+/** Throws if the user passed a directory written by `--save` instead of a scenario file. */
 function rejectSavedRun(file: string): void {
   if (!existsSync(join(file, RUN_FILE))) return;
   throw new InputError(file, 'a saved run, not a scenario: use replay or explain');
@@ -75,14 +75,17 @@ export function replayCommand(file: string, seed: string, part: Part | undefined
   return `${formatCommand('run', file)} ${formatFlag('seed', seed)}${partFlag(part)}`;
 }
 
-/** @param more extra flags, each preceded by a space */
+/**
+ * Formats the `explain` command for one check of a run.
+ * @param more extra flags, each preceded by a space
+ */
 export function explainCommand(file: string, seed: string, check: string, more: string): string {
   return `${formatCommand('explain', file)} ${formatFlag('seed', seed)}${more} ${formatFlag('check', check)}`;
 }
 
 /**
- * Returns undefined if the viewer cannot show the run. It supports neither `--part` nor
- * `--protocol`.
+ * Formats the `view` command for a run. Returns undefined if the viewer cannot show the run, for
+ * example because it uses `--part` or `--protocol`.
  */
 export function viewCommand(
   file: string,

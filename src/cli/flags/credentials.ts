@@ -12,7 +12,10 @@ const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
 const LINE_BYTES_MAX = 4096;
 const PEM_BYTES_MAX = 1_048_576;
-/** An eavesdropper on a handshake could brute-force a shorter secret offline. */
+/**
+ * Minimum length of the cluster secret. An eavesdropper on a handshake could brute-force a shorter
+ * one offline.
+ */
 const SECRET_LENGTH_MIN = 16;
 
 export interface CredentialFlags {
@@ -30,7 +33,10 @@ export interface ServerCredentials {
   readonly certificates: Certificates | undefined;
 }
 
-/** @throws InputError if a file is unreadable, or a non-loopback host lacks a password or secret */
+/**
+ * Reads the client password, the cluster secret and the TLS certificates.
+ * @throws InputError if a file is unreadable, or a non-loopback host lacks a password or secret
+ */
 export function readServerCredentials(flags: CredentialFlags): ServerCredentials {
   const { host, passwordFile, secretFile } = flags;
   const password = readPassword(passwordFile);

@@ -91,7 +91,7 @@ function describeOption({ describe, choices, defaultValue, isRequired }: Declare
   return notes.length === 0 ? describe : `${describe} (${notes.join('; ')})`;
 }
 
-/** A shell comment followed by the command, so that both can be pasted. */
+/** Formats an example as a shell comment followed by the command, so that both can be pasted. */
 function formatExample(command: string, description: string): string[] {
   const prefix = `${INDENT}# `;
   const line = INDENT + command.replaceAll('$0', () => PROGRAM);
@@ -101,13 +101,13 @@ function formatExample(command: string, description: string): string[] {
   ];
 }
 
-/** The column at which descriptions start. They get at least half of the width. */
+/** Returns the column at which descriptions start, leaving them at least half of the line width. */
 function descriptionColumn(rows: readonly Row[]): number {
   const longest = Math.max(...rows.map(([term]) => (INDENT + term + GAP).length));
   return Math.min(longest, Math.floor(helpWidth() / 2));
 }
 
-/** A two-column list. A term that is too long for its column gets a line of its own. */
+/** Formats a two-column list. A term that is too long for its column gets a line of its own. */
 function formatSection(
   title: string,
   rows: readonly Row[],

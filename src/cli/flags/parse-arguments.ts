@@ -89,14 +89,14 @@ export async function parseArguments(args: string[]): Promise<number> {
   return exitCode;
 }
 
-/** Without this check, a misspelled command would be treated as a scenario file. */
+/** Rejects a misspelled command, which would otherwise be treated as a scenario file. */
 function rejectMisspelledCommand(word: string): void {
   const meant = nearestWord(word, NAMES);
   if (meant === undefined || meant === word || existsSync(word)) return;
   throw new InputError(word, `no such command or file; did you mean ${meant}?`);
 }
 
-/** Without this check, a command that follows a file name would be treated as another file. */
+/** Rejects a command that follows a file name, which would otherwise be treated as another file. */
 function rejectMisplacedCommand([first = '', second = '']: readonly string[]): void {
   if (first.startsWith('-') || NAMES.includes(first) || !NAMES.includes(second)) return;
   if (existsSync(second)) return;
@@ -118,7 +118,10 @@ function isHelpRequested(args: readonly string[]): boolean {
 /** Positional arguments that yargs parses as arrays. */
 const ARRAY_POSITIONALS = ['change', 'files', 'keys', 'runs', '_', '--'];
 
-/** yargs would pass a repeated flag to the command as an array, and `--out.x` as an object. */
+/**
+ * Rejects repeated flags and dot notation (`--out.x`), which yargs would pass to the command as an
+ * array or an object.
+ */
 function rejectRepeatedFlags(flags: Record<string, unknown>, declared: Declarations): true {
   for (const [flag, value] of Object.entries(flags)) {
     if (typeof value !== 'object') continue;

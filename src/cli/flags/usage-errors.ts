@@ -5,13 +5,16 @@ import { nearestWord } from '../../common/nearest-word';
 import { type Declarations, findFlag, flagNames } from './declared-flags';
 import { PROGRAM } from '../process/program-name';
 
-/** yargs reports an unknown `--a-b` twice, as `a-b, aB`. */
+/** Extracts the first name from yargs' unknown-argument error, which lists `--a-b` as `a-b, aB`. */
 const UNKNOWN = /^Unknown arguments?: ([^,]+)/;
 const WITHOUT_VALUE = /^Not enough arguments following: (.+)$/;
 const EXCLUSIVE = /^Arguments (.+) and (.+) are mutually exclusive$/;
 const INVALID_CHOICE = /^Invalid values:\s+Argument: (.+?), Given: (.+), Choices: (.+)$/;
 
-/** @param problem yargs' error message, on one line */
+/**
+ * Converts a yargs error message to an input error.
+ * @param problem yargs' error message, on one line
+ */
 export function toUsageError(problem: string, declared: Declarations): InputError {
   const withoutValue = WITHOUT_VALUE.exec(problem);
   if (withoutValue !== null) return new InputError(`--${withoutValue[1]}`, 'needs a value');

@@ -15,6 +15,7 @@ export interface MemoryLimits {
 }
 
 /**
+ * Checks that the scenario's estimated memory use fits on this machine.
  * @param concurrentRuns number of concurrent runs, each on its own thread
  * @throws InputError with the estimate and a suggested fix, if there are too many nodes or keys
  */

@@ -9,7 +9,10 @@ const OPENERS: Readonly<Partial<Record<NodeJS.Platform, string>>> = {
   linux: 'xdg-open',
 };
 
-/** Returns false if there is no terminal, no display, or no program to open the file with. */
+/**
+ * Opens a file in the browser. Returns false if there is no terminal, no display, or no program to
+ * open it with.
+ */
 export function openInBrowser(path: string): boolean {
   const { DISPLAY, WAYLAND_DISPLAY } = process.env;
   const opener = OPENERS[process.platform];

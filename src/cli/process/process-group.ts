@@ -25,7 +25,10 @@ export interface ProcessExit {
 
 const running = new Set<number>();
 
-/** @param leader PID of the group leader; undefined if the process failed to start */
+/**
+ * Kills every process in a process group.
+ * @param leader PID of the group leader; undefined if the process failed to start
+ */
 function killGroup(leader: number | undefined): void {
   if (leader === undefined || !running.delete(leader)) return;
   try {

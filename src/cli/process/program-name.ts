@@ -29,7 +29,7 @@ export const PROGRAM = programName({
   shell: detectShell(),
 });
 
-/** Returns an empty string if the working directory has been deleted. */
+/** Returns the working directory, or an empty string if it has been deleted. */
 function workingDirectory(): string {
   try {
     return process.cwd();

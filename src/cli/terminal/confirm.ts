@@ -4,7 +4,10 @@ import { createInterface } from 'node:readline';
 import { InputError } from '../../common/input-error';
 import { printProse } from './terminal';
 
-/** Declare it with `.option('yes', YES_FLAG)`. */
+/**
+ * The `--yes` flag, which skips the confirmation prompt. Declare it with `.option('yes',
+ * YES_FLAG)`.
+ */
 export const YES_FLAG = {
   type: 'boolean',
   default: false,
@@ -25,7 +28,7 @@ export async function confirm(warnings: readonly string[], hasYesFlag: boolean):
   throw new InputError('not confirmed', 'nothing was changed; to proceed, run again with --yes');
 }
 
-/** Resolves to undefined at the end of input. */
+/** Asks a question on the terminal. Resolves with the answer, or undefined at the end of input. */
 async function prompt(question: string): Promise<string | undefined> {
   process.stdout.write(question);
   const lines = createInterface({ input: process.stdin });

@@ -15,6 +15,7 @@ const COLUMN_GAP = '  ';
 const WIDTH_MIN = 8;
 
 /**
+ * Formats a table with a heading line and aligned columns.
  * @param rows one cell per column, without line breaks
  * @param maxWidth maximum line width; to fit it, headings are wrapped first, then the widest columns
  */
@@ -43,8 +44,9 @@ export function formatTable(
 }
 
 /**
- * Narrows the widest columns until the total fits in `room`, keeping each at or above its minimum.
- * @returns false if the columns already fit
+ * Narrows the widest columns until the total fits in `maxWidth`, keeping each at or above its
+ * minimum.
+ * @returns whether the columns were too wide
  */
 function narrowColumns(widths: number[], least: readonly number[], maxWidth: number): boolean {
   let excess = widths.reduce((sum, width) => sum + width, 0) - maxWidth;

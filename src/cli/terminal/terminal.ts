@@ -49,7 +49,10 @@ async function loadChalk(): Promise<import('chalk').Chalk | undefined> {
   return (await import('chalk')).default;
 }
 
-/** Tracked here because `process.stdout` resets its error state after a failed write. */
+/**
+ * Whether stdout still accepts writes. It is tracked here because `process.stdout` resets its error
+ * state after a failed write.
+ */
 let isStdoutWritable = true;
 
 const BAD_INPUT = 2;
@@ -71,13 +74,17 @@ export function handleWriteErrors(): void {
 }
 
 /**
- * False once stdout has been closed by its reader, so that commands that only print can stop early.
+ * Whether stdout is still open. Commands that only print use this to stop once the reader has
+ * closed the pipe.
  */
 export function isStdoutOpen(): boolean {
   return isStdoutWritable;
 }
 
-/** @param text complete lines, including their line breaks */
+/**
+ * Writes text to stdout.
+ * @param text complete lines, including their line breaks
+ */
 export function print(text: string): void {
   writeAboveBar(process.stdout, text);
 }

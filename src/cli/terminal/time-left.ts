@@ -10,7 +10,10 @@ interface Sample {
  * join.
  */
 const SHARE_MIN = 0.01;
-/** Minimum ratio between the progress of consecutive samples, which keeps their number small. */
+/**
+ * A new progress sample is kept only when progress has grown by this factor, which keeps the number
+ * of samples small.
+ */
 const SAMPLE_RATIO = 1.05;
 
 export class TimeLeft {
@@ -34,7 +37,7 @@ export class TimeLeft {
   }
 }
 
-/** Values from this size on are shown in the next larger unit. */
+/** A duration of at least this many seconds or minutes is shown in the next larger unit. */
 const NEXT_UNIT_FROM = 100;
 
 /** Formats a duration such as `40 s`, `25 min` or `3 h`. */

@@ -8,7 +8,8 @@ export const RESULT_LABELS = { pass: 'passed', fail: 'failed', unknown: 'undecid
 /** Returns `passed`, `failed`, `undecided`, or `failed as expected` for a check under `expectFailure`. */
 export function formatCheckResult({ check, verdict }: Verdict, scenario: Scenario): string {
   const isSameCheck = (expectation: { readonly check: string }) => expectation.check === check;
-  // A check listed under both keys is ambiguous, so its failure is not presented as expected.
+  // A check listed under both `expect` and `expectFailure` is ambiguous, so its failure is not
+  // shown as expected.
   const isExpected = scenario.expectFailure.some(isSameCheck) && !scenario.expect.some(isSameCheck);
   return verdict === 'fail' && isExpected ? 'failed as expected' : RESULT_LABELS[verdict];
 }

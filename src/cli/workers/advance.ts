@@ -32,7 +32,8 @@ export async function advance(
     left -= WATCHED_EVENTS;
     return isDone || left <= 0 ? isDone : undefined;
   };
-  // A timeout skips the inner guard's `finally`, so an outer guard must restore the globals.
+  // A timeout aborts the run without executing `finally` blocks, so the globals that are patched to
+  // detect nondeterminism must be restored outside the time limit.
   const work = () => withLeakGuard(() => runSlicesWithTimeLimit(piece, limitMs));
   for (;;) {
     await flushSignals();
@@ -54,8 +55,9 @@ class PromiseCreatedError extends Error {
 }
 
 /**
- * @throws PromiseCreatedError if `work` created a promise; a V8 hook is the only way to detect
- * `await`
+ * Calls `work` and checks that it is synchronous, using a V8 promise hook, which is the only way to
+ * detect `await`.
+ * @throws PromiseCreatedError if `work` created a promise
  */
 function forbidPromises<T>(handled: LastHandled, work: () => T): T {
   let where: string | undefined;

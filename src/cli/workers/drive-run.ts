@@ -1,4 +1,7 @@
-/** Runs a scenario in slices, yielding between them for signals, output and the progress bar. */
+/**
+ * Runs a scenario in batches of events, yielding between batches for signals, output and the
+ * progress bar.
+ */
 
 import type { Passes } from '../../analysis/explain/explain-event';
 import type { Application } from '../../experiment/application';
@@ -9,7 +12,9 @@ import { advance } from './advance';
 import { startRun } from './start-run';
 import { yieldToEventLoop, Progress } from '../terminal/terminal';
 
-/** Events per slice, which is a few tens of milliseconds of work. */
+/**
+ * Number of events processed between yields to the event loop: a few tens of milliseconds of work.
+ */
 export const SLICE_EVENTS = 100_000;
 
 /** A scenario and a seed, which together determine a run. */
@@ -18,7 +23,10 @@ export interface SeededScenario {
   readonly seed: string;
 }
 
-/** A progress bar for one run. Shows simulated milliseconds, or ticks if ticks have no length. */
+/**
+ * A progress bar for one run. Shows simulated milliseconds, or ticks if the scenario defines no
+ * tick length.
+ */
 export class RunProgress extends Progress {
   private readonly unitsPerTick: number;
 
@@ -38,7 +46,7 @@ export class RunProgress extends Progress {
 }
 
 /**
- * Runs a scenario to its end, or until `shouldStop` returns true after a slice.
+ * Runs a scenario to its end, or until `shouldStop` returns true after a batch of events.
  * @param sinks the event sinks, or a function that creates them from the application
  */
 export async function driveRun(
@@ -61,7 +69,10 @@ export async function driveRun(
   return application.run();
 }
 
-/** Repeats a run once for each pass of an explanation. */
+/**
+ * Reruns a scenario as many times as an explanation needs, each time with the event listeners that
+ * it requests.
+ */
 export async function runPasses<T>(seeded: SeededScenario, passes: Passes<T>): Promise<T> {
   let pass = passes.next();
   while (pass.done !== true) {

@@ -8,7 +8,10 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
 import { loadProtocols } from '../flags/protocol-module';
 
-/** @throws InputError if the custom protocol's module can no longer be loaded */
+/**
+ * Creates the simulation for a scenario and a seed.
+ * @throws InputError if the custom protocol's module can no longer be loaded
+ */
 export async function startRun(
   scenario: Scenario,
   seed: string,

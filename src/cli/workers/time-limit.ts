@@ -27,23 +27,27 @@ export class SuspendedError extends Error {
   override readonly name = 'WasStopped';
 }
 
-// Only the main thread receives signals. Windows has no such signals, and no Ctrl-Z either.
+// Whether the watchdog thread can interrupt this thread with a signal. Only the main thread
+// receives signals, and Windows does not support them.
 const CAN_BE_INTERRUPTED = isMainThread && process.platform !== 'win32';
 
 /**
- * Calls `work` with a time limit and returns its result. Await `flushSignals` immediately before.
+ * Calls `work` with a time limit and returns its result. The caller must await `flushSignals`
+ * immediately before this call.
  * @throws TimeLimitError if the limit is exceeded; `catch` and `finally` blocks in `work` do not run
  */
 export function withTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): T {
   return CAN_BE_INTERRUPTED ? withWatchdog(work, limitMs) : withWallClockLimit(work, limitMs);
 }
 
-/** Milliseconds of sliced work after which control returns to the event loop. */
+/**
+ * CPU milliseconds after which `runSlicesWithTimeLimit` returns, so that the event loop can run.
+ */
 const TURN_MS = 200;
 
 /**
- * Calls `piece` until it returns a value. Returns undefined if the caller should yield to the event
- * loop and call again. Await `flushSignals` immediately before.
+ * Calls `piece` repeatedly until it returns a value. Returns undefined if the caller should yield
+ * to the event loop and call again. The caller must await `flushSignals` before each call.
  * @throws TimeLimitError if a single call of `piece` exceeds the limit
  */
 export function runSlicesWithTimeLimit<T>(
@@ -92,7 +96,10 @@ function codeOf(error: unknown): string | undefined {
   return (error as NodeJS.ErrnoException | undefined)?.code;
 }
 
-/** Captured at load time, because the leak guard blocks `process.cpuUsage` during a run. */
+/**
+ * The original `process.cpuUsage`. It is saved at load time because it is blocked during a run, to
+ * keep custom protocols deterministic.
+ */
 const cpuUsage = process.cpuUsage.bind(process);
 
 /** Returns the CPU time used by this process, in milliseconds. */
@@ -101,7 +108,9 @@ function cpuMs(before?: NodeJS.CpuUsage): number {
   return (user + system) / 1000;
 }
 
-/** Multiplier for the wall-clock timeout. Doubles after each false alarm. */
+/**
+ * Multiplier for the wall-clock timeout. It doubles after each timeout that used little CPU time.
+ */
 let timeoutFactor = 1;
 
 function withWallClockLimit<T>(work: () => T, limitMs: number): T {
@@ -110,7 +119,8 @@ function withWallClockLimit<T>(work: () => T, limitMs: number): T {
     return callInScript(work, { timeout: limitMs * timeoutFactor });
   } catch (error) {
     if (codeOf(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-    // Half of the limit in CPU time counts as a real timeout, to allow for a busy machine.
+    // Treat it as a real timeout if the work used at least half of the limit in CPU time; on a busy
+    // machine it does not get a whole core.
     if (isMainThread || cpuMs(before) >= limitMs / 2) throw new TimeLimitError(limitMs);
     timeoutFactor *= 2;
     throw new SuspendedError('the process was suspended during the run');
@@ -126,8 +136,8 @@ interface WatchdogState {
 }
 
 /**
- * Increments of the sequence number: the work finished, the next slice started, or the watchdog
- * aborted it.
+ * Amounts added to the shared sequence number when the work finishes (`DONE`), starts its next
+ * batch (`NEXT`) or is aborted by the watchdog (`ENDED`).
  */
 const DONE = 1;
 const NEXT = 2;
@@ -138,14 +148,17 @@ const INTERRUPTED = 130;
 
 let shared: WatchdogState | undefined;
 
-/** @param work receives a callback that restarts the time limit; call it between slices */
+/**
+ * Runs `work` while the watchdog thread enforces the time limit.
+ * @param work receives a callback that restarts the time limit; call it between batches
+ */
 function withWatchdog<T>(work: (beginNext: () => void) => T, limitMs: number): T {
   const { numbers, PIECE, LIMIT_MS } = (shared ??= startWatchdog());
   Atomics.store(numbers, LIMIT_MS, limitMs);
   let piece = Atomics.add(numbers, PIECE, 1) + 1;
   const goTo = (next: number) => {
-    // If the watchdog has fired, spin until its SIGINT arrives. Outside the script, it would kill
-    // the process.
+    // If the watchdog has already fired, spin here until its SIGINT arrives. The signal would kill
+    // the process if it arrived after the vm script has returned.
     while (Atomics.compareExchange(numbers, PIECE, piece, next) !== piece);
     piece = next;
   };
@@ -168,7 +181,7 @@ function withWatchdog<T>(work: (beginNext: () => void) => T, limitMs: number): T
 }
 
 /**
- * Starts a thread that interrupts the main thread when one slice of work uses too much CPU time.
+ * Starts a thread that interrupts the main thread when one batch of work uses too much CPU time.
  */
 function startWatchdog(): WatchdogState {
   const numbers = new Int32Array(new SharedArrayBuffer(8));
@@ -179,8 +192,8 @@ function startWatchdog(): WatchdogState {
 }
 
 /**
- * Runs on the watchdog thread from its source text, so it must not refer to anything else in this
- * file.
+ * The main loop of the watchdog thread. It is evaluated from its source text, so it must not refer
+ * to anything else in this file.
  */
 function runWatchdog({ numbers, PIECE, LIMIT_MS }: WatchdogState, ended: number): void {
   const POLL_MS = 50;

@@ -8,8 +8,8 @@ import { yieldToEventLoop } from '../terminal/terminal';
 import { SuspendedError } from './time-limit';
 
 /**
- * From this many tasks on, even a single worker beats the main thread, thanks to the GC tuning in
- * `startThread`.
+ * Minimum number of tasks at which even a single worker thread is faster than the main thread,
+ * because of the garbage collector tuning in `startThread`.
  */
 const MANY_TASKS = 100;
 
@@ -20,7 +20,10 @@ export type TaskRunner<Result> = (task: number) => Promise<Result>;
 export interface WorkerJob<Data, Result> {
   /** Identifies this kind of work to a worker thread. */
   readonly name: string;
-  /** @param data must be plain data, because each thread receives a copy */
+  /**
+   * Prepares a thread for this job and returns the function that runs its tasks.
+   * @param data must be plain data, because each thread receives a copy
+   */
   readonly begin: (data: Data) => Promise<TaskRunner<Result>>;
 }
 
@@ -59,8 +62,8 @@ export async function* runTasks<Data, Result>(
 }
 
 /**
- * Everything that a run allocates is garbage when it ends. With a large young generation and
- * pretenuring disabled, the garbage collector has almost nothing to copy.
+ * Starts a worker thread with a large young generation and pretenuring disabled. Everything that a
+ * run allocates is garbage when it ends, so the collector then has almost nothing to copy.
  */
 function startThread(workerData: WorkerData): Worker {
   setFlagsFromString('--no-allocation-site-pretenuring');

@@ -5,14 +5,15 @@ import type { EventColumns } from './event-columns';
 export interface CausalHighlight {
   readonly event: number;
   readonly causes: ReadonlySet<number>;
-  /** In event order, at most `EFFECTS_MAX`. */
+  /** Indexes of the events that the selected event caused, in order; at most `EFFECTS_MAX`. */
   readonly effects: readonly number[];
 }
 
 const EFFECTS_MAX = 200;
 
 /**
- * Effects stop at timers, because a periodic timer would extend them to the end of the run.
+ * Finds the causes and effects of an event. Effects are not followed through timers, because a
+ * periodic timer would extend them to the end of the run.
  * @param messages indexes of additional `sent` events to highlight as causes
  */
 export function findHighlight(

@@ -38,7 +38,7 @@ const VIEWS: Readonly<Record<string, number>> = {
 const SNAPSHOTS_MAX = 16;
 
 interface ClusterSnapshot {
-  /** Number of entries of `changes` applied. */
+  /** Number of state-changing events that had been applied when the snapshot was taken. */
   readonly done: number;
   readonly states: readonly NodeState[];
   readonly views: Uint8Array;
@@ -56,9 +56,9 @@ export class ClusterState {
   private knewAll: number[] = [];
   /** Indexes of the events that change a node's state or a view. */
   private readonly changes: number[] = [];
-  /** Number of entries of `changes` applied. */
+  /** Number of events in `changes` that have been applied so far. */
   private done = 0;
-  /** In event order. The first snapshot is the initial state. */
+  /** Snapshots of the cluster state in event order, starting with the initial state. */
   private readonly snapshots: ClusterSnapshot[] = [];
 
   constructor(

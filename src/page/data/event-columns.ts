@@ -7,7 +7,10 @@ import type { History } from '../../history/history';
 import type { Outcome, Reason } from '../../node/store/messages';
 import { classifyOutcome, OUTCOMES } from './outcomes';
 
-/** An event has the same index in every column. Its id is that index plus 1. */
+/**
+ * A run's events in columnar form. An event has the same index in every array, and its id is that
+ * index plus 1.
+ */
 export interface EventColumns {
   /**
    * Event time, strictly increasing: the tick, plus a fraction that orders events within the tick.
@@ -15,7 +18,7 @@ export interface EventColumns {
   readonly at: Float64Array<ArrayBuffer>;
   /** Address of the event's node or client, or 0 if it has none. */
   readonly node: Int32Array<ArrayBuffer>;
-  /** Index into `kinds`. */
+  /** The kind of each event, as an index into `kinds`. */
   readonly kind: Uint8Array<ArrayBuffer>;
   /** Index of the event that caused this one, or -1. */
   readonly cause: Int32Array<ArrayBuffer>;
@@ -33,7 +36,10 @@ export interface EventColumns {
   readonly end: Int32Array<ArrayBuffer>;
   /** The maximum of `end` in each block of events, which lets `findInFlight` skip most blocks. */
   readonly lastEnds: Int32Array<ArrayBuffer>;
-  /** Index into `keys` of the event's key, or else of its cause's key; 0 if there is none. */
+  /**
+   * The store key that each event concerns, as an index into `keys`. An event without a key
+   * inherits the key of its cause; 0 means none.
+   */
   readonly key: Int32Array<ArrayBuffer>;
   readonly kinds: readonly string[];
   /** Keys in order of first appearance, starting at index 1. */
@@ -122,8 +128,8 @@ export function buildColumns(history: History): EventColumns {
 }
 
 /**
- * Counts an operation once: by its client's events if it has a client, otherwise by its
- * coordinator's.
+ * Whether this event is the one by which its operation is counted: the client's event if the
+ * operation has a client, otherwise the coordinator's.
  */
 function isCountedEvent(
   clientKind: string,

@@ -8,7 +8,7 @@ import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
 
 export interface FaultBand {
   readonly text: string;
-  /** Start tick. It equals `to` for an instantaneous fault. */
+  /** The tick at which the fault starts. It equals `to` for an instantaneous fault. */
   readonly from: number;
   readonly to: number;
   /** True for a crash, leave or pause, which the node table already shows as a node state. */
@@ -36,7 +36,7 @@ export function faultBands(
         const end = later.find((other) => targetOf(other, ENDED_BY[action]).includes(node));
         return end?.at ?? durationTicks;
       });
-      // Nodes that recover at the same time share a band.
+      // Nodes that recover at the same time share one interval on the timeline.
       return [...new Set(ends)].map((to) => {
         const together = nodes.filter((_, place) => ends[place] === to);
         return {
@@ -64,7 +64,7 @@ function targetOf(step: ResolvedFault, action: string): readonly number[] {
   return target === undefined ? [] : nodesIn(target);
 }
 
-/** Whether `id` names the healed step. Each repetition of a step has an id with a ` #N` suffix. */
+/** Whether `id` is the step that a `heal` step names, or a repetition of it (suffix ` #N`). */
 function isStepOrRepeat(healed: string, id: string): boolean {
   return id === healed || id.startsWith(`${healed} #`);
 }

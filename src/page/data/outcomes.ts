@@ -3,8 +3,8 @@
 import type { Outcome, Reason } from '../../node/store/messages';
 
 /**
- * The store reports `notFound` and `exists` as `fail`. The viewer separates them because they are
- * normal responses of a healthy cluster.
+ * The outcome classes of an operation. The store reports `notFound` and `exists` as `fail`, but the
+ * viewer separates them because they are normal responses of a healthy cluster.
  */
 export const OUTCOMES = ['ok', 'notFound', 'exists', 'fail', 'unknown'] as const;
 

@@ -8,6 +8,7 @@ export type CountedKind = (typeof COUNTED)[number];
 export type TimelineCounts = Readonly<Record<CountedKind, Uint32Array>>;
 
 /**
+ * Counts operations, suspicions and removals in consecutive time buckets of equal length.
  * @param length length of a bucket in ticks
  * @param bucketCount number of buckets; the last one also counts all later events
  */

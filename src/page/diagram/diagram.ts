@@ -287,7 +287,10 @@ export class Diagram {
   }
 }
 
-/** Returns a predicate for highlighted events. It returns undefined if nothing is selected. */
+/**
+ * Returns a predicate that tests whether an event is highlighted. If no event is selected, the
+ * predicate returns undefined.
+ */
 function highlightPredicate(
   highlight: CausalHighlight | undefined,
 ): (event: number) => boolean | undefined {

@@ -19,7 +19,8 @@ export class TimeZoom {
   private isGestureActive = false;
 
   /**
-   * The third argument is the minimum and maximum length of the visible range, in ticks.
+   * Attaches the gestures to a canvas. `least` and `most` bound the length of the visible range, in
+   * ticks.
    * @param onRangeChange called with the new visible range during a gesture
    */
   constructor(

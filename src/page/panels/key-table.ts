@@ -5,7 +5,10 @@ import { element, link, findPart, replaceKeepingFocus } from '../ui/dom';
 import { formatNumber } from '../ui/format';
 import type { KeysResponse } from '../worker/key-holdings';
 
-/** @param choose called with the clicked key */
+/**
+ * Renders the table of keys and their values on each replica.
+ * @param choose called with the clicked key
+ */
 export function showKeys(
   view: HTMLElement,
   { rows, count }: KeysResponse,

@@ -33,7 +33,10 @@ export function nodeRows(
   });
 }
 
-/** @param choose called with the address of the clicked node */
+/**
+ * Renders the table of node states.
+ * @param choose called with the address of the clicked node
+ */
 export function showNodes(
   view: HTMLElement,
   rows: readonly NodeRow[],
@@ -67,7 +70,10 @@ export function showNodes(
   findPart(view, 'faults').replaceChildren(...lines);
 }
 
-/** @param notable number of nodes that qualify for the table; equal to `all` in a small cluster */
+/**
+ * Returns a note on the nodes that the table omits, or an empty string if it lists them all.
+ * @param notable number of nodes that qualify for the table; equal to `all` in a small cluster
+ */
 function formatRowCount(all: number, notable: number): string {
   if (all === notable) return '';
   const quiet = `${formatNumber(all - notable)} of ${formatNumber(all)} nodes are up and seen as alive by all peers.`;

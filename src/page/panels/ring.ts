@@ -34,7 +34,10 @@ const CLIENT_LABELS_MAX = 8;
 /** Maximum number of in-flight messages drawn. */
 const MESSAGES_MAX = 500;
 
-/** Nodes drawn with a smaller radius than this are too close together for an outer circle. */
+/**
+ * Minimum node radius, in pixels, for drawing an outer circle. Smaller nodes are too close
+ * together.
+ */
 const SMALL = 5;
 
 interface Point {
@@ -55,7 +58,10 @@ export function hostNear(positions: HostPositions, x: number, y: number): number
   return nearest !== undefined && distanceOf(nearest[1]) < CLICK_RADIUS ? nearest[0] : undefined;
 }
 
-/** @param index index of the first event after the current time */
+/**
+ * Draws the ring at the current time and returns the canvas position of each host.
+ * @param index index of the first event after the current time
+ */
 export function drawRing(
   canvas: HTMLCanvasElement,
   nodes: readonly RingNode[],

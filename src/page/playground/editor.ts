@@ -52,7 +52,10 @@ export class Editor {
     return this.view.state.doc.toString();
   }
 
-  /** @param isYaml true for a YAML scenario, false for a `.conf` file */
+  /**
+   * Replaces the editor's content.
+   * @param isYaml true for a YAML scenario, false for a `.conf` file
+   */
   open(text: string, isYaml: boolean): void {
     this.view.setState(EditorState.create({ doc: text, extensions: this.extensions(isYaml) }));
   }

@@ -8,7 +8,7 @@ import { findViewerLimit } from '../viewer-limits';
 import { type Draft, isConfFile, type EditorDiagnostic } from './draft';
 
 export interface ParsedDraft {
-  /** Undefined if the text has errors. */
+  /** The parsed scenario, or undefined if the text has errors. */
   readonly scenario?: Scenario;
   readonly remarks: readonly EditorDiagnostic[];
 }

@@ -10,7 +10,8 @@ const TEXT_MAX = 1_048_576;
 const SEED_MAX = 200;
 
 /**
- * @param examples an unmodified example is encoded by its file name alone
+ * Encodes a scenario and its seed as a URL fragment.
+ * @param examples the bundled examples; an unmodified one is encoded by its file name alone
  * @returns the fragment without `#`, or undefined if the text is too long for a link
  */
 export async function encodeLink(
@@ -24,6 +25,7 @@ export async function encodeLink(
 }
 
 /**
+ * Decodes a scenario and its seed from a URL fragment.
  * @param link the URL fragment without `#`
  * @throws Error with a user-facing reason if the link is invalid
  */

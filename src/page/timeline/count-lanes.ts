@@ -1,4 +1,4 @@
-/** Timeline lanes for operations (stacked bars by outcome) and for suspicions and removals. */
+/** The timeline charts for operations (stacked bars by outcome) and for suspicions and removals. */
 
 import { max, range, sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
@@ -8,7 +8,7 @@ import type { Lane, LegendItem } from './lane';
 import { OUTCOME_COLORS, OUTCOMES } from '../data/outcomes';
 import type { CountedKind, TimelineCounts } from '../data/time-counts';
 
-/** Distance between bars in pixels. It also determines the time span of a bucket. */
+/** Distance between bars in pixels. It also determines the time span that each bar covers. */
 export const BAR_PITCH = 3;
 const BAR_HEIGHT = 40;
 const MARK_HEIGHT = 7;
@@ -49,7 +49,8 @@ export function operationsLane(counts: TimelineCounts): Lane {
       // A minimum height keeps a single operation visible next to hundreds.
       return count === 0 ? 0 : Math.max(3, height(count));
     })(bars);
-  // A zero count is worth showing only for the three outcomes that every workload can have.
+  // Always list `ok`, `fail` and `unknown` in the legend; list other outcomes only if they
+  // occurred.
   const listed = OUTCOMES.filter(
     (name) => (name !== 'notFound' && name !== 'exists') || sum(counts[name]) > 0,
   );

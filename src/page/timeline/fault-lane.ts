@@ -1,4 +1,7 @@
-/** Timeline lane that draws each fault as a band. Overlapping faults go on separate rows. */
+/**
+ * The timeline chart that draws each fault as a horizontal bar. Overlapping faults go on separate
+ * rows.
+ */
 
 import { greatest } from 'd3-array';
 import type { FaultBand } from '../data/fault-bands';
@@ -30,7 +33,9 @@ export function faultLane(faults: readonly FaultBand[]): Lane {
   };
 }
 
-/** Packs the bands, in order of start time, into as few rows as possible without overlap. */
+/**
+ * Packs the fault intervals, in order of start time, into as few rows as possible without overlap.
+ */
 function packRows(bands: readonly FaultBand[]): FaultBand[][] {
   const rows: FaultBand[][] = [];
   for (const band of [...bands].sort((a, b) => a.from - b.from)) {
@@ -41,7 +46,10 @@ function packRows(bands: readonly FaultBand[]): FaultBand[][] {
   return rows;
 }
 
-/** @param freeRange the x range between the neighboring bands, available for the label */
+/**
+ * Draws one fault as a labeled horizontal bar.
+ * @param freeRange the x range between the neighboring bars, available for the label
+ */
 function drawBand(
   { context, color }: DrawingContext,
   { text, from, to }: FaultBand,
@@ -56,7 +64,7 @@ function drawBand(
   context.fillStyle = color('bad');
   context.fillRect(left, top, 2, ROW - 3);
   context.fillStyle = color('ink');
-  // Put the label inside, after or before the band: the first place where it fits, or else the
+  // Put the label inside, after or before the bar: in the first place where it fits, or else in the
   // widest.
   const places = [
     [left + 7, right - 5],

@@ -1,4 +1,4 @@
-/** Timeline lane that plots the latency of successful operations on a logarithmic scale. */
+/** The timeline chart that plots the latency of successful operations on a logarithmic scale. */
 
 import { extent, medianIndex } from 'd3-array';
 import { scaleLog } from 'd3-scale';
@@ -40,7 +40,7 @@ export function formatMedian(ticks: readonly number[], tickMicros: number | unde
   return `median ${formatDuration(ticks[medianIndex(ticks)]!, tickMicros)}`;
 }
 
-/** `ends` and `ticks` must not be empty. */
+/** Creates the timeline's latency chart. There must be at least one successful operation. */
 export function latencyLane({ ends, ticks }: Latencies, tickMicros: number | undefined): Lane {
   const [shortest = 1, longest = 1] = extent(ticks);
   const y = scaleLog()

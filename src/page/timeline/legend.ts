@@ -1,4 +1,4 @@
-/** The legend above a timeline lane. It wraps onto more lines on narrow screens. */
+/** The legend above each chart of the timeline. It wraps onto more lines on narrow screens. */
 
 import type { LegendItem } from './lane';
 import { measureText, type DrawingContext } from '../ui/canvas';

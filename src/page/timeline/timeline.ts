@@ -29,7 +29,10 @@ export class Timeline {
   private counts: TimelineCounts | undefined;
   private readonly latencies: Latencies;
 
-  /** @param canvas its parent element must also contain the current-time marker */
+  /**
+   * Creates the timeline of a run.
+   * @param canvas the canvas to draw on; its parent must also contain the current-time marker
+   */
   constructor(
     private readonly canvas: HTMLCanvasElement,
     private readonly run: ViewerRun,

@@ -2,7 +2,10 @@
 
 import { element } from '../ui/dom';
 
-/** @param linesAt returns the tooltip lines for an x coordinate, starting with the time */
+/**
+ * Shows a tooltip while the mouse is over the canvas.
+ * @param linesAt returns the tooltip lines for an x coordinate, starting with the time
+ */
 export function attachTooltip(canvas: HTMLCanvasElement, linesAt: (x: number) => string[]): void {
   const hint = element('div', 'hint');
   // Screen readers get this information from the slider and the canvas label.

@@ -3,6 +3,7 @@
 import { element } from './dom';
 
 /**
+ * Fills a drop-down menu with one checkbox per value.
  * @param onChange receives the unchecked values
  * @param signal removes the document's click listener when aborted
  */

@@ -24,6 +24,7 @@ export interface RunActions {
 }
 
 /**
+ * Runs a scenario in a new web worker and shows the result in `view`.
  * @param view an instance of the `run-view` template
  * @param signal terminates the worker when aborted
  */

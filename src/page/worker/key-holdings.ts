@@ -43,7 +43,7 @@ const ROWS_MAX = 8;
 export class KeyHoldings {
   private readonly writes = new WriteVersions();
   private copies: ReplicaTracker;
-  /** Number of events replayed into `copies`. */
+  /** Number of events that have been replayed into the replica tracker. */
   private place = 0;
 
   constructor(
@@ -80,7 +80,10 @@ export class KeyHoldings {
     return new ReplicaTracker(cluster.store?.replicas ?? 0, ringPlan(cluster));
   }
 
-  /** @param isExpired whether the last acknowledged write has expired */
+  /**
+   * Groups the replicas of a key by the version that they hold.
+   * @param isExpired whether the last acknowledged write has expired
+   */
   private holdings(
     key: string,
     { acknowledged, held, isWritten }: KeyReplication,

@@ -32,8 +32,8 @@ export interface ViewerCheck {
 }
 
 /**
- * What the explanation of a failure draws. This goes beyond the event's causal chain: a stale read
- * is explained by a write that did not reach it.
+ * The time span and messages that explain a failed check. They go beyond the event's causal chain:
+ * for example, a stale read is explained by a write that never reached the replica.
  */
 export interface FailureCause {
   /** The earliest tick in the explanation. */
@@ -55,7 +55,7 @@ export interface ViewerOutcome {
   /** Node addresses, ordered by their first token on the ring. */
   readonly ring: readonly number[];
   readonly columns: EventColumns;
-  /** The running 32-bit half of the fingerprint after each event, to find where runs diverge. */
+  /** 32 bits of the run's cumulative hash after each event, used to find where two runs diverge. */
   readonly fingerprints: Int32Array<ArrayBuffer>;
 }
 
@@ -73,7 +73,7 @@ export interface EventDetails extends DescribedEvent {
 
 export type WorkerRequest =
   | { readonly run: ViewerRun }
-  /** The page computes the effects itself and asks only for their descriptions. */
+  /** Requests descriptions of an event and of its effects, which the page has already computed. */
   | { readonly describe: number; readonly effects: readonly number[] }
   | { readonly explain: number }
   | KeysRequest

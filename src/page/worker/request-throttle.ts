@@ -20,7 +20,7 @@ export class RequestThrottle<Q> {
     }
   }
 
-  /** Must be called on every response. Sends the waiting request, if any. */
+  /** Sends the waiting request, if any. It must be called after every response. */
   next(): void {
     const { waiting } = this;
     this.waiting = undefined;

@@ -47,8 +47,9 @@ export interface ClusterOptions {
   /** Length of the run, at most 2,147,483,647. Ticks are numbered from 0. Default: 700. */
   readonly durationTicks?: number;
   /**
-   * With `converged` (swim and lifeguard only), all nodes except those in `later` start at tick 0
-   * with complete views. Default: `joining`.
+   * How the cluster starts: `joining` (default) or `converged`. With `converged` (swim and
+   * lifeguard only), all nodes except those in `later` start at tick 0 with complete membership
+   * views.
    */
   readonly start?: 'joining' | 'converged';
   /**
@@ -70,13 +71,13 @@ export interface ClusterOptions {
    */
   readonly store?: boolean | Partial<StoreOptions>;
   /**
-   * Default: a delay of 1 tick, no loss, 3983 bytes per message, and a limit of 30,000 messages in
-   * flight (or 4 per node if that is more).
+   * Network settings. Default: a delay of 1 tick, no loss, 3983 bytes per message, and a limit of
+   * 30,000 messages in flight (or 4 per node if that is more).
    */
   readonly network?: Partial<NetworkOptions>;
   /** Storage engine: memory (default) or a write-ahead log on a simulated disk. */
   readonly storage?: StorageInput;
-  /** Default: no latency and a capacity of 10 million records. */
+  /** Simulated disk settings. Default: no latency and a capacity of 10 million records. */
   readonly disk?: Partial<DiskOptions>;
   /** Client operations, or one of the course's tests. Default: none. */
   readonly workload?: Scenario['workload'];
@@ -88,7 +89,10 @@ export interface ClusterOptions {
    * view own the ring. With `operator`, the initial nodes own it, up or down.
    */
   readonly ring?: RingInput;
-  /** Default: `node`. The other roles need the `operator` ring policy. */
+  /**
+   * Where operations are coordinated. Default: `node`. `client` and `server` need the `operator`
+   * ring policy.
+   */
   readonly coordinator?: CoordinatorRole;
   /** Nodes that stay down until a `start` step. */
   readonly later?: readonly Address[];

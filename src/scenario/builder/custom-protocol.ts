@@ -43,7 +43,9 @@ export interface CustomProtocol<Options = CustomProtocolOptions> extends Promise
   readonly name: string;
   /** Message kinds by name. */
   readonly messages: Readonly<Record<string, CustomMessage>>;
-  /** Parameters by name. In scenario files, a name drops its `Ticks` suffix. */
+  /**
+   * The protocol's parameters by name. Scenario files write each name without its `Ticks` suffix.
+   */
   readonly parameters: Readonly<Record<string, Parameter>>;
   /** Checks that individually valid options are consistent. Returns undefined if they are. */
   problem?(options: Options, nodes: number): ParameterProblem | undefined;
@@ -190,8 +192,8 @@ function requireDeclared(place: string, declared: Parameter): void {
 }
 
 /**
- * All protocols share one schema, so a key that a built-in protocol also has must be of the same
- * kind.
+ * Throws if a parameter has the same name as a built-in protocol's parameter but a different type.
+ * All protocols share one schema.
  */
 function requireCompatibleKind(place: string, parameter: string, declared: Parameter): void {
   const word = fileKeyOf(parameter);

@@ -52,8 +52,8 @@ export function membershipOptions(
 }
 
 /**
- * Returns a parameter's default. A time uses the course's value if there is one, and otherwise
- * assumes 1 ms ticks.
+ * Returns a parameter's default. For a duration, this is the course's value if there is one, and
+ * otherwise the declared default converted at 1 ms per tick.
  */
 export function parameterDefault(parameter: Parameter): ParameterValue {
   if (parameter.kind !== 'time') return parameter.default;

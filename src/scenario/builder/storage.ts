@@ -18,7 +18,10 @@ import { log } from '../generated/validators';
  */
 export type StorageInput = MemoryOptions | (Pick<LogOptions, 'kind'> & Partial<LogOptions>);
 
-/** @throws InputError if batch settings are given without `fsync: 'batch'` */
+/**
+ * Fills in the defaults of the storage options.
+ * @throws InputError if batch settings are given without `fsync: 'batch'`
+ */
 export function storageOptions(given: StorageInput | undefined): StorageOptions | undefined {
   if (given?.kind !== 'log') return given;
   for (const name of ['batchTicks', 'batchRecords'] as const) {

@@ -11,8 +11,8 @@ import type { ActionWords, EveryWords, NamingWords, WhenWords } from '../generat
 export interface Steps {
   /**
    * Adds a step that runs once: `.at('10s').crash('n3')`.
-   * @throws InputError if the scenario was built from options in ticks other than `name`, `nodes`
-   * and `ring`
+   * @throws InputError if the scenario was built from tick-based options, unless it uses only
+   * `name`, `nodes` and `ring`
    */
   at(time: Duration, naming?: NamingWords): HealableStep;
   /**
@@ -35,7 +35,7 @@ export interface FluentScenario extends Scenario, Steps {}
 /** A scenario whose last step is a partition or link change that can be healed. */
 export interface HealableScenario extends FluentScenario {
   /**
-   * Ends the last step at the given time, as an alternative to `for`.
+   * Heals the preceding partition or link change at the given time, as an alternative to `for`.
    * @throws InputError if the time is not between the step and the end of the run, or the step has
    * `for`
    */

@@ -67,7 +67,9 @@ export interface ScenarioWords extends ClusterWords {
   readonly expectFailure?: readonly ExpectationWords[];
 }
 
-/** Keys that exist only in scenario file syntax, and so distinguish it from options in ticks. */
+/**
+ * Keys that exist only in scenario file syntax. They distinguish it from the tick-based options.
+ */
 export type TimedMark = 'duration' | 'tick' | 'replication' | 'order' | 'preset';
 export const FILE_SYNTAX_KEYS: readonly TimedMark[] = [
   'duration',
@@ -84,7 +86,7 @@ export const FILE_SYNTAX_KEYS: readonly TimedMark[] = [
 export type TimedOptions = ScenarioWords &
   { [K in TimedMark]: Required<Pick<ScenarioWords, K>> }[TimedMark];
 
-/** Maps each option in ticks to its equivalent in scenario file syntax, for error messages. */
+/** Maps each tick-based option to its equivalent in scenario file syntax, for error messages. */
 export const FILE_SYNTAX_EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['durationTicks', "duration: '60s'"],
   ['tickMicros', "tick: '1ms'"],

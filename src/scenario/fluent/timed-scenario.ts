@@ -21,13 +21,16 @@ import { readTree, toInputErrors } from '../formats/yaml/read-tree';
 import { scenarioSchema } from '../schema/schema';
 import { seededSampler, formatKeyPath, ValueResolver } from '../schema/core/value-resolver';
 
-/** Default run length. Only code has one; files must specify `duration`. */
+/** Default run length for scenarios built in code. Scenario files must specify `duration`. */
 const DURATION = '60s';
 const PLACE = 'cluster';
 
 type Fields = Readonly<Record<string, Tree>>;
 
-/** The options and steps so far, as the tree of the equivalent file, and the seed for ranges. */
+/**
+ * The state of the fluent builder: the options and steps so far, structured like a scenario file,
+ * and the seed used to sample ranges.
+ */
 interface BuilderState {
   readonly document: Fields;
   readonly seed: string;
@@ -38,6 +41,7 @@ interface BuilderState {
 const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter((key) => key !== 'cluster');
 
 /**
+ * Builds a scenario from options in scenario file syntax, and adds the fluent methods to it.
  * @param options the keys of a scenario file, with those of `cluster` moved to the top level
  * @param seed the seed that samples ranges
  * @throws InputErrors with one `path: problem` line for each problem

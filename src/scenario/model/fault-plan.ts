@@ -9,11 +9,14 @@ export { REPLICA_RANKS, type ReplicaRank, type Target } from '../parts/target';
 
 /** Determines when a fault step runs. */
 export type Trigger =
-  /** Once, in this tick. */
+  /** Runs the step once, at tick `at`. */
   | { readonly at: number }
-  /** Every `every` ticks (at least 1), from tick `first` through `last`. */
+  /** Repeats the step at an interval of `every` ticks (at least 1), from `first` through `last`. */
   | { readonly every: number; readonly first: number; readonly last: number }
-  /** `after` ticks (at least 1) after each of the first `times` matching events. */
+  /**
+   * Runs the step after each of the first `times` matching events, with a delay of `after` ticks
+   * (at least 1).
+   */
   | { readonly when: EventPattern; readonly after: number; readonly times: number };
 
 /** Matches events by kind and, optionally, by node, member or key. */
@@ -39,7 +42,10 @@ export type Action = Faults[keyof Faults];
 
 const INCIDENTS = ['backup', 'restore', 'clone', 'changeAddress'] as const;
 
-/** A fault that needs the production preset. */
+/**
+ * An operational fault that needs the production preset: a backup, restore, clone or address
+ * change.
+ */
 export type Incident = Faults[(typeof INCIDENTS)[number]];
 
 export function isIncident(action: Action): action is Incident {
@@ -51,15 +57,15 @@ export type FaultStep = Trigger & Action & StepName & StepRanges;
 
 /** The id of a fault step, and the lines that it prints. */
 export interface StepName {
-  /** Unique id, which also names the step's random stream. */
+  /** The step's unique id. It also names the random number stream that the step uses. */
   readonly id: string;
   /** Lines to print for each node that the step takes down. */
   readonly announce?: readonly string[];
 }
 
-/** The parts of a repeating step that vary between occurrences. */
+/** The parts of a repeating fault step that vary between repetitions. */
 export interface StepRanges {
-  /** Numeric fields that are sampled again on each occurrence, overriding the stored values. */
+  /** Numeric fields that are sampled again on each repetition, overriding the step's own values. */
   readonly ranges?: readonly FieldRange[];
 }
 

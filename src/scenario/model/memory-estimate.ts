@@ -11,7 +11,7 @@ export interface MemoryEstimate {
   readonly objects: number;
   /** Total, including typed arrays. */
   readonly total: number;
-  /** The part of `objects` that keys use. */
+  /** The bytes of `objects` that are used for stored keys. */
   readonly keyBytes: number;
   /** Expected number of distinct keys. */
   readonly keys: number;

@@ -30,7 +30,8 @@ export interface Scenario {
     /** Number of nodes; their addresses start at 1. */
     readonly nodes: number;
     /**
-     * With `converged`, the initial nodes start at tick 0 with complete views instead of joining.
+     * How the cluster starts. With `converged`, the initial nodes start at tick 0 with complete
+     * membership views instead of joining.
      */
     readonly start: 'joining' | 'converged';
     /** Start rate: `nodes` nodes every `ticks` ticks, n1 first. */
@@ -40,25 +41,25 @@ export interface Scenario {
     readonly nodeOrder: 'arrival' | 'falling';
     /** The protocol name and all its parameters. */
     readonly membership: MembershipOptions;
-    /** Undefined if nodes run only membership. */
+    /** Settings of the key-value store, or undefined if nodes run only the membership protocol. */
     readonly store: StoreOptions | undefined;
     /** Storage engine. Default: memory. */
     readonly storage?: StorageOptions | undefined;
     /** Ownership policy, hash and other key placement settings. */
     readonly ring: NamedRing;
-    /** Default: `node`. */
+    /** Where operations are coordinated. Default: `node`, the node that the client contacts. */
     readonly coordinator?: CoordinatorRole;
   };
   readonly network: NetworkOptions;
   readonly disk: DiskOptions;
-  /** One of the course's tests, whose keys depend on the seed, or a script. */
+  /** The workload: a script, or one of the course's tests, whose keys depend on the seed. */
   readonly workload: { readonly course: CourseTest } | Script;
   readonly faults: readonly FaultStep[];
   /** Checks that must pass. */
   readonly expect: readonly Expectation[];
   /** Checks that must fail, for scenarios that demonstrate an anomaly. */
   readonly expectFailure: readonly Expectation[];
-  /** Undefined unless this is one of the course's scenarios. */
+  /** The course's grading criteria, or undefined if this is not one of the course's scenarios. */
   readonly rubric: Rubric | undefined;
 }
 
@@ -78,7 +79,7 @@ export function ringPlan(cluster: Scenario['cluster']): RingPlan {
   return { space: createTokenSpace(cluster.ring), owners };
 }
 
-/** Returns the nodes that are not in `later`. */
+/** Returns the nodes that start with the cluster, as opposed to those listed in `later`. */
 export function startingNodes({ nodes, later }: Scenario['cluster']): Address[] {
   const others = new Set(later);
   return allNodes(nodes).filter((node) => !others.has(node));

@@ -1,11 +1,11 @@
 /**
- * Ids derived from a fault step's id: the second occurrence of `cut` is `cut #2`, and the step that
- * undoes that occurrence is `cut #2 heal`.
+ * Ids derived from a fault step's id. For a step named `cut`, the second repetition is `cut #2`,
+ * and the step that undoes that repetition is `cut #2 heal`.
  */
 
 /**
- * Returns the ids that a `heal` step may use for a link change: its own, and each prefix before `
- * #`.
+ * Returns the ids by which a `heal` step can refer to a partition or link change. For `cut #2`,
+ * these are `cut #2` and `cut`.
  */
 export function healableIds(id: string): string[] {
   const names = [id];

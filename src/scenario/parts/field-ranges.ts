@@ -1,4 +1,4 @@
-/** Numeric fields of a fault step that are sampled again on each occurrence. */
+/** Numeric fields of a repeating fault step that are sampled again on each repetition. */
 
 /** The range of a numeric field, identified by its path, such as `['crash', 'random']`. */
 export interface FieldRange {

@@ -28,9 +28,13 @@ export interface RingOptions {
   readonly tokens?: number;
   /** Order of owners with the same token: lowest address first (default), or first seen. */
   readonly ties?: 'address' | 'arrival';
-  /** How writes treat pending replicas while ranges move. Default: `none`. */
+  /**
+   * How writes treat pending replicas while ranges move: ignore them (`none`, the default), add
+   * them and enlarge the quorum (`inflate`), or count each old and new pair as one replica
+   * (`slot`).
+   */
   readonly pending?: 'none' | 'inflate' | 'slot';
-  /** Source that a new replica streams from. Default: `any`. */
+  /** Where a new replica streams its data from: `any` replica (default) or the one it replaces. */
   readonly streamFrom?: 'any' | 'replaced';
   /** Whether replicas reject requests made under a different ring version. Default: `off`. */
   readonly epochCheck?: 'on' | 'off';
@@ -41,13 +45,13 @@ export type RingInput = RingSettings['policy'] | RingOptions;
 
 /** A scenario's ring settings, with the preset if one was selected. */
 export interface NamedRing extends RingSettings {
-  /** Determines the number of replicas when the scenario has no store. */
+  /** The selected preset. It determines the number of replicas when the scenario has no store. */
   readonly preset?: RingPreset;
 }
 
 /**
- * @throws InputError if `epochCheck` or `preset` is invalid, which the conversion would otherwise
- * hide
+ * Converts ring options to complete ring settings, filling in defaults.
+ * @throws InputError if `epochCheck` or `preset` is invalid
  */
 export function ringSettings(given: RingInput = 'auto'): NamedRing {
   if (typeof given === 'string') return { ...COURSE_RING, policy: given };

@@ -12,19 +12,22 @@ export type Target =
   | { readonly nodes: readonly Address[] }
   /** One random node. */
   | { readonly draw: 'one' }
-  /** Half of all nodes (rounded down), consecutive from a random node in the lower half. */
+  /**
+   * Half of the nodes (rounded down), with consecutive addresses starting at a random node in the
+   * lower half.
+   */
   | { readonly draw: 'half' }
-  /** This many random nodes. */
+  /** The given number of nodes, chosen at random. */
   | { readonly random: number }
-  /** A replica of the key `of`, by rank. */
+  /** The replica with the given rank, such as the primary, of the key named by `of`. */
   | { readonly replica: ReplicaRank; readonly of: string }
-  /** This many random replicas of the key `of`. */
+  /** The given number of randomly chosen replicas of the key named by `of`. */
   | { readonly replicas: number; readonly of: string }
-  /** The lowest node that is not a replica of the key. */
+  /** The lowest-numbered node that is not a replica of the given key. */
   | { readonly noReplicaOf: string }
   /** The coordinator of the latest operation on the key. */
   | { readonly coordinatorOf: string }
-  /** The introducers. */
+  /** The introducers (seed nodes), through which other nodes join. */
   | { readonly introducers: true }
-  /** The nodes in the ring slots `[from, to]`, clockwise and inclusive. */
+  /** The nodes whose ring positions lie in `[from, to]`, clockwise and inclusive. */
   | { readonly slots: readonly [number, number] };

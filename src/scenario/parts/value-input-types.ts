@@ -27,19 +27,19 @@ export type NoWords = Readonly<Record<string, never>>;
 export type TargetMap =
   /** Specific nodes. */
   | { readonly nodes: NodeWord | readonly NodeWord[] }
-  /** This many random nodes. */
+  /** The given number of nodes, chosen at random. */
   | { readonly random: Count }
-  /** A replica of the key `of`, by rank. */
+  /** The replica with the given rank, such as the primary, of the key named by `of`. */
   | { readonly replica: ReplicaRank; readonly of: string }
-  /** This many random replicas of the key `of`. */
+  /** The given number of randomly chosen replicas of the key named by `of`. */
   | { readonly replicas: Count; readonly of: string }
-  /** The lowest node that is not a replica of this key. */
+  /** The lowest-numbered node that is not a replica of this key. */
   | { readonly noReplicaOf: string }
   /** The coordinator of the latest operation on this key. */
   | { readonly coordinatorOf: string }
-  /** The introducers. */
+  /** The introducers (seed nodes), through which other nodes join. */
   | { readonly introducers: true }
-  /** The nodes in the ring slots `[from, to]` (0 to 511), clockwise and inclusive. */
+  /** The nodes whose ring positions (0 to 511) lie in `[from, to]`, clockwise and inclusive. */
   | { readonly slots: readonly [Count, Count] }
   /** The course's random choice: one node, or a consecutive half of the nodes. */
   | { readonly draw: 'one' | 'half' };
@@ -59,6 +59,6 @@ export type LatencyWords =
       readonly max: Duration;
       /** Share of messages that take longer than `max`. */
       readonly slowShare: Percentage;
-      /** Maximum delay of those slow messages. */
+      /** Maximum delay of the messages that take longer than `max`. */
       readonly slow: Duration;
     };

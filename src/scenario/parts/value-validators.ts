@@ -36,7 +36,7 @@ export const delay: ValidatorOf<Delay> = dynamic((value, place) =>
   selectByTag(DELAYS, 'distribution', value, place),
 );
 
-/** One validator per selector key. */
+/** The validator for each way to select a fault's target nodes, such as `nodes` or `random`. */
 export const targets: Readonly<Record<string, Validator>> = {
   nodes: object({ nodes: list(natural) }),
   draw: object({ draw: oneOf('one', 'half') }),

@@ -1,4 +1,7 @@
-/** The types of a workload: scripted operations, announcements and the course's tests. */
+/**
+ * The types of a workload: scripted operations, lines to print during a run, and the course's
+ * tests.
+ */
 
 import type { Address } from '../../node/address';
 import type { OperationName } from '../../node/store/messages';
@@ -41,9 +44,12 @@ export interface Script {
   readonly clients?: ClientsOptions;
 }
 
-/** A scripted operation as it ran. */
+/** A scripted operation as it was executed, with its actual coordinator and request number. */
 export interface ResolvedOperation extends Omit<OperationStep, 'coordinator'> {
-  /** The node that received it, or undefined if the requested node (or every node) was down. */
+  /**
+   * The node that received the operation, or undefined if the requested node (or every node) was
+   * down.
+   */
   readonly coordinator: Address | undefined;
   /** The requested node, even if it was down. Absent if the node was chosen at random. */
   readonly asked?: Address;

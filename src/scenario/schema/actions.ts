@@ -14,7 +14,10 @@ type Fields = Readonly<Record<string, unknown>>;
 
 export const FAULT_NAMES = Object.keys(FAULTS) as readonly FaultName[];
 
-/** @param path the path of the step, not of the action */
+/**
+ * Converts the action of a parsed fault step to its `Scenario` form.
+ * @param path the path of the step, not of the action
+ */
 export function buildAction(step: object, path: Path, setting: BuildContext): Action {
   const name = FAULT_NAMES.find((key) => key in step)!;
   const found = (step as Fields)[name] as object | undefined;

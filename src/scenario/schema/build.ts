@@ -18,6 +18,7 @@ import type { BuildContext } from './core/build-context';
 import type { ValueResolver } from './core/value-resolver';
 
 /**
+ * Builds a `Scenario` from a parsed scenario file.
  * @param name the scenario's name if the file has none
  * @param values collects problems; if there are any, the result is undefined
  * @throws InputError if validation of the complete scenario fails

@@ -50,7 +50,7 @@ function requireHealed(
   const isUnsure = ids.includes('');
   const known = new Set(ids);
   for (const { heal } of documents) {
-    // Each occurrence of a repeating step has its own id, derived from the step's id.
+    // Each repetition of a step has its own id, derived from the step's id.
     if (heal === undefined || healableIds(heal.value).some((name) => known.has(name))) continue;
     const problem = `no partition or link has the id ${quoteInput(heal.value)}${values.hintOf(heal.value, ids)}`;
     values.report(
@@ -62,8 +62,8 @@ function requireHealed(
 }
 
 /**
- * Returns a default id such as `crash at 12s`. Ids name random streams, so they must not depend on
- * the step's index.
+ * Returns a default step id such as `crash at 12s`. The id determines the step's random choices, so
+ * it must not depend on the step's position in the list.
  */
 function defaultStepId(document: StepDocument): string {
   const action = FAULT_NAMES.find((key) => key in document)!;

@@ -47,7 +47,7 @@ export const EVENT_KINDS = [
   ...Object.keys(RENAMED_EVENTS),
 ];
 const TICKS_MAX = 0x7fff_ffff;
-/** Maximum number of occurrences of one step. */
+/** Maximum number of times that one fault step may repeat. */
 const OCCURRENCES_MAX = 100_000;
 
 /** @throws InputError for the first invalid step, naming its id and field */
@@ -82,7 +82,10 @@ function requireRange(place: ErrorLocation, range: FieldRange, step: FaultStep):
   else for (const end of [low, high]) requireInteger(withDetail(place, name), end, low, high);
 }
 
-/** Returns the step with its ranges at their extremes. If these are valid, every sample is. */
+/**
+ * Returns variants of a fault step with its ranges at their extremes. If these are valid, so is
+ * every sampled step.
+ */
 function extremesOf(step: FaultStep): FaultStep[] {
   const { ranges = [] } = step;
   if (ranges.length === 0) return [step];
@@ -93,13 +96,15 @@ function extremesOf(step: FaultStep): FaultStep[] {
 }
 
 /**
- * @throws InputError if a `heal` step refers to no partition or link, or an id collides with a
- * derived one
+ * Validates the references between fault steps.
+ * @throws InputError if a `heal` step refers to no partition or link, or a step's id collides with
+ * an id derived from another step
  */
 export function requireStepReferences(steps: readonly FaultStep[]): void {
   const changes = steps.filter((step) => 'partition' in step || 'link' in step);
   const ids = new Set(changes.map(({ id }) => id));
-  // In a resolved plan, each occurrence is its own step, which the original step's id also heals.
+  // A saved run lists each repetition as its own step (`cut #2`), which `heal: cut` must also
+  // match.
   const healable = new Set(changes.flatMap(({ id }) => healableIds(id)));
   for (const step of steps) {
     if (!('heal' in step) || healable.has(step.heal)) continue;
@@ -118,7 +123,7 @@ export function requireStepReferences(steps: readonly FaultStep[]): void {
   }
 }
 
-/** True if `name` is the derived id of an occurrence of the step, or of a step that undoes it. */
+/** Whether `name` is the derived id of a repetition of the step, or of a step that undoes it. */
 function isDerivedId(step: FaultStep, name: string): boolean {
   if (!name.startsWith(`${step.id} `)) return false;
   const isRepeated = !('at' in step);

@@ -10,6 +10,7 @@ import { network as fields } from '../generated/validators';
 const TICKS_MAX = 0x7fff_ffff;
 
 /**
+ * Validates the network options.
  * @param membership the protocol whose messages must fit in `maxMessageBytes`
  * @throws InputError for the first invalid option
  */

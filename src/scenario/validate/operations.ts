@@ -113,7 +113,7 @@ function requireKeyAndValue(place: ErrorLocation, key: string, value: string): v
   requireInteger(withDetail(place, 'value length in bytes'), byteLength(value), 0, VALUE_BYTES_MAX);
 }
 
-/** Validates times and ids. Ids must be unique because they name random streams. */
+/** Validates start times and ids. Ids must be unique because each names a random number stream. */
 function requireIds(
   place: ErrorLocation,
   steps: readonly { readonly id: string; readonly at: number }[],

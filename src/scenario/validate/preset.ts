@@ -4,7 +4,8 @@ import { InputError } from '../../common/input-error';
 import { type Scenario, startingNodes } from '../model/scenario';
 
 /**
- * Every pair of nodes performs a handshake, so the cost of a run is quadratic in the node count.
+ * Maximum cluster size with the production preset. Every pair of nodes performs a handshake, so the
+ * cost of a run is quadratic in the node count.
  */
 const NODES_MAX = 1000;
 

@@ -40,7 +40,10 @@ export function requireRing({ ring, store, nodes, later }: RingOfCluster): void 
   }
 }
 
-/** An `auto` ring changes as soon as the view does, so it has no pending ranges. */
+/**
+ * Rejects pending-range settings under the `auto` policy, whose ring changes as soon as the
+ * membership view does.
+ */
 function requireAuto({ pending, streamFrom }: RingSettings): void {
   const why = 'that needs the `operator` ring policy, because an `auto` ring changes instantly';
   if (pending !== 'none')

@@ -4,7 +4,9 @@ import { InputError } from '../../common/input-error';
 import { requireFields, requireInteger } from './assertions';
 import { store as fields } from '../generated/validators';
 
-/** Capacity of the list of target replicas that each replica request carries. */
+/**
+ * Maximum replication factor, limited by the list of replicas that each replica request carries.
+ */
 export const REPLICAS_MAX = 255;
 /** Default store timing, in course ticks. */
 export const COURSE_STORE = { operationTimeoutTicks: 10, offerRetryTicks: 5 };

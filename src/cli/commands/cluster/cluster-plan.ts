@@ -6,18 +6,19 @@ import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
 
 export const HOST = 'localhost';
-/** Kept low because each node is a separate process. */
+/** Maximum size of a local cluster. It is low because each node is a separate process. */
 export const NODES_MAX = 20;
 
 export interface PlannedNode {
   readonly id: string;
   readonly port: number;
   readonly directory: string;
-  /** Ports of all nodes. */
+  /** Ports of all nodes in the cluster, which this node contacts to join. */
   readonly join: readonly number[];
 }
 
 /**
+ * Chooses the ID, port and data directory of each of `count` nodes.
  * @param first port of the first node; later nodes use consecutive ports
  * @throws InputError if the directory holds data for more than `count` nodes
  */

@@ -50,7 +50,10 @@ function formatNodeCount(count: number): string {
   return count === 1 ? '1 node' : `${count} nodes`;
 }
 
-/** Assumes the default settings: up to three replicas, and a quorum of two. */
+/**
+ * Describes how many node failures the cluster tolerates with the default settings: up to three
+ * replicas and a quorum of two.
+ */
 function describeFaultTolerance(count: number): string {
   if (count === 1) return 'Data is not replicated.';
   return count === 2 ? 'Both nodes must stay up.' : 'The cluster tolerates one node failure.';

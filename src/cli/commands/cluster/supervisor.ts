@@ -11,7 +11,10 @@ export class ClusterSupervisor {
   private readonly nodes: NodeProcess[] = [];
   private isStopping = false;
 
-  /** @param colorize applies a node's color to its output prefix */
+  /**
+   * Creates a supervisor for the node processes.
+   * @param colorize applies a node's color to its output prefix
+   */
   constructor(
     private readonly plan: readonly PlannedNode[],
     private readonly colorize: (node: number, text: string) => string,

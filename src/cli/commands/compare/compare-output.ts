@@ -4,7 +4,10 @@ import { escapeControlCharacters } from '../../../common/input-error';
 import type { CompareRow } from './compare-rows';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
 
-/** The table omits the rows for individual message kinds; CSV and JSON include them. */
+/**
+ * Formats the results as a text table. Unlike CSV and JSON, it omits the rows for individual
+ * message kinds.
+ */
 export function formatComparisonTable(
   names: readonly string[],
   rows: readonly CompareRow[],
@@ -27,7 +30,7 @@ export function formatComparisonTable(
 }
 
 export interface MetricRows {
-  /** Includes the unit. */
+  /** The name of the metric, followed by its unit. */
   readonly name: string;
   readonly rows: readonly CompareRow[];
 }
@@ -86,7 +89,9 @@ export function csvRows(names: readonly string[], rows: readonly CompareRow[]): 
   ];
 }
 
-/** JSON cannot represent Infinity, so it is written as `"never"`. */
+/**
+ * Converts the results to a JSON document. JSON cannot represent Infinity, so it becomes `"never"`.
+ */
 export function toJsonDocument(
   file: string,
   names: readonly string[],

@@ -22,7 +22,7 @@ export interface ComparedRuns {
  */
 export interface CompareRow {
   readonly figure: string;
-  /** For example `s`, `ticks` or `times`. */
+  /** The unit of the metric, such as `s`, `ticks` or `times`. */
   readonly unit: string;
   readonly values: readonly string[];
   /** Number of runs that measured this metric. */
@@ -32,7 +32,7 @@ export interface CompareRow {
   readonly median: number;
   /** 95% confidence interval of the median; undefined if there are too few runs. */
   readonly interval: readonly [low: number, high: number] | undefined;
-  /** Undefined if any value is infinite. */
+  /** The mean over all runs, or undefined if any value is infinite. */
   readonly mean: number | undefined;
   /** The range that theory predicts for the median. */
   readonly predicted: readonly [low: number, high: number] | undefined;
@@ -45,7 +45,7 @@ interface Column {
   readonly predictedBy: (predictions: Predictions) => Predictions[keyof Predictions];
 }
 
-/** Rows are ordered by metric, so that the settings being compared are adjacent. */
+/** Builds the result rows, ordered by metric so that the settings being compared are adjacent. */
 export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
   const columns = [...figureColumns(), ...OPERATIONS, ...kindColumns(compared)];
   const known = compared.map((each) => ({ ...each, predictions: predictMetrics(each.scenario) }));
@@ -139,7 +139,10 @@ function displayUnit(
   return ['s', (ticks) => (ticks * tickMicros) / 1_000_000];
 }
 
-/** Percentage of runs that satisfy the predicate, among the runs that have expectations. */
+/**
+ * Builds rows with the percentage of runs that satisfy the predicate. Only runs that have
+ * expectations are counted.
+ */
 function buildShareRows(
   figure: string,
   predicate: (run: ComparedRun) => boolean,

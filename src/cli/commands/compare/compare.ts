@@ -240,7 +240,8 @@ function parseWorkers(text: string | undefined): number | undefined {
 }
 
 /**
- * Parses the file with every combination before anything runs. Warnings go to stderr.
+ * Parses the scenario file with every combination of settings, before anything runs. Warnings go to
+ * stderr.
  * @throws InputErrors listing the errors in the file or, if it is valid, in the combinations
  */
 function readAll(
@@ -276,7 +277,10 @@ interface Verdict {
   readonly next: string;
 }
 
-/** @param again returns the command that repeats only the run with the given index */
+/**
+ * Summarizes whether the runs met their expectations.
+ * @param again returns the command that repeats only the run with the given index
+ */
 function summarizeRuns(runs: readonly ComparedRun[], again: (index: number) => string): Verdict {
   const results = runs.map(({ result }) => result);
   const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;

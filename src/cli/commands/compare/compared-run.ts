@@ -11,9 +11,9 @@ import { advance } from '../../workers/advance';
 import { startRun } from '../../workers/start-run';
 import type { RunEvaluation } from '../../../experiment/run-evaluator';
 
-/** Plain data, so that it can be sent between threads. */
+/** The metrics and check results of one run, as plain data that can be sent between threads. */
 export interface ComparedRun {
-  /** One for each of FIGURES. */
+  /** The value of each metric in `RUN_METRICS`, in the same order. */
   readonly figures: readonly (number | undefined)[];
   /** Send rate per node and second, by message kind. */
   readonly load: Readonly<Record<string, PerNodeSecond>>;
@@ -21,7 +21,7 @@ export interface ComparedRun {
   readonly latencyTicks: Latency | undefined;
   /** Fraction of operations that got a response, from 0 to 1; undefined if none completed. */
   readonly availability: number | undefined;
-  /** Undefined if the scenario has no expectations. */
+  /** Whether the run met its expectations; undefined if the scenario has none. */
   readonly result: RunEvaluation['result'] | undefined;
   /** Names of the checks whose result was not the expected one. */
   readonly unmet: readonly string[];

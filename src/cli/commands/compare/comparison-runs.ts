@@ -73,7 +73,7 @@ export const compareJob: WorkerJob<Comparison, RunResult> = {
 
 /**
  * Executes all runs. The results do not depend on the number of threads.
- * @throws InputErrors if a seed picks an invalid combination of values from the file's ranges
+ * @throws InputErrors if the values that a seed samples from the scenario's ranges conflict
  */
 export async function executeComparison(
   comparison: Comparison,

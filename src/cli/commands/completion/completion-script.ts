@@ -34,7 +34,10 @@ const DIRECTORY_OPTIONS: ReadonlySet<string> = new Set([
 /** The program names to register. Shells match them regardless of the path. */
 const PROGRAMS = 'Application ringsim';
 
-/** @param commands the first one is the default command */
+/**
+ * Generates the completion script for a shell.
+ * @param commands all commands, with the default command first
+ */
 export function completionScript(shell: CompletionShell, commands: readonly Command[]): string {
   return shell === 'bash' ? bashScript(commands) : zshScript(commands);
 }

@@ -6,7 +6,10 @@ import { COMPLETION_SHELLS, completionScript } from './completion-script';
 import { InputError } from '../../../common/input-error';
 import { PROGRAM } from '../../process/program-name';
 
-/** @param commands returns all commands, including this one, with the default command first */
+/**
+ * Creates the `completion` command.
+ * @param commands returns all commands, including this one, with the default command first
+ */
 export function createCompletionCommand(commands: () => readonly Command[]): Command {
   return command({
     name: 'completion',

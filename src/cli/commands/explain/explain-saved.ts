@@ -20,8 +20,8 @@ import { EVENTS_FILE, type SavedRunFile, FileLineReader } from '../../files/save
 import { formatVerdictLine } from '../../terminal/verdict-line';
 
 /**
- * True if the run can be explained by rerunning it. An edited run always can: it is meant to
- * differ.
+ * Whether a saved run can be explained by rerunning it. This is always true if the user edited the
+ * run, because the rerun is then expected to differ from the saved events.
  */
 export async function isReproducible(saved: SavedRun): Promise<boolean> {
   const edits = detectEdits(saved);
@@ -30,7 +30,10 @@ export async function isReproducible(saved: SavedRun): Promise<boolean> {
   return run.fingerprint === saved.fingerprint;
 }
 
-/** @throws InputError if the saved events cannot be read */
+/**
+ * Describes the event with the given id, using only the run's saved events.
+ * @throws InputError if the saved events cannot be read
+ */
 export function describeSavedEvent({ folder, saved }: SavedRunFile, id: number): string[] {
   const file = join(folder, EVENTS_FILE);
   const lines = new FileLineReader(file);

@@ -12,7 +12,7 @@ import { type Cell, type Column, formatTable } from '../../terminal/table';
 import { yieldToEventLoop, loadColors, printLine, Progress } from '../../terminal/terminal';
 
 /**
- * Returns the exit code: 0 if every log earned full points, otherwise 1.
+ * Grades the logs of all students. Returns exit code 0 if every log earned full points, otherwise 1.
  * @param given the scenario of all logs; undefined to detect it from each log
  * @param again returns the command that regrades a path
  */

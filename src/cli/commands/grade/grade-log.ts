@@ -115,7 +115,10 @@ async function printGraded(graded: GradedLog, replay: string): Promise<void> {
   printLine(`${verdict} Rerun: ${replay}`);
 }
 
-/** Returns the legend for missing lines, and notes on malformed or overlong lines in the log. */
+/**
+ * Returns the notes printed with a grade: a legend for the placeholders in expected log lines, and
+ * warnings about malformed or overlong lines.
+ */
 function formatNotes({ grade, outOfForm, tooLong }: GradedLog): string[] {
   const notes: string[] = [];
   if (grade.rows.some(({ missing }) => missing.count > 0)) {

@@ -148,7 +148,7 @@ export interface GradeFlags {
   readonly json: boolean;
 }
 
-/** One test of one scenario over all seeds. */
+/** The totals of one rubric test in one scenario, over all seeds. */
 interface TestTotals {
   readonly file: string;
   readonly scenario: string;

@@ -36,6 +36,7 @@ export interface GradedLog {
 type OnRead = (bytes: number) => Promise<void>;
 
 /**
+ * Grades one log file against the course's rubric.
  * @param given the log's scenario; undefined to detect it from the log
  * @throws InputError if the log cannot be read or its scenario cannot be detected
  */

@@ -3,11 +3,13 @@
 import type { LogLines } from '../../../course/grade/line-sample';
 import type { RubricRow } from '../../../course/grade/rubric-row';
 
-/** Explains the placeholders that stand for run-specific values in missing lines. */
+/**
+ * Explains the placeholders for run-specific values in the log lines that are reported as missing.
+ */
 export const PLACEHOLDER_LEGEND =
   'In missing lines, A is any node, t any tick, n any transID, k a key and v a value.';
 
-/** Returns indented lines to print below the name of the test. */
+/** Formats the reasons for a test's lost points as indented lines, to print below its name. */
 export function formatLostPoints({
   expected,
   found,

@@ -12,7 +12,10 @@ export interface PointSpread {
   readonly runs: number;
 }
 
-/** @param points the points of each run; must not be empty */
+/**
+ * Computes summary statistics of the points earned.
+ * @param points the points of each run; must not be empty
+ */
 export function computeSpread(points: readonly number[], of: number): PointSpread {
   const rising = [...points].sort((a, b) => a - b);
   return {

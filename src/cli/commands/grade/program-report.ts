@@ -47,6 +47,7 @@ export interface ProgramReport {
 }
 
 /**
+ * Summarizes the grades of all runs of a student's program.
  * @param logs temporary directory with the worst run's log for each scenario; it is moved so that
  * it survives cleanup
  */
@@ -133,7 +134,10 @@ const COLUMNS: readonly Column[] = [
   { head: 'pass rate', align: 'right' },
 ];
 
-/** @param part the assignment that the scenarios belong to */
+/**
+ * Prints the grades of a student's program.
+ * @param part the assignment that the scenarios belong to
+ */
 export async function printProgramReport(
   { scenarios, total }: ProgramReport,
   part: Part,

@@ -35,6 +35,7 @@ export class ScenarioRuns {
   private consecutiveTimeouts = 0;
 
   /**
+   * Creates an empty list of runs for one scenario.
    * @param name the base name of the scenario's file in `testcases`
    * @param logs directory in which the worst run's log is saved, in a subdirectory called `name`
    */

@@ -43,7 +43,8 @@ function listStudents(folder: string): Student[] {
     throw new InputError(folder, `cannot be read: ${describeSystemError(error, folder)}`);
   }
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
-  // A name that only contains a scenario name, such as `team-update`, may belong to a student.
+  // Decide whether the directory holds one student's logs or a whole class. A single partial match
+  // with a scenario name is not enough, because `team-update` may be a student's directory.
   const isOne =
     entries.some((entry) => !entry.isDirectory() && isLog(entry.name)) ||
     folders.some((name) => scenarioInFileName(name) === name.toLowerCase()) ||
@@ -64,7 +65,7 @@ function isOtherFile(entry: Dirent): boolean {
   return !entry.isDirectory() && !entry.isSymbolicLink() && !isLog(entry.name);
 }
 
-/** Excludes the course's stats.log and msgcount.log. */
+/** Whether a file is a log to grade: any `.log` file except stats.log and msgcount.log. */
 function isLog(name: string): boolean {
   return /\.log$/i.test(name) && !/(^|[^a-z])(stats|msgcount)([^a-z]|$)/i.test(name);
 }

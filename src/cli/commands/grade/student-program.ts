@@ -14,7 +14,10 @@ import {
   runInProcessGroup,
 } from '../../process/process-group';
 
-/** Generous limits: a typical run takes 0.1 s and logs at most 1 MB. */
+/**
+ * Resource limits for one run of a student's program. They are generous: a typical run takes 0.1 s
+ * and logs at most 1 MB.
+ */
 export const RUN_LIMITS: ProcessLimits = { seconds: 30, megabytes: 256 };
 const BUILD_LIMITS: ProcessLimits = { seconds: 600, megabytes: 256 };
 const ERRORS_SHOWN = 5;
@@ -29,7 +32,7 @@ const CODE_MAX = 128;
 const folders = new Set<string>();
 
 function removeDirectories(): void {
-  // Retry, because a process that was just killed may still have created a file.
+  // Retry the removal, because a process that was just killed may still be creating a file.
   for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   folders.clear();
 }
@@ -45,7 +48,7 @@ export interface ProgramRun {
 }
 
 export class StudentProgram {
-  /** Temporary directory for the copy and everything it produces. */
+  /** Temporary directory for the copy of the student's program and all of its output. */
   readonly folder: string;
   private readonly copy: string;
   private readonly errors: string;

@@ -32,7 +32,8 @@ interface AssignmentReport {
 }
 
 /**
- * If a scenario has several logs, the lowest score counts, so submitting extra logs gains nothing.
+ * Totals one student's grades. If a scenario has several logs, the lowest score counts, so
+ * submitting extra logs gains nothing.
  * @param isHandedIn whether to compute totals per assignment
  */
 export function buildStudentReport(

@@ -26,7 +26,7 @@ interface KvCommand {
   readonly describe: string;
   /** Matches the text after the command name, with one capture group per argument. */
   readonly argsPattern: RegExp;
-  /** Resolves with the output, or undefined to end the session. */
+  /** Runs the command. Resolves with its output, or with undefined to end the session. */
   readonly run: (
     send: SendRequest,
     ...argsPattern: readonly string[]
@@ -110,7 +110,7 @@ export class KvSession {
     private client: RespClient,
   ) {}
 
-  /** Rejects with ConnectionError if the node is unreachable. */
+  /** Opens a session with a node. Rejects with ConnectionError if the node is unreachable. */
   static async connect(server: Contact, access: ClientCredentials = {}): Promise<KvSession> {
     return new KvSession(server, access, await RespClient.connect(server, access));
   }

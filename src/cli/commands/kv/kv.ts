@@ -61,7 +61,7 @@ async function runRepl(session: KvSession): Promise<void> {
       yield line;
       terminal.prompt();
     }
-    // Ctrl-D leaves the cursor on the prompt line.
+    // Print a newline, because Ctrl-D leaves the cursor on the prompt line.
     print('\n');
   };
   await executeLines(session, lines());

@@ -100,7 +100,7 @@ function parseTick(flag: string, text: string | undefined): number | undefined {
   throw new InputError(flag, `invalid value ${JSON.stringify(text)}: expected a tick, such as 150`);
 }
 
-/** Returns exit code 0 even if no line matches. */
+/** Prints the log lines that match the filter. The exit code is 0 even if none match. */
 async function logCommand(path: string, filter: LogFilter, all: boolean): Promise<number> {
   const readable = new ReadableLog(filter, !all, await loadNodeColors());
   let text = '';

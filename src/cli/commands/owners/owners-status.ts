@@ -3,7 +3,7 @@
 export interface RingProblem {
   readonly problem: string;
   readonly fix: string;
-  /** The command that `fix` refers to, without the program name; may be empty. */
+  /** The command that applies the suggested fix, without the program name; may be empty. */
   readonly command: string;
 }
 
@@ -11,13 +11,16 @@ export interface OwnersStatus {
   /** Nodes that are up. */
   readonly members: readonly string[];
   readonly owners: readonly string[];
-  /** The current ring change, then the queued ones, in wire format: `node4 comes for node2`. */
+  /**
+   * The current ring change followed by the queued ones, in wire format. For example, `node4 comes
+   * for node2` means that node4 replaces node2.
+   */
   readonly changes: readonly string[];
   /** Nodes that are still receiving data for the current ring change. */
   readonly awaited: readonly string[];
   /** Force-removed owners whose token ranges are being restored. */
   readonly forceRemoving: readonly string[];
-  /** Empty if the node runs an older version. */
+  /** Problems with the ring that the node reports. Older server versions report none. */
   readonly problems: readonly RingProblem[];
   /** Whether a problem stops ring changes until a node returns or an operator acts. */
   readonly isBlocked: boolean;

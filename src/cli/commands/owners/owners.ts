@@ -34,7 +34,7 @@ interface OwnersSubcommand {
   readonly usage: string;
   /** The number of node IDs that the subcommand takes. */
   readonly nodes: number | 'one or more';
-  /** Whether it may lose data, and so needs confirmation. */
+  /** Whether the subcommand may lose data, and so needs confirmation. */
   readonly isForced?: boolean;
   readonly startMessage?: (...ids: string[]) => string;
   readonly isDone: (owners: readonly string[], ...ids: string[]) => boolean;

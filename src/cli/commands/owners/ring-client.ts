@@ -6,7 +6,7 @@ import { type ClientCredentials, RespClient } from '../../../server/client/resp-
 import type { Contact } from '../../../node/cluster/identity';
 import { type OwnersStatus, parseOwnersStatus } from './owners-status';
 
-/** The outcome of a ring change is not known yet. */
+/** Thrown when it is not yet known whether a requested ring change was accepted. */
 export class UndecidedError extends InputError {}
 
 export class RingClient {
@@ -19,7 +19,7 @@ export class RingClient {
     this.address = `${host}:${port}`;
   }
 
-  /** Rejects with ConnectionError if the node is unreachable. */
+  /** Connects to a node. Rejects with ConnectionError if the node is unreachable. */
   static async connect(server: Contact, access: ClientCredentials): Promise<RingClient> {
     return new RingClient(server, await RespClient.connect(server, access));
   }
@@ -29,14 +29,14 @@ export class RingClient {
   }
 
   /**
-   * Resolves once the owners accept the change. Rejects with UndecidedError if the outcome is
-   * unknown, or with InputError if the change is rejected.
+   * Requests a ring change and resolves once the ring owners accept it. Rejects with UndecidedError
+   * if the outcome is unknown, or with InputError if the change is rejected.
    */
   async startChange(change: string, ...ids: readonly string[]): Promise<void> {
     await this.send(change, ...ids);
   }
 
-  /** The warnings for a forced change, in paragraphs. Changes nothing. */
+  /** Performs a dry run of a forced ring change, and returns its warnings as paragraphs. */
   async plan(change: string, ...ids: readonly string[]): Promise<string[]> {
     return (await this.send(change, 'PLAN', ...ids)).split('\r\n');
   }

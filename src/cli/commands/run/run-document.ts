@@ -11,7 +11,9 @@ import type { OperationCounts } from '../../../analysis/measures/operation-count
 export interface RunDocument {
   /** The path of the scenario file, as given on the command line. */
   readonly file: string;
-  /** The values that the seed picked once per run from the file's ranges, keyed by field path. */
+  /**
+   * The values sampled once per run from the scenario's `low..high` ranges, keyed by field path.
+   */
   readonly drawn: Readonly<Record<string, string>>;
   /** The run's `scenario`, `seed`, `plan`, `counts`, `fingerprint` and `checkPoints`. */
   readonly run: RunRecord;

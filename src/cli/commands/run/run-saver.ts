@@ -46,6 +46,7 @@ export class RunSaver {
   private buffered = '';
 
   /**
+   * Opens the output files that the flags request.
    * @param folder the files in the run's output directory
    * @param inputs input files, which must not be overwritten
    */
@@ -114,7 +115,10 @@ export class RunSaver {
     return [line('written', `${kept} events at level ${level}${out}`), ...pages];
   }
 
-  /** Commits the events file and the page. The caller commits the run's output directory. */
+  /**
+   * Renames the events file and the HTML viewer into place. The caller does the same for the files
+   * in the run's output directory.
+   */
   commit(): void {
     this.eventsFile?.commit();
     this.pageFile?.commit();

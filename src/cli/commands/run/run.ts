@@ -212,7 +212,10 @@ export async function runCommand(flags: RunFlags): Promise<number> {
   return exitCodeOf(reports.map(({ result }) => result));
 }
 
-/** With several scenarios, each one gets a subdirectory named after it. */
+/**
+ * Chooses each scenario's output directory. With several scenarios, each gets a subdirectory named
+ * after it.
+ */
 function outputDirectories(scenarios: readonly ScenarioFile[], out: string): string[] {
   if (scenarios.length === 1) return [out];
   const taken = new Set<string>();
@@ -281,7 +284,7 @@ async function runOne(
   }
 }
 
-/** Runs a scenario in slices, writing its logs after each slice. */
+/** Runs a scenario in batches of events, writing its logs after each batch. */
 async function record(
   scenario: Scenario,
   seed: string,

@@ -23,7 +23,7 @@ interface IdleStepTally extends IdleStep {
 }
 
 export class SeedTally {
-  /** Keyed by file, index of the check, and whether the check is undecided. */
+  /** Tallies of unmet checks, keyed by file, index of the check, and whether it is undecided. */
   private readonly shortfalls = new Map<string, CheckTally>();
   private readonly idle = new Map<string, IdleStepTally>();
   /** Number of runs per file. */
@@ -51,7 +51,10 @@ export class SeedTally {
     return [...this.idle.values()];
   }
 
-  /** @param isBrief omit the commands and list only undecided checks, as `--quiet` does */
+  /**
+   * Formats the failed and undecided checks for printing.
+   * @param isBrief omit the commands and list only undecided checks, as `--quiet` does
+   */
   lines(isBrief: boolean): string[] {
     const all = [...this.shortfalls.values()];
     const open = all.filter(({ shortfall }) => shortfall.isUndecided);

@@ -23,7 +23,7 @@ interface SweepFlags {
   readonly json: boolean;
 }
 
-/** Returns the exit code. */
+/** Runs every scenario with every seed, prints a summary and returns the exit code. */
 export async function sweep(
   scenarios: readonly ScenarioFile[],
   seeds: readonly string[],

@@ -11,7 +11,10 @@ import { readLimited, readYamlBytes } from '../../../io/load-scenario';
 const SEARCH_FILE = 'search.json';
 const BYTES_MAX = 64 << 20;
 
-/** @param path a result file, or the directory that contains it */
+/**
+ * Returns the path of a search's result file.
+ * @param path a result file, or the directory that contains it
+ */
 export function resolveSearchFile(path: string): string {
   return path.endsWith('.json') ? path : join(path, SEARCH_FILE);
 }

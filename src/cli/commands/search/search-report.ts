@@ -61,7 +61,7 @@ export async function printSearch(
   const { search, found, missing } = report;
   const { runs, unknown, failures, goals } = found;
   const short = failures.reduce((sum, failure) => sum + failure.runs, 0);
-  // A goal that was never reached counts as a failure only once all seeds have run.
+  // A `sometimes` goal that no run reached is a failure only once all seeds have run.
   const isWhole = runs === countOf(search.seeds);
   const isMissed = isWhole && goals.some((goal) => goal.runs === 0);
   const results: RunEvaluation['result'][] = [];
@@ -180,8 +180,8 @@ async function shrinkFailure(
   { search: { protocol }, found, shrunk }: PrintableSearch,
 ): Promise<string | undefined> {
   if (shrunk === undefined || shrunk.signal.aborted) return undefined;
-  // The search adds the handler's context to a custom protocol's error, so recompute the failure as
-  // the shrinker sees it.
+  // With a custom protocol, the search's failure message also names the event being handled. Rerun
+  // the seed to get the message in the form that the shrinker compares.
   const failure = protocol === undefined ? { check, reason } : await findFailure(seeded);
   if (failure === undefined) return undefined;
   const place = found.failures.findIndex(({ seed }) => seed === number) + 1;

@@ -70,20 +70,22 @@ function withFaults(scenario: Scenario, seed: string, faults: FaultMode): Scenar
 }
 
 /**
+ * Runs and checks one seed of a search.
  * @param written the scenario without generated faults; the same object as `scenario` if there are
  * none
  */
 async function runSeed(scenario: Scenario, seed: string, written: Scenario): Promise<SeedResult> {
   try {
     const hasGeneratedFaults = scenario !== written;
-    // A custom protocol must run under the watchdog, so it cannot stop early at quiescence.
+    // A run with generated faults normally stops once the cluster is quiescent. A custom protocol
+    // runs to the end instead, because only a full run is guarded against infinite loops.
     const isWhole =
       !hasGeneratedFaults || customProtocolOf(scenario.cluster.membership) !== undefined;
     const judgement = isWhole
       ? (await runAndCheckSeed(scenario, seed, { hasFingerprint: false })).judgement
       : runUntilQuiescent(scenario, seed, written.durationTicks);
-    // Checks added by the fault generator may have nothing to verify, so only the file's own can be
-    // undecided.
+    // Checks added by the fault generator may have nothing to verify, so report only the scenario
+    // file's own checks as undecided.
     return seedResultOf(judgement, hasGeneratedFaults ? written.expect : undefined);
   } catch (error) {
     if (error instanceof SuspendedError) throw error;

@@ -160,7 +160,10 @@ function requireYamlScenario(words: readonly string[]): string {
   throw new InputError(file, 'search takes .yaml scenarios: use grade --seeds for .conf files');
 }
 
-/** @param shard for example `3/10`, the third of ten shards */
+/**
+ * Returns the seeds that belong to one shard of a search.
+ * @param shard for example `3/10`, the third of ten shards
+ */
 function selectShard({ first, last }: SeedRange, shard: string): SeedRange {
   const [, number, of] = /^([0-9]{1,6})\/([0-9]{1,6})$/.exec(shard) ?? [];
   const [k, n] = [Number(number), Number(of)];
@@ -186,7 +189,8 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
       'cannot be combined with --resume, which uses the scenario of the saved search',
     );
   const saved = readSearchFile(path);
-  // Version 0.2.0 generates the same faults for every scenario that it can read.
+  // Searches saved by version 0.2.0 can be resumed, because it generates the same faults as this
+  // version.
   if ([VERSION, '0.2.0'].includes(saved.search.ringsim)) return saved;
   const { ringsim } = saved.search;
   throw new InputError(

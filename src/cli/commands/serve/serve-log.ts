@@ -9,7 +9,7 @@ import type { WithIds } from '../../../server/admin/node-ids';
 import { describeRingRejection } from '../../../server/admin/ring-advice';
 import { print, printLine } from '../../terminal/terminal';
 
-/** `words` is the former name of `text`. */
+/** The values of `--log`. `words` is an older alias of `text`. */
 export const LOG_FORMATS = ['text', 'json', 'words'] as const;
 
 /** Rate limit for the "disk is full" message, which every rejected write would otherwise repeat. */
@@ -25,7 +25,10 @@ export class ServeLog {
     private readonly format: (typeof LOG_FORMATS)[number],
   ) {}
 
-  /** @param event machine-readable event name, included only in the JSON format */
+  /**
+   * Writes one log line.
+   * @param event machine-readable event name, included only in the JSON format
+   */
   write(event: string, text: string, fields: Fields = {}): void {
     const now = new Date();
     if (this.format === 'json') {
@@ -44,7 +47,7 @@ export class ServeLog {
     if (kind === 'diskFull') this.writeDiskFull(nodeEvents.plain(event));
     if (kind === 'startup') {
       const { step, text } = event as StartupEvent;
-      // The command reports a halt when the node has stopped.
+      // Do not log a halt here: `serve` reports it after the node has stopped.
       if (step !== 'halted') this.write(kind, text, { step });
     }
     const formatter = FORMATTERS.get(kind);

@@ -103,7 +103,10 @@ export const serve = command({
   },
 });
 
-/** For backward compatibility, an ID that ends in a number may contain any character. */
+/**
+ * Validates `--node-id`. For backward compatibility, an ID that ends in a number may contain any
+ * character.
+ */
 function requireNodeId(id: string): void {
   if (id.length <= 253 && /^[^\s\p{C}]+$|[1-9][0-9]*$/u.test(id)) return;
   throw new InputError(
@@ -145,7 +148,10 @@ async function loadMetrics(): Promise<ServeOptions['createMetrics']> {
   return () => new Metrics();
 }
 
-/** Starts before the node does, so that /healthz can report startup progress. */
+/**
+ * Starts the metrics HTTP server. It starts before the node, so that /healthz can report startup
+ * progress.
+ */
 async function startMetricsServer(text: string | undefined, node: () => Running | undefined) {
   if (text === undefined) return undefined;
   const { startHttpServer } = await import('../../../server/metrics/http-server.js');

@@ -42,6 +42,7 @@ export class ShrinkDirectory {
   }
 
   /**
+   * Writes all output files for a shrunk scenario.
    * @param seeded the shrunk scenario, which expects the failure, and the seed that triggers it
    * @param text the scenario as YAML
    * @returns the command that runs the scenario

@@ -27,7 +27,9 @@ import { flushSignals, TimeLimitError, withTimeLimit } from '../../workers/time-
 const DEFAULT_OUT = 'shrunk';
 /** A shrunk scenario with more lines than this is not printed. */
 const SHOWN_MAX = 60;
-/** A run of a custom protocol that takes longer is assumed to be in an infinite loop. */
+/**
+ * Time limit for one run with a custom protocol. A longer run is assumed to be in an infinite loop.
+ */
 const RUN_MAX_MS = 30_000;
 
 export const shrink = command({

@@ -64,7 +64,7 @@ export function readConf(file: string, bytes: Uint8Array, part?: Part): ReadScen
     const place = `${file}:${crud.line}:${crud.keyColumn}`;
     warnings.push(`${place}: CRUD_TEST is ignored in a membership run (--part store runs it)`);
   }
-  // Read the keys of both parts, so that an invalid value is reported whichever part runs.
+  // Read the settings of both assignments, so that an invalid value is reported whichever one runs.
   const nodes = reader.integer('MAX_NNB', 1, NODES_MAX);
   const membership = readMembership(reader, chosen === 'membership');
   const test = reader.oneOf('CRUD_TEST', COURSE_TESTS, chosen === 'store');

@@ -15,7 +15,7 @@ export interface Completion {
   readonly suggestions: readonly Suggestion[];
 }
 
-/** The schema context of a scalar. */
+/** What the schema allows at the position of a YAML scalar. */
 interface SchemaContext {
   /** The schemas that the scalar may match. For a key, those of the enclosing map. */
   readonly forms: readonly JsonSchema[];

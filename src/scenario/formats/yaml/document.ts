@@ -7,7 +7,10 @@ import type { Leaf, Path, Problem, Tree } from '../../schema/core/tree';
 
 export { isLeaf, type Path, type Problem, type Tree } from '../../schema/core/tree';
 
-/** These limits bound parsing time, since aliases can expand exponentially. */
+/**
+ * Limits on the depth and size of a file. They bound parsing time, since YAML aliases can expand
+ * exponentially.
+ */
 const DEPTH_MAX = 64;
 export const TOKENS_MAX = 250_000;
 export const VALUES_MAX = 125_000;

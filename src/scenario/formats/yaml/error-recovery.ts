@@ -9,7 +9,10 @@ import { isLeaf, type Leaf, type Path, type Problem, type Tree } from '../../sch
 
 type Fields = Record<string, Tree>;
 
-/** Placeholder for a value that must be a map. Later attempts add its missing keys. */
+/**
+ * Placeholder for an invalid value that must be a map. Later recovery attempts add its required
+ * keys.
+ */
 const EMPTY_MAP: Tree = Object.freeze({});
 const ATTEMPTS_MAX = 10;
 /** Recovery is skipped beyond this many problems, because its cost is quadratic. */
@@ -56,8 +59,8 @@ export function withPlaceholder(tree: Tree, problem: Problem): Tree {
 }
 
 /**
- * True if a problem may be only a side effect of recovering from another: it lies within the
- * replaced value, contains a removed key, or was inferred from either.
+ * Whether a validation problem may be only a side effect of recovering from another problem. That
+ * is so if it lies within the replaced value, contains a removed key, or was inferred from either.
  */
 export function isSideEffectOf({ path, basis }: Problem, recovered: Problem): boolean {
   const place = affectedPath(recovered);
@@ -84,7 +87,7 @@ function isWithin(path: Path, outer: Path): boolean {
 
 function nextPlaceholder(found: Tree, path: Path): Tree {
   if (isLeaf(found) && found.isStandIn === true) return EMPTY_MAP;
-  // No list in the schema requires more than two elements.
+  // A two-element placeholder list is enough: no list in the schema requires more.
   return found === EMPTY_MAP
     ? [placeholderLeaf([...path, 0]), placeholderLeaf([...path, 1])]
     : placeholderLeaf(path);

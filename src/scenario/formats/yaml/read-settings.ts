@@ -32,7 +32,10 @@ export type ClusterSettings = Pick<
 
 /** On a real node, a tick is one millisecond. */
 const TICK_MICROS = 1000;
-/** The cluster size is unknown, so settings that cannot exceed it are checked against this limit. */
+/**
+ * Assumed cluster size for validating settings such as the replica count, since a config file does
+ * not give the real size.
+ */
 const NODES_MAX = 1000;
 /** The shortest possible round trip: one tick each way. */
 const ROUND_TRIP_TICKS = 2;

@@ -44,7 +44,7 @@ export interface TreeSource {
 
 export interface ScenarioTemplate {
   /**
-   * Builds the scenario for a seed, which samples the ranges.
+   * Builds the scenario, using the seed to sample a value from each `low..high` range.
    * @throws InputErrors if the sampled values conflict
    */
   readonly scenarioFor: (seed: string) => Scenario;
@@ -54,7 +54,10 @@ export interface ScenarioTemplate {
   readonly warnings: readonly Problem[];
 }
 
-/** @throws InputErrors listing every problem, formatted by the source */
+/**
+ * Validates a parsed scenario file and returns a template that builds the scenario for any seed.
+ * @throws InputErrors listing every problem
+ */
 export function readTree(written: TreeSource): ScenarioTemplate {
   const source = { ...written, tree: withPreset(written.tree) };
   const schema = scenarioSchemaWith(source.protocols);
@@ -68,7 +71,7 @@ export function readTree(written: TreeSource): ScenarioTemplate {
     throw toInputErrors(source, [...problems, ...remaining]);
   }
   const document = read.data;
-  // Validate both extremes, since every sampled value lies between them.
+  // Validate with all ranges at their lower and upper ends, since every sampled value lies between.
   const least = buildOrThrow(source, document, LEAST);
   const most = buildOrThrow(source, document, MOST);
   const ends = [least.scenario.faults, most.scenario.faults] as const;
@@ -93,10 +96,13 @@ export function readTree(written: TreeSource): ScenarioTemplate {
   return { scenarioFor: (seed) => build(seed).scenario, drawnFor, warnings: least.warnings };
 }
 
-/** Keys of a repeating step that are sampled once per run rather than per occurrence. */
+/** Keys of a repeating fault step that are sampled once per run rather than on each repetition. */
 const ONCE_PER_RUN_KEYS: readonly unknown[] = ['from', 'to', 'times'];
 
-/** Attaches ranges to a repeating step, which samples them on each occurrence. */
+/**
+ * Attaches the `low..high` ranges to a repeating fault step, so that each repetition samples new
+ * values.
+ */
 function withOccurrenceRanges(step: FaultStep, least: FaultStep, most: FaultStep): FaultStep {
   if ('at' in step || ('when' in step && step.times === 1)) return step;
   const ranges = rangesBetween(least, most).filter(isPerOccurrence);
@@ -148,7 +154,10 @@ function valuesFor({ tick }: ScenarioDocument, chooser: Sampler): ValueResolver 
   return new ValueResolver(tick === undefined ? TICK_MICROS : tick.micros, chooser);
 }
 
-/** @param finish a final transformation, whose input errors are also reported against the source */
+/**
+ * Builds the scenario, or throws an error that lists the problems with their source locations.
+ * @param finish a final transformation, whose input errors are reported in the same way
+ */
 function buildOrThrow(
   source: TreeSource,
   document: ScenarioDocument,

@@ -14,7 +14,7 @@ export const YAML_BYTES_MAX = 1_048_576;
 
 export interface ScenarioFile {
   /**
-   * Builds the scenario for a seed, which samples the ranges.
+   * Builds the scenario, using the seed to sample a value from each `low..high` range.
    * @throws InputErrors if the sampled values conflict
    */
   readonly scenarioFor: (seed: string) => Scenario;

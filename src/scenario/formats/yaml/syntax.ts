@@ -33,7 +33,10 @@ export class BracketTracker {
   private readonly open: { readonly closing: string; readonly offset: number }[] = [];
   private isScalar = false;
 
-  /** @param lexeme the next token from the `yaml` package's lexer */
+  /**
+   * Updates the open brackets and quotes for one token.
+   * @param lexeme the next token from the `yaml` package's lexer
+   */
   add(lexeme: string, offset: number): void {
     const isText = this.isScalar;
     this.isScalar = lexeme === SCALAR;

@@ -19,8 +19,8 @@ import { formatDurationLiteral } from '../../parts/quantities';
 const LINE_MAX = 96;
 
 /**
- * Omits `rubric`, which only `.conf` files have. Writes defaults explicitly, so that the file keeps
- * its meaning if they change.
+ * Serializes a scenario to YAML. Defaults are written explicitly, so that the file keeps its
+ * meaning if they change. `rubric` is omitted, because only `.conf` files have one.
  */
 export function toYaml(scenario: Scenario): string {
   return stringifyFileObject(toFileObject(scenario));

@@ -1,4 +1,4 @@
-/** The container value kinds: maps and lists. */
+/** Declarations for the container types of scenario files: maps and lists. */
 
 import * as z from 'zod';
 import type { Path } from './tree';
@@ -127,7 +127,7 @@ export function buildKeys(
   return Object.fromEntries(built);
 }
 
-/** The inverse of `buildKeys`. */
+/** Converts `Scenario` fields back to the keys of a scenario file; the inverse of `buildKeys`. */
 export function writeKeys(keys: readonly MapKey[], built: object, inWords: TickFormatter): object {
   const values = built as Values;
   const written = keys.flatMap((key) => {

@@ -28,7 +28,7 @@ interface Limits extends KeyOptions {
 }
 
 interface TimeLimits extends Limits {
-  /** The default under `tick: course`, where ticks have no length. */
+  /** The default, in ticks, for scenarios that use the course's abstract ticks (`tick: course`). */
   readonly inCourse?: number;
 }
 
@@ -46,7 +46,7 @@ function parseRange<T>(
   return low === undefined || high === undefined ? undefined : { path, text, low, high, ...limits };
 }
 
-/** Placeholder for an invalid range. Its ends are NaN, so it violates no limit. */
+/** Returns a placeholder for an invalid range. Its ends are NaN, so it causes no further errors. */
 function placeholderRange<T>(of: T): (path: Path) => Ranged<T> {
   return (path) => ({ path, text: '', low: of, high: of, min: 0, max: TICKS_MAX });
 }
@@ -67,7 +67,7 @@ const RANGE_HINT = 'or a range such as';
 
 const SIGNED_TIMES = new RegExp(orRange(`-?${PATTERNS.time}`));
 
-/** The parts shared by all duration kinds. */
+/** Returns the parsing rules and limits that all duration types share. */
 function time({ min = 1, max = TICKS_MAX, inCourse, ...about }: TimeLimits) {
   return {
     unit: 'time',
@@ -361,7 +361,7 @@ export function onOff(description: string, about: KeyOptions = {}): ValueKind<'o
   return { ...plain, write, form: { ...(form as ScalarForm), shape: 'flag' } };
 }
 
-/** The parts shared by node and client addresses. */
+/** The parsing and formatting rules that node and client addresses share. */
 const addressKind = {
   unit: 'node',
   allowed: 'a node such as n3',
@@ -418,7 +418,10 @@ export function nodeOr<const W extends string>(
   });
 }
 
-/** Text that refers to something else. It keeps its path, to report a failed lookup. */
+/**
+ * A string that refers to something else, such as a step id. It keeps its path in the file, so that
+ * an unknown reference can be reported there.
+ */
 export function locatedText(description: string, about: KeyOptions = {}) {
   return scalarKind<Located<string>, string>(description, about, {
     allowed: 'a string',

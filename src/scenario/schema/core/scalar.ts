@@ -13,14 +13,14 @@ export interface ScalarKind<Read, Built> extends Pick<ValueKind<Read, Built>, 'b
   readonly unit?: string;
   readonly range?: string;
   readonly json: JsonSchemaKeywords;
-  /** Returns undefined for invalid text. */
+  /** Parses the scalar. Returns undefined if its text is invalid. */
   readonly read: (leaf: Leaf) => Read | undefined;
   /** Placeholder for an invalid value, so that validation can continue. Numbers use NaN. */
   readonly unknown: (path: Path) => Read;
   readonly hint?: (text: string) => string | undefined;
   /** Explains why text that is nearly valid was rejected, such as a missing unit. */
   readonly rule?: (text: string) => string | undefined;
-  /** Overrides the usual way to get the default, which is to parse the `default` option. */
+  /** Computes the default value. If absent, the `default` option is parsed instead. */
   readonly byDefault?: ValueKind<Read, Built>['byDefault'];
 }
 
@@ -100,10 +100,16 @@ export function keyAnnotations(description: string, about: KeyOptions, allowed?:
   };
 }
 
-/** Carries the JSON Schema `default` through zod, which drops it from schemas that transform. */
+/**
+ * A custom keyword that preserves the JSON Schema `default`, which zod drops from schemas that have
+ * a transform.
+ */
 export const LITERAL_DEFAULT = 'x-literal-default';
 
-/** Annotates a default that is a valid literal, not prose, so that editors can insert it. */
+/**
+ * Returns the schema annotation for a default that is a valid value rather than a description, so
+ * that editors can insert it.
+ */
 function literalDefault<Read, Built>(
   about: KeyOptions,
   { read, json }: ScalarKind<Read, Built>,

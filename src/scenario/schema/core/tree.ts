@@ -10,7 +10,7 @@ export type Path = readonly (string | number)[];
 export interface Leaf {
   (): string;
   readonly path: Path;
-  /** Marks a placeholder for an invalid value. Every scalar kind accepts it. */
+  /** Marks a placeholder for an invalid value. Every scalar type accepts it without an error. */
   readonly isStandIn?: true;
 }
 
@@ -18,7 +18,7 @@ export function isLeaf(value: unknown): value is Leaf {
   return typeof value === 'function';
 }
 
-/** `undefined` represents a key without a value. */
+/** A parsed value: a scalar, a list or a map. `undefined` represents a key without a value. */
 export type Tree = Leaf | readonly Tree[] | { readonly [key: string]: Tree } | undefined;
 
 /** A validation error or warning. */

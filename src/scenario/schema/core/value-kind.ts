@@ -66,7 +66,7 @@ export interface ValueKind<Read = unknown, Built = unknown> {
   build(found: Read, setting: BuildContext, path: Path): Built;
   /** Returns the value of an omitted key, or undefined if the key has no `default`. */
   byDefault(setting: BuildContext, path: Path): Built | undefined;
-  /** The inverse of `build`. */
+  /** Converts a `Scenario` field back to its scenario file form; the inverse of `build`. */
   write(built: Built, inWords: TickFormatter): unknown;
 }
 

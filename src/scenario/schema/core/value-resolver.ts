@@ -32,7 +32,10 @@ export interface Located<T> {
 
 /** Picks an integer or a real number from a range. */
 export interface Sampler {
-  /** @param name uniquely identifies the range */
+  /**
+   * Picks an integer from `low` to `high`.
+   * @param name uniquely identifies the range
+   */
   whole(name: string, low: number, high: number): number;
   between(name: string, low: number, high: number): number;
 }
@@ -60,7 +63,10 @@ function suffixText(path: Path): string {
   return path.map((part) => (typeof part === 'number' ? `[${part}]` : `.${part}`)).join('');
 }
 
-/** Limits suggestions per file, because the search is slow when there are many names. */
+/**
+ * Maximum number of spelling suggestions per file, because finding one is slow when there are many
+ * names.
+ */
 const HINTS_MAX = 50;
 
 /** The value sampled from a range. */
@@ -88,7 +94,10 @@ export class ValueResolver {
   readonly warnings: Problem[] = [];
   /** The sampled values, formatted with units. */
   readonly drawn: SampledValue[] = [];
-  /** Stream names of list elements by JSON-encoded path, and the number of uses of each name. */
+  /**
+   * The name of each list element's random number stream, keyed by its JSON-encoded path.
+   * `nameCounts` counts the uses of each name.
+   */
   private readonly names = new Map<string, string>();
   private readonly nameCounts = new Map<string, number>();
   private hints = 0;
@@ -99,8 +108,8 @@ export class ValueResolver {
   ) {}
 
   /**
-   * Names the random streams of a list element, so that its samples do not depend on its index.
-   * Repeated names get the suffix `, 2`, `, 3` and so on.
+   * Assigns a name to a list element, so that the values sampled inside it depend on that name and
+   * not on its index. Repeated names get the suffix `, 2`, `, 3` and so on.
    */
   name(path: Path, name: string): void {
     const named = `${formatKeyPath(path.slice(0, -1))}[${JSON.stringify(name)}`;
@@ -109,7 +118,10 @@ export class ValueResolver {
     this.names.set(JSON.stringify(path), count === 1 ? `${named}]` : `${named}, ${count}]`);
   }
 
-  /** @param basis the path of another value that the problem was inferred from */
+  /**
+   * Records a validation error at the given path.
+   * @param basis the path of another value that the problem was inferred from
+   */
   report(path: Path, text: string, basis?: Path): void {
     this.problems.push({ path, text, ...omitUndefined({ basis }) });
   }
@@ -245,8 +257,8 @@ export class ValueResolver {
   }
 
   /**
-   * Returns a range's stream name, such as `faults["crash at 5s"].crash.restartAfter`. Outside
-   * named list elements, this is the plain path.
+   * Returns the name of the random number stream for the range at a path, such as `faults["crash at
+   * 5s"].crash.restartAfter`. Outside named list elements, this is the plain path.
    */
   private streamNameOf(path: Path): string {
     for (let length = path.length; length > 0; length--) {

@@ -54,7 +54,7 @@ export function map<R extends Fields, O extends Fields>(
         const prefix = issue.input === undefined ? 'is missing: ' : '';
         return `${prefix}expected a map with the keys ${known.join(', ')}`;
       }
-      // One line per key; `problemsOf` splits them again.
+      // The message has one line per unknown key, which `problemsOf` splits into separate problems.
       const given = issue.input as Readonly<Record<string, Tree>>;
       return issue.keys.map((key) => unknown(key, given, known)).join('\n');
     },
@@ -102,7 +102,10 @@ function findMissingGroup(
   );
 }
 
-/** @param group the group that the key was probably meant to belong to */
+/**
+ * Returns the error message for an unknown key, with a suggestion or the list of valid keys.
+ * @param group the group that the key was probably meant to belong to
+ */
 export function describeUnknownKey(
   key: string,
   known: readonly string[],
@@ -115,7 +118,7 @@ export function describeUnknownKey(
   return `unknown ${what} ${quoteInput(key)}, ${hint}`;
 }
 
-/** Expresses the groups as JSON Schema constraints, for editors. */
+/** Expresses groups of mutually exclusive keys as JSON Schema constraints, for editors. */
 function exclusive(groups: readonly ExclusiveKeys[]): Record<string, unknown> {
   const rules = groups.map(({ keys, atLeast }) => {
     const each = keys.map((key) => ({ required: [key] }));

@@ -52,7 +52,7 @@ export const CLUSTER_KEYS = ['nodes', 'membership', ...Object.keys(commonKeys)];
 /** The keys that do not depend on the available membership protocols. */
 export const cluster = map('Nodes and their settings.', {}, commonKeys);
 
-/** The complete section, whose `membership` key accepts the given protocols. */
+/** Returns the complete `cluster` section, whose `membership` key accepts the given protocols. */
 export function clusterWith(protocols: Protocols) {
   return map(cluster.description, { nodes }, { membership: membership(protocols), ...commonKeys });
 }

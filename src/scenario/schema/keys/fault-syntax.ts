@@ -7,8 +7,9 @@ import { type KeyKinds, keysOf, map, schemasOf } from '../core/container-kinds';
 import { ONE_TARGET, TARGET_SHORTHANDS, TARGET_KEYS } from './target';
 
 /**
- * A fault action. In a `Scenario`, its subject (usually the target nodes) is stored under the
- * action's name, with its options as sibling fields.
+ * The file syntax of a fault action. An action has a subject, which is its main argument (usually
+ * the target nodes), and options. A `Scenario` stores the subject under the action's name and the
+ * options beside it.
  */
 export interface FaultSyntax extends FaultRequirements {
   readonly description: string;
@@ -18,7 +19,8 @@ export interface FaultSyntax extends FaultRequirements {
   readonly form: ValueForm;
   readonly schema: z.ZodType;
   /**
-   * The key that holds the subject. Absent if the subject's own keys are mixed with the options.
+   * The map key that holds the action's main argument. Absent if that argument's own keys appear
+   * directly beside the options.
    */
   readonly subjectKey?: string;
 }
@@ -50,7 +52,7 @@ export function nodeFault(
   };
 }
 
-/** An action whose subject is under a single key of its map. */
+/** Declares a fault action that is written as a map, with its main argument under one key. */
 export function keyedFault(
   description: string,
   subjectKey: string,
@@ -61,7 +63,7 @@ export function keyedFault(
   return { description, subject, subjectKey, options: keysOf(options, false), form, schema };
 }
 
-/** Like `keyedFault`, but the subject alone is also accepted as a shorthand. */
+/** Like `keyedFault`, but also accepts the main argument alone as a shorthand for the map. */
 export function keyedFaultWithShorthand(
   description: string,
   subjectKey: string,
@@ -74,7 +76,7 @@ export function keyedFaultWithShorthand(
   return { ...full, form: { ...full.form, shorthandType }, schema };
 }
 
-/** An action whose subject is a set of changed settings. */
+/** Declares a fault action whose argument is a map of settings to change. */
 export function settingsFault(
   description: string,
   changed: KeyKinds,
@@ -92,7 +94,7 @@ export function settingsFault(
   };
 }
 
-/** An action without options. */
+/** Declares a fault action that has one argument and no options. */
 export function simpleFault<Read>(
   subject: ValueKind<Read>,
   needs: FaultRequirements = {},

@@ -42,7 +42,10 @@ export const latencySchema = z.union([
   ),
 ]);
 
-/** `inCourse` is the default under `tick: course`, where ticks have no length. */
+/**
+ * Declares a latency setting. `inCourse` is its default, in ticks, for scenarios that use the
+ * course's abstract ticks (`tick: course`).
+ */
 export function latency(
   description: string,
   { inCourse, ...about }: KeyOptions & { readonly inCourse?: number } = {},

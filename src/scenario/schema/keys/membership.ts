@@ -135,7 +135,10 @@ function buildParameter(
   }
 }
 
-/** Under `tick: course`, a parameter's `inCourse` value replaces its default. */
+/**
+ * Returns the default of a duration parameter in ticks. With `tick: course`, this is the
+ * parameter's `inCourse` value if it has one.
+ */
 function defaultTicks(
   { inCourse }: Extract<Parameter, { kind: 'time' }>,
   byDefault: unknown,

@@ -7,7 +7,7 @@ import { count, duration, flag, size, word } from '../core/scalar-kinds';
 import { map } from '../core/container-kinds';
 
 const REPLICAS = { min: 1, max: REPLICAS_MAX };
-/** 1 TiB. */
+/** Upper bound of the store's memory limit setting: 1 TiB. */
 const MEMORY_BYTES_MAX = 0x100_0000_0000;
 
 const hints = map(
@@ -16,7 +16,8 @@ const hints = map(
   {
     window: duration(
       'Downtime after which a replica gets no new hints. Hints expire with `tombstoneGrace`.',
-      // In course ticks: twice the time that the course allows for stabilization.
+      // With `tick: course`, the default is twice the time that the course allows for
+      // re-replication.
       { default: '10s', inCourse: 100, field: 'windowTicks' },
     ),
     countTowardW: flag('Count hints toward `w`. Unsafe; see anomaly S11.', { default: false }),
@@ -35,7 +36,7 @@ const antiEntropy = map(
     ),
     every: duration('Interval between rounds, each with the next peer.', {
       default: '1s',
-      // In course ticks: the time to remove a failed node (TREMOVE).
+      // With `tick: course`, the default is the time to remove a failed node (TREMOVE).
       inCourse: 20,
       field: 'everyTicks',
     }),
@@ -116,7 +117,7 @@ const settings = map(
         "Estimated size of a node's records above which writes fail with `out of memory`. `serve` derives its default from the heap limit.",
         { max: MEMORY_BYTES_MAX, implicitDefault: 'no limit', field: 'maxMemoryBytes' },
       ),
-      // The default validator stops at 31 bits.
+      // Use a custom validator, because the default one accepts only 31-bit integers.
       form: { type: 'Size', shape: `whole(1, ${MEMORY_BYTES_MAX})` },
     },
     forgetUnheard: flag(

@@ -61,7 +61,8 @@ export const storage: typeof settings = {
     }
     rejectInapplicableKeys(found, setting, path);
     const built = settings.build(found, setting, path);
-    // Under `tick: course`, ticks have no length, so `cluster()` supplies the batch time.
+    // With `tick: course`, a default in milliseconds cannot be converted to ticks, so `cluster()`
+    // supplies the batch time.
     const usesDefaultBatchTime = found.fsync === 'batch' && found.batchTime === undefined;
     if (!usesDefaultBatchTime || values.tickMicros === undefined) return built;
     return { ...built, batchTicks: values.defaultTicks([...path, 'batchTime'], BATCH_TIME) };

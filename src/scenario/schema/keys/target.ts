@@ -60,7 +60,7 @@ const schema = z.union([...TARGET_SHORTHANDS, map({}, TARGET_KEYS, [ONE_TARGET])
 
 type ParsedTarget = z.output<typeof schema>;
 
-/** A target that may include clients. */
+/** Declares a fault target that may select clients as well as nodes. */
 export function target(
   description: string,
   about: KeyOptions = {},
@@ -76,7 +76,7 @@ export function target(
   };
 }
 
-/** A target that excludes clients. */
+/** Declares a fault target that may select only nodes, not clients. */
 export function nodeTarget(description: string): ValueKind<ParsedTarget, Target> {
   const hosts = target(description);
   return {
