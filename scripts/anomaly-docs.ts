@@ -1,4 +1,4 @@
-/** `docs/anomalies.md`, made from the runs of the pairs of `testcases/anomalies`. */
+/** Generates `docs/guides/anomalies.md` by running the scenarios in `testcases/anomalies`. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import type { RunRecord } from '../src/history/run';
 import { Expectations } from '../src/analysis/checks/expectations';
 import type { Verdict } from '../src/history/verdict';
 import { describeFault } from '../src/analysis/explain/format/describe-fault';
+import { formatTime } from '../src/common/time-format';
 import type { ResolvedFault } from '../src/scenario/model/fault-plan';
 import { nodeName } from '../src/node/address';
 import type { Scenario } from '../src/scenario/model/scenario';
@@ -16,116 +17,115 @@ import { anomaliesIn, type Anomaly } from './anomaly-files';
 import { RunDiagram } from './run-diagram';
 
 const SEED = '1';
-const REASON_MAX = 160;
-const CHANGES = ['link', 'partition', 'clock'];
+/** Fault steps that are listed above a diagram. The diagram itself shows crashes and restarts. */
+const LISTED_ACTIONS = ['link', 'partition', 'clock'];
 
-const HEAD = `# What goes wrong, and what mends it
+const INTRODUCTION = `# Anomalies
 
-Each of these is a pair of scenarios in \`testcases/anomalies/\` that differ in one setting. With the one value
-the check that is named fails, whatever the seed; with the other it never does. What is told here
-is made from the runs of seed ${SEED} (\`make docs\`): \`tick\` is a millisecond, a column is a node, and \`has v1\` is
-what a replica has for the key when it has done its part of an operation. To see more of any of them:
+This catalog shows the classic failures of Dynamo-style stores and gossip membership. Each entry is a pair of
+scenarios that differ in one \`cluster\` setting. The \`.fault.yaml\` scenario fails its check with every seed,
+and the \`.cure.yaml\` scenario passes:
 
 \`\`\`sh
-./Application run testcases/anomalies/S01-stale-read.cure.yaml --seeds 100
 ./Application explain testcases/anomalies/S01-stale-read.fault.yaml --check acknowledgedWritesSurvive
+./Application run testcases/anomalies/S01-stale-read.cure.yaml --seeds 100
 \`\`\`
+
+\`make docs\` generates this page from the runs with seed ${SEED}. Diagrams follow one key, and omit its creation
+with the value \`v0\` if the key is written again. They use this notation:
+
+| Mark | Meaning |
+| --- | --- |
+| \`update v1\`, \`read\` | The node starts to coordinate an operation |
+| \`=ok v1\`, \`=unknown\` | The result returned to the client |
+| \`has v1\` | The replica's value after it handled the request |
+| \`copy v1\`, \`hint v1\` | The node stores a value from another replica, or a hint |
+| \`ring 2\` | The node switches to this ring epoch |
+| \`/3\`, \`!3\` | A message to n3 is blocked or dropped |
+| \`..\` | More events at the same time |
 `;
 
-/** The text of docs/anomalies.md. */
+/** Returns the Markdown text of the anomalies guide. */
 export function anomalyDocs(anomalies: readonly Anomaly[]): string {
-  return [HEAD, ...anomalies.map(sectionOf)].join('\n');
+  return [INTRODUCTION, ...anomalies.map(formatSection)].join('\n');
 }
 
-function sectionOf({ name, fault, cure }: Anomaly): string {
-  const [number, ...words] = name.split('-');
-  const wrong = told(fault);
-  const right = told(cure);
-  const { setting, values } = settingOf(fault, cure);
+function formatSection({ name, fault, cure }: Anomaly): string {
+  const scenario = parseScenario(fault);
+  const { run, verdict } = runAndCheck(scenario);
+  if (verdict.verdict !== 'fail' || runAndCheck(parseScenario(cure)).verdict.verdict !== 'pass') {
+    throw new Error(`${name}: the fault scenario must fail and the cure scenario must pass`);
+  }
+  const diagram = new RunDiagram(verdict.evidence, scenario.tickMicros);
+  runScenario(scenario, SEED, [diagram]);
+  const { path, values } = changedSetting(fault, cure);
+  const [id] = name.split('-');
+  // The first comment line of a cure only names the fault scenario.
+  const [, ...fix] = headerComment(cure);
   return [
-    `## ${number}: ${words.join(' ')}`,
+    `## ${id}: ${scenario.name.replace(/^./, (letter) => letter.toUpperCase())}`,
     '',
-    commentOf(fault),
+    ...headerComment(fault),
     '',
-    `With \`${setting}: ${values[0]}\`: ${inWords(wrong.verdict)}`,
+    `\`testcases/anomalies/${name}.fault.yaml\` fails \`${verdict.check}\`:`,
     '',
     '```text',
-    ...changesOf(wrong.run),
-    ...wrong.diagram,
+    ...listFaults(run, scenario.tickMicros),
+    ...(diagram.lines() ?? verdict.reason.split('; ', 1)),
     '```',
     '',
-    `Mended by \`${setting}: ${values[1]}\`. ${cureOf(cure)}`,
-    '',
-    `So ${inWords(right.verdict)}`,
-    '',
-    `To see both runs: \`testcases/anomalies/${name}.fault.yaml\`, \`testcases/anomalies/${name}.cure.yaml\`.`,
+    `**Fix:** change \`${path}\` from \`${values[0]}\` to \`${values[1]}\`.`,
+    ...fix,
     '',
   ].join('\n');
 }
 
-function told(text: string): { verdict: Verdict; run: RunRecord; diagram: readonly string[] } {
-  const scenario = scenarioOf(text);
+/** Runs a scenario and returns the result of its first check. */
+function runAndCheck(scenario: Scenario): { run: RunRecord; verdict: Verdict } {
   const expectations = new Expectations(scenario);
   const run = runScenario(scenario, SEED, expectations.sinks);
-  const { verdict } = expectations.finish(run)[0]!;
-  const drawing = new RunDiagram(verdict.evidence);
-  runScenario(scenario, SEED, [drawing]);
-  return { verdict, run, diagram: drawing.lines() };
+  return { run, verdict: expectations.finish(run)[0]!.verdict };
 }
 
-function scenarioOf(text: string): Scenario {
+function parseScenario(text: string): Scenario {
   return readYaml('anomaly.yaml', new TextEncoder().encode(text)).scenarioFor(SEED);
 }
 
-function inWords({ check, verdict, reason }: Verdict): string {
-  const [first = ''] = reason.split('; ');
-  const told = first.length > REASON_MAX ? `${first.slice(0, REASON_MAX)} ...` : `${first}.`;
-  return `\`${check}\` ${verdict === 'pass' ? 'holds' : 'fails'}: ${told}`;
-}
-
-/** What the plan did to links, clocks and the ring; who came and went is in the diagram. */
-function changesOf({ plan: { faults } }: RunRecord): string[] {
+/** Lists the network, clock and ring steps of a run, followed by a blank line. */
+function listFaults({ plan: { faults } }: RunRecord, tickMicros: number | undefined): string[] {
   const lines = faults.flatMap((step) => {
-    const what = CHANGES.some((action) => action in step) ? describeFault(step) : moveInWords(step);
-    const healed = faults.find((other) => 'heal' in other && other.heal === step.id);
-    const until = healed === undefined ? '' : `, until tick ${healed.at}`;
-    return what === '' ? [] : [`tick ${step.at}: ${what}${until}`];
+    const description = LISTED_ACTIONS.some((action) => action in step)
+      ? describeFault(step, tickMicros)
+      : describeRingChange(step);
+    if (description === '') return [];
+    const heal = faults.find((other) => 'heal' in other && other.heal === step.id);
+    const end = heal === undefined ? '' : ` to ${formatTime(heal.at, tickMicros)}`;
+    return [`${formatTime(step.at, tickMicros)}${end}: ${description}`];
   });
   return lines.length === 0 ? [] : [...lines, ''];
 }
 
-function moveInWords(step: ResolvedFault): string {
-  if ('addOwner' in step) {
-    const place = step.replaces === undefined ? '' : `, in the place of ${nodeName(step.replaces)}`;
-    return `${nodeName(step.addOwner)} is to be on the ring${place}`;
-  }
-  return '';
+function describeRingChange(step: ResolvedFault): string {
+  if (!('addOwner' in step)) return '';
+  const replacing = step.replaces === undefined ? '' : `, replacing ${nodeName(step.replaces)}`;
+  return `${nodeName(step.addOwner)} starts to join the ring${replacing}`;
 }
 
-/** The comment at the beginning of a file, after the line for editors. */
-function commentOf(text: string): string {
+/** Returns the lines of a scenario's opening comment, without the schema directive. */
+function headerComment(text: string): string[] {
   const lines = text.split('\n').slice(1);
   const end = lines.findIndex((line) => !line.startsWith('#'));
-  return lines
-    .slice(0, end)
-    .map((line) => line.slice(2))
-    .join('\n');
+  return lines.slice(0, end).map((line) => line.slice(2));
 }
 
-/** What is different in a cure, without whose cure it is. */
-function cureOf(text: string): string {
-  const [first = '', ...rest] = commentOf(text).replace(/^As \S+\.fault\.yaml, but\s/, '');
-  return first.toUpperCase() + rest.join('');
-}
-
-/** What two files differ in, but for their names. */
-function settingOf(fault: string, cure: string): { setting: string; values: [string, string] } {
-  const different = differences({ ...parse(fault), name: '' }, { ...parse(cure), name: '' }, []);
-  const { path, values } = different[0]!;
-  const shown = values.map((value) =>
-    JSON.stringify(value).replaceAll('"', '').replaceAll(',', ', '),
-  ) as [string, string];
-  return { setting: path.join('.'), values: shown };
+/** Returns the `cluster` setting in which two scenario files differ, with both values. */
+function changedSetting(fault: string, cure: string): { path: string; values: string[] } {
+  const clusterOf = (text: string) => (parse(text) as { readonly cluster: unknown }).cluster;
+  const { path, values } = differences(clusterOf(fault), clusterOf(cure), [])[0]!;
+  return {
+    path: path.join('.'),
+    values: values.map((value) => JSON.stringify(value).replaceAll('"', '').replaceAll(',', ', ')),
+  };
 }
 
 function differences(a: unknown, b: unknown, path: readonly string[]): Difference[] {
@@ -143,9 +143,8 @@ interface Difference {
   readonly values: readonly [unknown, unknown];
 }
 
-/** Writes it into the folder above. */
 if (require.main === module) {
-  const top = join(__dirname, '..');
-  const anomalies = anomaliesIn(join(top, 'testcases', 'anomalies'));
-  writeFileSync(join(top, 'docs', 'anomalies.md'), anomalyDocs(anomalies));
+  const root = join(__dirname, '..');
+  const anomalies = anomaliesIn(join(root, 'testcases', 'anomalies'));
+  writeFileSync(join(root, 'docs', 'guides', 'anomalies.md'), anomalyDocs(anomalies));
 }

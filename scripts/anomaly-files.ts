@@ -1,17 +1,16 @@
-/** The pairs of `testcases/anomalies`: what goes wrong, and the one setting that mends it. */
+/** Loads the scenario pairs in `testcases/anomalies`. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** A scenario with the fault, and one without. */
+/** The text of a failing scenario and of a passing one that differs from it in one setting. */
 export interface Anomaly {
-  /** What the names of its files begin with. */
+  /** Common prefix of the two file names, such as `S01-stale-read`. */
   readonly name: string;
   readonly fault: string;
   readonly cure: string;
 }
 
-/** @param folder of the pairs */
 export function anomaliesIn(folder: string): Anomaly[] {
   return readdirSync(folder)
     .filter((file) => file.endsWith('.fault.yaml'))

@@ -1,6 +1,6 @@
 /**
- * The space-time diagram of a whole run: what clients asked for and were told, what replicas had, who came,
- * went and was taken out. `explain` draws how it came to one event; this is the story around it.
+ * Draws the history of one key as a space-time diagram: client operations, replica values, crashes
+ * and ring changes. In contrast, `explain` draws only the causes of one event.
  */
 
 import { renderDiagram } from '../src/analysis/explain/format/diagram';
@@ -15,9 +15,8 @@ import { DROP_REASONS, type EventSink, type EventView } from '../src/node/events
 
 type Weight = DiagramMark['weight'];
 
-/** What events of the store, the ring and membership tell, as far as it is drawn. */
-interface Told {
-  readonly member: number;
+/** The fields of store and ring events that the diagram uses. */
+interface EventData {
   readonly client: number;
   readonly request: number;
   readonly operation: OperationName;
@@ -29,138 +28,148 @@ interface Told {
   readonly to: number;
 }
 
-/** A mark whose text is made when it is known what was written under which version. */
-interface Noted {
+/** A mark whose text is computed after the run, when the value of every version is known. */
+interface PendingMark {
   readonly id: number;
   readonly time: number;
   readonly node: string;
   readonly key: string | undefined;
   readonly request: string | undefined;
+  readonly operation: OperationName | undefined;
   readonly weight: Weight;
   readonly text: () => string;
 }
 
-/** What was written under a version. */
-interface Written {
+interface WrittenValue {
   readonly key: string;
   readonly value: string;
   readonly version: Version;
 }
 
-const OF_LIFE = ['started', 'crashed', 'stopped', 'paused', 'resumed'];
-/** Signs of membership, and how much they matter. */
-const OF_MEMBERS: Readonly<Record<string, readonly [sign: string, weight: Weight]>> = {
-  removed: ['-', 2],
-  returned: ['+', 1],
-  joined: ['+', 1],
-  suspected: ['?', 1],
-  aliveAgain: ['+', 1],
-};
-const OF_OPERATIONS = ['invoked', 'served', 'completed'];
-/** What becomes of a key. */
-const OF_KEYS: Readonly<Record<string, (told: Told, named: () => string) => string>> = {
+const LIFECYCLE_EVENTS = ['started', 'crashed', 'stopped', 'paused', 'resumed'];
+const OPERATION_EVENTS = ['invoked', 'served', 'completed'];
+/** Labels for events that concern one key. */
+const KEY_LABELS: Readonly<Record<string, (data: EventData, named: () => string) => string>> = {
   copied: (_, named) => `copy ${named()}`,
-  repairing: ({ to }) => `mends n${to}`,
-  purged: () => 'forgets it',
-  handedOff: () => 'gives it up',
+  repairing: ({ to }) => `repair n${to}`,
+  purged: () => 'purge',
+  handedOff: () => 'hand off',
   hinted: (_, named) => `hint ${named()}`,
-  hintDelivered: () => 'gives hint',
-  hintExpired: () => 'drops hint',
+  hintDelivered: () => 'hint sent',
+  hintExpired: () => 'hint expired',
 };
-const OF_NODES: Readonly<Record<string, (told: Told) => string>> = {
+const NODE_LABELS: Readonly<Record<string, (data: EventData) => string>> = {
   ringChanged: ({ epoch }) => `ring ${epoch}`,
   rebuilt: () => 'rebuilt',
   tornTail: () => 'torn tail',
   storageDamaged: () => 'damaged',
   snapshotBegun: () => 'snapshot',
 };
-/** Messages whose loss is part of a story. */
-const TOLD_TYPES = ['replicaRequest', 'replicaReply'];
-/** More nodes than that are not all drawn. */
-const NODES_MAX = 8;
+/** Message types whose loss is drawn. */
+const DRAWN_MESSAGE_TYPES = ['replicaRequest', 'replicaReply'];
 
 export class RunDiagram implements EventSink {
   readonly kinds = [
-    ...OF_LIFE,
-    ...Object.keys(OF_MEMBERS),
-    ...OF_OPERATIONS,
+    ...LIFECYCLE_EVENTS,
+    ...OPERATION_EVENTS,
     'dropped',
-    ...Object.keys(OF_KEYS),
-    ...Object.keys(OF_NODES),
+    ...Object.keys(KEY_LABELS),
+    ...Object.keys(NODE_LABELS),
   ];
-  private readonly noted: Noted[] = [];
-  private readonly lives: { node: string; time: number; kind: string }[] = [];
-  private readonly written: Written[] = [];
+  private readonly marks: PendingMark[] = [];
+  private readonly lifecycle: { node: string; time: number; kind: string }[] = [];
+  private readonly written: WrittenValue[] = [];
 
-  /** @param evidence the ids of the events that show what is wrong, the first of them first */
-  constructor(private readonly evidence: readonly number[]) {}
+  /** @param evidence ids of the events that show the failure, most important first */
+  constructor(
+    private readonly evidence: readonly number[],
+    private readonly tickMicros: number | undefined,
+  ) {}
 
   on(event: EventView): void {
     const { kind, time, node } = event;
-    const told = event.data as Told;
-    if (OF_LIFE.includes(kind)) {
-      this.lives.push({ node: nodeName(node), time, kind });
-      // That all nodes start is no news.
-      this.note(event, kind === 'started' && event.a === 1 ? 1 : 2, () => LIFECYCLE_LABELS[kind]!);
+    const data = event.data as EventData;
+    if (LIFECYCLE_EVENTS.includes(kind)) {
+      this.lifecycle.push({ node: nodeName(node), time, kind });
+      // A first boot is routine.
+      this.addMark(
+        event,
+        kind === 'started' && event.a === 1 ? 1 : 2,
+        () => LIFECYCLE_LABELS[kind]!,
+      );
     } else if (kind === 'dropped') this.onDropped(event);
-    else if (kind in OF_MEMBERS) {
-      const [sign, weight] = OF_MEMBERS[kind]!;
-      this.note(event, weight, () => `${sign}${told.member}`);
-    } else if (kind in OF_NODES) this.note(event, 3, () => OF_NODES[kind]!(told));
-    else if (kind in OF_KEYS) {
-      this.note(event, 3, () => OF_KEYS[kind]!(told, () => this.nameOf(told.version)), told);
-    } else this.onOperation(event, told);
+    else if (kind in NODE_LABELS) this.addMark(event, 3, () => NODE_LABELS[kind]!(data));
+    else if (kind in KEY_LABELS) {
+      this.addMark(event, 3, () => KEY_LABELS[kind]!(data, () => this.nameOf(data.version)), data);
+    } else this.onOperation(event, data);
   }
 
-  /** The lines of the diagram, once the run has ended. */
-  lines(): string[] {
+  /**
+   * Renders the diagram without a legend. Call this after the run has ended.
+   * @returns undefined if the failure does not concern a key
+   */
+  lines(): string[] | undefined {
     const shown = this.evidence.slice(0, 2);
-    const points = this.noted.filter(({ id }) => shown.includes(id));
-    const keys = points.flatMap(({ key }) => key ?? []);
-    const isOfStore = keys.length > 0;
-    const end = isOfStore ? Math.max(...points.map(({ time }) => time)) : Infinity;
-    const marks = this.noted
-      .filter(({ time }) => time <= end)
-      .filter(({ key }) => key === undefined || !isOfStore || key === keys[0])
-      .map((noted) => ({ ...noted, text: noted.text(), weight: weightOf(noted, points) }));
-    return renderDiagram({
-      nodes: nodesOf(marks),
+    const points = this.marks.filter(({ id }) => shown.includes(id));
+    const [failedKey] = points.flatMap(({ key }) => key ?? []);
+    if (failedKey === undefined) return undefined;
+    const end = Math.max(...points.map(({ time }) => time));
+    const isOverwritten = this.written.filter(({ key }) => key === failedKey).length > 1;
+    const marks = this.marks
+      .filter(({ time, key }) => time <= end && (key === undefined || key === failedKey))
+      .map((mark) => {
+        const isSetup = isOverwritten && mark.operation === 'create';
+        const weight: Weight = isEvidence(mark, points) ? 4 : isSetup ? 1 : mark.weight;
+        return { ...mark, text: mark.text(), weight };
+      })
+      .filter(({ weight }) => weight > 1);
+    const [header = '', ...rows] = renderDiagram({
+      nodes: [...new Set(marks.map(({ node }) => node))],
       marks,
       stateAt: (node, time) => this.columnAt(node, time),
+      tickMicros: this.tickMicros,
     });
+    const timed = rows.filter((row) => /^[\d.]+ m?s /.test(row));
+    const omitted = /\d+ rows? omitted/.exec(rows.at(-1) ?? '') ?? [];
+    return [header, ...timed, ...omitted];
   }
 
-  private onOperation(event: EventView, told: Told): void {
-    const { operation, value, outcome, version } = told;
-    // Clients have many: those count that are in evidence.
-    const weight = told.client === 0 ? 3 : 1;
+  private onOperation(event: EventView, data: EventData): void {
+    const { operation, value, outcome, version } = data;
+    // Workload clients run many operations, so theirs are routine unless they are evidence.
+    const weight = data.client === 0 ? 3 : 1;
     const isRead = operation === 'read';
     const isWrite = !isRead && operation !== 'delete';
     if (event.kind === 'invoked') {
-      this.note(event, weight, () => (isWrite ? `${operation} ${value}` : operation), told);
+      this.addMark(event, weight, () => (isWrite ? `${operation} ${value}` : operation), data);
     } else if (event.kind === 'served') {
       const has = () => `has ${this.nameOf(version, value)}`;
-      this.note(event, weight, isRead || outcome === 'ok' ? has : () => 'refuses', told);
+      this.addMark(event, weight, isRead || outcome === 'ok' ? has : () => 'rejects', data);
     } else {
-      if (!isRead) this.keep(told, isWrite ? value : 'deleted');
-      const isTold = outcome === 'ok' && operation !== 'delete';
-      this.note(event, weight, () => `=${outcome}${isTold ? ` ${value}` : ''}`, told);
+      if (!isRead) this.recordWrite(data, isWrite ? value : 'deleted');
+      const hasValue = outcome === 'ok' && operation !== 'delete';
+      this.addMark(event, weight, () => `=${outcome}${hasValue ? ` ${value}` : ''}`, data);
     }
   }
 
-  /** A message that found nobody, or was cut off. */
   private onDropped(event: EventView): void {
-    if (!TOLD_TYPES.includes(messageTypeOf(event))) return;
+    if (!DRAWN_MESSAGE_TYPES.includes(messageTypeOf(event))) return;
     const text = `${DROP_REASONS[event.b] === 'cut' ? '/' : '!'}${event.a}`;
-    this.note(event, 3, () => text);
+    this.addMark(event, 3, () => text);
   }
 
-  private note({ id, time, node }: EventView, weight: Weight, text: () => string, of?: Told): void {
-    const request = of?.request === undefined ? undefined : `${of.client} ${of.request}`;
-    this.noted.push({ id, time, node: nodeName(node), key: of?.key, request, weight, text });
+  private addMark(
+    { id, time, node }: EventView,
+    weight: Weight,
+    text: () => string,
+    data?: EventData,
+  ): void {
+    const request = data?.request === undefined ? undefined : `${data.client} ${data.request}`;
+    const { key, operation } = data ?? {};
+    this.marks.push({ id, time, node: nodeName(node), key, request, operation, weight, text });
   }
 
-  private keep({ key, version }: Told, value: string): void {
+  private recordWrite({ key, version }: EventData, value: string): void {
     const isKnown = this.written.some((known) => compareVersions(known.version, version) === 0);
     if (!isKnown && compareVersions(version, NO_VERSION) !== 0) {
       this.written.push({ key, value, version });
@@ -168,13 +177,13 @@ export class RunDiagram implements EventSink {
   }
 
   /**
-   * What a version is called: its value, with a number where that was written more than once.
-   * @param otherwise of a version that no coordinator has told of
+   * Names a version by its value, and numbers it if the same value was written more than once.
+   * @param fallback name of a version that no coordinator has reported
    */
-  private nameOf(version: Version, otherwise = 'it'): string {
+  private nameOf(version: Version, fallback = 'value'): string {
     if (compareVersions(version, NO_VERSION) === 0) return 'none';
     const known = this.written.find((one) => compareVersions(one.version, version) === 0);
-    if (known === undefined) return otherwise;
+    if (known === undefined) return fallback;
     const { key, value } = known;
     const before = this.written.filter((one) => {
       return one.key === key && one.value === value && compareVersions(one.version, version) < 0;
@@ -182,26 +191,17 @@ export class RunDiagram implements EventSink {
     return before.length === 0 ? value : `${value} (${before.length + 1})`;
   }
 
-  /** `|` for a node that is up, `:` for one that is paused. */
+  /** Returns `|` for a node that is up, `:` if it is paused, and nothing if it is down. */
   private columnAt(node: string, time: number): string {
-    const life = this.lives.filter((one) => one.node === node && one.time <= time).at(-1)?.kind;
-    if (life === undefined || life === 'crashed' || life === 'stopped') return '';
-    return life === 'paused' ? ':' : '|';
+    const state = this.lifecycle
+      .filter((one) => one.node === node && one.time <= time)
+      .at(-1)?.kind;
+    if (state === undefined || state === 'crashed' || state === 'stopped') return '';
+    return state === 'paused' ? ':' : '|';
   }
 }
 
-/** The operations that show the mistake are always drawn. */
-function weightOf({ request, weight }: Noted, points: readonly Noted[]): Weight {
-  const isOfThem = request !== undefined && points.some((point) => point.request === request);
-  return isOfThem ? 4 : weight;
-}
-
-/** All nodes or, of many, those with the most to tell. */
-function nodesOf(marks: readonly DiagramMark[]): string[] {
-  const nodes = [...new Set(marks.map(({ node }) => node))];
-  if (nodes.length <= NODES_MAX) return nodes;
-  const told = (node: string) =>
-    marks.filter((mark) => mark.node === node && mark.weight > 1).length;
-  const telling = nodes.filter((node) => told(node) > 0);
-  return telling.sort((a, b) => told(b) - told(a));
+/** Returns whether a mark belongs to one of the operations that show the failure. */
+function isEvidence({ request }: PendingMark, points: readonly PendingMark[]): boolean {
+  return request !== undefined && points.some((point) => point.request === request);
 }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Links hold five messages at a time; one more is dropped, the newest. Slow links are soon full.
-name: links are narrow
+# Each link holds at most five messages in flight and drops any further ones.
+name: links have limited capacity
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
 network: { latency: 30ms, linkCapacity: 5 }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Nodes come and go: one leaves every ten seconds and others join, while clients go on. The ring
-# follows the views, so that the keys of a node that left go to the next.
+# A node joins or leaves every 10 s under client load. The ring follows the membership views, so the
+# keys of a departed node move to its successors.
 name: nodes join and leave
 duration: 90s
 cluster: { nodes: 8, later: [n6, n7, n8], ring: auto, replication: { n: 3, r: 2, w: 2 } }

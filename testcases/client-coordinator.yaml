@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Clients coordinate their operations themselves, by a ring that they were told once. While a fifth node comes
-# to the ring, and another goes, replicas refuse what was asked by an older ring; the client compares rings
-# with whoever refused, and asks again.
-name: smart clients follow a ring that moves
+# Clients coordinate their own operations with a cached ring. When n5 joins and n2 leaves, replicas
+# reject requests that use an outdated ring. The client then fetches the new ring and retries.
+name: smart clients follow ring changes
 duration: 60s
 cluster:
   nodes: 5

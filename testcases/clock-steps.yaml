@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Wall clocks are wrong: one steps back, one ahead, one runs fast. Timers go by another clock, so
-# that nobody is removed. Writes carry wall-clock times: `ahead` makes later ones of others older.
+# One wall clock steps back, one steps forward and one runs fast. Timers use the monotonic clock, so
+# no node is removed. Write timestamps use the wall clock, so after the step `ahead`, writes through
+# n3 can supersede later writes.
 name: clocks step and drift
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }

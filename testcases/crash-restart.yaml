@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# A crash shorter than the failure time: the node comes up with what it had stored, nobody removes
-# it for good, and no acknowledged write is lost.
-name: a node crashes and comes back with its disk
+# A node crashes and restarts with its data before the failure timeout expires. No acknowledged
+# write is lost.
+name: a node crashes and restarts with its data
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
 network: { latency: 1ms..5ms }

@@ -1,9 +1,8 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# What failure detectors are for: of 32 nodes three crash, at instants that the seed draws, while one
-# message in a hundred is lost; later one node gets all its mail 8 s late for a minute and takes the
-# others for slow. To compare detectors:
+# A benchmark for failure detectors. Three of 32 nodes crash under 1% message loss. Later, n9
+# receives every message 8 s late for one minute. To compare detectors:
 #   ./Application compare testcases/detectors.yaml --vary cluster.membership=heartbeat,swim,lifeguard,phi
-name: three nodes crash, one hears everything late
+name: three nodes crash and one is slow
 duration: 180s
 cluster: { nodes: 32, membership: heartbeat }
 network: { latency: 1ms..5ms, loss: 1% }

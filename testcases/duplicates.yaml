@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Messages come twice and in any order: handlers stand both, and no write is made twice.
-name: messages come twice, and late ones overtake
+# The network duplicates and reorders messages. Handlers are idempotent, so no write is applied
+# twice.
+name: messages are duplicated and reordered
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
 network:

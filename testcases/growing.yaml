@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# A cluster is founded by one node and grows to five, while clients write, nodes crash and messages are lost. With two
-# owners both have to answer; from three on one may be down.
+# A cluster grows from one node to five during writes, crashes and message loss. With two owners,
+# both must respond. With three or more, one can be down.
 name: a cluster grows from one node
 duration: 90s
 cluster:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# One message in ten is lost, all the time. Gossip is made for that, and clients ask again.
+# The network loses 10% of all messages. Gossip tolerates this rate, and clients retry.
 name: one message in ten is lost
 duration: 60s
 cluster: { nodes: 10, replication: { n: 3, r: 2, w: 2 } }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Two of five nodes are cut off from the others, which go on without them, and come back.
+# A partition separates two of five nodes for 15 s. The majority keeps serving, and the views
+# converge after the partition heals.
 name: a minority is cut off and heals
 duration: 60s
 cluster: { nodes: 5, membership: heartbeat, replication: { n: 3, r: 2, w: 2 } }

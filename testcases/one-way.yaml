@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# A node is heard by nobody but hears all: a partition of one direction. It is suspected, and back when
-# the links are.
-name: a node is heard by nobody
+# n1 receives messages but cannot send any. The other nodes suspect it until the partition heals.
+name: a one-way partition
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
 workload: { clients: 3, ratePerClient: 20/s, keys: 20, mix: { read: 60%, update: 40% }, to: 50s }

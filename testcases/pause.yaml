@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# A node stands still for less than the removal time, as in a long garbage collection: it is
-# suspected, not removed, and what it knew is old when it goes on.
-name: a node stands still
+# A node pauses for less than the removal timeout, as in a long garbage collection. It is suspected
+# but not removed, and resumes with stale state.
+name: a node pauses
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
 workload: { clients: 3, ratePerClient: 20/s, keys: 20, mix: { read: 60%, update: 40% }, to: 50s }

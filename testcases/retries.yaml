@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Coordinators crash with writes under way, and clients ask others. Each write has one version, its
-# client's, however often it is asked for: stamped anew, a second attempt that reaches one replica only
-# could undo what was acknowledged after the first.
-name: clients retry writes elsewhere
+# Coordinators crash with writes in flight, and clients retry on other nodes. Clients assign the
+# timestamps, so every retry has the same version. With a new timestamp, a retry could overwrite a
+# write that was acknowledged after the first attempt.
+name: clients retry writes on another coordinator
 duration: 45s
 cluster:
   nodes: 5

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# For half a minute every third message is lost, every third comes twice, every third comes late. No
-# handler minds: clients ask again, no acknowledged write is lost, and the views agree afterwards.
-name: a rough network
+# For 30 s, the network loses, duplicates and reorders messages, each with a probability of 30%.
+# Clients retry, no acknowledged write is lost, and the views converge afterward.
+name: an unreliable network
 duration: 90s
 cluster: { nodes: 6, replication: { n: 3, r: 2, w: 2 } }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 5ms } }

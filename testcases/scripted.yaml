@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Operations one by one: what is written before the primary of its key fails is read after. And a
-# plan that goes by what happens: as soon as somebody removes the failed node, another crashes.
+# Shows scripted operations and an event-triggered fault. A key is written, its primary crashes, and
+# the key is read again. The first removal triggers a second crash 5 s later.
 name: a key outlives its primary
 duration: 80s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# All clients ask one server (c0), which coordinates and stores nothing, as a proxy does. It
-# is no member and hears of no failures: it asks all three replicas of a key, and two that answer are enough,
-# whoever is down. It alone stamps writes, so that nodes' clocks may be wrong: with `coordinator: node`
-# writes that were acknowledged are lost to older ones, of whoever is ahead. When the ring moves, replicas
-# refuse what it asks by an older one; it compares rings with them, and its clients, who ask again, are served.
+# All clients use one proxy (c0), which coordinates requests and stores no data. The proxy does not
+# take part in membership: it sends each request to all three replicas and waits for two. It assigns
+# every timestamp, so clock skew between nodes is harmless; with `coordinator: node`, this scenario
+# loses acknowledged writes. After a ring change, replicas reject its outdated requests, it fetches
+# the new ring, and the clients' retries succeed.
 name: one server coordinates for all clients
 duration: 60s
 cluster:

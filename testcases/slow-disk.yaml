@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# One replica's disk becomes slow, and then full. A quorum of the other two goes on without it.
+# One replica's disk becomes slow and then fills up. The other two replicas still form a quorum.
 name: a disk is slow, then full
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }

@@ -1,6 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# A replica comes back with an empty disk. Two of three copies are left, so that nothing is lost, and
-# stabilization brings the third back.
+# A replica restarts with an empty disk and rebuilds its data from the other two replicas.
 name: a replica loses its disk
 duration: 90s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }

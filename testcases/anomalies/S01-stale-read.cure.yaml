@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S01-stale-read.fault.yaml, but reads ask all three (R + W > N): whichever of them acknowledged the
-# write is heard, and the read waits for it.
-name: a read of all replicas finds a write that one of them has
+# Fixes S01-stale-read.fault.yaml.
+# With R + W > N, every read includes the replica that acknowledged the write.
+name: a read of all replicas sees every acknowledged write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 3, w: 1 } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

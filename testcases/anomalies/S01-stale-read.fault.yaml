@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A write is acknowledged by one replica of three, and what tells the others is a third of a second under
-# way. A read of one replica in between gives the value from before: one and one of three need not meet (R
-# + W <= N).
+# One of three replicas acknowledges a write, which takes 300 ms to reach the other two. Meanwhile a
+# read of one replica returns the old value. With R + W <= N, read and write quorums need not
+# intersect.
 name: a read of one replica misses a write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 1, w: 1 } }

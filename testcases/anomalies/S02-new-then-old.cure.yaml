@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S02-new-then-old.fault.yaml, but a read ends only when two replicas have what it gives: the first
-# read repairs one more, and the second hears of it.
-name: what was read once is read again
+# Fixes S02-new-then-old.fault.yaml.
+# A read returns a value only after a write quorum has stored it, so later reads see it too.
+name: read repair keeps reads monotonic
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, timeout: 2s, readRepair: blocking } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

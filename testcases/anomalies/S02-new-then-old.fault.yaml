@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A write is under way: one replica has it, the others will have it in a second and a half. A read that
-# hears the first gives the new value; a later one hears the other two, and gives the old value again.
-# Quorums meet in writes that have ended, which this one has not.
-name: a value that was read is gone again
+# A write has reached one replica and is still in flight to the other two. One read sees the new
+# value. A later read uses the other two replicas and returns the old value. Quorum intersection
+# covers only completed writes.
+name: reads go back in time during a slow write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, timeout: 2s, readRepair: none } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S03-failed-write-surfaces.fault.yaml, but the read that gives the new value first sees to it that two
-# replicas have it: from then on it is there for good.
-name: a write that was given up comes, and stays
+# Fixes S03-failed-write-surfaces.fault.yaml.
+# The first read that sees the new value copies it to a write quorum before it returns.
+name: read repair completes a timed-out write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, readRepair: blocking } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A write reaches one replica, and its coordinator gives it up: of unknown end, as the client is told. A
-# read that hears the two others gives the old value, one that hears the first the new, and the next the
-# old one again. A write that "failed" may well have happened, and here comes and goes.
-name: a write that was given up comes and goes
+# A write reaches one replica and times out, so its outcome is unknown. Later reads return the new
+# value or the old one, depending on which replicas respond. A timeout does not roll back a write.
+name: a timed-out write appears and disappears
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, readRepair: none } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S04-clock-ahead.fault.yaml, but nodes stamp by a hybrid clock, which is never below a timestamp that
-# it has seen: the second write is stamped above the first, whatever the wall clock says.
-name: a write wins over those before it
+# Fixes S04-clock-ahead.fault.yaml.
+# A hybrid logical clock never falls behind a timestamp that it has seen, so the later write gets
+# the higher timestamp.
+name: a hybrid clock tolerates clock skew
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, clock: hybrid } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# The clock of one node is five seconds ahead. A write through it is followed by one through another node,
-# which is acknowledged, too, and loses: the last write is the one with the newest timestamp, and that is
-# the first.
-name: a write loses to one before it
+# The clock on n2 is 5 s ahead. A write through n2 gets a higher timestamp than a later write
+# through n1. Both are acknowledged, but last-write-wins discards the later one.
+name: clock skew loses a write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, clock: wall } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S05-tie.fault.yaml, but of one timestamp the write of the greater actor wins, on every replica alike.
-name: replicas agree about two writes of one time
+# Fixes S05-tie.fault.yaml.
+# Every replica breaks the tie by the ID of the writer.
+name: replicas break timestamp ties consistently
 duration: 90s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, ties: actor } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

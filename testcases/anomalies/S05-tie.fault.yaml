@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Two nodes stamp two writes with the same timestamp, and each replica takes the one that came last,
-# wherever it is: one ends with x, another with y. Nobody has anything newer to say, so it stays so.
-name: replicas differ for ever about two writes of one time
+# Two coordinators give different writes the same timestamp, and each replica keeps the write that
+# arrives last. Neither version is newer, so the replicas never converge.
+name: replicas diverge on equal timestamps
 duration: 90s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, ties: arrival } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

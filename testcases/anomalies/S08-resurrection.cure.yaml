@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S08-resurrection.fault.yaml, but tombstones are kept until every replica has heard of them, however long that
-# takes.
-name: a deleted value stays away
+# Fixes S08-resurrection.fault.yaml.
+# A tombstone is purged only after every replica has acknowledged it.
+name: a deleted value stays deleted
 duration: 50s
 cluster:
   nodes: 3

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A node is down when a key is deleted, and for longer than the tombstone is kept, although it has not heard of
-# it. When it is back it offers what it has, and the others, who have forgotten that it was ever deleted, take it for
-# news. Hints do not help: they are given up sooner.
+# A replica misses a delete and stays down for longer than the tombstone grace period and the hint
+# window. The other replicas purge the tombstone. When the replica restarts, they copy its old
+# value.
 name: a deleted value comes back
 duration: 50s
 cluster:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S10-sloppy-quorum.fault.yaml, but only replicas count, so that the write has one acknowledgement of
-# two, and its client is not told that it was carried out (Riak's PW).
-name: a write that is not acknowledged without its replicas
+# Fixes S10-sloppy-quorum.fault.yaml.
+# Only replicas count toward W, as with Riak's PW, so the write is not acknowledged.
+name: a write needs a quorum of replicas
 duration: 60s
 cluster:
   nodes: 5

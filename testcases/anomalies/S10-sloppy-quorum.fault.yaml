@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Two of three replicas are cut off with a client of theirs. On the other side two more nodes stand in for
-# them, so that a write has its quorum: acknowledged, on one replica. A read by the two replicas has its
-# quorum, too, and knows nothing of it: sloppy quorums do not meet.
-name: a read and a write that do not meet
+# A partition separates two replicas from the third. A write on the third replica's side reaches its
+# quorum by counting hints on fallback nodes. A read on the other side reaches its quorum too, and
+# misses the write.
+name: sloppy quorums do not intersect
 duration: 60s
 cluster:
   nodes: 5

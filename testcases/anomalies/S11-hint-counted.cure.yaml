@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S11-hint-counted.fault.yaml, but hints do not count: the write has one acknowledgement of two, and
-# its client knows that it may be lost.
-name: a write that nobody promised
+# Fixes S11-hint-counted.fault.yaml.
+# The write is not acknowledged, so the client knows that it may be lost.
+name: a hint does not count toward the write quorum
 duration: 60s
 cluster:
   nodes: 4

@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Two of three replicas are cut off. A write is acknowledged by the third and by a node that keeps it as a
-# hint for another: two copies, but one of them where nobody looks for it. Both lose their disks before
-# the network is whole again, and no replica has ever heard of the write.
-name: a write that is lost with a hint
+# During a partition, one replica and one hint holder acknowledge a write. Both lose their disks
+# before the partition heals, so the write is lost although only one replica failed.
+name: a write is lost with its hint
 duration: 60s
 cluster:
   nodes: 4

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S12-old-ring.fault.yaml, but replicas refuse what was not asked for by their own ring: the write has
-# no quorum, and nobody is told that it was carried out.
-name: a write that is refused by a newer ring
+# Fixes S12-old-ring.fault.yaml.
+# Replicas reject requests from a different ring epoch, so the write is not acknowledged.
+name: replicas reject a write with an outdated ring
 duration: 30s
 cluster:
   nodes: 5

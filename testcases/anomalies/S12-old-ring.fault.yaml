@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A node is added to the ring, in the place of n3. When that is done, a coordinator that has not heard of
-# it yet sends a write to the old replicas: what told n1 was lost, n2 and n3 acknowledge it, though n3 is
-# none any more. A read by the new ring hears n1 and n4, before n2 and n3 have told them.
-name: a write by a ring that is no more
+# n4 replaces n3 as a replica of a key. Coordinator n5 misses the ring change, and n2 and n3
+# acknowledge its write. A read on the new ring uses n1 and n4, which do not have the write yet.
+name: a coordinator writes with an outdated ring
 duration: 30s
 cluster:
   nodes: 5

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S12-ring-changes-at-once.fault.yaml, but while the newcomer gathers what it is to own, reads go by
-# the old ring, and writes to both: n3 and n4 are one slot, which has acknowledged when both have.
-name: quorums that meet while the ring changes
+# Fixes S12-ring-changes-at-once.fault.yaml.
+# While n4 streams its data, reads use the old ring and writes go to both rings. n3 and n4 count as
+# one replica, and both must acknowledge.
+name: quorums intersect during a ring change
 duration: 30s
 cluster:
   nodes: 4

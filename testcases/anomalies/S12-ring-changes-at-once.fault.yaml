@@ -1,9 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A node is added to the ring, in the place of n3, and owns its part at once. A write through n2, which
-# has not heard of that, is acknowledged by n2 and n3, as the old ring has it. A read by the new ring
-# hears n4, which has its copy from n1, and n1, which the write has not reached: the two quorums do not
-# meet.
-name: quorums of two rings that do not meet
+# n4 replaces n3 as a replica of a key, with immediate effect. n2 and n3 acknowledge a write on the
+# old ring while a read on the new ring uses n1 and n4. The two quorums do not intersect.
+name: a ring change without a pending phase
 duration: 30s
 cluster:
   nodes: 4

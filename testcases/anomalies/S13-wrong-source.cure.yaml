@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S13-wrong-source.fault.yaml, but it has its copies from n3, whose place it takes: in every quorum
-# that n3 was in, n4 knows what n3 knew.
-name: a newcomer that knows what the one before it knew
+# Fixes S13-wrong-source.fault.yaml.
+# n4 streams from n3, so it has every write that n3 acknowledged.
+name: a new replica streams from the replica it replaces
 duration: 30s
 cluster:
   nodes: 4

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A write is on n2 and n3; what told n1 was lost. A node is added in the place of n3, and has its copies
-# from n1: the value from before. When the ring has changed, n1 and n4 are a quorum without the write.
-name: a newcomer that copies from one who lacks a write
+# n2 and n3 store a write that n1 misses. n4 then replaces n3 but streams its data from n1. After
+# the ring change, n1 and n4 form a quorum without the write.
+name: a new replica streams from a stale replica
 duration: 30s
 cluster:
   nodes: 4

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S14-two-disks-lost.fault.yaml, but a write is acknowledged by all three: this one is not, and its
-# client is told that nobody knows what becomes of it.
-name: a write that two lost disks can undo is not acknowledged
+# Fixes S14-two-disks-lost.fault.yaml.
+# A write needs all three replicas, so the client gets an unknown outcome instead of an
+# acknowledgment.
+name: writes to all replicas survive two lost disks
 duration: 40s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 3 } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A write is acknowledged by two replicas; the message to the third was lost. Both lose their disks, and
-# when they are back the third gives them what it has: the value from before. Two acknowledgements survive
-# one loss (W - 1), not two.
-name: an old value is copied to those who had a newer one
+# Two replicas acknowledge a write that the third misses. Both lose their disks and rebuild from the
+# third, which has the old value. A write survives the loss of only W - 1 disks.
+name: two replicas lose their disks
 duration: 40s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2 } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S15-retry.fault.yaml, but replicas remember what they answered to a request: the second time they
-# answer the same, and do nothing.
-name: a write that is done once
+# Fixes S15-retry.fault.yaml.
+# Replicas cache their responses, and answer a retry without applying it again.
+name: a retried write is applied once
 duration: 30s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, dedupe: true } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

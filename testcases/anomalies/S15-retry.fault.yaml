@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# What acknowledges a client's write is a third of a second under way, and it asks again, through another
-# node, which stamps the write anew: what was one write is two, and the second would overwrite what others
-# wrote in between. The client hears of one of them, the coordinator that it asked first of the other.
-name: a write that is done twice
+# Acknowledgments are delayed by 300 ms, so a client times out and retries through another
+# coordinator. The retry gets a new timestamp, and can overwrite writes that other clients made in
+# between.
+name: a retried write is applied twice
 duration: 30s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, dedupe: false } }
 network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }

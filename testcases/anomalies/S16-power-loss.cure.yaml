@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S16-power-loss.fault.yaml, but a write is acknowledged when it is on the disk: it costs every write
-# the time of an fsync, and whatever was acknowledged is there when the power is back.
-name: on the disk, and then acknowledged
+# Fixes S16-power-loss.fault.yaml.
+# Replicas sync the WAL before they acknowledge a write, which adds the fsync latency to every
+# write.
+name: synced writes survive a power failure
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 }, storage: { kind: log, fsync: always } }
 network: { latency: { distribution: uniform, min: 1ms, max: 20ms } }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Writes are acknowledged as soon as the operating system has them, and nobody has it put them on the
-# disk. A moment later the power fails everywhere: what was acknowledged is gone from all replicas.
-name: acknowledged, and lost with the power
+# Replicas acknowledge a write without calling fsync. All nodes then lose power, and the write is
+# lost on every replica.
+name: a power failure loses unsynced writes
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 }, storage: { kind: log, fsync: never } }
 network: { latency: { distribution: uniform, min: 1ms, max: 20ms } }

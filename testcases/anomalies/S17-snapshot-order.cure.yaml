@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S17-snapshot-order.fault.yaml, but the snapshot is written beside, synced and given its name before
-# the log is emptied: at every moment there is one of them that holds everything.
-name: a log until there is a snapshot
+# Fixes S17-snapshot-order.fault.yaml.
+# A node writes, syncs and renames the snapshot before it truncates the WAL.
+name: the WAL is kept until the snapshot is durable
 duration: 60s
 cluster:
   nodes: 3

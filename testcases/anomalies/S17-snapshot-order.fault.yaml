@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A snapshot is to take the place of the log, and the log is emptied first. All nodes crash while the
-# snapshot is being written: there is no log any more and no snapshot yet, and they come back empty.
-name: neither a log nor a snapshot
+# Each node truncates its WAL before it writes the snapshot that replaces it. All nodes crash
+# between the two steps and restart with no data.
+name: the WAL is truncated before the snapshot is durable
 duration: 60s
 cluster:
   nodes: 3

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S17-torn-log.fault.yaml, but every entry is held against its checksum when the log is read back:
-# a torn one is cut off. It was never acknowledged.
-name: a torn entry that is cut off
+# Fixes S17-torn-log.fault.yaml.
+# Recovery verifies each checksum and discards the torn entry, which was never acknowledged.
+name: recovery discards a torn WAL entry
 duration: 100s
 cluster:
   nodes: 5

@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# The power fails while a write is on its way to the disk. Of its entry in the log only a beginning is
-# there; where the file has grown before its content came, zeros follow. Nobody looks at the checksum
-# when the log is read back: what nobody wrote is taken for what somebody did.
-name: a torn entry that is believed
+# The power fails during a WAL append and leaves a partial entry padded with zeros. Recovery does
+# not verify checksums, so a read returns a value that no client wrote.
+name: recovery accepts a torn WAL entry
 duration: 100s
 cluster:
   nodes: 5

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S18-undead-node.fault.yaml, but the node keeps the count of its boots: every life has newer
-# incarnations than the last.
-name: a node that comes back newer
+# Fixes S18-undead-node.fault.yaml.
+# The node persists its boot count and derives a higher incarnation from it after each restart.
+name: a restarted node rejoins with a higher incarnation
 duration: 3min
 cluster: { nodes: 5, membership: { protocol: heartbeat, incarnations: kept } }
 network: { latency: 1ms..20ms }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A node that was removed is restarted, and has forgotten that it ever lived: it begins at incarnation 0
-# again, which is over for all others, and does not learn from them that it is. It stays away for good.
-name: a node that nobody believes is alive
+# A removed node restarts with incarnation 0. The other nodes have already removed that incarnation,
+# so they ignore its heartbeats indefinitely.
+name: a restarted node cannot rejoin
 duration: 3min
 cluster: { nodes: 5, membership: { protocol: heartbeat, incarnations: forgotten } }
 network: { latency: 1ms..20ms }

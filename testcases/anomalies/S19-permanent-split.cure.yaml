@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S19-permanent-split.fault.yaml, but removed members are asked now and then: the first that answers
-# brings the halves together.
-name: two halves that meet again
+# Fixes S19-permanent-split.fault.yaml.
+# Nodes periodically probe removed members, and the first response merges the two sides.
+name: a split cluster merges again
 duration: 10min
 cluster: { nodes: 6, membership: { protocol: swim, heal: true } }
 network: { latency: 1ms..20ms }

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A partition lasts until both halves have removed each other. Nobody asks those that were removed
-# whether they live, so when the network is whole again there are two clusters, each complete to itself.
-name: two halves that never meet again
+# A partition lasts until each side has removed the other. Nodes never contact removed members, so
+# two separate clusters remain after the network heals.
+name: a partition splits the cluster permanently
 duration: 10min
 cluster: { nodes: 6, membership: { protocol: swim, heal: false } }
 network: { latency: 1ms..20ms }

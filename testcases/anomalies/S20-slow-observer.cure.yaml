@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S20-slow-observer.fault.yaml, but with Lifeguard: while nobody else suspects a member, the slow node
-# waits up to 36 s for it to refute, and it probes less often while its own probes fail. At least ten
-# times fewer healthy nodes are removed; hardly ever is one.
-name: a slow node that doubts itself
+# Fixes S20-slow-observer.fault.yaml.
+# Lifeguard extends an unconfirmed suspicion to as much as 36 s, and a node probes less often while
+# its own probes fail. False removals drop at least tenfold.
+name: Lifeguard limits false removals by a slow node
 duration: 150s
 cluster: { nodes: 32, membership: { protocol: lifeguard } }
 network: { latency: 1ms..5ms }

@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# One node works off its mail 8 s late for a minute, its timers being on time. It takes the others for
-# dead, and what they say to that comes after its patience has ended: 6 s at 32 nodes.
-# It removes some fifty healthy ones; that it is removed itself is no mistake.
-name: a slow node removes healthy ones
+# For one minute, n9 receives every message 8 s late. It suspects healthy members, and their
+# refutations arrive after its 6 s suspicion timeout. This causes about 50 false removals.
+name: a slow node removes healthy nodes
 duration: 150s
 cluster: { nodes: 32, membership: { protocol: swim } }
 network: { latency: 1ms..5ms }

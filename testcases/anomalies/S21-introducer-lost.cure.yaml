@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S21-introducer-lost.fault.yaml, but there are two introducers. They cannot reach each other at first,
-# so that two groups are founded, which merge; and the one goes on when the other is lost.
-name: one of two introducers is left
+# Fixes S21-introducer-lost.fault.yaml.
+# The two introducers start separate groups, which merge when the initial partition heals. Later
+# nodes join through the surviving introducer.
+name: one of two introducers fails
 duration: 10min
 cluster: { nodes: 6, later: [n5, n6], membership: { protocol: swim, introducers: [n1, n2] } }
 network: { latency: 1ms..20ms }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# The one introducer is lost for good, and two nodes come later: they have nobody to ask, for ever.
-name: nobody is left to join through
+# The only introducer crashes permanently. Two nodes that start later cannot join the cluster.
+name: the only introducer fails
 duration: 10min
 cluster: { nodes: 6, later: [n5, n6], membership: { protocol: swim, introducers: [n1] } }
 network: { latency: 1ms..20ms }

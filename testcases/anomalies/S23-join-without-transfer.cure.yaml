@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S23-join-without-transfer.fault.yaml, but keys are copied to whoever is to own them, and given up
-# when they have arrived.
-name: a node that joins is given its keys
+# Fixes S23-join-without-transfer.fault.yaml.
+# The previous owner copies each key to the new owner before it drops its own copy.
+name: a joining node receives its keys
 duration: 30s
 cluster:
   nodes: 4

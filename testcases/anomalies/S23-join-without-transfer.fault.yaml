@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Nodes that hash keys straight to their owners, one copy of each. A fourth node is added, and a part of
-# the keys is its own from then on; but nothing moves them there, and who asks for them is told that there
-# are none.
-name: a node that joins hides keys
+# Each key has one replica. A fourth node takes over some token ranges, but no data moves to it.
+# Reads of those keys return "key not found".
+name: a node joins without receiving its keys
 duration: 30s
 cluster:
   nodes: 4

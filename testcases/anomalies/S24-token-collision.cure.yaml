@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As S24-token-collision.fault.yaml, but the lower address comes first: with the same members all have the
-# same ring.
-name: two nodes that agree who owns a slot
+# Fixes S24-token-collision.fault.yaml.
+# The lower address wins, so nodes with the same members compute the same ring.
+name: a token collision is resolved by address
 duration: 40s
 cluster:
   nodes: 34

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Two nodes, n8 and n34, are on the same slot of the ring. Every node puts the one first that it knew
-# first, and either of the two knew itself first: they never agree who owns the keys of that slot, though
-# both know the same members.
-name: two nodes that both own a slot
+# n8 and n34 hash to the same token. Each node resolves the collision in favor of the member that it
+# learned of first, so n8 and n34 each choose themselves. They have the same members but different
+# rings.
+name: two nodes claim the same token
 duration: 40s
 cluster:
   nodes: 34

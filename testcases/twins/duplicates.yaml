@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As ../duplicates.yaml, but one reply ends a read: it may be from a replica that a write, late on its
-# way, has not reached.
-name: messages come twice, and reads overtake writes
+# Same as ../duplicates.yaml, but with R = 1. A read can use a replica that a delayed write has not
+# reached yet.
+name: reads overtake delayed writes
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 1, w: 2 } }
 network:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As ../loss.yaml, but one replica is enough to acknowledge a write: a read need not meet it.
+# Same as ../loss.yaml, but with W = 1, so read and write quorums need not intersect.
 name: one message in ten is lost, and reads miss writes
 duration: 60s
 cluster: { nodes: 10, replication: { n: 3, r: 2, w: 1 } }

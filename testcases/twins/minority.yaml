@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As ../minority.yaml, but one replica is enough to acknowledge a write: those made by one side of the
-# partition are not seen by the other.
-name: a minority is cut off, and is not told what is written
+# Same as ../minority.yaml, but with W = 1. Reads on one side of the partition miss writes that were
+# acknowledged on the other side.
+name: a partitioned minority misses writes
 duration: 60s
 cluster: { nodes: 5, membership: heartbeat, replication: { n: 3, r: 2, w: 1 } }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 5ms }, loss: 1% }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As ../pause.yaml, but the removal time is shorter than the pause: a node that lives is removed.
-name: a node stands still for longer than the removal time
+# Same as ../pause.yaml, but the removal timeout is shorter than the pause, so a live node is
+# removed.
+name: a pause exceeds the removal timeout
 duration: 60s
 cluster:
   { nodes: 5, membership: { protocol: heartbeat, remove: 8s }, replication: { n: 3, r: 2, w: 2 } }

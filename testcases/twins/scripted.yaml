@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As ../scripted.yaml, but the failed node is removed only after forty seconds.
-name: a key's primary fails, and is long in the views
+# Same as ../scripted.yaml, but the crashed node is removed only after 40 s.
+name: a crashed primary is removed too late
 duration: 80s
 cluster:
   { nodes: 5, membership: { protocol: heartbeat, remove: 40s }, replication: { n: 3, r: 2, w: 2 } }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# As ../slow-disk.yaml, but a write needs all three replicas: one full disk is enough to stop it.
-name: a disk is slow, then full, and every write waits for it
+# Same as ../slow-disk.yaml, but with W = 3, so one full disk blocks writes to every key that it
+# stores.
+name: one full disk blocks writes
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 3 } }
 disk: { latency: 2ms }
