@@ -1,20 +1,25 @@
-/** `make`: the licences of the libraries that are in our bundles, which go wherever these go. */
+/**
+ * Collects the licenses of all bundled libraries into `dist/licences.txt`, which ships with the
+ * bundles.
+ */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What esbuild says of each bundle. */
-const SAID = 'dist/meta';
-/** The folder of a library, wherever it is installed. */
+/** Directory of the esbuild metafiles, which list the input files of each bundle. */
+const METAFILES = 'dist/meta';
+/** Matches the package directory in the path of an input file. */
 const LIBRARY = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
 
-const inputs = readdirSync(SAID).flatMap((file) => {
-  const said = JSON.parse(readFileSync(join(SAID, file), 'utf8')) as { readonly inputs: object };
-  return Object.keys(said.inputs);
+const inputs = readdirSync(METAFILES).flatMap((file) => {
+  const meta = JSON.parse(readFileSync(join(METAFILES, file), 'utf8')) as {
+    readonly inputs: object;
+  };
+  return Object.keys(meta.inputs);
 });
 const folders = new Set(inputs.flatMap((path) => LIBRARY.exec(path) ?? []));
 
-/** The libraries of each licence: several have the same one. */
+/** Library names by license text, so that each text appears once. */
 const libraries = new Map<string, string[]>();
 for (const folder of [...folders].sort()) {
   const licence = licenceIn(folder);
@@ -29,8 +34,8 @@ writeFileSync('dist/licences.txt', texts.join(`\n${'-'.repeat(72)}\n\n`));
 function licenceIn(folder: string): string {
   const file = readdirSync(folder).find((name) => /^licen[cs]e/i.test(name));
   if (file !== undefined) return readFileSync(join(folder, file), 'utf8').trim();
-  // Some have it at the end of what they say of themselves.
+  // Some packages have their license only at the end of the README.
   const [, licence] = readFileSync(join(folder, 'README.md'), 'utf8').split(/^LICEN[CS]E.*\n-+\n/m);
-  if (licence === undefined) throw new Error(`${folder} has no licence: it cannot be given on`);
+  if (licence === undefined) throw new Error(`cannot bundle ${folder}: no license found`);
   return licence.trim();
 }

@@ -1,4 +1,4 @@
-/** The site: the documents as pages, and the playground. Whatever they link to is in its folder, too. */
+/** Builds a self-contained static site with the documentation and the playground. */
 
 import {
   cpSync,
@@ -19,16 +19,16 @@ const PLAYGROUND = 'playground.html';
 const STYLE = 'site.css';
 const SCENARIO = /testcases\/([\w./-]+\.(?:yaml|conf))/g;
 
-/** @param file a document from the top of the repository, whose text becomes a page */
+/** Renders a Markdown document as an HTML page. `file` is relative to the repository root. */
 function pageOf(file: string, text: string): string {
   const folder = posix.dirname(file);
   const top = folder === '.' ? '' : `${posix.relative(folder, '.')}/`;
   const walkTokens = (token: Token) => {
-    if (token.type === 'link' || token.type === 'image') lead(token as Tokens.Link, folder);
+    if (token.type === 'link' || token.type === 'image') rewriteLink(token as Tokens.Link, folder);
   };
   const marked = new Marked(gfmHeadingId(), { walkTokens });
   const content = marked.parse(text, { async: false }).replace(SCENARIO, (file, name) => {
-    // A shipped scenario is a click away from its run.
+    // Link each shipped scenario to its run in the playground.
     return existsSync(file) ? `<a href="${top}${PLAYGROUND}#file=${name}">${file}</a>` : file;
   });
   const [, title = file] = /^# (.*)$/m.exec(text) ?? [];
@@ -43,7 +43,7 @@ function pageOf(file: string, text: string): string {
   <body>
     <nav>
       <a href="${top}index.html">ringsim</a>
-      <a href="${top}index.html#documents">Documents</a>
+      <a href="${top}index.html#documentation">Documentation</a>
       <a href="${top}${PLAYGROUND}">Playground</a>
     </nav>
     <main>
@@ -54,8 +54,11 @@ ${content}
 `;
 }
 
-/** Has a link to another document lead to its page, and takes other files that it leads to along. */
-function lead(link: Tokens.Link, folder: string): void {
+/**
+ * Points a link to a Markdown document at its HTML page, and copies any other linked file into the
+ * site.
+ */
+function rewriteLink(link: Tokens.Link, folder: string): void {
   if (/^(\w+:|#)/.test(link.href)) return;
   const [, path, anchor] = /^([^#]*)(.*)$/.exec(link.href)!;
   const file = posix.join(folder, path!);
@@ -64,7 +67,7 @@ function lead(link: Tokens.Link, folder: string): void {
     return;
   }
   link.href = `${posix.relative(folder, nameOf(file))}${anchor}`;
-  // Where it is called by its file it is called by its name.
+  // If the link text is the file path, show only the page name.
   const text = posix.basename(file, '.md');
   if (link.text === path) link.tokens = [{ type: 'text', raw: text, text }];
 }
@@ -79,7 +82,13 @@ function write(name: string, text: string): void {
 }
 
 rmSync(SITE, { recursive: true, force: true });
-const pages = ['docs', 'docs/operations'].flatMap((folder) =>
+const pages = [
+  'docs',
+  'docs/guides',
+  'docs/operations',
+  'docs/reference',
+  'docs/internals',
+].flatMap((folder) =>
   readdirSync(folder)
     .filter((name) => name.endsWith('.md'))
     .map((name) => `${folder}/${name}`),

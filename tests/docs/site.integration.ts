@@ -6,8 +6,8 @@ import { ROOT } from '../support/cli-program';
 
 const SITE = join(ROOT, 'dist', 'site');
 
-test('the site has every document, and its links lead to what is there', () => {
-  // What the tests run on is built already.
+test('the site contains every page, and all of its links resolve', () => {
+  // Skip the build, because other suites are using the bundles.
   execFileSync('make', ['-o', 'build', 'site'], { cwd: ROOT });
   const pages = readdirSync(SITE, { recursive: true, encoding: 'utf8' }).filter(
     (name) => name.endsWith('.html') && name !== 'playground.html',
@@ -19,12 +19,12 @@ test('the site has every document, and its links lead to what is there', () => {
       ([, path, anchor]) => ({ file: path === '' ? page : join(dirname(page), path!), anchor }),
     );
   });
-  const lost = links.filter(({ file, anchor }) => {
+  const broken = links.filter(({ file, anchor }) => {
     if (!existsSync(join(SITE, file))) return true;
     const [, scenario] = /^file=(.*)$/.exec(anchor ?? '') ?? [];
     if (scenario !== undefined) return !existsSync(join(ROOT, 'testcases', scenario));
     return anchor !== undefined && !read(file).includes(` id="${anchor}"`);
   });
   expect(links.length).toBeGreaterThan(100);
-  expect(lost).toEqual([]);
+  expect(broken).toEqual([]);
 });
