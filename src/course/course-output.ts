@@ -15,7 +15,8 @@ export class CourseOutput implements EventSink {
     { rubric }: Pick<Scenario, 'rubric'>,
     private readonly print: (line: string) => void,
   ) {
-    // Only tools written for the course's output need the start lines.
+    // Print node starts only for course scenarios, because only tools written for the course expect
+    // those lines.
     this.kinds = rubric === undefined ? ['note'] : ['started', 'note'];
   }
 

@@ -19,7 +19,7 @@ const STATS_PREFIX = '#STATSLOG#';
 export interface LogEntry {
   /** The node's address in the course's format, such as `1.0.0.0:0`. */
   readonly address: string;
-  /** NaN if the entry was read from a file and has no valid tick. */
+  /** The tick of the entry; NaN if the entry was read from a file and has no valid tick. */
   readonly time: number;
   readonly text: string;
   /** The 1-based line number, if the entry was read from a file. */
@@ -42,7 +42,7 @@ type LoggedPayload =
   | StoreCompletedEvent
   | { readonly kind: 'note'; readonly text: string };
 
-/** Turns events into entries, in the order in which they happen. */
+/** Converts simulation events to dbg.log entries, in the order in which they happen. */
 export class DbgLog implements EventSink {
   readonly kinds = [
     'note',

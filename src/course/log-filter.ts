@@ -3,11 +3,11 @@
 import { type Address, parseLoggedAddress } from '../node/address';
 import type { LogEntry } from './dbg-log';
 
-/** An entry must match every field that is set. */
+/** A filter for dbg.log entries. An entry must match every field that is set. */
 export interface LogFilter {
   /** The node that logged the entry. */
   readonly node?: Address | undefined;
-  /** Must match the entry's key exactly. */
+  /** A key, which must match the entry's key exactly. */
   readonly key?: string | undefined;
   /** `from` and `to` are inclusive tick bounds. */
   readonly from?: number | undefined;

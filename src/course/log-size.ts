@@ -11,7 +11,10 @@ const CHANGE_BYTES = 56;
  */
 const OPERATION_BYTES = 87;
 
-/** Lines per node for each start: the new node logs every member, and every member logs it. */
+/**
+ * Log lines per cluster member for each node start: the new node logs the member's join, and the
+ * member logs the new node's.
+ */
 const PER_START = 2;
 
 export function estimatedLogBytes({ cluster, workload, faults }: Scenario): number {

@@ -11,7 +11,7 @@ interface Changes {
   count: number;
   first: number;
   last: number;
-  /** Holds at most `NODES_MAX` members, although `count` includes all of them. */
+  /** The members that the lines name, up to `NODES_MAX`. `count` is not subject to this limit. */
   readonly members: Set<Address>;
 }
 
@@ -26,7 +26,10 @@ export interface MembershipSummaryLine {
   readonly text: string;
 }
 
-/** Uses bounded memory, however long the log is. */
+/**
+ * Summarizes the joins and removals that each node logged. Uses bounded memory, however long the
+ * log is.
+ */
 export class MembershipSummary {
   /** Number of entries omitted because the node limit was reached. */
   omitted = 0;

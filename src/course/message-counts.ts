@@ -29,7 +29,8 @@ export class MessageCounts implements EventSink {
     if (kind === 'sent') this.sent[cell]!++;
     else if (kind === 'delivered') this.received[cell]!++;
     else if (kind === 'lost') this.sent[cell]!--;
-    // The course counts every message that entered its buffer as sent, even one for a dead node.
+    // The course counts a message as sent once it enters the network buffer, even if its
+    // destination is down.
     else if (!AT_ARRIVAL_NUMBERS.includes(b)) this.sent[cell]!--;
   }
 

@@ -1,4 +1,4 @@
-/** Builds and drives one run of a scenario, and publishes its events to the sinks. */
+/** Builds and drives one run of a scenario, and publishes its events to listeners. */
 
 import type { IdleStep } from './faults/idle-steps';
 import { FaultInjector } from './faults/injector';
@@ -38,15 +38,24 @@ const TIME_NOTE_TICK = 500;
 export interface ApplicationOptions {
   /** Whether nodes share memory for their common membership state; true by default. */
   readonly sharedViews?: boolean;
-  /** False skips the fingerprint, which is faster; true by default. */
+  /**
+   * Whether to compute the run's fingerprint (a hash of all events); true by default. Skipping it
+   * is faster.
+   */
   readonly hasFingerprint?: boolean;
 }
 
 export class Application {
   readonly simulation: Kernel;
-  /** Present with a user's protocol: its module and its latest handler call, for error messages. */
+  /**
+   * For a custom membership protocol, its module and its latest handler call, for use in error
+   * messages.
+   */
   readonly userProtocol: { readonly origin: string; readonly handled: LastHandled } | undefined;
-  /** Present under the production preset. */
+  /**
+   * The flags, ports and data directories of the simulated servers; undefined unless the scenario
+   * uses the production preset.
+   */
   readonly deployment: Deployment | undefined;
   private readonly messages: Catalog;
   private readonly timeline: CourseTimeline;
@@ -79,7 +88,8 @@ export class Application {
           : (this.deployment?.createProgram(host) ?? new Node(host, nodeOptions, views)),
     };
     const { nodes, nodeOrder } = cluster;
-    // Built-in protocols are known not to mutate messages.
+    // Check for mutated messages only with a custom protocol. Built-in protocols are known not to
+    // mutate them.
     const checkMessages = userProtocol !== undefined;
     this.simulation = new Kernel({
       seed,
@@ -137,17 +147,17 @@ export class Application {
     this.simulation.advance(tick - 1);
   }
 
-  /** The step's tick must not have been processed yet. */
+  /** Schedules a fault step. Its tick must not have been processed yet. */
   addFault(step: FaultStep): void {
     this.faults.add(step);
   }
 
-  /** The step's tick must not have been processed yet. */
+  /** Schedules an operation. Its tick must not have been processed yet. */
   addOperation(step: OperationStep): void {
     this.script.add(step);
   }
 
-  /** The plan steps that have had no effect so far. */
+  /** The fault steps that have had no effect so far. */
   idleSteps(): IdleStep[] {
     return this.faults.idleSteps();
   }
@@ -193,7 +203,10 @@ export class Application {
     return protocolOf(cluster.membership).views?.(converged, this.options.sharedViews ?? true);
   }
 
-  /** Within a tick, the highest node starts first, as in the course. */
+  /**
+   * Schedules the node starts. Within a tick, the highest-numbered node starts first, as in the
+   * course.
+   */
   private queueStarts(): void {
     const { simulation, scenario } = this;
     const { nodes, store } = scenario.cluster;
@@ -205,7 +218,7 @@ export class Application {
     });
     for (const node of startingNodes(scenario.cluster).reverse()) {
       simulation.at(startTick(scenario, node), 'application', () => {
-        // A plan step may already have started the node.
+        // A fault step may already have started the node.
         if (!simulation.isUp(node)) simulation.start(node);
       });
     }
@@ -215,7 +228,7 @@ export class Application {
   }
 }
 
-/** Undefined if the scenario has no store. */
+/** Returns the settings for simulated clients, or undefined if the scenario has no store. */
 function clientSettingOf(
   { cluster, workload }: Scenario,
   ring: RingOptions,

@@ -94,8 +94,8 @@ function timedScenario(options: object, seed: string, protocols: Protocols): Flu
 }
 
 /**
- * Copies the options now, as the caller may change them. The returned function throws if any is
- * tick-based.
+ * Copies the options now, because the caller may change them later. Returns a function that returns
+ * the copy, or throws if any option is specific to tick-based scenarios.
  */
 function commonOf(options: ClusterOptions): () => object {
   const given = Object.entries(options).filter(([, value]) => value !== undefined);

@@ -10,11 +10,11 @@ import { replayScenario } from '../history/replay-scenario';
 
 export interface CheckToExplain {
   readonly expectation: Expectation;
-  /** For membership checks, the node to explain; by default, the first offender. */
+  /** For membership checks, the node to explain; by default, the first affected node. */
   readonly about?: Address;
 }
 
-/** Number of events between tests of whether a pass can stop early. */
+/** Number of events to process before checking again whether a replay can stop early. */
 const SLICE_EVENTS = 10_000;
 
 /**
@@ -39,7 +39,7 @@ export function explainRun(
   return 'names' in found ? [] : found.flatMap(({ lines }) => lines);
 }
 
-/** Replays the scenario once per pass. */
+/** Runs each replay that the `passes` generator requests, and returns the generator's result. */
 function runPasses<T>(seed: string, scenario: RunRecord['scenario'], passes: Passes<T>): T {
   let pass = passes.next();
   while (pass.done !== true) {

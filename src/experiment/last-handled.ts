@@ -13,7 +13,7 @@ export class LastHandled implements EventSink {
     this.types = new Map(messages.kinds().map(({ name, number }) => [number, name]));
   }
 
-  /** For example, `event 45: n3 received beat from n2, tick 12`. */
+  /** Describes the latest handler call, such as `event 45: n3 received beat from n2, tick 12`. */
   get description(): string {
     return this.last;
   }

@@ -27,11 +27,14 @@ export interface UnmetExpectation {
 }
 
 export interface RunEvaluation {
-  /** Set for course scenarios. */
+  /** The grade, if the scenario is a course scenario. */
   readonly grade?: Grade;
-  /** Set for all other scenarios. */
+  /** The results of the scenario's expectations, unless it is a course scenario. */
   readonly expected?: readonly ExpectationResult[];
-  /** `short` if anything failed or lost points; otherwise `unknown` if any check is undecided. */
+  /**
+   * The overall result: `short` if anything failed or lost points, otherwise `unknown` if any check
+   * is undecided, and otherwise `good`.
+   */
   readonly result: 'good' | 'short' | 'unknown';
   /** A phrase such as `earned all 3 points` or `met all 2 expectations`. */
   readonly summary: string;
@@ -39,7 +42,7 @@ export interface RunEvaluation {
 }
 
 export class RunEvaluator {
-  /** The event sinks to attach to the run. */
+  /** The event listeners to attach to the run. */
   readonly sinks: readonly EventSink[];
   private readonly grader: Grader | undefined;
   private readonly expectations: Expectations;
@@ -66,6 +69,7 @@ export class RunEvaluator {
   }
 
   /**
+   * Grades the run, or evaluates its expectations.
    * @param run the finished run
    * @param now the first tick that was not run; the scenario's duration by default
    */

@@ -48,7 +48,7 @@ export class Simulation implements Observation {
   private readonly measuring: MeasureCollector;
   private readonly grader: Grader | undefined;
   private readonly takenIds: ReadonlySet<string>;
-  /** Operations that override R or W, including scripted ones. */
+  /** Operations that override the read or write quorum, including scripted ones. */
   private readonly ownQuorums: OperationQuorum[];
   /** Nodes scheduled to crash in the current tick. */
   private readonly crashedNow = new Set<Address>();

@@ -25,7 +25,7 @@ export class EventLogComparer implements EventSink {
   readonly kinds: readonly string[];
   /** The first difference, once one is found. */
   difference: DifferentLine | undefined;
-  /** Undefined while there are more lines. */
+  /** How the earlier log ended; undefined while it has more lines. */
   end: EventLogEnd | undefined;
   private readonly lines: EventLogWriter;
   private isHeader = true;
@@ -69,8 +69,8 @@ export class EventLogComparer implements EventSink {
   }
 
   /**
-   * Returns undefined at the end of the log. Input errors also end it: if thrown from a sink, they
-   * would be blamed on a node.
+   * Returns the next event line of the earlier log, or undefined at its end. An input error also
+   * ends the log, because an error thrown from an event listener would be attributed to a node.
    */
   private nextEvent(): string | undefined {
     try {

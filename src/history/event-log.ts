@@ -73,7 +73,10 @@ export class EventLogWriter implements EventSink {
   }
 }
 
-/** @throws InputError if the line is not a valid header or has an unsupported version */
+/**
+ * Parses the first line of an event log.
+ * @throws InputError if the line is not a valid header or has an unsupported version
+ */
 export function readHeader(location: string, line: string): EventsHeader {
   const value = parseLine(location, line);
   requireFormat(location, value, EVENTS_FORMAT, EVENTS_VERSION, OLDEST_VERSION);

@@ -148,12 +148,12 @@ export interface JoinTriedEvent extends EventOnMember {
 }
 
 /**
- * A node started already converged: all nodes that record this event have each other in their
- * views.
+ * A node started with a complete membership view: all nodes that record this event have each other
+ * in their views.
  */
 export interface KnewAllEvent extends EventOnMember {
   readonly kind: 'knewAll';
-  /** The number of such nodes, including this one. */
+  /** The number of nodes that start with each other in their views, including this one. */
   readonly members: number;
 }
 
@@ -222,7 +222,7 @@ export interface OutcomeEvent extends Omit<InvokedEvent, 'kind'> {
   readonly replaced?: readonly string[];
 }
 
-/** `node` stored a copy of a key that another node sent during stabilization. */
+/** `node` stored a record that another node sent to it for re-replication. */
 export interface CopiedEvent extends NodeEvent {
   readonly kind: 'copied';
   readonly key: string;
@@ -231,17 +231,19 @@ export interface CopiedEvent extends NodeEvent {
   readonly version: Version;
 }
 
-/** `node` dropped a key that it no longer owns, after the new owners acknowledged their copies. */
+/** `node` dropped a key that it no longer owns, after the new owners acknowledged storing it. */
 export interface HandedOffEvent extends NodeEvent {
   readonly kind: 'handedOff';
   readonly key: string;
 }
 
-/** The clock guard found the node's wall clock off by more than `maxClockOffset`. */
+/**
+ * The node found that its wall clock differs from the cluster's time by more than `maxClockOffset`.
+ */
 export interface ClockSkewedEvent extends NodeEvent {
   readonly kind: 'clockSkewed';
   readonly direction: 'ahead' | 'behind';
-  /** Distance from the cluster's time. */
+  /** The offset from the cluster's time, in ticks. */
   readonly ticks: number;
 }
 
@@ -250,7 +252,7 @@ export interface ClockRecoveredEvent extends NodeEvent {
   readonly kind: 'clockRecovered';
 }
 
-/** The node has started to reject writes or copies because of `maxMemory`. */
+/** The node has reached `maxMemory` and has started to reject writes or replicated records. */
 export interface MemoryFullEvent extends NodeEvent {
   readonly kind: 'memoryFull';
 }
@@ -322,14 +324,14 @@ export interface StartupEvent extends NodeEvent {
 export interface PeerFailedEvent extends NodeEvent {
   readonly kind: 'peerFailed';
   readonly address: string;
-  /** Empty if the peer does not respond. */
+  /** The reason why the connection was rejected; empty if the peer does not respond. */
   readonly rejection: string;
 }
 
-/** `node` adopted a new version of the operator's ring. */
+/** `node` adopted a new version of the operator-managed ring. */
 export interface RingChangedEvent extends NodeEvent {
   readonly kind: 'ringChanged';
-  /** Increases with each ring version. */
+  /** The ring's version number, which increases with each change. */
   readonly epoch: number;
   /** A 32-bit checksum of the tokens and their owners. */
   readonly checksum: number;
@@ -369,7 +371,9 @@ export interface RecoveredEvent extends NodeEvent {
   readonly records: number;
 }
 
-/** A record that `node` recovered. These events directly follow `recovered`. */
+/**
+ * A record that `node` recovered from its WAL at startup. These events directly follow `recovered`.
+ */
 export interface RecalledEvent extends NodeEvent {
   readonly kind: 'recalled';
   readonly key: string;
@@ -475,7 +479,7 @@ type Narrowed<E, K> = E extends { readonly kind: infer Own }
     : E & { readonly kind: Own & K }
   : never;
 
-/** Converts a reusable event view into a standalone event object. */
+/** Copies an event out of the simulator's reusable `EventView` buffer into a standalone object. */
 export function toSimulationEvent(view: EventView): SimulationEvent {
   const { id, time, cause, kind } = view;
   const node = view.node === 0 ? undefined : nodeName(view.node);

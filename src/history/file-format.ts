@@ -3,6 +3,7 @@
 import { InputError, escapeControlCharacters } from '../common/input-error';
 
 /**
+ * Checks the format name and version of a parsed file.
  * @param oldest the oldest version that is still supported
  * @throws InputError if the value has a different format or an unsupported version
  */

@@ -13,7 +13,7 @@ export type EventLevel = 'outcomes' | 'protocol' | 'messages';
 
 /** A filter for {@link History.where}. An event must match every field that is set. */
 export interface EventFilter<K extends EventKind = EventKind> {
-  /** One kind, or several. */
+  /** The event kind or kinds to match. */
   readonly kind?: K | readonly K[];
   /** The node on which the event happened. */
   readonly node?: NodeName;

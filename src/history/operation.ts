@@ -16,11 +16,11 @@ export interface ClientOperation {
    * For a workload client, a name such as `client 3, request 7`.
    */
   readonly id: string;
-  /** The workload client's number, starting at 1. Absent for a step. */
+  /** The workload client's number, starting at 1. Absent for a scripted operation. */
   readonly client?: number;
   /**
-   * The request number, starting at 1. Steps share one sequence (the course's transID), and each
-   * client has its own.
+   * The request number, starting at 1. Scripted operations share one sequence (the course's
+   * transID), and each client has its own.
    */
   readonly request: number;
   readonly operation: OperationName;
@@ -66,7 +66,7 @@ export function operationsOf({ plan }: RunRecord, events: History): ClientOperat
       payload.completed.get(name)?.replaced,
     );
   });
-  // The sort is stable, so steps precede client operations of the same tick.
+  // The sort is stable, so scripted operations precede client operations of the same tick.
   return [...ofSteps, ...ofClients].sort((a, b) => a.invokedAt - b.invokedAt);
 }
 
@@ -97,7 +97,8 @@ function withEnd(
 }
 
 /**
- * An unfinished client operation is unknown even without a coordinator, because the client retries.
+ * The result of a client operation that never finished. Its outcome is unknown even if it reached
+ * no coordinator, because the client may retry.
  */
 const UNFINISHED = { outcome: 'unknown' } as const;
 

@@ -14,7 +14,8 @@ export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 
   const clients = 'clients' in workload ? { clients: workload.clients } : {};
   const operations = plan.operations.map((operation): OperationStep => {
     const { request: _request, coordinator: found, asked, ...step } = operation;
-    // No coordinator was found if the requested node was down, or if no node was up to pick from.
+    // Fall back to the requested coordinator if the operation had none, because that node was down
+    // or no node was up.
     const coordinator = found ?? asked;
     return { ...step, ...(coordinator === undefined ? {} : { coordinator }) };
   });

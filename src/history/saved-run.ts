@@ -50,11 +50,17 @@ export interface SavedRun extends RunRecord, RunResults {
   readonly format: typeof RUN_FORMAT;
   /** The version of ringsim that made the run. */
   readonly ringsim: string;
-  /** Digests taken when the run was saved: `world` of the scenario and seed, `plan` of the plan. */
+  /**
+   * Digests taken when the run was saved: `world` covers the scenario and seed, and `plan` covers
+   * the executed operations and faults.
+   */
   readonly digests: { readonly world: string; readonly plan: string };
 }
 
-/** @param ringsim the version of this program */
+/**
+ * Builds the contents of a saved run file.
+ * @param ringsim the version of this program
+ */
 export function createSavedRun(run: RunRecord, results: RunResults, ringsim: string): SavedRun {
   return { format: RUN_FORMAT, ...run, ringsim, ...results, digests: digestsOf(run) };
 }

@@ -4,7 +4,9 @@ import { convertTicks, formatRunLength } from '../common/time-format';
 /** The result of a check. */
 export interface Verdict {
   readonly check: string;
-  /** `unknown` means undecided: the run ended too early, or there was nothing to check. */
+  /**
+   * The result. `unknown` means undecided: the run ended too early, or there was nothing to check.
+   */
   readonly verdict: 'pass' | 'fail' | 'unknown';
   /** A human-readable description of what the check found. */
   readonly reason: string;
@@ -49,7 +51,10 @@ export function pass(check: string, reason: string): Verdict {
   return { check, verdict: 'pass', reason, evidence: [] };
 }
 
-/** @param what completes the reason "no ...", such as `reads to check` */
+/**
+ * Returns the undecided verdict of a check that had nothing to examine in this run.
+ * @param what completes the reason "no ...", such as `reads to check`
+ */
 export function nothingToCheck(check: string, what: string): RawVerdict {
   return { check, verdict: 'unknown', reason: `no ${what}`, evidence: [], isEmpty: true };
 }

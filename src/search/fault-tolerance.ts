@@ -59,7 +59,7 @@ export function faultToleranceOf(scenario: Scenario): FaultTolerance {
   if (expectsNothing && !isSafe(scenario))
     return { classes: new Set(FAULT_CLASSES), lostDisks: nodes };
   const classes = new Set(FAULT_CLASSES.filter((harm) => TOLERATES[harm](scenario)));
-  // A majority of the owners must keep their Paxos votes.
+  // Limit disk losses to a minority of the ring owners, so that a majority keeps its Paxos state.
   const voters = Math.floor((nodes - 1) / 2);
   const lostDisks = Math.min((cluster.store?.writeQuorum ?? 1) - 1, voters);
   return { classes, lostDisks: classes.has('apart') && !losesData(scenario) ? lostDisks : 0 };

@@ -1,7 +1,7 @@
 /**
- * A run with generated faults is long enough for worst-case convergence, and most converge much
- * sooner. So a search ends a run once all checks pass, and still pass after tombstones have been
- * purged.
+ * Ends a search run early, once all checks pass and still pass after tombstones have been purged. A
+ * run with generated faults is long enough for worst-case convergence, but most converge much
+ * sooner.
  */
 
 import { antiEntropyCycleTicks } from '../analysis/checks/settle-time';
@@ -9,10 +9,13 @@ import { Application } from '../experiment/application';
 import { RunEvaluator, type RunEvaluation } from '../experiment/run-evaluator';
 import type { Scenario } from '../scenario/model/scenario';
 
-/** Number of retry intervals allowed for an exchange to recover from lost messages. */
+/** Number of retry intervals allowed for replica repair to recover from lost messages. */
 const RETRIES = 10;
 
-/** @param lastTick the tick at which clients and timed faults stop */
+/**
+ * Runs a scenario until the cluster has converged or the scenario ends, and evaluates it.
+ * @param lastTick the tick at which clients and timed faults stop
+ */
 export function runUntilQuiescent(
   scenario: Scenario,
   seed: string,

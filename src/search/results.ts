@@ -16,7 +16,7 @@ export interface Goal {
 }
 
 export interface SeedResult {
-  /** Undefined if the run did not fail. */
+  /** The signature of the run's failure; undefined if the run did not fail. */
   readonly failure: FailureSignature | undefined;
   /** Whether no check failed but at least one was undecided. */
   readonly isUnknown: boolean;
@@ -33,14 +33,17 @@ export interface FailureGroup extends FailureSignature {
 export interface SearchResults {
   readonly runs: number;
   readonly unknown: number;
-  /** Ordered by first seed. */
+  /** The groups of failed runs, ordered by their lowest seed. */
   readonly failures: readonly FailureGroup[];
   readonly goals: readonly Goal[];
 }
 
 export const NO_RESULTS: SearchResults = { runs: 0, unknown: 0, failures: [], goals: [] };
 
-/** @param asked the checks whose undecided verdict makes the run undecided; all by default */
+/**
+ * Reduces the evaluation of one run to the result that a search records for its seed.
+ * @param asked the checks whose undecided verdict makes the run undecided; all by default
+ */
 export function seedResultOf(judgement: RunEvaluation, asked?: readonly Expectation[]): SeedResult {
   const goals = (judgement.expected ?? []).flatMap(({ expectation, verdict }): Goal[] => {
     if (expectation.check !== 'sometimes') return [];
@@ -52,7 +55,7 @@ export function seedResultOf(judgement: RunEvaluation, asked?: readonly Expectat
   return { failure: failureSignature(judgement), isUnknown, goals };
 }
 
-/** For example, `removed on n3 of n4`. */
+/** Formats an event pattern, such as `removed on n3 of n4`. */
 function formatGoal({ kind, node, member, key }: EventPattern): string {
   const on = node === undefined ? '' : ` on ${nodeName(node)}`;
   const of = member === undefined ? '' : ` of ${nodeName(member)}`;

@@ -15,7 +15,10 @@ export interface SeedRange {
   readonly last: number;
 }
 
-/** Whether seeds generate no faults, only tolerated faults, or faults beyond the guarantees. */
+/**
+ * Which faults a search generates: none, only those that the settings tolerate, or also faults
+ * beyond the guarantees.
+ */
 export type FaultMode = 'none' | 'survivable' | 'beyond';
 
 /** The parameters that identify a search. */
@@ -36,7 +39,10 @@ export interface SavedSearch {
   readonly search: Search;
   /** The seeds of this shard. */
   readonly part: SeedRange;
-  /** Covers a prefix of `part` if the search was interrupted. */
+  /**
+   * The results of this shard. If the search was interrupted, they cover only the first seeds of
+   * `part`.
+   */
   readonly found: SearchResults;
 }
 
@@ -70,7 +76,10 @@ const validateSearchFile = object<SearchFile>({
   }),
 });
 
-/** @throws InputError if the JSON is not a valid saved search */
+/**
+ * Parses a saved search.
+ * @throws InputError if the JSON is not a valid saved search
+ */
 export function readSearch(place: string, json: string): SavedSearch {
   const value = parseJson(place, json);
   requireFormat(place, value, FORMAT, VERSION);
@@ -124,7 +133,10 @@ export function mergeShards(parts: ReadonlyMap<string, SavedSearch>): MergedSear
   return { search, found: accumulator.results(), missing };
 }
 
-/** Ignores paths, which may differ between machines. */
+/**
+ * Returns a string that is equal for all shards of one search. It omits file paths, which may
+ * differ between machines.
+ */
 function identityOf({ file: _, protocol: __, ...search }: Search): string {
   return canonicalJson(search);
 }

@@ -80,7 +80,10 @@ const member = z.object({
   settings: settings.optional(),
 });
 
-/** Format 1, migrated on reading. */
+/**
+ * The schema of `node.json` in format version 1, which is converted to the current format when
+ * read.
+ */
 export const legacyIdentitySchema = member
   .extend({ founder: number })
   .transform(({ founder, ...rest }) => ({

@@ -7,7 +7,10 @@ import type { KeyPage } from '../node/router/cluster-scan';
 import type { Info } from './info';
 
 export type StoreResult =
-  /** For a read, carries the value and its expiry time (Unix milliseconds), if it has one. */
+  /**
+   * The operation succeeded. A read also returns the value and its expiry time (Unix milliseconds),
+   * if it has one.
+   */
   | { readonly outcome: 'ok'; readonly value: string; readonly expiresAt?: number | undefined }
   /** The key to read or delete does not exist. */
   | { readonly outcome: 'missing' }
@@ -16,19 +19,22 @@ export type StoreResult =
   /** The operation may have taken effect, or may still do so. */
   | { readonly outcome: 'unknown'; readonly reason: string };
 
-/** A scan cursor is a ring token. */
+/** The largest scan cursor. A cursor is a 32-bit ring token. */
 export const CURSOR_MAX = 0xffff_ffff;
 
 export type { KeyPage };
 
 /**
- * Callers must enforce the limits. A key is 1 to 1,024 bytes of UTF-8 and does not start with
- * U+0000. A value is up to 1 MiB of binary data, passed as a Latin-1 string (one character per
- * byte).
+ * A key-value store. Callers must enforce its limits: a key is 1 to 1,024 bytes of UTF-8 and does
+ * not start with U+0000, and a value is up to 1 MiB of binary data, passed as a Latin-1 string (one
+ * character per byte).
  */
 export interface KeyValueStore {
   read(key: string, done: (answer: StoreResult) => void): void;
-  /** @param expiresAt expiry time in Unix milliseconds; undefined if the key never expires */
+  /**
+   * Creates or overwrites a key.
+   * @param expiresAt expiry time in Unix milliseconds; undefined if the key never expires
+   */
   put(
     key: string,
     value: string,

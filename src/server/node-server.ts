@@ -1,4 +1,7 @@
-/** One session of a real node: its listener, its host and, once the WAL is replayed, its client services. */
+/**
+ * A real node from one start to the next stop or restart: its TCP listener, its `Host` and, once
+ * the WAL is replayed, its client services.
+ */
 
 import type { Socket } from 'node:net';
 import type { PeerFailedEvent, StartupEvent } from '../node/cluster/cluster-events';
@@ -67,7 +70,7 @@ export class NodeServer {
       join,
       bootstrapExpect,
       isSpare,
-      // Only the simulator's checks need the value that a write replaced.
+      // Do not report the value that a write replaced, because only the simulator's checks need it.
       settings: { ...settings, store: { ...settings.store!, tellsReplaced: false } },
     });
     this.tcpListener = new NodeListener({
@@ -82,7 +85,10 @@ export class NodeServer {
     });
   }
 
-  /** @throws InputError if the port is unavailable */
+  /**
+   * Starts listening and starts the node.
+   * @throws InputError if the port is unavailable
+   */
   async open(stored: StoredIdentity | undefined): Promise<void> {
     await this.tcpListener.open(this.options);
     this.recoveryPoll = setInterval(() => {

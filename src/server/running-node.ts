@@ -1,4 +1,7 @@
-/** A real node: locks the data directory and runs one session after another until it is stopped. */
+/**
+ * A real node: locks the data directory and runs the server until it is stopped, restarting it
+ * within the process when the node requests that.
+ */
 
 import type { ActiveNode } from '../node/cluster/active-node';
 import type { StoredIdentity } from '../node/cluster/identity';
@@ -21,7 +24,9 @@ export type { ServeOptions } from './config/serve-options';
 export class RunningNode {
   /** Resolves once the node accepts clients. Rejects with an InputError if it cannot or must not start. */
   readonly started: Promise<void>;
-  /** The latest session that accepted clients. */
+  /**
+   * The most recent instance of the node that accepted clients; undefined until startup completes.
+   */
   active: ActiveNode | undefined;
   private finished!: Promise<void>;
   private server: NodeServer | undefined;
@@ -44,7 +49,7 @@ export class RunningNode {
     return node;
   }
 
-  /** Available once the node has started. */
+  /** Returns the node's status. Available once the node has started. */
   status(): NodeStatus {
     return this.active!.status();
   }
@@ -54,7 +59,10 @@ export class RunningNode {
     return this.server === undefined ? 'starting' : this.server.healthProblem();
   }
 
-  /** In the Prometheus text format; undefined if metrics are off or the node is starting. */
+  /**
+   * Returns the metrics in the Prometheus text format, or undefined if metrics are off or the node
+   * is starting.
+   */
   metrics(): Promise<string> | undefined {
     return this.server?.metrics();
   }
@@ -84,7 +92,10 @@ export class RunningNode {
     }
   }
 
-  /** Resolves with undefined after `stop`. */
+  /**
+   * Runs the node until it exits or requests a restart, and resolves with the reason. Resolves with
+   * undefined after `stop`.
+   */
   private async runSession(ready: () => void): Promise<SessionExit | undefined> {
     if (this.isStopping) return undefined;
     const stored = loadIdentity(this.options);
@@ -107,7 +118,10 @@ export class RunningNode {
   }
 }
 
-/** @throws InputError if the flags contradict the data directory */
+/**
+ * Reads `node.json` and checks it against the node's options.
+ * @throws InputError if the flags contradict the data directory
+ */
 function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity | undefined {
   const stored = readStoredIdentity(directory);
   if (stored === undefined) rejectNestedCopy(directory, id);
@@ -117,7 +131,7 @@ function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity
       directory,
       `belongs to node ${stored.id}, not ${id}; check --node-id and --data-dir`,
     );
-  // Early versions had only the defaults, and did not record them.
+  // Early releases did not record their settings, because they supported only the defaults.
   const recorded = stored.settings ?? sharedSettings(defaultSettings());
   const difference = describeMismatch(
     permanentSettings(sharedSettings(settings)),

@@ -25,7 +25,7 @@ interface RegisteredCheck {
 }
 
 export class Expectations {
-  /** The event sinks that these checks need attached to the run. */
+  /** The event listeners that must be attached to the run before it starts. */
   readonly sinks: readonly EventSink[];
   private readonly all: readonly RegisteredCheck[];
 
@@ -61,7 +61,9 @@ export class Expectations {
   }
 }
 
-/** Registers the sinks that a check needs and returns a function that evaluates the check. */
+/**
+ * Registers the event listeners that a check needs and returns a function that evaluates the check.
+ */
 export function createEvaluator(
   expectation: Expectation,
   scenario: Scenario,

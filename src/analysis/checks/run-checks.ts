@@ -18,7 +18,7 @@ const MEMBERSHIP_CHECKS: readonly Expectation[] = [
 const REPLICATED: Expectation = { check: 'replicated' };
 
 export class RunChecks {
-  /** The event sinks to attach to the run. */
+  /** The event listeners to attach to the run. */
   readonly sinks: readonly EventSink[];
   private readonly common: readonly CheckEvaluator[];
   private readonly own: Expectations;

@@ -1,4 +1,7 @@
-/** Creates the event sinks that checks need, on first use, and shares them between checks. */
+/**
+ * Creates the event sinks (listeners) that checks need, on first use, and shares them between
+ * checks.
+ */
 
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
@@ -26,7 +29,10 @@ export class SinkRegistry {
     return sink;
   }
 
-  /** @param replicaCount number of nodes that should hold each key */
+  /**
+   * Returns the shared replica tracker for a replication factor.
+   * @param replicaCount number of nodes that should hold each key
+   */
   replicaTracker(replicaCount: number): ReplicaTracker {
     return this.getOrCreate(
       replicaCount,

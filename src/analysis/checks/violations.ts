@@ -17,6 +17,7 @@ export class Violations {
   private count = 0;
 
   /**
+   * Records one violation.
    * @param problem a description of the violation
    * @param events IDs of the events that show it, most relevant first
    */
@@ -27,6 +28,8 @@ export class Violations {
   }
 
   /**
+   * Returns the verdict: failed if there are violations, undecided if nothing was checked, and
+   * otherwise passed.
    * @param passed the reason to report if there are no violations
    * @param what what the run lacked if nothing was checked, such as `reads to check`
    */

@@ -155,7 +155,10 @@ function findMissingMember(
   return undefined;
 }
 
-/** @param events total number of events in the run, so that the pass runs to the end */
+/**
+ * Explains why a live member is missing from an observer's final view.
+ * @param events total number of events in the run, so that the replay runs to the end
+ */
 function* explainMissingMember(
   scenario: Scenario,
   { observer, member, since }: MissingMember,
@@ -178,7 +181,10 @@ function findStaleObserver(views: ViewTracker, failure: number | undefined): Add
   return undefined;
 }
 
-/** @param events total number of events in the run, so that the pass runs to the end */
+/**
+ * Explains why a failed node is still in an observer's final view.
+ * @param events total number of events in the run, so that the replay runs to the end
+ */
 function* explainUndetectedFailure(
   scenario: Scenario,
   failure: number,

@@ -57,7 +57,7 @@ export function* collectHints(scenario: Scenario, key: string): Passes<HintTrack
   return hintTracker;
 }
 
-/** Runs the second pass with the given explainer and renders the explanation. */
+/** Replays the run once more with the given explainer attached, and renders the explanation. */
 export function* explainWith(
   scenario: Scenario,
   event: SimulationEvent,
@@ -71,7 +71,7 @@ export function* explainWith(
   return explanation.render(plan);
 }
 
-/** Runs the first pass, which finds an event and the ids of its causes. */
+/** Replays the run for the first time, to find an event and the ids of its causes. */
 export function* firstPass(
   scenario: Scenario,
   id: number,

@@ -1,4 +1,4 @@
-/** The passes that explain a failed `replicasAgree` check. */
+/** Explains a failed `replicasAgree` check by replaying the run. */
 
 import { SinkRegistry } from '../checks/sink-registry';
 import { differingKeys } from '../checks/store/replicas-agree';

@@ -32,13 +32,13 @@ const CHANGES_SHOWN = 5;
 /** Maximum number of causal chain events drawn in the diagram. */
 const DRAWN_MAX = 40;
 
-/** Collects the trace of an event during the second pass and renders the explanation. */
+/** Traces an event during the final replay of the run, and renders the explanation. */
 export class Explanation {
   readonly trace: EventTrace;
 
   /**
    * @param chain ids of the event and its causes, latest first
-   * @param last id of the event that ends the pass; by default, the event being explained
+   * @param last id of the event that ends the replay; by default, the event being explained
    */
   constructor(
     private readonly scenario: Scenario,
@@ -50,7 +50,10 @@ export class Explanation {
     this.trace = new EventTrace(chain, explainer, last);
   }
 
-  /** @param plan the fault plan as resolved up to the end of the pass */
+  /**
+   * Renders the explanation as text and as a diagram.
+   * @param plan the faults that were applied up to the end of the replay
+   */
   render(plan: RunRecord['plan']): RenderedExplanation {
     const { event, trace, scenario } = this;
     const changes = new ActiveFaults(plan, trace.changes);
@@ -120,7 +123,8 @@ export class Explanation {
     context: ExplainContext,
   ): Drawing {
     const causes = this.recentCauses();
-    // The causal chain can reach back to a node's start, so begin at the explainer's first mark.
+    // The causal chain can reach back to a node's start, so start the diagram at the earliest entry
+    // that the explainer added.
     const recent = analysis.marks.filter(({ weight }) => weight < 4);
     const times = (recent.length > 0 ? recent : causes).map(({ time }) => time);
     const first = times.reduce((least, time) => Math.min(least, time), Infinity);
@@ -150,7 +154,10 @@ function isRepeated(event: SimulationEvent, after: SimulationEvent | undefined):
   return event.node === after.node && event.timer === after.timer;
 }
 
-/** Detects message and operation events, which the explainer's own marks already cover. */
+/**
+ * Whether this is a message or operation event that the explainer's own diagram entries already
+ * cover.
+ */
 function isCoveredByFindings({ kind }: SimulationEvent, { marks }: EventAnalysis): boolean {
   return marks.length > 0 && COVERED_KINDS.includes(kind);
 }
@@ -187,7 +194,10 @@ const SIGNS: Readonly<Record<string, string>> = {
   synced: 'compared',
 };
 
-/** @param causes the events of the causal chain, by id */
+/**
+ * Returns the diagram entry for an event, or nothing if the event did not happen on a node.
+ * @param causes the events of the causal chain, by id
+ */
 function markOf(
   event: SimulationEvent,
   weight: DiagramMark['weight'],

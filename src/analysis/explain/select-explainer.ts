@@ -29,13 +29,14 @@ function roundsOf({ membership }: Scenario['cluster']): { suspect: number; remov
   return { suspect: rounds(failTicks), remove: rounds(removeTicks) };
 }
 
-/** Returns how many gossip rounds per node the first pass must retain. */
+/** Returns how many past gossip rounds per node the first replay must remember. */
 export function roundsToKeep({ cluster }: Scenario): number {
   return roundsOf(cluster).remove;
 }
 
 /**
- * @param ancestry the result of a first pass that found the event
+ * Returns the explainer for the kind of event being explained.
+ * @param ancestry the result of the first replay, which found the event
  * @param hintTracker hints for the event's key, if hinted handoff is enabled
  */
 export function explainerFor(

@@ -14,10 +14,11 @@ export interface DiagramMark {
   /** Short label, such as `x5`. */
   readonly text: string;
   /**
-   * Priority when the diagram is cropped: 4 always shown, 3 key event, 2 contributing, 1 routine.
+   * Priority when the diagram is cropped: 4 is always shown, 3 is a key event, 2 is a contributing
+   * event, and 1 is routine.
    */
   readonly weight: 1 | 2 | 3 | 4;
-  /** The message that this mark represents, if any. */
+  /** The message that this diagram entry represents, if any. */
   readonly message?: Pick<TrackedMessage, 'id' | 'from' | 'to' | 'sentAt' | 'fate' | 'fateAt'>;
 }
 
@@ -40,7 +41,7 @@ export interface Section {
 export interface RenderedExplanation {
   /** The text and the diagram, wrapped to 80 columns. */
   readonly lines: readonly string[];
-  /** Undefined if the explanation involves no nodes. */
+  /** The content of the SVG diagram; undefined if the explanation involves no nodes. */
   readonly picture?: Picture;
 }
 

@@ -3,7 +3,10 @@
 /** A sample median with its 95% confidence interval. */
 export interface MedianInterval {
   readonly median: number;
-  /** Undefined for fewer than six values, which are too few for 95% confidence. */
+  /**
+   * The 95% confidence interval; undefined for fewer than six values, which are too few to compute
+   * one.
+   */
   readonly interval: readonly [low: number, high: number] | undefined;
 }
 
@@ -21,7 +24,10 @@ export function medianInterval(sample: readonly number[]): MedianInterval {
   return { median: medianOf(sorted), interval };
 }
 
-/** @param sorted at least one value, in ascending order */
+/**
+ * Returns the median of a sorted sample.
+ * @param sorted at least one value, in ascending order
+ */
 export function medianOf(sorted: readonly number[]): number {
   const low = sorted[Math.floor((sorted.length - 1) / 2)]!;
   const high = sorted[Math.floor(sorted.length / 2)]!;

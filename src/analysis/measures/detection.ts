@@ -78,9 +78,15 @@ export class DetectionTracker implements EventSink {
     'removed',
     'left',
   ];
-  /** Number of suspicions of live nodes, excluding those that refer to an earlier boot. */
+  /**
+   * Number of suspicions of live nodes, excluding late suspicions of a node that crashed and has
+   * since restarted.
+   */
   falseSuspicions = 0;
-  /** Number of removals of live nodes, excluding those that refer to an earlier boot. */
+  /**
+   * Number of removals of live nodes, excluding late removals of a node that crashed and has since
+   * restarted.
+   */
   falseRemovals = 0;
   /** Whether at least two nodes were ever up at the same time. */
   hadTwoLiveNodes = false;
@@ -141,7 +147,10 @@ export class DetectionTracker implements EventSink {
     if (failure !== undefined) this.closeIfComplete(failure);
   }
 
-  /** Handles an event about a live member. The observer may still be reporting its earlier boot. */
+  /**
+   * Handles a membership event about a live member. It is not a false alarm if the observer is only
+   * now detecting the member's earlier crash.
+   */
   private onLive(kind: string, observer: Address, earlier: TrackedFailure | undefined): void {
     const isEarlier = earlier?.removal.isPending(observer) === true;
     if (kind === 'suspected') {

@@ -18,12 +18,12 @@ export interface Measures {
   readonly falseRemovals: number;
   /** Network traffic per node per second, in total and by message kind. */
   readonly load: MessageLoad;
-  /** Undefined for a scenario without a store. */
+  /** Measurements of the key-value store; undefined if the scenario has no store. */
   readonly store?: StoreMeasures;
 }
 
 export class MeasureCollector {
-  /** The event sinks to attach to the run. */
+  /** The event listeners to attach to the run. */
   readonly sinks: readonly EventSink[];
   private readonly detection = new DetectionTracker();
   private readonly upTime = new UpTime();
@@ -35,6 +35,7 @@ export class MeasureCollector {
   }
 
   /**
+   * Returns the measurements of the run.
    * @param sent message counts by kind
    * @param now the first tick that was not run
    */

@@ -48,7 +48,10 @@ export class UpTime implements EventSink {
 
 const MICROS_PER_SECOND = 1_000_000;
 
-/** @param tickMicros tick length in microseconds; one second by default */
+/**
+ * Converts message totals to rates per node per second.
+ * @param tickMicros tick length in microseconds; one second by default
+ */
 export function computeMessageLoad(
   sent: readonly KindCount[],
   nodeTicks: number,

@@ -24,7 +24,7 @@ export class NodeSet {
     this.count++;
   }
 
-  /** Returns false if the node was not in the set. */
+  /** Removes a node, and returns whether it was in the set. */
   delete(node: Address): boolean {
     if (!this.has(node)) return false;
     this.words[Math.floor(node / BITS)]! &= ~(1 << (node % BITS));

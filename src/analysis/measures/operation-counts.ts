@@ -17,7 +17,7 @@ export interface Latency {
 
 export interface OutcomeCounts {
   readonly count: number;
-  /** Undefined if none of the operations completed. */
+  /** Latency percentiles; undefined if none of the operations completed. */
   readonly latencyTicks: Latency | undefined;
 }
 
@@ -28,7 +28,7 @@ export interface OperationCounts {
   readonly ok: OutcomeCounts;
   /** All failed operations. `byReason` splits them into three disjoint groups. */
   readonly fail: OutcomeCounts & { readonly byReason: Record<FailureKind, OutcomeCounts> };
-  /** Includes the operations that never completed. */
+  /** Operations with an unknown outcome, including those that never completed. */
   readonly unknown: OutcomeCounts;
 }
 
@@ -40,11 +40,14 @@ interface InFlightOperation {
 
 export class OperationCounter implements EventSink {
   readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped'];
-  /** Keyed by client and request number. */
+  /** In-flight operations, keyed by client and request number. */
   private readonly inFlight = new Map<string, InFlightOperation>();
   /** Number of operations whose coordinator went down before it reported an outcome. */
   private abandoned = 0;
-  /** Maps latency to count. Even a long run has few distinct latencies, so these stay small. */
+  /**
+   * For each outcome, maps latency to count. The maps stay small, because even a long run has few
+   * distinct latencies.
+   */
   private readonly histograms = new Map<Outcome | FailureKind, Map<number, number>>();
 
   on({ kind, node, time, data }: EventView): void {
@@ -54,7 +57,8 @@ export class OperationCounter implements EventSink {
     }
     const payload = data as StoreCompletedEvent;
     const isClientEvent = kind === 'asked' || kind === 'answered';
-    // A client operation is invoked once per attempt. Count only what the client saw.
+    // Count a client's operation once, from the client's own events, and ignore the coordinator's
+    // events for each attempt.
     if (isClientEvent !== payload.client > 0) return;
     const id = `${payload.client} ${payload.request}`;
     if (kind === 'asked') this.inFlight.set(id, { since: time, coordinator: undefined });
@@ -111,7 +115,10 @@ function classifyFailure(reason: Reason): FailureKind {
   return reason === 'exists' ? 'alreadyExists' : 'other';
 }
 
-/** @param histogram `[latency, count]` pairs in ascending order, whose counts add up to `total` */
+/**
+ * Computes p50, p95 and p99 from a latency histogram, or returns undefined if it is empty.
+ * @param histogram `[latency, count]` pairs in ascending order, whose counts add up to `total`
+ */
 function percentiles(
   histogram: readonly (readonly [number, number])[],
   total: number,

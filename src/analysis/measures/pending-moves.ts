@@ -6,7 +6,10 @@ import type { EventSink, EventView } from '../../node/events';
 
 export class PendingMoves implements EventSink {
   readonly kinds = ['ringChanged'];
-  /** Taken from the newest ring version that any node used. The active move comes first. */
+  /**
+   * The nodes waiting to join or leave, according to the newest ring version that any node used.
+   * The node whose change is in progress comes first.
+   */
   all: readonly Address[] = [];
   private epoch = 0;
 

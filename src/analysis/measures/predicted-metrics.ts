@@ -21,7 +21,10 @@ export interface Prediction {
 
 export type Predictions = Readonly<Partial<Record<RunMetricName, Prediction>>>;
 
-/** Assumes that one node crashes at a random time and that message loss is the only other fault. */
+/**
+ * Predicts a scenario's metrics, assuming that one node crashes at a random time and that message
+ * loss is the only other fault.
+ */
 export function predictMetrics(scenario: Scenario): Predictions {
   if (scenario.cluster.nodes === 1) return {};
   const { messages, ...others } = predictMembership(scenario);
@@ -84,7 +87,10 @@ function predictSwim(options: SwimOptions, scenario: Scenario): Predictions {
   };
 }
 
-/** The last heartbeat arrives up to one period before the crash, or two if one was lost. */
+/**
+ * Predicts the metrics of the phi accrual failure detector. The last heartbeat arrives up to one
+ * period before the crash, or two if one was lost.
+ */
 function predictPhi(options: PhiOptions, scenario: Scenario): Predictions {
   const { nodes } = scenario.cluster;
   const { periodTicks, removeTicks } = options;
@@ -98,12 +104,16 @@ function predictPhi(options: PhiOptions, scenario: Scenario): Predictions {
   };
 }
 
-/** The silence that triggers suspicion. Each lost heartbeat lengthens an interval by one period. */
+/**
+ * Predicts how long a node must be silent before it is suspected. Each lost heartbeat lengthens a
+ * heartbeat interval by one period.
+ */
 function predictSilence(options: PhiOptions, loss: number): Prediction {
   const { distribution, threshold, periodTicks, minDeviationTicks, pauseTicks } = options;
   if (distribution === 'exponential') {
-    // Whether a two-period interval is sampled depends on message delays. The first sample is
-    // always two periods long, and there are at least twenty samples.
+    // Upper bound on the fraction of sampled heartbeat intervals that last two periods. Whether an
+    // interval with a lost heartbeat is sampled depends on message delays. The first of at least
+    // twenty samples always lasts two periods.
     const doubled = loss / (1 + loss) + 1 / 20;
     const most = exponentialSilence(threshold, periodTicks * (1 + doubled));
     return range(exponentialSilence(threshold, periodTicks), most);
@@ -124,7 +134,10 @@ function range(low: number, high: number): Prediction {
   return { low, high };
 }
 
-/** @param sent messages sent by all nodes in `ticks` ticks */
+/**
+ * Converts a cluster-wide message count to a rate per node per second.
+ * @param sent messages sent by all nodes in `ticks` ticks
+ */
 function perNodeSecond(sent: number, ticks: number, scenario: Scenario): Prediction {
   const { cluster, tickMicros = 1_000_000 } = scenario;
   const seconds = (ticks * tickMicros) / 1_000_000;

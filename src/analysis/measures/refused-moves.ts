@@ -19,7 +19,7 @@ type Refused = Extract<RingEvent, { readonly kind: 'moveRefused' }>;
 
 export class RefusedMoves implements EventSink {
   readonly kinds = ['moveRefused'];
-  /** In chronological order. */
+  /** The rejected and abandoned ring changes, in chronological order. */
   readonly all: RefusedMove[] = [];
 
   on({ node, time: at, data }: EventView): void {

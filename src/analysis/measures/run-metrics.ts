@@ -9,7 +9,10 @@ export type MetricUnit = 'ticks' | 'times' | 'a node and second' | '% of operati
 interface RunMetric {
   readonly name: string;
   readonly unit: MetricUnit;
-  /** Returns undefined if there was nothing to measure, or Infinity if the event never happened. */
+  /**
+   * Computes the metric. Returns undefined if there was nothing to measure, or Infinity if the
+   * measured event never happened.
+   */
   readonly of: (measures: Measures) => number | undefined;
 }
 

@@ -20,7 +20,7 @@ export class StoreMeasureCollector {
   private readonly moves = new RefusedMoves();
   private readonly pending = new PendingMoves();
   private readonly hints = new HintCounter();
-  /** The event sinks to attach to the run. */
+  /** The event listeners to attach to the run. */
   readonly sinks: readonly EventSink[] = [this.damage, this.moves, this.pending, this.hints];
 
   finish(): StoreMeasures {

@@ -6,14 +6,18 @@
 
 import { ln } from '../../node/membership/heartbeat/fan-out';
 
-/** For exponentially distributed intervals, as in Cassandra: phi * ln(10) * mean. */
+/**
+ * Returns the time without heartbeats after which phi reaches the threshold, for exponentially
+ * distributed intervals as in Cassandra: threshold * ln(10) * mean.
+ */
 export function exponentialSilence(threshold: number, mean: number): number {
   return threshold * ln(10) * mean;
 }
 
 /**
- * For normally distributed intervals, as in Akka: mean + pause + y * deviation, where y makes
- * Akka's tail approximation, 1 / (1 + e^(y (1.5976 + 0.070566 y^2))), equal to 10^-threshold.
+ * Returns the time without heartbeats after which phi reaches the threshold, for normally
+ * distributed intervals as in Akka: mean + pause + y * deviation. Here y makes Akka's tail
+ * approximation, 1 / (1 + e^(y (1.5976 + 0.070566 y^2))), equal to 10^-threshold.
  * @param threshold 3 or more
  */
 export function normalSilence(

@@ -3,7 +3,10 @@
  * JavaScript engine.
  */
 
-/** @param exponent a non-negative integer */
+/**
+ * Raises `base` to a power by repeated squaring.
+ * @param exponent a non-negative integer
+ */
 export function power(base: number, exponent: number): number {
   let result = 1;
   let square = base;

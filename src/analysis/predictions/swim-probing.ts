@@ -20,7 +20,8 @@ export function firstPingRounds(members: number): number {
  */
 export function meanTimeToFirstPing(members: number): number {
   const others = members - 1;
-  // The wait never exceeds two passes, and in large clusters it almost never exceeds PERIODS_MAX.
+  // The wait never exceeds two passes through the member list, and in large clusters it almost
+  // never exceeds PERIODS_MAX.
   return integral((t) => unpinged(t, others), Math.min(2 * others, PERIODS_MAX));
 }
 
@@ -56,9 +57,9 @@ function unpinged(t: number, others: number): number {
 }
 
 /**
- * The probability that a single prober does not ping a given node within `t` passes. The prober's
- * position in its pass and the target's positions in this pass and the next are uniform and
- * independent.
+ * The probability that a single prober does not ping a given node within `t` passes through its
+ * member list. The prober's position in its pass and the target's positions in this pass and the
+ * next are uniform and independent.
  */
 function unpingedByOne(t: number): number {
   if (t >= 1) return power(2 - t, 3) / 6;

@@ -9,8 +9,8 @@ import { formatDuration } from '../../common/time-format';
 type Row = [name: string, value: string];
 
 /**
- * Rows must avoid the words that course graders grep for: joined, removed, failed, success,
- * operation.
+ * Returns the summary rows for a run's measurements. Rows must avoid the words that the course's
+ * grading scripts grep for: joined, removed, failed, success, operation.
  */
 export function measureRows(measures: Measures, { tickMicros }: Scenario): Row[] {
   return [

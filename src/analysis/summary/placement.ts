@@ -15,7 +15,10 @@ export interface Placement {
   readonly tertiary: string | null;
 }
 
-/** @param replicas the replication factor */
+/**
+ * Returns the ring position and the replicas of each key.
+ * @param replicas the replication factor
+ */
 export function placements(
   keys: readonly string[],
   ring: TokenRing,

@@ -15,12 +15,12 @@ import {
   shareQuantile,
 } from '../predictions/ring-load';
 
-/** Shares are fractions of the ring, from 0 to 1. */
+/** One node's share of the ring, as fractions from 0 to 1. */
 export interface NodeLoad {
   readonly node: string;
-  /** The share for which the node is the primary. */
+  /** The fraction of the ring for which the node is the primary replica. */
   readonly primary: number;
-  /** The share for which the node is any replica. */
+  /** The fraction of the ring that the node stores, as the primary or as another replica. */
   readonly copies: number;
 }
 
@@ -35,7 +35,10 @@ export interface LoadTheory {
   readonly deviation: number;
   /** The 5th and 95th percentiles of a node's share. */
   readonly ofNode: readonly [low: number, high: number];
-  /** The largest share exceeds `high` with 5% probability and falls below `low` with at most 5%. */
+  /**
+   * Bounds on the largest node's share: it exceeds `high` with 5% probability, and falls below
+   * `low` with at most 5%.
+   */
   readonly ofLargest: readonly [low: number, high: number];
   /** The expected largest share; null if nodes have more than one token. */
   readonly meanOfLargest: number | null;
@@ -62,11 +65,17 @@ export interface RingMove {
   readonly copied: number;
   /** The theoretical means of `moved` and `copied`. */
   readonly expected: { readonly moved: number; readonly copied: number };
-  /** Counts for a sample of keys: its size, keys with a new primary, and new copies. */
+  /**
+   * Counts for a sample of keys: the sample size, the keys with a new primary, and the transfers of
+   * a key to a new replica.
+   */
   readonly keys: { readonly all: number; readonly moved: number; readonly copied: number };
-  /** Number of sample keys whose primary moved between two other nodes. */
+  /**
+   * Number of sample keys whose primary moved between two nodes other than the one that joined or
+   * left.
+   */
   readonly movedElsewhere: number;
-  /** Copies per key after the change, limited by the number of nodes. */
+  /** Replicas per key after the change, limited by the number of nodes. */
   readonly copies: number;
 }
 
@@ -120,7 +129,10 @@ export function ringAfter(before: TokenRing, change: RingChange): TokenRing {
   );
 }
 
-/** @param keys number of sample keys to place */
+/**
+ * Computes how much data moves when a node joins or leaves the ring.
+ * @param keys number of sample keys to place
+ */
 export function ringMove(
   before: TokenRing,
   change: RingChange,
@@ -132,7 +144,7 @@ export function ringMove(
   const after = ringAfter(before, change);
   // A leaving node moves the same ranges that it would move by joining.
   const others = Math.min(before.owners.length, after.owners.length);
-  // If every remaining node already has a copy of everything, a departure copies nothing.
+  // If every remaining node already stores every key, no data moves when a node leaves.
   const needsCopies = joins || others >= replicas;
   return {
     node: nodeName(address),

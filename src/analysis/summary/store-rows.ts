@@ -12,8 +12,8 @@ import type { RingRejectionReason } from '../../node/ring/ring-events';
 type Row = [name: string, value: string];
 
 /**
- * Rows must avoid the words that course graders grep for: joined, removed, failed, success,
- * operation.
+ * Returns the summary rows for a run's store measurements. Rows must avoid the words that the
+ * course's grading scripts grep for: joined, removed, failed, success, operation.
  */
 export function storeRows(
   { damage, refusedMoves, pendingMoves, hints }: StoreMeasures,

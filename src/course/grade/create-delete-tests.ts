@@ -64,7 +64,8 @@ function gradeAllKeys(
   const isEarned = isSearched && count > 0 && wrong.length === 0;
   return createRow(words, isEarned ? words.of : 0, (lines) => {
     explainKeys(template, operations, successes, lines);
-    // `count` assumes one operation on the invalid key, so a surplus means that it is missing.
+    // `count` assumes that one logged operation is on the invalid key. If there are more operations
+    // on valid keys than `count`, that one is missing.
     if (operations.length > count) {
       lines.missing.add(operationPattern({ ...template, key: INVALID_KEY, value: '' }));
     }

@@ -38,8 +38,8 @@ const NAMES = Object.keys(COURSE_RUBRICS) as CourseName[];
 const OPERATION = new RegExp(`(${COURSE_TESTS.join('|')}) OPERATION`, 'i');
 
 /**
- * Single-failure logs look the same with and without message loss. The stricter rubric is the
- * default, so that false removals do not go unpenalized.
+ * Advice shown for a single-failure log, which looks the same with and without message loss. Such a
+ * log is graded with the stricter no-loss rubric by default, so that false removals are penalized.
  */
 const DROPS = 'if messages were dropped, say so in the file name or with --scenario';
 
@@ -56,7 +56,7 @@ export function submissionIndex(name: string): number | undefined {
   return digit === undefined ? undefined : Number(digit);
 }
 
-/** Call `add` with each log entry, then call `scenario`. */
+/** Infers the course scenario from a log. Call `add` with each log entry, then call `scenario`. */
 export class ScenarioDetector {
   private readonly operations = new Set<CourseTest>();
   private failed: string | undefined;
@@ -74,9 +74,10 @@ export class ScenarioDetector {
   }
 
   /**
-   * Every store run contains creates, so only another kind of operation identifies the test. A log
-   * with only creates may come from a read test that ended early. In that case the file name takes
-   * precedence, so that an incomplete log is not graded as a complete create test.
+   * Returns the scenario that most likely produced the log. Every store run contains creates, so
+   * only another kind of operation identifies the test. A log with only creates may come from a
+   * read test that ended early. In that case the file name takes precedence, so that an incomplete
+   * log is not graded as a complete create test.
    * @param named the scenario in the log's file name, if any
    * @param number the index in the log's file name, if any
    */

@@ -19,7 +19,7 @@ export interface GradedScenario {
   readonly cluster: { readonly nodes: number };
 }
 
-/** Call `add` with each log entry in order, then call `grade`. */
+/** Grades a log incrementally. Call `add` with each log entry in order, then call `grade`. */
 export class Grader {
   private readonly grader: MembershipGrader | StoreGrader;
 

@@ -3,10 +3,14 @@
 import type { LogEntry } from '../dbg-log';
 
 /**
- * Approximate limit. The removals of a 1,000-node run in which half fail use three quarters of it.
+ * Approximate memory limit for stored log lines. The removal lines of a 1,000-node run in which
+ * half of the nodes fail use three quarters of it.
  */
 const BYTES_MAX = 1 << 26;
-/** Maximum number of distinct node names or join texts tracked. A run has at most 1,000 nodes. */
+/**
+ * Maximum number of distinct node names, and of distinct join messages, to track. A run has at most
+ * 1,000 nodes.
+ */
 export const NAMES_MAX = 4096;
 
 export class GradingBudget {

@@ -10,7 +10,7 @@ class NumberSet {
   size = 0;
   private bits = new Uint8Array(16);
 
-  /** Returns false if the number was already in the set. */
+  /** Adds a number, and returns whether it was new. */
   add(number: number): boolean {
     const byte = number >>> 3;
     if (byte >= this.bits.length) {
@@ -32,7 +32,7 @@ class NumberSet {
 
 interface Observer {
   readonly texts: NumberSet;
-  /** The texts that do not name the observer itself. */
+  /** The observer's distinct join messages about nodes other than itself. */
   readonly others: NumberSet;
 }
 
@@ -42,7 +42,8 @@ export class Joins {
   /** Lines that are malformed or refer to a node that does not exist. */
   readonly unexpected = new LineSample();
   /**
-   * Assigns a number to each distinct text in fields 4 to 7, which the course's grader compares.
+   * Assigns a number to each distinct join message. Like the course's grader, this compares only
+   * fields 4 to 7 of a log line.
    */
   private readonly texts = new Map<string, number>();
   private readonly observers = new Map<string, Observer>();
@@ -73,7 +74,7 @@ export class Joins {
     return { pairs, observers: this.observers.size };
   }
 
-  /** True if every node logged every node, either including or excluding itself. */
+  /** Whether every node logged the join of every node, either including or excluding its own. */
   areComplete(): boolean {
     const { nodes } = this;
     if (this.discarded > 0) return false;

@@ -79,7 +79,10 @@ export class MembershipGrader {
     });
   }
 
-  /** Unlike the course's grader, this does not require a removal in a single-node cluster. */
+  /**
+   * Grades accuracy, meaning that no live node was removed. Unlike the course's grader, this does
+   * not require a removal in a single-node cluster.
+   */
   private accuracy(): RubricRow {
     const { removals } = this;
     const failed = this.onlyFailed();
@@ -139,8 +142,8 @@ export class MembershipGrader {
   }
 
   /**
-   * For each failed node, the lines that do not name it must number one per survivor and other
-   * failed node.
+   * Grades accuracy when several nodes fail. For each failed node, the number of removal lines that
+   * do not name it must equal survivors × other failed nodes.
    */
   private multiFailureAccuracy(): RubricRow {
     const { removals } = this;
@@ -181,7 +184,10 @@ export class MembershipGrader {
     return !this.failed.has(node) && this.names.has(node);
   }
 
-  /** @param count the number of nodes expected to fail */
+  /**
+   * Reports missing and extra `Node failed` lines.
+   * @param count the number of nodes expected to fail
+   */
   private explainFailures({ missing, instead }: RowExplanation, count: number): void {
     const sign = this.rubric.failures === 'multi' ? ' = ' : '=';
     const text = ` A [${FAILURE_TICK}] Node failed at time${sign}${FAILURE_TICK}`;

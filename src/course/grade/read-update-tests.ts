@@ -23,7 +23,7 @@ interface FailureTest {
   readonly of: number;
   /** The tick at which the course's programs issue the operation. */
   readonly time: number;
-  /** The line counts that earn the points. */
+  /** The numbers of matching log lines for which the test earns its points. */
   readonly allowed: readonly number[];
   /** Number of servers expected to log the result, in addition to the coordinator. */
   readonly servers: number;
@@ -33,7 +33,9 @@ interface FailureTest {
 
 const { t1, t2, t3part1, t3part2, t4 } = COURSE_TIMES;
 const PASSES = { result: 'success', what: 'success lines with its key and value' } as const;
-/** In the order in which their operations are issued. */
+/**
+ * The tests of the read and update scenarios, in the order in which their operations are issued.
+ */
 const TESTS: readonly FailureTest[] = [
   { test: 'T1', of: 3, time: t1, allowed: [3, 4], servers: 3, ...PASSES },
   { test: 'T2', of: 9, time: t2, allowed: [3], servers: 2, ...PASSES },
@@ -67,7 +69,7 @@ interface Subject {
   readonly counted: readonly OutcomeLine[];
   /** Other lines that are allowed in the window. */
   readonly tolerated: readonly OutcomeLine[];
-  /** If set, the reason why no line can count. */
+  /** If set, the reason why no log line can count toward the test. */
   readonly problem?: string | undefined;
 }
 
@@ -78,7 +80,10 @@ export function failureRows(operation: 'read' | 'update', lines: StoreLines): Ru
   return TESTS.map((test, i) => failureRow(test, i, times, subjects[i]!, lines));
 }
 
-/** T1 to T4 use the key of T1. Those that must succeed also use its value. */
+/**
+ * Selects the log lines that each test examines. T1 to T4 use the key of T1, and the tests that
+ * must succeed also use its value.
+ */
 function subjectsOf(
   operation: 'read' | 'update',
   times: readonly number[],

@@ -23,7 +23,10 @@ export interface RowExplanation {
 
 type RowText = Pick<RubricRow, 'test' | 'of' | 'expected' | 'found'>;
 
-/** @param explain adds the missing and unexpected lines; called only if points were lost */
+/**
+ * Creates the result row of one test.
+ * @param explain adds the missing and unexpected lines; called only if points were lost
+ */
 export function createRow(
   { test, of, expected, found }: RowText,
   points: number,

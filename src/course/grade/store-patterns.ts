@@ -2,13 +2,16 @@
 
 import type { OutcomeLine } from './store-lines';
 
-/** Unknown parts are printed with the course's placeholders: A, t, n, k and v. */
+/**
+ * A template for a log line. Unknown parts are printed with the course's placeholders: A, t, n, k
+ * and v.
+ */
 export interface LinePattern {
   readonly operation: string;
   /** The operation's tick; undefined if the outcome may be logged at any tick. */
   readonly time?: number | undefined;
   readonly key?: string | undefined;
-  /** Empty if the line has no value. */
+  /** The value in the log line; empty if it has none. */
   readonly value?: string | undefined;
 }
 
@@ -39,7 +42,10 @@ export function missingOutcomes(
   ];
 }
 
-/** Each hop takes one tick, so servers log one tick after the operation and the coordinator two. */
+/**
+ * Returns an example of a success or failure line. Each hop takes one tick, so replicas log one
+ * tick after the operation starts, and the coordinator two ticks after.
+ */
 function outcomePattern(
   role: 'server' | 'coordinator',
   { operation, time = NaN, key = 'k', value = 'v' }: LinePattern,

@@ -10,7 +10,7 @@ export interface ProtocolTiming {
   readonly notice: number;
   /** Time within which views converge after any fault. */
   readonly settle: number;
-  /** An outage too short to cause a removal. */
+  /** The length of an outage that is too short to cause a removal. */
   readonly blink: number;
 }
 
@@ -18,7 +18,7 @@ export interface ConformanceCase {
   readonly name: string;
   /** The behavior under test, shown to the user. */
   readonly what: string;
-  /** Five by default. */
+  /** Cluster size; five by default. */
   readonly nodes?: number;
   readonly introducers?: readonly NodeWord[];
   readonly later?: readonly NodeWord[];
@@ -28,7 +28,10 @@ export interface ConformanceCase {
   readonly last: (pace: ProtocolTiming) => number;
   /** Whether removals of live nodes are forbidden, required or allowed. */
   readonly removals: 'none' | 'some' | 'any';
-  /** `removals: 'none'` applies only to protocols that declare this optional guarantee. */
+  /**
+   * An optional guarantee that the case depends on. If the protocol does not declare it, `removals:
+   * 'none'` is not enforced.
+   */
   readonly requires?: 'patience' | 'loss';
   /** A node that must never be suspected. */
   readonly unsuspected?: number;

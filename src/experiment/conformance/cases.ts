@@ -5,7 +5,10 @@ import { type ConformanceCase, ms } from './case';
 const OTHERS = ['n1', 'n2', 'n4', 'n5'] as const;
 const NEWCOMERS = ['n4', 'n5', 'n6', 'n7', 'n8'] as const;
 
-/** The cluster has formed after `notice`, so most cases start their faults then. */
+/**
+ * The conformance cases. Most start their faults after one failure detection time (`notice`), when
+ * the cluster has formed.
+ */
 export const CASES: readonly ConformanceCase[] = [
   {
     name: 'join',

@@ -16,7 +16,7 @@ import { NewerIncarnations, checkRestartsKnown, Unsuspected } from './incarnatio
 const NODES = 5;
 /** The message loss rate of the `loss` case. */
 const LOSS = 0.1;
-/** Divides the detection time to get an outage that no protocol treats as a failure. */
+/** Ratio of the failure detection time to a brief outage that no protocol treats as a failure. */
 const BLINKS_TO_NOTICE = 30;
 /** Extra run time after the convergence deadline. */
 const MARGIN_MS = 1000;
@@ -27,7 +27,10 @@ export interface CaseResult {
   readonly unmet: readonly Verdict[];
 }
 
-/** @param protocol the name of a protocol in `protocols` */
+/**
+ * Builds the scenario that runs a conformance case against a membership protocol.
+ * @param protocol the name of a protocol in `protocols`
+ */
 export function scenarioOfCase(
   conformanceCase: ConformanceCase,
   protocol: string,
@@ -103,7 +106,7 @@ export class CaseChecker {
     this.sinks = [...this.expectations.sinks, this.views, this.incarnations, ...this.unsuspected];
   }
 
-  /** @param run the finished run */
+  /** Evaluates the case's checks on the finished run. */
   finish(run: RunRecord): CaseResult {
     const expected = this.expectations.finish(run);
     const own = [this.incarnations.verdict(), checkRestartsKnown(this.views)];

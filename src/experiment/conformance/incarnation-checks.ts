@@ -10,10 +10,10 @@ interface MemberData {
   readonly incarnation: number;
 }
 
-/** A node may re-add a member only with a higher incarnation than it last knew. */
+/** Checks that a node re-adds a member only with a higher incarnation than it last knew. */
 export class NewerIncarnations implements EventSink {
   readonly kinds = ['started', 'joined', 'returned'];
-  /** By observer and member. */
+  /** The last known incarnation, by observer and then by member. */
   private readonly known = new Map<number, Map<number, number>>();
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
@@ -61,7 +61,7 @@ export class Unsuspected implements EventSink {
   }
 }
 
-/** Checks that every live node ends up knowing the current boot of each restarted member. */
+/** Checks that every live node eventually learns of the latest restart of each member. */
 export function checkRestartsKnown(views: ViewTracker): Verdict {
   const problems: string[] = [];
   const evidence: number[] = [];

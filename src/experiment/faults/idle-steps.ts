@@ -1,4 +1,4 @@
-/** Determines why a plan step had no effect. */
+/** Determines why a fault step had no effect. */
 
 import type { Action, Target } from '../../scenario/model/fault-plan';
 
@@ -12,14 +12,14 @@ export type IdleReason =
   | 'nothing was due meanwhile'
   | 'no disk operation followed';
 
-/** A plan step that had no effect in a run. */
+/** A fault step that had no effect in a run. */
 export interface IdleStep {
   readonly id: string;
   readonly why: IdleReason;
 }
 
 /**
- * Returns undefined if the action had an effect.
+ * Returns the reason why a fault action had no effect, or undefined if it had one.
  * @param action the resolved action; undefined for a heal with nothing to heal
  */
 export function idleReasonOf(action: Action | undefined): IdleReason | undefined {
@@ -30,8 +30,8 @@ export function idleReasonOf(action: Action | undefined): IdleReason | undefined
 }
 
 /**
- * The reason to report if nothing encounters a temporary change. Undefined for an action with an
- * immediate effect.
+ * Returns the reason to report if a link fault, pause or disk fault never affects a message, timer
+ * or disk operation. Undefined for an action with an immediate effect.
  */
 export function unencounteredReasonOf(action: Action): IdleReason | undefined {
   if ('partition' in action || 'link' in action) return 'no message was sent over its links';

@@ -12,7 +12,10 @@ export interface IncidentContext {
   readonly crash: (node: Address) => void;
 }
 
-/** Returns the incident with the nodes that it affected. */
+/**
+ * Applies a backup, restore, clone or address change, and returns the step with the nodes that it
+ * affected.
+ */
 export function applyIncident(
   step: Incident,
   id: string,
@@ -72,7 +75,10 @@ export function applyIncident(
   };
 }
 
-/** A resolved step keeps its condition, so that shrinking cannot turn it into an undetectable rollback. */
+/**
+ * Copies `ifOutdated` to the resolved step. Without that condition, shrinking the scenario could
+ * produce a restore that no peer can detect as a rollback.
+ */
 function conditionOf({ ifOutdated }: { readonly ifOutdated?: boolean }): {
   readonly ifOutdated?: true;
 } {

@@ -33,7 +33,10 @@ export interface InjectorContext {
   readonly nodes: number;
   readonly introducers: readonly Address[];
   readonly ring: RingPlan;
-  /** Present under the production preset. */
+  /**
+   * The flags, ports and data directories of the simulated servers; undefined unless the scenario
+   * uses the production preset.
+   */
   readonly deployment?: Deployment | undefined;
 }
 
@@ -42,7 +45,7 @@ const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
 /** The action type with a given key, such as `ActionOf<'crash'>`. */
 type ActionOf<K extends string> = Extract<Action, Readonly<Record<K, unknown>>>;
 
-/** One execution of a step. */
+/** One execution of a fault step, which may repeat. */
 interface Occurrence {
   /** The step id, or `id #2` for a repeating step. */
   readonly id: string;
@@ -53,7 +56,7 @@ interface Occurrence {
   readonly drawn: FaultStep;
 }
 
-/** A temporary change, and whether any message, timer or disk operation has encountered it. */
+/** A temporary fault, and whether it has affected any message, timer or disk operation. */
 interface Change {
   readonly step: FaultStep;
   readonly wasEncountered: () => boolean;
@@ -75,9 +78,12 @@ export class FaultInjector {
   private readonly pauses = new Pauses();
   private readonly restarts = new Map<Address, Restarts>();
   private readonly ring: ObservedRing;
-  /** Plan steps that have had no effect so far. */
+  /** Fault steps that have had no effect so far, with the reasons. */
   private readonly idle = new Map<FaultStep, IdleReason>();
-  /** Changes that nothing had encountered at the last poll, by pause, link rule or disk. */
+  /**
+   * Temporary faults that had not affected anything when last polled, keyed by pause, link rule or
+   * disk.
+   */
   private readonly unencountered = new Map<string, Change>();
 
   /** Schedules the plan. Each step has its own random stream, so steps do not affect each other. */
@@ -135,7 +141,7 @@ export class FaultInjector {
     } else this.simulation.subscribe(this.trigger(step));
   }
 
-  /** Returns the sink that fires an event-triggered step. */
+  /** Returns the event listener that fires a fault step whenever its `when` pattern matches. */
   private trigger(step: Extract<FaultStep, { readonly when: unknown }>): EventSink {
     const { id, when, times } = step;
     let seen = 0;
@@ -162,7 +168,8 @@ export class FaultInjector {
 
   private schedule(occurrence: Occurrence): void {
     const { at, step } = occurrence;
-    // Register the loss now, because a tick's messages are sent before its faults run.
+    // Register the message loss in advance, because within a tick, messages are sent before faults
+    // are applied.
     if ('lose' in step) this.simulation.net.lose(step.lose.from, step.lose.to, at, step.lose.order);
     this.simulation.at(at, 'faults', () => {
       this.apply(occurrence);
@@ -180,7 +187,10 @@ export class FaultInjector {
     this.resolved.push({ id, at, ...action, ...details, rule: actionOf(drawn) });
   }
 
-  /** A step is no longer idle once any occurrence has had an effect. */
+  /**
+   * Updates the list of steps without effect. A step leaves the list once any of its executions has
+   * had an effect.
+   */
   private updateIdleSteps(step: FaultStep, action: Action | undefined): void {
     const why =
       'lose' in step ? 'no such message' : (idleReasonOf(action) ?? unencounteredReasonOf(action!));
@@ -188,7 +198,9 @@ export class FaultInjector {
     else if (this.idle.has(step)) this.idle.set(step, why);
   }
 
-  /** Watches a change that has an effect only if something encounters it. */
+  /**
+   * Watches a temporary fault, to find out whether it affects any message, timer or disk operation.
+   */
   private watchChange(id: string, { step }: Occurrence, wasEncountered: () => boolean): void {
     if (this.idle.has(step)) this.unencountered.set(id, { step, wasEncountered });
   }
@@ -266,7 +278,7 @@ export class FaultInjector {
       this.queue({ id: `${id} restart`, at: at + restartAfter, start: { nodes }, ...wiped });
       return { crash: { nodes }, ...lost };
     }
-    // A later start step finds an empty disk.
+    // Wipe the disks now, so that a later `start` step finds them empty.
     if (wipe === true) for (const node of nodes) this.simulation.wipe(node);
     return { crash: { nodes }, ...wiped, ...lost };
   }
@@ -436,7 +448,7 @@ export class FaultInjector {
     this.queue({ id, at: time + restarts.restartAfter, start: { nodes: [node] } });
   }
 
-  /** Sends a ring command to a live owner, and returns that owner if there is one. */
+  /** Sends a ring change command to a live ring owner, and returns that node if there is one. */
   private sendRingCommand(
     step: ActionOf<'addOwner'> | ActionOf<'removeOwner'> | ActionOf<'forceRemove'>,
     command: RingCommand | ForceCommand,

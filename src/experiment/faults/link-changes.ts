@@ -3,10 +3,16 @@
 import { healableIds } from '../../scenario/model/step-ids';
 
 export class LinkChanges {
-  /** Heal name to occurrence id to link rules. */
+  /**
+   * The active link rules, by each name that can heal them and then by the id of the step execution
+   * that added them.
+   */
   private readonly healedBy = new Map<string, Map<string, readonly string[]>>();
 
-  /** @param id the occurrence id, such as `cut #2`, which the name `cut` also heals */
+  /**
+   * Records the link rules that a fault step added.
+   * @param id identifies one execution of the step, such as `cut #2`; healing `cut` also ends it
+   */
   add(id: string, rules: readonly string[]): void {
     for (const name of healableIds(id)) {
       const changes = this.healedBy.get(name) ?? new Map<string, readonly string[]>();
@@ -14,7 +20,7 @@ export class LinkChanges {
     }
   }
 
-  /** Ends all changes with this name, and returns their rules in the order they were added. */
+  /** Ends all link faults with this name, and returns their rules in the order they were added. */
   end(name: string): string[] {
     const ended = [...(this.healedBy.get(name) ?? [])];
     for (const [id] of ended) {

@@ -14,7 +14,7 @@ export class Pauses {
   private readonly holding = new Map<Address, Set<string>>();
   private readonly names = new Set<string>();
 
-  /** Returns the nodes that were not already paused. */
+  /** Starts a pause on the given nodes, and returns those that were not already paused. */
   begin(pause: string, nodes: readonly Address[]): Address[] {
     this.names.add(pause);
     const fresh = nodes.filter((node) => !this.holding.has(node));
@@ -50,7 +50,7 @@ export class Pauses {
     });
   }
 
-  /** A crash ends all pauses of a node. */
+  /** Ends all pauses of a node, because it has crashed. */
   forget(node: Address): void {
     this.holding.delete(node);
   }

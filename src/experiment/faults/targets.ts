@@ -12,14 +12,20 @@ export interface TargetContext {
   /** Live nodes, in ascending order. */
   readonly up: readonly Address[];
   readonly introducers: readonly Address[];
-  /** The ring of live nodes, or the operator's ring, which may include nodes that are down. */
+  /**
+   * Returns the ring of live nodes, or the operator-managed ring, which may include nodes that are
+   * down.
+   */
   readonly ring: () => TokenRing;
   /** The coordinator of the latest operation on each key. */
   readonly coordinators: ReadonlyMap<string, Address>;
   readonly stream: () => Stream;
 }
 
-/** Returns distinct nodes, which may be down, and may be fewer than the target requests. */
+/**
+ * Returns the distinct nodes that a fault target selects. They may be down, and there may be fewer
+ * than requested.
+ */
 export function nodesOf(target: Target, context: TargetContext): Address[] {
   const { up } = context;
   const replicasOf = (key: string) => {

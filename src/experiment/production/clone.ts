@@ -10,7 +10,10 @@ import { SimulatedDisk } from '../../simulation/disk';
 import { type Backup, DataDirectory } from './data-directory';
 import { SimulatedProcess } from './simulated-process';
 
-/** Carries its own handler, because the machine delivers the timers of both processes to one program. */
+/**
+ * A timer set by a cloned process. It carries its own callback, because the machine delivers the
+ * timers of the clone and the original to the same handler.
+ */
 export interface CloneTimer extends TimerKind {
   fire(): void;
 }
@@ -18,7 +21,7 @@ export interface CloneTimer extends TimerKind {
 class CloneExit extends Error {}
 
 export class Clone {
-  /** Undefined once the clone has exited. */
+  /** The cloned process; undefined once it has exited. */
   private process: SimulatedProcess | undefined;
 
   constructor(

@@ -13,12 +13,12 @@ export class DataDirectory {
 
   constructor(readonly disk: SimulatedDisk) {}
 
-  /** Undefined once the disk has been wiped. */
+  /** The contents of `node.json`; undefined if it was never written or the disk has been wiped. */
   get stored(): StoredIdentity | undefined {
     return this.saved?.storageId === this.disk.storageId ? this.saved.identity : undefined;
   }
 
-  /** Undefined until the directory belongs to a cluster. */
+  /** The node's identity in its cluster; undefined until the directory belongs to a cluster. */
   get identity(): Identity | undefined {
     const { stored } = this;
     return stored !== undefined && 'cluster' in stored ? stored : undefined;
@@ -34,7 +34,8 @@ export class DataDirectory {
   }
 
   restore({ files, identity }: Backup): void {
-    // The new storage id tells the checks that this disk no longer holds all that the node acknowledged.
+    // Wiping assigns a new storage id, which tells the checks that the disk may lack writes that
+    // the node acknowledged.
     this.disk.wipe();
     this.disk.restore(files);
     this.save(identity);

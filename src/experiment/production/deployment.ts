@@ -1,6 +1,7 @@
 /**
- * The operator's side of a simulated production cluster: each machine's flags, port, data directory and backup. The
- * nodes that start by themselves share `--bootstrap-expect` and a `--join` list. A single one runs plain `serve`.
+ * The deployment of a simulated production cluster: each machine's flags, port, data directory and
+ * backup. The initial nodes share `--bootstrap-expect` and a `--join` list. If there is only one,
+ * it runs `serve` without those flags.
  */
 
 import { type Address, nodeName } from '../../node/address';
@@ -22,7 +23,7 @@ interface Server {
   readonly directory: DataDirectory;
   port: number;
   backup?: Backup | undefined;
-  /** The latest boot. */
+  /** The server program from the machine's most recent start. */
   program?: ServerProgram;
 }
 
@@ -75,7 +76,10 @@ export class Deployment {
     return program;
   }
 
-  /** The node must be up and have a backup. Replaces any earlier clone. */
+  /**
+   * Starts a second process from the node's backup, replacing any earlier clone. The node must be
+   * up and have a backup.
+   */
   startClone(node: Address): void {
     const { program, backup } = this.server(node);
     const address = { host: nodeName(node), port: CLONE_PORT };
@@ -83,7 +87,10 @@ export class Deployment {
     program!.clone = new Clone(program!.host, backup!, { ...this.flagsOf(node), address });
   }
 
-  /** Whether every other node has durably recorded a later state of a node than its backup contains. */
+  /**
+   * Whether all peers would detect a restore of this backup as a rollback, because each has durably
+   * recorded a later state of the node.
+   */
   isBackupOutdated(node: Address, { identity }: Backup): boolean {
     return [...this.servers].every(([other, { directory }]) => {
       const record = directory.identity?.peers.find(({ number }) => number === node);

@@ -1,4 +1,7 @@
-/** The program of a simulated machine under the production preset. */
+/**
+ * The program that a simulated machine runs under the production preset: a simulated `serve`
+ * process.
+ */
 
 import type { Address } from '../../node/address';
 import type { ActiveNode } from '../../node/cluster/active-node';
@@ -16,7 +19,10 @@ interface Submitted extends RequestId {
 
 export class ServerProgram implements Program {
   clone: Clone | undefined;
-  /** Real clients use TCP, so a request that EmulNet duplicates must reach the router only once. */
+  /**
+   * Deduplicates client requests. The simulated network can duplicate a request, which cannot
+   * happen to real clients over TCP.
+   */
   private readonly submitted = new ReplyCache<Submitted>(() => 0);
 
   constructor(
@@ -55,7 +61,10 @@ export class ServerProgram implements Program {
     this.main.node.onDisk(token, result);
   }
 
-  /** Scripted operations name their coordinator, so they bypass the router. */
+  /**
+   * Passes a scripted command directly to the node. Scripted operations name their coordinator, so
+   * they bypass the request router.
+   */
   onCommand(command: Message): void {
     this.active?.node.onCommand(command);
   }

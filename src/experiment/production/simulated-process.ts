@@ -9,12 +9,18 @@ import type { Host, TimerKind } from '../../node/host';
 import type { Message } from '../../node/message';
 import type { DataDirectory } from './data-directory';
 
-/** EmulNet addresses machines. The route adds the port and sessions, which a TCP connection would imply. */
+/**
+ * The ports and session IDs of a packet's sender and receiver. A TCP connection would imply them,
+ * but the simulated network addresses only machines.
+ */
 interface Route {
   readonly fromPort: number;
   readonly fromSession: number;
   readonly toPort: number;
-  /** Undefined for a greeting. */
+  /**
+   * The receiver's session ID; undefined for a discovery message (greeting), which any process at
+   * the port may receive.
+   */
   readonly toSession: number | undefined;
 }
 
@@ -46,7 +52,10 @@ export class SimulatedProcess {
     this.node.start(this.environment.directory.stored);
   }
 
-  /** Ignores packets for another port or session. */
+  /**
+   * Delivers a packet to the node, unless it is addressed to another port or to another session of
+   * the node.
+   */
   onPacket(from: Address, packet: Packet): void {
     const { node } = this;
     const { fromPort, fromSession, toPort, toSession = node.session.id } = packet.route;

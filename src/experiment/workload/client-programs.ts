@@ -18,7 +18,7 @@ export interface ClientSetting {
   readonly lone: StandaloneCoordinatorOptions;
   /** The nodes that clients may contact. */
   readonly nodes: readonly Address[];
-  /** Undefined if all operations are scripted. */
+  /** The options of the generated client workload; undefined if all operations are scripted. */
   readonly clients: ClientsOptions | undefined;
 }
 
@@ -34,7 +34,8 @@ export function clientProgram(host: Host, setting: ClientSetting): Program {
   const { timeoutTicks, retries, backoffTicks, stamp } = clients;
   return new StoreClient(host, {
     contacts: contacts[coordinator],
-    // Client c starts with node c, wrapping around if there are fewer nodes.
+    // Client number c contacts node number c first, wrapping around if there are fewer nodes than
+    // clients.
     first: (clientNumber(host.self) - 1) % contacts[coordinator].length,
     timeoutTicks,
     retries,

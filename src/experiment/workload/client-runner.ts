@@ -21,7 +21,10 @@ class Client {
   readonly toCreate: string[] = [];
   /** The next request number. */
   request = 1;
-  /** Incremented at each start, which cancels requests scheduled by earlier boots. */
+  /**
+   * Incremented each time the client starts, which cancels requests that it scheduled before a
+   * crash.
+   */
   boot = 0;
 
   constructor(readonly number: number) {}
@@ -116,7 +119,7 @@ export class ClientRunner {
     if (known !== undefined) return { operation: drawn, key: known };
     const key = `k${number + 1}`;
     this.keyNames[number] = key;
-    // A put does not require the key to exist.
+    // The first operation on a key must create it. A put already does, so it is left unchanged.
     return { operation: drawn === 'put' ? 'put' : 'create', key };
   }
 
@@ -152,7 +155,7 @@ function drawOf(draw: KeyedRandom, { number, boot }: Client, request: number): n
   return draw.of(number, request - firstRequestOf(boot) + 1, boot - 1, 0);
 }
 
-/** The cumulative distribution over keys. */
+/** Returns the cumulative probability distribution from which clients pick keys. */
 function cumulativeShares({ count, distribution }: ClientsOptions['keys']): Float64Array {
   const shares = new Float64Array(count);
   let sum = 0;

@@ -15,9 +15,15 @@ import type { OperationStep, ResolvedOperation, Script } from '../../scenario/pa
 const CLIENT = 0;
 
 export interface ScriptOptions {
-  /** Coordinator for operations that name none. By default, each picks a random live node. */
+  /**
+   * The coordinator for operations that do not specify one. By default, each operation picks a
+   * random live node.
+   */
   readonly coordinator?: Address | undefined;
-  /** Whether requests carry the latest timestamp seen, so that a hybrid clock stamps above it. */
+  /**
+   * Whether requests carry the latest timestamp seen, so that the coordinator's hybrid clock
+   * assigns a higher one.
+   */
   readonly sendsSeenTime: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Repair can hide a lost copy before any check sees it. Quorum guarantees must hold without repair,
- * so some runs disable it.
+ * Disables repair in some runs. Repair can restore a replica's lost write before any check notices
+ * the loss, but quorum guarantees must hold without it.
  */
 
 import type { Scenario } from '../../scenario/model/scenario';

@@ -21,11 +21,12 @@ export interface FaultTargets {
   readonly hasLog: boolean;
   readonly survivesClockJumps: boolean;
   /**
-   * Present under the production preset. A run has either restores or address changes, because an old copy at a new
-   * address stops and waits for an operator.
+   * Which operator incidents to generate, under the production preset only. A run has either backup
+   * restores or address changes, because a node restored at a new address stops and waits for an
+   * operator.
    */
   readonly incidents?: 'restores' | 'addresses' | undefined;
-  /** Whether an owner can be removed while every key keeps N replicas. */
+  /** Whether a node can be removed from the ring while every key keeps N replicas. */
   readonly hasSpareOwners: boolean;
   /** Upper bound for disk slowdowns, message delays and clock steps. */
   readonly shortTicks: number;
@@ -46,14 +47,15 @@ export type Focus = (typeof FOCUSES)[number];
 
 export interface FaultKind {
   /**
-   * In runs with one of these focuses, the fault is more likely and is active almost continuously.
+   * The test areas that this fault belongs to. In a run that concentrates on one of them, the fault
+   * is more likely and is active almost continuously.
    */
   readonly focuses?: readonly Focus[];
   /** The fault is generated only if the settings tolerate this class. */
   readonly faultClass?: FaultClass;
   /** Whether the fault applies to the cluster; true by default. */
   readonly appliesTo?: (targets: FaultTargets) => boolean;
-  /** The steps must undo the fault by the end of the span. */
+  /** Generates the steps of one fault. They must undo the fault by the end of `span`. */
   readonly steps: (draw: Stream, span: Span, targets: FaultTargets) => readonly FaultStep[];
 }
 
@@ -149,7 +151,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       { id, at, link: { hold: true }, ...links(draw, nodes), for: ticks },
     ],
   },
-  // Other traffic continues, so the held messages reach a store that has moved far ahead.
+  // Holds back only some message types. Other traffic continues, so the held messages are long
+  // outdated when they arrive.
   'some messages held': {
     focuses: ['order'],
     faultClass: 'late',
@@ -159,7 +162,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       return [{ id, at, link: { hold: true }, ...links(draw, nodes), messages, for: ticks }];
     },
   },
-  // The replica is never marked down, so no rejoin triggers its repair.
+  // Drops only the store's requests and re-replicated records sent to one node. The node is never
+  // marked down, so no rejoin triggers its repair.
   'missed writes': {
     focuses: ['ranges'],
     faultClass: 'apart',
@@ -239,7 +243,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  // Only some writes of a batch or sequence succeed.
+  // The disk alternates between full and not full, so only some writes of a batch or sequence
+  // succeed.
   'nearly full disk': {
     focuses: ['disks'],
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
@@ -262,8 +267,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  // Mistakes in recovery show only at the following boot, and only until a snapshot replaces the
-  // files.
+  // Crashes a node repeatedly. A bug in WAL recovery shows only at the next restart, and only until
+  // a snapshot replaces the files.
   'crash loop': {
     faultClass: 'apart',
     appliesTo: ({ hasLog }) => hasLog,
@@ -342,7 +347,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  // The dead owner's ranges are streamed from several replicas, one of which is behind.
+  // Removes a crashed node from the ring. Its token ranges are streamed from several replicas, one
+  // of which has missed writes.
   'dead owner removed': {
     focuses: ['ranges'],
     faultClass: 'moves',

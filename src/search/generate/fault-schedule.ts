@@ -9,12 +9,12 @@ import type { FaultClass } from '../fault-tolerance';
 
 /** Maximum number of faults of one kind in a run. */
 const FAULTS_MAX = 200;
-/** Leaves room for a fault with a start, a middle and an end step. */
+/** Minimum duration of a fault, which leaves room for a start, a middle and an end step. */
 const TICKS_MIN = 3;
 /**
- * Probability that a fault kind is enabled: in a run without a focus, with the kind's focus, and
- * with a different focus. Omitting some kinds reaches states that they would prevent (swarm
- * testing).
+ * Probability that a fault kind is enabled: `equal` if the run concentrates on no test area, `main`
+ * if it concentrates on this kind's area, and `minor` otherwise. Omitting some kinds reaches states
+ * that they would prevent (swarm testing).
  */
 const PROBABILITIES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 
@@ -65,7 +65,10 @@ export function generateFaults(
   return [...drawn, ...blackout(random, prefix, targets, classes, times)];
 }
 
-/** A quarter of the runs have no focus, as do runs whose focus does not apply to the cluster. */
+/**
+ * Picks the test area that a run concentrates on. Returns undefined for a quarter of the runs, and
+ * if the picked area does not apply to the cluster.
+ */
 function pickFocus(
   draw: Stream,
   targets: FaultTargets,
@@ -80,7 +83,7 @@ function pickFocus(
   return focus !== undefined && applies[focus] ? focus : undefined;
 }
 
-/** Faults at random intervals, of widely varying duration. They may overlap. */
+/** Generates fault periods at random intervals and of widely varying duration. They may overlap. */
 function* scatteredSpans(draw: Stream, scaleTicks: number): Generator<Omit<Span, 'id'>> {
   const betweenTicks = logUniform(draw, Math.ceil(scaleTicks / 4), 2 * scaleTicks);
   for (let at = 0; ;) {
@@ -89,7 +92,7 @@ function* scatteredSpans(draw: Stream, scaleTicks: number): Generator<Omit<Span,
   }
 }
 
-/** Back-to-back faults, each long enough for the cluster to react. */
+/** Generates back-to-back fault periods, each long enough for the cluster to react. */
 function* consecutiveSpans(draw: Stream, scaleTicks: number): Generator<Omit<Span, 'id'>> {
   const shortest = TICKS_MIN + Math.floor(scaleTicks / 8);
   for (let at = 0; ;) {

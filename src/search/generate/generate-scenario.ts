@@ -65,7 +65,8 @@ export function generateScenario(
     prefixFor(scenario.faults),
     faultTargetsOf(limited, random, lostDisks),
     classes,
-    // Clients keep running after the faults, so they observe the fate of their writes.
+    // End the faults early, so that clients keep running afterward and can observe whether their
+    // writes survived.
     {
       firstTick: firstTickOf(scenario, random),
       lastTick: Math.floor(scenario.durationTicks * 0.75),
@@ -85,14 +86,17 @@ export function generateScenario(
   };
 }
 
-/** Bootstrap needs every node, so faults from the very start often leave no cluster to test. Most runs spare it. */
+/**
+ * Returns the first tick at which faults may start. Most production-preset runs wait for bootstrap
+ * to finish, because it needs every node and early faults would often leave no cluster to test.
+ */
 function firstTickOf({ cluster }: Scenario, random: RandomRoot): number {
   return cluster.preset === undefined || random.stream('search: bootstrap').below(8) === 0
     ? 0
     : BOOTSTRAP_TICKS;
 }
 
-/** The tombstone grace period must exceed the clock skew. */
+/** Extends the tombstone grace period so that it exceeds the clock skew that the faults cause. */
 function withLongerGrace(
   cluster: Scenario['cluster'],
   faults: readonly FaultStep[],
@@ -101,14 +105,15 @@ function withLongerGrace(
   const { store } = cluster;
   if (store?.graceTicks === undefined) return cluster;
   const small = faults.filter((step) => !isClockJump(step));
-  // The clock guard replaces a clock that has jumped with an estimate of bounded error.
+  // After a clock jump, the node uses an estimate of the cluster's time, whose error is bounded by
+  // `maxClockOffset`.
   const estimateTicks = small.length < faults.length ? (store.maxClockOffsetTicks ?? 0) : 0;
   const graceTicks =
     store.graceTicks + estimateTicks + Math.ceil(maxClockSkew(small, durationTicks));
   return { ...cluster, store: { ...store, graceTicks } };
 }
 
-/** A request and its response, including the disk write in between. */
+/** Returns the typical round-trip time of a request, including the replica's disk write. */
 function roundTripTicksOf({ cluster: { storage }, network, disk }: Scenario): number {
   const gathered = storage?.kind === 'log' && storage.fsync === 'batch' ? storage.batchTicks : 0;
   const stored = disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
@@ -125,7 +130,8 @@ function scaleTicksOf({ cluster }: Scenario): number {
 /** The time after which a cluster that has not converged counts as stuck. */
 function convergenceTicksOf(scenario: Scenario): number {
   const settleTicks = settleTicksOf(scenario);
-  // Earlier faults can still cause false removals during the extra half.
+  // Allow 1.5 times the settle time, because earlier faults can still cause false removals after
+  // they end.
   return Math.ceil(1.5 * settleTicks) + mergeTicksOf(scenario) + antiEntropyCycleTicks(scenario);
 }
 

@@ -4,7 +4,10 @@ import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import { type FaultKind, someNodes, type Span } from './fault-kinds';
 import { oneOf } from './random-choice';
 
-/** An early backup misses the most writes and deletes. */
+/**
+ * Backups are taken by this tick, because restoring an early backup loses the most writes and
+ * deletes.
+ */
 const LATEST_BACKUP_TICK = 3000;
 
 export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
@@ -44,7 +47,10 @@ export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
 };
 
-/** The documented procedure: stop the node, copy its directory, start it again. */
+/**
+ * Returns the steps of the documented backup procedure: stop the node, copy its data directory, and
+ * start it again.
+ */
 function backup({ id, at: begin }: Span, node: Target): FaultStep[] {
   const at = Math.min(begin, LATEST_BACKUP_TICK);
   return [

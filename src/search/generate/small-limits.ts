@@ -13,30 +13,30 @@ type Size = number | { readonly roundTrips: number };
 interface Limit {
   readonly field: readonly string[];
   readonly min: Size;
-  /** Defaults to the scenario's value. */
+  /** Upper bound of the generated value; the scenario's own value by default. */
   readonly max?: number;
 }
 
-/** A generated value never exceeds the scenario's. Each comment names the case that it provokes. */
+/** The settings to reduce. A generated value never exceeds the scenario's own. */
 const LIMITS: readonly Limit[] = [
-  // Compaction, and crashes during it, even in a short run.
+  // Causes compaction, and crashes during it, even in a short run.
   { field: ['cluster', 'storage', 'snapshotEvery'], min: 2, max: 60 },
-  // Operations that time out.
+  // Causes operations to time out.
   { field: ['cluster', 'store', 'operationTimeoutTicks'], min: { roundTrips: 2 } },
-  // Duplicate copies and hints.
+  // Causes re-replicated records and hints to be sent more than once.
   { field: ['cluster', 'store', 'offerRetryTicks'], min: { roundTrips: 1 } },
-  // Tombstones purged during writes.
+  // Causes tombstones to be purged during writes.
   { field: ['cluster', 'store', 'graceTicks'], min: { roundTrips: 2 } },
-  // Anti-entropy during writes.
+  // Causes anti-entropy to run during writes.
   { field: ['cluster', 'store', 'antiEntropy', 'everyTicks'], min: { roundTrips: 20 } },
-  // Replicas that are down for longer than the hint window.
+  // Causes replica outages to outlast the hint window.
   { field: ['cluster', 'store', 'hints', 'windowTicks'], min: { roundTrips: 1 } },
-  // Suspects with little time to refute.
+  // Gives suspected nodes little time to refute the suspicion.
   { field: ['cluster', 'membership', 'awarenessMax'], min: 1 },
   { field: ['cluster', 'membership', 'suspicionMaxTimeoutMult'], min: 1 },
-  // A very unbalanced ring.
+  // Produces a very unbalanced ring.
   { field: ['cluster', 'ring', 'tokens'], min: 1 },
-  // Lists split across several messages.
+  // Causes lists to be split across several messages.
   { field: ['network', 'maxMessageBytes'], min: 1500 },
 ];
 
@@ -75,7 +75,8 @@ function withFastMembership(scenario: Scenario, roundTripTicks: number): Scenari
     const ticks = kind === 'time' ? Number(parameterOf(membership, name)) : 0;
     return ticks === 0 ? [] : [[name, Math.ceil(ticks / faster)]];
   });
-  // Only Serf-style healing contacts removed nodes, and its default interval is long.
+  // Shorten the interval at which nodes try to reconnect to removed members, as in Serf. Nothing
+  // else contacts them, and the default is long.
   const heal =
     parameterOf(membership, 'heal') === true ? { healIntervalTicks: 10 * roundTripTicks } : {};
   const fast = { ...membership, ...Object.fromEntries(times), ...heal } as MembershipOptions;

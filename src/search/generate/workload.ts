@@ -5,7 +5,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
 import { oneOf } from './random-choice';
 
-/** Leaves enough reads for the read checks. */
+/** The fraction of reads in a write-heavy workload, which is still enough for the read checks. */
 const FEW_READS = 0.1;
 
 /**

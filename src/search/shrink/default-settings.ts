@@ -32,14 +32,14 @@ export function settingsOf(scenario: Scenario) {
 function isSetting(path: Path): boolean {
   const [part, key] = path;
   if (part === 'faults' || key === 'operations') return OPTIONAL_STEP_KEYS.includes(path.at(-1)!);
-  // Resetting `keys` would undo the shrinking of the key count.
+  // Never reset `keys` to its default, which would undo the reduction of the key count.
   if (key === undefined || key === 'keys') return false;
   return ['cluster', 'network', 'disk', 'workload'].includes(part!);
 }
 
 /**
- * Testing every key would be slow, so this skips required keys and the arguments of steps and
- * checks.
+ * Whether to test if the key at this path can be omitted as a default. Testing every key would be
+ * slow, so this skips required keys and most arguments of steps and checks.
  */
 function mayBeDefault(path: Path): boolean {
   const [part = '', key = ''] = path;
@@ -71,7 +71,10 @@ function minimalInput(scenario: Scenario): object {
   }
 }
 
-/** @throws InputErrors if the input is not a valid scenario */
+/**
+ * Parses a scenario-file object, using the custom protocol of the given scenario, if any.
+ * @throws InputErrors if the input is not a valid scenario
+ */
 function read(input: object, { name, cluster: { membership } }: Scenario): Scenario {
   const users = customProtocolOf(membership);
   const protocols =
@@ -92,7 +95,7 @@ function pathsIn(value: unknown, path: Path = []): Path[] {
   });
 }
 
-/** A copy without the `paths` that are missing from `kept`. */
+/** Returns a copy of `input` without the keys that are listed in `paths` but not in `kept`. */
 function withoutPaths(input: object, paths: readonly Path[], kept: readonly Path[]): object {
   const staying = new Set(kept);
   const gone = new Set(paths.filter((path) => !staying.has(path)).map((path) => path.join('\n')));

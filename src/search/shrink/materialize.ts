@@ -9,11 +9,14 @@ import { actionOf, type FaultStep, type ResolvedFault } from '../../scenario/mod
 import type { Scenario } from '../../scenario/model/scenario';
 import type { OperationStep } from '../../scenario/parts/workload';
 
-/** Fields that end a fault. A resolved plan has a separate step for each end. */
+/**
+ * Fields that describe how a fault ends. In the record of a run, the end of a fault is a separate
+ * step.
+ */
 const END_FIELDS = ['for', 'restartAfter', 'wipe'];
 
 /**
- * Turns each occurrence of a fault into a step with a fixed tick, fixed nodes and its original
+ * Turns each fault that a run executed into a step with a fixed tick, fixed nodes and its original
  * duration.
  */
 export function materialize(run: RunRecord): Scenario {

@@ -22,6 +22,7 @@ const ADDRESS_FIELDS = [
 ];
 
 /**
+ * Returns the scenario with only the given nodes, renumbered from n1.
  * @param kept the remaining nodes, in ascending order
  * @throws InputError if a step needs a removed node, or fewer than N nodes remain
  */
@@ -53,7 +54,9 @@ export function withNodes(scenario: Scenario, kept: readonly Address[]): Scenari
 
 type Names = ReadonlyMap<Address, Address>;
 
-/** Maps addresses recursively, and drops removed nodes from lists. */
+/**
+ * Replaces every node address in a value with its new number, and drops removed nodes from lists.
+ */
 function renamed<T>(value: T, names: Names): T {
   if (Array.isArray(value)) return value.map((each: unknown) => renamed(each, names)) as T;
   if (typeof value !== 'object' || value === null) return value;
@@ -73,7 +76,7 @@ function newAddresses(field: unknown, names: Names): unknown {
     if (name === undefined) throw new InputError('nodes', 'a required node was removed');
     return name;
   }
-  // A target.
+  // The field is a fault target object, such as `{ nodes: [1, 2] }`.
   if (!Array.isArray(field)) return renamed(field, names);
   const left = (field as Address[]).map(nameOf).filter((name) => name !== undefined);
   if (left.length === 0 && field.length > 0)

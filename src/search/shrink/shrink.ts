@@ -59,7 +59,8 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   if (run !== undefined) yield* trials.attempt(() => materialize(run));
   yield* fewerSteps(trials);
   yield* asOperations(trials);
-  // Repeat until no pass makes progress, skipping any pass whose input has not changed.
+  // Repeat until no reduction makes progress. Skip a reduction if the scenario has not changed
+  // since it last ran.
   const left = new Map<(typeof PASSES)[number], Scenario>();
   while (PASSES.some((pass) => left.get(pass) !== trials.smallest)) {
     for (const pass of PASSES) {
@@ -69,7 +70,7 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   }
 }
 
-/** Passes that make runs faster come first. */
+/** The reductions to try. Those that make runs faster come first. */
 const PASSES = [
   fewerSteps,
   fewerClients,
@@ -115,7 +116,10 @@ function* asOperations(trials: Trials): ShrinkStep<void> {
   }
 }
 
-/** For failures that need real clients, such as those caused by retries. */
+/**
+ * Reduces the number of clients, the number of keys and the request rate. This helps with failures
+ * that scripted operations cannot reproduce, such as those caused by client retries.
+ */
 function* fewerClients(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
   const { workload } = whole;

@@ -12,7 +12,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { crashSignature, type FailureSignature, failureSignature } from '../failure-signature';
 import { guaranteesLess, trivialCauses } from './trivial-causes';
 
-/** Budget of trial runs. Most failures need only hundreds. */
+/** Maximum number of trial runs. Shrinking most failures takes only a few hundred. */
 const RUNS_MAX = 3000;
 
 /** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
@@ -20,7 +20,9 @@ export type ShrinkStep<T> = Generator<Scenario, T, void>;
 
 export class Trials {
   smallest: Scenario;
-  /** The run of `smallest`; undefined if it threw. */
+  /**
+   * The record of running the smallest scenario so far; undefined if that run threw an exception.
+   */
   run: RunRecord | undefined;
   private runs = 0;
   /** Digests of candidates that did not reproduce the failure. */

@@ -36,7 +36,9 @@ type Plan = RunRecord['plan'];
 /** Convergence checks, which can pass only after all faults have ended. */
 const CONVERGENCE_CHECKS = ['viewsAgree', 'failedRemoved', 'replicated', 'replicasAgree'];
 
-/** Counts the trivial causes of a check's failure in a plan. */
+/**
+ * Counts the steps that would make a check fail with any protocol, such as faults that never heal.
+ */
 export function trivialCauses(check: string, { faults, operations }: Plan): number {
   if (CONVERGENCE_CHECKS.includes(check)) return countActiveFaults(faults);
   // An operation on a key that was never written always fails.

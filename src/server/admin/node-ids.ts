@@ -14,7 +14,10 @@ const NAME = /^n[0-9]+$/;
 /** Lists of IDs are space-separated, so an ID that contains whitespace is not substituted. */
 const LISTABLE_ID = /^[^\s\p{C}]{1,253}$/u;
 
-/** @param value JSON-serializable data; names with no known ID are left unchanged */
+/**
+ * Returns a copy of `value` in which internal node names are replaced with node IDs.
+ * @param value JSON-serializable data; names with no known ID are left unchanged
+ */
 export function withNodeIds<T>(node: ActiveNode | undefined, value: T): WithIds<T> {
   const { identity, peers } = node?.keeper ?? {};
   const replaceName = (_: string, each: unknown): unknown => {

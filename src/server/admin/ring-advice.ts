@@ -139,7 +139,10 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
 
 const ADD_NODES = 'Start new nodes with --join to restore the replication factor.';
 
-/** What a forced change does and what it may lose, in paragraphs. */
+/**
+ * Returns paragraphs that tell the operator what a forced ring change does and what data it may
+ * lose.
+ */
 export function forceWarnings(
   facts: RingFacts,
   members: readonly Address[],
@@ -183,7 +186,7 @@ function lossWarnings(facts: RingFacts): string[] {
   ];
 }
 
-/** Rounds up, so that a small loss never reads as 0%. */
+/** Formats a fraction as a percentage. Rounds up, so that a small data loss never reads as 0%. */
 function formatPercent(share: number): string {
   return `${Math.ceil(100 * share)}%`;
 }

@@ -2,7 +2,9 @@
 
 import type { Info } from '../info';
 
-/** Nodes are identified by their IDs. */
+/**
+ * An operator's request to add, remove or replace a ring owner. Nodes are identified by their IDs.
+ */
 export type OwnerChange =
   | { readonly kind: 'add' | 'remove'; readonly member: string }
   /** `member` takes over the token ranges of `replaced`. */
@@ -16,7 +18,7 @@ export type RingOutcome =
   /** The change may still start later. */
   | { readonly outcome: 'unknown'; readonly reason: string };
 
-/** What a forced change would do, or why it would be rejected. */
+/** What a forced ring change would do, or why it would be rejected. */
 export type ForcePlan =
   | { readonly outcome: 'planned'; readonly warnings: readonly string[] }
   | Extract<RingOutcome, { readonly outcome: 'refused' }>;
@@ -26,11 +28,11 @@ export interface RingControl {
   status(): Info[string];
   /** Adds, removes or replaces an owner; `done` is called once. */
   change(change: OwnerChange, done: (outcome: RingOutcome) => void): void;
-  /** Describes `force` without changing anything. */
+  /** Describes what `force` would do, without changing anything. */
   planForce(ids: readonly string[]): ForcePlan;
   /**
-   * Removes dead owners without a majority or, given no IDs, only resets lost votes; `done` is
-   * called once.
+   * Removes dead ring owners without the agreement of a majority. Given no IDs, it only resets the
+   * lost Paxos votes. `done` is called once.
    */
   force(ids: readonly string[], done: (outcome: RingOutcome) => void): void;
 }

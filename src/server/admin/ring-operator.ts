@@ -32,9 +32,12 @@ interface PendingRingRequest {
   readonly end: (outcome: RingOutcome) => void;
 }
 
-/** Ample time for the owners to agree on a change, if they are up. */
+/** How long to wait for the ring owners to agree on a change. This is ample if they are up. */
 const DECISION_TIMEOUT_MS = 5_000;
-/** Longer than the ring takes to abandon a forced change, with the default settings. */
+/**
+ * How long to wait for a forced ring change. With the default settings, the node abandons the
+ * change before this expires.
+ */
 const FORCED_DECISION_TIMEOUT_MS = 30_000;
 const UNDECIDED =
   'the owners have not agreed yet; the change will start once they do, unless this node stops first. Run "owners" or RING STATUS to see the cause';
@@ -54,7 +57,8 @@ export class RingOperator implements RingControl {
   constructor(private readonly node: OperatorAccess) {}
 
   status(): Info[string] {
-    // The status includes the progress that other nodes have reported.
+    // Take the nodes that the ring change is waiting for from the node's status, which includes the
+    // progress that other nodes have reported.
     const awaited =
       this.node.status().ring!.movement?.awaited.map((name) => parseAddress(name)!) ?? [];
     const facts = { ...this.node.facts(), awaited };
@@ -144,8 +148,8 @@ export class RingOperator implements RingControl {
   }
 
   /**
-   * All known IDs. An owner that this node has never met is listed under its internal name, as in
-   * RING STATUS.
+   * Maps all known node IDs to addresses. A ring owner whose ID this node has not learned is listed
+   * under its internal name, as in RING STATUS.
    */
   private idsWithOwners(): ReadonlyMap<string, Address> {
     const ids = this.node.ids();

@@ -16,19 +16,20 @@ export interface LoadConnection {
 
 export interface LoadOptions {
   /**
-   * Clients are assigned round-robin. A client that loses its connection moves to the next server.
+   * The servers to connect to. Clients are assigned round-robin, and a client that loses its
+   * connection moves to the next server.
    */
   readonly servers: readonly Contact[];
   readonly credentials?: ClientCredentials | undefined;
   readonly clients: number;
-  /** Total across all clients. */
+  /** Total number of operations across all clients. */
   readonly operations: number;
   /** Fraction of operations that are reads, from 0 to 1. */
   readonly readRatio: number;
   /** Number of distinct keys; each operation picks one uniformly at random. */
   readonly keys: number;
   readonly valueBytes: number;
-  /** The same seed gives each client the same sequence of operations. */
+  /** Random seed. The same seed gives each client the same sequence of operations. */
   readonly seed: string;
   /** Receives the number of completed operations. */
   readonly onProgress: (operations: number) => void;
@@ -73,7 +74,10 @@ async function connect(server: Contact, access?: ClientCredentials): Promise<Loa
   };
 }
 
-/** Rejects with ConnectionError if a client cannot make its initial connection. */
+/**
+ * Runs the load test and returns its results. Rejects with ConnectionError if a client cannot make
+ * its initial connection.
+ */
 export async function generateLoad(options: LoadOptions): Promise<LoadResult> {
   const { servers, operations, onProgress, credentials } = options;
   const tally = new LoadStats(onProgress);

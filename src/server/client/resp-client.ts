@@ -11,7 +11,8 @@ import { array, bulk, toByteString } from '../resp/reply';
 import { type RespReply, ReplyParser } from './reply-parser';
 
 /**
- * Twice the default operation timeout, after which a node replies even if the outcome is unknown.
+ * How long to wait for a reply. This is twice the default operation timeout, after which a node
+ * replies even if the outcome is unknown.
  */
 const REPLY_TIMEOUT_MS = 10_000;
 

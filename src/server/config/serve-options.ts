@@ -16,7 +16,10 @@ export interface ServeOptions {
   readonly advertise?: Contact | undefined;
   readonly join: readonly Contact[];
   readonly bootstrapExpect?: number | undefined;
-  /** A spare becomes an owner only on an operator's command. */
+  /**
+   * Whether the node joins as a spare, which owns no token ranges until an operator adds it to the
+   * ring.
+   */
   readonly isSpare?: boolean;
   readonly settings: ClusterSettings;
   /** Client password. */
@@ -26,7 +29,10 @@ export interface ServeOptions {
   readonly certificates?: Certificates | undefined;
   /** Version of this program. */
   readonly version?: string | undefined;
-  /** Called once per session. If omitted, the node collects no metrics. */
+  /**
+   * Creates the metrics collector, each time the node starts or restarts within the process. If
+   * omitted, the node collects no metrics.
+   */
   readonly createMetrics?: (() => Metrics) | undefined;
   /** Receives every event. `withIds` replaces node names in plain data with node IDs. */
   readonly log: (event: RecordedEvent, withIds: <T>(value: T) => WithIds<T>) => void;

@@ -20,7 +20,10 @@ export function defaultSettings(): ClusterSettings {
   return readSettings('settings', new Uint8Array());
 }
 
-/** @throws InputErrors with one `file:line:column: path: message` line per problem */
+/**
+ * Parses and validates the contents of a config file.
+ * @throws InputErrors with one `file:line:column: path: message` line per problem
+ */
 export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
   if (bytes.length > YAML_BYTES_MAX) {
     throw new InputErrors([

@@ -6,7 +6,10 @@ import { isMap } from '../../scenario/formats/yaml/preset';
 const FIXED_NODE_LIST = 'applies only to simulations; start each real node with `serve`';
 const LOSES_DATA = 'this value can lose acknowledged writes, so it is allowed only in simulations';
 
-/** If an entry has a value, only that value is rejected; otherwise the key is. */
+/**
+ * The settings that only a simulation may use. If an entry has a value, only that value is
+ * rejected; otherwise the key is rejected with any value.
+ */
 const REJECTED: readonly (readonly [path: string, reason: string, value?: string])[] = [
   ['cluster.nodes', FIXED_NODE_LIST],
   ['cluster.start', FIXED_NODE_LIST],
@@ -36,7 +39,10 @@ const REJECTED: readonly (readonly [path: string, reason: string, value?: string
   ['cluster.replication.hints.countTowardW', LOSES_DATA, 'true'],
 ];
 
-/** Runs before schema validation, so the tree may have any structure. */
+/**
+ * Returns one problem per simulation-only setting. Runs before schema validation, so the tree may
+ * have any structure.
+ */
 export function findSimulationOnlySettings(tree: Tree): readonly Problem[] {
   const others = isMap(tree) ? Object.keys(tree).filter((key) => key !== 'cluster') : [];
   const ring = valueAt(tree, ['cluster', 'ring']);

@@ -22,9 +22,15 @@ import { dirname, join } from 'node:path';
 import { InputError } from '../../common/input-error';
 
 const LOCK = 'lock';
-/** The limit on macOS; Linux allows 107. Node.js silently truncates longer socket paths. */
+/**
+ * Maximum length of a Unix socket path on macOS; Linux allows 107 bytes. Node.js silently truncates
+ * longer paths.
+ */
 const SOCKET_PATH_BYTES_MAX = 103;
-/** An ancestor may be unreadable, or on a file system that cannot sync directories. */
+/**
+ * Errors to ignore when syncing a parent directory, which may be unreadable or on a file system
+ * that cannot sync directories.
+ */
 const CANNOT_SYNC: readonly (string | undefined)[] = [
   'EACCES',
   'EPERM',
@@ -40,8 +46,8 @@ const CANNOT_SYNC: readonly (string | undefined)[] = [
 export async function lockDirectory(directory: string): Promise<Server> {
   try {
     mkdirSync(directory, { recursive: true });
-    // An empty directory may never have been synced, even if an operator or a crashed start created
-    // it.
+    // Sync the parents of any empty directory, not only of one created just now. An operator or a
+    // crashed process may have created it without syncing.
     if (readdirSync(directory).length === 0) syncAncestors(realpathSync(directory));
     const path = join(directory, LOCK);
     const isShort = Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX;
@@ -56,7 +62,10 @@ export async function lockDirectory(directory: string): Promise<Server> {
   throw new InputError(directory, 'is locked by another process; stop that process first');
 }
 
-/** A new directory survives a power loss only once its parent is synced. */
+/**
+ * Syncs all parent directories. A new directory survives a power loss only once its parent is
+ * synced.
+ */
 function syncAncestors(directory: string): void {
   const parent = dirname(directory);
   if (parent === directory) return;
@@ -72,7 +81,10 @@ function syncAncestors(directory: string): void {
   syncAncestors(parent);
 }
 
-/** Resolves with undefined if another process holds the lock. */
+/**
+ * Acquires the lock by listening on its socket. Resolves with undefined if another process holds
+ * the lock.
+ */
 async function acquire(path: string): Promise<Server | undefined> {
   const lock = await listenOn(path);
   if (lock !== undefined || (await isListening(path))) return lock;
@@ -81,13 +93,15 @@ async function acquire(path: string): Promise<Server | undefined> {
 }
 
 async function acquireByAlias(directory: string): Promise<Server | undefined> {
-  // Earlier versions listen on the truncated path.
+  // Earlier releases listen on the truncated socket path, so check whether one of them holds the
+  // lock.
   if (await isListening(join(directory, LOCK))) return undefined;
   const { path, release } = shortAlias(directory);
   let lock: Server | undefined;
   try {
     lock = await acquire(join(path, LOCK));
-    // Closing the server unlinks the socket through the alias.
+    // Keep the short path until the server closes, because closing unlinks the socket through that
+    // path.
     return lock?.once('close', release);
   } finally {
     if (lock === undefined) release();
@@ -105,7 +119,7 @@ function shortAlias(directory: string): { path: string; release: () => void } {
       },
     };
   }
-  // Not TMPDIR, which may itself be too long.
+  // Use /tmp instead of TMPDIR, whose path may itself be too long.
   const temporary = mkdtempSync('/tmp/ringsim-');
   const path = join(temporary, 'data');
   symlinkSync(realpathSync(directory), path);
@@ -117,7 +131,7 @@ function shortAlias(directory: string): { path: string; release: () => void } {
   };
 }
 
-/** Resolves with undefined if the socket file already exists. */
+/** Listens on a Unix socket. Resolves with undefined if the socket file already exists. */
 async function listenOn(path: string): Promise<Server | undefined> {
   const server = createServer((socket) => socket.destroy());
   server.listen(path);

@@ -26,7 +26,10 @@ const APPEND_EXISTING = constants.O_WRONLY | constants.O_APPEND;
 /** Error codes for a full disk, an exceeded quota and the file size limit. */
 const DISK_FULL_CODES: readonly (string | undefined)[] = ['ENOSPC', 'EDQUOT', 'EFBIG'];
 
-/** Bytes to write before yielding, which blocks the event loop for about a millisecond at most. */
+/**
+ * Bytes to write before yielding to the event loop. Writing this much blocks it for about a
+ * millisecond at most.
+ */
 const YIELD_AFTER_BYTES = 65_536;
 
 interface Content {
@@ -51,11 +54,14 @@ export class FileDisk implements Disk {
   private readonly queue: QueuedOperation[] = [];
   private isBusy = false;
   private lastToken = 0;
-  /** Appended files stay open, because writes to the WAL and to a snapshot are interleaved. */
+  /**
+   * Descriptors of the files being appended to. They stay open, because writes to the WAL and to a
+   * snapshot are interleaved.
+   */
   private readonly descriptors = new Map<string, number>();
   /** Bytes written since the last yield to the event loop. */
   private bytesSinceYield = 0;
-  /** Called when the queue is next empty. */
+  /** Callbacks to run when the operation queue next becomes empty. */
   private readonly onIdle: (() => void)[] = [];
 
   /** @param onResult receives the result of each operation, always after `submit` has returned */
@@ -177,6 +183,7 @@ export class FileDisk implements Disk {
   }
 
   /**
+   * Calls `use` with the file's cached descriptor, opening the file if necessary.
    * @param flags `a` creates a missing file; with other flags, a missing file makes the operation a
    * no-op
    */

@@ -11,7 +11,10 @@ import { identitySchema, legacyIdentitySchema } from '../cluster-schemas';
 const FILE = 'node.json';
 const FORMAT = 2;
 
-/** @throws InputError if the file is damaged or was written by a newer version */
+/**
+ * Reads `node.json`, or returns undefined if it does not exist.
+ * @throws InputError if the file is damaged or was written by a newer version
+ */
 export function readStoredIdentity(directory: string): StoredIdentity | undefined {
   const path = join(directory, FILE);
   if (!existsSync(path)) return undefined;
@@ -31,13 +34,16 @@ export function readStoredIdentity(directory: string): StoredIdentity | undefine
   );
 }
 
-/** Returns undefined if the directory belongs to no cluster yet. */
+/** Reads the node's identity, or returns undefined if the directory belongs to no cluster yet. */
 export function readIdentity(directory: string): Identity | undefined {
   const stored = readStoredIdentity(directory);
   return stored !== undefined && 'cluster' in stored ? stored : undefined;
 }
 
-/** @throws InputError if a node's data is one level down, as after `cp -r` into an existing directory */
+/**
+ * Detects a data directory that was copied into a subdirectory by mistake.
+ * @throws InputError if a node's data is one level down, as after `cp -r` into an existing directory
+ */
 export function rejectNestedCopy(directory: string, id: string): void {
   const nested = readdirSync(directory).find(
     (name) => !name.startsWith('set-aside-') && readIdentity(join(directory, name))?.id === id,
@@ -77,7 +83,10 @@ export async function writeIdentity(directory: string, identity: StoredIdentity)
   }
 }
 
-/** Moves the data to a new `set-aside-N` subdirectory. The identity changes last, so an interrupted reset is repeated. */
+/**
+ * Resets a data directory by moving its data to a new `set-aside-N` subdirectory. `node.json` is
+ * rewritten last, so that an interrupted reset is repeated.
+ */
 export async function resetDirectory(directory: string, candidate: Candidate): Promise<void> {
   let count = 1;
   while (existsSync(join(directory, `set-aside-${count}`))) count++;

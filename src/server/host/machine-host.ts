@@ -15,13 +15,13 @@ import { Peers } from '../net/peers';
 /** The longest delay that `setTimeout` supports; a longer one would fire immediately. */
 const TIMER_DELAY_MAX_MS = 0x7fff_ffff;
 
-/** Why a node ended its session. */
+/** Why a node stopped itself or asked to be restarted. */
 export type SessionExit =
   | { readonly kind: 'diskFailed' }
   | { readonly kind: 'halt'; readonly reason: string }
   | { readonly kind: 'restart'; readonly reset: Candidate | undefined };
 
-/** Unwinds the node's stack when it ends its session. */
+/** Thrown to unwind the call stack when the node stops or restarts itself. */
 class NodeExit extends Error {
   constructor(readonly exit: SessionExit) {
     super(exit.kind);
@@ -55,7 +55,8 @@ export class MachineHost implements ClusterHost {
       });
     });
     this.identity = new IdentityWriter(options.directory, ({ message }) => {
-      // An active node keeps serving while the write is retried.
+      // A failed write of `node.json` is fatal only during startup. An active node keeps serving
+      // while the write is retried.
       if (this.node?.active === undefined) this.call(() => this.halt(message));
     });
   }

@@ -5,7 +5,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import { InputError } from '../../common/input-error';
 import type { Contact } from '../net/tls';
 
-/** Keeps monitoring traffic from overloading the node. */
+/** Maximum number of HTTP connections, which keeps monitoring traffic from overloading the node. */
 const CONNECTIONS_MAX = 100;
 /** Time limit for receiving a request, and for an idle socket. */
 const TIMEOUT_MS = 10_000;
@@ -17,7 +17,10 @@ export interface MonitoredNode {
   readonly metrics: () => Promise<string> | undefined;
 }
 
-/** @throws InputError if the address is unavailable */
+/**
+ * Starts serving `/healthz` and `/metrics`.
+ * @throws InputError if the address is unavailable
+ */
 export async function startHttpServer(
   { host, port }: Contact,
   node: MonitoredNode,

@@ -5,7 +5,7 @@ import type { NodeStatus } from '../../node/node';
 import type { TrafficCounter } from '../net/traffic-counter';
 import { type OperationName, OPERATIONS, type OutcomeCounts } from './instrumented-store';
 
-/** Upper bounds in seconds. */
+/** Upper bounds of the latency histogram buckets, in seconds. */
 const LATENCY_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 /** The values that are read from the node at each scrape. */
@@ -35,7 +35,10 @@ export class Metrics {
     this.latency.observe({ operation }, seconds);
   }
 
-  /** Uses a plain map, because a labeled Counter would hash its labels for every event. */
+  /**
+   * Counts an event by kind. Uses a plain map, because a labeled Counter would hash its labels for
+   * every event.
+   */
   countEvent(kind: string): void {
     this.eventCounts.set(kind, (this.eventCounts.get(kind) ?? 0) + 1);
   }

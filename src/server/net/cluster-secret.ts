@@ -7,7 +7,10 @@ import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
-/** The prover's role is part of the proof, which prevents reflection attacks. */
+/**
+ * Which end of the connection computes a proof. The role is part of the proof, which prevents
+ * reflection attacks.
+ */
 type HandshakeRole = 'connects' | 'accepts';
 
 const NONCE_BYTES = 16;
@@ -25,6 +28,7 @@ export class ClusterSecret {
   constructor(private readonly secret: string) {}
 
   /**
+   * Computes the HMAC with which one side proves that it knows the cluster secret.
    * @param hello the initiator's first frame, which includes its nonce
    * @param nonce the acceptor's nonce
    */

@@ -1,8 +1,8 @@
 /** The default `maxclients` of Redis. */
 const CLIENTS_MAX = 10_000;
 /**
- * Fraction of the file descriptor limit for clients. Pending connections get the same again, and
- * the rest is for files and peers.
+ * Fraction of the file descriptor limit that clients may use. Connections that are not yet
+ * identified get an equal share, and the rest is for files and peers.
  */
 const DESCRIPTOR_SHARE = 0.4;
 

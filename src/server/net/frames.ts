@@ -3,7 +3,9 @@
  * payload.
  */
 
-/** Comfortably larger than a message that carries a maximum-size value. */
+/**
+ * Maximum frame size, which is comfortably larger than a message that carries a maximum-size value.
+ */
 const FRAME_BYTES_MAX = 4 * 1024 * 1024;
 const LENGTH_BYTES = 4;
 

@@ -1,6 +1,7 @@
 /**
- * Translates greetings to and from the handshake of version 0.2, for rolling upgrades. That version sends one hello and
- * one welcome per connection and has no sessions, so its boot number serves as the session.
+ * Translates discovery messages (greetings) to and from the handshake of version 0.2, for rolling
+ * upgrades. That version sends one hello and one welcome per connection and has no session IDs, so
+ * its boot number is used as the session ID.
  */
 
 import type { Greeting, GreetingReply, Profile } from '../../node/cluster/greeting';
@@ -10,7 +11,8 @@ import { legacyHelloSchema, legacyWelcomeSchema } from '../cluster-schemas';
 import { HandshakeError } from './handshake';
 
 /**
- * Version 0.2 admits any sender that includes the cluster ID, so only an active node includes it.
+ * Builds a hello in the format of version 0.2. That version admits any sender that includes the
+ * cluster ID, so only an active node includes it.
  */
 export function toLegacyHello({ id, host, port, settings, member }: Profile): object {
   const cluster = member?.state === 'active' ? member.cluster : undefined;
@@ -24,7 +26,10 @@ export function fromLegacyHello(json: unknown): Greeting {
   return { sender, sentAt: 0, wantsPeers: true, isListed: false };
 }
 
-/** @throws HandshakeError with the reason for the peer, or Error if the peer should simply retry */
+/**
+ * Builds the handshake reply for a peer that runs version 0.2.
+ * @throws HandshakeError with the reason for the peer, or Error if the peer should simply retry
+ */
 export function toLegacyWelcome(peer: Profile, reply: GreetingReply, isAdmitted: boolean): object {
   const { sender, founders, peers, rejection, duplicate } = reply;
   if (sender.member?.state !== 'active') throw new Error('this node is still starting');

@@ -33,8 +33,8 @@ export class NodeListener {
   private readonly pending: PendingConnections;
   private readonly tls: TlsServer | undefined;
   /**
-   * Allows half-open connections, so that a client that has finished sending still gets its
-   * replies.
+   * The TCP server. It allows half-open connections, so that a client that has finished sending
+   * still gets its replies.
    */
   private readonly server: Server = createServer(
     {
@@ -62,7 +62,10 @@ export class NodeListener {
       });
   }
 
-  /** @throws InputError if the address is unavailable */
+  /**
+   * Starts listening on the given address.
+   * @throws InputError if the address is unavailable
+   */
   async open({ host, port }: Contact): Promise<void> {
     this.server.listen(port, host);
     try {
@@ -84,7 +87,10 @@ export class NodeListener {
     await closed;
   }
 
-  /** Reads until the first bytes either are the magic bytes or differ from them; TCP may split them anywhere. */
+  /**
+   * Reads enough bytes to tell whether the connection starts with the peer protocol's magic bytes.
+   * TCP may split them across chunks.
+   */
   private detectProtocol(socket: Socket, received: Buffer = Buffer.alloc(0)): void {
     const close = () => socket.destroy();
     socket.once('end', close);

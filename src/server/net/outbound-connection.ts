@@ -1,4 +1,7 @@
-/** A connection to another node. It carries greetings and messages to that node, and only greeting replies back. */
+/**
+ * An outbound connection to another node. It carries discovery messages (greetings) and protocol
+ * messages. The peer sends back only replies to greetings.
+ */
 
 import type { Socket } from 'node:net';
 import type { Greeting, GreetingReply } from '../../node/cluster/greeting';
@@ -10,12 +13,21 @@ import { fromLegacyWelcome, toLegacyHello } from './legacy-handshake';
 import { initiateHandshake, rejectionReason } from './handshake';
 import type { ClusterSecret } from './cluster-secret';
 
-/** First byte of a frame that holds a greeting. No message kind has this number. */
+/**
+ * First byte of a frame that holds a discovery message (greeting). No other message kind has this
+ * number.
+ */
 export const GREETING_TAG = 0;
 export const IDLE_TIMEOUT_MS = 60_000;
-/** A connection whose greetings go unanswered for this long is closed, so that the next greeting redials. */
+/**
+ * How long to wait for a reply to a discovery message. After that, the connection is closed, and
+ * the next discovery message reconnects.
+ */
 const REPLY_TIMEOUT_MS = 10_000;
-/** Frames beyond this backlog are dropped, because the peer is too slow or has failed. */
+/**
+ * Maximum size of the send backlog. Further frames are dropped, because the peer is too slow or has
+ * failed.
+ */
 const QUEUED_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface Credentials {
@@ -30,11 +42,16 @@ export interface OutboundListener {
 
 export class OutboundConnection {
   readonly socket: Socket;
-  /** The session at the other end; undefined until the handshake completes. */
+  /**
+   * The peer's session ID, which changes when it restarts; undefined until the handshake completes.
+   */
   session: number | undefined;
-  /** Version 0.2 replies only once, so its reply is reused while the connection is open. */
+  /** The cached handshake reply of a version 0.2 peer, which replies only once per connection. */
   private legacyReply: GreetingReply | undefined;
-  /** Frames for the next write. Greetings have no session, because they are for any node at the address. */
+  /**
+   * Frames waiting for the next write, each with the session ID of its intended receiver. Discovery
+   * messages have none, because they are for any node at the address.
+   */
   private queue: { readonly bytes: Uint8Array; readonly session: number | undefined }[] = [];
   private queuedBytes = 0;
   private unansweredSince: number | undefined;
@@ -65,7 +82,10 @@ export class OutboundConnection {
     });
   }
 
-  /** Whether a new handshake is needed: version 0.2 accepts messages only after the hello of an active node. */
+  /**
+   * Whether this node must reconnect because its state has changed. A version 0.2 peer accepts
+   * messages only if this node was already active during the handshake.
+   */
   isOutdatedFor({ sender }: Greeting): boolean {
     return (
       this.legacyReply !== undefined &&
@@ -91,7 +111,7 @@ export class OutboundConnection {
     if (this.socket.writableLength + this.queuedBytes > QUEUED_BYTES_MAX) return;
     this.queue.push({ bytes, session });
     this.queuedBytes += bytes.length;
-    // One write for each turn of the event loop.
+    // Batch the frames from one turn of the event loop into a single write.
     if (this.session !== undefined && this.queue.length === 1) setImmediate(this.flush);
   }
 
@@ -104,7 +124,10 @@ export class OutboundConnection {
     this.deliver(reply);
   }
 
-  /** Deferred, so that the node is neither re-entered nor run inside the parser's error handler. */
+  /**
+   * Passes a reply to the node asynchronously, so that the node is not re-entered and the parser
+   * does not catch its exceptions.
+   */
   private deliver(reply: GreetingReply): void {
     process.nextTick(() => {
       this.listener.reply(reply);

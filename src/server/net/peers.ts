@@ -1,6 +1,7 @@
 /**
- * The TCP transport between nodes. It authenticates connections and moves frames; `ClusterNode` decides which
- * addresses to greet and which sessions to admit. A message that cannot be sent is dropped.
+ * The TCP transport between nodes. It authenticates connections and transfers frames; `ClusterNode`
+ * decides which addresses to contact and which peers to admit. A message that cannot be sent is
+ * dropped.
  */
 
 import type { Socket } from 'node:net';
@@ -106,7 +107,8 @@ export class Peers {
     const { sender } = greeting;
     const address = addressOf(sender);
     this.rejectedAt.delete(address);
-    // A connection to a process that has ended may look open for a long time.
+    // If the peer has restarted, drop the outbound connection to its old process, which may look
+    // open for a long time.
     if ((this.outbound.get(address)?.session ?? sender.session) !== sender.session)
       this.drop(address);
     this.call((node) => {
@@ -172,7 +174,10 @@ function allocate(bytes: number): Buffer {
   return Buffer.allocUnsafe(bytes);
 }
 
-/** Runs a step that handles a peer's input. If it throws, closes the connection, with the reason for a rejection. */
+/**
+ * Runs a function that handles a peer's input, and closes the connection if it throws. For a
+ * HandshakeError, first sends the reason to the peer.
+ */
 function orClose<T>(socket: Socket, step: () => T): T | undefined {
   try {
     return step();

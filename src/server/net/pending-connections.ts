@@ -12,7 +12,8 @@ interface PendingConnection {
 
 export class PendingConnections {
   /**
-   * Keyed by remote address and port, because TLS wraps the accepted socket in a different object.
+   * The pending connections, keyed by remote address and port because TLS wraps the accepted socket
+   * in a different object.
    */
   private readonly waiting = new Map<string, PendingConnection>();
 

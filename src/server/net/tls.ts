@@ -4,7 +4,7 @@ import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, createServer, type Server, TLSSocket } from 'node:tls';
 import type { Contact } from '../../node/cluster/identity';
 
-/** All fields are PEM-encoded. */
+/** The node's TLS credentials. All fields are PEM-encoded. */
 export interface Certificates {
   readonly cert: Uint8Array;
   readonly key: Uint8Array;

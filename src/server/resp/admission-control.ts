@@ -1,16 +1,22 @@
 import type { Queue } from './queue';
 
-/** Well below what a peer connection buffers before it drops messages. */
+/**
+ * Limit on the total size of the operations in flight. It is well below what a peer connection
+ * buffers before it drops messages.
+ */
 const IN_FLIGHT_BYTES_MAX = 16_777_216;
-/** The minimum cost of an operation, which limits the number in flight to 1,024. */
+/** The minimum size charged for an operation, which limits the number in flight to 1,024. */
 const OPERATION_BYTES_MIN = 16_384;
-/** The estimate falls from the largest value to the minimum in about 80 small reads. */
+/**
+ * Factor by which the estimated read size decays with each read. It falls from the largest value
+ * size to the minimum in about 80 small reads.
+ */
 const ESTIMATE_DECAY = 0.95;
 
 export interface AdmittedOperation {
   /** The payload size; undefined for a read, whose size is known only afterwards. */
   readonly bytes: number | undefined;
-  /** Must call `release` exactly once, and not synchronously. */
+  /** Starts the operation. It must call `release` exactly once, and not synchronously. */
   readonly start: (release: () => void) => void;
 }
 
@@ -28,7 +34,9 @@ export class AdmissionControl {
     return Math.max(bytes ?? this.readEstimate, OPERATION_BYTES_MIN);
   }
 
-  /** Later reads are expected to be as large as the largest recent one. */
+  /**
+   * Updates the estimated size of future reads, which is a decaying maximum of recent read sizes.
+   */
   observeRead(bytes: number): void {
     this.readEstimate = Math.max(bytes, Math.floor(this.readEstimate * ESTIMATE_DECAY));
   }

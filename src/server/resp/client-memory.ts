@@ -9,7 +9,7 @@ export interface Evictable {
  * requests.
  */
 export class ClientMemory {
-  /** The sum of `usage`. */
+  /** Total memory that all connections hold, in bytes. */
   bytes = 0;
   evictions = 0;
   private readonly usage = new Map<Evictable, number>();

@@ -9,7 +9,10 @@ export class ClientSession {
   libraryVersion = '';
   /** True from a rejected MULTI until EXEC or DISCARD. */
   isWithinTransaction = false;
-  /** Blocks key commands: some clients ignore the error and would use database 0 by mistake. */
+  /**
+   * Whether the client failed to SELECT another database. Key commands are then rejected, because
+   * some clients ignore the error and would use database 0 by mistake.
+   */
   hasFailedSelect = false;
   /** Set by QUIT; no further requests are served. */
   hasQuit = false;
@@ -30,7 +33,7 @@ export class ClientSession {
     this.isAuthenticated = password === undefined;
   }
 
-  /** The size of the fields that the client sets. */
+  /** The memory used by the client's name, library name and library version. */
   get heldBytes(): number {
     return this.name.length + this.libraryName.length + this.libraryVersion.length;
   }

@@ -9,9 +9,12 @@ import { dispatchRequest } from './dispatch';
 import type { ServerContext } from './server-context';
 import type { ClientSession } from './client-session';
 
-/** Leaves room for an MSET with several maximum-size values. */
+/** Maximum request size, which leaves room for an MSET with several maximum-size values. */
 const REQUEST_BYTES_MAX = 16_777_216;
-/** Unauthenticated clients need only short requests, such as AUTH and HELLO. */
+/**
+ * Maximum request size before authentication, when clients need only short requests such as AUTH
+ * and HELLO.
+ */
 const UNAUTHENTICATED_BYTES_MAX = 16_384;
 /** Detects HTTP requests. As in Redis, this blocks cross-protocol attacks from web pages. */
 const HTTP_REQUEST = /^(?:post$|host:)/;
@@ -20,13 +23,19 @@ const HTTP_REQUEST = /^(?:post$|host:)/;
 export class Connection {
   private parser = new RequestParser();
   private readonly replies = new ReplyQueue();
-  /** Memory of the unanswered requests. They keep running after the client disconnects, unless it was evicted. */
+  /**
+   * Memory held by requests that have no reply yet. They keep running after the client disconnects,
+   * unless it was evicted.
+   */
   private requestBytes = 0;
   private isEvicted = false;
   private isSendScheduled = false;
-  /** The client has closed its side of the connection. */
+  /** Whether the client has closed its side of the connection. */
   private hasEnded = false;
-  /** No more requests are read, and the connection closes once the pending replies are sent. */
+  /**
+   * Whether the connection has stopped reading requests and will close once the pending replies are
+   * sent.
+   */
   private isEnding = false;
   private timer: NodeJS.Timeout | undefined;
 
@@ -115,8 +124,8 @@ export class Connection {
   }
 
   /**
-   * Does not send replies, so a deep pipeline fills the reply queue and yields to other
-   * connections.
+   * Parses and starts buffered requests until the connection reaches its limits. It sends no
+   * replies, so a deep pipeline fills the reply queue and other connections get a turn.
    */
   private readRequests(): void {
     while (!this.isEnding && !this.isFull) {

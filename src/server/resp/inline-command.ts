@@ -6,7 +6,7 @@ const WHITESPACE = ' \t\r\n\v\f\0';
 const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 const HEX_BYTE = /^x[0-9a-f]{2}/i;
 
-/** Returns undefined if the quotes are unbalanced. */
+/** Splits an inline command into arguments, or returns undefined if the quotes are unbalanced. */
 export function splitInlineCommand(line: Buffer): Buffer[] | undefined {
   const text = line.toString('latin1');
   const words: Buffer[] = [];
@@ -35,8 +35,8 @@ function isWhitespace(text: string, at: number): boolean {
 }
 
 /**
- * An argument ends at whitespace or at a closing quote, which must be followed by whitespace or the
- * end of the line.
+ * Parses one argument. It ends at whitespace or at a closing quote, which must be followed by
+ * whitespace or the end of the line.
  */
 function parseArgument(text: string, start: number): InlineArgument | undefined {
   let end = start;
@@ -51,7 +51,10 @@ function parseArgument(text: string, start: number): InlineArgument | undefined 
   return { text: text.slice(start, end), end };
 }
 
-/** @param start index after the opening quote */
+/**
+ * Parses a double-quoted argument, which may contain backslash escapes.
+ * @param start index after the opening quote
+ */
 function parseDoubleQuoted(text: string, start: number): InlineArgument | undefined {
   let word = '';
   for (let at = start; at < text.length; at++) {
@@ -70,7 +73,10 @@ function parseDoubleQuoted(text: string, start: number): InlineArgument | undefi
   return undefined;
 }
 
-/** @param start index after the opening quote */
+/**
+ * Parses a single-quoted argument, in which only the quote can be escaped.
+ * @param start index after the opening quote
+ */
 function parseSingleQuoted(text: string, start: number): InlineArgument | undefined {
   let word = '';
   for (let at = start; at < text.length; at++) {

@@ -12,8 +12,8 @@ const PAGE_BYTES = 1_048_576;
 
 /**
  * One connection's view of the store. Operations on one key run in order, and operations on
- * different keys run
- * concurrently. `scan` and `count` are barriers. The order holds only if no command starts while `isFull`.
+ * different keys run concurrently. `scan` and `count` wait for all earlier operations and block
+ * later ones. To preserve this order, callers must not start a command while `isFull` is true.
  */
 export class OrderedStore {
   /** Keys with a submitted operation, and the operations queued behind it. */
@@ -21,7 +21,10 @@ export class OrderedStore {
   private readonly awaitingAdmission = new Queue<AdmittedOperation>();
   private unfinished = 0;
   private unfinishedBytes = 0;
-  /** Set while a barrier or a multi-key command holds back later commands. Called after each key operation. */
+  /**
+   * Continues a scan, count or multi-key command that is blocking later commands, if any. Called
+   * whenever an operation on a key finishes.
+   */
   private resume: (() => void) | undefined;
 
   constructor(

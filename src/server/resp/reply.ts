@@ -12,12 +12,18 @@ export function toByteString(text: string): string {
   return Buffer.from(text, 'utf8').toString('latin1');
 }
 
-/** @param text must not contain line breaks */
+/**
+ * Encodes a simple string reply.
+ * @param text must not contain line breaks
+ */
 export function simple(text: string): string {
   return `+${text}\r\n`;
 }
 
-/** @param text an uppercase error code followed by a message; line breaks become spaces */
+/**
+ * Encodes an error reply.
+ * @param text an uppercase error code followed by a message; line breaks become spaces
+ */
 export function error(text: string): string {
   return `-${toByteString(text.replace(/[\r\n]/g, ' '))}\r\n`;
 }

@@ -151,7 +151,10 @@ export class RequestParser {
     return cost > bytesMax ? `request exceeds the limit of ${bytesMax} bytes` : undefined;
   }
 
-  /** @param arg the argument, including its trailing CRLF */
+  /**
+   * Adds a bulk string to the arguments of the current request.
+   * @param arg the argument, including its trailing CRLF
+   */
   private addArg(arg: Buffer, length: number): void {
     if (arg[length] !== CARRIAGE_RETURN || arg[length + 1] !== LINE_FEED) {
       throw new ProtocolError('bulk string does not match its declared length');

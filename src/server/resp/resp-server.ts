@@ -16,7 +16,7 @@ import { REDIS_VERSION, type ServerContext } from './server-context';
 import { ClientSession } from './client-session';
 
 export interface RespOptions {
-  /** If omitted, clients need not authenticate. */
+  /** The password that clients must send. If omitted, clients need not authenticate. */
   readonly password?: string | undefined;
   /** Maximum number of concurrent clients; 10,000 by default. */
   readonly connectionsMax?: number;
@@ -45,13 +45,16 @@ export class RespServer {
   private readonly password: Password | undefined;
   private readonly connectionsMax: number;
   private readonly timeoutMs: number;
-  /** Excludes connections rejected at the client limit. */
+  /**
+   * Counts client connections and their traffic, excluding connections rejected at the client
+   * limit.
+   */
   readonly traffic = new TrafficCounter();
   private accepted = 0;
   private readonly startedAtMs = Date.now();
   /**
-   * Allows half-open connections, so that a client that has finished sending still gets its
-   * replies.
+   * The TCP server. It allows half-open connections, so that a client that has finished sending
+   * still gets its replies.
    */
   private readonly listener = createServer(
     {

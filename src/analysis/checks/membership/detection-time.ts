@@ -26,7 +26,11 @@ interface Deadline {
   readonly took: number | undefined;
 }
 
-/** @param now the first tick that was not run */
+/**
+ * Checks that the first observer, and then all observers, detect each crash within their time
+ * limits.
+ * @param now the first tick that was not run
+ */
 export function detectionTime(
   detection: DetectionTracker,
   now: number,
@@ -45,7 +49,10 @@ export function detectionTime(
   return checkDeadlines('detectionTime', given, now);
 }
 
-/** @param now the first tick that was not run */
+/**
+ * Checks that all observers remove a crashed node within `atMost` ticks of its first removal.
+ * @param now the first tick that was not run
+ */
 export function disseminationTime(
   detection: DetectionTracker,
   now: number,

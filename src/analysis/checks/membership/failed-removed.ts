@@ -16,6 +16,7 @@ import type { ViewTracker } from './view-tracker';
 const CHECK = 'failedRemoved';
 
 /**
+ * Checks that no live node still has a failed node in its membership view.
  * @param now the first tick that was not run
  * @param settleTicks time allowed between a failure and its removal
  */

@@ -1,5 +1,6 @@
 /**
- * Tracks the nodes that started with each other in their views, as reported by `knewAll` events.
+ * Tracks the nodes that start with each other already in their membership views. Each reports one
+ * `knewAll` event instead of a `joined` event per member.
  */
 
 import type { Address } from '../../../node/address';
@@ -14,7 +15,10 @@ export class InitialViews {
     return before;
   }
 
-  /** Adds `node` and returns the nodes whose views gain `subject` as a result. */
+  /**
+   * Records that `node` started with a full view, and returns the nodes that add `subject` to their
+   * views as a result.
+   */
   addTo(subject: Address, node: Address): Address[] {
     if (node === subject) return [...this.add(node), node];
     this.nodes.add(node);

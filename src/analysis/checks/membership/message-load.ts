@@ -6,6 +6,7 @@ import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../
 const CHECK = 'messageLoad';
 
 /**
+ * Checks that the average message rate per node does not exceed a limit.
  * @param now the first tick that was not run
  * @param atMost limit in messages per node per 1000 ticks
  */

@@ -8,7 +8,7 @@ import type { ViewTracker } from './view-tracker';
 const CHECK = 'noFalseRemovals';
 
 interface Allowed {
-  /** Nodes that may be removed. */
+  /** Nodes whose removal does not count as a violation, even while they are up. */
   readonly except?: readonly Address[];
   /** Number of false removals tolerated for all other nodes. */
   readonly atMost?: number;

@@ -13,7 +13,8 @@ export class RemovalTracker implements EventSink {
   /** Live nodes that have had the subject in their views. */
   readonly observers = new Set<Address>();
   /**
-   * When each observer removed the subject, rightly or not. Cleared if the observer adds it again.
+   * The tick at which each observer removed the subject from its view, whether or not the subject
+   * had failed. An entry is deleted if the observer adds the subject again.
    */
   readonly removedAt = new Map<Address, number>();
 

@@ -4,10 +4,10 @@ import { EVIDENCE_MAX } from '../../../history/verdict';
 import type { EventSink, EventView } from '../../../node/events';
 import { InitialViews } from './initial-views';
 
-/** A node's current or most recent boot. */
+/** The state of a node since its most recent start. */
 export interface NodeBoot {
   readonly startedAt: number;
-  /** Undefined while the node is up. */
+  /** The tick at which the node went down; undefined while it is up. */
   failedAt: number | undefined;
   /** ID of the node's latest start or failure event. */
   changedBy: number;
@@ -114,8 +114,8 @@ export class ViewTracker implements EventSink {
   }
 
   /**
-   * ID of the removal or start event since which `member` has been missing from the observer's
-   * view.
+   * Returns the ID of the event after which `member` has been missing from the observer's view: a
+   * removal or a node start.
    */
   missingSince(observer: number, member: number): number {
     const removal = this.falseRemovals.findLast((one) => {
@@ -146,7 +146,9 @@ export class ViewTracker implements EventSink {
     view.set(node, time);
   }
 
-  /** True if the member is up and the observer knows its current boot, not an earlier one. */
+  /**
+   * Whether the member is up and the observer added it to its view after the member's latest start.
+   */
   private knowsCurrentBoot({ view }: NodeBoot, member: number): boolean {
     const boot = this.boots.get(member);
     if (boot === undefined || boot.failedAt !== undefined) return false;

@@ -14,6 +14,7 @@ import type { ViewTracker } from './view-tracker';
 const CHECK = 'viewsAgree';
 
 /**
+ * Checks that each live node's membership view contains exactly the live nodes.
  * @param now the first tick that was not run
  * @param settleTicks how long the check stays undecided after a start or a failure
  * @param mergeTicks extra time allowed if live nodes are missing from each other's views

@@ -18,7 +18,9 @@ import type { CheckOptions } from '../../../scenario/generated/validators';
 
 const CHECK = 'availability';
 const KEY_STATE_REASONS: readonly Reason[] = ['no such key', 'exists'];
-/** Placeholder owner for client operations, which outlive any node crash. */
+/**
+ * Stands in for the coordinator's address in client operations, which no node crash can abandon.
+ */
 const CLIENT = 0;
 
 export class AvailabilityCheck implements EventSink {
@@ -45,7 +47,8 @@ export class AvailabilityCheck implements EventSink {
     }
     const payload = data as StoreCompletedEvent;
     const isClientEvent = kind === 'asked' || kind === 'answered';
-    // A client operation is invoked once per attempt. Count only what the client saw.
+    // Count a client's operation once, from the client's own events, and ignore the coordinator's
+    // events for each attempt.
     if (isClientEvent !== payload.client > 0) return;
     const id = requestKey(payload);
     if (kind === 'asked' || kind === 'invoked') {

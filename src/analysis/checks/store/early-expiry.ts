@@ -3,8 +3,8 @@ import type { Scenario } from '../../../scenario/model/scenario';
 
 /**
  * Returns an upper bound, in ticks, on how early clock faults can make a value expire, or Infinity
- * if there is no bound. The clock guard masks the worst clock, so the bound follows from the second
- * worst.
+ * if there is no bound. With `clockGuard` enabled, the node with the worst clock uses the cluster's
+ * time instead, so the bound depends on the second worst clock.
  */
 export function earlyExpiryTicks({ cluster, faults, durationTicks }: Scenario): number {
   const { store, nodes } = cluster;

@@ -20,7 +20,8 @@ import type { RawVerdict } from '../../../history/verdict';
 import { VersionsNeverFall } from './versions-never-fall';
 
 /**
- * Evaluates a check after its sinks have seen the run. `now` is the first tick that was not run.
+ * Evaluates a check after its event listeners have observed the run. `now` is the first tick that
+ * was not run.
  */
 export type CheckEvaluator = (run: RunRecord, now: number) => RawVerdict;
 
@@ -43,7 +44,10 @@ interface SettleTimes {
   readonly mergeTicks: number;
 }
 
-/** Checks whose sink takes no arguments and produces its own verdict. */
+/**
+ * Checks that are implemented by a single event listener, which takes no options and produces the
+ * verdict.
+ */
 const INVARIANTS = {
   readsWereWritten: ReadsWereWritten,
   versionsNeverFall: VersionsNeverFall,

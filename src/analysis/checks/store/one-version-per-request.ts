@@ -27,7 +27,10 @@ export class OneVersionPerRequest implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
   /** Writes that may still get responses, each with its first successful response. */
   private readonly writes = new Map<RequestKey, WriteResponse | undefined>();
-  /** Writes that the client has a response to. Other coordinators may still respond. */
+  /**
+   * Writes for which the client has already received a response. Coordinators of other attempts may
+   * still respond.
+   */
   private readonly answered = new Set<RequestKey>();
   private readonly uncontended = new UncontendedWrites();
   private readonly violations = new Violations();

@@ -17,7 +17,7 @@ const CHECK = 'outcome';
 
 export class ScriptedOutcomes implements EventSink {
   readonly kinds = ['completed'];
-  /** Keyed by request number. */
+  /** The results of scripted operations, keyed by request number. */
   private readonly ends = new Map<number, ScriptedResult>();
 
   on({ id, data }: EventView): void {

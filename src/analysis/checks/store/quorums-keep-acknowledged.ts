@@ -102,7 +102,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
     if (without.length === 0) return undefined;
     const name = JSON.stringify(key);
     const value = this.values.get(key);
-    // Look only for the last value: an even older version may be a harmless tombstone.
+    // Look for replicas that still hold the last value written before the delete. An even older
+    // version may be a harmless tombstone.
     const isSuperseded =
       value !== undefined && compareVersions(value, this.purges.newestPurged(key)) < 0;
     const having = without.filter((node) => isSuperseded && isSame(held.get(node), value));

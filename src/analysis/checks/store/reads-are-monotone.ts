@@ -18,7 +18,7 @@ const CHECK = 'readsAreMonotone';
 
 interface ReadResult {
   readonly version: Version;
-  /** False if the key was not found. */
+  /** Whether the read returned a value, as opposed to "key not found". */
   readonly isValue: boolean;
   /** ID of the event that completed the read; 0 if there is no read yet. */
   readonly event: number;

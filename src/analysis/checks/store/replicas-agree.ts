@@ -19,6 +19,7 @@ import {
 const CHECK = 'replicasAgree';
 
 /**
+ * Checks that the live replicas of each key store the same version.
  * @param now the first tick that was not run
  * @param settleTicks time allowed for replicas to converge
  * @param mergeTicks extra time allowed if live nodes were removed from views

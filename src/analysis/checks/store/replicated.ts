@@ -16,8 +16,9 @@ import {
 const CHECK = 'replicated';
 
 /**
+ * Checks that every live replica stores the last acknowledged value of each of its keys.
  * @param now the first tick that was not run
- * @param settleTicks time allowed to restore a missing copy
+ * @param settleTicks time allowed to re-replicate a missing value
  * @param mergeTicks extra time allowed if live nodes were removed from views
  */
 export function replicated(
@@ -35,7 +36,7 @@ export function replicated(
     if (underReplicatedSince === undefined) continue;
     // With a skewed clock, the value may have legitimately expired on that replica.
     const isInDoubt = copies.hasClockFaults && expiresAt < Infinity;
-    // A node that has only just returned needs time to send or receive copies.
+    // A node that has only just come back needs time to take part in re-replication.
     const since = Math.max(underReplicatedSince, copies.lastRecoveryAt);
     const decidedAt = isInDoubt ? Infinity : since + openTicks + 1;
     problems.push({ description: describeMissingCopies(copies, key), event: writtenBy, decidedAt });

@@ -24,13 +24,16 @@ interface Stored {
 interface NodeStorage {
   /** The storage ID. A new ID means an empty disk. */
   readonly storage: number;
-  /** True after bit rot, when the node may detect corruption and start empty. */
+  /**
+   * Whether the disk has suffered bit rot, in which case the node may detect corruption and start
+   * empty.
+   */
   hasBitRot: boolean;
   /** Acknowledged records that have not been removed since. */
   readonly stored: Map<string, Stored>;
   /** Acknowledged records that the current recovery has not replayed yet. */
   readonly missing: Map<string, Stored>;
-  /** Number of `recalled` events still expected. */
+  /** Number of records that the current WAL replay has yet to report in `recalled` events. */
   remaining: number;
   /** ID of the `recovered` event that began the current recovery. */
   recoveryEvent: number;
@@ -50,9 +53,11 @@ export class StorageKeepsAcknowledged implements EventSink {
     'purged',
   ];
   private readonly disks = new Map<number, NodeStorage>();
-  /** What each restored node had acknowledged before the restore. */
+  /**
+   * For each node restored from a backup, the records that it had acknowledged before the restore.
+   */
   private readonly rolledBack = new Map<number, ReadonlyMap<string, Stored>>();
-  /** Restored nodes that have not started yet. */
+  /** Nodes that were restored from a backup and have not started since. */
   private readonly restoring = new Set<number>();
   private readonly violations = new Violations();
 
@@ -103,7 +108,8 @@ export class StorageKeepsAcknowledged implements EventSink {
         if (disk.hasBitRot) stored.clear();
         break;
       case 'recovered':
-        // A backup that was wiped before its first start is just a lost disk.
+        // If the node recovered no records, the restored backup was wiped. Treat that as a lost
+        // disk, not as a rollback.
         if (payload.records === 0) this.rolledBack.delete(event.node);
         this.beginRecovery(disk, event, payload.records);
         break;
@@ -126,7 +132,10 @@ export class StorageKeepsAcknowledged implements EventSink {
     }
   }
 
-  /** Called when a node receives a copy, which proves that a peer has admitted it. */
+  /**
+   * Reports acknowledged records that a node restored from a backup has lost. Called when a peer
+   * replicates a record to the node, which proves that the node has rejoined the cluster.
+   */
   private checkRollback({ stored }: NodeStorage, { id, node, time }: EventView): void {
     for (const [key, { version, event }] of this.rolledBack.get(node) ?? []) {
       const now = stored.get(key);

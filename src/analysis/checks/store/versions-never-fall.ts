@@ -51,7 +51,8 @@ export class VersionsNeverFall implements EventSink {
     key: string,
     version: Version,
   ): void {
-    // A read or a rejected write may miss a key whose removal has not been reported yet.
+    // Ignore "key not found" results: the replica may have dropped the key before the event that
+    // reports the drop.
     if (compareVersions(version, NO_VERSION) === 0) return;
     const before = held.get(key);
     if (before !== undefined) this.violations.hasChecked = true;

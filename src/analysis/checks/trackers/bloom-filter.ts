@@ -9,7 +9,10 @@ import { murmur3 } from '../../../node/ring/placement/murmur3';
 /** Filter size in bits (8 MiB). */
 const BITS = 0x400_0000;
 const BITS_PER_VALUE = 4;
-/** The first bits go into a Set, because zeroing the full array takes longer than a short run. */
+/**
+ * Maximum number of set bits stored in a Set before the full bit array is allocated. Zeroing that
+ * array takes longer than a short run.
+ */
 const SPARSE_BITS_MAX = 16_384;
 
 export class WrittenValues {

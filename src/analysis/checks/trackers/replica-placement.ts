@@ -1,5 +1,5 @@
 /**
- * Computes which nodes should hold each key. Uses the operator's ring if there is one, and
+ * Computes which nodes should hold each key. Uses the operator-managed ring if there is one, and
  * otherwise a ring of all live nodes, regardless of membership views.
  */
 
@@ -24,12 +24,12 @@ export class ReplicaPlacement {
     if (this.ring.onUp(up)) this.cache.clear();
   }
 
-  /** Must be called whenever a node adopts a version of the operator's ring. */
+  /** Must be called whenever a node adopts a new version of the operator-managed ring. */
   onRingChanged(event: RingChangedEvent): void {
     if (this.ring.onRingChanged(event)) this.cache.clear();
   }
 
-  /** The key's replicas, primary first. On an operator's ring, some of them may be down. */
+  /** The key's replicas, primary first. With an operator-managed ring, some of them may be down. */
   replicasOf(key: string): readonly Address[] {
     const cache = this.cache.get(key);
     if (cache !== undefined) return cache;

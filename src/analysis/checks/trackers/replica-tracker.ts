@@ -22,7 +22,10 @@ import { ReplicaPlacement } from './replica-placement';
 export interface KeyReplication {
   /** The newest acknowledged version, or NO_VERSION before the first write. */
   acknowledged: Version;
-  /** False before the first acknowledged write, or if the newest write is a delete. */
+  /**
+   * Whether the newest acknowledged write stored a value. False if it was a delete, or if there is
+   * none yet.
+   */
   isWritten: boolean;
   /** ID of the event that acknowledged the newest write. */
   writtenBy: number;
@@ -64,7 +67,10 @@ export class ReplicaTracker implements EventSink {
   lastRecoveryAt = 0;
   /** The last tick at which a node went down, which can assign its keys to new replicas. */
   lastFailureAt = 0;
-  /** True if a live node was removed while rings follow membership views, so rings diverged. */
+  /**
+   * Whether nodes may have computed different rings, because they derive the ring from their views
+   * and a live node was removed.
+   */
   hasDiverged = false;
   /** True once a fault has changed the clock or disk of any node. */
   hasClockFaults = false;
@@ -174,7 +180,7 @@ export class ReplicaTracker implements EventSink {
   }
 
   private onRingChanged(payload: RingChangedEvent, time: number): void {
-    // The new ring may assign keys to nodes that have no copy yet.
+    // The new ring may assign keys to nodes that do not store them yet.
     this.lastRecoveryAt = time;
     this.placement.onRingChanged(payload);
     for (const [key, copies] of this.keys) this.updateReplication(key, copies, time);
@@ -221,14 +227,20 @@ export class ReplicaTracker implements EventSink {
     this.updateReplication(payload.key, copies, time);
   }
 
-  /** Clears the node's keys. The `recalled` events that follow list the keys it recovered. */
+  /**
+   * Clears the keys of a node that is replaying its WAL. The `recalled` events that follow list the
+   * keys that it recovered.
+   */
   private onRecovered(node: Address, time: number): void {
     for (const [key, copies] of this.keys) {
       if (copies.held.delete(node)) this.updateReplication(key, copies, time);
     }
   }
 
-  /** Purging a tombstone means that every version it superseded should be gone too. */
+  /**
+   * Handles a tombstone purge. Unless a newer write was acknowledged, the key counts as deleted
+   * from now on.
+   */
   private onPurged(node: Address, key: string, version: Version): void {
     const copies = this.getOrCreate(key);
     copies.held.delete(node);

@@ -39,7 +39,7 @@ interface Writes {
   expiresFrom: number;
 }
 
-/** Of a key's acknowledged writes, the one that began last. */
+/** The most recently started of a key's acknowledged writes. */
 interface NewestWrite {
   readonly begunAt: number;
   readonly event: number;
@@ -98,7 +98,10 @@ export class StaleReadDetector implements EventSink {
   readonly staleReads: StaleRead[] = [];
   /** Total stale reads, by the kind of operation that superseded the value. */
   readonly staleCounts = { byWrite: 0, byDelete: 0 };
-  /** Whether any read followed an acknowledged write, or delete, of its key. */
+  /**
+   * Whether any read has followed an acknowledged write (`byWrite`) or delete (`byDelete`) of its
+   * key.
+   */
   readonly hasChecked = { byWrite: false, byDelete: false };
   /** Reads that look stale but may have returned a value that was evicted from `unknown`. */
   readonly undecidedCounts = { byWrite: 0, byDelete: 0 };
@@ -107,7 +110,7 @@ export class StaleReadDetector implements EventSink {
   /** True once a fault has changed the clock or disk of any node. */
   private hasClockFaults = false;
   private readonly keys = new Map<string, KeyHistory>();
-  /** Eviction queue, oldest first. */
+  /** The values of writes with an unknown outcome, oldest first, which is the order of eviction. */
   private readonly unknown: UnknownValue[] = [];
 
   /**
@@ -127,13 +130,16 @@ export class StaleReadDetector implements EventSink {
     }
     const payload = event.data as OperationPayload;
     const isClientEvent = event.kind === 'asked' || event.kind === 'answered';
-    // A client operation is invoked once per attempt. Count only what the client saw.
+    // Track a client's operation once, from the client's own events, and ignore the coordinator's
+    // events for each attempt.
     if (isClientEvent !== payload.client > 0) return;
     if (event.kind === 'asked' || event.kind === 'invoked') this.begin(event, payload);
     else this.end(event, payload, payload.outcome!);
   }
 
-  /** Gives the scripted operations of a coordinator that went down an unknown outcome. */
+  /**
+   * When a coordinator goes down, records an unknown outcome for its in-flight scripted operations.
+   */
   private abandon(event: EventView): void {
     for (const { open } of this.keys.values()) {
       for (const { payload, node } of [...open.values()]) {

@@ -29,7 +29,7 @@ export class KeyHolders implements EventSink {
   ];
   readonly writes = new WriteVersions();
   readonly holdings = new Map<string, Holding>();
-  /** When each node last served a request for the key or stored a copy of it. */
+  /** When each node last served a request for the key or received the key from another replica. */
   readonly lastSeen = new Map<string, Moment>();
   private readonly storages = new Map<number, number>();
 
@@ -49,7 +49,8 @@ export class KeyHolders implements EventSink {
 
   private onStoreEvent(event: EventView, data: StoreEvent | StorageEvent): void {
     if (data.kind === 'recovered') {
-      // The `recalled` events that follow restore the keys that survived.
+      // WAL replay starts from an empty store. The `recalled` events that follow restore the keys
+      // that survived.
       this.lose(event, 'lost the key during recovery');
     } else if ('key' in data && data.key === this.key) this.onKey(event, data);
   }

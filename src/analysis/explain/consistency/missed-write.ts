@@ -10,7 +10,7 @@ import { joinWithAnd } from '../format/join-with-and';
 import { type Attempt, type OperationId, OperationTrace } from '../operations/operation-trace';
 import { eventTimeOf, timeOf } from '../format/times';
 
-/** A copy of the key that a node received from another node. */
+/** A transfer of the key's record from one node to another. */
 interface Copy {
   readonly id: number;
   readonly time: number;
@@ -21,7 +21,7 @@ interface Copy {
 /** A tombstone purge at the end of the grace period. */
 type Purge = Omit<Copy, 'from'>;
 
-/** Number of most recent copies, and of purges, to retain. */
+/** Number of most recent record transfers, and of tombstone purges, to retain. */
 const RETAINED_MAX = 1000;
 
 export class MissedWrite {
@@ -78,7 +78,7 @@ export class MissedWrite {
 
   /**
    * Explains why a node did not have the write at a given event.
-   * @param before id of that event; copies received later are ignored
+   * @param before id of that event; records that the node received later are ignored
    */
   explainMissingWrite(node: string, before: number, context: ExplainContext): string {
     return `${this.describeRequest(node, context)}. ${this.describeRepair(node, before, context)}.`;

@@ -162,7 +162,7 @@ export class ReplicaDivergenceExplainer implements Explainer {
     return `${node} had the newest version at ${timeOf(since, context)} but ${change} at ${eventTimeOf(holding, context)}.`;
   }
 
-  /** Marks each node's final value in the last row of the diagram. */
+  /** Returns the diagram entries that show each node's final value in the last row. */
   private endMarks({ scenario }: ExplainContext): DiagramMark[] {
     return this.held().map(([node, holding]) => {
       const version = holding?.version;

@@ -19,8 +19,8 @@ export class RingMismatch {
   }
 
   /**
-   * The section is empty if both used the same replicas, or if sloppy quorums can explain the
-   * difference.
+   * Builds the section that shows which ring each coordinator used. It is empty if the write and
+   * the read used the same replicas, or if sloppy quorums can explain the difference.
    */
   section(asked: readonly NamedAttempt[], context: ExplainContext): Section {
     const lines = usedDifferentRings(asked, context)
@@ -29,7 +29,7 @@ export class RingMismatch {
     return { title: 'The coordinators used different rings:', lines };
   }
 
-  /** Marks when each coordinator switched to the ring that it used. */
+  /** Returns diagram entries that show when each coordinator switched to the ring that it used. */
   marks(asked: readonly NamedAttempt[], context: ExplainContext): DiagramMark[] {
     if (!usedDifferentRings(asked, context)) return [];
     return asked.flatMap(([, attempt]): DiagramMark[] => {
@@ -55,7 +55,10 @@ export class RingMismatch {
     return `${asked}, using ring epoch ${change.epoch}, ${adopted}. That ring has ${describeOwners(change)}.`;
   }
 
-  /** Returns undefined if the coordinator used the initial ring or one derived from its view. */
+  /**
+   * Returns the coordinator's last ring change before the attempt, or undefined if it used the
+   * initial ring or one derived from its view.
+   */
   private changeBefore({ coordinator, id }: Attempt): RingChangedEvent | undefined {
     return this.rings.before(coordinator, id);
   }

@@ -24,8 +24,8 @@ export class OutcomeDiff {
   leftOut = 0;
 
   /**
-   * Returns the sink for one run, which ignores events before id `from`. Replay the runs one at a
-   * time.
+   * Returns the event listener for one of the two runs, which ignores events before id `from`.
+   * Replay the runs one at a time.
    */
   sinkFor(side: Side, from: number): EventSink {
     const kinds = EVENT_LEVELS.outcomes.filter((kind) => kind !== 'note');

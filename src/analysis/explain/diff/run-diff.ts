@@ -14,7 +14,7 @@ const WRAPPED_MAX = 3;
 
 /** One run's event at the point of divergence, with its causes. */
 export interface DivergencePoint {
-  /** Undefined if this run had already ended. */
+  /** The first event that differs; undefined if this run had already ended. */
   readonly event: SimulationEvent | undefined;
   /** The formatted causal chain, latest first. */
   readonly chain: readonly string[];
@@ -28,7 +28,8 @@ interface List {
 }
 
 /**
- * @param title names the two runs
+ * Formats the report on where two runs diverge and how their outcomes differ.
+ * @param title a heading that names the two runs
  * @param id id of the first event that differs
  * @param checks one line per check whose verdict differs
  */

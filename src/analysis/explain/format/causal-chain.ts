@@ -18,6 +18,7 @@ export interface ChainStep {
 }
 
 /**
+ * Formats the causal chain of an event as lines of text.
  * @param chain event ids, latest first
  * @param causes the events by id; those in the middle of a long chain may be absent
  */
@@ -42,7 +43,10 @@ export function formatCausalChain(
   return texts;
 }
 
-/** @param events the causal chain, latest first */
+/**
+ * Groups the events of a causal chain into steps, one per output line.
+ * @param events the causal chain, latest first
+ */
 export function chainSteps(events: readonly SimulationEvent[], plan: TimedPlan): ChainStep[] {
   const steps: ChainStep[] = [];
   for (let i = 0; i < events.length;) {

@@ -2,19 +2,22 @@
 
 import type { Drawing, DiagramMark } from '../types';
 
-/** Rows with only routine marks are added until the diagram has this many rows. */
+/** Rows that show only routine events are added until the diagram has this many rows. */
 const ROUTINE_ROWS = 12;
 const NODES_MAX = 8;
 
 export interface CroppedDiagram {
-  /** Sorted by node number. */
+  /** The nodes to show as columns, sorted by node number. */
   readonly nodes: readonly string[];
-  /** All marks on these nodes, without duplicates. */
+  /** All diagram entries on the selected nodes, without duplicates. */
   readonly marks: readonly DiagramMark[];
   readonly ticks: readonly number[];
 }
 
-/** @param rowsFor returns the number of rows available for a diagram with the given marks */
+/**
+ * Selects the nodes and ticks to show.
+ * @param rowsFor returns the number of rows available for a diagram with the given entries
+ */
 export function cropDiagram(
   { nodes, marks }: Pick<Drawing, 'nodes' | 'marks'>,
   rowsFor: (marks: readonly DiagramMark[]) => number,
@@ -24,7 +27,7 @@ export function cropDiagram(
   return { nodes: columns, marks: shown, ticks: chosenTicks(shown, rowsFor(shown)) };
 }
 
-/** Removes duplicate marks, keeping the one with the highest weight. */
+/** Removes duplicate diagram entries, keeping the one with the highest priority. */
 function deduplicateMarks(marks: readonly DiagramMark[]): DiagramMark[] {
   const once = new Map<string, DiagramMark>();
   for (const mark of marks) {
@@ -35,7 +38,10 @@ function deduplicateMarks(marks: readonly DiagramMark[]): DiagramMark[] {
   return [...once.values()];
 }
 
-/** Selects the ticks with the highest weights, preferring later ticks on a tie. */
+/**
+ * Selects the ticks whose diagram entries have the highest priority, preferring later ticks on a
+ * tie.
+ */
 function chosenTicks(marks: readonly DiagramMark[], rows: number): number[] {
   const weights = new Map<number, number>();
   for (const { time, weight } of marks) {

@@ -10,7 +10,7 @@ const LINES_MAX = 25;
 const CELL_MAX = 14;
 const TIME_WIDTH_MIN = 8;
 
-/** Legend entries, keyed by the first character of a mark. */
+/** Legend text, keyed by the first character of a diagram label. */
 const LEGEND: Readonly<Record<string, string>> = {
   '<': '<3 received from n3',
   '>': '>3 sent to n3',
@@ -58,7 +58,10 @@ export function renderDiagram(drawing: Drawing): string[] {
   return [...lines, ...legendOf(drawn, isTruncated, leftOut)];
 }
 
-/** Orders marks by descending weight, so that truncation drops the least important ones. */
+/**
+ * Formats the labels of one diagram cell, most important first, so that truncation drops the least
+ * important ones.
+ */
 function cellOf(marks: readonly DiagramMark[], width: number): string {
   const texts = [...marks].sort((a, b) => b.weight - a.weight).map(({ text }) => text);
   const whole = texts.join(' ');

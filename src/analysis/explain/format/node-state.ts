@@ -34,7 +34,10 @@ export function columnAt(node: string, context: ExplainContext, time: number): s
   return next === undefined || UP.includes(next) ? '' : next === 'resumed' ? ':' : '|';
 }
 
-/** Marks a node's last lifecycle event if a fault step caused it. The mark is always shown. */
+/**
+ * Returns a diagram entry for a node's last lifecycle event, such as a crash, if a fault step
+ * caused it. Cropping never removes this entry.
+ */
 export function lastLifecycleMark(node: string, context: ExplainContext): DiagramMark[] {
   const event = lifecycleOf(node, context).at(-1);
   if (event === undefined || stepOf(event, context) === undefined) return [];

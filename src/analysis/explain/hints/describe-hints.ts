@@ -1,4 +1,4 @@
-/** Describes hinted handoff in text and in diagram marks. */
+/** Describes hinted handoff in text and in the space-time diagram. */
 
 import type { DiagramMark, Section, ExplainContext } from '../types';
 import type { HintEnd, TrackedHint } from './hint-tracker';
@@ -36,7 +36,7 @@ const ENDS: Readonly<Record<HintEnd['how'], string>> = {
   lost: 'lost it by restarting with an empty disk',
 };
 
-/** Marks the hint events that occurred before the end of the pass. */
+/** Returns diagram entries for the hint events that occurred before the end of the replay. */
 export function marksOfHints(
   hints: readonly TrackedHint[],
   context: ExplainContext,
@@ -44,7 +44,8 @@ export function marksOfHints(
   const marks = hints.flatMap(({ id, time, node, home, end }) => {
     const text = hintLabel(home);
     const kept = { id, time, node, text, weight: 3 as const };
-    // A lost hint needs no end mark, because the diagram already shows its holder's restart.
+    // A lost hint needs no entry for its end, because the diagram already shows the restart of the
+    // node that held it.
     if (end === undefined || end.how === 'lost') return [kept];
     return [kept, { ...kept, id: end.id, time: end.time, text: `${text} ${END_SIGNS[end.how]}` }];
   });

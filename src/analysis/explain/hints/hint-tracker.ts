@@ -1,6 +1,6 @@
 /**
- * Tracks the hints stored for one key. It needs a pass over the whole run, because a hint outlives
- * the operation that created it.
+ * Tracks the hints stored for one key. It must observe the whole run, because a hint outlives the
+ * operation that created it.
  */
 
 import { nodeName } from '../../../node/address';
@@ -25,7 +25,7 @@ export interface TrackedHint {
   readonly node: string;
   readonly home: string;
   readonly version: Version;
-  /** Undefined if the hint is still pending at the end of the run. */
+  /** How the hint ended; undefined if it is still pending at the end of the run. */
   end: HintEnd | undefined;
 }
 

@@ -12,7 +12,10 @@ import { durationOf } from '../format/times';
 export interface DetectorTraits {
   /** Message types that can show that a member is alive. */
   readonly carriers: readonly string[];
-  /** True if only the member's own messages count, and each of them proves that it is alive. */
+  /**
+   * Whether the protocol uses direct heartbeats: only messages from the member itself count, and
+   * each proves that it is alive.
+   */
   readonly usesDirectHeartbeats: boolean;
   /** True if a member must learn that it is suspected in order to refute the suspicion. */
   readonly usesRefutation: boolean;

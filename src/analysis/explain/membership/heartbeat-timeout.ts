@@ -27,7 +27,10 @@ const STATUS_SYMBOLS: Readonly<Record<string, string>> = {
   joined: '+',
   returned: '+',
 };
-/** With direct heartbeats, these events restart the silent period. */
+/**
+ * Events that reset the time since the member was last heard from, if the protocol uses direct
+ * heartbeats.
+ */
 const JOIN_KINDS = ['joined', 'returned'];
 const STATUS_CHANGES_MAX = 3;
 
@@ -35,15 +38,15 @@ const STATUS_CHANGES_MAX = 3;
 export class LivenessTracker {
   /** The most recent changes in the member's status at the observer, oldest first. */
   readonly statusChanges: SimulationEvent[] = [];
-  /** The tick at which the silent period began. */
+  /** The tick since which the observer has had no evidence that the member is alive. */
   since: number;
   private messages = new MessageTracker();
   private readonly observerAddress: number;
   private readonly memberAddress: number;
 
   /**
-   * @param from the start of the silent period; with direct heartbeats, each arrival moves it
-   * forward
+   * @param from the tick at which to start tracking; with direct heartbeats, each heartbeat that
+   * arrives restarts the tracking
    */
   constructor(
     readonly observer: string,
@@ -121,7 +124,7 @@ export class LivenessTracker {
     );
   }
 
-  /** Restarts the silent period and discards the messages tracked so far. */
+  /** Restarts tracking at `time` and discards the messages tracked so far. */
   private beginAt(time: number): void {
     this.since = time;
     this.messages = new MessageTracker();
@@ -147,7 +150,7 @@ export class LivenessTracker {
 export class HeartbeatTimeoutExplainer implements Explainer {
   private readonly liveness: LivenessTracker;
 
-  /** @param since the tick at which the silent period began, at the earliest */
+  /** @param since the earliest tick at which the observer may have last heard from the member */
   constructor(
     private readonly event: SuspicionEvent | MemberEvent,
     since: number,
@@ -168,7 +171,10 @@ export class HeartbeatTimeoutExplainer implements Explainer {
   }
 }
 
-/** Marks messages, giving the most weight to undelivered ones from the member to the observer. */
+/**
+ * Returns diagram entries for messages, giving the highest priority to undelivered ones from the
+ * member to the observer.
+ */
 function marksOfLiveness(
   all: readonly TrackedMessage[],
   direct: readonly TrackedMessage[],

@@ -104,8 +104,9 @@ export class MissingMemberExplainer implements Explainer {
   }
 
   /**
-   * Finds when the two could first have reconnected: at the event, or when the partition between
-   * them healed. `prefix` is an introductory phrase for the second case.
+   * Finds when the observer and the member could first have reconnected: at the event being
+   * explained, or when the partition between them healed. `prefix` is an introductory phrase for
+   * the second case.
    */
   private findReconnectTime(context: ExplainContext): {
     readonly prefix: string;

@@ -17,7 +17,8 @@ type Trail = TrackedMessage[];
 
 export class ProbeTrace {
   /**
-   * The direct ping and ack first, then for each helper its request, ping, ack and forwarded ack.
+   * The message sequences of the probe: first the direct ping and ack, then for each helper node
+   * its ping request, ping, ack and forwarded ack.
    */
   private readonly trails: Trail[] = [];
   /** True once a direct or forwarded ack has reached the observer. */
@@ -25,7 +26,10 @@ export class ProbeTrace {
   private readonly messages = new MessageTracker();
   /** Id of the timer event that starts the indirect pings. */
   private helpId = 0;
-  /** The trail of each delivered message, by the id of its `delivered` event. */
+  /**
+   * The message sequence that each delivered message belongs to, by the id of its `delivered`
+   * event.
+   */
   private readonly arrivals = new Map<number, Trail>();
 
   /**
@@ -100,7 +104,8 @@ export class ProbeTrace {
 }
 
 /**
- * Describes a trail: `the request arrived at 83 ms; its ping was lost at 83 ms (1% network loss)`.
+ * Describes the messages of one direct or indirect ping: `the request arrived at 83 ms; its ping
+ * was lost at 83 ms (1% network loss)`.
  */
 function describeTrail(trail: Trail, member: string, context: ExplainContext): string {
   const hops = trail.map((message, i) => {

@@ -29,9 +29,12 @@ export class SuspicionTracker {
   own: SuspicionRecord | undefined;
   /** The oldest probe-based suspicion at the time the observer began suspecting the member. */
   first: SuspicionRecord | undefined;
-  /** The first few events since then in which other nodes learned that the member is alive. */
+  /**
+   * The first few events in which other nodes learned that the member is alive, since the observer
+   * began suspecting it.
+   */
   readonly refutations: SimulationEvent[] = [];
-  /** Probe-based suspicions, and removals after a suspicion timeout, by node and oldest first. */
+  /** The suspicions that resulted from a node's own failed probe, by node and oldest first. */
   private readonly accusers = new Map<Address, SuspicionRecord>();
   private readonly removals = new Map<Address, MemberEvent>();
   /** Unanswered probes of the member, by probing node. */

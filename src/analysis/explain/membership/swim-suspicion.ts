@@ -135,7 +135,7 @@ export function probeSections(
   return [{ title, lines: [...found, ...probe.lines(member, context)] }];
 }
 
-/** Returns the diagram marks and the nodes of the failed probe. */
+/** Returns the diagram entries and the nodes of the failed probe. */
 function drawProbe(suspicion: SuspicionRecord | undefined): Pick<EventAnalysis, 'marks' | 'nodes'> {
   if (suspicion?.probe === undefined) return { marks: [], nodes: [] };
   const { event, probe } = suspicion;

@@ -13,7 +13,7 @@ import { describeEventWithTime } from '../format/describe-event';
 
 export class UndetectedFailureExplainer implements Explainer {
   private readonly liveness: LivenessTracker;
-  /** Defined only for SWIM-style protocols. */
+  /** Tracks suspicions of the failed node; undefined unless the protocol is SWIM-style. */
   private readonly suspicions: SuspicionTracker | undefined;
 
   /** @param event the event in which the member went down */

@@ -123,7 +123,9 @@ function describeLossCause(
 /** Diagram symbols for undelivered messages. Any other fate is a drop, shown as `!`. */
 const SIGNS: Readonly<Record<string, string>> = { 'under way': '>', lost: 'x', cut: '/' };
 
-/** Marks delivered messages at the receiver and undelivered messages at the sender. */
+/**
+ * Returns diagram entries for messages: at the receiver if delivered, and otherwise at the sender.
+ */
 export function marksOf(
   messages: readonly TrackedMessage[],
   weights: { readonly arrived: DiagramMark['weight']; readonly failed: DiagramMark['weight'] },
@@ -140,8 +142,8 @@ export function marksOf(
 }
 
 /**
- * Marks the faults that stopped these messages: the most recent link cut, and the last lifecycle
- * event of each receiver that was down. These marks are always shown.
+ * Returns diagram entries for the faults that stopped these messages: the most recent link cut, and
+ * the last lifecycle event of each receiver that was down. Cropping never removes these entries.
  */
 export function faultMarksOf(
   messages: readonly TrackedMessage[],

@@ -176,7 +176,7 @@ export function summarizeAttempt(attempt: Attempt, context: ExplainContext): str
   return `${coordinator} began coordinating at ${eventTimeOf(attempt, context)} and ${ended}${messages}`;
 }
 
-/** Returns the diagram marks for an operation. */
+/** Returns the diagram entries for an operation. */
 export function marksOfOperation(
   operationTrace: OperationTrace,
   context: ExplainContext,

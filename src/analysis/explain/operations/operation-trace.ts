@@ -68,15 +68,20 @@ export interface Attempt {
   /** Id of the event that the coordinator was handling when it sent the replica requests. */
   readonly cause: number;
   readonly exchanges: ReplicaExchange[];
-  /** Taken from the `completed` event; undefined until the attempt completes. */
+  /**
+   * The result of the attempt, from its `completed` event; undefined until the attempt completes.
+   */
   end: AttemptEnd | undefined;
 }
 
 export class OperationTrace {
   readonly attempts: Attempt[] = [];
-  /** Empty for scripted operations and for clients that act as their own coordinator. */
+  /**
+   * The client's requests to coordinators. Empty for scripted operations and for clients that act
+   * as their own coordinator.
+   */
   readonly clientExchanges: ClientExchange[] = [];
-  /** Results by replica name. */
+  /** The result of the operation on each replica, by node name. */
   readonly served = new Map<string, ReplicaResult>();
   /** The event in which the client issued the operation. */
   asked: { readonly id: number; readonly time: number; readonly node: string } | undefined;

@@ -12,7 +12,8 @@ export interface RequiredQuorum {
   /** A remark explaining why `count` exceeds R or W; empty if it does not. */
   readonly remark: string;
   /**
-   * Pairs of a pending replica and the replica it replaces. Both must reply to count as one vote.
+   * Pairs of a pending replica and the replica it replaces. A pair counts once toward the quorum,
+   * and only if both reply.
    */
   readonly slots: readonly PendingReplica[];
 }

@@ -12,7 +12,7 @@ import { describeOperation } from '../format/describe-event';
 const NAMED_MAX = 4;
 
 export class UnansweredOperations {
-  /** The sink to attach to the replay. */
+  /** The event listener to attach to the replay. */
   readonly sink: AvailabilityCheck;
   /** The earliest unanswered operations. */
   readonly first: (AnsweredEvent | OutcomeEvent)[] = [];

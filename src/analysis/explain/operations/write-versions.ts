@@ -24,7 +24,7 @@ export class WriteVersions {
     if (known === undefined || isBetter) this.writes.set(version, { id, result });
   }
 
-  /** Returns undefined if no event reported this version. */
+  /** Returns the write that produced a version, or undefined if no event reported that version. */
   of(version: Version): RecordedWrite | undefined {
     return this.writes.get(nameOf(version));
   }

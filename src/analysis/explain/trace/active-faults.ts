@@ -29,7 +29,7 @@ export class ActiveFaults {
     private readonly changes: ReadonlyMap<string, FaultStart>,
   ) {}
 
-  /** Returns when a step took effect, or undefined if it had not by the end of the pass. */
+  /** Returns when a fault step took effect, or undefined if it had not by the end of the replay. */
   changeOf(step: ResolvedFault): FaultStart | undefined {
     return this.changes.get(step.id);
   }
@@ -40,8 +40,8 @@ export class ActiveFaults {
   }
 
   /**
-   * Returns the active steps that affect the given nodes. A link fault must have both ends among
-   * them, unless there is only one node.
+   * Returns the active fault steps that affect the given nodes. A link fault counts only if both
+   * ends of the link are among the nodes, unless only one node is given.
    */
   affecting(event: number, nodes: readonly number[]): ResolvedFault[] {
     const isAmong = (address: number) => nodes.includes(address);

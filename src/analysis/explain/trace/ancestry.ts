@@ -1,6 +1,6 @@
 /**
- * The sink for the first pass. To bound memory use, it records only each event's cause and the
- * times of each node's recent gossip rounds.
+ * Finds an event and its causes during the first replay of a run. To bound memory use, it records
+ * only each event's cause and the times of each node's recent gossip rounds.
  */
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
@@ -54,8 +54,8 @@ export class Ancestry implements EventSink {
   }
 
   /**
-   * Returns the tick of the gossip round `rounds` before the current round of the event's node, or
-   * of its first round if it has had fewer.
+   * Returns the tick at which the event's node gossiped `rounds` rounds ago, or the tick of its
+   * first round if it has had fewer.
    */
   roundBefore(rounds: number): number {
     const ticks = this.roundsOfNode;

@@ -1,6 +1,6 @@
 /**
- * The sink for the second pass. It collects the causal chain, node lifecycle events and fault
- * times, and forwards events to the explainer.
+ * Observes the final replay of a run. It collects the causal chain, node lifecycle events and
+ * fault times, and forwards events to the explainer.
  */
 
 import { type EventKind, toSimulationEvent, type SimulationEvent } from '../../../history/event';
@@ -10,9 +10,10 @@ import type { EventSink, EventView } from '../../../node/events';
 import { SendOrder } from '../../../simulation/network/send-order';
 import type { FaultStart } from './active-faults';
 
-/** Receives every event of the second pass. */
+/** Receives every event of the final replay of the run. */
 export interface TraceObserver {
   /**
+   * Handles one event.
    * @param sendOrder for a `sent` event, returns the message's 0-based index on its link in that
    * tick
    */
@@ -46,7 +47,7 @@ export class EventTrace implements EventSink {
 
   /**
    * @param chain ids of the event and its causes, latest first
-   * @param last id of the event that ends the pass: the event being explained, or a later one
+   * @param last id of the event that ends the replay: the event being explained, or a later one
    */
   constructor(
     readonly chain: readonly number[],
@@ -60,7 +61,7 @@ export class EventTrace implements EventSink {
     this.wanted = new Set(kept);
   }
 
-  /** True once the pass has reached event `last`. */
+  /** True once the replay has reached event `last`. */
   isComplete = false;
 
   on(event: EventView): void {

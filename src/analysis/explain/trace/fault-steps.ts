@@ -13,7 +13,10 @@ const ACTION_OF: Readonly<Partial<Record<EventKind, string>>> = {
   resumed: 'resume',
 };
 
-/** Returns undefined if no step caused the event, as for a node's initial start. */
+/**
+ * Returns the fault step that caused a lifecycle event, or undefined if there is none, as for a
+ * node's initial start.
+ */
 export function stepOf(
   { kind, time, node }: SimulationEvent,
   { faults }: Pick<RunRecord['plan'], 'faults'>,

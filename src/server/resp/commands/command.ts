@@ -12,8 +12,8 @@ export interface CommandCall {
   /** The command name in lowercase. */
   readonly name: string;
   /**
-   * The command name as sent, then the arguments. Their number is checked against the arity before
-   * `run`.
+   * The command name as sent, followed by the arguments. The argument count has already been
+   * checked against the command's arity.
    */
   readonly args: readonly Buffer[];
   /**
@@ -25,12 +25,12 @@ export interface CommandCall {
   readonly server: ServerContext;
   /** Charges the connection for memory that the command holds until it replies. */
   readonly hold: (bytes: number) => void;
-  /** Must be called exactly once. */
+  /** Sends the encoded reply. Must be called exactly once. */
   readonly respond: (reply: string) => void;
 }
 
 export interface RespCommand {
-  /** Lowercase. */
+  /** The command name in lowercase. */
   readonly name: string;
   /** Number of arguments, including the command name. As in Redis, -N means at least N. */
   readonly arity: number;
@@ -43,7 +43,10 @@ export interface RespCommand {
   readonly run: (call: CommandCall) => void;
 }
 
-/** The message is sent as the error reply, so it must start with an error code such as ERR. */
+/**
+ * An error whose message is sent to the client as the error reply. The message must start with an
+ * error code such as ERR.
+ */
 export class CommandError extends Error {}
 
 export const SYNTAX_ERROR = 'ERR syntax error';
@@ -64,7 +67,10 @@ export function parseKey(arg: Buffer): string {
   return arg.toString('utf8');
 }
 
-/** Accepts 64-bit integers, as Redis does. The result is rounded beyond 2^53, so callers must check their own range. */
+/**
+ * Parses a 64-bit integer argument, as Redis does. The result is rounded beyond 2^53, so callers
+ * must check their own range.
+ */
 export function parseInteger(arg: Buffer): number {
   const text = arg.toString('latin1');
   if (!INTEGER.test(text) || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) {
@@ -73,7 +79,10 @@ export function parseInteger(arg: Buffer): number {
   return Number(text);
 }
 
-/** Matching blocks the event loop for up to (pattern length × text length) steps. */
+/**
+ * Rejects glob patterns that are too long, because matching blocks the event loop for up to
+ * (pattern length × text length) steps.
+ */
 export function requireShortPatterns(patterns: readonly Buffer[]): void {
   if (patterns.reduce((bytes, { length }) => bytes + length, 0) > PATTERN_BYTES_MAX) {
     throw new CommandError(`ERR pattern too long: use at most ${PATTERN_BYTES_MAX} bytes`);

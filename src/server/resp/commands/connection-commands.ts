@@ -29,7 +29,10 @@ const WRONG_PASSWORD = 'WRONGPASS invalid username-password pair or user is disa
 const HELLO_FIRST =
   'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> ' +
   'option can be used to authenticate the client and select the RESP protocol version at the same time';
-/** Printable ASCII without spaces, because CLIENT LIST separates its fields with spaces. */
+/**
+ * Matches a valid client name: printable ASCII without spaces, because CLIENT LIST separates its
+ * fields with spaces.
+ */
 const NAME = /^[!-~]*$/;
 
 function ping({ args, respond }: CommandCall): void {
@@ -184,7 +187,7 @@ const CLIENT_SUBCOMMANDS: Readonly<
       return OK;
     },
   ],
-  // Accepted for compatibility; both have no effect.
+  // NO-EVICT and NO-TOUCH are accepted for compatibility, but have no effect.
   'no-evict': [3, acceptOnOrOff],
   'no-touch': [3, acceptOnOrOff],
 };

@@ -6,13 +6,16 @@ import type { StoreResult } from '../../key-value-store';
 import { error } from '../reply';
 
 const OUT_OF_MEMORY = 'out of memory';
-/** Cause and fix, for the reasons that need an operator. */
+/**
+ * The cause and the fix to append to an error, for failure reasons that need an operator's
+ * attention.
+ */
 const ADVICE: Readonly<Record<string, string>> = {
   [OUT_OF_MEMORY]: 'a node is at its memory limit; delete keys or give the nodes more memory',
   'clock skew':
     "a node's clock is wrong, or the node cannot verify it while it starts or rebuilds; check /healthz or try another node",
 };
-/** Bounds the size of the error reply to a multi-key write. */
+/** Maximum number of keys named in the error reply to a multi-key write. */
 const NAMED_KEYS_MAX = 1_000;
 
 function withAdvice(reason: string): string {
@@ -20,7 +23,10 @@ function withAdvice(reason: string): string {
   return advice === undefined ? reason : `${reason} (${advice})`;
 }
 
-/** Both codes promise that nothing was changed. */
+/**
+ * Returns the error code for a failed operation, OOM or UNAVAILABLE. Both guarantee that nothing
+ * was changed.
+ */
 function failureCode(reason: string): string {
   return reason === OUT_OF_MEMORY ? 'OOM' : 'UNAVAILABLE';
 }

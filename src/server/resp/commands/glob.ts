@@ -35,6 +35,8 @@ function matchCharacter(pattern: string, at: number, character: string): number 
 }
 
 /**
+ * Matches one character against a set such as `[a-c]`. Returns the next pattern index, or undefined
+ * on a mismatch.
  * @param start index after the opening bracket; an unclosed set extends to the end of the pattern
  */
 function matchSet(pattern: string, start: number, character: string): number | undefined {

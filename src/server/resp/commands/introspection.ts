@@ -11,7 +11,10 @@ import { array, bulk, integer, map, nullReply, type RespVersion, set, simple } f
 
 type Commands = ReadonlyMap<string, RespCommand>;
 
-/** @param commands the command table, to which the caller must add the returned command */
+/**
+ * Creates the COMMAND command.
+ * @param commands the command table, to which the caller must add the returned command
+ */
 export function commandCommand(commands: Commands): RespCommand {
   return {
     name: 'command',

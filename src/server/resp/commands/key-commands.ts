@@ -16,9 +16,9 @@ import { readError, multiWriteError } from './error-replies';
 import { array, bulk, error, integer, simple, toByteString } from '../reply';
 
 const COUNT_DEFAULT = 10;
-/** COUNT is only a hint, and is capped because a larger page would delay other clients. */
+/** Upper limit for the COUNT hint of SCAN, because a larger page would delay other clients. */
 const COUNT_MAX = 10_000;
-/** Bounds keys per page × pattern bytes, and with it the time to match a page. */
+/** Limit on keys per SCAN page × pattern length, which bounds the time spent matching one page. */
 const MATCH_COST_MAX = 16_384;
 const KEYS_UNKNOWN = error('UNAVAILABLE too few nodes responded to cover the whole key space');
 const CURSOR = /^[0-9]{1,16}$/;
@@ -58,7 +58,10 @@ function type({ args, store, respond }: CommandCall): void {
   });
 }
 
-/** @param convert maps the expiry time to the value to report, both in milliseconds */
+/**
+ * Creates the handler for a command that reports a key's expiry, such as TTL.
+ * @param convert maps the expiry time to the value to report, both in milliseconds
+ */
 function expiryCommand(convert: (expiresAt: number) => number, unitMs: number): RespCommand['run'] {
   return ({ args, store, respond }) => {
     store.read(parseKey(args[1]!), (found) => {
@@ -118,7 +121,7 @@ function scan({ args, store, respond }: CommandCall): void {
     const found = page.keys
       .map(toByteString)
       .filter((key) => pattern === undefined || matchesGlob(key, pattern));
-    // All values are strings.
+    // All values are strings, so any other TYPE filter matches no keys.
     const shown = type === 'string' ? found : [];
     respond(array([bulk(String(page.next)), array(shown.map(bulk))]));
   });

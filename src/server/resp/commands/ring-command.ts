@@ -31,7 +31,10 @@ function ring(call: CommandCall): void {
   });
 }
 
-/** The mode comes before the IDs, because "confirm" is a valid node ID. */
+/**
+ * Runs a forced ring change or shows its plan. PLAN or CONFIRM must precede the node IDs, because
+ * "confirm" is a valid node ID.
+ */
 function force(name: string, control: RingControl, { args, protocol, respond }: CommandCall): void {
   const mode = parseKeyword(args[2]);
   const ids = args.slice(3).map((word) => word.toString('utf8'));

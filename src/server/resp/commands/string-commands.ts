@@ -67,7 +67,10 @@ function mget({ args, protocol, store, hold, respond }: CommandCall): void {
   );
 }
 
-/** @param expiresAt undefined for no expiry; a time in the past deletes the key */
+/**
+ * Stores a value under the command's key and sends the reply.
+ * @param expiresAt undefined for no expiry; a time in the past deletes the key
+ */
 function write(call: CommandCall, value: Buffer, expiresAt: number | undefined): void {
   const { args, store, respond } = call;
   const key = parseKey(args[1]!);
